@@ -1,7 +1,7 @@
 /** When nodes count as dead, and when the prober is isolated. */
 import assert from 'node:assert/strict';
 import { Timeline } from './probes-timeline.ts';
-import { usualProbes } from './watcher-bench.ts';
+import { gone, NODES, usualProbes } from './watcher-bench.ts';
 
 /** Each start within one interval, in steps. */
 function* phases(stepMs: number): Generator<number> {
@@ -232,6 +232,14 @@ describe('the prober', () => {
       timeline.fail(timeline.names(0, 3), { from: 7000, to: Infinity });
       assert.equal(timeline.run(30_000).lost.length, lost, `${isolationShare} %`);
     }
+  });
+
+  it('is still isolated when nodes are deleted, until the others answer', () => {
+    const timeline = new Timeline(3).cutOff({ from: 7000, to: 60_000 }).run(10_000);
+    assert.equal(timeline.isolated, true);
+    timeline.watched.observe(gone(NODES, 'worker-0', 'worker-0'));
+    assert.deepEqual([timeline.run(50_000).lost, timeline.isolated], [[], true]);
+    assert.deepEqual([timeline.run(80_000).lost, timeline.isolated], [[], false]);
   });
 
   it('is still isolated after a restart', () => {

@@ -21,7 +21,9 @@ export class Isolation {
   update(nodes: Iterable<ProbedNode>, nowMs: number, settings: Settings): boolean {
     const { failing, probed, unknown } = countNodes(nodes, nowMs, settings);
     const share = settings.isolationShare ?? DEFAULT_SHARE;
-    const isIsolated = failing >= MIN_NODES && failing * 100 > share * probed;
+    const areMostFailing = failing * 100 > share * probed;
+    // It does not end because nodes are deleted and few are left, but when enough of them answer.
+    const isIsolated = areMostFailing && (this.isolated || failing >= MIN_NODES);
     if (isIsolated === this.isolated) return false;
     // After a restart the reported isolation lasts until every node was probed.
     if (this.isolated && unknown) return false;
