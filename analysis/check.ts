@@ -1,7 +1,9 @@
-/** What Sluice needs of a cluster, and who could be in its way: from answers of the API server. */
+/** What Sluice needs of a cluster, and who could be in its way. */
+import type { Event } from '../core/events/event.ts';
 import { listOf, property, textOf } from '../core/json.ts';
+import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
-import { count } from '../core/sentences.ts';
+import { count, list } from '../core/sentences.ts';
 import { evidence, evidencePaths, objectionsOf } from '../services/publisher/report/objections.ts';
 
 /** `unknown` = it could not be checked; that is not a problem of the cluster. */
@@ -17,11 +19,12 @@ type Answers = ReadonlyMap<string, KubeAnswer>;
 
 const version = '/version';
 const nodes = '/api/v1/nodes?limit=500';
+const bgpApi = `/apis/${kinds.CUDNBgpConfig.apiVersion}`;
 const policy =
   '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/' +
   'egressip-mark-annotation-validation';
 
-export const checkedPaths: readonly string[] = [version, nodes, policy, ...evidencePaths];
+export const checkedPaths: readonly string[] = [version, nodes, bgpApi, policy, ...evidencePaths];
 
 /** `publisher` is the user of the installed release, '' before an installation. */
 export const clusterFindings = (
@@ -36,13 +39,18 @@ export const clusterFindings = (
   egressNodes(answers.get(nodes)),
 ];
 
-const ok = (check: string, detail: string): Finding => ({ check, state: 'ok', detail, advice: '' });
-const problem = (check: string, detail: string, advice: string): Finding => {
+export const ok = (check: string, detail: string): Finding => ({
+  check,
+  state: 'ok',
+  detail,
+  advice: '',
+});
+export const problem = (check: string, detail: string, advice: string): Finding => {
   return { check, state: 'problem', detail, advice };
 };
 
 /** The API server did not answer, or the caller may not read this. */
-const unread = (check: string, answer: KubeAnswer | undefined): Finding => {
+export const unread = (check: string, answer: KubeAnswer | undefined): Finding => {
   const advice = answer?.status === 403 ? 'ask a cluster administrator to run sluice check' : '';
   return { check, state: 'unknown', detail: answer?.message ?? 'not read', advice };
 };
@@ -68,11 +76,25 @@ function crd(answers: Answers): Finding {
     : problem(check, objection, install);
 }
 
+/** Only Sluice's own CRDs: those of frr-k8s appear after the first CUDNBgpConfig. */
+export function bgpFinding(answers: Answers): Finding {
+  const check = 'CRDs of BGP routing';
+  const answer = answers.get(bgpApi);
+  if (answer?.status !== 200 && answer?.status !== 404) return unread(check, answer);
+  const served = listOf(property(answer.body, 'resources')).map((one) => property(one, 'name'));
+  const needed = [kinds.CUDNBgpConfig.plural, kinds.CUDNBgpRouting.plural];
+  const missing = needed.filter((plural) => !served.includes(plural));
+  if (missing.length === 0) return ok(check, 'installed');
+  return problem(check, `not installed: ${list(missing)}`, 'apply the files in helm/sluice/crds');
+}
+
 function otherController(answers: Answers, nowMs: number): Finding {
   const check = 'other EgressIP controllers';
   const others = new Map([...answers].filter(([path]) => path !== evidence.crd));
-  const refused = evidencePaths.map((path) => others.get(path)).find((one) => one?.status === 403);
-  if (refused !== undefined) return unread(check, refused);
+  const failed = evidencePaths
+    .flatMap((path) => others.get(path) ?? [])
+    .find(({ status }) => status !== 200 && status !== 404);
+  if (failed !== undefined) return unread(check, failed);
   const found = objectionsOf(others, nowMs);
   if (found.length === 0) return ok(check, 'none');
   return problem(check, found.join('; '), 'switch it off before Sluice writes (docs/migration.md)');
@@ -103,4 +125,25 @@ function egressNodes(answer: KubeAnswer | undefined): Finding {
   if (able.length > 0) return ok(check, `${able.length} of ${count(all.length, 'node')}`);
   const detail = 'no node has the annotation k8s.ovn.org/host-cidrs';
   return problem(check, detail, 'check that ovnkube-node runs; Sluice needs OVN-Kubernetes');
+}
+
+/** `facts` are the latest events of the watcher. */
+export function probeFinding(facts: readonly Event[]): Finding {
+  const check = 'health ports';
+  const advice = 'check these nodes, and that the watcher may connect to them (docs/probes.md)';
+  if (facts.some((fact) => fact.kind === 'Synced' && fact.probing === 'off'))
+    return ok(check, 'probes are off: addresses leave a dead node only when it is NotReady');
+  const prober = facts.find((fact) => fact.kind === 'ProberObserved');
+  if (prober?.isolated === true) return problem(check, prober.because, advice);
+  const probed = facts.filter((fact) => fact.kind === 'ReachabilityObserved');
+  if (probed.length === 0)
+    return { check, state: 'unknown', detail: 'no EgressIP selects a Ready node yet', advice: '' };
+  const failing = probed.filter(({ reachable, suspect }) => !reachable || suspect === true);
+  if (failing.length > 0)
+    return problem(check, list(failing.map(({ name, because }) => `${name}: ${because}`)), advice);
+  const detail = `${count(probed.length, 'node')} probed, all reachable`;
+  const slow = probed.filter(({ hostSilent }) => hostSilent).map(({ name }) => name);
+  if (slow.length === 0) return ok(check, detail);
+  const faster = `for a faster failover, open the host port of ${list(slow)} (docs/probes.md)`;
+  return { check, state: 'ok', detail, advice: faster };
 }

@@ -2,16 +2,24 @@
 import { sleep } from '../../adapters/clock.ts';
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
-import { checkedPaths, clusterFindings, type Finding } from '../../analysis/check.ts';
-import { property, textOf } from '../../core/json.ts';
+import {
+  bgpFinding,
+  checkedPaths,
+  clusterFindings,
+  type Finding,
+  ok,
+} from '../../analysis/check.ts';
+import { textOf } from '../../core/json.ts';
+import { count } from '../../core/sentences.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { findRelease, labelOf, type Release } from '../shared/release.ts';
+import { findRelease, type Release, userOf } from '../shared/release.ts';
 import { table } from '../shared/table.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
 import { logFindings } from './log.ts';
+import { rightsFinding } from './rights.ts';
 
 /** Components need a moment after an installation. */
 const AGAIN_MS = 2_000;
@@ -27,7 +35,7 @@ export async function check(options: Options, terminal: Terminal): Promise<numbe
       const isFine = findings.every(({ state }) => state !== 'problem');
       if (isFine || terminal.signal.aborted || terminal.nowMs() >= untilMs) {
         if (options['output'] === 'json') writeJson(terminal, findings, 2);
-        else terminal.out(textOfFindings(findings));
+        else terminal.out(textOfFindings(findings, terminal));
         return isFine ? exit.fine : exit.notFine;
       }
       await sleep(AGAIN_MS, terminal.signal);
@@ -76,14 +84,12 @@ async function inCluster(
   const silent = [...answers.values()].find(({ status }) => status === 0);
   if (silent !== undefined)
     throw new Failure(exit.unavailable, `the Kubernetes API does not answer: ${silent.message}`);
-  return clusterFindings(answers, 'missing' in release ? '' : publisherOf(release), nowMs());
-}
-
-/** The user name of the publisher's ServiceAccount. */
-function publisherOf({ namespace, pods }: Release): string {
-  const pod = pods.find((one) => labelOf(one, 'component') === 'publisher');
-  const account = textOf(property(pod, 'spec', 'serviceAccountName'));
-  return account === '' ? '' : `system:serviceaccount:${namespace}:${account}`;
+  if ('missing' in release) return clusterFindings(answers, '', nowMs());
+  return [
+    ...clusterFindings(answers, userOf(release, 'publisher'), nowMs()),
+    ...(userOf(release, 'bgp') === '' ? [] : [bgpFinding(answers)]),
+    await rightsFinding(cluster, release, signal),
+  ];
 }
 
 async function inRelease(
@@ -91,11 +97,13 @@ async function inRelease(
   options: Options,
   terminal: Terminal,
 ): Promise<readonly Finding[]> {
-  const name = 'release';
+  // Before an installation there is no release. That is a problem only if the caller expects one.
+  const isExpected = Boolean(options['release']) || durationOf('--wait', options['wait']) > 0;
+  const state = isExpected ? 'problem' : 'unknown';
   const found: Finding =
     'missing' in release
-      ? { check: name, state: 'unknown', detail: release.missing, advice: '' }
-      : { check: name, state: 'ok', detail: `${release.name} in ${release.namespace}`, advice: '' };
+      ? { check: 'release', state, detail: release.missing, advice: '' }
+      : ok('release', `${release.name} in ${release.namespace}`);
   const hasServer = Boolean(options['server'] || terminal.env['NATS_URL']);
   if ('missing' in release && !hasServer) return [found];
   try {
@@ -106,13 +114,20 @@ async function inRelease(
   }
 }
 
-function textOfFindings(findings: readonly Finding[]): string {
+function textOfFindings(findings: readonly Finding[], { colours, columns }: Terminal): string {
   const rows = findings.map(({ check: what, state, detail, advice }) => [
     state === 'ok' ? 'ok' : state.toUpperCase(),
     what,
     advice === '' ? detail : `${detail}. To do: ${advice}`,
   ]);
-  const problems = findings.filter(({ state }) => state === 'problem').length;
-  const summary = problems === 0 ? 'No problem found.' : `${problems} of ${findings.length} checks`;
-  return `${table(undefined, rows)}${summary}${problems === 0 ? '' : ' found a problem.'}\n`;
+  const colour = (row: number) =>
+    colours && findings[row]?.state === 'problem' ? paint.red : undefined;
+  return `${table(undefined, rows, { width: columns, paint: colour })}${summaryOf(findings)}\n`;
+}
+
+function summaryOf(findings: readonly Finding[]): string {
+  const { problem = [], unknown = [] } = Object.groupBy(findings, ({ state }) => state);
+  if (problem.length > 0) return `${problem.length} of ${findings.length} checks found a problem.`;
+  if (unknown.length === 0) return 'No problem found.';
+  return `No problem found, but ${count(unknown.length, 'check')} could not be made.`;
 }

@@ -8,8 +8,9 @@ export const check = (terminal: Terminal): CommandSpec => ({
   summary: 'check what Sluice needs, before and after the installation',
   description:
     'Checks the version of Kubernetes, the CRD of EgressIP, other EgressIP controllers, the ' +
-    'admission policy for marks, nodes, and if Sluice is installed its event log, components, ' +
-    'versions, clocks and health ports. Changes nothing. Exit code 1 when a check finds a problem.',
+    'admission policy for marks, nodes, and if Sluice is installed its rights, event log, ' +
+    'components, versions, clocks and health ports. Changes nothing. ' +
+    'Exit code 1 when a check finds a problem.',
   operands: [],
   options: [
     {

@@ -1,5 +1,5 @@
 /** What the event log and the components tell about themselves. */
-import type { Finding } from '../../analysis/check.ts';
+import { type Finding, probeFinding } from '../../analysis/check.ts';
 import { version } from '../../adapters/version.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { count, list } from '../../core/sentences.ts';
@@ -21,12 +21,16 @@ export async function logFindings(
   const renewals = services.flatMap(({ copies, lease }) =>
     copies.length > 0 && lease !== undefined ? [lease.atMs] : [],
   );
+  // Without the watcher, the results of its probes are out of date.
+  const isWatched = all.some((one) => one.component === 'watcher' && one.copies.length > 0);
+  const isCurrent = streams.state === 'ok' && isWatched;
+  const facts = isCurrent ? await readLatest(log, ['watcher'], signal) : [];
   return [
     streams,
     ...all.map(componentFinding),
     versionFinding(all),
     clockFinding(Math.max(...renewals), nowMs()),
-    ...(streams.state === 'ok' ? [await probeFinding(log, signal)] : []),
+    ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
   ];
 }
 
@@ -83,19 +87,4 @@ function clockFinding(renewedMs: number, nowMs: number): Finding {
   const detail = `this machine and NATS are ${Math.round(apartMs / 1000)} s apart at most`;
   if (apartMs <= SKEW_MS) return { check, state: 'ok', detail, advice: '' };
   return { check, state: 'problem', detail, advice: 'synchronize the clocks (NTP)' };
-}
-
-async function probeFinding(log: NatsLog, signal: AbortSignal): Promise<Finding> {
-  const check = 'health ports';
-  const silent = new Map<string, string>();
-  let probed = 0;
-  for (const { event } of await readLatest(log, ['watcher'], signal)) {
-    if (event.kind !== 'ReachabilityObserved') continue;
-    probed += 1;
-    if (!event.reachable) silent.set(event.name, event.because);
-  }
-  if (silent.size === 0)
-    return { check, state: 'ok', detail: `${count(probed, 'node')} probed`, advice: '' };
-  const detail = list([...silent].map(([name, because]) => `${name}: ${because}`));
-  return { check, state: 'problem', detail, advice: 'docs/probes.md, "A node does not answer"' };
 }

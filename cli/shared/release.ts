@@ -22,6 +22,14 @@ const usual = 'sluice';
 export const labelOf = (pod: unknown, key: string): string =>
   textOf(property(pod, 'metadata', 'labels', `app.kubernetes.io/${key}`));
 
+/** The user name of a component's ServiceAccount; '' = the component has no pod. */
+export function userOf({ namespace, pods }: Release, component: string): string {
+  const pod = pods.find((one) => labelOf(one, 'component') === component);
+  if (pod === undefined) return '';
+  const account = textOf(property(pod, 'spec', 'serviceAccountName')) || 'default';
+  return `system:serviceaccount:${namespace}:${account}`;
+}
+
 /**
  * The one release that matches. Without a namespace, looks in that of the context and in `sluice`,
  * then in all. @throws Failure when there is none, there are several, or the pods cannot be listed.

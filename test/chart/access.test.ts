@@ -93,6 +93,7 @@ describe('with nothing but a kubeconfig', function () {
     const tested = await runPod(place, 'test', pod['spec'] as PodSpec);
     assert.deepEqual([tested.status, tested.err], [0, ''], tested.out);
     assert.match(tested.out, /^ok +publisher /m);
+    assert.match(tested.out, /^No problem found\.$/m);
   });
 
   it('needs the Role of the chart and no other right', async () => {
@@ -115,5 +116,19 @@ describe('with nothing but a kubeconfig', function () {
     });
     const after = await sluice('status', own);
     assert.match(after.out, /all 5 components running/, after.err);
+  });
+
+  it('does not call an installation complete that is not there', async () => {
+    const { status, out } = await sluice('check --release other');
+    assert.match(out, /^PROBLEM +release +no release other /m);
+    assert.equal(status, 1);
+  });
+
+  it('names a right that the publisher has lost', async () => {
+    const bindings = '/apis/rbac.authorization.k8s.io/v1/namespaces/openshift-frr-k8s/rolebindings';
+    await system.plane.api.delete(`${bindings}/sluice-publisher`);
+    const { status, out } = await sluice('check');
+    assert.match(out, /^PROBLEM +rights +the publisher may not create frrconfigurations\. /m);
+    assert.equal(status, 1);
   });
 });

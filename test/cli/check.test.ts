@@ -1,6 +1,6 @@
 /** `sluice check`: what it finds in a cluster, line by line. */
 import assert from 'node:assert/strict';
-import { clusterFindings } from '../../analysis/check.ts';
+import { bgpFinding, clusterFindings, probeFinding } from '../../analysis/check.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';
@@ -61,5 +61,23 @@ describe('sluice check', () => {
     const refused = answer(403, {}, 'forbidden');
     assert.equal(statesWith([crd, refused]), 'CRD of EgressIP: unknown');
     assert.equal(statesWith([manager, refused]), 'other EgressIP controllers: unknown');
+    assert.equal(statesWith([manager, answer(500, {})]), 'other EgressIP controllers: unknown');
+  });
+
+  it('names a CRD of BGP routing that is missing', () => {
+    const served = answer(200, { resources: [{ name: 'cudnbgpconfigs' }] });
+    const found = bgpFinding(new Map([['/apis/networking.openshift.io/v1alpha1', served]]));
+    assert.deepEqual([found.state, found.detail], ['problem', 'not installed: cudnbgproutings']);
+  });
+
+  it('calls the health ports fine only if nodes answer', () => {
+    const kind = 'ReachabilityObserved';
+    const probed = { kind, name: 'worker-1', uid: '1', reachable: true, because: '' } as const;
+    const isolated = { kind: 'ProberObserved', isolated: true, because: '' } as const;
+    assert.equal(probeFinding([probed]).state, 'ok');
+    assert.equal(probeFinding([]).state, 'unknown');
+    assert.equal(probeFinding([{ ...probed, reachable: false }]).state, 'problem');
+    assert.equal(probeFinding([probed, isolated]).state, 'problem');
+    assert.match(probeFinding([{ ...probed, hostSilent: true }]).advice, /host port of worker-1/);
   });
 });

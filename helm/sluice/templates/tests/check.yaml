@@ -18,6 +18,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
+  # To ask what the watcher and the publisher may do.
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
   - apiGroups: [apps]
     resources: [deployments]
     resourceNames: [ovnkube-control-plane]

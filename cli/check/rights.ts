@@ -1,0 +1,69 @@
+/** Asks the API server whether the watcher and the publisher may do their work. */
+import { type Finding, ok, problem, unread } from '../../analysis/check.ts';
+import { property } from '../../core/json.ts';
+import { type Kind, kinds } from '../../core/kinds.ts';
+import type { Cluster, KubeRequest } from '../../core/ports.ts';
+import { list } from '../../core/sentences.ts';
+import { type Release, userOf } from '../shared/release.ts';
+
+type Right = readonly [component: string, verb: string, kind: Kind, subresource?: string];
+
+/** The rights without which nothing works. */
+const egressRights: readonly Right[] = [
+  ['watcher', 'watch', kinds.Node],
+  ['watcher', 'watch', kinds.EgressIP],
+  ['publisher', 'patch', kinds.EgressIP],
+  ['publisher', 'patch', kinds.EgressIP, 'status'],
+  ['publisher', 'create', kinds.CloudPrivateIPConfig],
+  ['publisher', 'create', kinds.Event],
+];
+
+const bgpRights: readonly Right[] = [
+  ['watcher', 'watch', kinds.CUDNBgpRouting],
+  ['watcher', 'watch', kinds.BGPSessionState],
+  ['publisher', 'patch', kinds.CUDNBgpRouting, 'status'],
+  ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
+  ['publisher', 'create', kinds.FRRConfiguration],
+];
+
+export async function rightsFinding(
+  cluster: Cluster,
+  release: Release,
+  signal: AbortSignal,
+): Promise<Finding> {
+  const check = 'rights';
+  const absent = ['watcher', 'publisher'].find((one) => userOf(release, one) === '');
+  if (absent !== undefined)
+    return { check, state: 'unknown', detail: `the ${absent} has no pod`, advice: '' };
+  const rights = userOf(release, 'bgp') === '' ? egressRights : [...egressRights, ...bgpRights];
+  const answers = await Promise.all(
+    rights.map((right) => cluster.request(reviewOf(release, right), signal)),
+  );
+  const failed = answers.find(({ status }) => status !== 201);
+  if (failed !== undefined) return unread(check, failed);
+  const missing = rights
+    .filter((_, index) => property(answers[index]?.body, 'status', 'allowed') !== true)
+    .map(([component, verb, { plural }, subresource]) => {
+      return `the ${component} may not ${verb} ${plural}${subresource ? `/${subresource}` : ''}`;
+    });
+  if (missing.length === 0) return ok(check, 'the watcher may read, the publisher may write');
+  return problem(check, list(missing), 'run helm upgrade, which restores the roles and bindings');
+}
+
+/** A SubjectAccessReview is a question: the API server stores nothing. */
+function reviewOf(release: Release, [component, verb, kind, subresource]: Right): KubeRequest {
+  const { apiVersion, plural: resource, namespace } = kind;
+  const group = apiVersion.split('/').at(-2) ?? '';
+  const accounts = 'system:serviceaccounts';
+  const spec = {
+    user: userOf(release, component),
+    groups: ['system:authenticated', accounts, `${accounts}:${release.namespace}`],
+    resourceAttributes: { verb, group, resource, subresource, namespace },
+  };
+  return {
+    method: 'POST',
+    path: '/apis/authorization.k8s.io/v1/subjectaccessreviews',
+    contentType: 'application/json',
+    body: { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview', spec },
+  };
+}
