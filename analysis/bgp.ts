@@ -162,18 +162,18 @@ function peersOf(snapshot: Snapshot): Peers | undefined {
   return peers;
 }
 
-/** The reason of the condition that explains the phase, or that is False although it is Ready. */
-export function reasonOf({ phase, conditions }: ResourceStatus): string {
-  if (phase === '') return '';
+/** The condition that explains the phase, or that is False although it is Ready. */
+export function mainCondition({ phase, conditions }: ResourceStatus): Condition | undefined {
+  if (phase === '') return undefined;
   const blocked = conditions.find(
     ({ type, status }) => type === 'DeletionBlocked' && status === 'True',
   );
   const normal = conditions.filter((one) => !isProblemWhenTrue(one));
-  const found =
+  return (
     blocked ??
     normal.find(({ status }) => status === 'False') ??
-    (phase === 'Ready' ? undefined : normal.find(({ status }) => status === 'Unknown'));
-  return found?.reason ?? '';
+    (phase === 'Ready' ? undefined : normal.find(({ status }) => status === 'Unknown'))
+  );
 }
 
 // What a person can do about a condition: one sentence for each reason.

@@ -3,7 +3,7 @@ import {
   type ConfigView,
   configView,
   peerKey,
-  reasonOf,
+  mainCondition,
   type ResourceStatus,
   type RoutingView,
   routingViews,
@@ -33,7 +33,7 @@ export const hasSessionsDown = ({ config }: BgpReport): boolean =>
 
 /** `Configuring (Applying)`. */
 export function phaseText(status: ResourceStatus): string {
-  const reason = reasonOf(status);
+  const reason = mainCondition(status)?.reason ?? '';
   return `${status.phase || 'not decided yet'}${reason === '' ? '' : ` (${reason})`}`;
 }
 
@@ -63,22 +63,25 @@ export function bgpTables(
   return [sessions, networks].filter((text) => text !== '').join('\n');
 }
 
-/** Its state in one line, and all sessions. */
-export function configText(config: ConfigView, nowMs: number, screen: Screen): string {
-  const { localASN, livenessDetection } = config;
-  const head = `${configSummary(config, nowMs)}. ASN ${localASN}, ${livenessDetection}.`;
-  return `${head}\n${sessionTable(config, 'all', screen)}`;
+/** Its settings in one line, and all sessions. */
+export function configText(config: ConfigView, screen: Screen): string {
+  const { localASN, livenessDetection, deleting } = config;
+  const head = `ASN ${localASN}, ${livenessDetection}, ${sessionCount(config)}.`;
+  const deletion = deleting ? ' It is being deleted.' : '';
+  return `${head}${deletion}\n${sessionTable(config, 'all', screen)}`;
 }
 
 function configSummary(config: ConfigView, nowMs: number): string {
-  const { deleting, sinceMs, zones, sessionsReported } = config;
-  const lines = zones.flatMap(({ sessions }) => sessions);
-  const up = lines.filter(({ state }) => state === 'established').length;
-  const established = sessionsReported
-    ? `${up} of ${count(lines.length, 'session')} established`
-    : 'sessions not reported';
+  const { deleting, sinceMs } = config;
   const since = sinceMs === 0 ? '' : ` for ${age(nowMs - sinceMs)}`;
-  return `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}, ${established}`;
+  return `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}, ${sessionCount(config)}`;
+}
+
+function sessionCount({ zones, sessionsReported }: ConfigView): string {
+  if (!sessionsReported) return 'sessions not reported';
+  const all = zones.flatMap(({ sessions }) => sessions);
+  const up = all.filter(({ state }) => state === 'established').length;
+  return `${up} of ${count(all.length, 'session')} established`;
 }
 
 function sessionTable(config: ConfigView, rows: Rows, screen: Screen): string {

@@ -3,6 +3,7 @@ import {
   adviceOn,
   type ConfigView,
   configView,
+  mainCondition,
   type RoutingView,
   routingViews,
 } from '../../analysis/bgp.ts';
@@ -77,10 +78,12 @@ function textOf(
 ): string {
   const nowMs = terminal.nowMs();
   const since = view.sinceMs === 0 ? '' : ` for ${age(nowMs - view.sinceMs)}`;
-  const about = 'network' in view ? networkLine(view) : configText(view, nowMs, terminal);
+  const about = 'network' in view ? networkLine(view) : configText(view, terminal);
+  const message = mainCondition(view)?.message;
+  const because = message ? `: ${printable(message)}` : '';
   const advice = adviceFor(view);
   return [
-    `${kind}/${name} is ${phaseText(view)}${since}.\n${about}`,
+    `${kind}/${name} is ${phaseText(view)}${since}${because}.\n${about}`,
     conditionTable(view.conditions),
     advice.length === 0 ? '' : `What to do: ${advice.join(' ')}\n`,
     causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,

@@ -152,7 +152,7 @@ describe('sluice why cudnbgprouting/NAME', () => {
     made.rest();
     const { code, text } = await explain(made, 'cudnbgprouting/twin');
     assert.equal(code, 1);
-    assert.match(text, /^cudnbgprouting\/twin is Degraded \(DuplicateNetwork\) for 90s\.$/m);
+    assert.match(text, /^cudnbgprouting\/twin is Degraded \(DuplicateNetwork\) for 90s: network /m);
     assert.match(text, /cluster-udn-prod, in app1, owned by CUDNBgpRouting prod\.$/m);
     assert.match(text, /^CUDNCreated +False +DuplicateNetwork +network "prod" already belongs to/m);
     assert.match(text, /^What to do: Delete one of the two/m);

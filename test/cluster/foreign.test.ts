@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseYamlDocuments } from '../../adapters/yaml.ts';
 import { finish, start } from '../cli/process.ts';
-import { type ApiObject, pathOf } from '../controlplane/api.ts';
+import type { ApiObject } from '../controlplane/api.ts';
 import { applyCrds } from '../controlplane/crd.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { allowWrites, blockWrites, changeFreeze, untilAllowed } from './admission.ts';
 import { egressIPs, type Item, markKey } from './objects.ts';
 import { openSystem, type System } from './system.ts';
 
@@ -65,7 +65,7 @@ describe('the publisher', function () {
   it('reports a move that a change freeze denies, and makes it when the freeze ends', async () => {
     const from = system.nodeOf('web', '10.0.8.1');
     const to = from === 'a1' ? 'a2' : 'a1';
-    await freeze(system, true);
+    await blockWrites(system, changeFreeze);
     await system.label(from, { pool: null });
     const { note } = await system.untilEvent('web', 'WriteRefused');
     assert.match(
@@ -80,7 +80,7 @@ describe('the publisher', function () {
     assert.equal(why.code, 1);
     const moves = (): number => system.eventsOn('web', 'Moved').filter(isTo(to)).length;
     const before = moves();
-    await freeze(system, false);
+    await allowWrites(system);
     await system.until(
       'the move is made',
       () => system.assignments('web') === `10.0.8.1 on ${to}`,
@@ -121,58 +121,8 @@ const isTo =
   ({ note }: { readonly note: string }): boolean =>
     note.includes(` to ${node}: `);
 
-const apiVersion = 'admissionregistration.k8s.io/v1';
-
-/** Denies all changes of EgressIPs, or allows them again; resolves when the server complies. */
-async function freeze(system: System, isFrozen: boolean): Promise<void> {
-  const metadata = { name: 'freeze' };
-  const rule = {
-    apiGroups: ['k8s.ovn.org'],
-    apiVersions: ['*'],
-    operations: ['UPDATE'],
-    resources: ['egressips', 'egressips/status'],
-  };
-  const objects: readonly ApiObject[] = [
-    {
-      apiVersion,
-      kind: 'ValidatingAdmissionPolicy',
-      metadata,
-      spec: {
-        matchConstraints: { resourceRules: [rule] },
-        validations: [{ expression: 'false', message: 'change freeze until Monday' }],
-      },
-    },
-    {
-      apiVersion,
-      kind: 'ValidatingAdmissionPolicyBinding',
-      metadata,
-      spec: { policyName: metadata.name, validationActions: ['Deny'] },
-    },
-  ];
-  for (const object of objects)
-    if (isFrozen) await system.api.apply(object);
-    else await system.api.delete(pathOf(object));
-  const patch = { metadata: { labels: { frozen: String(isFrozen) } } };
-  await untilAllowed(system, 'web', patch, !isFrozen);
-}
-
 /** Applies the chart's policy with this user instead of the publisher's. */
 async function applyPolicy(system: System, user: string): Promise<void> {
   const text = readFileSync(policyFile, 'utf8').replaceAll(publisher, user);
   for (const { value } of parseYamlDocuments(text)) await system.api.apply(value as ApiObject);
-}
-
-/** Waits until the server has compiled a policy, and allows or denies this patch. */
-async function untilAllowed(
-  { api }: System,
-  name: string,
-  patch: object,
-  isAllowed: boolean,
-): Promise<void> {
-  const path = `${egressIPs}/${name}?dryRun=All`;
-  const what = `changes of ${name} are ${isAllowed ? 'allowed' : 'denied'}`;
-  await eventually(what, { withinMs: 60_000, everyMs: 50 }, async () => {
-    const { status } = await api.call('PATCH', path, patch, 'application/merge-patch+json');
-    return status < 400 === isAllowed;
-  });
 }

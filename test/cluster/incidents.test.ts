@@ -1,6 +1,13 @@
 /** What happens to people on call: for each incident, one command that names its cause. */
+import { type Aws, openAws } from '../aws/open.ts';
+import { topology } from '../aws/region.ts';
 import { finish, start } from '../cli/process.ts';
+import type { ApiObject } from '../controlplane/api.ts';
 import { eventually } from '../controlplane/wait.ts';
+import { configOf } from '../demo/bgp-objects.ts';
+import { nameCluster, startSample } from '../sample.ts';
+import { allowWrites, blockWrites, changeFreeze, deadWebhook } from './admission.ts';
+import { type BgpSystem, openBgpSystem } from './bgp-system.ts';
 import { egressIPs, nodes } from './objects.ts';
 import { openSystem, type System } from './system.ts';
 
@@ -70,6 +77,25 @@ const incidents: readonly Incident[] = [
     cause: /other keeps changing/,
   },
   {
+    what: 'a policy denies all writes',
+    act: (system) => blockMove(system, changeFreeze),
+    command: 'why 10.0.40.1',
+    cause: /^10\.0\.40\.1 of web should be on two, is still on one: .*change freeze until Monday/,
+  },
+  {
+    what: 'a webhook is down',
+    act: (system) => blockMove(system, deadWebhook),
+    command: 'why 10.0.40.1',
+    cause:
+      /^10\.0\.40\.1 of web should be on two, is still on one: .*webhook "audit\.example\.com"/,
+  },
+  {
+    what: 'all components are killed',
+    act: (system) => system.services.kill(),
+    command: 'status',
+    cause: /^WARNING +.*publisher.* down since /m,
+  },
+  {
     what: 'the watcher is frozen',
     act: async (system) => system.services.service('watcher').freeze(),
     command: 'status',
@@ -82,6 +108,22 @@ const incidents: readonly Incident[] = [
     cause: /does not answer|no answer/,
   },
 ];
+
+async function blockMove(system: System, blocker: readonly ApiObject[]): Promise<void> {
+  await blockWrites(system, blocker);
+  await system.setReady('one', false);
+}
+
+/** Waits until the command prints the cause. */
+async function untilNamed(NATS_URL: string, command: string, cause: RegExp): Promise<void> {
+  let printed = '';
+  const detail = (): string => `\n${printed}`;
+  await eventually(`${command} names it`, { withinMs: 45_000, detail }, async () => {
+    const { out, err } = await finish(start(command.split(' '), { NATS_URL }));
+    printed = out + err;
+    return cause.test(printed);
+  });
+}
 
 describe('one command names the cause when', function () {
   this.timeout(120_000);
@@ -98,20 +140,75 @@ describe('one command names the cause when', function () {
   });
   afterEach(async () => {
     system.plane.nats.thaw();
-    system.services.service('watcher').thaw();
+    const watcher = system.services.service('watcher');
+    if (watcher.pid === 0) await system.services.restart();
+    else watcher.thaw();
+    await allowWrites(system);
     await system.clear();
   });
 
   for (const { what, act, command, cause } of incidents)
     it(what, async () => {
       await act(system);
-      let said = '';
-      const detail = (): string => `\n${said}`;
-      await eventually(`${command} names it`, { withinMs: 30_000, detail }, async () => {
-        const env = { NATS_URL: system.plane.natsUrl };
-        const { out, err } = await finish(start(command.split(' '), env));
-        said = out + err;
-        return cause.test(said);
-      });
+      await untilNamed(system.plane.natsUrl, command, cause);
     });
+});
+
+describe('on AWS, one command names the cause when', function () {
+  this.timeout(120_000);
+  let aws: Aws;
+  let system: BgpSystem;
+  let serverID = '';
+
+  const configure = (region: string, id: string, label = 'bgp_router'): Promise<unknown> =>
+    system.create(
+      configOf({
+        routerNodeSelector: { [label]: 'true' },
+        bgp: { localASN: 65_001 },
+        aws: { region, routeServerIDs: [id] },
+      }),
+    );
+  const whyNames = (cause: RegExp): Promise<void> =>
+    untilNamed(system.plane.natsUrl, 'why cudnbgpconfig/cluster', cause);
+
+  before(async () => {
+    aws = await openAws({ options: { pendingMs: 0, invariants: [] } });
+    const { server, nodes: machines } = topology(aws.cloud.region('us-east-1'), { nodes: 4 });
+    serverID = server.id;
+    system = await openBgpSystem({ nodes: false, awsEnv: aws.env });
+    await nameCluster(system.api);
+    await startSample(system.api, { machines });
+    for (const name of ['worker-1', 'worker-2', 'worker-3']) {
+      await system.api.patch(`${nodes}/${name}`, { metadata: { labels: { bgp_router: 'true' } } });
+      await system.frr.pod(name);
+    }
+  });
+
+  after(async () => {
+    await system?.stop();
+    await aws?.close();
+  });
+
+  it('the region is wrong', async () => {
+    await configure('us-west-2', serverID);
+    await whyNames(/^.*not found in us-west-2: rs-/);
+  });
+
+  it('the ID of the Route Server is wrong', async () => {
+    await configure('us-east-1', 'rs-0123456789abcdef0');
+    await whyNames(/^.*not found in us-east-1: rs-0123456789abcdef0/);
+  });
+
+  it('the selector of the routers has a typo', async () => {
+    await configure('us-east-1', serverID);
+    await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
+    await configure('us-east-1', serverID, 'bgp-router');
+    await whyNames(/^.*no node has bgp-router=true/);
+  });
+
+  it('a router has no InternalIP', async () => {
+    await configure('us-east-1', serverID);
+    await system.api.patch(`${nodes}/worker-1/status`, { status: { addresses: [] } });
+    await whyNames(/^.*worker-1 has no InternalIP/);
+  });
 });
