@@ -9,7 +9,7 @@ PAGE := cli/ui/gen/page.js
 
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
-	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE
+	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
@@ -60,7 +60,7 @@ chaos: proto ## kills, freezes, restores and corrupts real servers: ROUNDS=200 S
 attack: proto ## hostile objects and stolen logins, with the chart's permissions
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/attack/attack.test.ts
 
-bench: proto ## measures the speed with many objects; writes .bench/latest.json
+bench: proto ## measures the speed with many objects; writes .bench/latest.json; one part: PART=egress
 	@$(NODE) --min-semi-space-size=8 --max-semi-space-size=8 test/bench/run.ts
 
 idle: proto ## memory and CPU of the idle components; SECONDS=30

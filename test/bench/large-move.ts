@@ -2,15 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { egressIPObject, egressIPs } from '../cluster/objects.ts';
 import { openSystem, type System } from '../cluster/system.ts';
+import { each, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 const ADDRESSES = 5_000;
-const NODES = 100;
 const ROUNDS = 3;
-/** As many as the publisher has in flight. */
-const IN_FLIGHT = 16;
 
-const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 const names = range(ADDRESSES).map((index) => `egress-${String(index).padStart(5, '0')}`);
 const pool = { pool: 'a' };
 
@@ -19,10 +16,10 @@ interface Move {
   readonly lastMs: number;
 }
 
-export async function benchLargeMove(): Promise<readonly Row[]> {
+export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
   const system = await openSystem();
   try {
-    for (const index of range(NODES)) await system.node(`worker-${index}`);
+    for (const index of range(nodes)) await system.node(`worker-${index}`);
     await system.label('worker-0', pool);
     await each(names, async (name, index) => {
       const address = `10.0.${10 + (index >> 8)}.${index & 255}`;
@@ -30,13 +27,13 @@ export async function benchLargeMove(): Promise<readonly Row[]> {
     });
     const moves: Move[] = [];
     for (const _ of range(ROUNDS)) {
-      await gather(system);
+      await gather(system, nodes);
       moves.push(await loseNode(system));
     }
     const limitMs = await apiServerMs(system);
     const median = (of: (move: Move) => number): number =>
       moves.map(of).toSorted((a, b) => a - b)[ROUNDS >> 1] ?? Infinity;
-    const name = `${ADDRESSES} addresses leave a node`;
+    const name = `${ADDRESSES} addresses leave 1 of ${nodes} nodes`;
     const times = median(({ lastMs }) => lastMs) / limitMs;
     return [
       { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 100 },
@@ -49,9 +46,9 @@ export async function benchLargeMove(): Promise<readonly Row[]> {
 }
 
 /** Moves all addresses to worker-0, then offers the other nodes. */
-async function gather(system: System): Promise<void> {
+async function gather(system: System, nodes: number): Promise<void> {
   await system.label('worker-0', pool);
-  const others = range(NODES).slice(1);
+  const others = range(nodes).slice(1);
   await each(others, (index) => system.label(`worker-${index}`, { pool: null }));
   const isGathered = (): boolean => names.every((name) => hostOf(system, name) === 'worker-0');
   await system.until('all addresses are on worker-0', isGathered, 120_000);
@@ -91,12 +88,3 @@ async function apiServerMs(system: System): Promise<number> {
 
 const hostOf = (system: System, name: string): string =>
   system.egressIPs.objects.get(name)?.status?.items?.[0]?.node ?? '';
-
-async function each<T>(items: readonly T[], act: (item: T, index: number) => Promise<void>) {
-  const queue = items.entries();
-  await Promise.all(
-    range(IN_FLIGHT).map(async () => {
-      for (const [index, item] of queue) await act(item, index);
-    }),
-  );
-}

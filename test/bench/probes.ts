@@ -63,7 +63,7 @@ async function measure(prober: Prober, ports: Ports): Promise<readonly Row[]> {
   ];
 }
 
-async function startAgents(): Promise<{ child: ChildProcess; port: number }> {
+export async function startAgents(): Promise<{ child: ChildProcess; port: number }> {
   const script = new URL('health-agents.ts', import.meta.url).pathname;
   const child = spawn(process.execPath, [script], { stdio: ['pipe', 'pipe', 'inherit'] });
   const [line] = (await once(child.stdout, 'data')) as [Buffer];

@@ -2,22 +2,15 @@
  * `make idle`: the memory (RSS) and CPU time of the installed services while nothing changes,
  * measured for SECONDS=30.
  */
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bundle, openInstalled } from '../chart/installed.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { assignable } from '../cluster/objects.ts';
 import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { costOf } from './measure.ts';
 
 const seconds = Number(process.env['SECONDS'] || 30);
 const MANY = 20;
-/** Linux counts CPU time in hundredths of a second. */
-const TICKS = 100;
-
-interface Cost {
-  readonly memoryMb: number;
-  readonly cpuTicks: number;
-}
 
 const programs = temporaryFolder();
 await bundle(programs);
@@ -51,20 +44,10 @@ async function measure(): Promise<string[]> {
   const before = processes.map(([, { child }]) => costOf(child.pid));
   await sleep(seconds * 1000);
   return processes.map(([name, { child }], index) => {
-    const { memoryMb, cpuTicks } = costOf(child.pid);
-    const spent = (cpuTicks - (before[index]?.cpuTicks ?? 0)) / TICKS / seconds;
-    return row(name, memoryMb.toFixed(0), (spent * 1000).toFixed(1));
+    const { memoryMb, cpuMs } = costOf(child.pid);
+    const spent = (cpuMs - (before[index]?.cpuMs ?? 0)) / seconds;
+    return row(name, memoryMb.toFixed(0), spent.toFixed(1));
   });
-}
-
-function costOf(pid: number): Cost {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const kb = Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0);
-  // Field 14 and 15; the name of the program, in brackets, may hold spaces.
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    .replace(/^.*\) /, '')
-    .split(' ');
-  return { memoryMb: kb / 1000, cpuTicks: Number(fields[11]) + Number(fields[12]) };
 }
 
 function row(...cells: string[]): string {

@@ -1,6 +1,6 @@
 /**
  * `make bench`: measures, prints a table, leaves `.bench/latest.json`; exit 1 when a limit is
- * missed.
+ * missed. PART= only the parts whose name begins so.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { benchAssigner } from './assigner.ts';
@@ -11,19 +11,34 @@ import { benchLargeMove } from './large-move.ts';
 import { benchProbes } from './probes.ts';
 import { isMissed, type Row } from './row.ts';
 import { benchUi } from './ui.ts';
+import { benchWatcher } from './watcher.ts';
 
-// The assigner first: the peak of memory is the process'.
-const rows = [
-  ...(await benchAssigner()),
-  ...(await benchProbes()),
-  ...(await benchAws()),
-  ...(await benchBrokenWrites()),
-  ...(await benchUi()),
-  ...(await benchLargeMove()),
-  ...(await benchEgress()),
-];
+// The assigner is first, because its peak of memory is that of this process.
+const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
+  assigner: benchAssigner,
+  probes: benchProbes,
+  watcher: benchWatcher,
+  aws: benchAws,
+  writes: benchBrokenWrites,
+  ui: benchUi,
+  'move-500': () => benchLargeMove(500),
+  'move-2000': () => benchLargeMove(2_000),
+  egress: benchEgress,
+};
+
+const { PART = '' } = process.env;
+const chosen = Object.entries(parts).filter(([name]) => name.startsWith(PART));
+if (chosen.length === 0) {
+  console.error(`unknown PART "${PART}"; use one of ${Object.keys(parts).join(', ')}`);
+  process.exit(2);
+}
 console.log(['FIGURE', 'VALUE', 'UNIT', 'LIMIT'].map(cell).join(''));
-for (const row of rows) console.log(line(row));
+const rows: Row[] = [];
+for (const [, measure] of chosen) {
+  const measured = await measure();
+  for (const row of measured) console.log(line(row));
+  rows.push(...measured);
+}
 mkdirSync('.bench', { recursive: true });
 const json = rows.map(({ name, value, unit, limit, least }) => ({
   name,
@@ -45,5 +60,5 @@ function line(row: Row): string {
 }
 
 function cell(text: string, index: number): string {
-  return text.padEnd([56, 10, 10, 12][index] ?? 0);
+  return text.padEnd([64, 10, 10, 12][index] ?? 0);
 }
