@@ -27,8 +27,7 @@ export const probeEffects: Readonly<Record<Kind, (state: Simulation, draw: Draw)
       [draw.between(0, MOMENT_MS), {}],
       [draw.between(1_000, 8_000), { path: 'agent' }],
     ]),
-  'node away for a moment': (state, draw) =>
-    interrupt(state, draw, [[draw.between(100, MOMENT_MS), {}]]),
+  'node away for a moment': flap,
   'host path blocked': (state, draw) =>
     interrupt(state, draw, [[draw.between(10, 300) * 1_000, { path: 'host' }]]),
 };
@@ -36,6 +35,19 @@ export const probeEffects: Readonly<Record<Kind, (state: Simulation, draw: Draw)
 function cutOff({ ports, scheduler }: Simulation, ms: number): string {
   ports.cutOff = { from: scheduler.nowMs, to: scheduler.nowMs + ms };
   return `${ms} ms`;
+}
+
+/** The link of a node goes down for a moment, up to ten times. */
+function flap({ ports, scheduler }: Simulation, draw: Draw): string {
+  const downMs = draw.between(100, MOMENT_MS);
+  const node = draw.one(nodeNames);
+  const periodMs = downMs + draw.between(500, 3_000);
+  const outages = Array.from({ length: draw.between(1, 10) }, (_, index) => {
+    const from = scheduler.nowMs + index * periodMs;
+    return { from, to: from + downMs };
+  });
+  const what = `${node} ${outages.length} times for ${downMs} of ${periodMs} ms`;
+  return ports.interrupt(node, outages) ? what : '';
 }
 
 /** All begin now. */
