@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import {
   copyFileSync,
   cpSync,
+  linkSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -92,7 +93,9 @@ function packProgram(platform: Platform, bundle: string): void {
   mkdirSync(folder);
   const windows = platform.name.startsWith('windows');
   buildProgram(platform, bundle, join(folder, windows ? 'sluice.exe' : 'sluice'));
-  if (!windows) symlinkSync('sluice', join(folder, 'kubectl-sluice'));
+  // On Windows, only administrators may unpack a symbolic link.
+  if (windows) linkSync(join(folder, 'sluice.exe'), join(folder, 'kubectl-sluice.exe'));
+  else symlinkSync('sluice', join(folder, 'kubectl-sluice'));
   pack(folder, `sluice-${version}-${platform.name}.tar.gz`);
   rmSync(folder, { recursive: true });
 }
