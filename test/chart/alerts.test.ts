@@ -204,7 +204,7 @@ describe('the dashboard', function () {
 
   it('asks Prometheus only what it understands', async function () {
     const promtool = toolAtHand('promtool');
-    if (promtool === undefined) return this.skip();
+    if (promtool === undefined) return lacks(this, 'promtool is not built (`make tools`)');
     const { panels, annotations } = JSON.parse(await dashboard(''));
     const queries = panels.flatMap(({ targets }: { targets: { expr: string }[] }) => targets);
     const rules = [...queries, ...annotations.list].map(({ expr }: { expr: string }, index) => ({

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
 import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
 import { repository } from '../controlplane/go-module.ts';
-import { findTools } from '../controlplane/tools.ts';
+import { findTools, lacks } from '../controlplane/tools.ts';
 import { type Helm, helm3, run } from './helm.ts';
 
 const page = readFileSync(join(repository, 'docs', 'gitops.md'), 'utf8');
@@ -51,10 +51,7 @@ describe('docs/gitops.md', function () {
         const call = `print(health(${lua(object)}).status)`;
         const script = `local function health(obj) ${check} end ${call}`;
         const { error, stdout, stderr } = spawnSync('lua5.4', ['-e', script], { encoding: 'utf8' });
-        if (error !== undefined) {
-          console.log('    lua5.4 is not installed');
-          return this.skip();
-        }
+        if (error !== undefined) return lacks(this, 'lua5.4 is not installed');
         assert.equal(stdout.trim(), expected, stderr);
       });
   });

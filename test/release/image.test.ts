@@ -13,6 +13,7 @@ import { assignable } from '../cluster/objects.ts';
 import { repository } from '../controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
 import { projectPath } from '../controlplane/services.ts';
+import { lacks } from '../controlplane/tools.ts';
 import { baseImage, obstacle } from './base-image.ts';
 import { newContainer, podman, sizeOf } from './containers.ts';
 
@@ -25,9 +26,7 @@ describe('the image', function () {
 
   before(function () {
     const why = obstacle();
-    if (why === undefined) return;
-    console.log(`    the image is not tested: ${why}`);
-    this.skip();
+    if (why !== undefined) lacks(this, why);
   });
 
   after(async () => {

@@ -1,15 +1,18 @@
 /** Tests in a real browser: Chromium, driven by playwright-core. */
 import { existsSync } from 'node:fs';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import { lacks } from '../controlplane/tools.ts';
 
 const paths = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 
 export const hasBrowser = (): boolean => paths.some(existsSync);
 
-/** Where there is no browser, the tests count as skipped, and the title says why. */
 export function describeInBrowser(title: string, tests: () => void): void {
   if (hasBrowser()) describe(title, tests);
-  else describe.skip(`${title}: left out, Chromium is not installed`, tests);
+  else
+    it(title, function () {
+      lacks(this, 'Chromium is not installed');
+    });
 }
 
 export async function openBrowser(): Promise<Browser> {
