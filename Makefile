@@ -66,7 +66,7 @@ bench: proto ## measures the speed with many objects; writes .bench/latest.json;
 idle: proto ## memory and CPU of the idle components; SECONDS=30
 	@$(NODE) test/bench/rest.ts
 
-pictures: proto ## screenshots of `sluice ui` for the README, with a simulated cluster; needs Chromium
+pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
 	@$(NODE) test/ui/pictures.ts
 
 chart: proto ## generates the chart's values.schema.json and README.md, and the OLM bundle

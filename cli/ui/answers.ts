@@ -85,9 +85,9 @@ function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
     }
     spans.push({
       fromMs: Math.round(endMs - lengthMs),
-      unassigned: Math.max(0, ...own.map(({ unassigned }) => unassigned)),
-      nodesDown: Math.max(0, ...own.map(({ nodesDown }) => nodesDown)),
-      sessionsDown: Math.max(0, ...own.map(({ sessionsDown }) => sessionsDown)),
+      unassigned: own.reduce((most, { unassigned }) => Math.max(most, unassigned), 0),
+      nodesDown: own.reduce((most, { nodesDown }) => Math.max(most, nodesDown), 0),
+      sessionsDown: own.reduce((most, { sessionsDown }) => Math.max(most, sessionsDown), 0),
       moves: own.reduce((sum, { moves }) => sum + moves, 0),
     });
   }

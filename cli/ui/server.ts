@@ -87,6 +87,7 @@ function stream(
   const closed = new AbortController();
   const stop = fromMs === undefined ? live.listen(tell) : () => closed.abort();
   const end = (): void => {
+    signal.removeEventListener('abort', end);
     clearInterval(heartbeat);
     stop();
     response.end();
@@ -94,7 +95,8 @@ function stream(
   response.on('close', end);
   signal.addEventListener('abort', end, { once: true });
   if (fromMs === undefined) return;
-  void play(replay(live, fromMs, speed, AbortSignal.any([signal, closed.signal])), tell, response);
+  const updates = replay(live, fromMs, speed, AbortSignal.any([signal, closed.signal]));
+  play(updates, tell, response).catch((error: unknown) => fail(response, error));
 }
 
 /** At the end it says so: the page continues with the present. */

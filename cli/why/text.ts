@@ -35,12 +35,13 @@ export function textOf(answer: Answer, all: boolean, nowMs: number): string {
  * `203.0.113.10 of prod-web has no node since 10:14:20 (12s): worker-5 lost label tier=production.
  * Now no node matches tier=production.`
  */
-function headOf(answer: Answer, nowMs: number): string {
+function headOf(answer: Answer, nowMs: number, withAge = true): string {
   const { address, egressIP, state, because, assignment, status, causes } = answer;
   const { actual } = status;
   const unwritten = isWritten(status) ? '' : unwrittenReason(status, nowMs);
   const atMs = assignment?.stored.atMs;
-  const since = atMs === undefined ? '' : ` since ${moment(atMs, nowMs)} (${age(nowMs - atMs)})`;
+  const ago = withAge && atMs !== undefined ? ` (${age(nowMs - atMs)})` : '';
+  const since = atMs === undefined ? '' : ` since ${moment(atMs, nowMs)}${ago}`;
   if (state.kind !== 'placed') {
     const still = unwritten === '' ? '' : ` Its status still has ${actual}: ${unwritten}.`;
     const trigger = triggerOf(causes, assignment?.previous ?? '');
@@ -150,12 +151,14 @@ export function causesTable(causes: readonly Link[], nowMs: number): string {
   return table(undefined, rows);
 }
 
-/** The same for programs. */
-export function recordOf(answer: Answer): object {
+/** The same for programs. `summary` has no age, because a page shows it for a long time. */
+export function recordOf(answer: Answer, nowMs: number): object {
   const { egressIP, address, state, status, description, because, assignment, soon } = answer;
   return {
     egressIP,
     address,
+    summary: headOf(answer, nowMs, false),
+    advice: adviceText(answer).trim(),
     node: state.kind === 'placed' ? state.placement.node : '',
     statusNode: status.actual,
     ...(!isWritten(status) && { failure: status.failure }),

@@ -47,7 +47,8 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     answers.push(...(await answersTo(log, snapshot, { egressIP, addresses: shown }, terminal)));
     if (isLong) terminal.err(moreText(egressIP, addresses.length - shown.length));
   }
-  if (ask.output === 'json') writeJson(terminal, answers.map(recordOf), 2);
+  const record = (answer: Answer): object => recordOf(answer, terminal.nowMs());
+  if (ask.output === 'json') writeJson(terminal, answers.map(record), 2);
   else terminal.out(textsOf(answers, questions, ask.all, terminal.nowMs()));
   return areFine ? exit.fine : exit.notFine;
 }

@@ -88,16 +88,16 @@ describeInBrowser('the page of sluice ui', function () {
     const troubles = page.getByLabel('Needs attention');
     await troubles.getByRole('button', { name: /needs another node/ }).click();
     const [answer] = (await cli('why', 'partners', '10.0.30.13')) as readonly {
-      readonly because: string;
-      readonly wouldBePlacedIf: readonly string[];
+      readonly summary: string;
+      readonly advice: string;
     }[];
     const details = page.locator('.details');
     await details
-      .getByText(answer?.because ?? 'no answer')
+      .getByText(answer?.summary || 'no answer')
       .first()
       .waitFor();
     await details
-      .getByText(answer?.wouldBePlacedIf[0] ?? 'no advice')
+      .getByText(answer?.advice || 'no advice')
       .first()
       .waitFor();
     await page.keyboard.press('Escape');
@@ -112,6 +112,8 @@ describeInBrowser('the page of sluice ui', function () {
       const place = to === '' ? page.locator('.troubles') : card;
       await place.getByText(address, { exact: true }).waitFor();
     }
+    await page.getByText('2 BGP sessions close; none is left in us-east-1a').waitFor();
+    assert.equal(await page.getByText('would close').count(), 2);
     await page.getByRole('button', { name: 'End the plan' }).click();
     assert.equal(await page.locator('.planned').count(), 0);
   });

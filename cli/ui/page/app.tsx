@@ -72,7 +72,7 @@ export function App() {
       <main id="map">
         <Troubles model={shown} planned={planned} go={go} />
         <ClusterMap model={shown} place={place} go={go} />
-        <Routing routing={shown.routing} go={go} />
+        <Routing routing={shown.routing} plan={planned ? plan.answer : undefined} go={go} />
       </main>
       <Details model={shown} place={place} go={go} />
       <Timeline model={model} place={place} go={go} />

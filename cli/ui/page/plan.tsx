@@ -14,6 +14,11 @@ export interface PlanAnswer {
     readonly what: 'moves' | 'placed' | 'released' | 'unassigned' | 'refused';
     readonly because: string;
   }[];
+  /** Absent where BGP routing is not used. */
+  readonly routing?: {
+    readonly sessions: readonly { readonly node: string; readonly neighbor: string }[];
+    readonly cutOff: readonly string[];
+  };
 }
 
 /** The cluster as it would be then. */
@@ -64,7 +69,7 @@ export function PlanBanner({ plan: { answer, error }, place, go }: Props) {
   );
 }
 
-function resultOf({ addresses }: PlanAnswer): string {
+function resultOf({ addresses, routing }: PlanAnswer): string {
   const number = (...what: readonly string[]): number =>
     addresses.filter((one) => what.includes(one.what)).length;
   const [moving, placed, nowhere] = [number('moves'), number('placed'), number('unassigned')];
@@ -73,5 +78,9 @@ function resultOf({ addresses }: PlanAnswer): string {
     placed > 0 && `${count(placed, 'address gets a node', 'addresses get a node')}`,
     nowhere > 0 && `${count(nowhere, 'address has', 'addresses have')} no node then`,
   ].filter((part) => part !== false);
-  return parts.length === 0 ? 'No address moves.' : `${parts.join(', ')}.`;
+  const moves = parts.length === 0 ? 'No address moves.' : `${parts.join(', ')}.`;
+  if (routing === undefined || routing.sessions.length === 0) return moves;
+  const closed = count(routing.sessions.length, 'BGP session closes', 'BGP sessions close');
+  const left = routing.cutOff.length === 0 ? '' : `; none is left in ${routing.cutOff.join(', ')}`;
+  return `${moves} ${closed}${left}.`;
 }

@@ -1,13 +1,21 @@
 /** BGP: the routers of each zone with their sessions, and the networks that are advertised. */
-import type { Go } from './data/place.ts';
 import type { BgpReport } from '../wire.ts';
+import type { Go } from './data/place.ts';
+import type { PlanAnswer } from './plan.tsx';
 
 type Config = NonNullable<BgpReport['config']>;
 type Session = Config['zones'][number]['sessions'][number];
 
-export function Routing({ routing, go }: { readonly routing: BgpReport | null; readonly go: Go }) {
+interface Props {
+  readonly routing: BgpReport | null;
+  readonly plan: PlanAnswer | undefined;
+  readonly go: Go;
+}
+
+export function Routing({ routing, plan, go }: Props) {
   if (routing === null) return null;
   const { config, routings } = routing;
+  const closing = new Set(plan?.routing?.sessions.map((one) => `${one.node} ${one.neighbor}`));
   return (
     <section class="routing" aria-labelledby="routing">
       <div class="bar">
@@ -28,9 +36,10 @@ export function Routing({ routing, go }: { readonly routing: BgpReport | null; r
               {zone} <span class="who">to ASN {asnsOf(sessions)}</span>
             </h3>
             <ul class="sessions">
-              {sessions.map((one) => (
-                <SessionRow key={`${one.node} ${one.address}`} session={one} go={go} />
-              ))}
+              {sessions.map((one) => {
+                const key = `${one.node} ${one.address}`;
+                return <SessionRow key={key} session={one} closes={closing.has(key)} go={go} />;
+              })}
             </ul>
           </section>
         ))}
@@ -57,9 +66,17 @@ export function Routing({ routing, go }: { readonly routing: BgpReport | null; r
 const asnsOf = (sessions: readonly Session[]): string =>
   [...new Set(sessions.map(({ remoteASN }) => remoteASN))].join(', ');
 
-function SessionRow({ session, go }: { readonly session: Session; readonly go: Go }) {
+interface SessionProps {
+  readonly session: Session;
+  /** The plan would close it. */
+  readonly closes: boolean;
+  readonly go: Go;
+}
+
+function SessionRow({ session, closes, go }: SessionProps) {
   const { node, address, state, bgp } = session;
-  const isUp = state === 'established';
+  const isUp = state === 'established' && !closes;
+  const trouble = state === 'down' ? bgp : state;
   return (
     <li class={isUp ? '' : 'bad'}>
       {node === '' ? (
@@ -70,7 +87,7 @@ function SessionRow({ session, go }: { readonly session: Session; readonly go: G
         </button>
       )}{' '}
       <span aria-hidden="true">{isUp ? '━━' : '╍ ╍'}</span> <span class="ip">{address}</span>{' '}
-      {isUp ? 'established' : <b>▲ {state === 'down' ? bgp : state}</b>}
+      {isUp ? 'established' : <b>▲ {closes ? 'would close' : trouble}</b>}
     </li>
   );
 }

@@ -74,7 +74,7 @@ export function Timeline({ model, place, go }: Props) {
         </p>
         <div class="times" aria-hidden="true">
           {[0, 0.25, 0.5, 0.75, 1].map((part) => (
-            <span>{clockOf(fromMs + part * lengthMs).slice(0, 5)}</span>
+            <span>{tickOf(fromMs + part * lengthMs, lengthMs)}</span>
           ))}
         </div>
       </div>
@@ -175,3 +175,9 @@ const Band = pure(({ spans = [] }: { readonly spans?: readonly Span[] | undefine
     </svg>
   );
 });
+
+/** The label of a time on the axis: the day on a long timeline, the second on a short one. */
+function tickOf(atMs: number, lengthMs: number): string {
+  if (lengthMs > 1_440 * MINUTE_MS) return new Date(atMs).toISOString().slice(5, 10);
+  return lengthMs < 60 * MINUTE_MS ? clockOf(atMs) : clockOf(atMs).slice(0, 5);
+}

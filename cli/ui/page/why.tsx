@@ -21,18 +21,11 @@ export interface CauseRow {
 
 /** As `sluice why -o json` prints it. */
 interface WhyAnswer {
-  readonly egressIP?: string;
-  readonly node?: string;
-  readonly statusNode?: string;
-  readonly since?: string;
-  readonly previous?: string;
-  readonly state?: string;
-  readonly because?: string;
-  readonly nodes?: readonly NodeRow[];
-  readonly didYouMean?: string;
-  readonly neededTogether?: readonly string[];
-  readonly wouldBePlacedIf?: readonly string[];
-  readonly causes?: readonly CauseRow[];
+  readonly summary: string;
+  readonly advice: string;
+  readonly node: string;
+  readonly nodes: readonly NodeRow[];
+  readonly causes: readonly CauseRow[];
 }
 
 /** The same of BGP routing. */
@@ -88,42 +81,15 @@ function Conditions({ answer: { phase, advice, conditions } }: { readonly answer
 }
 
 function Explanation({ one, go }: { readonly one: WhyAnswer; readonly go: Go }) {
-  const { egressIP, node = '', since, previous, because, statusNode } = one;
-  const advice = adviceOf(one);
+  const { summary, advice, node, nodes, causes } = one;
   return (
     <>
-      <p class={node === '' ? 'answer bad' : 'answer'}>
-        {egressIP !== undefined && <>of EgressIP {egressIP} </>}
-        {node === '' ? `has no node: ${because}` : `is on ${node}`}
-        {since !== undefined && ` since ${clockOf(Date.parse(since))}`}
-        {previous ? `, before on ${previous}` : ''}.
-        {node !== statusNode && ` The status in the cluster has ${statusNode || 'no node'} still.`}
-      </p>
-      {advice.length > 0 && (
-        <div class="advice">
-          <h3>
-            {(one.neededTogether ?? []).length > 0 ? 'All of this would help' : 'What would help'}
-          </h3>
-          <ul>
-            {advice.map((text) => (
-              <li>{text}</li>
-            ))}
-          </ul>
-        </div>
-      )}
-      <Verdicts nodes={one.nodes ?? []} go={go} />
-      <Causes causes={one.causes ?? []} title="Because of" go={go} />
+      <p class={node === '' ? 'answer bad' : 'answer'}>{summary}</p>
+      {advice !== '' && <p class="advice">{advice}</p>}
+      <Verdicts nodes={nodes} go={go} />
+      <Causes causes={causes} title="Because of" go={go} />
     </>
   );
-}
-
-const MOST_ADVICE = 8;
-
-function adviceOf({ didYouMean, neededTogether, wouldBePlacedIf }: WhyAnswer): readonly string[] {
-  if (didYouMean !== undefined) return [`correct the selector: did you mean ${didYouMean}?`];
-  const all = [...(wouldBePlacedIf ?? []), ...(neededTogether ?? [])];
-  const rest = all.length - MOST_ADVICE;
-  return rest > 0 ? [...all.slice(0, MOST_ADVICE), `or one of ${rest} similar changes`] : all;
 }
 
 /** A verdict names this many nodes. */
