@@ -8,7 +8,7 @@ COPY package.json package-lock.json .npmrc ./
 RUN --mount=type=secret,id=npmrc \
   NPM_CONFIG_USERCONFIG=/run/secrets/npmrc npm ci --ignore-scripts
 COPY . ./
-RUN sh tools/bundle.sh dist
+RUN sh proto/generate.sh && sh tools/page.sh && sh tools/bundle.sh dist
 
 FROM ${NODE_IMAGE} AS runtime
 # /var/lib/dpkg/status stays, because vulnerability scanners read it.

@@ -1,12 +1,11 @@
 #!/bin/sh
 # Bundles the components and the command line, with their packages, for the image. The argument is the
-# output folder (default: dist). Needs only `npm ci`.
+# output folder (default: dist). Needs the generated code (`make proto`), and leaves it alone: tests
+# that run at the same time import it.
 set -eu
 cd "$(dirname "$0")/.."
 out=${1:-dist}
 PATH="$PWD/node_modules/.bin:$PATH"
-sh proto/generate.sh
-sh tools/page.sh
 components=''
 for main in services/*/main.ts; do
   components="$components $(basename "$(dirname "$main")")=$main"

@@ -17,7 +17,6 @@ export function bundleCommandLine(file: string): void {
     `--banner:js=import { createRequire as requireOf } from 'node:module'; ${require}`,
   ];
   const esbuild = join(repository, 'node_modules', '.bin', 'esbuild');
-  execFileSync('sh', ['tools/page.sh'], { cwd: repository, stdio: 'pipe' });
   execFileSync(esbuild, ['cli/sluice.ts', `--outfile=${file}`, ...options], { cwd: repository });
 }
 
