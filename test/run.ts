@@ -45,14 +45,19 @@ const checks: readonly Check[] = [
 
 /**
  * Tests that start a control plane wait most of the time: the others run beside them, and those
- * with real routers, so that both lanes last about as long. The demos and the tests with real
- * packets wait even more.
+ * with real routers, so that both lanes last about as long. The demos wait even more.
  */
 const lanes: readonly RegExp[] = [
   /^test\/(attack|chaos|chart|cluster|controlplane)\/(?!demo\.)/,
-  /^(?!test\/real\/egress\/).*(?<!\/demo)\.test\.ts$/,
+  /(?<!\/demo)\.test\.ts$/,
   /./,
 ];
+
+/**
+ * These run last, and alone. On a busy machine a restart of Open vSwitch can take so long that its
+ * node counts as dead.
+ */
+const isAlone = (file: string): boolean => file.startsWith('test/real/egress/');
 
 const summary = /^(\d+) passed, (\d+) failed$/;
 
@@ -86,15 +91,15 @@ async function runLanes(): Promise<readonly Count[]> {
   const all = files.length > 0 ? files : globSync('test/**/*.test.ts').sort();
   const laneOf = (file: string): number => lanes.findIndex((lane) => lane.test(file));
   const [shown = [], ...kept] = lanes
-    .map((_, lane) => all.filter((file) => laneOf(file) === lane))
+    .map((_, lane) => all.filter((file) => !isAlone(file) && laneOf(file) === lane))
     .filter((lane) => lane.length > 0);
   const lines: string[][] = kept.map(() => []);
   const counts = await Promise.all([
-    runMocha(shown, (line) => console.log(line)),
+    runMocha(shown, console.log),
     ...kept.map((lane, index) => runMocha(lane, (line) => void lines[index]?.push(line))),
   ]);
   for (const line of lines.flat()) console.log(line);
-  return counts;
+  return [...counts, await runMocha(all.filter(isAlone), console.log)];
 }
 
 async function runChecks(): Promise<Count> {
@@ -111,6 +116,7 @@ async function runChecks(): Promise<Count> {
 
 /** Runs mocha and shows what it prints, but for its last line, which goes into ours. */
 async function runMocha(lane: readonly string[], print: (line: string) => void): Promise<Count> {
+  if (lane.length === 0) return { passed: 0, failed: 0 };
   let count: Count | undefined;
   const { status } = await run('mocha', lane, (line) => {
     const [, passed, failed] = summary.exec(line) ?? [];

@@ -22,9 +22,11 @@ export async function benchEgress(): Promise<readonly Row[]> {
 
 async function eachCase(sluice: LabSystem): Promise<readonly Row[]> {
   const rows: Row[] = [];
-  for (const { name, run } of cases) {
+  for (const { name, moves, run } of cases) {
     await prepare(sluice);
-    rows.push({ name: `no egress: ${name}`, value: (await run(sluice)).outMs, unit: 'ms' });
+    const { outMs, path } = await run(sluice);
+    rows.push({ name: `no egress: ${name}`, value: outMs, unit: 'ms' });
+    if (!moves) rows.push({ name: `moves: ${name}`, value: path.length, unit: '', limit: 0 });
   }
   return rows;
 }
