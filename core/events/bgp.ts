@@ -117,7 +117,12 @@ export type BgpFact =
   | { readonly kind: 'BgpConfigDeleted'; readonly name: string; readonly uid: string }
   | { readonly kind: 'BgpRoutingObserved'; readonly routing: BgpRouting }
   | { readonly kind: 'BgpRoutingDeleted'; readonly name: string; readonly uid: string }
-  | { readonly kind: 'ObjectObserved'; readonly observed: ManagedObject }
+  | {
+      readonly kind: 'ObjectObserved';
+      readonly observed: ManagedObject;
+      /** It has lost the label that marks the objects of Sluice (rule B2). */
+      readonly wasManaged?: boolean;
+    }
   | {
       readonly kind: 'ObjectDeleted';
       readonly object: ManagedKind;

@@ -78,6 +78,7 @@ function applyRouting(state: State, event: Event): boolean {
     case 'BgpRoutingDeleted':
       return state.routings.delete(event.name);
     case 'ObjectObserved':
+      if (event.wasManaged === true) state.owned.add(event.observed.uid);
       return observeObject(state, event.observed);
     case 'ObjectDeleted':
       if (isCopy(event)) return state.copies.delete(event.name);

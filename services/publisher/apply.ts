@@ -78,7 +78,7 @@ function applyRouting(state: State, stored: StoredEvent): void {
     case 'KindObserved':
       return serveKind(state, event.plural, event.served);
     case 'ObjectObserved':
-      return observeObject(state, event.observed);
+      return observeObject(state, event.observed, event.wasManaged);
     case 'ObjectDeleted':
       return deleteObject(state, routing.object(event.object, event.name), event.uid);
     case 'ObjectDecided':

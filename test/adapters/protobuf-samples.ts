@@ -85,6 +85,7 @@ function bgp(values: Values) {
         ...of(`object ${WHO} ${LIFE} labels= annotations= spec`),
         conditions: list(observed),
       },
+      wasManaged: false,
     },
     ObjectDeleted: of(`object ${WHO}`),
     FrrPodObserved: { pod: of(`${WHO} node ready?`) },

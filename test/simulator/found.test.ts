@@ -131,3 +131,38 @@ describe('a deleted object', () => {
     assert.equal(shown().change('e1', { ...gone, uid: 'other' })?.summary, 'is gone');
   });
 });
+
+describe('an object that loses the label of Sluice', () => {
+  const labels = { 'app.kubernetes.io/managed-by': 'cudn-bgp-routing-operator' };
+
+  /** The uid that a publisher owns when it has read only the last fact about these versions. */
+  const ownedAfter = (...versions: readonly object[]): string => {
+    const kind = routingKinds.find(({ plural }) => plural === 'clusteruserdefinednetworks');
+    const cache = new ObjectCache(kind as WatchedKind<ManagedObject>);
+    let event: Fact | undefined;
+    for (const version of versions) {
+      cache.replace([{ ...network, metadata: { ...network.metadata, ...version } }]);
+      event = cache.change('cluster-udn-green', event)?.event;
+    }
+    assert.ok(event !== undefined);
+    const service = publisher();
+    const state = service.initialState();
+    service.apply(state, {
+      stream: 'watcher',
+      sequence: 1,
+      atMs: 0,
+      causes: [],
+      summary: '',
+      event,
+    });
+    return state.routing.object('ClusterUserDefinedNetwork', 'cluster-udn-green').owned;
+  };
+
+  it('is still ours after a restart of the publisher', () => {
+    assert.equal(ownedAfter({ labels }, {}, { generation: 2 }), 'first');
+  });
+
+  it('does not pass this on to another object of its name', () => {
+    assert.equal(ownedAfter({ labels }, {}, { uid: 'second' }), '');
+  });
+});

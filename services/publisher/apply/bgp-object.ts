@@ -8,10 +8,11 @@ import { type BgpObjectTarget, contentOf } from '../state/bgp-object.ts';
 import type { State } from '../state/state.ts';
 import { desiredContent, differs } from '../targets/bgp-object-diff.ts';
 
-export function observeObject(state: State, observed: ManagedObject): void {
+export function observeObject(state: State, observed: ManagedObject, wasManaged = false): void {
   const target = state.routing.object(observed.object, observed.name);
   const known = target.observed;
   target.confirmed = observed;
+  if (wasManaged) target.owned = observed.uid;
   // A fact from before our own write does not show it.
   if (known?.uid === observed.uid && observed.generation < known.generation) return;
   target.observedUid = observed.uid;

@@ -109,9 +109,11 @@ export class ObjectCache<T extends ObservedObject> {
       return { event: deletion, summary: 'is gone' };
     }
     if (same(before, now))
-      return hasChanged ? { event: kind.toFact(now), summary: 'is again as it was' } : undefined;
+      return hasChanged
+        ? { event: kind.toFact(now, reported), summary: 'changed back' }
+        : undefined;
     const by = before === undefined || editor === undefined ? '' : ` (by ${editor})`;
-    return { event: kind.toFact(now), summary: `${kind.describe(before, now)}${by}` };
+    return { event: kind.toFact(now, reported), summary: `${kind.describe(before, now)}${by}` };
   }
 }
 

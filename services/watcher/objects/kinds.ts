@@ -1,5 +1,5 @@
 /** The watched kinds: how each object becomes a fact, and how a change is described. */
-import { CLUSTER_UDN } from '../../../core/annotations.ts';
+import { BGP_MANAGER, CLUSTER_UDN, MANAGED_BY } from '../../../core/annotations.ts';
 import type {
   BgpConfig,
   BgpRouting,
@@ -47,7 +47,7 @@ export interface WatchedKind<T extends ObservedObject> {
   readonly announced?: boolean;
   /** The fields that Sluice needs; undefined = it does not need the object. */
   project(object: KubeObject): T | undefined;
-  toFact(object: T): Fact;
+  toFact(object: T, reported?: Fact): Fact;
   toDeletion(name: string, uid: string): Fact;
   /** The object in a fact; undefined = the object does not exist. */
   fromFact(fact: Fact | undefined): T | undefined;
@@ -121,6 +121,16 @@ const routingKind: WatchedKind<BgpRouting> = {
   describe: routingChange,
 };
 
+const isManaged = ({ labels }: ManagedObject): boolean => labels[MANAGED_BY] === BGP_MANAGER;
+
+/** A component that restarts reads only the last fact, which must show that the object is ours. */
+function objectFact(observed: ManagedObject, reported?: Fact): Fact {
+  const fact = { kind: 'ObjectObserved', observed } as const;
+  if (reported?.kind !== 'ObjectObserved' || reported.observed.uid !== observed.uid) return fact;
+  const wasManaged = reported.wasManaged === true || isManaged(reported.observed);
+  return wasManaged && !isManaged(observed) ? { ...fact, wasManaged } : fact;
+}
+
 function managedKind(
   object: ManagedKind,
   isOfInterest: (name: string) => boolean = () => true,
@@ -130,7 +140,7 @@ function managedKind(
     written: true,
     announced: true,
     project: (one) => (isOfInterest(one.metadata.name) ? managedOf(object, one) : undefined),
-    toFact: (observed) => ({ kind: 'ObjectObserved', observed }),
+    toFact: objectFact,
     toDeletion: (name, uid) => ({ kind: 'ObjectDeleted', object, name, uid }),
     fromFact: (fact) => (fact?.kind === 'ObjectObserved' ? fact.observed : undefined),
     describe: managedChange,
