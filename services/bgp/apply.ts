@@ -122,7 +122,7 @@ function observeNode(state: State, { name, labels, internalIPs }: Node): boolean
   const before = state.nodes.get(name);
   state.nodes.set(name, labels);
   if (before !== undefined && areEqual(before, labels)) return hasMoved;
-  if (before !== undefined) state.formerLabels.set(name, { labels: before, untilMs: state.nowMs });
+  if (before !== undefined) state.formerLabels.set(name, { labels: before, untilMs: Infinity });
   return true;
 }
 

@@ -48,6 +48,9 @@ export function notReadyReason(state: State): string {
 function startCycle(state: State): readonly NewEvent[] {
   state.dirty = false;
   state.forgetReminders();
+  // Not in `apply`: there the time depends on the order of the streams, which a replay cannot know.
+  for (const former of state.formerLabels.values())
+    former.untilMs = Math.min(former.untilMs, state.nowMs);
   const snapshot = takeSnapshot(state);
   state.snapshot = snapshot;
   const configs = [...state.configs.values()].toSorted(byName);

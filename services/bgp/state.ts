@@ -45,8 +45,8 @@ export class State {
   readonly nodes = new Map<string, Labels>();
   /** Node → its internal addresses. */
   readonly addresses = new Map<string, readonly string[]>();
-  /** Node → its labels before the last change, and when that was. */
-  readonly formerLabels = new Map<string, { readonly labels: Labels; readonly untilMs: number }>();
+  /** Node → its labels before the last change, and the time of the cycle after it. */
+  readonly formerLabels = new Map<string, { readonly labels: Labels; untilMs: number }>();
   /** Collection → whether the API server serves it, as far as the watcher has reported. */
   readonly kinds = new Map<string, boolean>();
   /** The watcher has reported all nodes. */

@@ -76,6 +76,18 @@ describe('an object that is created and deleted before the watcher reports it', 
   });
 });
 
+describe('bgp', function () {
+  this.timeout(120_000);
+
+  it('deletes an object that is reported after its config is gone (seed 1349)', async () => {
+    assert.equal((await simulate(planOf(1349))).failure, undefined);
+  });
+
+  it('keeps the sessions of a zone for a time that a replay can repeat (seed 1476)', async () => {
+    assert.equal((await simulate(planOf(1476))).failure, undefined);
+  });
+});
+
 describe('a log that lost events', function () {
   this.timeout(300_000);
 

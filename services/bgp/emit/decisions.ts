@@ -131,8 +131,10 @@ export function objectsWithoutConfig(state: State): readonly DesiredObject[] {
   const network = releaseNetworkOperator(state);
   const hasNetworks = [...state.routings.values()].some((routing) => hasNetwork(state, routing));
   const isUnneeded = state.isServed('cudnbgpconfigs') && !hasNetworks;
-  const frr = deleteFrrConfigurations(state).filter(
-    ({ object, name }) => decidedOn(state, object, name)?.desired === 'present',
-  );
+  const frr = deleteFrrConfigurations(state).filter(({ object, name }) => {
+    const { desired, uid } = decidedOn(state, object, name) ?? {};
+    // An object can be reported after its deletion was decided. The publisher needs its uid.
+    return desired === 'present' || (desired === 'absent' && uid === '');
+  });
   return [...(network === undefined ? [] : [network]), ...(isUnneeded ? frr : [])];
 }

@@ -19,7 +19,7 @@ export function observeObject(state: State, observed: ManagedObject, wasManaged 
   observeStored(state, target, observed);
 }
 
-/** The object is so now, whether a fact or the server itself says it. */
+/** The current state of the object, from a fact or from the API server. */
 export function observeStored(state: State, target: BgpObjectTarget, stored: ManagedObject): void {
   if (target.observed?.uid !== stored.uid) target.writes.retry.atMs = 0;
   target.unconfirmed = false;
@@ -72,7 +72,7 @@ function recordAccepted(state: State, target: BgpObjectTarget): void {
   target.acceptedIn = desired.sequence;
   const plain = { ...desiredContent(target), accepted: '' };
   if (differs({ labels, spec: accepted }, plain).length === 0) return;
-  state.events.push(objectPublished(target, {}, 'is wanted as it was before'));
+  state.events.push(objectPublished(target, {}, 'the earlier desired state is restored'));
 }
 
 /** What the log has of the time before a restart. */
