@@ -137,6 +137,8 @@ export interface ProbeAnswer {
   readonly result: ProbeResult;
   /** `port 9107 answered SERVING`, `10.128.0.2:9107 did not answer within 1000 ms`. */
   readonly because: string;
+  /** Of a silent probe: how long after its start the question was last repeated; absent = never. */
+  readonly repeatedMs?: number;
 }
 
 /** Asks nodes whether they are alive (rule E19). */

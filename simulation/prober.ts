@@ -55,7 +55,11 @@ export class SimulatedProber implements Prober {
     if (answers === 'host' && path === 'agent')
       return { result: 'refused', because: `${place} failed (ECONNREFUSED)` };
     if (answers === false)
-      return { result: 'silent', because: `${place} did not answer within ${deadlineMs} ms` };
+      return {
+        result: 'silent',
+        because: `${place} did not answer within ${deadlineMs} ms`,
+        repeatedMs: deadlineMs,
+      };
     const answered = mode === 'grpc' ? 'answered SERVING' : 'accepted a connection';
     return { result: 'answered', because: `port ${port} ${answered}` };
   }

@@ -1,5 +1,5 @@
 /** One probe: it repeats its question, and ends at its deadline or when it is cancelled. */
-import { OVER } from './connect.ts';
+import type { End } from './connect.ts';
 
 /** A timer that is later than this was held up by a busy event loop. */
 const LATE_MS = 20;
@@ -10,8 +10,27 @@ const LATE_MS = 20;
  */
 const REPEAT_MS = 200;
 
+class Deadline implements End {
+  aborted = false;
+  #listeners: (() => void)[] = [];
+
+  addEventListener(_: 'abort', listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  removeEventListener(_: 'abort', listener: () => void): void {
+    this.#listeners = this.#listeners.filter((one) => one !== listener);
+  }
+
+  abort(): void {
+    this.aborted = true;
+    while (this.#listeners.length > 0) this.#listeners.shift()?.();
+  }
+}
+
 export class Attempt {
-  readonly #controller = new AbortController();
+  /** Aborts at the deadline, or when the probe is cancelled. */
+  readonly end = new Deadline();
   #timer: NodeJS.Timeout | undefined;
   #cancelled = false;
   #over = false;
@@ -23,7 +42,7 @@ export class Attempt {
   begin(deadlineMs: number, repeat?: () => void): void {
     const waitMs = repeat === undefined ? deadlineMs : Math.min(REPEAT_MS, deadlineMs);
     this.#wait(waitMs, (isBusy) => {
-      if (deadlineMs - waitMs < 1) return this.#controller.abort(OVER);
+      if (deadlineMs - waitMs < 1) return this.end.abort();
       this.begin(deadlineMs - waitMs, repeat);
       if (!isBusy) repeat?.();
     });
@@ -45,11 +64,6 @@ export class Attempt {
     }, ms);
   }
 
-  /** Aborts at the deadline, or when the probe is cancelled. */
-  get end(): AbortSignal {
-    return this.#controller.signal;
-  }
-
   /** The answer is no longer needed, and says nothing about the node. */
   get cancelled(): boolean {
     return this.#cancelled;
@@ -64,7 +78,7 @@ export class Attempt {
   finish(abandon: boolean): void {
     this.#over = true;
     clearTimeout(this.#timer);
-    if (abandon) this.#controller.abort(OVER);
+    if (abandon) this.end.abort();
   }
 }
 

@@ -3,8 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { connect as connectTcp, isIPv6, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
-/** An abort without a reason creates an exception with a stack each time. */
-export const OVER = 'over';
+/** The end of a probe. A real AbortSignal fits, but is too costly to create for every probe. */
+export interface End {
+  readonly aborted: boolean;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
 
 /** How the health server of a node proves its identity (rule E20). */
 export interface ProbeTls {
@@ -23,10 +27,10 @@ export class Silent implements Error {
   readonly message = 'silent';
 }
 
-/** `ECONNREFUSED`, or the error's own words where its code says less than these. */
+/** `ECONNREFUSED`, or the message of an error without a code. */
 export function whatFailed(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
-  return code === undefined || code.startsWith('ERR_HTTP2_') ? message : code;
+  return code ?? message;
 }
 
 /** `10.128.0.2:9107`, `[fd00::2]:9107`. */
@@ -34,31 +38,37 @@ export function endpointOf(address: string, port: number): string {
   return isIPv6(address) ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
+/** Gets what a server sends. The bytes are overwritten after it returns. */
+export type Receiver = (bytes: Buffer) => void;
+
+/** All connections read into this buffer. Otherwise Node allocates 64 kB for each small answer. */
+const buffer = Buffer.allocUnsafeSlow(16_384);
+
 /**
- * A connected socket; the caller closes it. @param timeoutMs a limit of this try, besides `end`; 0
- * = none. @throws Silent at the end or timeout; else the system's error with its `code`.
+ * A connected socket; the caller closes it.
+ * @throws Silent at the end; else the system's error with its `code`.
  */
-export function openTcp(
-  host: string,
-  port: number,
-  end: AbortSignal,
-  timeoutMs = 0,
-): Promise<Socket> {
+export function openTcp(host: string, port: number, end: End, receive?: Receiver): Promise<Socket> {
   if (end.aborted) return Promise.reject(new Silent());
-  const socket = connectTcp({ host, port, noDelay: true, autoSelectFamily: false });
-  socket.setTimeout(timeoutMs);
+  const callback = (size: number): boolean => {
+    receive?.(buffer.subarray(0, size));
+    return true;
+  };
+  const onread = { buffer, callback };
+  const socket = connectTcp({ host, port, noDelay: true, autoSelectFamily: false, onread });
   return opened(socket, 'connect', end);
 }
 
 /**
- * A TLS connection to a server with a valid certificate; no client certificate is sent. @throws as
- * `openTcp`, and when the CA file cannot be read or the certificate is invalid.
+ * A TLS connection to a server with a valid certificate; no client certificate is sent.
+ * @throws as `openTcp`, and when the CA file cannot be read or the certificate is invalid.
  */
 export async function openTls(
   host: string,
   port: number,
   tls: ProbeTls,
-  end: AbortSignal,
+  end: End,
+  receive: Receiver,
 ): Promise<Socket> {
   const ca = await readFile(tls.caFile);
   if (end.aborted) throw new Silent();
@@ -70,22 +80,18 @@ export async function openTls(
     rejectUnauthorized: true,
     ALPNProtocols: ['h2'],
   });
+  socket.on('data', receive);
   return opened(socket, 'secureConnect', end);
 }
 
-function opened(socket: Socket, ready: string, end: AbortSignal): Promise<Socket> {
+function opened(socket: Socket, ready: string, end: End): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const settle = (): void => {
-      end.removeEventListener('abort', silent);
-      socket.removeListener('timeout', silent);
-      socket.setTimeout(0);
-    };
+    const settle = (): void => end.removeEventListener('abort', silent);
     const silent = (): void => {
       settle();
       socket.destroy();
       reject(new Silent());
     };
-    socket.once('timeout', silent);
     // It stays as long as the socket: an error without a listener would stop the process.
     socket.on('error', (error) => {
       settle();

@@ -1,13 +1,19 @@
-/** One HTTP/2 connection to a node's gRPC health server (grpc.health.v1), and checks on it. */
-import {
-  type ClientHttp2Session,
-  connect,
-  type IncomingHttpHeaders,
-  type IncomingHttpStatusHeader,
-  type OutgoingHttpHeaders,
-} from 'node:http2';
+/**
+ * One HTTP/2 connection to a node's gRPC health server (grpc.health.v1), and checks on it. It does
+ * not use `node:http2`, which costs too much with thousands of connections (ADR 36).
+ */
 import type { Socket } from 'node:net';
-import { endpointOf, openTcp, openTls, type ProbeTls, Silent } from './connect.ts';
+import {
+  type End,
+  endpointOf,
+  openTcp,
+  openTls,
+  type ProbeTls,
+  type Receiver,
+  Silent,
+} from './connect.ts';
+import { callHead, type Head, readHead } from './hpack.ts';
+import * as h2 from './http2-frames.ts';
 
 /** The service as which ovnkube-node answers for its egress IPs (rule E20). */
 const SERVICE = 'Service_Egress_IP';
@@ -39,27 +45,49 @@ export function statusOf(response: Buffer): ServingStatus {
   return name;
 }
 
-/** A valid answer is shorter. */
-const LARGEST_ANSWER_BYTES = 1024;
+/** The answer to one check, put together from the frames of its stream. */
+class Answer {
+  readonly #head: Head = {};
+  readonly #body: Buffer[] = [];
+  /** The parts of a header block that is not complete yet. */
+  #block: Buffer[] = [];
+  #isLast = false;
+
+  /** Returns the status after the last frame. @throws when the call did not succeed. */
+  receive({ type, flags, payload }: h2.Frame): ServingStatus | undefined {
+    if (type === h2.RST_STREAM) throw new Error(`reset the call (${payload.at(-1)})`);
+    if (type === h2.DATA || type === h2.HEADERS) this.#isLast = (flags & h2.END_STREAM) !== 0;
+    else if (type !== h2.CONTINUATION) return undefined;
+    if (type === h2.DATA) this.#body.push(Buffer.from(payload));
+    else if ((flags & h2.END_HEADERS) === 0) return void this.#block.push(Buffer.from(payload));
+    else {
+      const isWhole = this.#block.length === 0;
+      readHead(isWhole ? payload : Buffer.concat([...this.#block, payload]), this.#head);
+      this.#block = [];
+    }
+    return this.#isLast ? this.#status() : undefined;
+  }
+
+  #status(): ServingStatus {
+    const { http = 'missing', grpc = 'missing' } = this.#head;
+    if (http !== '200') throw new Error(`HTTP status ${http}`);
+    if (grpc !== '0') throw new Error(`gRPC status ${grpc}`);
+    return statusOf(Buffer.concat(this.#body));
+  }
+}
+
+/** From one check to the next, a server sends some 100 bytes. This limit ends every flood. */
+const MOST_BYTES = 4096;
 
 /** How long a connection may take to close in good order. */
 const CLOSE_MS = 1000;
 
-const requestHeaders = {
-  ':method': 'POST',
-  ':path': '/grpc.health.v1.Health/Check',
-  'content-type': 'application/grpc',
-  te: 'trailers',
-};
-const requestBody = checkRequest(SERVICE);
+/** A connection is replaced after 100 million checks, before its flow control window is used up. */
+const LAST_STREAM = 200_000_000;
 
-/** Thousands of connections are open at once: each may keep only what a valid server needs. */
-const limits = {
-  maxSessionMemory: 1,
-  maxHeaderListPairs: 32,
-  maxDeflateDynamicTableSize: 0,
-  settings: { enablePush: false, maxHeaderListSize: 8192 },
-};
+const PATH = '/grpc.health.v1.Health/Check';
+const requestBody = h2.frame(h2.DATA, h2.END_STREAM, 0, checkRequest(SERVICE));
+const preface = h2.preface();
 
 /**
  * Resolves when the server has sent its settings: a frozen process gets no further than its
@@ -70,104 +98,128 @@ export async function openSession(
   address: string,
   port: number,
   tls: ProbeTls | undefined,
-  end: AbortSignal,
+  end: End,
 ): Promise<Session> {
-  // Not left to node:http2: a session that is destroyed while it connects keeps its socket until
-  // the kernel gives up, and thousands of dead nodes would use up the file descriptors.
-  const socket = await (tls ? openTls(address, port, tls, end) : openTcp(address, port, end));
-  const endpoint = endpointOf(address, port);
-  const url = `${tls ? 'https' : 'http'}://${endpoint}`;
-  const http2 = connect(url, { ...limits, createConnection: () => socket });
-  const session = new Session(socket, http2, endpoint);
-  return new Promise((resolve, reject) => {
-    const fail = (error: Error): void => {
-      end.removeEventListener('abort', timeOut);
-      session.destroy();
-      reject(error);
-    };
-    const timeOut = (): void => fail(new Silent());
-    // It stays as long as the session: an error without a listener would stop the process.
-    http2.on('error', fail);
-    http2.once('close', () => fail(new Error('closed the connection')));
-    http2.once('remoteSettings', () => {
-      end.removeEventListener('abort', timeOut);
-      resolve(session);
-    });
-    if (end.aborted) timeOut();
-    else end.addEventListener('abort', timeOut);
-  });
+  let receiver: Receiver = () => undefined;
+  const receive: Receiver = (bytes) => receiver(bytes);
+  const socket = await (tls
+    ? openTls(address, port, tls, end, receive)
+    : openTcp(address, port, end, receive));
+  const head = callHead(tls ? 'https' : 'http', endpointOf(address, port), PATH);
+  const session = new Session(socket, head);
+  receiver = (bytes) => session.receive(bytes);
+  try {
+    await session.handshake(end);
+    return session;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  }
+}
+
+/** What a session waits for: the settings of the server, or the answer to a check. */
+interface Pending {
+  readonly receive: (frame: h2.Frame) => void;
+  readonly fail: (error: Error) => void;
 }
 
 export class Session {
   readonly #socket: Socket;
-  readonly #http2: ClientHttp2Session;
-  readonly #headers: OutgoingHttpHeaders;
+  /** The two frames of a check, with no stream number yet. */
+  readonly #request: readonly [head: Buffer, body: Buffer];
+  readonly #reader = new h2.FrameReader();
+  #closed = false;
+  #stream = -1;
+  #receivedBytes = 0;
+  #pending: Pending | undefined;
 
-  constructor(socket: Socket, http2: ClientHttp2Session, endpoint: string) {
+  constructor(socket: Socket, head: Buffer) {
     this.#socket = socket;
-    this.#http2 = http2;
-    // By itself node:http2 leaves out the brackets of an IPv6 address.
-    this.#headers = { ...requestHeaders, ':authority': endpoint };
+    this.#request = [h2.frame(h2.HEADERS, h2.END_HEADERS, 0, head), requestBody];
+    socket.on('error', (error) => this.#fail(error));
+    socket.on('close', () => this.#fail(new Error('closed the connection')));
   }
 
   /** No further check can be made: the server is about to close, or has closed. */
   get closed(): boolean {
-    return this.#http2.closed || this.#http2.destroyed;
+    return this.#closed || this.#stream > LAST_STREAM;
   }
 
   destroy(): void {
-    this.#http2.destroy();
+    this.#closed = true;
+    this.#socket.end().unref();
     setTimeout(() => this.#socket.destroy(), CLOSE_MS).unref();
   }
 
+  handshake(end: End): Promise<true> {
+    return this.#exchange(preface, end, ({ type }) => type === h2.SETTINGS || undefined);
+  }
+
   /**
-   * `grpc.health.v1.Health/Check` of `Service_Egress_IP` (rule E20).
+   * `grpc.health.v1.Health/Check` of `Service_Egress_IP` (rule E20), one at a time.
    * @throws Silent at the end of the attempt; else an error that says how the call failed.
    */
-  check(end: AbortSignal): Promise<ServingStatus> {
+  check(end: End): Promise<ServingStatus> {
+    const stream = (this.#stream += 2);
+    const answer = new Answer();
+    return this.#exchange(h2.onStream(this.#request, stream), end, (frame) =>
+      frame.stream === stream ? answer.receive(frame) : undefined,
+    );
+  }
+
+  /** Sends the bytes, then passes each frame to `read` until it returns a result. */
+  #exchange<T>(bytes: Buffer, end: End, read: (frame: h2.Frame) => T | undefined): Promise<T> {
     return new Promise((resolve, reject) => {
       if (end.aborted) return reject(new Silent());
-      const stream = this.#http2.request(this.#headers);
-      const body: Buffer[] = [];
-      let size = 0;
-      let headers: AnswerHeaders = {};
-      const timeOut = (): void => {
-        reject(new Silent());
-        stream.destroy();
-      };
-      end.addEventListener('abort', timeOut);
-      stream.on('response', (received) => (headers = received));
-      stream.on('trailers', (trailers) => (headers = { ...headers, ...trailers }));
-      stream.on('data', (bytes: Buffer) => {
-        size += bytes.length;
-        if (size > LARGEST_ANSWER_BYTES) stream.destroy(new Error('a malformed answer'));
-        else body.push(bytes);
-      });
-      stream.on('error', reject);
-      stream.on('close', () => {
+      if (this.#socket.destroyed) return reject(new Error('closed the connection'));
+      const finish = (): void => {
         end.removeEventListener('abort', timeOut);
-        // After a rejection, neither call has an effect.
-        try {
-          resolve(answerOf(headers, Buffer.concat(body)));
-        } catch (error) {
-          reject(error as Error);
-        }
-      });
-      stream.end(requestBody);
+        this.#pending = undefined;
+      };
+      const fail = (error: Error): void => {
+        finish();
+        reject(error);
+      };
+      const receive = (frame: h2.Frame): void => {
+        const result = read(frame);
+        if (result === undefined) return;
+        finish();
+        resolve(result);
+      };
+      const timeOut = (): void => fail(new Silent());
+      end.addEventListener('abort', timeOut);
+      this.#pending = { receive, fail };
+      this.#receivedBytes = 0;
+      this.#socket.write(bytes);
     });
   }
-}
 
-/** With the trailers, once they have come. */
-type AnswerHeaders = IncomingHttpHeaders & IncomingHttpStatusHeader;
+  /** Any error closes the connection. */
+  receive(bytes: Buffer): void {
+    try {
+      this.#receivedBytes += bytes.length;
+      const unread = this.#socket.writableLength;
+      if (this.#receivedBytes + unread > MOST_BYTES) throw new Error('sends too much');
+      for (const frame of this.#reader.read(bytes)) {
+        this.#control(frame);
+        this.#pending?.receive(frame);
+      }
+    } catch (error) {
+      this.#fail(error as Error);
+    }
+  }
 
-/** @throws when the call did not succeed. */
-function answerOf(
-  { ':status': http, 'grpc-status': grpc }: AnswerHeaders,
-  body: Buffer,
-): ServingStatus {
-  if (http === undefined) throw new Error('closed the call');
-  if (http !== 200) throw new Error(`HTTP status ${http}`);
-  if (grpc !== '0') throw new Error(`gRPC status ${String(grpc ?? 'missing')}`);
-  return statusOf(body);
+  /** Frames that concern the whole connection. */
+  #control({ type, flags, payload }: h2.Frame): void {
+    // A server that is about to stop still answers the running check.
+    if (type === h2.GOAWAY) this.#closed = true;
+    if ((type === h2.SETTINGS || type === h2.PING) && (flags & h2.ACK) === 0)
+      this.#socket.write(h2.frame(type, h2.ACK, 0, type === h2.PING ? payload : Buffer.alloc(0)));
+  }
+
+  #fail(error: Error): void {
+    this.#closed = true;
+    this.#socket.destroy();
+    this.#pending?.fail(error);
+  }
 }

@@ -1,6 +1,6 @@
 /** The questions of one probe: to each address of a node, and again if there is no answer. */
 import type { ProbeAnswer } from '../../core/ports.ts';
-import { Silent, whatFailed } from './connect.ts';
+import { type End, Silent, whatFailed } from './connect.ts';
 
 /** Nothing answers, or there is no way to it. */
 const silence: ReadonlySet<string> = new Set(['EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT']);
@@ -21,7 +21,7 @@ export class Inquiry {
   #resolve: (answer: ProbeAnswer) => void = () => undefined;
 
   /** `silence` says what did not answer. */
-  constructor(end: AbortSignal, silence: () => string) {
+  constructor(end: End, silence: () => string) {
     this.answer = new Promise((resolve) => (this.#resolve = resolve));
     const finish = (): void =>
       this.#resolve(this.#refused ?? { result: 'silent', because: silence() });

@@ -103,16 +103,23 @@ class NodeProber implements Prober {
     const repeat = this.#ask(request, attempt, inquiry);
     const key = keyOf(path, node);
     const isKnownSilent = this.#silent.has(key);
-    attempt.begin(
-      deadlineMs,
-      isKnownSilent ? undefined : () => this.#running.size <= MOST_REPEATING && repeat(),
-    );
+    const startedMs = performance.now();
+    let repeatedMs = 0;
+    const repeatIfFew = (): void => {
+      if (this.#running.size > MOST_REPEATING) return;
+      repeatedMs = Math.min(performance.now() - startedMs, deadlineMs);
+      repeat();
+    };
+    attempt.begin(deadlineMs, isKnownSilent ? undefined : repeatIfFew);
     const answer = await inquiry.answer;
     attempt.finish(inquiry.open > 0);
     if (attempt.cancelled) return cancelled;
-    if (answer.result === 'silent') this.#silent.add(key);
-    else if (isKnownSilent) this.#silent.delete(key);
-    return answer;
+    if (answer.result !== 'silent') {
+      if (isKnownSilent) this.#silent.delete(key);
+      return answer;
+    }
+    this.#silent.add(key);
+    return { ...answer, repeatedMs };
   }
 
   /** Asks the question of the request, and returns how to repeat it. */

@@ -1,6 +1,6 @@
 /** Asks a host whether it is alive: a TCP connection to a port that need not be open (rule E21). */
 import type { ProbeAnswer } from '../../core/ports.ts';
-import { endpointOf, openTcp, whatFailed } from './connect.ts';
+import { type End, endpointOf, openTcp, whatFailed } from './connect.ts';
 import { isSilence } from './inquiry.ts';
 
 /**
@@ -15,7 +15,7 @@ export function provesAlive(error: unknown): boolean {
 export async function askHost(
   address: string,
   port: number,
-  end: AbortSignal,
+  end: End,
 ): Promise<ProbeAnswer | undefined> {
   const endpoint = endpointOf(address, port);
   try {

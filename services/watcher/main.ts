@@ -11,8 +11,8 @@ import type { Tuning } from './actions.ts';
 import { watcherPerform, watcherSources } from './adapter.ts';
 import { watcher } from './service.ts';
 
-/** The probes of 5,000 nodes go out 100 at a time, ten times a second. */
-const SLOT_MS = 100;
+/** The probes of 5,000 nodes go out 250 at a time: each wake-up costs CPU. */
+const SLOT_MS = 250;
 
 await serve('watcher', async ({ config, logger, signal }) => {
   const answers = async (within: AbortSignal): Promise<boolean> =>

@@ -92,7 +92,8 @@ describe('health probes', () => {
     it('is silent if the process is frozen, although its kernel accepts connections', async () => {
       const agent = await agentOf();
       agent.frozen = true;
-      assert.deepEqual(await probe({ port: agent.port, deadlineMs: SHORT_MS }), {
+      const { repeatedMs: _, ...answer } = await probe({ port: agent.port, deadlineMs: SHORT_MS });
+      assert.deepEqual(answer, {
         result: 'silent',
         because: `127.0.0.1:${agent.port} did not answer within 300 ms`,
       });
@@ -157,10 +158,18 @@ describe('health probes', () => {
       await agent.empty();
     });
 
+    it('reports its last repetition, and repeats nothing on a silent path', async () => {
+      const first = await probe({ mode: 'tcp', port: off.port, deadlineMs: 2_000 });
+      assert.ok((first.repeatedMs ?? 0) >= 190, `repeated after ${first.repeatedMs} ms`);
+      const second = await probe({ mode: 'tcp', port: off.port, deadlineMs: SHORT_MS });
+      assert.equal(second.repeatedMs, 0);
+    }).timeout(20_000);
+
     it('is silent after the deadline', async () => {
       const started = performance.now();
       const ask = { mode: 'tcp', port: off.port, deadlineMs: SHORT_MS } as const;
-      assert.deepEqual(await probe(ask), {
+      const { repeatedMs: _, ...answer } = await probe(ask);
+      assert.deepEqual(answer, {
         result: 'silent',
         because: `127.0.0.1:${off.port} did not answer within 300 ms`,
       });

@@ -1,5 +1,5 @@
 /** Nodes that fall silent and come back, a watcher that probes them, and the time for all that. */
-import type { ProbePath, ProbeRequest } from '../../core/ports.ts';
+import type { ProbePath, ProbeRequest, ProbeResult } from '../../core/ports.ts';
 import type { Input, Settings } from '../../services/watcher/actions.ts';
 import { ask, type Outage } from '../simulator/probe-port.ts';
 import {
@@ -32,6 +32,7 @@ export class Timeline {
   probes = 0;
   readonly #names: readonly string[];
   #pending: Pending[] = [];
+  readonly #results = new Map<string, ProbeResult>();
   readonly #stepMs: number;
 
   /** The first probes have been answered when this returns. */
@@ -58,6 +59,7 @@ export class Timeline {
   /** Restarts the watcher. */
   restart(): this {
     this.#pending = [];
+    this.#results.clear();
     this.watched.restart();
     this.#begin();
     return this;
@@ -109,14 +111,16 @@ export class Timeline {
 
   #probe({ node, path, deadlineMs }: ProbeRequest, probeId: number): void {
     this.probes++;
-    const { afterMs, result } = this.#ask(node, path, deadlineMs);
-    const atMs = this.nowMs + afterMs;
-    const because = `${path} ${result}`;
-    this.#pending.push({ atMs, input: { kind: 'Probed', node, path, probeId, result, because } });
+    const key = `${path}/${node}`;
+    const { afterMs, ...answer } = this.#ask(node, path, deadlineMs, this.#results.get(key));
+    this.#results.set(key, answer.result);
+    const because = `${path} ${answer.result}`;
+    const input = { kind: 'Probed', node, path, probeId, because, ...answer } as const;
+    this.#pending.push({ atMs: this.nowMs + afterMs, input });
   }
 
-  #ask(node: string, path: ProbePath, deadlineMs: number): ReturnType<typeof ask> {
-    return ask(this.outages.get(node) ?? [], path, this.nowMs, deadlineMs);
+  #ask(node: string, path: ProbePath, deadlineMs: number, last?: ProbeResult) {
+    return ask(this.outages.get(node) ?? [], path, this.nowMs, deadlineMs, last);
   }
 
   #where(condition: 'unreachable' | 'suspect' | 'hostSilent'): readonly string[] {

@@ -234,6 +234,15 @@ describe('the prober', () => {
     }
   });
 
+  for (const nodes of [1, 2, 3, 10])
+    it(`loses none of ${nodes} nodes, at whatever moment its own network returns`, () => {
+      for (const to of [...phases(25)].flatMap((at) => [at, at + 12_000])) {
+        const timeline = new Timeline(nodes).cutOff({ from: 7000, to });
+        timeline.until(() => timeline.lost.length > 0, to + 4000);
+        assert.deepEqual(timeline.lost, [], `the network returned at ${to} ms`);
+      }
+    }).timeout(60_000);
+
   it('is still isolated when nodes are deleted, until the others answer', () => {
     const timeline = new Timeline(3).cutOff({ from: 7000, to: 60_000 }).run(10_000);
     assert.equal(timeline.isolated, true);

@@ -28,7 +28,7 @@ export const noProbes: Settings = {
 export const usualProbes: Settings = {
   ...noProbes,
   probing: 'grpc',
-  slotMs: 100,
+  slotMs: 250,
   isolationShare: 50,
 };
 
@@ -68,7 +68,7 @@ export class Watched {
   /** Delivers the inputs together, then decides until nothing is left. */
   observe(...inputs: readonly Input[]): this {
     for (const input of inputs) this.#service.observe(this.#state, input);
-    return this.decide();
+    return this.advanceTo(this.#nowMs);
   }
 
   /** The next probes are due, in the same cycle in which the inputs arrive. */

@@ -4,6 +4,7 @@ import { statusSubresource } from '../../adapters/kubernetes/cluster.ts';
 import { timingOf } from '../../adapters/kubernetes/options.ts';
 import { reflect } from '../../adapters/kubernetes/reflector.ts';
 import { property, textOf } from '../../core/json.ts';
+import { INFRASTRUCTURES } from '../../core/kinds.ts';
 import {
   type Cluster,
   type Collection,
@@ -168,7 +169,9 @@ class ApiPort implements Api {
     const { stale, scheduler } = this.#process;
     const inPast = stale !== undefined && stale.untilMs > scheduler.nowMs;
     const version = this.#happens('list of the past') ? past() : inPast ? stale.version : undefined;
-    const list = listAnswer(server, call.path, version);
+    // The Infrastructure is as old as its cluster: no list is from before it.
+    const isTimeless = call.path.startsWith(INFRASTRUCTURES);
+    const list = listAnswer(server, call.path, isTimeless ? undefined : version);
     const of = textOf(property(property(list?.body, 'metadata'), 'resourceVersion'));
     if (of !== '') this.#process.listed.set(new URL(call.path, 'http://api').pathname, Number(of));
     return (

@@ -24,14 +24,19 @@ export interface Outage {
 /** How the prober repeats a question (`adapters/probes/attempt.ts`). */
 const REPEAT_MS = 200;
 
-/** The first question that reaches the node decides. */
+/**
+ * The first question that reaches the node decides. Like the real prober, it does not repeat the
+ * question on a path that was silent the last time.
+ */
 export function ask(
   outages: readonly Outage[],
   path: ProbePath,
   nowMs: number,
   deadlineMs: number,
-): { readonly afterMs: number; readonly result: ProbeResult } {
-  for (let afterMs = 0; afterMs < deadlineMs; afterMs += REPEAT_MS) {
+  last?: ProbeResult,
+): Omit<ProbeAnswer, 'because'> & { readonly afterMs: number } {
+  const repeatedMs = last === 'silent' ? 0 : (Math.ceil(deadlineMs / REPEAT_MS) - 1) * REPEAT_MS;
+  for (let afterMs = 0; afterMs <= repeatedMs; afterMs += REPEAT_MS) {
     const atMs = nowMs + afterMs;
     const outage = outages.find(
       ({ from, to, path: only }) => atMs >= from && atMs < to && (only ?? path) === path,
@@ -40,7 +45,7 @@ export function ask(
     if (outage.refused === true)
       return { afterMs, result: path === 'host' ? 'answered' : 'refused' };
   }
-  return { afterMs: deadlineMs, result: 'silent' };
+  return { afterMs: deadlineMs, result: 'silent', repeatedMs };
 }
 
 /** Between two outages of a node, so that together they do not look like its death. */
@@ -84,9 +89,16 @@ export class Ports {
 }
 
 export function proberOf(ports: Ports, process: Process, faults: Faults, network: Network): Prober {
+  const results = new Map<string, Partial<Record<ProbePath, ProbeResult>>>();
   return {
-    probe: (request) => probe(ports, process, faults, network, request),
-    forget: () => undefined,
+    probe: async (request) => {
+      const last = results.get(request.node) ?? {};
+      results.set(request.node, last);
+      const answer = await probe(ports, process, faults, network, request, last[request.path]);
+      last[request.path] = answer.result;
+      return answer;
+    },
+    forget: (node) => void results.delete(node),
   };
 }
 
@@ -96,6 +108,7 @@ async function probe(
   faults: Faults,
   network: Network,
   { node, path, port, deadlineMs, addresses }: ProbeRequest,
+  last: ProbeResult | undefined,
 ): Promise<ProbeAnswer> {
   await network.go(process, `probe ${node}`);
   const { nowMs } = process.scheduler;
@@ -104,12 +117,13 @@ async function probe(
   const isHostUp = ask(outages, 'host', nowMs, deadlineMs).result === 'answered';
   const isLost = path === 'agent' && isHostUp && faults.happens('probe lost');
   const lost = isLost ? [{ from: 0, to: Infinity }] : [];
-  const { afterMs, result } = ask([...outages, ...lost], path, nowMs, deadlineMs);
+  const { afterMs, ...answer } = ask([...outages, ...lost], path, nowMs, deadlineMs, last);
+  const { result } = answer;
   if (!ports.answers(node)) ports.failedMs.set(node, nowMs);
   await network.back(process, `probe ${path} of ${node}: ${result}`, afterMs);
   if (addresses.length === 0) return { result: 'silent', because: 'no address is known' };
   const answered = result === 'silent' ? `did not answer within ${deadlineMs} ms` : result;
-  return { result, because: `port ${port} ${answered}` };
+  return { ...answer, because: `port ${port} ${answered}` };
 }
 
 /** The API server as a prober reaches it that may be cut off. */

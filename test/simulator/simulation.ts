@@ -251,7 +251,9 @@ export class Simulation {
     faults.healed = true;
     server.awayUntilMs = 0;
     server.frozen = undefined;
-    server.refusal = undefined;
+    const { refusal } = server;
+    if (refusal !== undefined)
+      server.refusal = { ...refusal, untilMs: Math.min(refusal.untilMs, this.scheduler.nowMs) };
     log.awayUntilMs = 0;
     ports.heal();
     this.external?.heal();

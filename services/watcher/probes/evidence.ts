@@ -6,9 +6,6 @@ import type { Path } from './path.ts';
 /** `suspect`: its agent is away, or nobody knows yet. `unknown`: the watcher may be cut off. */
 export type Verdict = 'unreachable' | 'suspect' | 'unknown';
 
-/** A question is repeated this often, so the last one of a probe was not sent earlier. */
-const REPEAT_MS = 250;
-
 export function judge(
   node: ProbedNode,
   all: Iterable<ProbedNode>,
@@ -20,7 +17,7 @@ export function judge(
   const { silentMs } = node;
   if (silentMs === undefined) return isOverdue ? 'unreachable' : 'suspect';
   const others = witnesses(node, silentMs, all);
-  const api = isWitness(apiServer, silentMs, node.agent.endedMs);
+  const api = isWitness(apiServer, silentMs, node.agent.lastAskedMs);
   if ((others < 2 && !api) || node.isHostAwaited) return 'unknown';
   // Without another node that answers, there is nowhere to go, and no hurry.
   return isOverdue || (node.isSilent && others > 0) ? 'unreachable' : 'suspect';
@@ -33,17 +30,16 @@ export function judge(
 function witnesses(silent: ProbedNode, sinceMs: number, all: Iterable<ProbedNode>): number {
   let found = 0;
   for (const node of all) {
-    if (node === silent || !isWitness(node.agent, sinceMs, silent.agent.endedMs)) continue;
+    if (node === silent || !isWitness(node.agent, sinceMs, silent.agent.lastAskedMs)) continue;
     if (++found === 2) break;
   }
   return found;
 }
 
 /**
- * Whether something was asked after the silence had begun, and answered while the silent node was
- * still being asked. A later answer may only show that the watcher's own network is back.
+ * Whether something was asked after the silence had begun, and answered before the last question to
+ * the silent node. A later answer may only show that the watcher's own network is back.
  */
 function isWitness({ replies }: Path, sinceMs: number, untilMs: number): boolean {
-  const lastMs = Math.max(sinceMs, untilMs - REPEAT_MS);
-  return replies.some(({ askedMs, answeredMs }) => askedMs >= sinceMs && answeredMs <= lastMs);
+  return replies.some(({ askedMs, answeredMs }) => askedMs >= sinceMs && answeredMs <= untilMs);
 }

@@ -87,11 +87,10 @@ export class ProbedNode {
   }
 
   /** Returns whether anything changed that is reported. */
-  observe(path: ProbePath, answer: ProbeAnswer, nowMs: number, settings: Settings): boolean {
+  observe(path: ProbePath, answer: ProbeAnswer, settings: Settings): boolean {
     const { startedMs } = this.pathOf(path);
-    this.pathOf(path).end(answer.result, nowMs);
-    if (answer.result !== 'silent' && startedMs >= (this.silentMs ?? Infinity))
-      this.silentMs = undefined;
+    this.pathOf(path).end(answer);
+    if (answer.result !== 'silent') this.#endSilence(startedMs);
     if (path === 'host') return this.#observeHost(answer);
     if (answer.result === 'answered') return this.#succeed(answer.because, settings);
     this.failingMs ??= startedMs;
@@ -100,6 +99,16 @@ export class ProbedNode {
     if (this.reachable !== false) this.because = answer.because;
     this.#recovering = 0;
     return false;
+  }
+
+  /**
+   * The node is alive, so the fault may have been in the network of the watcher. The time of the
+   * silence does not count against the agent.
+   */
+  #endSilence(askedMs: number): void {
+    if (this.silentMs === undefined || askedMs < this.silentMs) return;
+    if (this.failingMs !== undefined) this.failingMs += askedMs - this.silentMs;
+    this.silentMs = undefined;
   }
 
   #observeHost({ result, because }: ProbeAnswer): boolean {

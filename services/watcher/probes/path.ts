@@ -1,10 +1,11 @@
 /** One way to reach a node or the API server: when it was asked, and when it answered. */
-import type { ProbeResult } from '../../../core/ports.ts';
+import type { ProbeAnswer, ProbeResult } from '../../../core/ports.ts';
 
 /** All times are those of `Probes`: they stand still while the process is frozen. */
 interface Reply {
   readonly askedMs: number;
-  readonly answeredMs: number;
+  /** Infinity until the time is known: inputs arrive before the time of their cycle. */
+  answeredMs: number;
 }
 
 export class Path {
@@ -14,8 +15,9 @@ export class Path {
   startedMs = -Infinity;
   /** Of the last probe that has ended. */
   result: ProbeResult | undefined;
-  endedMs = -Infinity;
-  /** The last two probes that something answered. */
+  /** When that probe sent its last question. */
+  lastAskedMs = -Infinity;
+  /** The last three probes that something answered. */
   replies: readonly Reply[] = [];
 
   start(probeId: number, nowMs: number): void {
@@ -24,12 +26,18 @@ export class Path {
     this.startedMs = nowMs;
   }
 
-  end(result: ProbeResult, nowMs: number): void {
+  end({ result, repeatedMs = 0 }: Omit<ProbeAnswer, 'because'>): void {
     this.busy = false;
     this.result = result;
-    this.endedMs = nowMs;
-    const reply = { askedMs: this.startedMs, answeredMs: nowMs };
-    if (result !== 'silent') this.replies = [reply, ...this.replies.slice(0, 1)];
+    this.lastAskedMs = this.startedMs + repeatedMs;
+    const reply = { askedMs: this.startedMs, answeredMs: Infinity };
+    if (result !== 'silent') this.replies = [reply, ...this.replies.slice(0, 2)];
+  }
+
+  /** Gives a new reply its time. */
+  advanceTo(nowMs: number): void {
+    const [last] = this.replies;
+    if (last?.answeredMs === Infinity) last.answeredMs = nowMs;
   }
 
   /** Whether something answered a probe that began then or later. */

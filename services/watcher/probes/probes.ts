@@ -34,12 +34,16 @@ export class Probes {
   /** When `probe` has something to do. */
   #dueMs = 0;
   #lastProbeId = 0;
+  /** The paths whose probes have ended since the time last advanced. */
+  readonly #ended: Path[] = [];
   /** When all nodes were last probed because one was silent. */
   #sweptMs = -Infinity;
   /** `judge` may have a new result. */
   #isStale = true;
   /** A node fails, and has not been declared unreachable. */
   #hasFailing = false;
+  /** The names of the nodes that have no result yet. */
+  readonly #new = new Set<string>();
 
   constructor(settings: Settings) {
     this.settings = settings;
@@ -58,6 +62,7 @@ export class Probes {
 
   advance(ms: number): void {
     this.#nowMs += ms;
+    for (const path of this.#ended.splice(0)) path.advanceTo(this.#nowMs);
   }
 
   /** Starts or stops probing the node. One with a new uid or address starts from the beginning. */
@@ -69,6 +74,7 @@ export class Probes {
     const isSame = known?.addresses.join() === addresses?.join() && known?.uid === uid;
     if (isSame && known.hostAddresses.join() === hosts.join()) return [];
     const left: readonly Action[] = this.nodes.delete(name) ? [{ kind: 'Forget', node: name }] : [];
+    this.#new.delete(name);
     this.#isStale ||= left.length > 0;
     if (addresses === undefined) return left;
     const probed = new ProbedNode(name, uid, addresses, hosts, hashOf(name));
@@ -76,6 +82,7 @@ export class Probes {
     if (before !== undefined) probed.restore(before);
     if (known !== undefined) probed.hostAnswers = undefined;
     this.nodes.set(name, probed);
+    if (probed.reachable === undefined) this.#new.add(name);
     this.#dueMs = this.#nowMs;
     return [...left, this.#probe(probed, 'agent')];
   }
@@ -165,7 +172,8 @@ export class Probes {
   }
 
   observeApiServer(answered: boolean): void {
-    this.#apiServer.end(answered ? 'answered' : 'silent', this.#nowMs);
+    this.#apiServer.end({ result: answered ? 'answered' : 'silent' });
+    this.#ended.push(this.#apiServer);
     this.#isStale = true;
   }
 
@@ -202,7 +210,10 @@ export class Probes {
       const pauseMs = this.nodes.size > MOST_FIRST ? HOST_MS : 0;
       this.#dueMs = Math.min(this.#dueMs, this.#nowMs + pauseMs);
     }
-    return node.observe(path, answer, this.#nowMs, this.settings);
+    this.#ended.push(probed);
+    const changed = node.observe(path, answer, this.settings);
+    if (node.reachable !== undefined) this.#new.delete(name);
+    return changed;
   }
 
   /**
@@ -245,12 +256,12 @@ export class Probes {
     if (verdict === 'unreachable') node.markUnreachable(this.#nowMs);
     else if (verdict !== 'suspect' || node.suspect || node.reachable !== true) return false;
     else node.suspect = true;
+    this.#new.delete(node.name);
     return true;
   }
 
   /** Every probed node has had a result. */
   get complete(): boolean {
-    for (const node of this.nodes.values()) if (node.reachable === undefined) return false;
-    return true;
+    return this.#new.size === 0;
   }
 }

@@ -71,10 +71,18 @@ function wrongItems(
   return [...together, ...wrong.map((item) => `${wants.name} has ${JSON.stringify(item)}`)];
 }
 
-/** Most of the Ready nodes are silent: then the prober suspects itself and holds. */
+/**
+ * Most of the Ready nodes are silent: then the prober counts as isolated. Once it does, that lasts
+ * until a probed node answers, however few of them are left.
+ */
 function isIsolated(state: Simulation, nodes: readonly SeenNode[]): boolean {
   const ready = nodes.filter((node) => node.ready);
-  return ready.filter((node) => !state.ports.answers(node.name)).length * 2 >= ready.length;
+  const answering = ready.filter((node) => state.ports.answers(node.name));
+  if (answering.length * 2 <= ready.length) return true;
+  const egressIPs = state.server.list(EGRESSIPS).map(readEgressIP);
+  if (answering.some(({ labels }) => egressIPs.some((one) => one.matches(labels)))) return false;
+  const facts = state.log.latest('watcher');
+  return facts.some(({ event }) => event.kind === 'ProberObserved' && event.isolated);
 }
 
 function omittedCount(
