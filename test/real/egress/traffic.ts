@@ -21,8 +21,8 @@ export interface Gap {
   readonly others: ReadonlyMap<string, number>;
 }
 
-/** How many packets in a row must be answered until traffic counts as flowing. */
-const FLOWING = 30;
+/** How many packets in a row must be answered until traffic counts as flowing: 1.5 s. */
+const FLOWING = 150;
 /** So many of the last packets may still be on their way. */
 const UNDERWAY = 20;
 
@@ -53,13 +53,14 @@ export class Traffic {
     this.#programs.push(sender);
   }
 
-  /** Waits until the packets of a pod carry this address, and are answered. */
+  /** Waits until the packets that a pod sends from now on carry this address, and are answered. */
   async untilFlowing(name: string, egressIP: string, withinMs = 60_000): Promise<void> {
     const packets = this.#of(name);
+    const sent = packets.length;
     const detail = (): string => `: ${JSON.stringify(packets.slice(-3))}`;
     const what = `${name} talks to the outside as ${egressIP}`;
     await eventually(what, { withinMs, detail }, () => {
-      const last = packets.slice(-FLOWING - UNDERWAY, -UNDERWAY);
+      const last = packets.slice(sent).slice(-FLOWING - UNDERWAY, -UNDERWAY);
       const isFine = ({ source, isAnswered }: Packet): boolean => isAnswered && source === egressIP;
       return last.length === FLOWING && last.every(isFine);
     });
