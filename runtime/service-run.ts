@@ -200,7 +200,7 @@ class ServiceRun<State, Input, Action> {
     const events = this.#unsent.splice(0);
     for (const part of [events.slice(0, first), events.slice(first)])
       if (part.length > 0) await this.#append(part);
-    this.#rateLimiter.sent();
+    this.#rateLimiter.sent(events.length);
   }
 
   async #append(events: readonly Stamped[]): Promise<void> {

@@ -195,7 +195,7 @@ async function appendRun(writer: StreamWriter, run: Batch, last: number): Promis
     await writer.connection.ready(writer.signal);
     try {
       if (failures > 0) ({ base, landed } = await confirmAppend(writer, run, base));
-      if (landed < run.size) await postOne(writer, run, landed, base + landed);
+      if (landed < run.size) await postRun(writer, run, landed, base + landed, failures > 0);
       return base + run.size;
     } catch (error) {
       if (!mayHaveLanded(error)) throw error;
@@ -207,13 +207,15 @@ async function appendRun(writer: StreamWriter, run: Batch, last: number): Promis
 /**
  * One attempt, from message `from` on. The first is guarded by the last sequence of the stream,
  * each other by the identity of the one before. If another writer gets in between, all later ones
- * are refused; a sequence alone would not ensure that, as it may be the expected one.
+ * are refused; a sequence alone would not ensure that, as it may be the expected one. So the answer
+ * to the last message proves that all are stored. Only a retry asks for each, to learn what failed.
  */
-async function postOne(
+async function postRun(
   writer: StreamWriter,
   run: Batch,
   from: number,
   expected: number,
+  isRetry: boolean,
 ): Promise<void> {
   const answers: Promise<unknown>[] = [];
   for (let index = from; index < run.size; index += 1) {
@@ -224,9 +226,11 @@ async function postOne(
         : { 'Nats-Expected-Last-Msg-Id': run.idOf(index - 1) };
     const all = { ...headers, 'Nats-Msg-Id': run.idOf(index), ...guard };
     // The connection keeps their order.
-    answers.push(
-      writer.connection.request(subject, data, all).then((answer) => answerOf(answer.data)),
-    );
+    if (!isRetry && index < run.size - 1) writer.connection.publish(subject, data, all);
+    else
+      answers.push(
+        writer.connection.request(subject, data, all).then((answer) => answerOf(answer.data)),
+      );
   }
   const settled = await Promise.allSettled(answers);
   const failed = settled.find((one) => one.status === 'rejected');

@@ -65,9 +65,9 @@ function* decideAll(state: State, reasons: Map<string, string>): Steps<number> {
 
 /** Between checking and emitting, the EgressIPs know why they lost their addresses. */
 function noteReasons({ cycle }: State, reasons: Map<string, string>): void {
-  const { toCheck, toEmit, step } = cycle;
-  if (step !== undefined || toCheck.size > 0) return;
-  for (const { name, evictions } of toEmit)
+  const { toCheck, toEmit, moved, step } = cycle;
+  const isChecked = step === undefined && toCheck.size === 0;
+  for (const { name, evictions } of isChecked ? toEmit : moved)
     for (const [address, { because }] of evictions) reasons.set(`${name} ${address}`, because);
 }
 

@@ -10,15 +10,15 @@ import {
 } from './emit/decision.ts';
 import { isDisplaced, place } from './placement/place.ts';
 import { rebalance } from './placement/rebalance.ts';
-import { release } from './placement/release.ts';
+import { hasUnassigned, release } from './placement/release.ts';
 import type { Step } from './state/cycle.ts';
 import type { EgressIPState } from './state/entities.ts';
 import type { State } from './state/state.ts';
 
-/** The steps of a cycle. Each is finished for all EgressIPs before the next one begins. */
+/** The steps of a cycle. Except for plain moves, each ends for all EgressIPs before the next. */
 const steps: Readonly<Record<Step, (state: State) => readonly NewEvent[]>> = {
-  check: (state) => forNext(state, release),
-  place: placeNext,
+  check: (state) => forNext(state, check),
+  place: (state) => forNext(state, placeOrMove),
   rebalance: (state) => forNext(state, rebalance),
   'emit releases': emitReleases,
   'emit decisions': emitDecisions,
@@ -28,6 +28,8 @@ const steps: Readonly<Record<Step, (state: State) => readonly NewEvent[]>> = {
 const SLICE = 25;
 /** Most EgressIPs release nothing for others, and that is quickly seen. */
 const RELEASE_SLICE = 500;
+/** Checking more EgressIPs than this would delay the first move by many milliseconds. */
+const MANY = 200;
 
 export function decide(state: State): Output<never> {
   if (!isComplete(state)) return { events: [], actions: [], more: false, wakeAtMs: Infinity };
@@ -37,6 +39,7 @@ export function decide(state: State): Output<never> {
     return unfinished();
   }
   const { cycle } = state;
+  if (cycle.moved.length > 0) return unfinished(emitMoves(state));
   if (cycle.step === undefined) beginStep(state);
   if (cycle.isSorting) {
     cycle.sort((egressIP) => isUrgent(state, egressIP));
@@ -90,23 +93,39 @@ function forNext(
     if (egressIP === undefined) break;
     run(state, egressIP);
   }
-  if (cycle.isStepDone) cycle.step = undefined;
+  if (cycle.remaining === 0) cycle.step = undefined;
   return [];
 }
 
 /**
- * Decisions that only name another node are emitted at once, so that the first of many addresses
- * that lose their node need not wait for the last. On a cloud, `makeRoom` may still change them.
+ * While many EgressIPs are still to be checked, one that needs nothing but another node is placed
+ * at once. Without a cloud no node is ever full, so it need not wait for what the others release.
  */
-function placeNext(state: State): readonly NewEvent[] {
-  const moved: EgressIPState[] = [];
-  forNext(state, (_, egressIP) => {
-    const isMove = !state.cloud && isDisplaced(egressIP);
-    place(state, egressIP);
-    if (isMove && onlyChangesNodes(state, egressIP)) moved.push(egressIP);
-  });
+function check(state: State, egressIP: EgressIPState): void {
+  const { cycle, cloud } = state;
+  const hadAllNodes = egressIP.decided !== undefined && !hasUnassigned(egressIP);
+  release(state, egressIP);
+  if (cloud || cycle.remaining < MANY || !hadAllNodes || !isDisplaced(egressIP)) return;
+  cycle.toPlace.delete(egressIP);
+  placeOrMove(state, egressIP);
+}
+
+/**
+ * Decisions that only name another node are emitted next, so that the first of many addresses that
+ * lose their node need not wait for the last. On a cloud, `makeRoom` may still change them.
+ */
+function placeOrMove(state: State, egressIP: EgressIPState): void {
+  const isMove = !state.cloud && isDisplaced(egressIP);
+  place(state, egressIP);
+  if (isMove && onlyChangesNodes(state, egressIP)) state.cycle.moved.push(egressIP);
+}
+
+function emitMoves(state: State): readonly NewEvent[] {
+  const moved = state.cycle.moved.splice(0);
   for (const egressIP of moved) state.cycle.toEmit.delete(egressIP);
-  return moved.map((egressIP) => emitDecision(state, egressIP)).filter((one) => one !== undefined);
+  const events = moved.flatMap((egressIP) => emitDecision(state, egressIP) ?? []);
+  state.hasEmitted ||= events.length > 0;
+  return events;
 }
 
 function emitReleases(state: State): readonly NewEvent[] {
@@ -119,7 +138,7 @@ function emitReleases(state: State): readonly NewEvent[] {
     const event = emitRelease(state, egressIP);
     if (event !== undefined) events.push(event);
   }
-  if (cycle.isStepDone) cycle.step = 'emit decisions';
+  if (cycle.remaining === 0) cycle.step = 'emit decisions';
   return events;
 }
 

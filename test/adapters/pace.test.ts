@@ -4,11 +4,11 @@ import { RateLimiter } from '../../runtime/rate-limiter.ts';
 
 /** A clock that tests set. */
 function clockAt(startMs: number) {
-  const clock = { atMs: startMs, breaths: 0 };
+  const clock = { atMs: startMs, yields: 0, sleptMs: 0 };
   const port = {
     nowMs: () => clock.atMs,
-    yieldToEventLoop: async () => void clock.breaths++,
-    sleep: async () => undefined,
+    yieldToEventLoop: async () => void clock.yields++,
+    sleep: async (ms: number) => void (clock.sleptMs = ms),
   };
   return { clock, pace: new RateLimiter(port, 500, new AbortController().signal) };
 }
@@ -16,22 +16,34 @@ function clockAt(startMs: number) {
 describe('the rate limiter of a service', () => {
   it('delays new events right after the last ones', () => {
     const { clock, pace } = clockAt(1_000_000);
-    pace.sent();
+    pace.sent(1);
     clock.atMs += 100;
     assert.equal(pace.sendAtMs, 1_000_500);
   });
 
   it('delays nothing when the clock was set back by minutes (seed 2159)', () => {
     const { clock, pace } = clockAt(1_000_000);
-    pace.sent();
+    pace.sent(1);
     clock.atMs -= 350_000;
     assert.equal(pace.sendAtMs, 0);
+  });
+
+  it('pauses longer during a flood of events, and as usual after it', async () => {
+    const { clock, pace } = clockAt(1_000_000);
+    const pauseAfter = async (events: number): Promise<number> => {
+      pace.sent(events);
+      await pace.pause(clock.atMs);
+      return clock.sleptMs;
+    };
+    assert.deepEqual([await pauseAfter(10), await pauseAfter(5_000)], [500, 3_000]);
+    clock.atMs += 6_000;
+    assert.equal(await pauseAfter(10), 500);
   });
 
   it('still yields to the event loop when the clock was set back', async () => {
     const { clock, pace } = clockAt(1_000_000);
     clock.atMs -= 350_000;
     await pace.yieldToEventLoop();
-    assert.equal(clock.breaths, 1);
+    assert.equal(clock.yields, 1);
   });
 });

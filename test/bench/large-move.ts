@@ -14,6 +14,8 @@ const pool = { pool: 'a' };
 interface Move {
   readonly firstMs: number;
   readonly lastMs: number;
+  /** Measured right after each move, because the speed of a shared machine drifts. */
+  readonly apiServerMs: number;
 }
 
 export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
@@ -28,13 +30,12 @@ export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
     const moves: Move[] = [];
     for (const _ of range(ROUNDS)) {
       await gather(system, nodes);
-      moves.push(await loseNode(system));
+      moves.push({ ...(await loseNode(system)), apiServerMs: await timePatches(system) });
     }
-    const limitMs = await apiServerMs(system);
     const median = (of: (move: Move) => number): number =>
       moves.map(of).toSorted((a, b) => a - b)[ROUNDS >> 1] ?? Infinity;
     const name = `${ADDRESSES} addresses leave 1 of ${nodes} nodes`;
-    const times = median(({ lastMs }) => lastMs) / limitMs;
+    const times = median(({ lastMs, apiServerMs }) => lastMs / apiServerMs);
     return [
       { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 100 },
       { name: `${name}: last status`, value: median((m) => m.lastMs), unit: 'ms' },
@@ -57,7 +58,7 @@ async function gather(system: System, nodes: number): Promise<void> {
   await system.untilIdle(3_000);
 }
 
-async function loseNode(system: System): Promise<Move> {
+async function loseNode(system: System): Promise<Omit<Move, 'apiServerMs'>> {
   const { history } = system.egressIPs;
   const before = history.length;
   const startedMs = performance.now();
@@ -75,7 +76,7 @@ async function loseNode(system: System): Promise<Move> {
 }
 
 /** How long the API server needs for as many small patches, with nothing else to do. */
-async function apiServerMs(system: System): Promise<number> {
+async function timePatches(system: System): Promise<number> {
   await system.services.stop();
   await sleep(1_000);
   const startedMs = performance.now();
@@ -83,7 +84,9 @@ async function apiServerMs(system: System): Promise<number> {
     const annotations = { 'example.com/limit': String(startedMs) };
     await system.api.patch(`${egressIPs}/${name}`, { metadata: { annotations } });
   });
-  return performance.now() - startedMs;
+  const tookMs = performance.now() - startedMs;
+  await system.services.restart();
+  return tookMs;
 }
 
 const hostOf = (system: System, name: string): string =>

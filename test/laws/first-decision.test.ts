@@ -9,7 +9,7 @@ const ADDRESSES = 250;
 const service = assigner({ excluded: undefined });
 
 describe('the assigner, when a node with many addresses fails', () => {
-  it('emits the first decisions before it has placed all addresses', () => {
+  it('emits the first decisions before it has checked all addresses', () => {
     const state = service.initialState();
     let sequence = 0;
     const read = (...facts: readonly Fact[]): void => {
@@ -36,9 +36,10 @@ describe('the assigner, when a node with many addresses fails', () => {
 
     read(nodeObserved(node('a', 1, { ready: false })));
     decide('event');
-    const waiting = [...state.egressIPs.values()].filter(
-      ({ assignments }) => assignments.size === 0,
-    );
-    assert.ok(waiting.length > ADDRESSES / 2, `${waiting.length} addresses are not placed yet`);
+    const loads = (): number[] => ['a', 'b', 'c'].map((name) => state.node(name).load);
+    const [waiting = 0] = loads();
+    assert.ok(waiting > ADDRESSES / 2, `${waiting} addresses are not checked yet`);
+    decide();
+    assert.deepEqual(loads(), [0, ADDRESSES / 2, ADDRESSES / 2]);
   });
 });

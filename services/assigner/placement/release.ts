@@ -38,7 +38,7 @@ export function release(state: State, egressIP: EgressIPState): void {
 const assignedAddresses = ({ assignments }: EgressIPState): readonly string[] =>
   assignments.size === 0 ? none : [...assignments.keys()];
 
-function hasUnassigned({ requested, assignments }: EgressIPState): boolean {
+export function hasUnassigned({ requested, assignments }: EgressIPState): boolean {
   for (const address of requested.keys()) if (!assignments.has(address)) return true;
   return false;
 }

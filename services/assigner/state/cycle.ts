@@ -22,6 +22,8 @@ export class Cycle {
   isSorting = false;
   readonly #urgent = new SortedQueue();
   readonly #others = new SortedQueue();
+  /** EgressIPs that only got other nodes. Their decisions do not wait for the end of the step. */
+  readonly moved: EgressIPState[] = [];
   /** EgressIPs whose releases were emitted, and whose decisions follow. */
   readonly released: EgressIPState[] = [];
   /** Sentences about the nodes of a selector, valid during a step. */
@@ -63,9 +65,9 @@ export class Cycle {
     return step === undefined && toCheck.size + toPlace.size + toEmit.size === 0;
   }
 
-  /** Whether the step has processed all EgressIPs that it sorted. */
-  get isStepDone(): boolean {
-    return this.#urgent.size + this.#others.size === 0;
+  /** How many of the EgressIPs that it sorted the step has yet to process. */
+  get remaining(): number {
+    return this.#urgent.size + this.#others.size;
   }
 }
 
