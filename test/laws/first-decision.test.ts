@@ -39,7 +39,7 @@ describe('the assigner, when a node with many addresses fails', () => {
     const loads = (): number[] => ['a', 'b', 'c'].map((name) => state.node(name).load);
     const [waiting = 0] = loads();
     assert.ok(waiting > ADDRESSES / 2, `${waiting} addresses are not checked yet`);
-    decide();
+    decide('end');
     assert.deepEqual(loads(), [0, ADDRESSES / 2, ADDRESSES / 2]);
   });
 });
