@@ -46,7 +46,7 @@ export class RateLimiter {
 
   /** Until when new events may wait because others were just appended; 0 = they may not. */
   get sendAtMs(): number {
-    const leftMs = this.#leftMs(this.#sentMs, this.#paceMs);
+    const leftMs = this.#leftMs(this.#sentMs, this.#paceMs * this.#slowdown);
     return leftMs > 0 ? this.#clock.nowMs() + leftMs : 0;
   }
 

@@ -160,7 +160,7 @@ const isNamed: Rule = (file) => (vague.test(file) ? ['has a vague name'] : []);
 /** Words of the first version of Sluice, which had to be learned (ADR 0035). */
 const oldWords = new RegExp(
   '\\b(homeless|siblings?|heard|restless|befalls?|befell|doomed|sayings?|seekers?|strangers?|' +
-    'whoever|any more|(is|are) to be)\\b',
+    'sightings?|hearings?|whoever|any more|(is|are) to be)\\b',
   'i',
 );
 

@@ -86,7 +86,7 @@ async function* follow(
   const feed = openFeed(api, order, signal);
   try {
     for (let batch = await feed.take(); batch !== undefined; batch = await feed.take()) {
-      if (batch.sightings.length > 0) yield batch.sightings;
+      if (batch.watchEvents.length > 0) yield batch.watchEvents;
       position.version = batch.version;
     }
   } finally {

@@ -103,7 +103,7 @@ async function readAll(
   let version = order.version;
   for await (const chunk of body) {
     silence.refresh();
-    const sightings = [];
+    const watchEvents = [];
     let ending: Ending | undefined;
     for (const line of lines.push(chunk)) {
       const event = watchEvent(order.collection, line);
@@ -112,9 +112,9 @@ async function readAll(
         break;
       }
       version = event.version;
-      if (event.kind === 'Event') sightings.push(event.sighting);
+      if (event.kind === 'Event') watchEvents.push(event.watchEvent);
     }
-    if (version !== order.version || sightings.length > 0) mailbox.push(sightings, version);
+    if (version !== order.version || watchEvents.length > 0) mailbox.push(watchEvents, version);
     if (ending !== undefined) return ending;
   }
   return { kind: 'Ended' };
@@ -123,7 +123,7 @@ async function readAll(
 // The events of a watch while its reader was busy.
 
 export interface Batch {
-  readonly sightings: readonly WatchEvent[];
+  readonly watchEvents: readonly WatchEvent[];
   /** The collection's version once these are known. */
   readonly version: string;
 }
@@ -168,7 +168,7 @@ export class Mailbox {
       });
     }
     if (!this.#changed) return undefined;
-    const batch = { sightings: this.#waiting, version: this.#version };
+    const batch = { watchEvents: this.#waiting, version: this.#version };
     this.#waiting = [];
     this.#changed = false;
     this.#limit = this.#maxWaiting;
@@ -217,7 +217,7 @@ export class Lines {
 // What one line of a watch says.
 
 type WatchLine =
-  | { readonly kind: 'Event'; readonly sighting: WatchEvent; readonly version: string }
+  | { readonly kind: 'Event'; readonly watchEvent: WatchEvent; readonly version: string }
   /** Nothing has changed up to this version. */
   | { readonly kind: 'Bookmark'; readonly version: string }
   /** The server cannot continue from the given version. */
@@ -235,12 +235,16 @@ function watchEvent(collection: Collection, line: string): WatchLine {
     const message = textOf(property(json, 'object', 'message'));
     return { kind: 'Error', code: typeof code === 'number' ? code : 0, message };
   }
-  const event = sightingOf(collection, type, property(json, 'object'));
+  const event = objectEventOf(collection, type, property(json, 'object'));
   if (event === undefined) return { kind: 'Unreadable', line: line.slice(0, 120) };
-  return { kind: 'Event', sighting: event, version };
+  return { kind: 'Event', watchEvent: event, version };
 }
 
-function sightingOf(collection: Collection, type: string, value: unknown): WatchEvent | undefined {
+function objectEventOf(
+  collection: Collection,
+  type: string,
+  value: unknown,
+): WatchEvent | undefined {
   const editors = type === 'MODIFIED' ? editorsOf(value) : [];
   const found = kubeObject(value);
   if (found === undefined) return undefined;

@@ -5,7 +5,7 @@ export type Headers = Readonly<Record<string, string>>;
 /** A message of a stream, an answer, or a status of the server itself. */
 export interface Delivery {
   readonly subject: string;
-  /** The subject for an answer; on a message of a consumer, its position (`standingOf`). */
+  /** The subject for an answer; on a message of a consumer, its position (`positionOf`). */
   readonly reply: string;
   readonly data: Uint8Array;
   /** 0 for a message, else a status: 100 heartbeat, 408 pull expired, 503 no responders. */

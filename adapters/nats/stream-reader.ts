@@ -117,7 +117,7 @@ export class Reader {
     this.#pulls?.alive();
     if (delivery.status !== 0) return this.#handleStatus(delivery);
     this.#failures = 0;
-    const { sequence, delivered, pending } = standingOf(delivery.reply);
+    const { sequence, delivered, pending } = positionOf(delivery.reply);
     const inOrder = delivered === this.#delivered + 1 && sequence > (this.#last?.sequence ?? 0);
     if (!inOrder) return this.#restart();
     this.#delivered = delivered;
@@ -269,7 +269,7 @@ function policyOf(start: Start): object {
 }
 
 /** The position of a delivered message in the stream and in the consumer, and how many follow. */
-interface Standing {
+interface ConsumerPosition {
   readonly sequence: number;
   readonly delivered: number;
   readonly pending: number;
@@ -280,7 +280,7 @@ interface Standing {
  * `$JS.ACK.<stream>.<consumer>.<tries>.<sequence>.<delivered>.<ns>.<pending>`, or of 11 or more
  * with domain and account before the stream.
  */
-function standingOf(reply: string): Standing {
+function positionOf(reply: string): ConsumerPosition {
   const words = reply.split('.');
   const [sequence, delivered, , pending] = words.slice(words.length > 9 ? 7 : 5).map(Number);
   return { sequence: sequence ?? 0, delivered: delivered ?? 0, pending: pending ?? 0 };

@@ -21,23 +21,23 @@ export interface Scope {
   readonly trace?: TraceHook | undefined;
 }
 
-interface Hearing {
+interface Subscribed {
   readonly stream: ServiceName;
   readonly reading: Omit<StreamReading, 'notify'>;
 }
 
 /** See `Log.subscribe` in `core/ports.ts`. */
 export async function* subscribe(
-  hearings: readonly Hearing[],
+  streams: readonly Subscribed[],
   scope: Scope,
 ): AsyncGenerator<EventBatch> {
   const readers = startReaders(
-    hearings.map(({ reading }) => reading),
+    streams.map(({ reading }) => reading),
     scope,
   );
   try {
     while (await readers.arrived()) {
-      for (const [index, { stream }] of hearings.entries()) {
+      for (const [index, { stream }] of streams.entries()) {
         const arrived = readers.take(index);
         if (!arrived) continue;
         const events = arrived.messages.flatMap((message) => storedOf(stream, message, scope));

@@ -4,7 +4,7 @@ import { listOf, property, textOf } from '../../core/json.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { exit, Failure } from './failure.ts';
 
-/** What people said about it; empty = look for it. */
+/** From the options; '' = any. */
 export interface Wanted {
   readonly namespace: string;
   readonly release: string;

@@ -42,7 +42,7 @@ describe('the mailbox of a busy reader', () => {
     const mailbox = new Mailbox('10', 3);
     mailbox.push([put('a', '11'), put('a', '12')], '12');
     mailbox.push([gone('a')], '13');
-    const all = { sightings: [put('a', '11'), put('a', '12'), gone('a')], version: '13' };
+    const all = { watchEvents: [put('a', '11'), put('a', '12'), gone('a')], version: '13' };
     assert.deepEqual(await mailbox.take(), all);
   });
 
@@ -50,7 +50,7 @@ describe('the mailbox of a busy reader', () => {
     const mailbox = new Mailbox('10', 4);
     mailbox.push([put('a', '11'), put('b', '12'), gone('b'), put('a', '14')], '14');
     mailbox.push([put('c', '15')], '15');
-    const latest = { sightings: [gone('b'), put('a', '14'), put('c', '15')], version: '15' };
+    const latest = { watchEvents: [gone('b'), put('a', '14'), put('c', '15')], version: '15' };
     assert.deepEqual(await mailbox.take(), latest);
   });
 
@@ -60,8 +60,8 @@ describe('the mailbox of a busy reader', () => {
       mailbox.push([put(`object-${version % 7}`, String(version))], String(version));
     }
     const batch = await mailbox.take();
-    const length = batch?.sightings.length ?? 0;
-    assert.ok(length >= 7 && length <= 14, `${length} sightings of 7 objects`);
+    const length = batch?.watchEvents.length ?? 0;
+    assert.ok(length >= 7 && length <= 14, `${length} watchEvents of 7 objects`);
     assert.equal(batch?.version, '10000');
   });
 });

@@ -67,10 +67,10 @@ describe('the event log, when NATS fails,', function () {
     const enough = new AbortController();
     const speaking = log.append('watcher', [gone('a')], 0, enough.signal);
     const batches = log.subscribe(['watcher'], enough.signal)[Symbol.asyncIterator]();
-    const hearing = batches.next();
+    const next = batches.next();
     enough.abort(new Error('enough'));
     await assert.rejects(speaking, /enough/);
-    assert.equal((await hearing).done, true);
+    assert.equal((await next).done, true);
   });
 
   it('leaves no consumer behind, and limits the messages for a slow reader', async () => {

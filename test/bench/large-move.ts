@@ -6,7 +6,7 @@ import { each, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 const ADDRESSES = 5_000;
-const ROUNDS = 3;
+const ROUNDS = 5;
 
 const names = range(ADDRESSES).map((index) => `egress-${String(index).padStart(5, '0')}`);
 const pool = { pool: 'a' };

@@ -93,7 +93,7 @@ describe('a log that lost events', function () {
 
   for (const [seed, lost] of [
     [13, 'its own stream'],
-    [40, 'one that it hears'],
+    [40, 'one that it reads'],
   ] as const)
     it(`passes sluice verify after a service lost ${lost} (seed ${seed})`, async () => {
       assert.equal((await simulate(planOf(seed), undefined, [replayed()])).failure, undefined);
@@ -102,7 +102,7 @@ describe('a log that lost events', function () {
   it('is reset after it lost its end, and no address moves (seed 26)', async () => {
     const { failure, fired } = await simulate(planOf(26));
     assert.equal(failure, undefined);
-    assert.equal(fired.get('sometimes an older log was made void'), 2);
+    assert.equal(fired.get('sometimes an older log was reset'), 2);
   });
 
   it('fails sluice verify when a decision was altered', async () => {

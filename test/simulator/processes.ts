@@ -78,9 +78,9 @@ export class Processes {
     const { faults, network, plan } = this.#state;
     const server = this.#state.log;
     const contested = plan.steps.some(({ kind }) => kind === 'rival process');
-    const hearing = { server, faults, network, readings: this.readings };
+    const surroundings = { server, faults, network, readings: this.readings };
     const onRead = this.#state.read.bind(this.#state);
-    const port = new LogPort({ ...hearing, onRead }, process);
+    const port = new LogPort({ ...surroundings, onRead }, process);
     const log = {
       ...markedLog({ server, faults, network, contested }, process, port.known),
       subscribe: port.subscribe.bind(port),
@@ -108,8 +108,9 @@ export class Processes {
       if (summary.startsWith('starting again')) this.#state.sometimes('a component started again');
       if (summary.startsWith('another replica')) this.#state.sometimes('another replica took over');
       if (/restored from an older copy/.test(summary))
-        this.#state.sometimes('an older log was made void');
-      if (/^: .* is at /.test(why)) this.#state.sometimes('a speaker was refused by the fence');
+        this.#state.sometimes('an older log was reset');
+      if (/^: .* is at /.test(why))
+        this.#state.sometimes('a second writer was refused by the fence');
       if (/lease ran out/.test(why)) this.#state.sometimes('a write was held back by the fence');
     };
     return { debug: () => undefined, info: logged, warn: logged, error: logged };

@@ -2,6 +2,10 @@
 
 type Dates = Map<object, number>;
 
+/** `advance` reads all dates. With thousands of them it may be this much late, and so runs less. */
+const LATE_MS = 250;
+const MANY = 1_000;
+
 export class Schedule {
   readonly #dates = new Map<Set<object>, Dates>();
   /** No date is earlier; Infinity = none. */
@@ -27,12 +31,14 @@ export class Schedule {
   advance(dueMs: number): void {
     if (dueMs < this.nextMs) return;
     this.nextMs = Infinity;
-    for (const [queue, dates] of this.#dates)
+    for (const [queue, dates] of this.#dates) {
+      const earliestMs = dates.size > MANY ? dueMs + LATE_MS : dueMs;
       for (const [target, atMs] of dates)
-        if (atMs > dueMs) this.wakeBy(atMs);
+        if (atMs > dueMs) this.wakeBy(Math.max(atMs, earliestMs));
         else {
           dates.delete(target);
           queue.add(target);
         }
+    }
   }
 }

@@ -1,5 +1,6 @@
 /** Failover with real packets: a pod talks to the outside while something happens to its node. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { cases, prepare } from './cases.ts';
 import { describeRealEgress } from './describe.ts';
 import { type LabSystem, lineOf, openLabSystem } from './lab-system.ts';
@@ -27,4 +28,17 @@ describeRealEgress('the egress IP of a pod that talks to the outside', function 
       const others = egressIPs.history.slice(before).map(({ object }) => object.metadata.name);
       assert.ok(!others.includes('green'), 'the other pool notices nothing');
     });
+
+  it('stays when the node of the watcher is cut off, and when it is back', async () => {
+    const { egressIPs } = sluice.system;
+    const before = egressIPs.history.length;
+    // The network returns at different moments of a probe.
+    for (const ms of [2_300, 3_550, 2_800])
+      await sluice.watched('blue', async () => {
+        await sluice.lab.cut('control');
+        await sleep(ms);
+        await sluice.lab.repair('control');
+      });
+    assert.equal(egressIPs.history.length, before, sluice.system.snapshot());
+  });
 });

@@ -7,11 +7,19 @@ import {
   decisionsLegal,
   eligible,
   markForLife,
-  siblingsApart,
+  addressesApart,
   validStays,
 } from './egressips.ts';
 import { asDecided, assigned, factsTrue, ready } from './end.ts';
-import { accepted, causesKnown, explained, moderate, onlyNews, replayed } from './log.ts';
+import {
+  accepted,
+  causesKnown,
+  explained,
+  moderate,
+  olderLogReset,
+  onlyNews,
+  replayed,
+} from './log.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
 import { watchValidators } from './watch-validators.ts';
@@ -22,7 +30,7 @@ export const allCheckers = (): readonly Checker[] => [
   addressOnce(),
   adopted(),
   moderate(),
-  siblingsApart(),
+  addressesApart(),
   eligible(),
   validStays(),
   decisionsLegal(),
@@ -37,6 +45,7 @@ export const allCheckers = (): readonly Checker[] => [
   asDecided(),
   factsTrue(),
   ready(),
+  olderLogReset(),
   explained(),
   replayed(),
   routingOnlyOurs(),

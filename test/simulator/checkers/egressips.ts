@@ -35,7 +35,7 @@ export const addressOnce = (): Checker => ({
 
 // At any time: two addresses of one EgressIP are on two nodes (rule E10).
 
-export const siblingsApart = (): Checker => ({
+export const addressesApart = (): Checker => ({
   name: 'anytime-one-address-per-node',
   onChange: (state, { collection, type, by, object }) => {
     if (collection !== EGRESSIPS || type === 'DELETED' || !isService(by)) return;

@@ -6,6 +6,8 @@ import type { Finding } from '../../../analysis/verify/finding.ts';
 import { egressIPWrites } from '../../../analysis/verify/writes.ts';
 import { whyIgnored } from '../../../core/events/accept.ts';
 import { serviceNames, type StoredEvent } from '../../../core/events/event.ts';
+import { parseJson, property, textOf } from '../../../core/json.ts';
+import type { KubeObject } from '../../../core/ports.ts';
 import { assigner } from '../../../services/assigner/service.ts';
 import { bgp } from '../../../services/bgp/service.ts';
 import type { Checker } from '../checker.ts';
@@ -190,4 +192,34 @@ function followsStray(log: LogServer, { stored, atMs }: Append): boolean {
       one.atMs <= atMs &&
       wasLost(log, one),
   );
+}
+
+// Eventually: a stream that lost events on which the cluster relied is no longer in use (ADR 31).
+
+type Ends = Readonly<Record<string, { readonly created: string; readonly sequence: number }>>;
+
+function endsIn(record: KubeObject): Ends {
+  const log = parseJson(textOf(property(record, 'data', 'log')));
+  return (property(log, 'checkpoints') ?? {}) as Ends;
+}
+
+export function olderLogReset(): Checker {
+  const wentBack = new Set<string>();
+  let ends: Ends = {};
+  return {
+    name: 'eventually-older-log-reset',
+    onChange: (_, { collection, object }) => {
+      if (!collection.endsWith('/configmaps')) return;
+      const before = ends;
+      ends = endsIn(object);
+      for (const [stream, { created, sequence }] of Object.entries(ends))
+        if (before[stream]?.created === created && before[stream].sequence > sequence)
+          wentBack.add(`${stream} ${created}`);
+    },
+    eventually: ({ log }) =>
+      Object.entries(ends)
+        // Without a loss, two records have only overtaken each other.
+        .filter(([stream, { created }]) => log.losses > 0 && wentBack.has(`${stream} ${created}`))
+        .map(([stream]) => `the stream of ${stream} went back, and is still in use`),
+  };
 }

@@ -21,7 +21,7 @@ interface Shown {
 interface Batch {
   readonly state: Simulation;
   readonly shown: Shown;
-  readonly sightings: readonly Exclude<WatchEvent, { kind: 'Replaced' | 'NotServed' }>[];
+  readonly watchEvents: readonly Exclude<WatchEvent, { kind: 'Replaced' | 'NotServed' }>[];
   /** The changes of the collection since the version that was known before. */
   readonly changes: readonly Change[];
 }
@@ -32,24 +32,24 @@ const versionOf = (object: KubeObject): number => Number(object.metadata.resourc
 
 const twice = (state: Simulation): boolean => state.faults.fired.has('watch event twice');
 
-/** The change that a sighting shows; undefined = there never was one like it. */
+/** The change that a watchEvent shows; undefined = there never was one like it. */
 function changeOf(
   { state, shown }: Batch,
-  sighting: Batch['sightings'][number],
+  watchEvent: Batch['watchEvents'][number],
 ): Change | undefined {
   return state.server.history.find((change) => {
     if (change.collection !== shown.collection) return false;
-    if (sighting.kind === 'Upserted') return change.version === versionOf(sighting.object);
-    return change.type === 'DELETED' && change.object.metadata.uid === sighting.uid;
+    if (watchEvent.kind === 'Upserted') return change.version === versionOf(watchEvent.object);
+    return change.type === 'DELETED' && change.object.metadata.uid === watchEvent.uid;
   });
 }
 
 const versions = (batch: Batch): readonly number[] =>
-  batch.sightings.map((sighting) => changeOf(batch, sighting)?.version ?? -1);
+  batch.watchEvents.map((watchEvent) => changeOf(batch, watchEvent)?.version ?? -1);
 
 const rules: Readonly<Record<string, Rule>> = {
   'watch-filter': (batch) => {
-    const strange = batch.sightings.find(
+    const strange = batch.watchEvents.find(
       (one) => one.collection !== batch.shown.collection || changeOf(batch, one) === undefined,
     );
     return strange && `${JSON.stringify(strange).slice(0, 200)} is not of the collection`;
@@ -76,32 +76,32 @@ const rules: Readonly<Record<string, Rule>> = {
     const old = versions(batch).find((version) => version <= batch.shown.version);
     return old === undefined ? undefined : `${old} is older than what is known`;
   },
-  'watch-prev-kv': ({ shown, sightings }) => {
-    const wrong = sightings.find(
-      (one) => one.kind === 'Deleted' && uidBefore(shown, sightings, one) !== one.uid,
+  'watch-prev-kv': ({ shown, watchEvents }) => {
+    const wrong = watchEvents.find(
+      (one) => one.kind === 'Deleted' && uidBefore(shown, watchEvents, one) !== one.uid,
     );
     return wrong?.kind === 'Deleted' ? `${wrong.name} that is gone was never there` : undefined;
   },
-  'watch-is-create': ({ shown, sightings, state }) => {
+  'watch-is-create': ({ shown, watchEvents, state }) => {
     if (twice(state)) return undefined;
-    const wrong = sightings.find((one) => {
+    const wrong = watchEvents.find((one) => {
       if (one.kind !== 'Upserted') return false;
-      const before = uidBefore(shown, sightings, one);
+      const before = uidBefore(shown, watchEvents, one);
       return before !== undefined && before !== one.object.metadata.uid;
     });
     return wrong?.kind === 'Upserted' ? `${wrong.object.metadata.name} is another one` : undefined;
   },
 };
 
-/** The uid of what has that name just before a sighting. */
+/** The uid of what has that name just before a watchEvent. */
 function uidBefore(
   { known }: Shown,
-  sightings: Batch['sightings'],
-  until: Batch['sightings'][number],
+  watchEvents: Batch['watchEvents'],
+  until: Batch['watchEvents'][number],
 ): string | undefined {
   const name = until.kind === 'Upserted' ? until.object.metadata.name : until.name;
   let uid = known?.get(name)?.metadata.uid;
-  for (const one of sightings) {
+  for (const one of watchEvents) {
     if (one === until) break;
     if (one.kind === 'Upserted' && one.object.metadata.name === name) uid = one.object.metadata.uid;
     if (one.kind === 'Deleted' && one.name === name) uid = undefined;
@@ -126,7 +126,7 @@ export function watchValidators(): Checker {
       else if (first?.kind === 'Replaced')
         takeList(state, shown, first.objects, by.listed.get(collection));
       else if (shown.known === undefined) state.fail('watch-filter', 'news before a list');
-      else takeNews(state, shown, events as Batch['sightings']);
+      else takeNews(state, shown, events as Batch['watchEvents']);
     },
     onWatch: (state, by, collection, version) => {
       const shown = of(by.name, collection);
@@ -159,17 +159,17 @@ function takeList(
   else shown.version = fits;
 }
 
-function takeNews(state: Simulation, shown: Shown, sightings: Batch['sightings']): void {
+function takeNews(state: Simulation, shown: Shown, watchEvents: Batch['watchEvents']): void {
   const changes = state.server.history.filter(
     ({ collection, version }) => collection === shown.collection && version > shown.version,
   );
-  const batch: Batch = { state, shown, sightings, changes };
+  const batch: Batch = { state, shown, watchEvents, changes };
   for (const [name, rule] of Object.entries(rules)) {
     const problem = rule(batch);
     if (problem !== undefined) state.fail(name, `${shown.collection}: ${problem}`);
   }
   shown.version = Math.max(shown.version, ...versions(batch));
-  for (const one of sightings)
+  for (const one of watchEvents)
     if (one.kind === 'Upserted') shown.known?.set(one.object.metadata.name, one.object);
     else shown.known?.delete(one.name);
   if (!isPicture(state, shown, shown.version))

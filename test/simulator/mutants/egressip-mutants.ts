@@ -357,7 +357,7 @@ export const mutants: readonly Mutant[] = [
     name: 'an older copy of the log is trusted',
     from: 'found by make chaos, docs/adr/0031',
     needs: 'log tail lost',
-    seed: 129,
+    seed: 8,
     patches: [
       patch(
         'runtime/checkpoint.ts',
