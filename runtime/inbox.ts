@@ -12,8 +12,10 @@ export class Inbox<T> {
   #hasRoom: Promise<void> = Promise.resolve();
 
   readonly #signal: AbortSignal;
+  readonly #onFailure: (error: unknown) => void;
 
-  constructor(signal: AbortSignal) {
+  constructor(signal: AbortSignal, onFailure: (error: unknown) => void) {
+    this.#onFailure = onFailure;
     this.#signal = signal;
     signal.addEventListener('abort', () => {
       this.#wake();
@@ -30,6 +32,7 @@ export class Inbox<T> {
   /** The next `take` throws the error. */
   fail(error: unknown): void {
     this.#failure ??= { error };
+    this.#onFailure(error);
     this.#wake();
   }
 

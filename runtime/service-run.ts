@@ -35,13 +35,15 @@ export async function runService<State, Input, Action>(
 ): Promise<void> {
   const stop = new AbortController();
   const within = AbortSignal.any([signal, stop.signal]);
-  const inbox = new Inbox<EventBatch | readonly Input[]>(within);
+  // A failure also ends a waiting append: its events may follow from a log that was replaced.
+  const inbox = new Inbox<EventBatch | readonly Input[]>(within, (error) => stop.abort(error));
   const pumps = [
     inbox.pump(adapters.log.subscribe(service.subscribes, within)),
     ...(adapters.sources?.(within) ?? []).map((source) => inbox.pump(source)),
   ];
   try {
     await new ServiceRun(service, adapters, stats, inbox, within).run();
+    if (!signal.aborted) stop.signal.throwIfAborted();
   } finally {
     stats.caughtUp = false;
     stats.notReadyReason = 'its streams';

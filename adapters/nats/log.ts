@@ -71,14 +71,14 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
   const ensure = () => {
     return (ensuring ??= ensureStreams(connection, place).finally(() => (ensuring = undefined)));
   };
-  const hearingOf = (stream: ServiceName) => {
+  const subscribed = (stream: ServiceName) => {
     const start = { at: 'last-per-subject' } as const;
     const leave = (memory: StreamIdentity) =>
       void (memory.sequence > 0 && (known[stream] = memory));
     return { stream, reading: { ...readingOf(stream), start, ensure, leave } };
   };
   return {
-    subscribe: (streams, signal) => subscribe(streams.map(hearingOf), scope(signal)),
+    subscribe: (streams, signal) => subscribe(streams.map(subscribed), scope(signal)),
     append: (service, events, last, signal) => {
       appendingMs = performance.now();
       const writer = { connection, place, service, signal: until(signal) };

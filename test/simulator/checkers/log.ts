@@ -206,20 +206,24 @@ function endsIn(record: KubeObject): Ends {
 export function olderLogReset(): Checker {
   const wentBack = new Set<string>();
   let ends: Ends = {};
+  let losses = 0;
   return {
     name: 'eventually-older-log-reset',
-    onChange: (_, { collection, object }) => {
+    onChange: ({ log }, { collection, object }) => {
       if (!collection.endsWith('/configmaps')) return;
       const before = ends;
+      const hasLostTail = log.lost.slice(losses).some(({ kind }) => kind === 'tail');
       ends = endsIn(object);
+      losses = log.lost.length;
+      // Otherwise two records have only overtaken each other.
+      if (!hasLostTail) return;
       for (const [stream, { created, sequence }] of Object.entries(ends))
         if (before[stream]?.created === created && before[stream].sequence > sequence)
           wentBack.add(`${stream} ${created}`);
     },
-    eventually: ({ log }) =>
+    eventually: () =>
       Object.entries(ends)
-        // Without a loss, two records have only overtaken each other.
-        .filter(([stream, { created }]) => log.losses > 0 && wentBack.has(`${stream} ${created}`))
+        .filter(([stream, { created }]) => wentBack.has(`${stream} ${created}`))
         .map(([stream]) => `the stream of ${stream} went back, and is still in use`),
   };
 }

@@ -277,6 +277,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a Kubernetes Event about an object that was not observed yet is lost',
     from: 'found by seed 175 of this simulator',
+    seed: 954,
     patches: [
       patch(
         'services/publisher/events/recorder.ts',
