@@ -34,8 +34,10 @@ interface ServiceContext {
 interface ServiceSetup<State, Input, Action> {
   readonly service: Service<State, Input, Action>;
   readonly adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>;
-  /** Runs before each start from the log; returns how often an older copy of it was found. */
-  readonly begin?: (log: NatsLog, signal: AbortSignal) => Promise<number>;
+  /** Runs before each start from the log. */
+  readonly begin?: (signal: AbortSignal) => Promise<void>;
+  /** Resets an older copy of the log; returns how often one was ever found. */
+  readonly checkLog?: (log: NatsLog, signal: AbortSignal) => Promise<number>;
   /** Checks besides those of NATS, for `/readyz`. */
   readonly checks?: () => readonly Check[];
   /** For how long the Kubernetes API has not answered, in milliseconds. */
@@ -79,7 +81,8 @@ export async function serve<State, Input, Action>(
     // The watcher writes what it sees, and decides nothing.
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
-    const replica = { log, lease, stats, logger, begin: opened.begin, print };
+    const { begin, checkLog } = opened;
+    const replica = { log, lease, stats, logger, begin, checkLog, print };
     await supervise(opened.service, opened.adapters, replica, stop.signal);
     await opened.last?.();
     await lease.release();

@@ -16,6 +16,8 @@ export interface Adapters<Input, Action> {
    * ones. The first event after a pause does not wait. 0 = no limit.
    */
   readonly paceMs?: number;
+  /** Runs when the log has been read, before the first decision. */
+  readonly onCaughtUp?: (signal: AbortSignal) => Promise<void>;
   /** Inputs besides the log. */
   readonly sources?: (signal: AbortSignal) => readonly AsyncIterable<readonly Input[]>[];
   /** Carries out an action and returns its result as an input. Never throws. */
@@ -101,7 +103,7 @@ class ServiceRun<State, Input, Action> {
       const startedMs = this.#adapters.clock.nowMs();
       for (const batch of batches) await this.#receive(batch);
       this.#stats.caughtUp = this.#behind.size === 0;
-      if (this.#behind.size > 0) continue;
+      if (this.#behind.size > 0 || this.#signal.aborted) continue;
       await this.#decide();
       this.#stats.notReadyReason = this.#service.notReadyReason(this.#state);
       if (this.#service.eager !== true) await this.#rateLimiter.pause(startedMs);
@@ -122,7 +124,8 @@ class ServiceRun<State, Input, Action> {
     }
     // An ignored message at the end of the own stream counts: the next one is written behind it.
     if (batch.stream === this.#service.name) this.#last = Math.max(this.#last, batch.last ?? 0);
-    if (batch.pending === 0) this.#behind.delete(batch.stream);
+    if (batch.pending === 0 && this.#behind.delete(batch.stream) && this.#behind.size === 0)
+      await this.#adapters.onCaughtUp?.(this.#signal);
   }
 
   #apply(stored: StoredEvent): void {

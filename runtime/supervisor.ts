@@ -15,8 +15,10 @@ export interface Replica {
   readonly lease: Lease;
   readonly stats: RuntimeStats;
   readonly logger: Logger;
-  /** Runs before each start from the log; returns how often an older copy of it was found. */
-  readonly begin: ((log: NatsLog, signal: AbortSignal) => Promise<number>) | undefined;
+  /** Runs before each start from the log. */
+  readonly begin?: ((signal: AbortSignal) => Promise<void>) | undefined;
+  /** Resets an older copy of the log; returns how often one was ever found. */
+  readonly checkLog: ((log: NatsLog, signal: AbortSignal) => Promise<number>) | undefined;
   readonly print?: PrintEvents | undefined;
 }
 
@@ -27,16 +29,23 @@ const RESTART_MS = 250;
 export async function supervise<State, Input, Action>(
   service: Service<State, Input, Action>,
   adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>,
-  { log, lease, stats, logger, begin, print }: Replica,
+  { log, lease, stats, logger, begin, checkLog, print }: Replica,
   signal: AbortSignal,
 ): Promise<void> {
-  const all = { ...adapters, log: fenced(log, lease, print), clock: openClock() };
+  // The log may be restored after the first check. Its readers notice that only once they read it.
+  const onCaughtUp = async (within: AbortSignal): Promise<void> => {
+    const before = stats.rollbacks;
+    if (checkLog !== undefined) stats.rollbacks = await checkLog(log, within);
+    if (stats.rollbacks !== before) throw new StaleWriter('the event log was reset');
+  };
+  const all = { ...adapters, log: fenced(log, lease, print), clock: openClock(), onCaughtUp };
   while (!signal.aborted) {
     await lead(lease, logger, signal);
     stats.leads = lease.leads;
     const within = AbortSignal.any([signal, lease.over]);
     try {
-      if (begin !== undefined && lease.leads) stats.rollbacks = await begin(log, within);
+      if (lease.leads) await begin?.(within);
+      if (checkLog !== undefined && lease.leads) stats.rollbacks = await checkLog(log, within);
       if (lease.leads) await runService(service, all, stats, within);
     } catch (error) {
       if (!(error instanceof StaleWriter)) throw error;

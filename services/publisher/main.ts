@@ -53,10 +53,8 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         return done;
       },
     },
-    begin: async (log, within) => {
-      await firstWrite.check(within, signal);
-      return record.check(log, within);
-    },
+    begin: (within) => firstWrite.check(within, signal),
+    checkLog: (log, within) => record.check(log, within),
     last: () => record.close(),
     checks: () => [kubernetesHealth.check(), ...firstWrite.checks()],
     close: () => cluster.close(),

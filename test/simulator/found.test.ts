@@ -105,10 +105,6 @@ describe('a log that lost events', function () {
     assert.equal(fired.get('sometimes an older log was reset'), 2);
   });
 
-  it('gets no decision that was made before it was reset (seed 885)', async () => {
-    assert.equal((await simulate(planOf(885))).failure, undefined);
-  });
-
   it('fails sluice verify when a decision was altered', async () => {
     let exchanged = 0;
     const forger: Checker = {

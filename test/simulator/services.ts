@@ -70,7 +70,7 @@ const rows: readonly Row[] = [
       paceMs: 50,
       sources: publisherSources(cluster, clock),
       perform: busyPerform(record.watching(cluster), clock),
-      begin: (log, within) => record.check(log, within),
+      checkLog: (log, within) => record.check(log, within),
       last: () => record.close(),
     };
   }),
@@ -111,7 +111,7 @@ function settingsOf({ probing, cloud }: Shape): Settings {
 
 interface Joined<State, Input, Action> extends Omit<Adapters<Input, Action>, 'log' | 'clock'> {
   readonly service: Service<State, Input, Action>;
-  readonly begin?: Replica['begin'];
+  readonly checkLog?: Replica['checkLog'];
   readonly last?: () => Promise<void>;
 }
 
@@ -123,9 +123,9 @@ function row<State, Input, Action>(
     name,
     // As `runtime/serve.ts` does it.
     run: async (reach, signal) => {
-      const { service, begin, last, ...adapters } = join(reach);
+      const { service, checkLog, last, ...adapters } = join(reach);
       const { log, lease, stats, logger } = reach;
-      await supervise(service, adapters, { log, lease, stats, logger, begin }, signal);
+      await supervise(service, adapters, { log, lease, stats, logger, checkLog }, signal);
       await last?.();
       await lease.release();
     },
