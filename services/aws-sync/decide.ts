@@ -46,6 +46,10 @@ function noteLogStart(state: State): void {
   const { createdMs, status } = state.config;
   const isNew = status.aws === '' && state.nowMs < createdMs + state.settings.times.lagMs;
   state.knownFromMs = isNew ? -Infinity : Math.min(state.logStartMs, state.nowMs);
+  // A creation without a result may have been sent long after it was decided, until the restart.
+  for (const [place, entry] of state.peerChanges)
+    if (entry.result === 'open' && entry.change.change === 'create')
+      state.peerChanges.set(place, { ...entry, atMs: Math.max(entry.atMs, state.nowMs) });
 }
 
 function planRegions(

@@ -65,6 +65,7 @@ describe('an object that is created and deleted before the watcher reports it', 
     const absent = { ...decision, desired: 'absent', uid: 'first' } as const;
     const summary = { stream: 'bgp', sequence: 1, atMs: 0, causes: [], summary: '' } as const;
     decideObject(state, { ...summary, event: absent }, absent);
+    publisher().decide(state);
     observeObject(state, managedOf('ClusterUserDefinedNetwork', network));
     const managed = state.routing.object('ClusterUserDefinedNetwork', 'cluster-udn-green');
     assert.equal(objectStep(state.routing, managed)?.verb, 'delete');
@@ -86,6 +87,12 @@ describe('bgp', function () {
   it('keeps the sessions of a zone for a time that a replay can repeat (seed 1476)', async () => {
     assert.equal((await simulate(planOf(1476))).failure, undefined);
   });
+});
+
+describe('aws-sync', () => {
+  it('creates no second peer when a slow log delayed the first call (seed 203)', async () => {
+    assert.equal((await simulate(planOf(203))).failure, undefined);
+  }).timeout(120_000);
 });
 
 describe('a log that lost events', function () {

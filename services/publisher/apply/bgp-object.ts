@@ -31,6 +31,7 @@ export function observeStored(state: State, target: BgpObjectTarget, stored: Man
 export function deleteObject({ routing }: State, target: BgpObjectTarget, uid: string): void {
   const { observed, writes } = target;
   target.unconfirmed = false;
+  target.goneUid = uid;
   // The answer that it was created may come after the fact that it is gone.
   if (target.observedUid === uid) target.observedUid = '';
   if (target.confirmed?.uid === uid) target.confirmed = undefined;

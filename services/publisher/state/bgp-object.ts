@@ -39,6 +39,8 @@ export class BgpObjectTarget {
   deletedUid = '';
   /** The object in the last fact about it, however late that was. */
   confirmed: ManagedObject | undefined = undefined;
+  /** The uid of the last object that is known to be gone. */
+  goneUid = '';
   /** The uid of the object that facts last showed. */
   observedUid = '';
   /** The spec as the server stored it, for this content, or for the decision of this sequence. */

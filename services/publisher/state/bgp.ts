@@ -90,6 +90,9 @@ export class Routing {
     const { observed, writes, unconfirmed, desired, title } = target;
     if (observed !== undefined || writes.inFlight !== undefined || unconfirmed) return;
     if (desired?.decision.desired === 'present') return;
+    // A decision to delete an object may arrive before the fact that it exists.
+    const uid = desired?.decision.desired === 'absent' ? desired.decision.uid : '';
+    if (uid !== '' && uid !== target.goneUid) return;
     this.setDesired(target, undefined);
     if (this.#objects.get(title) === target) this.#objects.delete(title);
     this.objectsToWrite.delete(target);

@@ -87,14 +87,20 @@ const CALM_MS = 600_000;
 
 export const cloudManners = (): Checker => {
   let known = 0;
+  let listedMs = 0;
+  /** Changes that a list has overtaken on the way to AWS: they cannot follow from that list. */
+  const overtaken: string[] = [];
   return {
     name: 'anytime-cloud-manners',
-    onAnswer: (state) => {
+    onAnswer: (state, _, { action }, sentMs) => {
+      const { nowMs } = state.scheduler;
+      if (action.startsWith('DescribeRouteServer')) listedMs = nowMs;
+      else if (sentMs < listedMs) overtaken.push(`is incomplete (${action} at ${nowMs} ms)`);
       const all = state.external?.aws.violations() ?? [];
       for (const violation of all.slice(known)) {
         const checker = meanings[violation.slice(0, 2)];
         if (checker === undefined || isPardoned(state, violation)) continue;
-        state.fail(checker, violation);
+        if (!overtaken.some((end) => violation.endsWith(end))) state.fail(checker, violation);
       }
       known = all.length;
     },

@@ -221,9 +221,9 @@ export function olderLogReset(): Checker {
         if (before[stream]?.created === created && before[stream].sequence > sequence)
           wentBack.add(`${stream} ${created}`);
     },
-    eventually: () =>
-      Object.entries(ends)
-        .filter(([stream, { created }]) => wentBack.has(`${stream} ${created}`))
-        .map(([stream]) => `the stream of ${stream} went back, and is still in use`),
+    eventually: ({ log }) =>
+      serviceNames
+        .filter((stream) => wentBack.has(`${stream} ${log.stream(stream).created}`))
+        .map((stream) => `the stream of ${stream} went back, and is still in use`),
   };
 }
