@@ -103,7 +103,8 @@ class ServiceRun<State, Input, Action> {
       const startedMs = this.#adapters.clock.nowMs();
       for (const batch of batches) await this.#receive(batch);
       this.#stats.caughtUp = this.#behind.size === 0;
-      if (this.#behind.size > 0 || this.#signal.aborted) continue;
+      if (this.#signal.aborted) return;
+      if (this.#behind.size > 0) continue;
       await this.#decide();
       this.#stats.notReadyReason = this.#service.notReadyReason(this.#state);
       if (this.#service.eager !== true) await this.#rateLimiter.pause(startedMs);

@@ -12,6 +12,7 @@ const quick: readonly (readonly [readonly string[], RegExp])[] = [
   [['simulate', 'SEED=1', 'KEEP=none'], /STEP +the world heals/],
   [['sieve', 'SCENARIO=addresses of', 'PLAN=none'], /wrote status/],
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
+  [['bench', 'PART=aws'], /^FIGURE.*\nAWS calls/m],
   [['fuzz', 'SEQUENCES=1'], /^1 sequences/m],
   [['image', 'BUILDER=echo'], /^build --tag sluice:\d/m],
   [['image', 'BUILDER=echo', 'NODE_IMAGE=x/node'], / --build-arg NODE_IMAGE=x\/node /],

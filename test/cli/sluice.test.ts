@@ -16,6 +16,7 @@ describe('sluice on a real log', function () {
   let nats: NatsServer;
   let log: NatsLog;
   let scene: Scene;
+  let atMs = 0;
   const written: { service: ServiceName; event: NewEvent }[] = [];
   const last: Record<ServiceName, number> = {
     watcher: 0,
@@ -28,7 +29,10 @@ describe('sluice on a real log', function () {
   /** Puts on the log what the scene said since the last time. */
   async function flush(): Promise<void> {
     for (const { service, event } of written.splice(0)) {
-      const sequences = await log.append(service, [event], last[service], signal);
+      // Events of two streams in the same millisecond would have no order.
+      atMs = Math.max(atMs + 1, Date.now());
+      const timed = { ...event, atMs };
+      const sequences = await log.append(service, [timed], last[service], signal);
       last[service] = sequences.at(-1) ?? 0;
     }
   }
