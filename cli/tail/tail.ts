@@ -76,16 +76,23 @@ export async function* eventsOf(
   const start = sinceMs === undefined ? {} : { sinceMs };
   const known = new Map<ServiceName, StoredEvent>();
   const past = { streams: ['history' as const], ...filtered, ...start, from: 'all' as const };
-  for await (const read of sorted(readToEnd(log, past, signal))) {
-    if (read.sequence > (known.get(read.stream)?.sequence ?? 0)) known.set(read.stream, read);
-    yield read;
+  const isNew = (read: Read): boolean => read.sequence > (known.get(read.stream)?.sequence ?? 0);
+  async function* newest(): AsyncGenerator<Read> {
+    const live = { streams, ...filtered, ...laterStart(known, streams.length, sinceMs) };
+    const coming = follow
+      ? log.read({ ...live, from: 'all', follow }, signal)
+      : readToEnd(log, { ...live, from: 'all' }, signal);
+    for await (const read of coming) if (isNew(read)) yield read;
   }
-  const live = { streams, ...filtered, ...laterStart(known, streams.length, sinceMs) };
-  const coming = follow
-    ? log.read({ ...live, from: 'all', follow }, signal)
-    : readToEnd(log, { ...live, from: 'all' }, signal);
-  for await (const read of coming)
-    if (read.sequence > (known.get(read.stream)?.sequence ?? 0)) yield read;
+  async function* untilNow(): AsyncGenerator<Read> {
+    for await (const read of readToEnd(log, past, signal)) {
+      if (isNew(read)) known.set(read.stream, read);
+      yield read;
+    }
+    if (!follow) yield* newest();
+  }
+  yield* sorted(untilNow());
+  if (follow) yield* newest();
 }
 
 /** The history mixes the streams: an event can come before its cause. */
