@@ -35,7 +35,7 @@ tools: deps ## builds missing servers and prints the path of each
 	@$(NODE) test/controlplane/make-tools.ts
 
 vectors: proto ## test vectors: FILE=test/vectors/egressip.json
-	@$(NODE) test/vectors/run.ts "$$FILE"
+	@$(NODE) test/vectors/run.ts "$${FILE:-test/vectors/egressip.json}"
 
 simulate: proto ## random clusters with simulated faults: SEEDS=2000; one seed: SEED= KEEP=
 	@$(NODE) test/simulator/main.ts

@@ -11,7 +11,7 @@ import type { Tuning } from './actions.ts';
 import { watcherPerform, watcherSources } from './adapter.ts';
 import { watcher } from './service.ts';
 
-/** The probes of 5,000 nodes go out 250 at a time: each wake-up costs CPU. */
+/** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
 const SLOT_MS = 250;
 
 await serve('watcher', async ({ config, logger, signal }) => {

@@ -35,7 +35,7 @@ describe('probes', () => {
     }
   };
 
-  it('start at once, then ask each of 5,000 nodes once in 7.5 s, in equal parts', () => {
+  it('start at once, then ask each of 5,000 nodes once in 10 s, in equal parts', () => {
     const watched = new Watched(usualProbes).observe(egressIPs, listed(NODES, nodes));
     assert.equal(watched.actions.length, 5000);
     answer(watched, watched.actions.splice(0));
@@ -45,10 +45,10 @@ describe('probes', () => {
       answer(watched, watched.actions.splice(0));
     }
     const asked = new Map<string, number>();
-    for (let ticks = 0; ticks < 30; ticks++) {
+    for (let ticks = 0; ticks < 40; ticks++) {
       watched.tick();
       const actions = watched.actions.splice(0);
-      assert.ok(actions.length > 110 && actions.length < 230, `${actions.length} in tick ${ticks}`);
+      assert.ok(actions.length > 80 && actions.length < 180, `${actions.length} in tick ${ticks}`);
       for (const action of actions)
         if (action.kind === 'Probe' && isProbe(action))
           asked.set(action.request.node, (asked.get(action.request.node) ?? 0) + 1);

@@ -2,8 +2,8 @@
 import type { Settings } from '../actions.ts';
 import type { ProbedNode } from './node.ts';
 
-/** The interval grows with the number of nodes, so that at most 667 are probed each second. */
-const NODE_MS = 1.5;
+/** The interval grows with the number of nodes, so that at most 500 are probed each second. */
+const NODE_MS = 2;
 
 /** Probing all nodes at once, whatever their moment, must not double the work. */
 export const sweepPauseMs = (nodes: number): number => 2 * NODE_MS * nodes;
@@ -17,7 +17,7 @@ export class Schedule {
 
   constructor(settings: Settings, nodes: number) {
     this.#settings = settings;
-    this.#intervalMs = Math.max(settings.intervalMs, Math.ceil(nodes * NODE_MS));
+    this.#intervalMs = Math.max(settings.intervalMs, nodes * NODE_MS);
   }
 
   /** When the next probe of the agent is due. In doubt, a large cluster does not wait as long. */
