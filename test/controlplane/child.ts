@@ -1,6 +1,6 @@
 /** A server or service as a child process that a test can kill, freeze and start again. */
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { childMark, forgetChild, rememberChild } from './leftovers.ts';
 import { eventually } from './wait.ts';
 
@@ -65,7 +65,10 @@ export function newChild(spec: ChildSpec): Child {
       });
     },
     kill: async () => current?.end('SIGKILL'),
-    freeze: () => current?.signal('SIGSTOP'),
+    freeze() {
+      current?.signal('SIGSTOP');
+      waitUntilStopped(child.pid);
+    },
     thaw: () => current?.signal('SIGCONT'),
     async restart() {
       await child.kill();
@@ -136,5 +139,18 @@ function lastLines(file: string, lines: number): string {
     return readFileSync(file, 'utf8').trimEnd().split('\n').slice(-lines).join('\n');
   } catch {
     return '';
+  }
+}
+
+/** On a busy machine, threads still answer for a moment after SIGSTOP. Blocks for 1 s at most. */
+function waitUntilStopped(pid: number): void {
+  const threads = `/proc/${pid}/task`;
+  const isStopped = (id: string): boolean =>
+    /^State:\s+T/m.test(readFileSync(`${threads}/${id}/status`, 'utf8'));
+  try {
+    for (const endMs = Date.now() + 1_000; Date.now() < endMs; )
+      if (readdirSync(threads).every(isStopped)) return;
+  } catch {
+    // The process has ended.
   }
 }
