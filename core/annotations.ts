@@ -63,3 +63,7 @@ export const ZONE = 'topology.kubernetes.io/zone';
 // Labels or annotations of an object.
 
 export type Labels = Readonly<Record<string, string>>;
+
+/** Whether an object of BGP routing has the label of Sluice (rule B1). */
+export const isManaged = ({ labels }: { readonly labels: Labels }): boolean =>
+  labels[MANAGED_BY] === BGP_MANAGER;

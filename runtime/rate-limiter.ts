@@ -6,7 +6,7 @@ const BLOCK_MS = 2;
 
 /** While events are written without a break, cycles become up to this many times rarer. */
 const MOST_SLOWDOWN = 6;
-/** After each so many of these events, they become rarer by one step. */
+/** The slowdown grows by one each time this many events have been written. */
 const EVENTS_PER_STEP = 50;
 
 export class RateLimiter {

@@ -97,7 +97,7 @@ async function inRelease(
   options: Options,
   terminal: Terminal,
 ): Promise<readonly Finding[]> {
-  // Before an installation there is no release. That is a problem only if the caller expects one.
+  // A missing release is normal before installation, unless the caller names it or waits for it.
   const isExpected = Boolean(options['release']) || durationOf('--wait', options['wait']) > 0;
   const state = isExpected ? 'problem' : 'unknown';
   const found: Finding =

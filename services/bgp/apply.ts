@@ -1,5 +1,5 @@
 /** How each event of the log changes the state of bgp. */
-import { BGP_MANAGER, type Labels, MANAGED_BY } from '../../core/annotations.ts';
+import { isManaged, type Labels } from '../../core/annotations.ts';
 import type { BgpConfig, BgpRouting, ManagedObject } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
@@ -110,7 +110,7 @@ const withoutStatus = (resource: BgpConfig | BgpRouting): string =>
 
 function observeObject(state: State, observed: ManagedObject): boolean {
   if (isCopy(observed)) return state.copies.upsert(observed);
-  if (observed.labels[MANAGED_BY] === BGP_MANAGER) state.owned.add(observed.uid);
+  if (isManaged(observed)) state.owned.add(observed.uid);
   state.objects.set(keyOf(observed.object, observed.name), observed);
   return true;
 }

@@ -3,6 +3,7 @@ import {
   ADVERTISE,
   ADVERTISED,
   BGP_MANAGER,
+  isManaged,
   type Labels,
   MANAGED_BY,
 } from '../../../core/annotations.ts';
@@ -111,7 +112,7 @@ export const ROUTE_ADVERTISEMENTS_NAME = 'cudn-bgp-route-advertisements';
  * label it is still ours if it had it before, or if we decided on this very object (rule B2).
  */
 export function isOurs(state: State, observed: ManagedObject): boolean {
-  if (observed.labels[MANAGED_BY] === BGP_MANAGER || state.owned.has(observed.uid)) return true;
+  if (isManaged(observed) || state.owned.has(observed.uid)) return true;
   const decided = decidedOn(state, observed.object, observed.name);
   return decided !== undefined && decided.desired !== 'unmanaged' && decided.uid === observed.uid;
 }

@@ -1,5 +1,5 @@
 /** How events about an object of BGP routing change the state. */
-import { BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
+import { isManaged } from '../../../core/annotations.ts';
 import type { BgpDecision, BgpOutcome, ManagedObject } from '../../../core/events/bgp.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { kinds } from '../../../core/kinds.ts';
@@ -23,7 +23,7 @@ export function observeObject(state: State, observed: ManagedObject, wasManaged 
 export function observeStored(state: State, target: BgpObjectTarget, stored: ManagedObject): void {
   if (target.observed?.uid !== stored.uid) target.writes.retry.atMs = 0;
   target.unconfirmed = false;
-  if (stored.labels[MANAGED_BY] === BGP_MANAGER) target.owned = stored.uid;
+  if (isManaged(stored)) target.owned = stored.uid;
   target.observed = stored;
   state.routing.enqueue(target);
 }

@@ -1,5 +1,5 @@
 /** The watched kinds: how each object becomes a fact, and how a change is described. */
-import { BGP_MANAGER, CLUSTER_UDN, MANAGED_BY } from '../../../core/annotations.ts';
+import { CLUSTER_UDN, isManaged } from '../../../core/annotations.ts';
 import type {
   BgpConfig,
   BgpRouting,
@@ -120,8 +120,6 @@ const routingKind: WatchedKind<BgpRouting> = {
   fromFact: (fact) => (fact?.kind === 'BgpRoutingObserved' ? fact.routing : undefined),
   describe: routingChange,
 };
-
-const isManaged = ({ labels }: ManagedObject): boolean => labels[MANAGED_BY] === BGP_MANAGER;
 
 /** A component that restarts reads only the last fact, which must show that the object is ours. */
 function objectFact(observed: ManagedObject, reported?: Fact): Fact {
