@@ -12,7 +12,8 @@ export interface Address {
 export const familyOf = (text: string): 4 | 6 => (text.includes(':') ? 6 : 4);
 
 /** The canonical text of an address; any other text stays as it is. */
-export const canonicalAddress = (text: string): string => parseAddress(text)?.text ?? text;
+export const canonicalAddress = (text: string): string =>
+  familyOf(text) === 4 ? text : (parseAddress(text)?.text ?? text);
 
 /** An interface address with its prefix, as `192.168.126.202/24`. */
 export interface Cidr {

@@ -3,10 +3,12 @@
  * them, and tests and rehearsals simulate them.
  */
 import type { NewEvent, ServiceName, StoredEvent } from './events/event.ts';
+import type { TopicKind } from './kinds.ts';
 
 /** Events of one stream, in order. `pending` = how many more the stream had at that time. */
 export interface EventBatch {
   readonly stream: ServiceName;
+  /** Decoded when they are first read, so that a batch costs little if it is skipped. */
   readonly events: readonly StoredEvent[];
   readonly pending: number;
   /** The sequence of the last message that was read, also if it was ignored. */
@@ -29,9 +31,14 @@ export interface Log {
   /**
    * The last event of each subject of each stream, in order of sequence, then live ones forever.
    * An empty stream yields one batch without events and pending 0. Ends when `signal` aborts;
-   * throws when a stream was deleted or replaced under the reader.
+   * throws when a stream was deleted or replaced under the reader. Events about the kinds in
+   * `ignores` may be left out.
    */
-  subscribe(streams: readonly ServiceName[], signal: AbortSignal): AsyncIterable<EventBatch>;
+  subscribe(
+    streams: readonly ServiceName[],
+    signal: AbortSignal,
+    ignores?: readonly TopicKind[],
+  ): AsyncIterable<EventBatch>;
   /**
    * Appends all or nothing (cut into batches of 1,000 where there are more, in order), guarded by
    * the stream's last sequence. Returns the sequence of each event. Waits out an unreachable

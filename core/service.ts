@@ -1,5 +1,6 @@
 /** The contract of a service: apply events, observe inputs, decide, emit events and actions. */
 import type { NewEvent, ServiceName, StoredEvent } from './events/event.ts';
+import type { TopicKind } from './kinds.ts';
 
 /** What a service decided. Without events, actions and `more` it is at rest. */
 export interface Output<Action> {
@@ -42,6 +43,8 @@ export interface Service<State, Input, Action> {
   readonly name: ServiceName;
   /** The streams it reads to their end before it decides for the first time; its own is one. */
   readonly subscribes: readonly ServiceName[];
+  /** Events about these kinds never change its state: they need not be decoded. */
+  readonly ignores?: readonly TopicKind[];
   /** Its actions need not wait for its events: these report what happened, not what is planned. */
   readonly eager?: boolean;
   /** It decides by the log and the time alone, so `sluice verify` can repeat its decisions. */

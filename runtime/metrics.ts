@@ -15,6 +15,12 @@ interface LogState {
 /** How long a page may wait for metrics that are costly to compute; the rest follows next time. */
 const REFRESH_MS = 200;
 
+/**
+ * In milliseconds. With the defaults of the library, an idle service wakes 110 times a second. The
+ * reported lag includes the first of these, so the alert and the dashboard subtract it.
+ */
+const SAMPLING = { eventLoopMonitoringPrecision: 100, eventLoopUtilizationTimeout: 1_000 };
+
 type Sample = readonly [value: number, labels?: Readonly<Record<string, string>>];
 
 /**
@@ -26,7 +32,7 @@ export function metricsOf(
   log: () => LogState | undefined = () => undefined,
 ): { page(): Promise<Page> } {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  collectDefaultMetrics({ register: registry, ...SAMPLING });
   const gauge = (name: string, help: string, read: () => number): void =>
     register(registry, { kind: 'gauge', name, help }, () => [[read()]]);
   register(

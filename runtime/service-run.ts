@@ -40,7 +40,7 @@ export async function runService<State, Input, Action>(
   // A failure also ends a waiting append: its events may follow from a log that was replaced.
   const inbox = new Inbox<EventBatch | readonly Input[]>(within, (error) => stop.abort(error));
   const pumps = [
-    inbox.pump(adapters.log.subscribe(service.subscribes, within)),
+    inbox.pump(adapters.log.subscribe(service.subscribes, within, service.ignores)),
     ...(adapters.sources?.(within) ?? []).map((source) => inbox.pump(source)),
   ];
   try {
@@ -119,13 +119,18 @@ class ServiceRun<State, Input, Action> {
       }
       return;
     }
-    for (const stored of batch.events) {
+    const { stream, last } = batch;
+    const isOwn = stream === this.#service.name;
+    // What the service has appended comes back, and is applied already.
+    const isEcho = isOwn && last !== undefined && last <= this.#last;
+    for (const stored of isEcho ? [] : batch.events) {
       this.#apply(stored);
       await this.#rateLimiter.yieldToEventLoop();
     }
     // An ignored message at the end of the own stream counts: the next one is written behind it.
-    if (batch.stream === this.#service.name) this.#last = Math.max(this.#last, batch.last ?? 0);
-    if (batch.pending === 0 && this.#behind.delete(batch.stream) && this.#behind.size === 0)
+    if (isOwn) this.#last = Math.max(this.#last, last ?? 0);
+    else if (last !== undefined) this.#stats.processed.set(stream, last);
+    if (batch.pending === 0 && this.#behind.delete(stream) && this.#behind.size === 0)
       await this.#adapters.onCaughtUp?.(this.#signal);
   }
 

@@ -67,7 +67,7 @@ export async function supervise<State, Input, Action>(
  */
 function fenced(log: NatsLog, lease: Lease, print: PrintEvents | undefined): Log {
   return {
-    subscribe: (streams, signal) => log.subscribe(streams, signal),
+    subscribe: (...what) => log.subscribe(...what),
     append: async (stream, events, last, signal) => {
       if (!lease.mayWrite()) throw new StaleWriter('the lease ran out before events were written');
       const sequences = await log.append(stream, events, last, signal);

@@ -1,7 +1,7 @@
 /** Authorized calls of the Kubernetes API with a time limit; no answer is an answer, too. */
 import { parseJson, property, textOf } from '../../core/json.ts';
 import { type KubeAnswer, StaleWriter } from '../../core/ports.ts';
-import { type Http, type HttpAnswer, type HttpRequest, openHttp } from './http.ts';
+import { type HttpAnswer, type HttpRequest, openHttp } from './http.ts';
 import { type Authorization, type ClusterOptions, timingOf } from './options.ts';
 
 export interface Call {
@@ -35,7 +35,7 @@ export function openApi(options: ClusterOptions): Api {
     call: (call, signal) =>
       within(deadlineMs, signal, async (bounded) => {
         try {
-          return await read(await authorized(http.call, call, who, bounded));
+          return read(await authorized(http.call, call, who, bounded));
         } catch (error) {
           if (error instanceof StaleWriter) throw error;
           return noAnswer(bounded.aborted ? bounded.reason : error);
@@ -44,8 +44,8 @@ export function openApi(options: ClusterOptions): Api {
     stream: async (path, signal) => {
       try {
         const answer = await authorized(http.watch, { method: 'GET', path }, who, signal);
-        if (answer.status === 200) return { open: true, body: answer.body };
-        return { open: false, answer: await read(answer) };
+        if ('body' in answer) return { open: true, body: answer.body };
+        return { open: false, answer: read(answer) };
       } catch (error) {
         return { open: false, answer: noAnswer(signal.aborted ? signal.reason : error) };
       }
@@ -55,18 +55,17 @@ export function openApi(options: ClusterOptions): Api {
 }
 
 /** A request that was refused with 401 was not carried out: repeating it is still one attempt. */
-async function authorized(
-  send: Http['call'],
+async function authorized<Answer extends { readonly status: number }>(
+  send: (request: HttpRequest, signal: AbortSignal) => Promise<Answer>,
   call: Call,
   who: Authorization,
   signal: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<Answer> {
   const first = await who(false);
   const answer = await send(requestOf(call, first), signal);
   if (answer.status !== 401) return answer;
   const second = await who(true);
   if (second === first) return answer;
-  await answer.body.text();
   return send(requestOf(call, second), signal);
 }
 
@@ -85,9 +84,8 @@ function requestOf(call: Call, authorization: string | undefined): HttpRequest {
   };
 }
 
-async function read(answer: HttpAnswer): Promise<KubeAnswer> {
-  return answerOf(answer.status, await answer.body.text(), answer.retryAfter, Date.now());
-}
+const read = ({ status, text, retryAfter }: HttpAnswer): KubeAnswer =>
+  answerOf(status, text, retryAfter, Date.now());
 
 /** `nowMs`: the server may name a time instead of a number of seconds. */
 export function answerOf(

@@ -1,5 +1,6 @@
 /** HTTP to the Kubernetes API: connections for calls are shared, a watch has one to itself. */
 import { Agent, type Dispatcher, WebSocket } from 'undici';
+import { textOf } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import type { ClusterOptions } from './options.ts';
 
@@ -13,53 +14,100 @@ export interface HttpRequest {
 export interface HttpAnswer {
   readonly status: number;
   readonly retryAfter: string;
-  readonly body: AsyncIterable<Uint8Array> & { text(): Promise<string> };
+  readonly text: string;
+}
+
+export interface HttpStream {
+  readonly status: 200;
+  /** Throws when the connection breaks. */
+  readonly body: AsyncIterable<Uint8Array>;
 }
 
 export interface Http {
   /**
-   * @throws without an answer; the connection may still break while the body is read. @throws
-   * StaleWriter, and sends nothing, when this replica may not write.
+   * @throws without a whole answer. @throws StaleWriter, and sends nothing, when this replica may
+   * not write.
    */
   call(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
-  /** The same on a connection of its own, with no limit on how long the body takes. */
-  watch(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
+  /** On a connection of its own, with no limit on how long the body takes. A refusal is read whole. */
+  watch(request: HttpRequest, signal: AbortSignal): Promise<HttpStream | HttpAnswer>;
   /** Closes all connections. */
   close(): Promise<void>;
 }
+
+/** How much of a watch is received while its reader pauses. */
+export const WATCH_BUFFER_BYTES = 1024 * 1024;
 
 /** HTTP/1.1 throughout: over one HTTP/2 connection the server was half as fast, and can stall. */
 const agentOf = (options: ClusterOptions, more: Agent.Options = {}): Agent =>
   new Agent({ connect: connectOf(options), allowH2: false, keepAliveTimeout: 30_000, ...more });
 
 export function openHttp(options: ClusterOptions): Http {
-  const base = new URL(options.server);
+  const { origin, pathname } = new URL(options.server);
+  const root = pathname.replace(/\/$/, '');
+  const addressed = ({ method, path, headers, body }: HttpRequest): Dispatcher.DispatchOptions => {
+    return { origin, method, path: root + path, headers, body };
+  };
+  const mayWrite = options.mayWrite ?? (() => true);
   const calls = agentOf(options, { connections: 256 });
-  const writes = calls.compose(fence(options.mayWrite ?? (() => true)));
   const watches = agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
   return {
-    call: (request, signal) =>
-      send(request.method === 'GET' ? calls : writes, base, request, signal),
-    watch: (request, signal) => send(watches, base, request, signal),
+    call: (request, signal) => call(calls, addressed(request), mayWrite, signal),
+    watch: async (request, signal) => {
+      const {
+        statusCode: status,
+        headers,
+        body,
+      } = await watches.request({
+        ...addressed(request),
+        highWaterMark: WATCH_BUFFER_BYTES,
+        signal,
+      });
+      if (status === 200) return { status, body };
+      return { status, retryAfter: textOf(headers['retry-after']), text: await body.text() };
+    },
     close: async () => {
       await Promise.all([calls.destroy(), watches.destroy()]);
     },
   };
 }
 
-/**
- * Checks at the last moment, in the same round of the event loop in which the request goes to the
- * socket: before that, it may have waited for a connection, or the process may have been frozen.
- */
-function fence(mayWrite: () => boolean): Dispatcher.DispatcherComposeInterceptor {
-  return (dispatch) => (request, handler) => {
-    const start = handler.onRequestStart?.bind(handler);
-    handler.onRequestStart = (controller, context) => {
-      if (!mayWrite()) throw new StaleWriter('the lease ran out before a write was sent');
-      start?.(controller, context);
-    };
-    return dispatch(request, handler);
+/** Collects the answer itself: `Agent.request` would create a stream for each of thousands. */
+function call(
+  agent: Agent,
+  request: Dispatcher.DispatchOptions,
+  mayWrite: () => boolean,
+  signal: AbortSignal,
+): Promise<HttpAnswer> {
+  const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
+  const chunks: Buffer[] = [];
+  let status = 0;
+  let retryAfter = '';
+  let sent: Dispatcher.DispatchController | undefined;
+  const abort = (): void => {
+    reject(signal.reason);
+    sent?.abort(new Error('the request was cancelled'));
   };
+  signal.throwIfAborted();
+  signal.addEventListener('abort', abort);
+  agent.dispatch(request, {
+    // The last moment, in the round of the event loop in which the request goes to the socket.
+    // Before that, it may have waited for a connection, or the process may have been frozen.
+    onRequestStart(controller) {
+      sent = controller;
+      if (signal.aborted) abort();
+      else if (request.method !== 'GET' && !mayWrite())
+        throw new StaleWriter('the lease ran out before a write was sent');
+    },
+    onResponseStart(_, statusCode, headers) {
+      status = statusCode;
+      retryAfter = textOf(headers['retry-after']);
+    },
+    onResponseData: (_, chunk) => void chunks.push(chunk),
+    onResponseEnd: () => resolve({ status, retryAfter, text: Buffer.concat(chunks).toString() }),
+    onResponseError: (_, error) => reject(error),
+  });
+  return promise.finally(() => signal.removeEventListener('abort', abort));
 }
 
 function connectOf(options: ClusterOptions): NonNullable<Agent.Options['connect']> {
@@ -71,22 +119,6 @@ function connectOf(options: ClusterOptions): NonNullable<Agent.Options['connect'
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
     ...(serverName === undefined ? {} : { servername: serverName }),
-  };
-}
-
-async function send(
-  agent: Dispatcher,
-  base: URL,
-  request: HttpRequest,
-  signal: AbortSignal,
-): Promise<HttpAnswer> {
-  const path = base.pathname.replace(/\/$/, '') + request.path;
-  const answer = await agent.request({ ...request, path, origin: base.origin, signal });
-  const retryAfter = answer.headers['retry-after'];
-  return {
-    status: answer.statusCode,
-    retryAfter: typeof retryAfter === 'string' ? retryAfter : '',
-    body: answer.body,
   };
 }
 

@@ -1,9 +1,11 @@
 /** One watch: from a known version until it ends, for whatever reason. */
 import { StringDecoder } from 'node:string_decoder';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { EGRESSIPS } from '../../core/kinds.ts';
 import type { Collection, KubeAnswer, KubeObject, WatchEvent } from '../../core/ports.ts';
+import { sleep } from '../clock.ts';
 import { type Api, sentenceOf } from './api.ts';
-import { withQuery } from './http.ts';
+import { WATCH_BUFFER_BYTES, withQuery } from './http.ts';
 import type { Timing } from './options.ts';
 
 type Ending =
@@ -71,7 +73,7 @@ async function receive(
     const stream = await api.stream(pathOf(order), control.signal);
     if (!stream.open) return { ending: { kind: 'Refused', answer: stream.answer }, lastedMs: 0 };
     openedMs = performance.now();
-    const ending = await readAll(stream.body, order, mailbox, silence);
+    const ending = await readAll(stream.body, order, mailbox, silence, control.signal);
     return { ending, lastedMs: performance.now() - openedMs };
   } catch (error) {
     const lastedMs = performance.now() - openedMs;
@@ -98,6 +100,7 @@ async function readAll(
   order: FeedOrder,
   mailbox: Mailbox,
   silence: NodeJS.Timeout,
+  signal: AbortSignal,
 ): Promise<Ending> {
   const lines = new Lines();
   let version = order.version;
@@ -116,8 +119,23 @@ async function readAll(
     }
     if (version !== order.version || watchEvents.length > 0) mailbox.push(watchEvents, version);
     if (ending !== undefined) return ending;
+    await sleep(pauseMs(order.collection, watchEvents.length, chunk.length), signal);
   }
   return { kind: 'Ended' };
+}
+
+/** The pause grows while more than 200 events arrive each second, and shrinks with fewer. */
+const PAUSE_PER_EVENT_MS = 5;
+const LONGEST_PAUSE_MS = 250;
+
+/**
+ * How long to wait after reading so many events at once. In a large move, each status that Sluice
+ * writes comes back here, and large batches cost every service less than small ones (ADR 39).
+ * Other kinds never wait, since a failover may depend on them. Nor does a reader that falls behind.
+ */
+export function pauseMs(collection: Collection, events: number, bytes: number): number {
+  if (collection !== EGRESSIPS || events < 2 || bytes >= WATCH_BUFFER_BYTES) return 0;
+  return Math.min((events - 1) * PAUSE_PER_EVENT_MS, LONGEST_PAUSE_MS);
 }
 
 // The events of a watch while its reader was busy.

@@ -10,9 +10,9 @@ import {
   credsAuthenticator,
   ErrorCode,
   Events,
-  headers,
   type Msg,
   type MsgHdrs,
+  MsgHdrsImpl,
   type NatsConnection,
   NatsError,
   nuid,
@@ -216,8 +216,10 @@ function deliveryOf(message: Msg, status = 0): Delivery {
 function headersOption(given: Headers): { headers?: MsgHdrs } {
   const entries = Object.entries(given);
   if (entries.length === 0) return {};
-  const made = headers();
-  for (const [name, value] of entries) made.append(name, value);
+  // Not `append`, which compares each name with all the others.
+  const made = new MsgHdrsImpl();
+  for (const [name, value] of entries)
+    made.headers.set(name, [MsgHdrsImpl.validHeaderValue(value)]);
   return { headers: made };
 }
 

@@ -1,4 +1,5 @@
 /** The body of a message on the log: one envelope around one event (package `protobufjs`). */
+import protobuf from 'protobufjs/minimal.js';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import { sluice } from '../../proto/gen/events.js';
 
@@ -68,9 +69,28 @@ export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
   };
 }
 
+/**
+ * The library joins a short text from pieces, and they stay in memory as long as the text does.
+ * Node reads it in one piece.
+ */
+class FlatReader extends protobuf.BufferReader {
+  constructor({ buffer, byteOffset, length }: Uint8Array) {
+    super(Buffer.from(buffer, byteOffset, length));
+  }
+
+  override stringVerify(): string {
+    const start = this.pos;
+    const text = this.string();
+    if (!text.includes('\ufffd')) return text;
+    // Node puts this character in the place of invalid bytes, which the library refuses.
+    this.pos = start;
+    return super.stringVerify();
+  }
+}
+
 function open(bytes: Uint8Array): DecodedEnvelope | undefined {
   try {
-    return Envelope.toObject(Envelope.decode(bytes), whole) as DecodedEnvelope;
+    return Envelope.toObject(Envelope.decode(new FlatReader(bytes)), whole) as DecodedEnvelope;
   } catch {
     return undefined;
   }

@@ -1,5 +1,6 @@
 /** The event log over one connection: for services, and for people. */
 import type { ServiceName } from '../../core/events/event.ts';
+import type { TopicKind } from '../../core/kinds.ts';
 import type { LeaseStore, Log } from '../../core/ports.ts';
 import { type Checkpoints, checkpointsOf, contradiction, resetLog } from './checkpoint.ts';
 import type { Connection } from './connection.ts';
@@ -71,14 +72,19 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
   const ensure = () => {
     return (ensuring ??= ensureStreams(connection, place).finally(() => (ensuring = undefined)));
   };
-  const subscribed = (stream: ServiceName) => {
+  const subscribed = (stream: ServiceName, ignores: readonly TopicKind[]) => {
     const start = { at: 'last-per-subject' } as const;
     const leave = (memory: StreamIdentity) =>
       void (memory.sequence > 0 && (known[stream] = memory));
-    return { stream, reading: { ...readingOf(stream), start, ensure, leave } };
+    const ignored = ignores.map((kind) => subjectsOf(place.prefix, stream, `${kind}.`));
+    return { stream, ignored, reading: { ...readingOf(stream), start, ensure, leave } };
   };
   return {
-    subscribe: (streams, signal) => subscribe(streams.map(subscribed), scope(signal)),
+    subscribe: (streams, signal, ignores = []) =>
+      subscribe(
+        streams.map((stream) => subscribed(stream, ignores)),
+        scope(signal),
+      ),
     append: (service, events, last, signal) => {
       appendingMs = performance.now();
       const writer = { connection, place, service, signal: until(signal) };

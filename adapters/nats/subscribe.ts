@@ -8,7 +8,7 @@ import type { EventBatch } from '../../core/ports.ts';
 import type { TraceHook } from '../otlp/tracing.ts';
 import type { DirectReader } from './direct-reader.ts';
 import { decode } from './envelope.ts';
-import { type Delivered, Reader, type StreamReading } from './stream-reader.ts';
+import { type Arrived, type Delivered, Reader, type StreamReading } from './stream-reader.ts';
 import { Notifier, yieldToEventLoop } from './wait.ts';
 
 /** What a subscription needs of its log. */
@@ -23,6 +23,8 @@ export interface Scope {
 
 interface Subscribed {
   readonly stream: ServiceName;
+  /** Messages are left out if their subject begins with one of these. */
+  readonly ignored: readonly string[];
   readonly reading: Omit<StreamReading, 'notify'>;
 }
 
@@ -37,17 +39,34 @@ export async function* subscribe(
   );
   try {
     while (await readers.arrived()) {
-      for (const [index, { stream }] of streams.entries()) {
+      for (const [index, subscribed] of streams.entries()) {
         const arrived = readers.take(index);
-        if (!arrived) continue;
-        const events = arrived.messages.flatMap((message) => storedOf(stream, message, scope));
-        const last = arrived.messages.at(-1)?.sequence;
-        yield { stream, events, pending: arrived.pending, ...(last !== undefined && { last }) };
+        if (arrived) yield batchOf(subscribed, arrived, scope);
       }
     }
   } finally {
     await readers.stop();
   }
+}
+
+function batchOf(
+  { stream, ignored }: Subscribed,
+  { messages, pending }: Arrived,
+  scope: Scope,
+): EventBatch {
+  const last = messages.at(-1)?.sequence;
+  const isWanted = ({ delivery }: Delivered): boolean =>
+    !ignored.some((start) => delivery.subject.startsWith(start));
+  let events: readonly StoredEvent[] | undefined;
+  return {
+    stream,
+    pending,
+    get events() {
+      events ??= messages.filter(isWanted).flatMap((message) => storedOf(stream, message, scope));
+      return events;
+    },
+    ...(last !== undefined && { last }),
+  };
 }
 
 /** The event with its position on the log; undefined, and counted, when it is not accepted. */

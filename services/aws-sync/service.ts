@@ -14,6 +14,7 @@ export function awsSync(settings: Settings = defaultSettings): Service<State, In
   return {
     name: 'aws-sync',
     subscribes: ['watcher', 'aws-sync'],
+    ignores: ['egressip'],
     initialState: () => new State(settings),
     apply,
     observe,

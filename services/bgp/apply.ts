@@ -3,10 +3,16 @@ import { isManaged, type Labels } from '../../core/annotations.ts';
 import type { BgpConfig, BgpRouting, ManagedObject } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
+import { topicOf } from '../../core/events/subject.ts';
 import { canonicalJson } from '../../core/json.ts';
+import type { TopicKind } from '../../core/kinds.ts';
 import { isCopy, keyOf, type State } from './state.ts';
 
+export const ignores: readonly TopicKind[] = ['egressip'];
+
 export function apply(state: State, { stream, sequence, atMs, event }: StoredEvent): void {
+  // A replay has these events, and must not even take the time from them.
+  if (ignores.includes(topicOf(event).kind)) return;
   state.advanceTime(atMs);
   if (stream === 'bgp') applyOwn(state, event);
   else if (applyFact(state, event)) state.enqueue({ stream, sequence });

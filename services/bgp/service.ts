@@ -1,6 +1,6 @@
 /** bgp: decides what keeps pod networks routed over BGP, and reports its condition. */
 import type { Service } from '../../core/service.ts';
-import { apply } from './apply.ts';
+import { apply, ignores } from './apply.ts';
 import { decide, notReadyReason } from './decide.ts';
 import { bgpMetrics } from './metrics.ts';
 import { State } from './state.ts';
@@ -9,6 +9,7 @@ export function bgp(): Service<State, never, never> {
   return {
     name: 'bgp',
     subscribes: ['watcher', 'aws-sync', 'bgp'],
+    ignores,
     replayable: true,
     initialState: () => new State(),
     apply,

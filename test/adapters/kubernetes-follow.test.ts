@@ -1,5 +1,8 @@
 /** What a watch returns while the Kubernetes API works. */
 import assert from 'node:assert/strict';
+import { WATCH_BUFFER_BYTES } from '../../adapters/kubernetes/http.ts';
+import { pauseMs } from '../../adapters/kubernetes/watch.ts';
+import { NODES } from '../../core/kinds.ts';
 import { object } from './apiserver-double.ts';
 import { brief, egressIPs, setting, watching, closeSettings } from './kubernetes-setting.ts';
 
@@ -38,6 +41,29 @@ describe('a watch of the Kubernetes API', () => {
     ];
     here.watch.write(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
     assert.deepEqual(brief(await here.observed), ['Put web 11', 'Put web 12', 'Gone uid-web']);
+  });
+
+  it('pauses for 250 ms at most, and only in a burst of EgressIPs that it can keep up with', () => {
+    assert.deepEqual(
+      [0, 1, 2, 500].map((events) => pauseMs(egressIPs, events, 1_000)),
+      [0, 0, 5, 250],
+    );
+    assert.equal(pauseMs(NODES, 500, 1_000), 0);
+    assert.equal(pauseMs(egressIPs, 500, WATCH_BUFFER_BYTES), 0);
+  });
+
+  it('loses nothing of a burst that is larger than its buffer and ends the watch', async () => {
+    const here = await watching();
+    const spec = { note: 'x'.repeat(WATCH_BUFFER_BYTES / 200) };
+    const versions = Array.from({ length: 600 }, (_, index) => String(11 + index));
+    for (const version of versions) here.watch.event('MODIFIED', object('web', version, { spec }));
+    here.watch.end();
+    const seen = [...brief(await here.observed)];
+    while (seen.length < versions.length) seen.push(...brief(await here.next()));
+    assert.deepEqual(
+      seen,
+      versions.map((version) => `Put web ${version}`),
+    );
   });
 
   it('decodes an object that arrives byte by byte', async () => {

@@ -90,6 +90,40 @@ describe('a request to the Kubernetes API', () => {
     assert.equal((await answer).status, 0);
   });
 
+  it('is never sent if it was cancelled while it waited for a connection', async () => {
+    const here = await setting();
+    const others = Array.from({ length: 256 }, () => here.cluster.request(patch, patient));
+    const control = new AbortController();
+    const answer = here.cluster.request(patch, control.signal);
+    const sent = [];
+    while (sent.length < others.length) sent.push(await here.api.next());
+    control.abort();
+    assert.equal((await answer).status, 0);
+    for (const exchange of sent) exchange.json(200, {});
+    await Promise.all(others);
+    void here.cluster.get(egressIPs, patient);
+    assert.equal((await here.api.next()).method, 'GET');
+  });
+
+  it('joins an answer that is split inside a character', async () => {
+    const here = await setting();
+    const answer = here.cluster.request(patch, patient);
+    const sent = (await here.api.next()).open();
+    for (const byte of Buffer.from('"出口"')) sent.write(Uint8Array.of(byte));
+    sent.end();
+    assert.equal((await answer).body, '出口');
+  });
+
+  it('returns status 0 for half an answer', async () => {
+    const here = await setting();
+    const answer = here.cluster.request(patch, patient);
+    const sent = (await here.api.next()).open();
+    sent.write('{"kind":');
+    await new Promise((resolve) => setImmediate(resolve));
+    sent.cut();
+    assert.equal((await answer).status, 0);
+  });
+
   it('is not repeated when the server fails', async () => {
     const here = await setting();
     const answer = here.cluster.request(patch, patient);

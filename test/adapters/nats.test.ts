@@ -50,6 +50,21 @@ describe('the event log', () => {
     assert.ok(atMs >= before && atMs <= Date.now());
   });
 
+  it('leaves out the kinds that a reader ignores, but says how far it has read', async () => {
+    const web = {
+      ...gone('web'),
+      event: { kind: 'EgressIPDeleted', name: 'web', uid: '' },
+    } as const;
+    await log.append('watcher', [gone('egressip'), web], 0, forever);
+    const sequences: number[] = [];
+    for await (const batch of log.subscribe(['watcher'], closing.signal, ['egressip'])) {
+      sequences.push(...batch.events.map(({ sequence }) => sequence));
+      if (batch.last === 2) break;
+    }
+    assert.deepEqual(sequences, [1]);
+    assert.equal(log.unreadable(), 0);
+  });
+
   it('reads several streams at once, each in its own order', async () => {
     await log.append('watcher', [gone('a'), gone('b')], 0, forever);
     await log.append('assigner', [nodeDecided('c')], 0, forever);

@@ -1,12 +1,16 @@
-/** What a service concludes from the end of its own stream. */
+/** What a service concludes from the end of its own stream, and which events it skips. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { openClock } from '../../adapters/clock.ts';
+import { topicOf } from '../../core/events/subject.ts';
 import type { Log } from '../../core/ports.ts';
 import type { Service } from '../../core/service.ts';
 import { runService } from '../../runtime/service-run.ts';
 import { initialStats } from '../../runtime/stats.ts';
+import { awsSync } from '../../services/aws-sync/service.ts';
+import { bgp } from '../../services/bgp/service.ts';
 import { gone } from './nats-words.ts';
+import { oneOfEach, plain } from './protobuf-samples.ts';
 
 /** Writes one event. */
 const service: Service<{ decided: boolean }, never, never> = {
@@ -42,6 +46,72 @@ describe('a service', () => {
     await runService(service, { log, clock: openClock() }, initialStats(), over.signal);
     assert.equal(guard, 7);
   });
+
+  it('does not decode the events that it has appended itself', async () => {
+    const written = Promise.withResolvers<void>();
+    const log: Log = {
+      async *subscribe(_, signal) {
+        yield { stream: 'watcher', events: [], pending: 0, last: 7 };
+        await written.promise;
+        yield {
+          stream: 'watcher',
+          pending: 0,
+          last: 8,
+          get events() {
+            return assert.fail('it has decoded them');
+          },
+        };
+        yield {
+          stream: 'watcher',
+          pending: 0,
+          last: 9,
+          get events() {
+            return assert.fail('the next batch');
+          },
+        };
+        if (!signal.aborted) await once(signal, 'abort');
+      },
+      append: async () => {
+        written.resolve();
+        return [8];
+      },
+    };
+    const { signal } = new AbortController();
+    const run = runService(service, { log, clock: openClock() }, initialStats(), signal);
+    await assert.rejects(run, { message: 'the next batch' });
+  });
+
+  it('counts events that were left out as processed, so that it does not look stuck', async () => {
+    const over = new AbortController();
+    const log: Log = {
+      async *subscribe(_, signal, ignores) {
+        assert.deepEqual(ignores, ['egressip']);
+        yield { stream: 'watcher', events: [], pending: 0, last: 7 };
+        if (!signal.aborted) await once(signal, 'abort');
+      },
+      append: () => assert.fail('it has decided'),
+    };
+    const stats = initialStats();
+    const adapters = { log, clock: openClock(), onCaughtUp: async () => over.abort() };
+    await runService(
+      { ...service, name: 'bgp', ignores: ['egressip'] },
+      adapters,
+      stats,
+      over.signal,
+    );
+    assert.equal(stats.processed.get('watcher'), 7);
+  });
+
+  for (const reader of [bgp(), awsSync()] as Service<unknown, never, unknown>[])
+    it(`${reader.name} is in the same state with and without the events that it ignores`, () => {
+      const events = Object.values(oneOfEach(plain()));
+      const ignored = events.filter((event) => event.kind.startsWith('EgressIP'));
+      assert.deepEqual(reader.ignores, [...new Set(ignored.map((event) => topicOf(event).kind))]);
+      const state = reader.initialState();
+      for (const event of ignored)
+        reader.apply(state, { ...gone('a'), event, stream: 'watcher', sequence: 1, atMs: 5_000 });
+      assert.deepEqual(state, reader.initialState());
+    });
 
   it('gives up a waiting append when its log is replaced', async () => {
     const waiting = Promise.withResolvers<void>();

@@ -74,6 +74,13 @@ describe('the body of a message', () => {
     assert.equal(decode(Buffer.from([0x52, 0])), undefined);
   });
 
+  it('is ignored if a text is not UTF-8, but may contain the replacement character', () => {
+    const bytes = Buffer.from(encode({ ...bodies(plain())[0]!, summary: 'a\ufffdb' }));
+    assert.equal(decode(bytes)?.summary, 'a\ufffdb');
+    bytes[bytes.indexOf('\ufffd')] = 0xff;
+    assert.equal(decode(bytes), undefined);
+  });
+
   it('is decoded from a part of a buffer, and keeps no reference to it', () => {
     for (const body of bodies(plain())) {
       const bytes = encode(body);

@@ -2,11 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { egressIPObject, egressIPs } from '../cluster/objects.ts';
 import { openSystem, type System } from '../cluster/system.ts';
-import { each, range } from './measure.ts';
+import { costOf, each, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 const ADDRESSES = 5_000;
-const ROUNDS = 5;
+/** The API server alone varies by a tenth from one round to the next. */
+const ROUNDS = 9;
 
 const names = range(ADDRESSES).map((index) => `egress-${String(index).padStart(5, '0')}`);
 const pool = { pool: 'a' };
@@ -14,6 +15,8 @@ const pool = { pool: 'a' };
 interface Move {
   readonly firstMs: number;
   readonly lastMs: number;
+  /** Of all five services. */
+  readonly cpuMs: number;
   /** Measured right after each move, because the speed of a shared machine drifts. */
   readonly apiServerMs: number;
 }
@@ -35,11 +38,14 @@ export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
     const median = (of: (move: Move) => number): number =>
       moves.map(of).toSorted((a, b) => a - b)[ROUNDS >> 1] ?? Infinity;
     const name = `${ADDRESSES} addresses leave 1 of ${nodes} nodes`;
-    const times = median(({ lastMs, apiServerMs }) => lastMs / apiServerMs);
+    const times = ({ lastMs, apiServerMs }: Move): number => lastMs / apiServerMs;
     return [
       { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 100 },
       { name: `${name}: last status`, value: median((m) => m.lastMs), unit: 'ms' },
-      { name: `${name}: last, API server = 1`, value: times, unit: '', limit: 1.4 },
+      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 1.4 },
+      { name: `${name}: best round`, value: Math.min(...moves.map(times)), unit: '' },
+      { name: `${name}: worst round`, value: Math.max(...moves.map(times)), unit: '' },
+      { name: `${name}: CPU of Sluice`, value: median((m) => m.cpuMs), unit: 'ms' },
     ];
   } finally {
     await system.stop();
@@ -61,6 +67,7 @@ async function gather(system: System, nodes: number): Promise<void> {
 async function loseNode(system: System): Promise<Omit<Move, 'apiServerMs'>> {
   const { history } = system.egressIPs;
   const before = history.length;
+  const cpuBeforeMs = cpuOf(system);
   const startedMs = performance.now();
   let firstMs = 0;
   const unsubscribe = system.egressIPs.onChange(() => {
@@ -72,7 +79,7 @@ async function loseNode(system: System): Promise<Omit<Move, 'apiServerMs'>> {
   await system.until('all addresses have moved', isOver, 120_000);
   const lastMs = performance.now() - startedMs;
   unsubscribe();
-  return { firstMs, lastMs };
+  return { firstMs, lastMs, cpuMs: cpuOf(system) - cpuBeforeMs };
 }
 
 /** How long the API server needs for as many small patches, with nothing else to do. */
@@ -88,6 +95,9 @@ async function timePatches(system: System): Promise<number> {
   await system.services.restart();
   return tookMs;
 }
+
+const cpuOf = ({ services }: System): number =>
+  services.all.reduce((sum, { pid }) => sum + costOf(pid).cpuMs, 0);
 
 const hostOf = (system: System, name: string): string =>
   system.egressIPs.objects.get(name)?.status?.items?.[0]?.node ?? '';

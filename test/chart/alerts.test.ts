@@ -37,7 +37,7 @@ const well: readonly Series[] = [
     of(service, 'sluice_log_connected', '1x120'),
     of(service, 'sluice_caught_up', '1x120'),
     of(service, 'sluice_log_unreadable_events', '0x120'),
-    of(service, 'nodejs_eventloop_lag_p99_seconds', '0.012x120'),
+    of(service, 'nodejs_eventloop_lag_p99_seconds', '0.3x120'),
   ]),
   of('publisher', 'sluice_log_rollbacks_total', '2x120'),
   of('watcher', 'sluice_prober_isolated', '0x120'),

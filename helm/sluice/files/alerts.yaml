@@ -48,7 +48,8 @@
     Sluice discarded it and rebuilt the log from the cluster. No address moved. Find out who
     restored the copy.
 - alert: SluiceEventLoopBlocked
-  expr: nodejs_eventloop_lag_p99_seconds{SCOPE} > 0.25
+  # The metric includes the 100 ms between two samples.
+  expr: nodejs_eventloop_lag_p99_seconds{SCOPE} - 0.1 > 0.25
   for: 10m
   severity: warning
   summary: "{{ $labels.job }} is slow"

@@ -23,22 +23,26 @@ export function conditionsToWrite(
   const verdict = verdictOn(egressIP, desired, items);
   // The next decision or the cloud ends this in a moment: no write for it alone.
   if (verdict.reason === PENDING && !writesItems) return undefined;
-  const conditions = egressIPConditionTypes.map((type): TimedCondition => {
+  if (agree(observed, verdict)) return undefined;
+  return egressIPConditionTypes.map((type): TimedCondition => {
     const before = observed.find((one) => one.type === type);
     const isSince = before?.status === verdict.status && before.sinceMs > 0;
     // Kubernetes keeps whole seconds.
     const sinceMs = isSince ? before.sinceMs : Math.floor(desired.atMs / 1_000) * 1_000;
     return { type, ...verdict, observedGeneration: 0, sinceMs };
   });
-  return textOf(conditions) === textOf(observed) ? undefined : conditions;
 }
 
-/** All but the times, as a text to compare. */
-const textOf = (conditions: readonly (ObservedCondition | TimedCondition)[]): string =>
-  conditions
-    .map(({ type, status, reason, message }) => JSON.stringify([type, status, reason, message]))
-    .toSorted()
-    .join();
+/** Whether each type is there once, with this verdict. */
+const agree = (
+  observed: readonly ObservedCondition[],
+  { status, reason, message }: Verdict,
+): boolean =>
+  observed.length === egressIPConditionTypes.length &&
+  egressIPConditionTypes.every((type) => observed.some((one) => one.type === type)) &&
+  observed.every(
+    (one) => one.status === status && one.reason === reason && one.message === message,
+  );
 
 /**
  * As they are written. Without `observedGeneration`: where the CRD has no status subresource, each
