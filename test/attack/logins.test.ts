@@ -68,6 +68,11 @@ describe('a NATS login of the chart', function () {
       assert.equal(events.length, 1);
       break;
     }
+    // Subjects are the same in every account, so a kind can be left out by its subject.
+    for await (const { events, last } of assigner.subscribe(['watcher'], forever, ['node'])) {
+      assert.deepEqual([events, last], [[], 1]);
+      break;
+    }
     await assigner.close();
     const again = await open('bgp');
     for await (const { events, last } of again.subscribe(['bgp'], forever)) {
