@@ -100,6 +100,17 @@ describe('aws-sync, for a deleted CUDNBgpConfig', function () {
     assert.equal(calls(s, 'CreateRouteServerPeer'), 6);
   });
 
+  it('creates no peer after its release, even if the facts about the config are late', async () => {
+    const s = scene();
+    await s.bench.run(MINUTE);
+    s.edit({ deleting: true });
+    await s.bench.run(MINUTE);
+    assert.equal(s.bench.last('AwsDecided')?.released, true);
+    s.bench.observe(routing);
+    await s.bench.run(5 * MINUTE);
+    assert.deepEqual([living(s), s.bench.last('AwsDecided')?.released], [[], true]);
+  });
+
   it('waits five minutes at most for an FRRConfiguration', async () => {
     const s = scene();
     s.bench.observe(ours);

@@ -47,7 +47,11 @@ function deletionOf(state: State, config: BgpConfig): Mode {
   const because = missingInput(state, ['cudnbgproutings', 'frrconfigurations']);
   if (config.annotations[ORPHAN_AWS] === 'true') return { kind: 'orphan', config };
   if (because !== '') return { kind: 'unknown', because };
-  if (state.routings.size > 0 && !endsSessions(config.status.conditions))
+  if (
+    state.routings.size > 0 &&
+    !endsSessions(config.status.conditions) &&
+    !hasCleaned(state, config)
+  )
     return config.aws === undefined
       ? { kind: 'clean', config, waitingFor: '' }
       : { kind: 'keep', config, scope: config.aws };
@@ -56,6 +60,16 @@ function deletionOf(state: State, config: BgpConfig): Mode {
   if (state.withdrawingSinceMs === 0) state.withdrawingSinceMs = state.nowMs;
   const isLate = state.nowMs - state.withdrawingSinceMs >= state.settings.times.withdrawMs;
   return { kind: 'clean', config, waitingFor: isLate ? '' : 'the FRRConfigurations to be deleted' };
+}
+
+/**
+ * Once everything is deleted, the config may be gone before any fact says so, and nobody would
+ * delete a new peer. `status.aws` stays empty from then on, even if AWS cannot be read later.
+ */
+function hasCleaned(state: State, { name, uid, generation }: BgpConfig): boolean {
+  const last = state.lastReported('AwsDecided', `cudnbgpconfig/${name}`);
+  if (last?.uid !== uid || last.generation !== generation) return false;
+  return last.status === '' && last.conditions.some(({ type }) => type === 'CleanupBlocked');
 }
 
 /** A peer of ours that is on the log. */
