@@ -1,6 +1,5 @@
 /** The Kubernetes objects that Sluice reads or writes: their paths, and their topics on the log. */
 import type { ManagedKind } from './events/bgp.ts';
-import type { Collection } from './ports.ts';
 
 /** FRR runs in this namespace and reads its FRRConfigurations only from here. */
 export const FRR_NAMESPACE = 'openshift-frr-k8s';
@@ -14,7 +13,7 @@ export interface Kind {
   /** '' = its objects are cluster-scoped. */
   readonly namespace: string;
   /** The path of its objects. */
-  readonly collection: Collection;
+  readonly collection: string;
 }
 
 function kind<const Plural extends string, const Name extends string>(

@@ -29,7 +29,7 @@ export interface Http {
    * not write.
    */
   call(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
-  /** On a connection of its own, with no limit on how long the body takes. A refusal is read whole. */
+  /** On a connection of its own, without a time limit. A refusal is read whole. */
   watch(request: HttpRequest, signal: AbortSignal): Promise<HttpStream | HttpAnswer>;
   /** Closes all connections. */
   close(): Promise<void>;
@@ -54,15 +54,8 @@ export function openHttp(options: ClusterOptions): Http {
   return {
     call: (request, signal) => call(calls, addressed(request), mayWrite, signal),
     watch: async (request, signal) => {
-      const {
-        statusCode: status,
-        headers,
-        body,
-      } = await watches.request({
-        ...addressed(request),
-        highWaterMark: WATCH_BUFFER_BYTES,
-        signal,
-      });
+      const watch = { ...addressed(request), highWaterMark: WATCH_BUFFER_BYTES, signal };
+      const { statusCode: status, headers, body } = await watches.request(watch);
       if (status === 200) return { status, body };
       return { status, retryAfter: textOf(headers['retry-after']), text: await body.text() };
     },
