@@ -1,5 +1,5 @@
 /** How events of the log change the state: facts about the cluster, and our own events. */
-import { BGP_MANAGER, MANAGED_BY } from '../../core/annotations.ts';
+import { isManaged } from '../../core/annotations.ts';
 import type { InterfaceChange, PeerChange } from '../../core/events/aws.ts';
 import type { BgpFact } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
@@ -71,8 +71,8 @@ function applyBgp(state: State, event: BgpFact): boolean {
     case 'BgpRoutingDeleted':
       return state.routings.delete(event.name);
     case 'ObjectObserved': {
-      const { object, name, labels } = event.observed;
-      const isOurs = object === 'FRRConfiguration' && labels[MANAGED_BY] === BGP_MANAGER;
+      const { object, name } = event.observed;
+      const isOurs = object === 'FRRConfiguration' && isManaged(event.observed);
       if (!isOurs) return state.frrConfigurations.delete(name);
       state.frrConfigurations.add(name);
       return true;

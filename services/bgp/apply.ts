@@ -11,7 +11,7 @@ import { isCopy, keyOf, type State } from './state.ts';
 export const ignores: readonly TopicKind[] = ['egressip'];
 
 export function apply(state: State, { stream, sequence, atMs, event }: StoredEvent): void {
-  // A replay has these events, and must not even take the time from them.
+  // A replay includes ignored events. They must not advance the clock.
   if (ignores.includes(topicOf(event).kind)) return;
   state.advanceTime(atMs);
   if (stream === 'bgp') applyOwn(state, event);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { openClock } from '../../adapters/clock.ts';
 import { topicOf } from '../../core/events/subject.ts';
-import type { Log } from '../../core/ports.ts';
+import type { EventBatch, Log } from '../../core/ports.ts';
 import type { Service } from '../../core/service.ts';
 import { runService } from '../../runtime/service-run.ts';
 import { initialStats } from '../../runtime/stats.ts';
@@ -28,6 +28,25 @@ const service: Service<{ decided: boolean }, never, never> = {
   notReadyReason: () => '',
 };
 
+/** The service appends sequence 8, then receives these batches. */
+function appendThenRead(...batches: readonly EventBatch[]): Promise<void> {
+  const written = Promise.withResolvers<void>();
+  const log: Log = {
+    async *subscribe(_, signal) {
+      yield { stream: 'watcher', events: [], pending: 0, last: 7 };
+      await written.promise;
+      yield* batches;
+      if (!signal.aborted) await once(signal, 'abort');
+    },
+    append: async () => {
+      written.resolve();
+      return [8];
+    },
+  };
+  const { signal } = new AbortController();
+  return runService(service, { log, clock: openClock() }, initialStats(), signal);
+}
+
 describe('a service', () => {
   it('writes after an ignored event at the end of its own stream', async () => {
     const over = new AbortController();
@@ -48,36 +67,15 @@ describe('a service', () => {
   });
 
   it('does not decode the events that it has appended itself', async () => {
-    const written = Promise.withResolvers<void>();
-    const log: Log = {
-      async *subscribe(_, signal) {
-        yield { stream: 'watcher', events: [], pending: 0, last: 7 };
-        await written.promise;
-        yield {
-          stream: 'watcher',
-          pending: 0,
-          last: 8,
-          get events() {
-            return assert.fail('it has decoded them');
-          },
-        };
-        yield {
-          stream: 'watcher',
-          pending: 0,
-          last: 9,
-          get events() {
-            return assert.fail('the next batch');
-          },
-        };
-        if (!signal.aborted) await once(signal, 'abort');
+    const failing = (last: number, message: string): EventBatch => ({
+      stream: 'watcher',
+      pending: 0,
+      last,
+      get events() {
+        return assert.fail(message);
       },
-      append: async () => {
-        written.resolve();
-        return [8];
-      },
-    };
-    const { signal } = new AbortController();
-    const run = runService(service, { log, clock: openClock() }, initialStats(), signal);
+    });
+    const run = appendThenRead(failing(8, 'it has decoded them'), failing(9, 'the next batch'));
     await assert.rejects(run, { message: 'the next batch' });
   });
 
@@ -147,22 +145,8 @@ describe('a service', () => {
   });
 
   it('stops when another process has written its stream', async () => {
-    const written = Promise.withResolvers<void>();
-    const log: Log = {
-      async *subscribe(_, signal) {
-        yield { stream: 'watcher', events: [], pending: 0, last: 7 };
-        await written.promise;
-        const foreign = { ...gone('b'), stream: 'watcher', sequence: 9, atMs: 0 } as const;
-        yield { stream: 'watcher', events: [foreign], pending: 0, last: 9 };
-        await new Promise((done) => signal.addEventListener('abort', done));
-      },
-      append: async () => {
-        written.resolve();
-        return [8];
-      },
-    };
-    const { signal } = new AbortController();
-    const run = runService(service, { log, clock: openClock() }, initialStats(), signal);
+    const foreign = { ...gone('b'), stream: 'watcher', sequence: 9, atMs: 0 } as const;
+    const run = appendThenRead({ stream: 'watcher', events: [foreign], pending: 0, last: 9 });
     await assert.rejects(run, { message: 'another process writes as watcher' });
   });
 });

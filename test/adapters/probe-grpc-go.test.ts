@@ -1,13 +1,12 @@
 /** Our HTTP/2 client against grpc-go, which the nodes run (ADR 36). */
 import assert from 'node:assert/strict';
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { openSession } from '../../adapters/probes/health-check.ts';
 import { type Child, newChild } from '../controlplane/child.ts';
 import { repository } from '../controlplane/go-module.ts';
+import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
 import { freePort } from '../controlplane/port.ts';
 import { lacks } from '../controlplane/tools.ts';
 import { answers, probe, SHORT_MS, startProber, stopProbes } from './probe-scene.ts';
@@ -21,7 +20,7 @@ describe('a probe of a grpc-go server', function () {
   let agent: Child;
 
   before(async function () {
-    folder = mkdtempSync(join(tmpdir(), 'sluice-probe-'));
+    folder = temporaryFolder();
     if (spawnSync('go', ['version']).error !== undefined) lacks(this, 'there is no go');
     const source = join(import.meta.dirname, 'health-agent.go');
     // The module of etcd pins grpc-go, and has compiled it with these options.
@@ -31,7 +30,7 @@ describe('a probe of a grpc-go server', function () {
       env: { ...process.env, CGO_ENABLED: '0' },
     });
   });
-  after(() => rmSync(folder, { recursive: true }));
+  after(() => removeFolder(folder));
   beforeEach(() => startProber());
   afterEach(() => Promise.all([stopProbes(), agent.kill()]));
 

@@ -63,8 +63,8 @@ function deletionOf(state: State, config: BgpConfig): Mode {
 }
 
 /**
- * Once everything is deleted, the config may be gone before any fact says so, and nobody would
- * delete a new peer. `status.aws` stays empty from then on, even if AWS cannot be read later.
+ * Cleanup is final: the config may already be gone, so a new peer would leak. An empty `status.aws`
+ * still shows this if a later AWS call fails.
  */
 function hasCleaned(state: State, { name, uid, generation }: BgpConfig): boolean {
   const last = state.lastReported('AwsDecided', `cudnbgpconfig/${name}`);
