@@ -30,6 +30,8 @@ export interface Config {
   readonly instance: string;
   /** The ConfigMap with the publisher's checkpoint of the log, or ''. */
   readonly logRecord: string;
+  /** `namespace/release` of Sluice's own pods, which the watcher reports, or ''. */
+  readonly pods: string;
   /** Whether the service creates missing streams, or waits for them. */
   readonly logStreams: 'make' | 'wait';
   /** The path of a kubeconfig; '' = the ServiceAccount of the pod, or the usual places. */
@@ -127,6 +129,7 @@ function configOf(settings: Environment): Config {
     logReplicas: settings.SLUICE_LOG_REPLICAS,
     instance: settings.SLUICE_INSTANCE,
     logRecord: settings.SLUICE_LOG_RECORD,
+    pods: settings.SLUICE_PODS,
     logStreams: settings.SLUICE_LOG_STREAMS,
     kubeconfig: settings.KUBECONFIG,
     healthPort: settings.SLUICE_HEALTH_PORT,

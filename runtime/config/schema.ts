@@ -76,6 +76,13 @@ export const environment = z.strictObject({
       .regex(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,253})?$/)
       .default(''),
   ),
+  SLUICE_PODS: setting(
+    'namespace/name of a Helm release',
+    z
+      .string()
+      .regex(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,63})?$/)
+      .default(''),
+  ),
   SLUICE_LOG_STREAMS: setting('make or wait', z.enum(['make', 'wait']).default('make')),
   KUBECONFIG: setting('the path of a file', file),
   SLUICE_HEALTH_PORT: setting('0 to 65535, 0 = any', whole(0, 65_535).default(8080)),

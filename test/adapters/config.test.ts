@@ -26,6 +26,7 @@ describe('the settings', () => {
       natsCaFile: '',
       instance: '',
       logRecord: '',
+      pods: '',
       logReplicas: 1,
       logStreams: 'make',
       kubeconfig: '',
