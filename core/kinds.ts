@@ -60,7 +60,7 @@ export const kinds = {
 
 /** What else the log has events about. */
 const otherTopics = [
-  ...(['probe', 'prober', 'sync', 'kind'] as const),
+  ...(['probe', 'prober', 'sync', 'kind', 'installation'] as const),
   ...(['neighbors', 'routeservers', 'routeserverpeers', 'peer'] as const),
   ...(['interface', 'sourcedestcheck'] as const),
 ] as const;

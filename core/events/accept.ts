@@ -14,6 +14,7 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
   CloudPrivateIPConfigObserved: 'watcher',
   CloudPrivateIPConfigDeleted: 'watcher',
   PlatformObserved: 'watcher',
+  InstallationObserved: 'watcher',
   ProberObserved: 'watcher',
   ReachabilityObserved: 'watcher',
   ReachabilityForgotten: 'watcher',

@@ -85,6 +85,19 @@ export interface CloudPrivateIPConfig {
   readonly deleting: boolean;
 }
 
+/** A pod of Sluice itself. */
+export interface InstallationPod {
+  readonly name: string;
+  /** One of the five components, or `nats`. */
+  readonly component: string;
+  /** '' = it is not scheduled. */
+  readonly node: string;
+  /** It is Ready and not terminating. */
+  readonly ready: boolean;
+  /** `status.items` of some EgressIP names its node. */
+  readonly hostsAddresses: boolean;
+}
+
 /** How the watcher probes: `off` means that every node counts as reachable. */
 export type Probing = 'off' | 'tcp' | 'grpc';
 
@@ -104,6 +117,8 @@ export type Fact =
       /** `status.infrastructureName` of `Infrastructure/cluster`, or ''. */
       readonly infrastructureName: string;
     }
+  /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
+  | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }
   /** Most probes fail at once while the nodes are Ready: the prober is isolated, and pauses. */
   | { readonly kind: 'ProberObserved'; readonly isolated: boolean; readonly because: string }
   /** The result of probing a node. A node without this fact was not probed yet. */

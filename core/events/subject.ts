@@ -48,6 +48,8 @@ export function topicOf(event: Event): Topic {
       return { kind: 'cloudprivateipconfig', name: event.name };
     case 'PlatformObserved':
       return { kind: 'platform', name: 'cluster' };
+    case 'InstallationObserved':
+      return { kind: 'installation', name: 'cluster' };
     case 'ProberObserved':
       return { kind: 'prober', name: 'cluster' };
     case 'Synced':

@@ -31,6 +31,8 @@ export interface Settings extends Tuning {
   readonly drainOn?: readonly string[] | undefined;
   /** The platform type, if it is configured and not read from the cluster. */
   readonly platform?: string | undefined;
+  /** The collection of Sluice's own pods; absent = they are not reported. */
+  readonly pods?: string | undefined;
 }
 
 export type Input =

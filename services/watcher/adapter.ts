@@ -122,6 +122,23 @@ async function* withRepeatedAbsence(
   }
 }
 
+/** Sluice's own pods. If no list comes, as without the permission, they count as unknown. */
+export async function* watchPods(
+  cluster: Pick<Cluster, 'watch'>,
+  collection: string,
+  clock: Clock,
+  signal: AbortSignal,
+): AsyncGenerator<readonly WatchEvent[]> {
+  const source = cluster.watch(collection, signal)[Symbol.asyncIterator]();
+  try {
+    const first = source.next();
+    if (await staysAbsent(first, clock, signal)) yield [{ kind: 'NotServed', collection }];
+    for (let next = await first; next.done !== true; next = await source.next()) yield next.value;
+  } finally {
+    await source.return?.();
+  }
+}
+
 /** Whether no other event comes for a while. */
 async function staysAbsent(
   next: Promise<unknown>,

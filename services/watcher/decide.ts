@@ -26,7 +26,7 @@ export function decide(state: State): Output<Action> {
     state.actions.push(...state.probes.probe());
   }
   const more = state.dirty.size > 0;
-  if (!more) events.push(...syncedChange(state));
+  if (!more) events.push(...installationChange(state), ...syncedChange(state));
   return { events, actions: state.actions.splice(0), more, wakeAtMs: state.planWakeUp() };
 }
 
@@ -142,6 +142,12 @@ function platformChange(state: State): NewEvent | undefined {
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
   const fact: Fact = { kind: 'PlatformObserved', platform, infrastructureName };
   return emit(state, fact, `the platform${named} is ${platform}`);
+}
+
+function installationChange(state: State): readonly NewEvent[] {
+  if (!state.egressIPs.listed) return [];
+  const change = state.installation.change(state.reported.get('installation/cluster'));
+  return change === undefined ? [] : [emit(state, change.event, change.summary)];
 }
 
 function kindChange(state: State, plural: string): NewEvent | undefined {

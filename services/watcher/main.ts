@@ -8,7 +8,8 @@ import { type ProbeSettings, probeSettings } from '../../runtime/config/probe-fi
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
-import { watcherPerform, watcherSources } from './adapter.ts';
+import { watcherPerform, watcherSources, watchPods } from './adapter.ts';
+import { podsOfRelease } from './objects/installation.ts';
 import { watcher } from './service.ts';
 
 /** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
@@ -22,6 +23,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
   const { probeCaFile: caFile, probeServerName: serverName } = config;
   const prober = openProber({ tls: caFile === '' ? undefined : { caFile, serverName } });
   const tuning = tuningOf(config);
+  const pods = config.pods === '' ? undefined : podsOfRelease(config.pods);
   const settings = {
     ...tuning,
     probing: config.probes,
@@ -29,6 +31,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
     hostPort: config.probeHostPort,
     excluded: readSelector(config.noHostSubnetNodes),
     drainOn: config.drainOn,
+    pods,
     slotMs: SLOT_MS,
     platform: config.platformType === '' ? undefined : config.platformType,
   };
@@ -37,18 +40,24 @@ await serve('watcher', async ({ config, logger, signal }) => {
   const reportFailure = (sentence: string): void => logger.warn(sentence);
   const tunings = (within: AbortSignal): AsyncIterable<Tuning> =>
     probeSettings(path, tuning, clock, reportFailure, within);
+  // A client of its own, whose problems leave the watcher ready.
+  const podCluster = await clusterOf(config, reportFailure);
+  const sources = watcherSources(cluster, clock, settings, path === '' ? undefined : tunings);
   return {
     service: watcher(settings),
     adapters: {
       paceMs: 15,
-      sources: watcherSources(cluster, clock, settings, path === '' ? undefined : tunings),
+      sources: (within) => [
+        ...sources(within),
+        ...(pods === undefined ? [] : [watchPods(podCluster, pods, clock, within)]),
+      ],
       perform: watcherPerform(prober, cluster),
     },
     checks: () => [kubernetesHealth.check()],
     apiSilentMs: silenceOf(answers, signal),
     close: async () => {
       prober.close();
-      await cluster.close();
+      await Promise.all([cluster.close(), podCluster.close()]);
     },
   };
 });

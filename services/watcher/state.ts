@@ -4,6 +4,7 @@ import type { Fact, Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { ObjectCache } from './objects/cache.ts';
+import { Installation } from './objects/installation.ts';
 import {
   bgpKinds,
   cloudConfigKind,
@@ -22,6 +23,7 @@ const LATE_MS = 100;
 export class State {
   settings: Settings;
   readonly probes: Probes;
+  readonly installation: Installation;
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);
   readonly cloudConfigs = new ObjectCache(cloudConfigKind);
@@ -47,6 +49,7 @@ export class State {
     const bgp = bgpKinds.map((kind) => new ObjectCache(kind as WatchedKind<ObservedObject>));
     this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp];
     this.probes = new Probes(settings);
+    this.installation = new Installation(settings.pods);
     this.platform = settings.platform;
     this.dirty.add('platform/cluster');
   }
@@ -71,6 +74,7 @@ export class State {
   record(fact: Fact): string {
     const { kind, name } = topicOf(fact);
     const topic = `${kind}/${name}`;
+    this.installation.record(this.reported.get(topic), fact);
     this.reported.set(topic, fact);
     return topic;
   }

@@ -209,6 +209,9 @@ function egress(values: Values) {
     CloudPrivateIPConfigPublished: of(`name owner node wrote failure ${RETRY}`),
     // Fixed values: the golden bytes of the others depend on the number of values.
     TooLarge: { about: 'node', name: 'web', event: 'NodeObserved', bytes: 2_000_000 } as const,
+    InstallationObserved: {
+      pods: [{ name: 'nats-0', component: 'nats', node: 'a', ready: true, hostsAddresses: true }],
+    },
   };
 }
 
