@@ -1,0 +1,59 @@
+/** The chart's hook after `helm uninstall`: removes what Helm leaves behind (ADR 44). */
+import { parseArgs } from 'node:util';
+import { sleep } from '../../adapters/clock.ts';
+import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
+import { clusterOf } from '../shared/cluster.ts';
+import { exit } from '../shared/failure.ts';
+import { removeFinalizers } from './finalizers.ts';
+
+const DEADLINE_MS = 60_000;
+const ROUNDS = 10;
+/** Also lets a last write of the publisher arrive, which the next round then finds. */
+const PAUSE_MS = 500;
+
+interface Work {
+  /** The pod that `helm test` leaves, as its path in the API. */
+  readonly pod?: string;
+  readonly finalizers?: boolean;
+}
+
+/** Returns what was found or has failed; nothing when all is clean. */
+async function round(
+  cluster: OpenCluster,
+  { pod, finalizers }: Work,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  try {
+    const lines = finalizers ? await removeFinalizers(cluster, signal) : [];
+    if (pod === undefined) return lines;
+    const { status, message } = await cluster.request(
+      { method: 'DELETE', path: pod, contentType: 'application/json', body: {} },
+      signal,
+    );
+    return [200, 202, 404].includes(status)
+      ? lines
+      : [...lines, `cannot delete ${pod}: ${message}`];
+  } catch (error) {
+    if (error instanceof KubeFailure) return [error.message];
+    throw error;
+  }
+}
+
+async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
+  const signal = AbortSignal.timeout(DEADLINE_MS);
+  for (let left = ROUNDS; left > 0 && !signal.aborted; left--) {
+    const lines = await round(cluster, work, signal);
+    if (lines.length === 0) return exit.fine;
+    process.stdout.write(`${lines.join('\n')}\n`);
+    await sleep(PAUSE_MS, signal);
+  }
+  process.stderr.write('the cleanup is incomplete; see "Uninstall" in docs/operating.md\n');
+  return exit.notFine;
+}
+
+const work: Work = parseArgs({
+  options: { pod: { type: 'string' }, finalizers: { type: 'boolean' } },
+}).values;
+const cluster: OpenCluster = openCluster(await clusterOf({}));
+process.exitCode = await cleanUp(cluster, work);
+await cluster.close();
