@@ -15,7 +15,8 @@ rm -rf "$out"
 # CommonJS packages load Node's modules with `require`. Splitting keeps code for kubeconfig files in
 # separate chunks, which a pod never loads.
 # shellcheck disable=SC2086
-esbuild $components sluice=cli/sluice.ts --bundle --splitting --platform=node --target=node24 \
+esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts \
+  --bundle --splitting --platform=node --target=node24 \
   --format=esm --outdir="$out/bin" --out-extension:.js=.mjs --chunk-names=part-[hash] \
   --legal-comments=external --log-level=warning \
   --banner:js="import { createRequire as requireOf } from 'node:module'; \
