@@ -14,6 +14,10 @@ const [, official = '', release = ''] =
 /** Why no image can be built here, or undefined. */
 export function obstacle(): string | undefined {
   if (process.getuid?.() !== 0) return 'podman needs root here';
+  const canRun =
+    'crun --version || [ -w /sys/fs/cgroup/pids ] || [ -w /sys/fs/cgroup/cgroup.procs ]';
+  if (spawnSync('sh', ['-c', canRun]).status !== 0)
+    return 'podman needs crun, or runc and writable cgroups';
   const { error, status, stderr } = spawnSync(podman, ['info'], { encoding: 'utf8' });
   return error || status !== 0 ? `podman does not work here: ${error ?? stderr}` : undefined;
 }
