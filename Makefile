@@ -14,16 +14,20 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures chart dist image proto deps
+.PHONY: help demo test e2e check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures chart dist image proto deps
 
 help: ## this list
-	@grep -hE '^[a-z]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z]+):.*## /  make \1\t/' | expand -t 18
+	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
 
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
 	@$(NODE) test/demo.ts
 
 test: proto ## all checks and tests; the last line is `N passed, N failed`
 	@$(NODE) test/run.ts
+
+e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
+	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl
+	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" CI=true mocha --fail-zero --grep "$${PART:-.}" test/e2e/*.test.ts test/e2e/*.e2e.ts
 
 check: proto ## types, lint, format, protobuf lint and compatibility
 	@$(NODE) test/run.ts --checks-only

@@ -55,9 +55,9 @@ const lanes: readonly RegExp[] = [
 
 /**
  * These run last, and alone. On a busy machine a restart of Open vSwitch can take so long that its
- * node counts as dead.
+ * node counts as dead, and the cluster of kubelets would take the processors from other tests.
  */
-const isAlone = (file: string): boolean => file.startsWith('test/real/egress/');
+const isAlone = (file: string): boolean => /^test\/(real\/egress|e2e)\//.test(file);
 
 const summary = /^(\d+) passed, (\d+) failed$/;
 

@@ -3,6 +3,7 @@
  * missed. PART= only the parts whose name begins so.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { clusterParts } from '../e2e/bench.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
 import { benchBrokenWrites } from './broken-writes.ts';
@@ -24,6 +25,7 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),
   egress: benchEgress,
+  ...clusterParts,
 };
 
 const { PART = '' } = process.env;

@@ -1,0 +1,48 @@
+/** A routed network on the cluster. Nothing speaks BGP: a sleeping pod stands for frr-k8s. */
+import { config, namespace, networkOperator, node, routing } from '../cluster/bgp-objects.ts';
+import type { ApiObject } from '../controlplane/api.ts';
+import { platformCrds } from '../controlplane/crd.ts';
+import { FRR_NAMESPACE } from '../frrk8s/objects.ts';
+import { type Cluster, until } from './cluster/cluster.ts';
+import { pauseImage } from './cluster/node-files.ts';
+
+/** Without BGPSessionState, Sluice does not wait for sessions. */
+const kinds = ['clusteruserdefinednetworks', 'frrconfigurations', 'routeadvertisements'];
+
+const securityContext = {
+  runAsUser: 65_532,
+  runAsNonRoot: true,
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ['ALL'] },
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+
+const frrPod: ApiObject = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'frr-k8s', namespace: FRR_NAMESPACE, labels: { app: 'frr-k8s' } },
+  spec: { nodeName: 'worker-1', containers: [{ name: 'frr', image: pauseImage, securityContext }] },
+};
+
+export const applyRoutingCrds = (cluster: Cluster): Promise<void> =>
+  cluster.apply(platformCrds([...kinds, 'networks']));
+
+/** Waits until Sluice has created an object of each kind. */
+export async function createRouting(cluster: Cluster): Promise<void> {
+  const labels = { ...node('a').metadata.labels, 'kubernetes.io/hostname': 'worker-1' };
+  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  await cluster.run(['kubectl', 'label', 'node', 'worker-1', ...pairs]);
+  const network = [namespace('shop', 'prod'), routing('prod', 'prod', '10.100.0.0/16')];
+  await cluster.apply([networkOperator, frrPod, config(['a']), ...network]);
+  await until('the network is advertised', async () => {
+    return (await routedObjects(cluster)).length === kinds.length;
+  });
+}
+
+/** A line for each, which changes when it is edited, replaced or deleted. */
+export async function routedObjects(cluster: Cluster): Promise<string[]> {
+  const { items } = JSON.parse(await cluster.shell(`kubectl get -A ${kinds.join()} -o json`));
+  return (items as { kind: string; metadata: Record<string, string> }[]).map(
+    ({ kind, metadata }) => `${kind} ${metadata['name']} ${metadata['resourceVersion']}`,
+  );
+}
