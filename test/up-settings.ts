@@ -1,4 +1,5 @@
 /** The settings of `make up`. */
+import { networkInterfaces } from 'node:os';
 import type { CrdShape } from './controlplane/crd.ts';
 
 export interface Settings {
@@ -40,4 +41,15 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   const { RUN: run = '', BEFORE: before = '', PLATFORM_TYPE: platformType = '' } = env;
   const probing = { probes: how, probePort: port } as const;
   return { run, before, crd, ...probing, mode, platformType, aws, sample: sample === '1' };
+}
+
+/** Hosts are probed only on this machine: another address of a made-up node may be somebody's. */
+export function hostProbesOf(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const own = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .map(({ address, family }) => `${address}/${family === 'IPv4' ? 32 : 128}`);
+  return {
+    SLUICE_PROBE_HOST_PORT: env['SLUICE_PROBE_HOST_PORT'] ?? '',
+    SLUICE_PROBE_HOST_CIDRS: env['SLUICE_PROBE_HOST_CIDRS'] || ['127.0.0.0/8', ...own].join(','),
+  };
 }

@@ -14,7 +14,7 @@ import {
   startServices,
 } from './controlplane/services.ts';
 import { createTenants, nameCluster, startSample } from './sample.ts';
-import { type Settings, settingsOf } from './up-settings.ts';
+import { hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
 
 /** How long to wait for the components before `RUN`, in milliseconds. */
 const readyMs = 120_000;
@@ -96,7 +96,11 @@ const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptio
   natsUrl: plane.natsUrl,
   probes: settings.probes,
   probePort: settings.probePort,
-  env: { SLUICE_MODE: settings.mode, SLUICE_PLATFORM_TYPE: settings.platformType },
+  env: {
+    SLUICE_MODE: settings.mode,
+    SLUICE_PLATFORM_TYPE: settings.platformType,
+    ...hostProbesOf(process.env),
+  },
   supervisor: say,
 });
 

@@ -1,4 +1,5 @@
 /** Asks nodes whether they are alive. The watcher decides which ones, and what follows. */
+import { type Cidr, contains, parseAddress } from '../../core/address.ts';
 import type { ProbeAnswer, ProbePath, Prober, ProbeRequest } from '../../core/ports.ts';
 import { Attempt, Callers } from './attempt.ts';
 import { endpointOf, type ProbeTls } from './connect.ts';
@@ -10,10 +11,16 @@ import { askHost } from './tcp.ts';
 interface ProberOptions {
   /** Without it, the connections are plain text. */
   readonly tls?: ProbeTls | undefined;
+  /** No packet goes to a host outside of these networks; none = no limit. */
+  readonly hostCidrs?: readonly Cidr[];
 }
 
 const cancelled: ProbeAnswer = { result: 'silent', because: 'the probe was cancelled' };
 const noAddress: ProbeAnswer = { result: 'silent', because: 'no address is known' };
+const notAsked: ProbeAnswer = {
+  result: 'silent',
+  because: 'the host is outside of SLUICE_PROBE_HOST_CIDRS',
+};
 
 /** With more probes at a time, late answers are our own fault, and repeating makes it worse. */
 const MOST_REPEATING = 100;
@@ -26,7 +33,16 @@ const keyOf = (path: ProbePath, node: string): string => `${path}/${node}`;
  * node that is probed by gRPC, until it is forgotten.
  */
 export function openProber(options: ProberOptions = {}): Prober & { close(): void } {
-  return new NodeProber(options.tls);
+  return new NodeProber(options.tls, options.hostCidrs ?? []);
+}
+
+function within(cidrs: readonly Cidr[], request: ProbeRequest): ProbeRequest {
+  if (request.path !== 'host' || cidrs.length === 0) return request;
+  const addresses = request.addresses.filter((text) => {
+    const address = parseAddress(text);
+    return address !== undefined && cidrs.some((cidr) => contains(cidr, address));
+  });
+  return { ...request, addresses };
 }
 
 interface Running {
@@ -41,6 +57,7 @@ interface Running {
  */
 class NodeProber implements Prober {
   readonly #tls: ProbeTls | undefined;
+  readonly #hostCidrs: readonly Cidr[];
   readonly #schedule = new ProbeSchedule();
   readonly #callers = new Callers();
   readonly #peers = new Map<string, Peer>();
@@ -49,13 +66,16 @@ class NodeProber implements Prober {
   readonly #silent = new Set<string>();
   #closed = false;
 
-  constructor(tls: ProbeTls | undefined) {
+  constructor(tls: ProbeTls | undefined, hostCidrs: readonly Cidr[]) {
     this.#tls = tls;
+    this.#hostCidrs = hostCidrs;
   }
 
-  probe(request: ProbeRequest, signal: AbortSignal): Promise<ProbeAnswer> {
+  probe(wanted: ProbeRequest, signal: AbortSignal): Promise<ProbeAnswer> {
+    if (wanted.addresses.length === 0) return Promise.resolve(noAddress);
+    const request = within(this.#hostCidrs, wanted);
     const { node, path, addresses } = request;
-    if (addresses.length === 0) return Promise.resolve(noAddress);
+    if (addresses.length === 0) return Promise.resolve(notAsked);
     const key = keyOf(path, node);
     const running = this.#running.get(key);
     if (running?.addresses.join() === addresses.join()) return running.answer;

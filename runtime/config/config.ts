@@ -1,4 +1,5 @@
 /** The settings of a service, from its environment variables. */
+import type { Cidr } from '../../core/address.ts';
 import type { Probing } from '../../core/events/fact.ts';
 import { environment, type Environment, type Issue, type levels } from './schema.ts';
 
@@ -42,6 +43,8 @@ export interface Config {
   readonly probePort: number;
   /** A port of the nodes' own addresses, open or not; 0 = only the agents are probed. */
   readonly probeHostPort: number;
+  /** Hosts are probed only in these networks; none = in all. */
+  readonly probeHostCidrs: readonly Cidr[];
   /** 0 = off, as upstream's egressip-reachability-total-timeout; then `probes` is 'off', too. */
   readonly probeDeadlineMs: number;
   readonly probeIntervalMs: number;
@@ -136,6 +139,7 @@ function configOf(settings: Environment): Config {
     probes,
     probePort: settings.SLUICE_PROBE_PORT ?? defaultPort[probes],
     probeHostPort: settings.SLUICE_PROBE_HOST_PORT,
+    probeHostCidrs: settings.SLUICE_PROBE_HOST_CIDRS,
     probeDeadlineMs: deadlineMs,
     probeIntervalMs: settings.SLUICE_PROBE_INTERVAL,
     probeGraceMs: settings.SLUICE_PROBE_GRACE,

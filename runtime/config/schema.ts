@@ -1,5 +1,6 @@
 /** What each setting allows, in words and as a schema with its default. */
 import { z } from 'zod';
+import { parseCidr } from '../../core/address.ts';
 
 export const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 
@@ -88,7 +89,13 @@ export const environment = z.strictObject({
   SLUICE_HEALTH_PORT: setting('0 to 65535, 0 = any', whole(0, 65_535).default(8080)),
   SLUICE_PROBES: setting('off, tcp or grpc', z.enum(['off', 'tcp', 'grpc']).default('grpc')),
   SLUICE_PROBE_PORT: setting('1 to 65535', whole(1, 65_535).optional()),
-  SLUICE_PROBE_HOST_PORT: setting('0 to 65535, 0 = off', whole(0, 65_535).default(10_256)),
+  SLUICE_PROBE_HOST_PORT: setting('0 to 65535, 0 = off', whole(0, 65_535).default(9107)),
+  SLUICE_PROBE_HOST_CIDRS: setting(
+    'networks such as 192.0.2.0/24, separated by commas, at most 65,536 characters',
+    name(65_536)
+      .refine((text) => wordsOf(text).every((one) => parseCidr(one) !== undefined))
+      .transform((text) => wordsOf(text).flatMap((one) => parseCidr(one) ?? [])),
+  ),
   SLUICE_PROBE_TIMEOUT: setting('0 to 60 seconds, 0 = off', secondsText(0, 60).default(1000)),
   SLUICE_PROBE_INTERVAL: setting('0.1 to 3600 seconds', secondsText(0.1, 3600).default(1000)),
   SLUICE_PROBE_GRACE: setting('0 to 3600 seconds', secondsText(0, 3600).default(10_000)),

@@ -21,7 +21,10 @@ await serve('watcher', async ({ config, logger, signal }) => {
   const kubernetesHealth = watchDependency('the Kubernetes API', answers, logger, signal);
   const cluster = await clusterOf(config, kubernetesHealth.trouble);
   const { probeCaFile: caFile, probeServerName: serverName } = config;
-  const prober = openProber({ tls: caFile === '' ? undefined : { caFile, serverName } });
+  const prober = openProber({
+    tls: caFile === '' ? undefined : { caFile, serverName },
+    hostCidrs: config.probeHostCidrs,
+  });
   const tuning = tuningOf(config);
   const pods = config.pods === '' ? undefined : podsOfRelease(config.pods);
   const settings = {
