@@ -27,8 +27,8 @@ config:
 probeSettings: {}
 
 watcher:
-  # -- 1, or 2: one active and one standby replica.
-  replicas: 1
+  # -- 2: one active and one standby replica, on different nodes. Or 1.
+  replicas: 2
   # -- Resource requests and limits.
   resources:
     requests: { cpu: 50m, memory: 128Mi }
@@ -39,8 +39,8 @@ watcher:
   probeCaSecret: ""
 
 assigner:
-  # -- 1, or 2: one active and one standby replica.
-  replicas: 1
+  # -- 2: one active and one standby replica, on different nodes. Or 1.
+  replicas: 2
   # -- Resource requests and limits.
   resources:
     requests: { cpu: 50m, memory: 128Mi }
@@ -49,8 +49,8 @@ assigner:
   env: []
 
 publisher:
-  # -- 1, or 2: one active and one standby replica.
-  replicas: 1
+  # -- 2: one active and one standby replica, on different nodes. Or 1.
+  replicas: 2
   # -- Resource requests and limits.
   resources:
     requests: { cpu: 50m, memory: 128Mi }
@@ -61,8 +61,8 @@ publisher:
 bgp:
   # -- Runs the component that serves CUDNBgpConfig and CUDNBgpRouting.
   enabled: true
-  # -- 1, or 2: one active and one standby replica.
-  replicas: 1
+  # -- 2: one active and one standby replica, on different nodes. Or 1.
+  replicas: 2
   # -- Resource requests and limits.
   resources:
     requests: { cpu: 20m, memory: 96Mi }
@@ -79,8 +79,8 @@ awsSync:
   roleArn: ""
   # -- Audience of the token for AWS STS.
   audience: sts.amazonaws.com
-  # -- 1, or 2: one active and one standby replica.
-  replicas: 1
+  # -- 2: one active and one standby replica, on different nodes. Or 1.
+  replicas: 2
   # -- Resource requests and limits.
   resources:
     requests: { cpu: 20m, memory: 96Mi }
@@ -121,6 +121,9 @@ nats:
   # -- DNS domain of the cluster, for the generated certificate.
   clusterDomain: cluster.local
   storage:
+    # -- Whether the event log is on volumes: `true`, `false` or `auto`. With `auto` an installation keeps
+    # what it has, and a new one has volumes unless Helm sees that the cluster cannot provide them.
+    persistent: auto
     # -- Size of each server's volume.
     size: 10Gi
     # -- How much of the volume the streams may use, in the format of NATS.
@@ -207,15 +210,27 @@ dashboard:
   # -- Labels by which Grafana's sidecar selects it.
   labels: { grafana_dashboard: "1" }
 
+placement:
+  # -- Pods may run on control-plane nodes, and prefer them. Ignored on ROSA and OpenShift Dedicated,
+  # which forbid it.
+  controlPlane: true
+  # -- Pods prefer nodes that have none of these labels. Add the keys that your `egressNodeSelector`s use.
+  avoidLabels: [k8s.ovn.org/egress-assignable]
+  # -- A component's pod is replaced when its node has been NotReady for so many seconds.
+  replaceAfterSeconds: 20
+  # -- What a replica does if all free nodes are tainted. `Ignore`: it waits for one. `Honor`: it shares a
+  # node with another replica. `auto`: `Honor` if Helm sees too few nodes without lasting taints.
+  nodeTaintsPolicy: auto
+
 # -- Additional labels of all pods.
 podLabels: {}
 # -- Additional annotations of all pods.
 podAnnotations: {}
 # -- Node selector of all pods.
 nodeSelector: {}
-# -- Tolerations of the pods of the components.
+# -- Tolerations of all pods. For the same taint they replace those of `placement`.
 tolerations: []
-# -- Affinity of the pods of the components.
+# -- Affinity of the pods of the components. The preferences of `placement` are added, with weight 2.
 affinity: {}
 # -- Priority class of all pods.
 priorityClassName: system-cluster-critical

@@ -86,7 +86,6 @@ describe('with nothing but a kubeconfig', function () {
     const objects = parseYamlDocuments(out).map(({ value }) => value as ApiObject);
     const pod = objects.find(({ kind }) => kind === 'Pod');
     assert.ok(pod);
-    for (const object of objects) if (object !== pod) await system.plane.api.apply(object);
     const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
     const nats = { 'sluice-nats.sluice.svc:4222': system.nats.url.replace('tls://', '') };
     const place = { ...system.place, here: { ...here, ...nats } };

@@ -83,10 +83,11 @@ export class Rendered {
     this.all = all;
   }
 
-  /** Without what only Helm creates, for `helm test`. */
+  /** Without what only Helm creates, for `helm test` and `helm uninstall`. */
   get withoutHooks(): Rendered {
     const isHook = ({ metadata }: ApiObject): boolean =>
-      metadata.annotations?.['helm.sh/hook'] !== undefined;
+      metadata.annotations?.['helm.sh/hook'] !== undefined ||
+      metadata.labels?.['app.kubernetes.io/component'] === 'test';
     return new Rendered(this.all.filter((object) => !isHook(object)));
   }
 

@@ -7,8 +7,10 @@ import { assignable, egressIPs, markKey } from '../cluster/objects.ts';
 import { bodyOf } from '../controlplane/http.ts';
 import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
 import { projectPath } from '../controlplane/services.ts';
+import { eventually } from '../controlplane/wait.ts';
 import { chart, run } from './helm.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
+import { commandsWith, shell, uninstall } from './runbook.ts';
 
 const threeServers = { 'nats.replicas': 3 };
 const secrets = `/api/v1/namespaces/${namespace}/secrets`;
@@ -138,10 +140,52 @@ describe('the installed chart', function () {
     assert.deepEqual(await dataOf(), before);
   });
 
+  it('lets an address be moved by hand while it is down, and does not move it back', async () => {
+    const pool = { pool: 'hand' };
+    await cluster.node('dying', { labels: pool });
+    await cluster.egressIP('hand', ['10.0.8.1'], pool);
+    await cluster.untilAssigned('hand', '10.0.8.1 on dying');
+    await cluster.node('spare', { labels: pool });
+    await Promise.all([...system.components.values()].map(({ child }) => child.stop()));
+    await cluster.setReady('dying', false);
+    const move = commandsWith('--as=').replace(/^.*/, 'name=hand address=10.0.8.1 node=spare');
+    assert.match((await shell(system, move.replace(/--as=\S+/, ''))).err, /only be written by/);
+    assert.equal((await shell(system, move.replace('10.0.8.1', '10.0.8.2'))).status, 1);
+    const moved = await shell(system, move);
+    assert.equal(moved.status, 0, moved.err);
+    await cluster.untilAssigned('hand', '10.0.8.1 on spare');
+    const before = await cluster.api.get(`${egressIPs}/hand`);
+
+    const others = [...system.components].filter(([name]) => name !== 'publisher');
+    await Promise.all(others.map(([, { child }]) => child.start()));
+    const { NATS_URL, NATS_CA } = system.components.get('assigner')?.env ?? {};
+    const login = { NATS_USER: 'sre', NATS_PASSWORD: await system.password('sre') };
+    const env = { PATH: projectPath(), NATS_URL, NATS_CA, ...login };
+    const tail = [
+      join(programs, 'bin', 'sluice.mjs'),
+      'tail',
+      'assigner',
+      '--since=1h',
+      '--no-follow',
+    ];
+    await eventually('the assigner has decided', { withinMs: 60_000, everyMs: 500 }, async () =>
+      /10\.0\.8\.1 .*spare/.test((await run('node', tail, { env })).out),
+    );
+    assert.equal((await shell(system, commandsWith('--replicas=2'))).status, 0);
+    await system.components.get('publisher')?.child.start();
+    await cluster.egressIP('later', ['10.0.8.3'], pool);
+    await cluster.untilAssigned('later', '10.0.8.3 on spare');
+    assert.deepEqual(await cluster.api.get(`${egressIPs}/hand`), before);
+  });
+
   it('leaves the CRDs, and the EgressIPs with them, when it is uninstalled', async () => {
-    const env = { KUBECONFIG: system.plane.kubeconfig };
-    const { status, err } = await system.helm.run(['uninstall', 'sluice', '-n', namespace], env);
-    assert.equal(status, 0, err);
+    const pod = (await system.helm.objects()).one('Pod', 'sluice-test');
+    await system.plane.api.apply(pod);
+    await uninstall(system, programs);
+    assert.deepEqual(
+      (await system.plane.api.get(`/api/v1/namespaces/${namespace}/pods`)).items,
+      [],
+    );
     const left = await system.plane.api.get(`${egressIPs}/web`);
     assert.equal(left.status.items.length, 2);
   });

@@ -79,8 +79,11 @@ export class Installed {
 
   /** Starts a pod for each Deployment; `here` translates its paths to those of this machine. */
   async startPods(here: Readonly<Record<string, string>>, start: typeof startService) {
-    const nats = this.servers.map(({ url }) => url.replace('tls://', '')).join(',tls://');
-    const place = { ...this.place, here: { ...here, 'sluice-nats.sluice.svc:4222': nats } };
+    const nats = this.servers.map(({ url }, ordinal): [string, string] => {
+      const pod = `sluice-nats-${ordinal}.sluice-nats-headless`;
+      return [`tls://${this.servers.length > 1 ? pod : 'sluice-nats'}.sluice.svc:4222`, url];
+    });
+    const place = { ...this.place, here: { ...here, ...Object.fromEntries(nats) } };
     const { items } = await this.plane.api.get(`/apis/apps/v1/namespaces/${namespace}/deployments`);
     const names = (items as { metadata: { name: string } }[]).map(({ metadata }) => metadata.name);
     for (const name of names) {

@@ -11,7 +11,7 @@ import { type BundleFiles, bundleOf, values } from './olm.ts';
 type Any = any;
 
 /** The kinds that OLM accepts besides ClusterServiceVersions and CRDs. */
-const taken = ['ConfigMap', 'Service', 'ServiceAccount'];
+const taken = ['ConfigMap', 'Service', 'ServiceAccount', 'PodDisruptionBudget'];
 
 describe('the bundle for OLM', function () {
   this.timeout(120_000);
@@ -59,7 +59,7 @@ describe('the bundle for OLM', function () {
     assert.deepEqual(new Set(ours), new Set(theirs));
     assert.deepEqual(
       permissions.flatMap(({ rules }: Any) => rules.flatMap(({ resources }: Any) => resources)),
-      ['configmaps'],
+      ['configmaps', 'pods'],
     );
   });
 
@@ -77,7 +77,7 @@ describe('the bundle for OLM', function () {
 
   it('has nothing that OLM rejects, and names no namespace', () => {
     const plain = Object.keys(files).filter((path) =>
-      /\.(configmap|service|serviceaccount)\.yaml$/.test(path),
+      /\.(configmap|service|serviceaccount|poddisruptionbudget)\.yaml$/.test(path),
     );
     for (const path of plain) {
       const { kind, metadata } = parseYaml(files[path] ?? '') as Any;
@@ -86,6 +86,7 @@ describe('the bundle for OLM', function () {
     }
     const record = JSON.stringify(csv.spec.install.spec.deployments);
     assert.match(record, /"value":"\$\(POD_NAMESPACE\)\/sluice-log"/);
+    assert.match(record, /"SLUICE_PODS","value":"\$\(POD_NAMESPACE\)\/sluice"/);
   });
 
   it('refers only to objects that it contains', () => {

@@ -23,6 +23,8 @@ export const values: Values = {
   'statusPolicy.enabled': false,
   'specPolicy.enabled': false,
   'publisherPolicy.enabled': false,
+  // The same bundle must work on ROSA, which rejects pods that tolerate the control plane.
+  'placement.controlPlane': false,
   runAsUser: null,
 };
 
@@ -51,7 +53,9 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
   const accounts = rendered
     .of('ServiceAccount')
     .filter(({ metadata }) => granted.every(({ account }) => account !== metadata.name));
-  const plain = [...rendered.of('ConfigMap'), ...rendered.of('Service'), ...accounts];
+  const plain = ['ConfigMap', 'Service', 'PodDisruptionBudget']
+    .flatMap((kind) => rendered.of(kind))
+    .concat(accounts);
   return {
     'bundle/manifests/sluice.clusterserviceversion.yaml': yaml(csv),
     ...Object.fromEntries(crds.map((name, index) => [crdFile(name), owned[index] ?? ''])),
@@ -197,7 +201,7 @@ function deploymentOf({ metadata, spec }: Any): object {
 }
 
 function withNamespace(variable: Any): Any[] {
-  if (variable.name !== 'SLUICE_LOG_RECORD') return [variable];
+  if (!['SLUICE_LOG_RECORD', 'SLUICE_PODS'].includes(variable.name)) return [variable];
   const fieldRef = { fieldPath: 'metadata.namespace' };
   const name = 'POD_NAMESPACE';
   const value = variable.value.replace(/^[^/]*/, `$(${name})`);

@@ -21,6 +21,7 @@ const seen: readonly (readonly [group: string, resource: string, place?: Place])
   ['', 'nodes'],
   ['', 'namespaces'],
   ['', 'pods', frr],
+  ['', 'pods', { namespace }],
   ['k8s.ovn.org', 'egressips'],
   ['k8s.ovn.org', 'clusteruserdefinednetworks'],
   ['k8s.ovn.org', 'routeadvertisements'],
@@ -81,7 +82,7 @@ describe('the permissions of the chart', function () {
 
   before(async () => {
     system = await openInstalled();
-    const { status, err } = await system.upgrade();
+    const { status, err } = await system.upgrade({ 'nats.storage.persistent': true });
     assert.equal(status, 0, err);
     for (const service of ['watcher', 'assigner', 'publisher', 'bgp', 'aws-sync']) {
       const token = await tokenOf(system.plane.api, namespace, `sluice-${service}`);
@@ -193,6 +194,10 @@ describe('the permissions of the chart', function () {
         assert.equal(await own.mayPublish(`$JS.API.STREAM.DELETE.SLUICE_${stream}`), false);
       const voids = await own.mayPublish('$JS.API.STREAM.DELETE.SLUICE_WATCHER');
       assert.equal(voids, user === 'publisher', user);
+      for (const stream of ['WATCHER', 'AWS-SYNC', 'LEASE', 'HISTORY']) {
+        const moves = await own.mayPublish(`$JS.API.STREAM.LEADER.STEPDOWN.SLUICE_${stream}`);
+        assert.equal(moves, user === 'publisher', user);
+      }
       const makes = await own.mayPublish('$JS.API.STREAM.CREATE.SLUICE_WATCHER');
       assert.equal(makes, user === 'publisher', user);
       assert.equal(await own.mayPublish('$JS.API.STREAM.CREATE.OTHER'), false);

@@ -145,7 +145,7 @@ export async function newNats(
   const [container] = pod.containers;
   const env = mapValues(await environment(place, container, name), mapped);
   const [, ...args] = container.command;
-  const url = `http://127.0.0.1:${monitor}/healthz?js-server-only=true`;
+  const url = `http://127.0.0.1:${monitor}${container.startupProbe.httpGet.path}`;
   const child = process_(place, name, server, args.map(mapped), env, () => answers(url));
   return { child, url: `tls://127.0.0.1:${client}`, folder, env };
 }
@@ -172,6 +172,9 @@ function process_(
   });
 }
 
+const translated = ({ here }: PodPlace, text: string): string =>
+  Object.entries(here).reduce((t, [from, to]) => t.replaceAll(from, to), text);
+
 /** Writes the files of the volumes. Returns how to translate paths and hosts of the pod. */
 async function mount(
   place: PodPlace,
@@ -179,6 +182,7 @@ async function mount(
   folder: string,
 ): Promise<(text: string) => string> {
   const [container] = pod.containers;
+  if (pod.volumes === undefined) return (text) => translated(place, text);
   const mounts = container.volumeMounts.toSorted((a, b) => b.mountPath.length - a.mountPath.length);
   // Replaces all paths at once, the longest first, because a new path may start like an old one.
   // Only at the start of a word, because a path may be part of another one.
@@ -188,7 +192,7 @@ async function mount(
   );
   const mapped = (text: string): string => {
     const placed = text.replace(paths, (path) => join(folder, path));
-    return Object.entries(place.here).reduce((t, [from, to]) => t.replaceAll(from, to), placed);
+    return translated(place, placed);
   };
   for (const { name, mountPath } of mounts) {
     mkdirSync(join(folder, mountPath), { recursive: true });

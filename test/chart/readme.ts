@@ -3,7 +3,7 @@ import { parseYaml } from '../../adapters/yaml.ts';
 
 const head = `# Helm chart
 
-Installs Sluice: five Deployments of one image, and NATS with three servers.
+Installs Sluice: five Deployments of one image with two replicas each, and NATS with three servers.
 
 \`\`\`sh
 helm install sluice helm/sluice -n sluice --create-namespace --set image.repository=IMAGE
@@ -17,6 +17,7 @@ Options for your cluster:
 * **OpenShift**: add \`--set runAsUser=null\`.
 * **The policy \`egressip-mark-annotation-validation\` exists**: add \`--take-ownership\` once, so
   that the chart replaces it, or \`--set markPolicy.enabled=false\`.
+* **No default StorageClass**: NATS runs without volumes; Sluice can rebuild its event log.
 * **No AWS, or no BGP routing**: \`--set awsSync.enabled=false\`, \`--set bgp.enabled=false\`.
 * **Your own NATS**: set \`nats.enabled=false\` and \`nats.url\`, and create a Secret with a login
   for each component. \`templates/_nats.tpl\` has the accounts and permissions.

@@ -1,10 +1,12 @@
 /** BGP routing works with the permissions of the chart. */
 import assert from 'node:assert/strict';
+import { CONFIGS, ROUTINGS } from '../../core/kinds.ts';
 import { config, namespace, routing } from '../cluster/bgp-objects.ts';
 import { BgpSystem } from '../cluster/bgp-system.ts';
 import { bodyOf } from '../controlplane/http.ts';
 import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
 import { bundle, type Installed, openInstalled } from './installed.ts';
+import { commandsWith, shell, uninstall } from './runbook.ts';
 
 describe('BGP routing with the permissions of the chart', function () {
   this.timeout(240_000);
@@ -59,5 +61,30 @@ describe('BGP routing with the permissions of the chart', function () {
       ['frrconfigurations', 'clusteruserdefinednetworks', 'routeadvertisements'] as const
     ).flatMap((plural) => system.names(plural));
     assert.deepEqual(left, []);
+  });
+
+  it('removes only its finalizers when it is uninstalled while the publisher runs', async () => {
+    const { api } = installed.plane;
+    await system.create(config());
+    await system.create(routing('cudn1', 'prod', '10.100.0.0/16'));
+    await system.untilPhase('cudnbgproutings', 'cudn1', 'Ready');
+    const finalizersOf = async (path: string): Promise<string[]> =>
+      (await api.get(path)).metadata.finalizers ?? [];
+    const finalizers = [...(await finalizersOf(`${ROUTINGS}/cudn1`)), 'example.com/backup'];
+    assert.equal(finalizers.length, 2);
+    await api.patch(`${ROUTINGS}/cudn1`, { metadata: { finalizers } });
+    const kinds = 'frrconfigurations,clusteruserdefinednetworks,routeadvertisements';
+    const columns = 'custom-columns=N:.metadata.name,U:.metadata.uid,G:.metadata.generation';
+    const list = `kubectl get ${kinds} -A -l app.kubernetes.io/managed-by -o ${columns}`;
+    const before = await shell(installed, list);
+    assert.match(before.out, /prod/);
+
+    await uninstall(installed, programs);
+    assert.deepEqual(await finalizersOf(`${CONFIGS}/cluster`), []);
+    assert.deepEqual(await finalizersOf(`${ROUTINGS}/cudn1`), ['example.com/backup']);
+    const deletion = 'kubectl delete cudnbgproutings,cudnbgpconfigs --all --timeout=20s';
+    const { status, err } = await shell(installed, commandsWith('"finalizers"') + deletion);
+    assert.equal(status, 0, err);
+    assert.deepEqual(await shell(installed, list), before);
   });
 });

@@ -71,7 +71,12 @@ const nats = closed({
   replicas: oneOf(1, 3),
   image,
   clusterDomain: text,
-  storage: closed({ size, maxFileStore: size, className: text }),
+  storage: closed({
+    persistent: oneOf('auto', true, false),
+    size,
+    maxFileStore: size,
+    className: text,
+  }),
   tls: closed({ existingSecret: text }),
   createCredentials: flag,
   resources: free,
@@ -84,6 +89,17 @@ const networkPolicies = closed({
   apiServerPorts: { type: 'array', items: { type: 'integer', minimum: 1, maximum: 65_535 } },
   nodeCidrs: texts,
   monitoringNamespaces: free,
+});
+
+const placement: Schema = closed({
+  controlPlane: flag,
+  avoidLabels: {
+    type: 'array',
+    maxItems: 32,
+    items: matching(String.raw`^([a-z0-9.-]{1,253}/)?[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$`),
+  },
+  replaceAfterSeconds: { type: 'integer', minimum: 0, maximum: 86_400 },
+  nodeTaintsPolicy: oneOf('auto', 'Honor', 'Ignore'),
 });
 
 /** The whole of `values.schema.json`. */
@@ -131,6 +147,7 @@ export function valuesSchema(): Schema {
         disabled: texts,
       }),
       dashboard: closed({ enabled: flag, labels: texted }),
+      placement,
       podLabels: texted,
       podAnnotations: texted,
       nodeSelector: texted,

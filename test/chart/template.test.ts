@@ -47,7 +47,8 @@ const classes: Readonly<Record<string, Values>> = {
     'image.digest': `sha256:${'0'.repeat(64)}`,
     'image.pullSecrets': [{ name: 'login' }],
   },
-  'two replicas': { 'assigner.replicas': 2, 'bgp.replicas': 2 },
+  'one replica': { 'assigner.replicas': 1, 'bgp.replicas': 1 },
+  'no volumes': { 'nats.storage.persistent': false },
   'no policies': { 'networkPolicies.enabled': false, 'markPolicy.enabled': false },
   'another prefix': { 'config.SLUICE_PREFIX': 'blue', fullnameOverride: 'egress' },
 };
@@ -68,6 +69,8 @@ const refusals: readonly (readonly [values: Values, why: RegExp])[] = [
   [{ 'image.digest': 'sha256:12' }, /digest/],
   [{ 'image.repository': '' }, /image\.repository is required/],
   [{ 'config.SLUICE_TAKE_OVER': 'yes' }, /SLUICE_TAKE_OVER/],
+  [{ 'nats.storage.persistent': 'no' }, /persistent/],
+  [{ 'placement.avoidLabels': ['tier=production'] }, /avoidLabels/],
   [{ runAsUser: 0 }, /runAsUser/],
   [{ 'crds.managed': 'some' }, /managed/],
   [{ replicas: 2 }, /replicas/],
@@ -130,9 +133,9 @@ describe('the chart', function () {
   });
 
   it('allows a drain to evict one of two replicas, and updates them without a gap', async () => {
-    const two = await tools[0]?.objects({ 'assigner.replicas': 2 });
+    const two = await tools[0]?.objects({ 'watcher.replicas': 1, 'bgp.enabled': false });
     const budgets = two?.names('PodDisruptionBudget').sort();
-    assert.deepEqual(budgets, ['sluice-assigner', 'sluice-nats']);
+    assert.deepEqual(budgets, ['sluice-assigner', 'sluice-nats', 'sluice-publisher']);
     const strategy = (service: string): unknown =>
       two?.one('Deployment', service).spec.strategy.type;
     assert.equal(strategy('sluice-assigner'), 'RollingUpdate');
@@ -182,7 +185,7 @@ describe('the chart', function () {
     const [container] = pod.containers;
     const text = JSON.stringify(pod);
     assert.deepEqual(
-      new Set(text.match(/sluice-nats-[a-z-]+/g)),
+      new Set(text.match(/(?<=")sluice-nats-[a-z-]+/g)),
       new Set(['sluice-nats-sre', 'sluice-nats-tls']),
     );
     assert.deepEqual([pod.automountServiceAccountToken, container.ports], [false, undefined]);
@@ -200,7 +203,7 @@ describe('the chart', function () {
         .map(({ port }: { port: number }) => port);
     assert.deepEqual(ports('assigner'), [4222]);
     assert.deepEqual(ports('bgp'), [4222]);
-    assert.deepEqual(ports('watcher'), [4222, 443, 6443, 9107, 10_256]);
+    assert.deepEqual(ports('watcher'), [4222, 443, 6443, 9107]);
     assert.deepEqual(ports('publisher'), [4222, 443, 6443]);
     assert.deepEqual(ports('aws-sync'), [4222, 443]);
   });

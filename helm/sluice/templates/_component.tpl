@@ -29,6 +29,8 @@
 - name: SLUICE_HEALTH_PORT
   value: "8080"
 {{- if eq .component "watcher" }}
+- name: SLUICE_PODS
+  value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}
 - name: SLUICE_PROBE_SETTINGS
   value: /etc/sluice/probes/probes.yaml
 {{- if .values.probeCaSecret }}
@@ -77,8 +79,6 @@
 {{- end -}}
 
 {{- define "sluice.componentMounts" -}}
-- name: tmp
-  mountPath: /tmp
 {{- if include "sluice.natsCaSecret" .root }}
 - name: nats-ca
   mountPath: /etc/sluice/nats
@@ -101,9 +101,8 @@
 {{- end }}
 {{- end -}}
 
+{{/* No emptyDir: `kubectl drain` refuses pods that have one. */}}
 {{- define "sluice.componentVolumes" -}}
-- name: tmp
-  emptyDir: { sizeLimit: 16Mi }
 {{- with include "sluice.natsCaSecret" .root }}
 - name: nats-ca
   secret:

@@ -57,8 +57,17 @@ aws-sync: {{ .Values.awsSync | toJson }}
 {{ .Values.config.SLUICE_PREFIX | default "sluice" }}
 {{- end -}}
 
+{{/*
+An address for each server, because the Service leads to a dead one for a while. Every certificate that works has
+these names: the servers check them among each other. That of a single server may have only the Service.
+*/}}
 {{- define "sluice.natsUrl" -}}
-{{- if .Values.nats.enabled -}}
+{{- if and .Values.nats.enabled (gt (int .Values.nats.replicas) 1) -}}
+{{- $full := include "sluice.fullname" . -}}
+{{- range until (int .Values.nats.replicas) -}}
+{{ if . }},{{ end }}tls://{{ $full }}-nats-{{ . }}.{{ $full }}-nats-headless.{{ $.Release.Namespace }}.svc:4222
+{{- end -}}
+{{- else if .Values.nats.enabled -}}
 tls://{{ include "sluice.fullname" . }}-nats.{{ .Release.Namespace }}.svc:4222
 {{- else -}}
 {{ required "nats.url is needed without nats.enabled" .Values.nats.url }}

@@ -61,6 +61,10 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 - $JS.API.STREAM.CREATE.{{ $upper }}_HISTORY
 - $JS.API.STREAM.INFO.{{ $upper }}_LEASE
 - $JS.API.STREAM.CREATE.{{ $upper }}_LEASE
+# To move the leaders of the streams to another server.
+{{- range concat (include "sluice.nats.streams" . | fromYamlArray) (list "lease" "history") }}
+- $JS.API.STREAM.LEADER.STEPDOWN.{{ $upper }}_{{ upper . }}
+{{- end }}
 {{- end }}
 {{- end -}}
 
@@ -103,7 +107,7 @@ NATS_PASSWORD_{{ . | upper | replace "-" "_" }}
 server_name: $POD_NAME
 listen: "0.0.0.0:4222"
 http: "0.0.0.0:8222"
-pid_file: "/run/nats/nats.pid"
+pid_file: "/data/nats.pid"
 lame_duck_grace_period: "10s"
 lame_duck_duration: "30s"
 jetstream {
@@ -123,6 +127,9 @@ cluster {
   name: {{ $full | quote }}
   listen: "0.0.0.0:6222"
   no_advertise: true
+  # A node without power closes no connection. Its routes end after 2 to 3 s, so it can join again at once.
+  ping_interval: "1s"
+  ping_max: 2
   routes: [
     {{- range until (int .Values.nats.replicas) }}
     "nats://{{ $full }}-nats-{{ . }}.{{ $full }}-nats-headless.{{ $root.Release.Namespace }}.svc:6222"

@@ -1,5 +1,7 @@
 {{- $root := . }}
 {{- $full := include "sluice.fullname" . }}
+{{- $placement := include "sluice.placement" . | fromYaml }}
+{{- $policy := include "sluice.nodeTaintsPolicy" (dict "root" . "placement" $placement "replicas" 2) }}
 {{- range $component, $values := include "sluice.components" . | fromYaml }}
 {{- $names := dict "root" $root "component" $component }}
 ---
@@ -14,7 +16,12 @@ spec:
   strategy:
     {{- if gt (int $values.replicas) 1 }}
     type: RollingUpdate
+    {{- if (($root.Values.affinity).podAntiAffinity).requiredDuringSchedulingIgnoredDuringExecution }}
+    # With this affinity there may be no node for a third pod.
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 1 }
+    {{- else }}
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+    {{- end }}
     {{- else }}
     # There is one writer per stream: a new pod would only wait for the old one to stop.
     type: Recreate
@@ -46,21 +53,10 @@ spec:
       {{- with $root.Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with $root.Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $root.Values.affinity }}
-      affinity: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      # Spread the components over several nodes if possible.
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/instance: {{ $root.Release.Name }}
-              app.kubernetes.io/part-of: sluice
+      tolerations: {{- include "sluice.tolerations" (dict "root" $root "placement" $placement "isReplaced" true) | nindent 8 }}
+      affinity: {{- include "sluice.affinity" (dict "affinity" $root.Values.affinity "placement" $placement) | nindent 8 }}
+      topologySpreadConstraints: {{- include "sluice.spread" (dict "root" $root "component" $component "policy" $policy) | nindent 8 }}
+      dnsConfig: {{- include "sluice.dnsConfig" $root | nindent 8 }}
       containers:
         - name: {{ $component }}
           image: {{ include "sluice.image" (dict "image" $root.Values.image "appVersion" $root.Chart.AppVersion) }}
@@ -104,6 +100,8 @@ metadata:
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 spec:
   maxUnavailable: 1
+  # Pods that are not ready must not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
 {{- end }}

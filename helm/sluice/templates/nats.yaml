@@ -2,6 +2,10 @@
 {{- $root := . }}
 {{- $full := include "sluice.fullname" . }}
 {{- $names := dict "root" . "component" "nats" }}
+{{- $isPersistent := include "sluice.storage.isPersistent" . }}
+{{- $placement := include "sluice.placement" . | fromYaml }}
+{{- $where := dict "root" . "placement" $placement "replicas" .Values.nats.replicas }}
+{{- if and $isPersistent (include "sluice.storage.lacksDriver" $where) }}{{ $_ := set $placement "roles" list }}{{ end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -88,21 +92,12 @@ spec:
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      # No early eviction: a StatefulSet replaces a pod only after its node has confirmed the end.
+      tolerations: {{- include "sluice.tolerations" $where | nindent 8 }}
+      affinity: {{- include "sluice.affinity" $where | nindent 8 }}
       # If two servers are on one node or in one zone, its loss costs the majority.
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels: {{- include "sluice.selector" $names | nindent 14 }}
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {{- include "sluice.selector" $names | nindent 14 }}
+      topologySpreadConstraints: {{- include "sluice.spread" (dict "root" . "component" "nats" "policy" (include "sluice.nodeTaintsPolicy" $where)) | nindent 8 }}
+      dnsConfig: {{- include "sluice.dnsConfig" . | nindent 8 }}
       containers:
         - name: nats
           image: {{ include "sluice.image" (dict "image" .Values.nats.image "appVersion" "") }}
@@ -127,19 +122,20 @@ spec:
             preStop:
               exec:
                 # Moves clients and leaders to the other servers, then stops the server.
-                command: [nats-server, --signal, ldm=/run/nats/nats.pid]
+                command: [nats-server, --signal, ldm=/data/nats.pid]
+          # Until the server has caught up on every stream, a rollout or a drain must not stop the next one.
           startupProbe:
-            httpGet: { path: "/healthz?js-server-only=true", port: monitor }
-            periodSeconds: 5
+            httpGet: { path: /healthz, port: monitor }
+            periodSeconds: 1
             timeoutSeconds: 5
-            failureThreshold: 90
+            failureThreshold: 600
           livenessProbe:
             httpGet: { path: "/healthz?js-enabled-only=true", port: monitor }
             periodSeconds: 30
             timeoutSeconds: 5
           readinessProbe:
             httpGet: { path: "/healthz?js-server-only=true", port: monitor }
-            periodSeconds: 10
+            periodSeconds: 2
             timeoutSeconds: 5
           resources: {{- toYaml .Values.nats.resources | nindent 12 }}
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
@@ -147,14 +143,15 @@ spec:
             - { name: config, mountPath: /etc/nats, readOnly: true }
             - { name: certs, mountPath: /etc/nats-certs, readOnly: true }
             - { name: data, mountPath: /data }
-            - { name: run, mountPath: /run/nats }
       volumes:
         - name: config
           configMap: { name: {{ $full }}-nats }
         - name: certs
           secret: { secretName: {{ include "sluice.natsCaSecret" . }} }
-        - name: run
-          emptyDir: { sizeLimit: 1Mi }
+  {{- if not $isPersistent }}
+        - name: data
+          emptyDir: { sizeLimit: {{ .Values.nats.storage.size }} }
+  {{- else }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -167,6 +164,7 @@ spec:
         resources:
           requests:
             storage: {{ .Values.nats.storage.size }}
+  {{- end }}
 {{- if gt (int .Values.nats.replicas) 1 }}
 ---
 apiVersion: policy/v1

@@ -58,8 +58,9 @@ spec:
     {{- if eq $component "watcher" }}
     # The health port of the nodes, and a port of their hosts.
     - ports:
-        - { protocol: TCP, port: {{ $root.Values.config.SLUICE_PROBE_PORT | default (ternary 9 9107 (eq ($root.Values.config.SLUICE_PROBES | default "grpc") "tcp")) | int }} }
-        {{- with $root.Values.config.SLUICE_PROBE_HOST_PORT | default 10256 | int }}
+        {{- $agent := $root.Values.config.SLUICE_PROBE_PORT | default (ternary 9 9107 (eq ($root.Values.config.SLUICE_PROBES | default "grpc") "tcp")) | int }}
+        {{- $host := dig "SLUICE_PROBE_HOST_PORT" 9107 $root.Values.config | int }}
+        {{- range list $agent $host | compact | uniq }}
         - { protocol: TCP, port: {{ . }} }
         {{- end }}
       to:

@@ -47,6 +47,33 @@ subjects:
   - kind: ServiceAccount
     name: {{ $full }}-watcher
     namespace: {{ .Release.Namespace }}
+---
+# Sluice's own pods, to know which nodes it depends on.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $full }}-watcher-pods
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "sluice.labels" $names | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get, list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $full }}-watcher-pods
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "sluice.labels" $names | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $full }}-watcher-pods
+subjects:
+  - kind: ServiceAccount
+    name: {{ $full }}-watcher
+    namespace: {{ .Release.Namespace }}
 {{- if .Values.bgp.enabled }}
 ---
 # In the namespace of frr-k8s: its pods, configurations and session states.

@@ -29,12 +29,7 @@ spec:
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "sluice.anyNode" . | nindent 6 }}
       containers:
         - name: ui
           image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}

@@ -153,9 +153,12 @@ spec:
             app.kubernetes.io/instance: sluice
             app.kubernetes.io/component: assigner
           spec:
-            replicas: 1
+            replicas: 2
             strategy:
-              type: Recreate
+              type: RollingUpdate
+              rollingUpdate:
+                maxSurge: 1
+                maxUnavailable: 0
             revisionHistoryLimit: 3
             selector:
               matchLabels:
@@ -184,14 +187,51 @@ spec:
                   runAsNonRoot: true
                   seccompProfile:
                     type: RuntimeDefault
+                tolerations:
+                  - effect: NoExecute
+                    key: node.kubernetes.io/unreachable
+                    operator: Exists
+                    tolerationSeconds: 20
+                  - effect: NoExecute
+                    key: node.kubernetes.io/not-ready
+                    operator: Exists
+                    tolerationSeconds: 20
+                affinity:
+                  nodeAffinity:
+                    preferredDuringSchedulingIgnoredDuringExecution:
+                      - preference:
+                          matchExpressions:
+                            - key: k8s.ovn.org/egress-assignable
+                              operator: DoesNotExist
+                        weight: 2
                 topologySpreadConstraints:
-                  - maxSkew: 1
-                    topologyKey: kubernetes.io/hostname
-                    whenUnsatisfiable: ScheduleAnyway
-                    labelSelector:
+                  - labelSelector:
                       matchLabels:
+                        app.kubernetes.io/component: assigner
                         app.kubernetes.io/instance: sluice
-                        app.kubernetes.io/part-of: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    nodeTaintsPolicy: Ignore
+                    topologyKey: kubernetes.io/hostname
+                    whenUnsatisfiable: DoNotSchedule
+                  - labelSelector:
+                      matchLabels:
+                        app.kubernetes.io/component: assigner
+                        app.kubernetes.io/instance: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    topologyKey: topology.kubernetes.io/zone
+                    whenUnsatisfiable: ScheduleAnyway
+                dnsConfig:
+                  options:
+                    - name: timeout
+                      value: "1"
+                    - name: attempts
+                      value: "4"
                 containers:
                   - name: assigner
                     image: sluice:0.1.0
@@ -263,15 +303,10 @@ spec:
                         drop:
                           - ALL
                     volumeMounts:
-                      - name: tmp
-                        mountPath: /tmp
                       - name: nats-ca
                         mountPath: /etc/sluice/nats
                         readOnly: true
                 volumes:
-                  - name: tmp
-                    emptyDir:
-                      sizeLimit: 16Mi
                   - name: nats-ca
                     secret:
                       secretName: sluice-nats-ca
@@ -284,9 +319,12 @@ spec:
             app.kubernetes.io/instance: sluice
             app.kubernetes.io/component: aws-sync
           spec:
-            replicas: 1
+            replicas: 2
             strategy:
-              type: Recreate
+              type: RollingUpdate
+              rollingUpdate:
+                maxSurge: 1
+                maxUnavailable: 0
             revisionHistoryLimit: 3
             selector:
               matchLabels:
@@ -315,14 +353,51 @@ spec:
                   runAsNonRoot: true
                   seccompProfile:
                     type: RuntimeDefault
+                tolerations:
+                  - effect: NoExecute
+                    key: node.kubernetes.io/unreachable
+                    operator: Exists
+                    tolerationSeconds: 20
+                  - effect: NoExecute
+                    key: node.kubernetes.io/not-ready
+                    operator: Exists
+                    tolerationSeconds: 20
+                affinity:
+                  nodeAffinity:
+                    preferredDuringSchedulingIgnoredDuringExecution:
+                      - preference:
+                          matchExpressions:
+                            - key: k8s.ovn.org/egress-assignable
+                              operator: DoesNotExist
+                        weight: 2
                 topologySpreadConstraints:
-                  - maxSkew: 1
-                    topologyKey: kubernetes.io/hostname
-                    whenUnsatisfiable: ScheduleAnyway
-                    labelSelector:
+                  - labelSelector:
                       matchLabels:
+                        app.kubernetes.io/component: aws-sync
                         app.kubernetes.io/instance: sluice
-                        app.kubernetes.io/part-of: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    nodeTaintsPolicy: Ignore
+                    topologyKey: kubernetes.io/hostname
+                    whenUnsatisfiable: DoNotSchedule
+                  - labelSelector:
+                      matchLabels:
+                        app.kubernetes.io/component: aws-sync
+                        app.kubernetes.io/instance: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    topologyKey: topology.kubernetes.io/zone
+                    whenUnsatisfiable: ScheduleAnyway
+                dnsConfig:
+                  options:
+                    - name: timeout
+                      value: "1"
+                    - name: attempts
+                      value: "4"
                 containers:
                   - name: aws-sync
                     image: sluice:0.1.0
@@ -394,15 +469,10 @@ spec:
                         drop:
                           - ALL
                     volumeMounts:
-                      - name: tmp
-                        mountPath: /tmp
                       - name: nats-ca
                         mountPath: /etc/sluice/nats
                         readOnly: true
                 volumes:
-                  - name: tmp
-                    emptyDir:
-                      sizeLimit: 16Mi
                   - name: nats-ca
                     secret:
                       secretName: sluice-nats-ca
@@ -415,9 +485,12 @@ spec:
             app.kubernetes.io/instance: sluice
             app.kubernetes.io/component: bgp
           spec:
-            replicas: 1
+            replicas: 2
             strategy:
-              type: Recreate
+              type: RollingUpdate
+              rollingUpdate:
+                maxSurge: 1
+                maxUnavailable: 0
             revisionHistoryLimit: 3
             selector:
               matchLabels:
@@ -446,14 +519,51 @@ spec:
                   runAsNonRoot: true
                   seccompProfile:
                     type: RuntimeDefault
+                tolerations:
+                  - effect: NoExecute
+                    key: node.kubernetes.io/unreachable
+                    operator: Exists
+                    tolerationSeconds: 20
+                  - effect: NoExecute
+                    key: node.kubernetes.io/not-ready
+                    operator: Exists
+                    tolerationSeconds: 20
+                affinity:
+                  nodeAffinity:
+                    preferredDuringSchedulingIgnoredDuringExecution:
+                      - preference:
+                          matchExpressions:
+                            - key: k8s.ovn.org/egress-assignable
+                              operator: DoesNotExist
+                        weight: 2
                 topologySpreadConstraints:
-                  - maxSkew: 1
-                    topologyKey: kubernetes.io/hostname
-                    whenUnsatisfiable: ScheduleAnyway
-                    labelSelector:
+                  - labelSelector:
                       matchLabels:
+                        app.kubernetes.io/component: bgp
                         app.kubernetes.io/instance: sluice
-                        app.kubernetes.io/part-of: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    nodeTaintsPolicy: Ignore
+                    topologyKey: kubernetes.io/hostname
+                    whenUnsatisfiable: DoNotSchedule
+                  - labelSelector:
+                      matchLabels:
+                        app.kubernetes.io/component: bgp
+                        app.kubernetes.io/instance: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    topologyKey: topology.kubernetes.io/zone
+                    whenUnsatisfiable: ScheduleAnyway
+                dnsConfig:
+                  options:
+                    - name: timeout
+                      value: "1"
+                    - name: attempts
+                      value: "4"
                 containers:
                   - name: bgp
                     image: sluice:0.1.0
@@ -525,15 +635,10 @@ spec:
                         drop:
                           - ALL
                     volumeMounts:
-                      - name: tmp
-                        mountPath: /tmp
                       - name: nats-ca
                         mountPath: /etc/sluice/nats
                         readOnly: true
                 volumes:
-                  - name: tmp
-                    emptyDir:
-                      sizeLimit: 16Mi
                   - name: nats-ca
                     secret:
                       secretName: sluice-nats-ca
@@ -546,9 +651,12 @@ spec:
             app.kubernetes.io/instance: sluice
             app.kubernetes.io/component: publisher
           spec:
-            replicas: 1
+            replicas: 2
             strategy:
-              type: Recreate
+              type: RollingUpdate
+              rollingUpdate:
+                maxSurge: 1
+                maxUnavailable: 0
             revisionHistoryLimit: 3
             selector:
               matchLabels:
@@ -577,14 +685,51 @@ spec:
                   runAsNonRoot: true
                   seccompProfile:
                     type: RuntimeDefault
+                tolerations:
+                  - effect: NoExecute
+                    key: node.kubernetes.io/unreachable
+                    operator: Exists
+                    tolerationSeconds: 20
+                  - effect: NoExecute
+                    key: node.kubernetes.io/not-ready
+                    operator: Exists
+                    tolerationSeconds: 20
+                affinity:
+                  nodeAffinity:
+                    preferredDuringSchedulingIgnoredDuringExecution:
+                      - preference:
+                          matchExpressions:
+                            - key: k8s.ovn.org/egress-assignable
+                              operator: DoesNotExist
+                        weight: 2
                 topologySpreadConstraints:
-                  - maxSkew: 1
-                    topologyKey: kubernetes.io/hostname
-                    whenUnsatisfiable: ScheduleAnyway
-                    labelSelector:
+                  - labelSelector:
                       matchLabels:
+                        app.kubernetes.io/component: publisher
                         app.kubernetes.io/instance: sluice
-                        app.kubernetes.io/part-of: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    nodeTaintsPolicy: Ignore
+                    topologyKey: kubernetes.io/hostname
+                    whenUnsatisfiable: DoNotSchedule
+                  - labelSelector:
+                      matchLabels:
+                        app.kubernetes.io/component: publisher
+                        app.kubernetes.io/instance: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    topologyKey: topology.kubernetes.io/zone
+                    whenUnsatisfiable: ScheduleAnyway
+                dnsConfig:
+                  options:
+                    - name: timeout
+                      value: "1"
+                    - name: attempts
+                      value: "4"
                 containers:
                   - name: publisher
                     image: sluice:0.1.0
@@ -662,15 +807,10 @@ spec:
                         drop:
                           - ALL
                     volumeMounts:
-                      - name: tmp
-                        mountPath: /tmp
                       - name: nats-ca
                         mountPath: /etc/sluice/nats
                         readOnly: true
                 volumes:
-                  - name: tmp
-                    emptyDir:
-                      sizeLimit: 16Mi
                   - name: nats-ca
                     secret:
                       secretName: sluice-nats-ca
@@ -683,9 +823,12 @@ spec:
             app.kubernetes.io/instance: sluice
             app.kubernetes.io/component: watcher
           spec:
-            replicas: 1
+            replicas: 2
             strategy:
-              type: Recreate
+              type: RollingUpdate
+              rollingUpdate:
+                maxSurge: 1
+                maxUnavailable: 0
             revisionHistoryLimit: 3
             selector:
               matchLabels:
@@ -714,14 +857,51 @@ spec:
                   runAsNonRoot: true
                   seccompProfile:
                     type: RuntimeDefault
+                tolerations:
+                  - effect: NoExecute
+                    key: node.kubernetes.io/unreachable
+                    operator: Exists
+                    tolerationSeconds: 20
+                  - effect: NoExecute
+                    key: node.kubernetes.io/not-ready
+                    operator: Exists
+                    tolerationSeconds: 20
+                affinity:
+                  nodeAffinity:
+                    preferredDuringSchedulingIgnoredDuringExecution:
+                      - preference:
+                          matchExpressions:
+                            - key: k8s.ovn.org/egress-assignable
+                              operator: DoesNotExist
+                        weight: 2
                 topologySpreadConstraints:
-                  - maxSkew: 1
-                    topologyKey: kubernetes.io/hostname
-                    whenUnsatisfiable: ScheduleAnyway
-                    labelSelector:
+                  - labelSelector:
                       matchLabels:
+                        app.kubernetes.io/component: watcher
                         app.kubernetes.io/instance: sluice
-                        app.kubernetes.io/part-of: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    nodeTaintsPolicy: Ignore
+                    topologyKey: kubernetes.io/hostname
+                    whenUnsatisfiable: DoNotSchedule
+                  - labelSelector:
+                      matchLabels:
+                        app.kubernetes.io/component: watcher
+                        app.kubernetes.io/instance: sluice
+                        app.kubernetes.io/name: sluice
+                    matchLabelKeys:
+                      - pod-template-hash
+                    maxSkew: 1
+                    topologyKey: topology.kubernetes.io/zone
+                    whenUnsatisfiable: ScheduleAnyway
+                dnsConfig:
+                  options:
+                    - name: timeout
+                      value: "1"
+                    - name: attempts
+                      value: "4"
                 containers:
                   - name: watcher
                     image: sluice:0.1.0
@@ -759,6 +939,12 @@ spec:
                             fieldPath: metadata.uid
                       - name: SLUICE_HEALTH_PORT
                         value: "8080"
+                      - name: POD_NAMESPACE
+                        valueFrom:
+                          fieldRef:
+                            fieldPath: metadata.namespace
+                      - name: SLUICE_PODS
+                        value: $(POD_NAMESPACE)/sluice
                       - name: SLUICE_PROBE_SETTINGS
                         value: /etc/sluice/probes/probes.yaml
                     ports:
@@ -795,8 +981,6 @@ spec:
                         drop:
                           - ALL
                     volumeMounts:
-                      - name: tmp
-                        mountPath: /tmp
                       - name: nats-ca
                         mountPath: /etc/sluice/nats
                         readOnly: true
@@ -804,9 +988,6 @@ spec:
                         mountPath: /etc/sluice/probes
                         readOnly: true
                 volumes:
-                  - name: tmp
-                    emptyDir:
-                      sizeLimit: 16Mi
                   - name: nats-ca
                     secret:
                       secretName: sluice-nats-ca
@@ -828,6 +1009,16 @@ spec:
               verbs:
                 - get
                 - patch
+        - serviceAccountName: sluice-watcher
+          rules:
+            - apiGroups:
+                - ""
+              resources:
+                - pods
+              verbs:
+                - get
+                - list
+                - watch
       clusterPermissions:
         - serviceAccountName: sluice-publisher
           rules:

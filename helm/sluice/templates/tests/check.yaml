@@ -1,8 +1,8 @@
 {{- $full := include "sluice.fullname" . }}
 {{- $names := dict "root" . "component" "test" }}
-{{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook }}
-{{- $metadata := dict "name" (printf "%s-test" $full) "annotations" $first "labels" (include "sluice.labels" $names | fromYaml) }}
+{{- /* `helm test --logs` reads the log after the pod has ended, and Helm 3 takes every hook for a pod. */}}
+{{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
+{{- $metadata := dict "name" (printf "%s-check" $full) "labels" (include "sluice.labels" $names | fromYaml) }}
 # `helm test`: runs `sluice check`, with the right to read what it asks for, and no other.
 apiVersion: v1
 kind: ServiceAccount
@@ -46,10 +46,10 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: {{ $full }}-test
+  name: {{ $full }}-check
 subjects:
   - kind: ServiceAccount
-    name: {{ $full }}-test
+    name: {{ $full }}-check
     namespace: {{ .Release.Namespace }}
 ---
 # To find the release by its pods.
@@ -71,10 +71,10 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ $full }}-test
+  name: {{ $full }}-check
 subjects:
   - kind: ServiceAccount
-    name: {{ $full }}-test
+    name: {{ $full }}-check
     namespace: {{ .Release.Namespace }}
 ---
 apiVersion: v1
@@ -86,12 +86,13 @@ metadata:
   annotations: {{- toYaml $hook | nindent 4 }}
 spec:
   restartPolicy: Never
-  serviceAccountName: {{ $full }}-test
+  serviceAccountName: {{ $full }}-check
   enableServiceLinks: false
   securityContext: {{- include "sluice.podSecurity" . | nindent 4 }}
   {{- with .Values.image.pullSecrets }}
   imagePullSecrets: {{- toYaml . | nindent 4 }}
   {{- end }}
+  {{- include "sluice.anyNode" . | nindent 2 }}
   containers:
     - name: check
       image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}

@@ -1,0 +1,66 @@
+{{/* The StorageClass that the claims of NATS get, as JSON; empty if there is none or Helm cannot look. */}}
+{{- define "sluice.storage.class" -}}
+{{- $name := .Values.nats.storage.className -}}
+{{- range (lookup "storage.k8s.io/v1" "StorageClass" "" "").items -}}
+{{- $notes := .metadata.annotations | default dict -}}
+{{- $isDefault := has "true" (list (get $notes "storageclass.kubernetes.io/is-default-class") (get $notes "storageclass.beta.kubernetes.io/is-default-class")) -}}
+{{- if ternary $isDefault (eq .metadata.name (toString $name)) (not $name) }}{{ toJson . }}{{ break }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if each server finds a volume without a StorageClass: of an earlier release, or made by hand. */}}
+{{- define "sluice.storage.isPrepared" -}}
+{{- $claims := printf "data-%s-nats-" (include "sluice.fullname" .) -}}
+{{- $found := 0 -}}
+{{- range (lookup "v1" "PersistentVolume" "" "").items -}}
+{{- $claim := .spec.claimRef | default dict -}}
+{{- $isOurs := and (eq (get $claim "namespace") $.Release.Namespace) (hasPrefix $claims (get $claim "name")) -}}
+{{- $isFree := and (not $claim) (not .spec.storageClassName) (has "ReadWriteOnce" .spec.accessModes) -}}
+{{- if and (or $isOurs $isFree) (not (has .status.phase (list "Released" "Failed"))) }}{{ $found = add1 $found }}{{ end -}}
+{{- end -}}
+{{- if ge $found (int .Values.nats.replicas) }}true{{ end -}}
+{{- end -}}
+
+{{/* "true" if NATS keeps the event log on volumes. */}}
+{{- define "sluice.storage.isPersistent" -}}
+{{- $wanted := dig "persistent" "auto" .Values.nats.storage | toString -}}
+{{- if and (eq $wanted "auto") .Values.nats.storage.className }}{{ $wanted = "true" }}{{ end -}}
+{{- $name := printf "%s-nats" (include "sluice.fullname" .) -}}
+{{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- if $existing -}}
+{{- $has := not (empty $existing.spec.volumeClaimTemplates) -}}
+{{- if not (has $wanted (list "auto" (toString $has))) -}}
+{{- fail (printf "nats.storage: NATS runs %s volumes, and Kubernetes cannot change that in a StatefulSet. Run `kubectl -n %s delete statefulset %s` and upgrade again. No address moves, but the history is lost" (ternary "with" "without" $has) .Release.Namespace $name) -}}
+{{- end -}}
+{{- if $has }}true{{ end -}}
+{{- else if ne $wanted "auto" -}}
+{{- if eq $wanted "true" }}true{{ end -}}
+{{- else -}}
+{{- /* With `helm template` and Argo CD every lookup is empty, which says nothing about the cluster. */ -}}
+{{- $isBlind := not (lookup "v1" "Namespace" "" "kube-system") -}}
+{{- if or $isBlind (include "sluice.storage.class" .) (include "sluice.storage.isPrepared" .) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+"true" if the CSI driver of the volumes runs on some nodes, but not on the control plane; takes root and placement.
+The scheduler does not check that, and a server there would never start.
+*/}}
+{{- define "sluice.storage.lacksDriver" -}}
+{{- with include "sluice.storage.class" .root -}}
+{{- $driver := (fromJson .).provisioner -}}
+{{- $served := dict -}}
+{{- range $node := (lookup "storage.k8s.io/v1" "CSINode" "" "").items -}}
+{{- range .spec.drivers }}{{ if eq .name $driver }}{{ $_ := set $served $node.metadata.name true }}{{ end }}{{ end -}}
+{{- end -}}
+{{- $lacks := false -}}
+{{- if $served -}}
+{{- range $node := (lookup "v1" "Node" "" "").items -}}
+{{- range $.placement.roles -}}
+{{- $lacks = or $lacks (and (hasKey ($node.metadata.labels | default dict) .) (not (hasKey $served $node.metadata.name))) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if $lacks }}true{{ end -}}
+{{- end -}}
+{{- end -}}

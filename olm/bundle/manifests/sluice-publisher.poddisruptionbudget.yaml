@@ -1,0 +1,20 @@
+# Made by `make chart`.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: sluice-publisher
+  labels:
+    app.kubernetes.io/name: sluice
+    app.kubernetes.io/instance: sluice
+    app.kubernetes.io/component: publisher
+    app.kubernetes.io/part-of: sluice
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/managed-by: olm
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: sluice
+      app.kubernetes.io/instance: sluice
+      app.kubernetes.io/component: publisher

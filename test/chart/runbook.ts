@@ -1,0 +1,48 @@
+/** Runs the commands of docs/operating.md against an installed chart. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { repository } from '../controlplane/go-module.ts';
+import { findTools } from '../controlplane/tools.ts';
+import { eventually } from '../controlplane/wait.ts';
+import { type Ran, run } from './helm.ts';
+import { type Installed, namespace } from './installed.ts';
+import { type PodSpec, runPod } from './pods.ts';
+
+/** The first block of commands that contains a text. */
+export function commandsWith(text: string): string {
+  const page = readFileSync(join(repository, 'docs', 'operating.md'), 'utf8');
+  const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, body = '']) => body);
+  const found = blocks.find((body) => body.includes(text));
+  assert.ok(found, `docs/operating.md has no commands with ${text}`);
+  return found;
+}
+
+export async function shell({ plane }: Installed, commands: string): Promise<Ran> {
+  const folders = [...(await findTools(['helm', 'kubectl'])).values()].map((one) => dirname(one));
+  const PATH = [...folders, process.env['PATH']].join(delimiter);
+  return run('sh', ['-e', '-c', commands], { env: { KUBECONFIG: plane.kubeconfig, PATH } });
+}
+
+/** `helm uninstall`. There is no Job controller here, so this runs the hook and reports its end. */
+export async function uninstall(system: Installed, programs: string): Promise<void> {
+  const { api } = system.plane;
+  const uninstalling = shell(system, commandsWith('helm uninstall'));
+  const job = `/apis/batch/v1/namespaces/${namespace}/jobs/sluice-uninstall`;
+  const pod = await eventually(
+    'Helm starts the Job',
+    { withinMs: 60_000, everyMs: 200 },
+    async () => {
+      const { status, body } = await api.call('GET', job);
+      return status === 200 && (body.spec.template.spec as PodSpec);
+    },
+  );
+  const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
+  const hook = await runPod({ ...system.place, here }, 'uninstall', pod);
+  const now = new Date().toISOString();
+  const conditions = ['SuccessCriteriaMet', 'Complete'].map((type) => ({ type, status: 'True' }));
+  await api.patch(`${job}/status`, {
+    status: { startTime: now, completionTime: now, succeeded: 1, conditions },
+  });
+  for (const { status, out, err } of [hook, await uninstalling]) assert.equal(status, 0, out + err);
+}
