@@ -1,5 +1,6 @@
 /** Runs one command line and explains any failure in one sentence. */
 import { runProgram } from '../adapters/command-line.ts';
+import { Unanswered } from '../adapters/nats/connection.ts';
 import { StaleWriter } from '../core/ports.ts';
 import { printable } from '../core/sentences.ts';
 import { programOf } from './program.ts';
@@ -30,6 +31,8 @@ function failureOf(error: unknown): { readonly exitCode: number; readonly messag
       exitCode: exit.unavailable,
       message: `the event log was replaced while reading (${error.message}). Run the command again`,
     };
+  if (error instanceof Unanswered)
+    return { exitCode: exit.unavailable, message: `NATS does not answer (${error.message})` };
   // A bug: the stack shows where.
   const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return { exitCode: exit.notFine, message };

@@ -1,5 +1,11 @@
 /** AWS as the cloud provider: Route Servers, their peers, and the instances of nodes. */
-import type { Answer, CloudChange, CloudPeer, CloudProvider } from '../../core/cloud-port.ts';
+import type {
+  Answer,
+  CloudChange,
+  CloudPeer,
+  CloudProvider,
+  Failure,
+} from '../../core/cloud-port.ts';
 import { listOf, property } from '../../core/json.ts';
 import type { Clock } from '../../core/ports.ts';
 import { ApiCaller, CallFailed, Limiter } from './api-caller.ts';
@@ -48,7 +54,7 @@ export function openAwsCloud(options: AwsOptions): AwsCloud {
     const ec2 = await place.ec2;
     const api = new ApiCaller(place.limiter, options.environment, signal);
     const answer = await api.answer(() => operation(api, ec2, place));
-    if ('failure' in answer && doubts.has(answer.failure.failureClass)) forget(place, ec2);
+    if ('failure' in answer && needsNewClient(answer.failure)) forget(place, ec2);
     return answer;
   };
   return {
@@ -92,6 +98,10 @@ function placeOf(places: Map<string, Place>, region: string, options: AwsOptions
  * After these failures, a new client reads the credentials again: somebody may have corrected them.
  */
 const doubts: ReadonlySet<string> = new Set(['identity', 'environment']);
+
+/** After a timeout its connections may be dead, or it may wait for credentials for ever. */
+const needsNewClient = ({ failureClass, code }: Failure): boolean =>
+  doubts.has(failureClass) || code === 'TimeoutError';
 
 function forget(place: Place, ec2: Ec2): void {
   place.ec2 = undefined;

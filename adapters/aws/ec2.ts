@@ -1,6 +1,7 @@
 /** EC2's API (package `@aws-sdk/client-ec2`): one call at a time, answers as plain values. */
 import type { EC2Client, EC2ClientConfig } from '@aws-sdk/client-ec2';
 import { StaleWriter } from '../../core/ports.ts';
+import { orAborted, within } from '../deadline.ts';
 
 /** All calls that Sluice makes; `docs/aws.md` lists the same permissions. */
 export const actions = [
@@ -53,7 +54,10 @@ export async function openEc2(connection: Connection): Promise<Ec2> {
   return {
     call: (action, input, signal) => {
       const Command = sdk[`${action}Command`] as unknown as new (of: object) => never;
-      return send(client, new Command(input), signal);
+      // The SDK's own limit begins after the credentials and ends with the headers.
+      return within(connection.requestTimeout, signal, (bounded) =>
+        orAborted(send(client, new Command(input), bounded), bounded),
+      );
     },
     credentials: client.config.credentials,
     close: () => client.destroy(),

@@ -3,6 +3,7 @@
  * permission.
  */
 import type { STSClientConfig } from '@aws-sdk/client-sts';
+import { orAborted, within } from '../deadline.ts';
 import type { Connection } from './ec2.ts';
 
 /**
@@ -13,7 +14,9 @@ export async function callerIdentity(connection: Connection, signal: AbortSignal
   const { STSClient, GetCallerIdentityCommand } = await import('@aws-sdk/client-sts');
   const client = new STSClient(configOf(connection));
   try {
-    await client.send(new GetCallerIdentityCommand({}), { abortSignal: signal });
+    await within(connection.requestTimeout, signal, (abortSignal) =>
+      orAborted(client.send(new GetCallerIdentityCommand({}), { abortSignal }), abortSignal),
+    );
   } finally {
     client.destroy();
   }

@@ -1,8 +1,12 @@
 /** Authorized calls of the Kubernetes API with a time limit; no answer is an answer, too. */
 import { parseJson, property, textOf } from '../../core/json.ts';
 import { type KubeAnswer, StaleWriter } from '../../core/ports.ts';
-import { type HttpAnswer, type HttpRequest, openHttp } from './http.ts';
-import { type Authorization, type ClusterOptions, timingOf } from './options.ts';
+import { orAborted, TimeoutError, within } from '../deadline.ts';
+import { type Http, type HttpAnswer, type HttpRequest, openHttp } from './http.ts';
+import { type Authorization, type ClusterOptions, type Timing, timingOf } from './options.ts';
+import { SlowCalls } from './slow-calls.ts';
+
+export { within };
 
 export interface Call {
   readonly method: HttpRequest['method'];
@@ -23,24 +27,18 @@ export interface Api {
   call(call: Call, signal: AbortSignal): Promise<KubeAnswer>;
   /** Opens a watch; its body throws when the connection breaks. */
   stream(path: string, signal: AbortSignal): Promise<Stream>;
+  /** A connection was silent: where connections are pooled, none of them is used again. */
+  reconnect?(): void;
   close(): Promise<void>;
 }
 
 /** Connects with the first request. */
 export function openApi(options: ClusterOptions): Api {
   const http = openHttp(options);
-  const { deadlineMs } = timingOf(options);
   const who = options.authorization ?? (async () => undefined);
   return {
-    call: (call, signal) =>
-      within(deadlineMs, signal, async (bounded) => {
-        try {
-          return read(await authorized(http.call, call, who, bounded));
-        } catch (error) {
-          if (error instanceof StaleWriter) throw error;
-          return noAnswer(bounded.aborted ? bounded.reason : error);
-        }
-      }),
+    call: callsOver(http, who, timingOf(options)),
+    reconnect: http.reconnect,
     stream: async (path, signal) => {
       try {
         const answer = await authorized(http.watch, { method: 'GET', path }, who, signal);
@@ -54,6 +52,38 @@ export function openApi(options: ClusterOptions): Api {
   };
 }
 
+/** Gives up on a pooled connection early, and waits for a slow answer on a new one (ADR 45). */
+function callsOver(http: Http, who: Authorization, { answerMs, deadlineMs }: Timing): Api['call'] {
+  const slow = new SlowCalls();
+  // A short deadline leaves no time for a second attempt.
+  const pooledMs = deadlineMs > 2 * answerMs ? answerMs : deadlineMs;
+  let reconnectedMs = Number.NEGATIVE_INFINITY;
+  const attempt = async (call: Call, leftMs: number, signal: AbortSignal): Promise<KubeAnswer> => {
+    const startMs = performance.now();
+    const isSlow = slow.has(call);
+    const [send, limitMs] = isSlow ? [http.callAlone, leftMs] : [http.call, pooledMs];
+    try {
+      const answer = await within(limitMs, signal, (bounded) =>
+        authorized(send, call, who, bounded),
+      );
+      if (performance.now() - startMs > pooledMs) slow.add(call);
+      return read(answer);
+    } catch (error) {
+      if (error instanceof StaleWriter) throw error;
+      if (signal.aborted || !(error instanceof TimeoutError)) return noAnswer(error);
+      slow.add(call);
+      // Calls that fall silent together replace the pool once.
+      if (!isSlow && startMs > reconnectedMs) {
+        reconnectedMs = performance.now();
+        http.reconnect();
+      }
+      const isRepeated = call.method === 'GET' && limitMs < leftMs;
+      return isRepeated ? attempt(call, leftMs - limitMs, signal) : noAnswer(error);
+    }
+  };
+  return (call, signal) => attempt(call, deadlineMs, signal);
+}
+
 /** A request that was refused with 401 was not carried out: repeating it is still one attempt. */
 async function authorized<Answer extends { readonly status: number }>(
   send: (request: HttpRequest, signal: AbortSignal) => Promise<Answer>,
@@ -61,10 +91,10 @@ async function authorized<Answer extends { readonly status: number }>(
   who: Authorization,
   signal: AbortSignal,
 ): Promise<Answer> {
-  const first = await who(false);
+  const first = await orAborted(who(false), signal);
   const answer = await send(requestOf(call, first), signal);
   if (answer.status !== 401) return answer;
-  const second = await who(true);
+  const second = await orAborted(who(true), signal);
   if (second === first) return answer;
   return send(requestOf(call, second), signal);
 }
@@ -133,24 +163,4 @@ function askedMs(retryAfter: string, nowMs: number): number {
 
 function secondsMs(seconds: unknown): number {
   return typeof seconds === 'number' && seconds > 0 ? seconds * 1000 : 0;
-}
-
-/** Runs `work` with a signal that aborts when `signal` does, or after `ms`. */
-export async function within<T>(
-  ms: number,
-  signal: AbortSignal,
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const control = new AbortController();
-  const stop = (): void => control.abort(signal.reason);
-  if (signal.aborted) stop();
-  signal.addEventListener('abort', stop, { once: true });
-  const late = (): void => control.abort(new Error(`no answer within ${ms} ms`));
-  const timer = setTimeout(late, ms);
-  try {
-    return await work(control.signal);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', stop);
-  }
 }

@@ -41,7 +41,7 @@ export function openCluster(options: ClusterOptions): OpenCluster {
       statusSubresource(api, collection, timing, orClosed(signal)),
     get: (path, signal) => api.call({ method: 'GET', path }, signal),
     list: async (collection, signal) => {
-      const listing = await listAll(api, collection, timing.pageSize, signal);
+      const listing = await listAll(api, collection, timing, signal);
       if (!listing.complete) throw new KubeFailure(`cannot list ${collection}`, listing.answer);
       return listing.objects;
     },

@@ -2,7 +2,7 @@
 import { Agent, type Dispatcher, WebSocket } from 'undici';
 import { textOf } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
-import type { ClusterOptions } from './options.ts';
+import { type ClusterOptions, timingOf } from './options.ts';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
@@ -29,10 +29,18 @@ export interface Http {
    * not write.
    */
   call(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
+  /** The same on a new connection, which is closed afterwards. */
+  callAlone(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
+  /** No open connection is used again. Calls may finish; watches throw Reconnecting. */
+  reconnect(): void;
   /** On a connection of its own, without a time limit. A refusal is read whole. */
   watch(request: HttpRequest, signal: AbortSignal): Promise<HttpStream | HttpAnswer>;
   /** Closes all connections. */
   close(): Promise<void>;
+}
+
+export class Reconnecting extends Error {
+  override readonly name = 'Reconnecting';
 }
 
 /** How much of a watch is received while its reader pauses. */
@@ -49,9 +57,21 @@ export function openHttp(options: ClusterOptions): Http {
     return { origin, method, path: root + path, headers, body };
   };
   const mayWrite = options.mayWrite ?? (() => true);
-  const calls = agentOf(options, { connections: 256 });
-  const watches = agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
+  const openCalls = (): Agent => agentOf(options, { connections: 256 });
+  const openWatches = (): Agent => agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
+  let [calls, watches] = [openCalls(), openWatches()];
+  const alone = agentOf(options, { pipelining: 0 });
+  const retired = new Set<Agent>();
   return {
+    callAlone: (request, signal) => call(alone, addressed(request), mayWrite, signal),
+    reconnect: () => {
+      if (alone.destroyed) return;
+      const old = calls;
+      retired.add(old);
+      old.close(() => retired.delete(old));
+      void watches.destroy(new Reconnecting('another connection to the server was silent'));
+      [calls, watches] = [openCalls(), openWatches()];
+    },
     call: (request, signal) => call(calls, addressed(request), mayWrite, signal),
     watch: async (request, signal) => {
       const watch = { ...addressed(request), highWaterMark: WATCH_BUFFER_BYTES, signal };
@@ -60,7 +80,7 @@ export function openHttp(options: ClusterOptions): Http {
       return { status, retryAfter: textOf(headers['retry-after']), text: await body.text() };
     },
     close: async () => {
-      await Promise.all([calls.destroy(), watches.destroy()]);
+      await Promise.all([calls, watches, alone, ...retired].map((agent) => agent.destroy()));
     },
   };
 }
@@ -106,7 +126,7 @@ function call(
 function connectOf(options: ClusterOptions): NonNullable<Agent.Options['connect']> {
   const { ca, cert, key, serverName } = options;
   return {
-    timeout: 10_000,
+    timeout: timingOf(options).answerMs,
     rejectUnauthorized: options.insecure !== true,
     ...(ca === undefined ? {} : { ca }),
     ...(cert === undefined ? {} : { cert }),

@@ -9,11 +9,13 @@ export type Authorization = (fresh: boolean) => Promise<string | undefined>;
 export interface Timing {
   /** The limit for a request, or for one page of a list. */
   readonly deadlineMs: number;
-  /**
-   * A watch that was silent for this long is opened again, since its connection may be dead. The
-   * API server sends a bookmark each minute, but only once the kind has changed since the watch
-   * began (or where etcd reports progress): silence is normal where nothing changes.
-   */
+  /** The limit for a call on a pooled connection, which may be dead, and for a new connection. */
+  readonly answerMs: number;
+  /** The limit for all pages of a list. */
+  readonly listMs: number;
+  /** The server ends each watch after this time, or up to twice that: a sign of life. */
+  readonly watchSeconds: number;
+  /** A watch that was silent for this long has a dead connection. */
   readonly silenceMs: number;
   /** The pause after the first failure; it doubles with each further one, up to the cap. */
   readonly backoffMs: number;
@@ -48,7 +50,10 @@ export interface ClusterOptions extends Partial<Timing> {
 
 const usual: Timing = {
   deadlineMs: 30_000,
-  silenceMs: 90_000,
+  answerMs: 4_000,
+  listMs: 300_000,
+  watchSeconds: 6,
+  silenceMs: 14_000,
   backoffMs: 500,
   backoffCapMs: 30_000,
   steadyMs: 1_000,

@@ -3,10 +3,12 @@
  * port-forward` does, without a port on this machine.
  */
 import { Duplex } from 'node:stream';
+import { sleep } from '../clock.ts';
+import { orAborted, within } from '../deadline.ts';
 import { KubeFailure } from './cluster.ts';
 import { openSocket } from './http.ts';
-import type { ClusterOptions } from './options.ts';
-import { openApi } from './api.ts';
+import { type ClusterOptions, timingOf } from './options.ts';
+import { noAnswer, openApi, sentenceOf } from './api.ts';
 
 export interface PodPort {
   readonly namespace: string;
@@ -20,27 +22,70 @@ export interface PodPort {
  */
 const PROTOCOL = 'v4.channel.k8s.io';
 
-/** @throws KubeFailure when the API server refuses, or does not answer. */
-export async function forwardPort(options: ClusterOptions, to: PodPort): Promise<Duplex> {
+/** The next pod is tried when the one before has not answered for this long. */
+const NEXT_MS = 200;
+
+/**
+ * A connection to the first of these pods whose server greets, as NATS does. A pod of a dead node
+ * looks Ready for a minute. @throws KubeFailure when all are refused or silent.
+ */
+export async function forwardPort(
+  options: ClusterOptions,
+  pods: readonly PodPort[],
+  signal: AbortSignal,
+): Promise<Duplex> {
+  const found = new AbortController();
+  const wanted = AbortSignal.any([signal, found.signal]);
+  const attempts = pods.map(async (to, index) => {
+    await sleep(index * NEXT_MS, wanted);
+    wanted.throwIfAborted();
+    return within(timingOf(options).deadlineMs, wanted, (bounded) => forward(options, to, bounded));
+  });
+  try {
+    const first = await Promise.any(attempts);
+    for (const other of attempts)
+      void other.then((stream) => stream === first || stream.destroy()).catch(() => {});
+    return first;
+  } catch (error) {
+    const errors: readonly unknown[] = (error as AggregateError).errors;
+    const refused = errors.find((one) => one instanceof KubeFailure && one.answer.status !== 0);
+    const reasons = errors.map((one, index) => `${pods[index]?.pod}: ${sentenceOf(one)}`);
+    throw refused ?? new KubeFailure('cannot forward the port', noAnswer(reasons.join('; ')));
+  } finally {
+    found.abort();
+  }
+}
+
+async function forward(options: ClusterOptions, to: PodPort, signal: AbortSignal): Promise<Duplex> {
   const path = `/api/v1/namespaces/${to.namespace}/pods/${to.pod}/portforward?ports=${to.port}`;
-  const authorization = await options.authorization?.(false);
+  const authorization = await orAborted(Promise.resolve(options.authorization?.(false)), signal);
   const { socket, release } = openSocket(options, path, PROTOCOL, authorization);
   const stream = streamOver(socket, release);
-  const opened = await new Promise<boolean>((resolve) => {
-    socket.addEventListener('open', () => resolve(true));
-    socket.addEventListener('error', () => resolve(false));
-    socket.addEventListener('close', () => resolve(false));
+  let opened = false;
+  const greeted = new Promise<void>((resolve, reject) => {
+    socket.addEventListener('open', () => (opened = true));
+    socket.addEventListener('message', () => stream.readableLength > 0 && resolve());
+    socket.addEventListener('error', () => stream.destroy());
+    stream.on('error', reject).on('close', () => reject(new Error('the connection was closed')));
   });
-  if (opened) return stream;
-  stream.destroy();
-  throw await refusal(options, path);
+  try {
+    await orAborted(greeted, signal);
+    return stream;
+  } catch (error) {
+    stream.destroy();
+    throw opened || signal.aborted ? error : await refusal(options, path, signal);
+  }
 }
 
 /** A WebSocket does not tell why it was refused, but the same request without an upgrade does. */
-async function refusal(options: ClusterOptions, path: string): Promise<KubeFailure> {
+async function refusal(
+  options: ClusterOptions,
+  path: string,
+  signal: AbortSignal,
+): Promise<KubeFailure> {
   const api = openApi(options);
   try {
-    const answer = await api.call({ method: 'GET', path }, AbortSignal.timeout(5_000));
+    const answer = await api.call({ method: 'GET', path }, signal);
     return new KubeFailure('cannot forward the port', answer);
   } finally {
     await api.close();

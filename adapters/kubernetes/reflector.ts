@@ -5,7 +5,7 @@ import { backoffMs } from '../../core/backoff.ts';
 import { property, textOf } from '../../core/json.ts';
 import type { Collection, KubeAnswer, KubeObject, WatchEvent } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
-import type { Api } from './api.ts';
+import { type Api, noAnswer } from './api.ts';
 import { withQuery } from './http.ts';
 import type { Timing } from './options.ts';
 import { kubeObject, openFeed, type Watched } from './watch.ts';
@@ -56,7 +56,7 @@ async function* relist(
   signal: AbortSignal,
 ): AsyncGenerator<readonly WatchEvent[], number, void> {
   const { collection, timing } = what;
-  const listing = await listAll(api, collection, timing.pageSize, signal);
+  const listing = await listAll(api, collection, timing, signal);
   if (signal.aborted) return 0;
   if (listing.complete) {
     yield [{ kind: 'Replaced', collection, objects: listing.objects }];
@@ -148,10 +148,11 @@ export type Listing =
 export async function listAll(
   api: Api,
   collection: Collection,
-  pageSize: number,
+  { pageSize, listMs }: Timing,
   signal: AbortSignal,
 ): Promise<Listing> {
   const objects: KubeObject[] = [];
+  const endMs = performance.now() + listMs;
   let next = '';
   for (;;) {
     const query = { limit: String(pageSize), ...(next === '' ? {} : { continue: next }) };
@@ -168,6 +169,8 @@ export async function listAll(
     }
     next = textOf(property(answer.body, 'metadata', 'continue'));
     if (next === '') return { complete: true, objects, version };
+    if (performance.now() >= endMs)
+      return { complete: false, answer: noAnswer(`no last page within ${listMs} ms`) };
   }
 }
 

@@ -5,13 +5,13 @@ import { EGRESSIPS } from '../../core/kinds.ts';
 import type { Collection, KubeAnswer, KubeObject, WatchEvent } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
 import { type Api, sentenceOf } from './api.ts';
-import { WATCH_BUFFER_BYTES, withQuery } from './http.ts';
+import { Reconnecting, WATCH_BUFFER_BYTES, withQuery } from './http.ts';
 import type { Timing } from './options.ts';
 
 type Ending =
   /** The server ended it after the requested time. */
   | { readonly kind: 'Ended' }
-  /** It was silent for too long: nothing has changed, or the connection is dead. */
+  /** Its connection, or another one to the server, was silent for too long. */
   | { readonly kind: 'Idle' }
   | { readonly kind: 'Cut'; readonly message: string }
   | { readonly kind: 'Refused'; readonly answer: KubeAnswer }
@@ -67,31 +67,37 @@ async function receive(
 ): Promise<Watched> {
   const { silenceMs } = order.timing;
   const silent = new Error(`no answer within ${silenceMs} ms`);
-  const silence = setTimeout(() => control.abort(silent), silenceMs);
+  const silence = setTimeout(() => {
+    control.abort(silent);
+    api.reconnect?.();
+  }, silenceMs);
   let openedMs = Number.POSITIVE_INFINITY;
   try {
     const stream = await api.stream(pathOf(order), control.signal);
     if (!stream.open) return { ending: { kind: 'Refused', answer: stream.answer }, lastedMs: 0 };
     openedMs = performance.now();
+    silence.refresh();
     const ending = await readAll(stream.body, order, mailbox, silence, control.signal);
     return { ending, lastedMs: performance.now() - openedMs };
   } catch (error) {
     const lastedMs = performance.now() - openedMs;
     const reason: unknown = control.signal.aborted ? control.signal.reason : error;
-    if (reason === silent) return { ending: { kind: 'Idle' }, lastedMs };
+    if (reason === silent || reason instanceof Reconnecting)
+      return { ending: { kind: 'Idle' }, lastedMs };
     return { ending: { kind: 'Cut', message: sentenceOf(reason) }, lastedMs };
   } finally {
     clearTimeout(silence);
   }
 }
 
-/** The server ends each watch after 5 to 10 minutes, at random so that not all end together. */
+/** The server ends each watch after a random time, so that not all end together. */
 function pathOf(order: FeedOrder): string {
+  const { watchSeconds } = order.timing;
   return withQuery(order.collection, {
     watch: 'true',
     allowWatchBookmarks: 'true',
     resourceVersion: order.version,
-    timeoutSeconds: String(300 + Math.floor(Math.random() * 301)),
+    timeoutSeconds: String(watchSeconds + Math.floor(Math.random() * (watchSeconds + 1))),
   });
 }
 

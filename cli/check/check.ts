@@ -2,6 +2,7 @@
 import { sleep } from '../../adapters/clock.ts';
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
+import { Unanswered } from '../../adapters/nats/connection.ts';
 import {
   bgpFinding,
   checkedPaths,
@@ -109,7 +110,7 @@ async function inRelease(
   try {
     return [found, ...(await withLog(options, terminal, (log) => logFindings(log, terminal)))];
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
+    if (!(error instanceof Failure || error instanceof Unanswered)) throw error;
     return [found, { check: 'event log', state: 'problem', detail: error.message, advice: '' }];
   }
 }

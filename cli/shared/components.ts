@@ -28,7 +28,7 @@ export interface Components {
   readonly warnings: readonly string[];
 }
 
-/** The watcher checks the API server every 5 s. */
+/** The watcher and the publisher check the API server every 5 s. */
 const API_SILENCE_MS = 15_000;
 
 /** If the log does not answer within this time, it does not exist. */
@@ -111,7 +111,9 @@ function warningsOf(
   const silentMs = copies[0]?.apiSilentMs ?? 0;
   if (silentMs < API_SILENCE_MS) return [];
   const since = sinceText(nowMs - silentMs, nowMs);
-  return [`the Kubernetes API has not answered the watcher ${since}: ${consequences.watcher}`];
+  return [
+    `the Kubernetes API has not answered the ${component} ${since}: ${consequences[component]}`,
+  ];
 }
 
 /** `down since 10:14:20`, `not ready (caught up: waits for its streams)`. */

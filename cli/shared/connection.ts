@@ -137,7 +137,12 @@ export const checkCurrentLog = (
 
 /** One server that accepts connections is enough. */
 async function reachAny(servers: readonly string[]): Promise<void> {
-  const reasons = await Promise.all(servers.map((server) => connects(server, TIMEOUT_MS)));
+  const attempts = servers.map((server) => connects(server, TIMEOUT_MS));
+  const all = Promise.all(attempts);
+  // A silent server must not delay the answer of another one.
+  const reasons = await Promise.race(
+    attempts.map(async (attempt) => ((await attempt) === undefined ? [undefined] : all)),
+  );
   const why = reasons.find((reason) => reason !== undefined);
   if (why === undefined || reasons.includes(undefined)) return;
   throw unreachable(servers.join(','), why);

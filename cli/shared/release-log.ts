@@ -46,17 +46,27 @@ async function settingsOf(
   signal: AbortSignal,
 ): Promise<LogOptions> {
   const { namespace, name } = release;
-  const forward = (to: unknown): Promise<Duplex> =>
-    forwardPort(config, { namespace, pod: nameOf(to), port: NATS_PORT });
-  const pod = readyNats(release);
+  const forward = (to: readonly unknown[]): Promise<Duplex> =>
+    forwardPort(
+      config,
+      to.map((one) => ({ namespace, pod: nameOf(one), port: NATS_PORT })),
+      signal,
+    );
+  const pods = readyNats(release);
+  const [pod] = pods;
   // Side by side, because each of them takes a round trip or more.
-  const opening = forward(pod);
+  const opening = forward(pods);
+  // It may fail before the login is read.
+  opening.catch(() => {});
   const login = await loginOf(cluster, namespace, pod, signal).catch(async (error: unknown) => {
     void opening.then((stream) => stream.destroy()).catch(() => {});
     throw error;
   });
   let first: Duplex | undefined = await opening.catch((error: unknown) => {
-    throw error instanceof KubeFailure ? refusal(error.answer, namespace) : error;
+    if (!(error instanceof KubeFailure)) throw error;
+    if (error.answer.status !== 0) throw refusal(error.answer, namespace);
+    const see = `See: kubectl -n ${namespace} get pods -o wide`;
+    throw new Failure(exit.unavailable, `no NATS pod answers (${error.answer.message}). ${see}`);
   });
   /** A later connection may need another pod. */
   const again = async (): Promise<Duplex> =>
@@ -78,11 +88,11 @@ async function settingsOf(
 
 const nameOf = (object: unknown): string => textOf(property(object, 'metadata', 'name'));
 
-/** A pod of NATS that is ready. Throws Failure with the state of those that are not. */
-function readyNats({ namespace, name, pods }: Release): unknown {
+/** The pods of NATS that are ready. Without one, throws Failure with the state of each. */
+function readyNats({ namespace, name, pods }: Release): readonly unknown[] {
   const servers = pods.filter((pod) => labelOf(pod, 'component') === 'nats');
-  const ready = servers.find((pod) => conditionOf(pod, 'Ready')?.status === 'True');
-  if (ready !== undefined) return ready;
+  const ready = servers.filter((pod) => conditionOf(pod, 'Ready')?.status === 'True');
+  if (ready.length > 0) return ready;
   if (servers.length === 0) throw new Failure(exit.unavailable, withoutNats(namespace, name, pods));
   const states = servers.map((pod) => `${nameOf(pod)}: ${stateOf(pod)}`);
   throw new Failure(

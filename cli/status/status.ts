@@ -7,7 +7,6 @@ import {
   type Components,
   componentsNow,
   warningLines,
-  warnOf,
 } from '../shared/components.ts';
 import { exit } from '../shared/failure.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
@@ -37,14 +36,18 @@ const COMPONENTS_MS = 2_000;
 export async function status(log: Answering, ask: StatusAsk, terminal: Terminal): Promise<number> {
   const reader = new StatusReader(ask.settings, ask);
   const startMs = terminal.nowMs();
-  try {
-    await readAll(log, reader, terminal.signal);
-  } catch (error) {
+  // Side by side, because a lost node delays both.
+  const [reading, asked] = await Promise.allSettled([
+    readAll(log, reader, terminal.signal),
+    componentsNow(log, terminal.nowMs, terminal.signal),
+  ]);
+  if (reading.status === 'rejected') {
     // If there is no log, a component that is down may be the reason.
-    await warnOf(log, terminal);
-    throw error;
+    if (asked.status === 'fulfilled') terminal.err(warningLines(asked.value.warnings));
+    throw reading.reason;
   }
-  let components = await componentsNow(log, terminal.nowMs, terminal.signal);
+  if (asked.status === 'rejected') throw asked.reason;
+  let components = asked.value;
   const screen = new Screen(ask, terminal);
   const show = (): void => screen.show(reader.report(components, terminal.nowMs()));
   show();

@@ -2,7 +2,7 @@
 import { openClock } from '../../adapters/clock.ts';
 import { CheckpointWriter } from '../../runtime/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
-import { watchDependency } from '../../runtime/dependency-health.ts';
+import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { FirstWrite } from '../../runtime/first-write.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Action } from './actions.ts';
@@ -57,6 +57,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
     checkLog: (log, within) => record.check(log, within),
     last: () => record.close(),
     checks: () => [kubernetesHealth.check(), ...firstWrite.checks()],
+    apiSilentMs: silenceOf(answers, signal),
     close: () => cluster.close(),
   };
 });

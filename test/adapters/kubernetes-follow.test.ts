@@ -23,13 +23,13 @@ describe('a watch of the Kubernetes API', () => {
     assert.deepEqual(brief(await seen), ['Listed 3']);
   });
 
-  it('starts at the version of the list, for 5 to 10 minutes, with bookmarks', async () => {
+  it('starts at the version of the list, for 6 to 12 seconds, with bookmarks', async () => {
     const here = await watching();
     const { query } = here.watch;
     assert.equal(query.get('resourceVersion'), '10');
     assert.equal(query.get('allowWatchBookmarks'), 'true');
     const seconds = Number(query.get('timeoutSeconds'));
-    assert.ok(seconds >= 300 && seconds <= 600, `${seconds} seconds`);
+    assert.ok(seconds >= 6 && seconds <= 12, `${seconds} seconds`);
   });
 
   it('returns events that arrive together as one batch', async () => {
