@@ -5,11 +5,13 @@ import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
 import { evidence, evidencePaths, objectionsOf } from '../services/publisher/report/objections.ts';
+import { podsOf, stopsOf, stopsText } from './installation.ts';
+import type { Snapshot } from './snapshot.ts';
 
-/** `unknown` = it could not be checked; that is not a problem of the cluster. */
+/** `unknown` = it could not be checked; `warning` = it works, but is at risk. Neither fails. */
 export interface Finding {
   readonly check: string;
-  readonly state: 'ok' | 'problem' | 'unknown';
+  readonly state: 'ok' | 'problem' | 'unknown' | 'warning';
   readonly detail: string;
   /** What to do about it; '' when there is nothing to do. */
   readonly advice: string;
@@ -146,4 +148,22 @@ export function probeFinding(facts: readonly Event[]): Finding {
   if (slow.length === 0) return ok(check, detail);
   const faster = `for a faster failover, open the host port of ${list(slow)} (docs/probes.md)`;
   return { check, state: 'ok', detail, advice: faster };
+}
+
+/** At most a warning: a cluster of one node or one zone can do no better. */
+export function placementFinding(snapshot: Snapshot): Finding {
+  const check = 'loss of a node';
+  const pods = podsOf(snapshot);
+  if (pods.length === 0) {
+    const advice = 'give it SLUICE_PODS and the right to list and watch them';
+    return { check, state: 'unknown', detail: "the watcher does not report Sluice's pods", advice };
+  }
+  const stops = stopsOf(snapshot.assigner, pods);
+  const advice = 'run two ready replicas and three NATS servers apart (docs/operating.md)';
+  if (stops.length > 0) return { check, state: 'warning', detail: stopsText(stops), advice };
+  const missing = [...Map.groupBy(pods, ({ component }) => component)]
+    .filter(([, own]) => !own.some(({ ready }) => ready))
+    .map(([component]) => component);
+  if (missing.length === 0) return ok(check, 'Sluice keeps running without any one node');
+  return { check, state: 'warning', detail: `no pod of ${list(missing)} is ready`, advice };
 }

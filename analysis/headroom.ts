@@ -1,11 +1,13 @@
 /** Headroom (N+1): for each node and zone, the addresses that would have no node without it. */
 import type { StoredEvent } from '../core/events/event.ts';
+import type { InstallationPod } from '../core/events/fact.ts';
 import type { Metric, Service } from '../core/service.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { isComplete } from '../services/assigner/decide.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import { type UnassignedAddress, unassignedWithout } from './headroom/impact.ts';
 import { type Target, Targets } from './headroom/targets.ts';
+import { podsOf, type Stop, stopsOf } from './installation.ts';
 import { finish, settle, type Steps } from './plan/settle.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -19,6 +21,8 @@ export interface Loss {
 export interface HeadroomReport {
   /** The worst first. */
   readonly losses: readonly Loss[];
+  /** Losses that would stop Sluice itself. */
+  readonly stops: readonly Stop[];
   /** Whether nodes have zones at all. */
   readonly zones: boolean;
   /** Nodes and zones that were not computed in time. */
@@ -37,7 +41,8 @@ export function headroomOf(snapshot: Snapshot, isLate: () => boolean): HeadroomR
   while (!isLate() && headroom.step());
   const losses = [...headroom.losses].map(([lost, unassigned]) => ({ lost, unassigned }));
   losses.sort((a, b) => b.unassigned.length - a.unassigned.length || (a.lost < b.lost ? -1 : 1));
-  return { losses, zones: headroom.zones > 0, pending: headroom.pending };
+  const stops = stopsOf(state, podsOf(snapshot));
+  return { losses, stops, zones: headroom.zones > 0, pending: headroom.pending };
 }
 
 /** How many nodes without effect are computed in one step: they take almost no time. */
@@ -121,31 +126,37 @@ export class Headroom {
 
 const isAtRest = (state: State): boolean => isComplete(state) && state.cycle.isIdle;
 
-// The assigner with two more metrics. Headroom is computed only if somebody reads them.
+// The assigner with more metrics. Headroom is computed only if somebody reads them.
 
 interface WithHeadroom {
   /** Undefined until the metrics are refreshed for the first time. */
   headroom: Headroom | undefined;
+  pods: readonly InstallationPod[];
 }
 
 type StateWithHeadroom = State & WithHeadroom;
 
-const unread: WithHeadroom = { headroom: undefined };
+const unread: WithHeadroom = { headroom: undefined, pods: [] };
 
 export const withHeadroom = <Input, Action>(
   service: Service<State, Input, Action>,
 ): Service<StateWithHeadroom, Input, Action> => ({
   ...service,
   initialState: () => Object.assign(service.initialState(), unread),
-  apply: (state, stored) =>
-    state.headroom === undefined ? apply(state, stored) : state.headroom.apply(stored),
+  apply: (state, stored) => {
+    if (stored.event.kind === 'InstallationObserved') state.pods = stored.event.pods;
+    return state.headroom === undefined ? apply(state, stored) : state.headroom.apply(stored);
+  },
   refreshMetrics: (state) => (state.headroom ??= new Headroom(state)).step(),
   metrics: headroomMetrics,
 });
 
 function* headroomMetrics(state: StateWithHeadroom): Generator<Metric> {
-  if (state.headroom === undefined) return;
   const kind = 'gauge';
+  const help = '1 for each node or zone whose loss would stop Sluice itself.';
+  for (const { lost } of stopsOf(state, state.pods))
+    yield { kind, name: 'stopped_if_lost', help, value: 1, labels: { lost } };
+  if (state.headroom === undefined) return;
   for (const lost of ['node', 'zone'] as const)
     for (const [selector, value] of worstLosses(state, state.headroom, lost))
       yield {

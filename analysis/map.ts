@@ -4,6 +4,7 @@
  */
 import { type Labels, ZONE } from '../core/annotations.ts';
 import type { StoredEvent } from '../core/events/event.ts';
+import type { InstallationPod } from '../core/events/fact.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { DrainReason } from '../core/node-annotations.ts';
 import { apply } from '../services/assigner/apply.ts';
@@ -11,6 +12,7 @@ import type { NodeCondition } from '../services/assigner/placement/node-conditio
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
 import { type Settings, State } from '../services/assigner/state/state.ts';
 import { AssignmentHistory } from './assignment-history.ts';
+import { stoppedText, stoppedWithout } from './installation.ts';
 import { GRACE_MS, isWritten, type Published, statusesOf, unwrittenReason } from './status.ts';
 import { explainState, stateOf } from './why/address-state.ts';
 
@@ -26,6 +28,8 @@ export interface MapNode {
   readonly downMs: number;
   /** Why its addresses should leave it, or ''. */
   readonly drainReason: DrainReason;
+  /** `every watcher`: why its loss would stop Sluice; absent = it would not. */
+  readonly stopsSluice?: string;
 }
 
 export interface MapAddress {
@@ -71,6 +75,7 @@ export class EgressMap {
   readonly #downMs = new Map<string, number>();
   readonly #touchedNodes = new Set<string>();
   readonly #touchedEgressIPs = new Set<string>();
+  #pods: readonly InstallationPod[] = [];
   /** What was reported last. */
   readonly #nodes = new Map<string, MapNode>();
   readonly #egressIPs = new Map<string, MapEgressIP>();
@@ -116,6 +121,10 @@ export class EgressMap {
     // How nodes are probed, and on which platform they run, concerns each of them.
     if (kind === 'sync' || kind === 'platform')
       for (const node of this.#state.nodes.keys()) this.#touchedNodes.add(node);
+    if (event.kind === 'InstallationObserved') {
+      for (const { node } of this.#pods) this.#touchedNodes.add(node);
+      this.#pods = event.pods;
+    }
     if (event.kind === 'EgressIPPublished') this.#outcomes.set(name, event);
     if (event.kind === 'EgressIPDecided') {
       const egressIP = this.#state.egressIP(name);
@@ -133,6 +142,8 @@ export class EgressMap {
     for (const group of [...this.#state.groups.toCount]) this.#state.recount(group);
     const waiting = this.#egressIPs.values().filter(({ addresses }) => addresses.some(hasNoNode));
     for (const { name } of waiting.take(MOST_READ_ANEW)) this.#touchedEgressIPs.add(name);
+    // Whether Sluice needs a node depends on the health of the others.
+    for (const { node } of this.#pods) this.#touchedNodes.add(node);
     const nodes = compare(this.#touchedNodes, this.#nodes, (name) => this.#nodeOf(name));
     const egressIPs = compare(this.#touchedEgressIPs, this.#egressIPs, (name) =>
       this.#egressIPOf(name),
@@ -154,13 +165,20 @@ export class EgressMap {
   #nodeOf(name: string): MapNode | undefined {
     const node = this.#state.nodes.get(name);
     if (node?.exists !== true) return undefined;
-    return describeNode(node, this.#downMs.get(`${node.condition} ${name}`) ?? 0);
+    const described = describeNode(node, this.#downMs.get(`${node.condition} ${name}`) ?? 0);
+    const stopped = stoppedWithout(this.#state, this.#pods, (other) => other === name);
+    return stopped.length === 0 ? described : { ...described, stopsSluice: stoppedText(stopped) };
   }
 
   #egressIPOf(name: string): MapEgressIP | undefined {
     const egressIP = this.#state.egressIPs.get(name);
     if (egressIP?.observed === undefined) return undefined;
-    const statuses = statusesOf(egressIP, this.#outcomes.get(name), this.#decidedMs.get(name) ?? 0);
+    const statuses = statusesOf(
+      this.#state,
+      egressIP,
+      this.#outcomes.get(name),
+      this.#decidedMs.get(name) ?? 0,
+    );
     const addresses = [...statuses].map(([address, status]): MapAddress => {
       const assignment = this.#history.of(name, address);
       const unwritten = isWritten(status) ? '' : unwrittenReason(status, this.#state.nowMs);

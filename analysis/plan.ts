@@ -3,6 +3,7 @@ import type { Fact } from '../core/events/fact.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { isComplete } from '../services/assigner/decide.ts';
 import type { State } from '../services/assigner/state/state.ts';
+import { podsOf, stoppedWithout } from './installation.ts';
 import { finish, settle, type Steps } from './plan/settle.ts';
 import { type Snapshot, supposed } from './snapshot.ts';
 import { explainState, stateOf } from './why/address-state.ts';
@@ -51,7 +52,13 @@ export function planOf(snapshot: Snapshot, changes: readonly Fact[], nowMs = 0):
   return finish(planSteps(state, changes));
 }
 
-/** The same in steps; changes `state`. */
+/** The components of Sluice that would stop with the nodes that these changes take away. */
+export function stoppedBy(snapshot: Snapshot, changes: readonly Fact[]): readonly string[] {
+  const lost = new Set(changes.flatMap((fact) => (fact.kind === 'NodeDeleted' ? [fact.name] : [])));
+  return stoppedWithout(snapshot.assigner, podsOf(snapshot), (node) => lost.has(node));
+}
+
+/** A plan in steps; changes `state`. */
 export function* planSteps(state: State, changes: readonly Fact[]): Steps<Plan> {
   const { events: undecided } = yield* settle(state);
   const before = assignmentsOf(state);

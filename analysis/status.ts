@@ -6,8 +6,10 @@ import type { Outcome } from '../core/events/outcome.ts';
 import { RETRY_MS } from '../core/events/write-failure.ts';
 import { moment } from '../core/sentences.ts';
 import type { EgressIPState } from '../services/assigner/state/entities.ts';
+import type { State } from '../services/assigner/state/state.ts';
 import { PEACE_MS } from '../services/publisher/state/conflict.ts';
 import type { AssignmentHistory } from './assignment-history.ts';
+import { whyDown } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 import { addressesOf, describeState, explainState, stateOf } from './why/address-state.ts';
 
@@ -16,6 +18,8 @@ export interface AddressStatus {
   readonly decided: string;
   /** The node that the status has, or ''. */
   readonly actual: string;
+  /** `worker-1 is unreachable`, of the node that the status has, or ''. */
+  readonly nodeDown: string;
   /** Sluice is in shadow mode and does not write this status. */
   readonly shadow: boolean;
   /** Why the last write failed, or ''. */
@@ -49,11 +53,12 @@ export function addressStatuses(
 ): ReadonlyMap<string, AddressStatus> {
   const egressIP = must(snapshot.assigner.egressIPs.get(name), `EgressIP ${name}`);
   const decidedMs = snapshot.latest('assigner', 'egressip', name)?.atMs ?? 0;
-  return statusesOf(egressIP, outcomeOf(snapshot, name), decidedMs);
+  return statusesOf(snapshot.assigner, egressIP, outcomeOf(snapshot, name), decidedMs);
 }
 
 /** The same from its last decision, of `decidedMs`, and the last outcome. */
 export function statusesOf(
+  assigner: State,
   egressIP: EgressIPState,
   outcome: Published | undefined,
   decidedMs: number,
@@ -70,7 +75,8 @@ export function statusesOf(
   return new Map(
     addressesOf(egressIP).map((address) => {
       const nodes = { decided: decided.get(address) ?? '', actual: actual.get(address) ?? '' };
-      return [address, { ...nodes, ...common }];
+      const down = whyDown(assigner, nodes.actual);
+      return [address, { ...nodes, nodeDown: down && `${nodes.actual} ${down}`, ...common }];
     }),
   );
 }
@@ -82,7 +88,11 @@ export const isWritten = ({ decided, actual }: AddressStatus): boolean => decide
 
 /** Whether the address is on the node that was decided, or will be in a moment. */
 export const isFine = (status: AddressStatus, nowMs: number): boolean =>
-  status.decided !== '' && !isOverdue(status, nowMs);
+  status.decided !== '' && !isStranded(status) && !isOverdue(status, nowMs);
+
+/** In shadow mode, a status that differs from the decision is up to the other controller. */
+const isStranded = (status: AddressStatus): boolean =>
+  status.nodeDown !== '' && (isWritten(status) || !status.shadow);
 
 const isOverdue = (status: AddressStatus, nowMs: number): boolean =>
   !isWritten(status) &&
@@ -114,6 +124,8 @@ export interface AddressReport {
   readonly reason: string;
   /** The node that the status in the cluster has, or ''. */
   readonly statusNode: string;
+  /** Present while that node is not ready, unreachable or gone. */
+  readonly nodeDown?: true;
   /** Whether the status is as decided. */
   readonly written: boolean;
   /** Sluice is in shadow mode and does not write this status. */
@@ -152,6 +164,12 @@ export interface StatusReport {
 export function isHostSilent(snapshot: Snapshot, node: string): boolean {
   const event = snapshot.latest('watcher', 'probe', node)?.event;
   return event?.kind === 'ReachabilityObserved' && event.reachable && event.hostSilent === true;
+}
+
+/** Why the log may call a dead node alive although the watcher runs, or ''. */
+export function unconfirmedOf(snapshot: Snapshot): string {
+  const event = snapshot.latest('watcher', 'prober', 'cluster')?.event;
+  return event?.kind === 'ProberObserved' && event.isolated ? 'the prober appears isolated' : '';
 }
 
 export function statusOf(
@@ -202,18 +220,21 @@ function addressReports(
     const assignment = history.of(egressIP.name, address);
     const written = isWritten(status);
     const unwritten = status.shadow ? 'Shadow' : 'Pending';
+    const { nodeDown } = status;
+    const obstacle = written ? nodeDown && 'NodeDown' : unwritten;
     const description =
-      state.kind === 'placed' && !written ? unwritten : describeState(snapshot, egressIP, state);
+      (state.kind === 'placed' && obstacle) || describeState(snapshot, egressIP, state);
     const reasons = [
       state.kind === 'placed' ? '' : explainState(snapshot.assigner, egressIP, state),
-      written ? '' : unwrittenReason(status, nowMs),
+      written ? nodeDown : unwrittenReason(status, nowMs),
       conflict,
     ];
-    const remark = written ? conflict : whereStill(status);
+    const remark = written ? nodeDown || conflict : whereStill(status);
     return {
       address,
       node: status.decided,
       statusNode: status.actual,
+      ...(nodeDown !== '' && { nodeDown: true }),
       previous: assignment?.previous ?? '',
       sinceMs: assignment?.stored.atMs,
       state: remark === '' ? description : `${description}: ${remark}`,

@@ -1,5 +1,6 @@
 /** What the event log and the components tell about themselves. */
-import { type Finding, probeFinding } from '../../analysis/check.ts';
+import { type Finding, placementFinding, probeFinding } from '../../analysis/check.ts';
+import { Snapshot } from '../../analysis/snapshot.ts';
 import { version } from '../../adapters/version.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { count, list } from '../../core/sentences.ts';
@@ -31,6 +32,7 @@ export async function logFindings(
     versionFinding(all),
     clockFinding(Math.max(...renewals), nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
+    ...(isCurrent ? [placementFinding(new Snapshot({ excluded: undefined }, facts))] : []),
   ];
 }
 

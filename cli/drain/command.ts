@@ -24,7 +24,8 @@ export const drain = (terminal: Terminal): CommandSpec => ({
   ],
   examples: [
     [
-      'sluice drain worker-3 --wait && kubectl drain worker-3 --ignore-daemonsets',
+      'sluice drain worker-3 --wait && kubectl drain worker-3 ' +
+        '--ignore-daemonsets --delete-emptydir-data',
       'then the node can be rebooted',
     ],
     ['sluice drain worker-3 --undo', 'after the maintenance'],

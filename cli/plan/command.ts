@@ -40,7 +40,11 @@ export const plan = (terminal: Terminal): CommandSpec => ({
     ['sluice plan --label worker-4 tier=production', 'which addresses would move there?'],
     ['sluice plan -f egressips.yaml -o json', 'what would kubectl apply do?'],
     ['sluice plan --delete cudnbgprouting/prod', 'what would be withdrawn?'],
-    ['sluice plan --lose worker-3 && kubectl drain worker-3', 'only if every address finds a node'],
+    [
+      'sluice plan --lose worker-3 && kubectl drain worker-3 ' +
+        '--ignore-daemonsets --delete-emptydir-data',
+      'only if every address finds a node',
+    ],
   ],
   run: async (_, options) => {
     const { plan: run, requireChange } = await import('./plan.ts');

@@ -1,6 +1,6 @@
 /** `sluice plan`: what a change would do, by the real rules and without any write. */
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
-import { canPlan, type Plan, planOf } from '../../analysis/plan.ts';
+import { canPlan, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
@@ -8,7 +8,7 @@ import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { type Changes, makeChanges } from './changes.ts';
 import { Draft } from './draft.ts';
 import { applyFile } from './file.ts';
-import { bgpText, changesBgp, recordOf, textOf } from './text.ts';
+import { bgpText, changesBgp, recordOf, stopText, textOf } from './text.ts';
 
 export interface PlanAsk extends Changes {
   readonly files: readonly string[];
@@ -39,13 +39,23 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const nowMs = terminal.nowMs();
   const found = planOf(snapshot, facts, nowMs);
   const bgp = changed.bgp || draft.hasBgpConfig ? planBgp(snapshot, draft, nowMs) : undefined;
+  const stopped = stoppedBy(snapshot, facts);
+  // Without Sluice, an address that should move stays on the lost node.
+  const isStranded = stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
+  const safe = isSafe(found) && !isStranded;
   if (output === 'json') {
-    writeJson(terminal, { ...recordOf(found), ...(bgp !== undefined && { routing: bgp }) }, 2);
+    const own = stopped.length > 0 && { safe, stopsSluice: stopped };
+    writeJson(
+      terminal,
+      { ...recordOf(found), ...own, ...(bgp !== undefined && { routing: bgp }) },
+      2,
+    );
   } else {
+    if (stopped.length > 0) terminal.out(stopText(stopped));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
   }
-  return isSafe(found) && !wouldDegrade(bgp) ? exit.fine : UNSAFE;
+  return safe && !wouldDegrade(bgp) ? exit.fine : UNSAFE;
 }
 
 function planBgp(snapshot: Snapshot, { facts }: Draft, nowMs: number): BgpPlan {

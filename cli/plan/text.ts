@@ -1,5 +1,6 @@
 /** A plan as text and as JSON. */
 import type { BgpPlan, ObjectChange } from '../../analysis/bgp-plan.ts';
+import { stoppedText } from '../../analysis/installation.ts';
 import type { AddressChange, Plan } from '../../analysis/plan.ts';
 import { count, list, NONE, printable } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
@@ -15,6 +16,10 @@ export function textOf({ addresses, statusWrites, undecided }: Plan): string {
   const changes = rows.length > 0 ? table(heads, rows) : '';
   return `${headLine(addresses, statusWrites)}\n${pending}${changes}`;
 }
+
+export const stopText = (components: readonly string[]): string =>
+  `This would also stop Sluice: it loses ${stoppedText(components)}. ` +
+  'No address moves until it runs again. Then:\n';
 
 function headLine(addresses: readonly AddressChange[], statusWrites: number): string {
   const countOf = (...whats: readonly AddressChange['what'][]): number =>

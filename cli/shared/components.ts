@@ -26,6 +26,10 @@ export interface Components {
   readonly checkedMs: number;
   /** What may be wrong with the rest of the answer: one sentence each. */
   readonly warnings: readonly string[];
+  /** Why a node may have died without a fact on the log, or ''. */
+  readonly unconfirmed: string;
+  /** Whether all components that move an address work. */
+  readonly canMove: boolean;
 }
 
 /** The watcher and the publisher check the API server every 5 s. */
@@ -46,8 +50,21 @@ export async function componentsNow(
     return needed.has(service) || copies.length > 0 || (lease?.holder ?? '') !== '';
   });
   const checkedMs = nowMs();
-  const all = relevant.map((service) => componentOf(service, checkedMs));
-  return { all, checkedMs, warnings: all.flatMap((one) => warningsOf(one, checkedMs)) };
+  // While NATS elects a leader, no lease can be read.
+  const isRead = services.some(({ lease }) => lease !== undefined);
+  const hasRun =
+    !isRead && (services.some(({ copies }) => copies.length > 0) || (await hasSynced(log, signal)));
+  const unleased = hasRun ? 'no answer' : 'never started';
+  const all = relevant.map((service) => componentOf(service, checkedMs, unleased));
+  const works = (name: ServiceName): boolean =>
+    all.every((one) => one.component !== name || warningsOf(one, checkedMs).length === 0);
+  return {
+    all,
+    checkedMs,
+    warnings: all.flatMap((one) => warningsOf(one, checkedMs)),
+    unconfirmed: works('watcher') ? '' : 'the watcher does not follow the cluster',
+    canMove: works('watcher') && works('assigner') && works('publisher'),
+  };
 }
 
 /** The components that this cluster needs: bgp and aws-sync only if a CUDNBgpConfig exists. */
@@ -79,12 +96,24 @@ async function neededOf(
   return needed;
 }
 
-function componentOf({ service, copies, lease }: ServiceNow, nowMs: number): ComponentNow {
+/** Whether a watcher has ever listed the cluster, as far as the log shows at once. */
+async function hasSynced(log: Readable, signal: AbortSignal): Promise<boolean> {
+  const last = { streams: ['watcher'], filter: 'sync.cluster', from: 'last-per-subject' } as const;
+  const briefly = AbortSignal.any([signal, AbortSignal.timeout(LOG_MS / 2)]);
+  for await (const _ of log.read({ ...last, follow: false }, briefly)) return true;
+  return false;
+}
+
+function componentOf(
+  { service, copies, lease }: ServiceNow,
+  nowMs: number,
+  unleased: string,
+): ComponentNow {
   const about = { component: service, copies };
   const [first] = copies;
   if (first === undefined) {
     const unanswered = 'it renews its lease but does not answer: may its NATS login answer?';
-    const since = lease === undefined ? 'never started' : sinceText(lease.atMs, nowMs);
+    const since = lease === undefined ? unleased : sinceText(lease.atMs, nowMs);
     return { ...about, state: 'down', detail: lease?.renewed === true ? unanswered : since };
   }
   const detail = first.problems.join('; ');

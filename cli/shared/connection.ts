@@ -118,9 +118,9 @@ export async function withCurrentLog<T>(
   use: (log: NatsLog, terminal: Terminal) => Promise<T>,
 ): Promise<T> {
   return withLog(options, terminal, async (log) => {
-    const { warnings } = await componentsNow(log, terminal.nowMs, terminal.signal);
+    const { warnings, unconfirmed } = await componentsNow(log, terminal.nowMs, terminal.signal);
     terminal.err(warningLines(warnings));
-    return use(log, { ...terminal, warnings });
+    return use(log, { ...terminal, warnings, unconfirmed });
   });
 }
 

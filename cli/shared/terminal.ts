@@ -17,6 +17,8 @@ export interface Terminal {
   readonly signal: AbortSignal;
   /** What may be wrong with the answer; `writeJson` adds it to each record. */
   readonly warnings?: readonly string[];
+  /** Why a node may have died without a fact on the log, or ''. */
+  readonly unconfirmed?: string;
   /** Makes the text that `writeJson` writes instead of JSON. */
   readonly write?: ((value: object, isStream: boolean) => string) | undefined;
 }

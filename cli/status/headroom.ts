@@ -1,19 +1,27 @@
 /** The HEADROOM lines of `sluice status`: whether any one node or zone can be lost. */
 import type { HeadroomReport, Loss } from '../../analysis/headroom.ts';
+import { stopsText } from '../../analysis/installation.ts';
 import { count } from '../../core/sentences.ts';
 import type { SummaryLine } from './report.ts';
 
-/** A line for nodes and one for zones. Neither says "ok" while an address has no node. */
+/** A line for nodes and one for zones. Neither says "ok" while something is already wrong. */
 export function headroomLines(
-  { losses, zones, pending }: HeadroomReport,
+  { losses, stops, zones, pending }: HeadroomReport,
   unassigned: number,
+  obstacle: string,
 ): readonly SummaryLine[] {
   const lines = (zones ? (['node', 'zone'] as const) : (['node'] as const)).flatMap((kind) => {
     const own = losses.filter(({ lost }) => lost.startsWith(`${kind}/`));
-    if (own.length > 0) return `${words[kind].bad}: ${lossText(own)}`;
-    return unassigned === 0 && pending === 0 ? words[kind].good : [];
+    const stopping = stops.filter(({ lost }) => lost.startsWith(`${kind}/`));
+    const reasons = [
+      ...(own.length > 0 ? [lossText(own)] : []),
+      ...(stopping.length > 0 ? [stopsText(stopping)] : []),
+    ];
+    if (reasons.length > 0) return reasons.map((reason) => `${words[kind].bad}: ${reason}`);
+    return unassigned === 0 && pending === 0 && obstacle === '' ? words[kind].good : [];
   });
-  const isMet = losses.length === 0 && unassigned === 0;
+  const isMet = losses.length + stops.length + unassigned === 0 && obstacle === '';
+  if (obstacle !== '') lines.unshift(`${words.node.bad}: ${obstacle}`);
   if (unassigned > 0 && losses.length === 0)
     lines.push(`N+1 not met: ${count(unassigned, 'address has', 'addresses have')} no node now`);
   if (pending > 0) lines.push(`${count(pending, 'loss', 'losses')} not computed within 2 s`);

@@ -3,7 +3,12 @@ import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
-import { type EgressIPReport, statusOf, type StatusReport } from '../../analysis/status.ts';
+import {
+  type EgressIPReport,
+  statusOf,
+  type StatusReport,
+  unconfirmedOf,
+} from '../../analysis/status.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment } from '../../core/sentences.ts';
@@ -12,7 +17,8 @@ import { exit, Failure } from '../shared/failure.ts';
 import { type BgpReport, bgpReportOf, isReady } from './bgp.ts';
 
 export interface Report
-  extends Pick<StatusReport, 'egressIPs' | 'hostsSilent' | 'isolated' | 'probing'> {
+  extends Pick<StatusReport, 'egressIPs' | 'hostsSilent' | 'isolated' | 'probing'>,
+    Pick<Components, 'unconfirmed' | 'canMove'> {
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
   /** How many events all components have written. */
@@ -71,13 +77,16 @@ export class StatusReader {
   }
 
   /** Throws Failure 1 when the filter names an object that does not exist. */
-  report({ all, checkedMs, warnings }: Components, nowMs: number): Report {
+  report(asked: Components, nowMs: number): Report {
+    const { all, checkedMs, warnings } = asked;
+    const unconfirmed = asked.unconfirmed || unconfirmedOf(this.#snapshot);
     const status = statusOf(this.#snapshot, this.#history, nowMs);
     const { hostsSilent, isolated, probing } = status;
     const components = all.map((now) => componentReport(now, this.#last, status, nowMs));
     const areRunning = components.every(({ state }) => state !== 'down' && state !== 'not ready');
-    const egressIPs = filtered(status.egressIPs, this.#filter, this.#snapshot);
-    const isFiltered = egressIPs !== status.egressIPs;
+    const chosen = filtered(status.egressIPs, this.#filter, this.#snapshot);
+    const egressIPs = unconfirmed === '' ? chosen : chosen.map((one) => doubted(one, unconfirmed));
+    const isFiltered = chosen !== status.egressIPs;
     const bgp = isFiltered ? undefined : bgpReportOf(this.#snapshot);
     const endMs = performance.now() + HEADROOM_MS;
     const isLate = (): boolean => performance.now() >= endMs;
@@ -88,6 +97,8 @@ export class StatusReader {
       probing,
       components,
       warnings,
+      unconfirmed,
+      canMove: asked.canMove && isolated === '' && !components.some(isStuckMover),
       egressIPs,
       hostsSilent,
       isolated,
@@ -98,6 +109,17 @@ export class StatusReader {
     };
   }
 }
+
+const isStuckMover = ({ component, state }: ComponentReport): boolean =>
+  state === 'not ready' && (component === 'assigner' || component === 'publisher');
+
+/** What looks fine on an outdated log may be on a dead node. */
+const doubted = (egressIP: EgressIPReport, reason: string): EgressIPReport => ({
+  ...egressIP,
+  addresses: egressIP.addresses.map((one) =>
+    one.fine && one.written ? { ...one, state: 'Unconfirmed', reason, fine: false } : one,
+  ),
+});
 
 function filtered(
   all: readonly EgressIPReport[],

@@ -87,7 +87,11 @@ async function askComponents(
     try {
       report(await componentsNow(log, nowMs, signal));
     } catch {
-      report({ warnings: ['NATS does not answer: what follows is old'] });
+      report({
+        warnings: ['NATS does not answer: what follows is old'],
+        unconfirmed: 'NATS does not answer',
+        canMove: false,
+      });
     }
   }
 }

@@ -29,7 +29,10 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   const { egressIPs, hostsSilent, isolated, headroom, bgp, isFiltered } = report;
   const addresses = egressIPs.flatMap((one) => one.addresses);
   const unassigned = addresses.filter(({ node }) => node === '').length;
-  const lines = [clusterLine(report, place), addressLine(addresses, unassigned)];
+  const lines = [
+    clusterLine(report, place),
+    addressLine(addresses, unassigned, report.unconfirmed),
+  ];
   if (isolated !== '') {
     const text = `appears isolated, its results are ignored: ${isolated}`;
     lines.push({ topic: 'PROBER', text, state: 'problem' });
@@ -40,12 +43,21 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   }
   if (isFiltered) return lines;
   if (headroom !== undefined && addresses.length > 0)
-    lines.push(...headroomLines(headroom, unassigned));
+    lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)));
   if (bgp !== undefined) {
     const state = !isReady(bgp) ? 'problem' : hasSessionsDown(bgp) ? 'warning' : 'fine';
     lines.push({ topic: 'BGP', text: summaryOf(bgp, nowMs), state });
   }
   return lines;
+}
+
+/** Why no loss is safe now, whatever room the nodes have, or ''. */
+function obstacleOf({ canMove }: Report, addresses: readonly AddressReport[]): string {
+  if (!canMove) return 'no address can move until Sluice works again';
+  const { length } = addresses.filter(({ nodeDown }) => nodeDown);
+  return length === 0
+    ? ''
+    : `${count(length, 'address is', 'addresses are')} on a node that is down`;
 }
 
 function clusterLine({ components, checkedMs, probing }: Report, place: string): SummaryLine {
@@ -63,17 +75,26 @@ function clusterLine({ components, checkedMs, probing }: Report, place: string):
 }
 
 /** `98 of 100 on their nodes, 1 without a node, 1 pending`. */
-function addressLine(addresses: readonly AddressReport[], unassigned: number): SummaryLine {
+function addressLine(
+  addresses: readonly AddressReport[],
+  unassigned: number,
+  unconfirmed: string,
+): SummaryLine {
   const topic = 'ADDRESSES';
   const all = addresses.length;
   if (all === 0) return { topic, text: 'none: there is no EgressIP', state: 'fine' };
   const unwritten = addresses.filter(({ node, written }) => node !== '' && !written);
   const pending = unwritten.filter(({ shadow }) => !shadow).length;
   const shadowed = unwritten.length - pending;
-  const placed = all - unassigned - unwritten.length;
+  const down = addresses.filter(({ written, nodeDown }) => written && nodeDown).length;
+  const placed = all - unassigned - unwritten.length - down;
+  const confirmed =
+    placed === all
+      ? `${count(all, 'address', 'addresses')}, all on their nodes`
+      : `${placed} of ${all} on their nodes`;
   const parts = [
-    placed === all ? `${count(all, 'address', 'addresses')}, all on their nodes` : '',
-    placed < all ? `${placed} of ${all} on their nodes` : '',
+    unconfirmed === '' ? confirmed : `${placed} of ${all} unconfirmed (${unconfirmed})`,
+    down > 0 ? `${down} on a node that is down` : '',
     unassigned > 0 ? `${unassigned} without a node` : '',
     pending > 0 ? `${pending} pending` : '',
     shadowed > 0 ? `${shadowed} would be elsewhere (shadow mode)` : '',

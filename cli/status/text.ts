@@ -124,6 +124,7 @@ export function recordOf(report: Report): object {
       })),
     })),
     ...(headroom !== undefined && { headroom: headroom.losses }),
+    ...(headroom !== undefined && headroom.stops.length > 0 && { stopsSluice: headroom.stops }),
     ...(bgp !== undefined && { bgp }),
   };
 }

@@ -57,7 +57,8 @@ async function printed(
   const out = (text: string): void => void written.push(text);
   const nowMs = (): number => atMs;
   const none = { colours: false, screen: false, env: {}, err: () => {} };
-  await run(live.copy.at(atMs), { ...none, out, nowMs, signal });
+  const unconfirmed = timeOf(query, 'at') === undefined ? live.unconfirmed : '';
+  await run(live.copy.at(atMs), { ...none, unconfirmed, out, nowMs, signal });
   return written.join('');
 }
 

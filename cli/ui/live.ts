@@ -35,6 +35,7 @@ export class Live {
   #timeline = new Timeline();
   #view: View;
   #components: ComponentsUpdate = { all: [], warnings: [] };
+  #unconfirmed = '';
   #timer: NodeJS.Timeout | undefined;
 
   constructor(log: Answering, options: LiveOptions, terminal: Pick<Terminal, 'nowMs' | 'signal'>) {
@@ -54,6 +55,11 @@ export class Live {
 
   get settings(): Settings {
     return this.#options.settings;
+  }
+
+  /** Why a node may have died without a fact on the log, or ''. */
+  get unconfirmed(): string {
+    return this.#unconfirmed;
   }
 
   get nowMs(): number {
@@ -147,10 +153,19 @@ export class Live {
   async #ask(): Promise<void> {
     try {
       const { nowMs, signal } = this.#terminal;
-      const { all, warnings } = await componentsNow(this.#log, nowMs, signal);
+      const { all, warnings, unconfirmed } = await componentsNow(this.#log, nowMs, signal);
+      this.#unconfirmed = unconfirmed;
       const states = all.map(({ component, state, detail }) => ({ component, state, detail }));
-      this.#components = { all: states, warnings };
+      const prober = this.#copy.events.findLast(
+        ({ event }) => event.kind === 'ProberObserved',
+      )?.event;
+      const isolated =
+        prober?.kind === 'ProberObserved' && prober.isolated
+          ? [`the prober appears isolated, its results are ignored: ${prober.because}`]
+          : [];
+      this.#components = { all: states, warnings: [...warnings, ...isolated] };
     } catch {
+      this.#unconfirmed = 'NATS does not answer';
       const warnings = ['NATS does not answer: the map shows what was known before'];
       this.#components = { ...this.#components, warnings };
     }

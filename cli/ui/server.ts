@@ -13,8 +13,8 @@ export interface Page {
   readonly style: string;
 }
 
-/** Proxies close connections on which nothing comes. */
-const HEARTBEAT_MS = 15_000;
+/** Proxies close connections on which nothing comes, and the page counts them as dead. */
+const HEARTBEAT_MS = 3_000;
 /** A reader that lags behind by this much is disconnected, and starts again. */
 const MOST_UNREAD = 64 * 1024 * 1024;
 const MOST_SPEED = 3_600;
@@ -83,7 +83,9 @@ function stream(
     if (response.writableLength > MOST_UNREAD) response.destroy();
     else response.write(`data: ${JSON.stringify(update)}\n\n`);
   };
-  const heartbeat = setInterval(() => response.write(':\n\n'), HEARTBEAT_MS);
+  // An EventSource passes no comment on to its page.
+  const beat = query.has('heartbeat') ? 'event: heartbeat\ndata: {}\n\n' : ':\n\n';
+  const heartbeat = setInterval(() => response.write(beat), HEARTBEAT_MS);
   const closed = new AbortController();
   const stop = fromMs === undefined ? live.listen(tell) : () => closed.abort();
   const end = (): void => {

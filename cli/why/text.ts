@@ -12,6 +12,8 @@ import type { NodeHistory } from './node-history.ts';
 export interface Answer extends Explanation {
   readonly assignment: Assignment | undefined;
   readonly causes: readonly Link[];
+  /** Why its node may have died without a fact on the log, or ''. */
+  readonly unconfirmed?: string;
   /** By node. */
   readonly nodeHistory: ReadonlyMap<string, NodeHistory>;
 }
@@ -55,6 +57,8 @@ function headOf(answer: Answer, nowMs: number, withAge = true): string {
     const where = actual === '' ? 'is on no node yet' : `is still on ${actual}`;
     return `${address} of ${egressIP} should be on ${node}, ${where}: ${unwritten}.`;
   }
+  const doubt = status.nodeDown || answer.unconfirmed;
+  if (doubt) return `${address} of ${egressIP} was last seen on ${actual}, but ${doubt}.`;
   const before = assignment?.previous ? `, before on ${assignment.previous}` : '';
   const trigger = before === '' ? undefined : triggerOf(causes, assignment?.previous ?? '');
   const event = trigger === undefined ? '' : `: ${triggerText(trigger)}`;

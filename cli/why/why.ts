@@ -1,7 +1,7 @@
 /** `sluice why`: explains where each address of an EgressIP is, and the state of BGP routing. */
 import { type Assignment, AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import { addressStatuses, isFine } from '../../analysis/status.ts';
+import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/status.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
 import { token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
@@ -32,7 +32,8 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   const snapshot = new Snapshot(ask.settings, events);
   const questions = questionsOf(listedAddresses(snapshot), ask.target, ask.address);
   const answers: Answer[] = [];
-  let areFine = true;
+  const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
+  let areFine = unconfirmed === '';
   for (const { egressIP, addresses } of questions) {
     const statuses = addressStatuses(snapshot, egressIP);
     const isBad = (address: string): boolean => {
@@ -44,7 +45,8 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     // Problems come first where not everything is shown.
     const byUrgency = addresses.toSorted((a, b) => Number(isBad(b)) - Number(isBad(a)));
     const shown = isLong ? byUrgency.slice(0, MAX_ADDRESSES) : addresses;
-    answers.push(...(await answersTo(log, snapshot, { egressIP, addresses: shown }, terminal)));
+    const own = await answersTo(log, snapshot, { egressIP, addresses: shown }, terminal);
+    answers.push(...own.map((answer) => ({ ...answer, unconfirmed })));
     if (isLong) terminal.err(moreText(egressIP, addresses.length - shown.length));
   }
   const record = (answer: Answer): object => recordOf(answer, terminal.nowMs());

@@ -81,6 +81,19 @@ describeInBrowser('the page of sluice ui', function () {
     await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
   });
 
+  it('withdraws its all-clear when the server falls silent', async function () {
+    this.timeout(120_000);
+    const other = await openPage(browser, site.url, []);
+    await other.clock.install();
+    await other.reload();
+    await other.locator('.node').first().waitFor();
+    await other.route('**/api/live*', () => {});
+    await other.clock.fastForward(10_000);
+    await other.getByText('The server does not answer').waitFor();
+    assert.match((await other.locator('h1').textContent()) ?? '', /unconfirmed/);
+    await other.close();
+  });
+
   it('explains an address and plans a loss as the command line does', async function () {
     this.timeout(120_000);
     const four = [10, 11, 12, 13].map((last) => `10.0.30.${last}`);

@@ -12,7 +12,7 @@ interface Props {
   readonly go: Go;
 }
 
-function sentenceOf(model: Model): string {
+function sentenceOf(model: Model, isCurrent: boolean): string {
   const { all, nowhere, late, nodes, sessions, components } = troublesIn(model);
   if (model.atMs === 0) return 'Reading the event log';
   const parts = [
@@ -23,16 +23,18 @@ function sentenceOf(model: Model): string {
     components.length > 0 && `${count(components.length, 'component')} of Sluice not running`,
   ].filter((part) => part !== false);
   if (parts.length > 0) return parts.join(', ');
+  if (!isCurrent) return 'The state of the addresses is unconfirmed';
   return all === 0 ? 'No egress addresses yet' : `All ${grouped(all)} addresses are on their nodes`;
 }
 
 export function Headline({ model, connected, place, go }: Props) {
-  const sentence = sentenceOf(model);
+  const { warnings } = model.components;
+  const isCurrent = place.atMs !== undefined || (connected && warnings.length === 0);
+  const sentence = sentenceOf(model, isCurrent);
   const isWell = /^(All|No|Reading)/.test(sentence);
   useEffect(() => {
     document.title = `${isWell ? '' : '▲ '}${sentence} · Sluice`;
   }, [sentence]);
-  const { warnings } = model.components;
   return (
     <header class={isWell ? 'well' : 'trouble'}>
       <a class="skip" href="#timeline" onClick={focusTimeline}>

@@ -56,6 +56,11 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
             go={go}
           />
         ))}
+        {node.stopsSluice !== undefined && (
+          <li class="rest" title={`It runs ${node.stopsSluice}`}>
+            ▲ its loss stops Sluice
+          </li>
+        )}
         {addresses.length > MOST_ADDRESSES && (
           <li class="rest">and {addresses.length - MOST_ADDRESSES} more</li>
         )}

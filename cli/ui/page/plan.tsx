@@ -14,6 +14,8 @@ export interface PlanAnswer {
     readonly what: 'moves' | 'placed' | 'released' | 'unassigned' | 'refused';
     readonly because: string;
   }[];
+  /** The components that would stop; absent = none. */
+  readonly stopsSluice?: readonly string[];
   /** Absent where BGP routing is not used. */
   readonly routing?: {
     readonly sessions: readonly { readonly node: string; readonly neighbor: string }[];
@@ -61,6 +63,12 @@ export function PlanBanner({ plan: { answer, error }, place, go }: Props) {
           {error ?? (answer === undefined ? 'Computing …' : resultOf(answer))}
         </span>
       </p>
+      {answer?.stopsSluice !== undefined && (
+        <p class="warning">
+          This would also stop Sluice ({answer.stopsSluice.join(', ')}). No address moves until it
+          runs again.
+        </p>
+      )}
       <p class="note">This is a plan. Nothing is changed.</p>
       <button type="button" onClick={() => go(noPlan)}>
         End the plan

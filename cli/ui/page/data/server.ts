@@ -10,25 +10,42 @@ export interface Following {
 }
 
 const RETRY_MS = 3_000;
+/** The server sends a heartbeat every 3 s. */
+const SILENCE_MS = 10_000;
+const ANSWER_MS = 60_000;
 
 /** Follows the present, or plays the past from `fromMs`. Call the result to stop. */
 export function follow(
   from: { readonly atMs: number; readonly speed: number } | undefined,
   { onUpdate, onConnection, onPresent }: Following,
 ): () => void {
-  const query = from === undefined ? '' : `?from=${Math.round(from.atMs)}&speed=${from.speed}`;
+  const query = from === undefined ? '' : `&from=${Math.round(from.atMs)}&speed=${from.speed}`;
   let source: EventSource;
   let timer = 0;
+  const expectMore = (): void => {
+    clearTimeout(timer);
+    timer = window.setTimeout(() => {
+      onConnection(false);
+      source.close();
+      open();
+    }, SILENCE_MS);
+  };
   const open = (): void => {
-    source = new EventSource(`/api/live${query}`);
+    source = new EventSource(`/api/live?heartbeat${query}`);
+    expectMore();
+    source.addEventListener('heartbeat', expectMore);
+    source.addEventListener('message', expectMore);
     source.onopen = () => onConnection(true);
     source.onmessage = ({ data }) => onUpdate(JSON.parse(String(data)) as Update);
     source.onerror = () => {
       onConnection(false);
       // The browser tries again by itself, but not after an answer with an error.
-      if (source.readyState === EventSource.CLOSED) timer = window.setTimeout(open, RETRY_MS);
+      if (source.readyState !== EventSource.CLOSED) return;
+      clearTimeout(timer);
+      timer = window.setTimeout(open, RETRY_MS);
     };
     source.addEventListener('present', () => {
+      clearTimeout(timer);
       source.close();
       onPresent();
     });
@@ -47,7 +64,8 @@ export async function ask<T>(
   signal?: AbortSignal,
 ): Promise<T> {
   const words = new URLSearchParams(query.map(([name, value]) => [name, String(value)]));
-  const response = await fetch(`/api/${path}?${words}`, signal === undefined ? {} : { signal });
+  const bounded = AbortSignal.any([AbortSignal.timeout(ANSWER_MS), ...(signal ? [signal] : [])]);
+  const response = await fetch(`/api/${path}?${words}`, { signal: bounded });
   const answer = (await response.json()) as T & { readonly error?: string };
   if (!response.ok) throw new Error(answer.error ?? `the server answered ${response.status}`);
   return answer;
