@@ -19,7 +19,7 @@ export async function within<T>(
   const stop = (): void => control.abort(signal.reason);
   if (signal.aborted) stop();
   signal.addEventListener('abort', stop, { once: true });
-  const timer = setTimeout(() => control.abort(new TimeoutError(ms)), ms);
+  const timer = setTimeout(() => control.abort(new TimeoutError(ms)), ms).unref();
   try {
     return await work(control.signal);
   } finally {
