@@ -68,7 +68,7 @@ describeCluster('the runbook', { workers: 3, controlPlanes: 0, storage: true }, 
     });
     await cluster.shell(runbook('deploy/sluice-publisher --replicas=2'));
     await until('Sluice has written its decisions', async () =>
-      /(\d+) of \1 on their nodes/.test(await cluster.shell('sluice status || true')),
+      /all on their nodes/.test(await cluster.shell('sluice status || true')),
     );
     await addresses.untilGoneFrom(lost);
     // Sluice may prefer the third node.

@@ -1,0 +1,35 @@
+/** The short run on real kubelets, which is part of `make test`. */
+import assert from 'node:assert/strict';
+import { until } from './cluster/cluster.ts';
+import { podsOf } from './release.ts';
+import { describeCluster } from './scene.ts';
+
+describeCluster('three real kubelets', { workers: 3, controlPlanes: 0, storage: true }, (scene) => {
+  let lost = '';
+
+  it('run Sluice after the `helm install` of the README', async () => {
+    assert.doesNotMatch(await scene.install(), /without volumes/i);
+    const restarted = (await podsOf(scene.cluster)).filter(({ restarts }) => restarts > 0);
+    assert.deepEqual(restarted, []);
+    const status = await until('all is well', () => scene.cluster.shell('sluice status'));
+    assert.match(status, /all on their nodes/);
+  });
+
+  it('have no route out', async () => {
+    for (const machine of ['hub', ...scene.cluster.workers])
+      assert.doesNotMatch(await scene.cluster.run(['ip', 'route'], '', machine), /default/);
+  });
+
+  it('have the replicas of each component on different nodes', () => scene.assertSpread());
+
+  it('pass `helm test --logs`', () => scene.assertHelmTestPasses());
+
+  it('move the address of a node that loses power with the active watcher', async () => {
+    lost = await scene.nodeOfActive('watcher');
+    await scene.lose(lost);
+  });
+
+  it('move no address when the node returns', () => scene.restore(lost));
+
+  it('keep all addresses after `helm uninstall`', () => scene.uninstall());
+});
