@@ -104,8 +104,14 @@ async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
   }
   const settings = logOptionsOf({ ...options, server }, env);
   checkFiles(env);
-  await reachAny(settings.servers);
-  return { settings, place: `${settings.servers.join(',')}/${settings.prefix}` };
+  const [servers] = await Promise.all([
+    withoutSilent(settings.servers),
+    reachAny(settings.servers),
+  ]);
+  return {
+    settings: { ...settings, servers },
+    place: `${settings.servers.join(',')}/${settings.prefix}`,
+  };
 }
 
 /**
@@ -146,6 +152,24 @@ async function reachAny(servers: readonly string[]): Promise<void> {
   const why = reasons.find((reason) => reason !== undefined);
   if (why === undefined || reasons.includes(undefined)) return;
   throw unreachable(servers.join(','), why);
+}
+
+/** Once a server has greeted, the others have this long. */
+const GREETING_MS = 200;
+
+/** The client tries one server after the other, and a silent one would use up all the time. */
+export async function withoutSilent(servers: readonly string[]): Promise<readonly string[]> {
+  if (servers.length < 2) return servers;
+  const silent = new Set(servers);
+  await new Promise<void>((resolve) => {
+    for (const server of servers)
+      void connects(server, TIMEOUT_MS, 'data').then((why) => {
+        silent.delete(server);
+        if (silent.size === 0) resolve();
+        else if (why === undefined) setTimeout(resolve, GREETING_MS);
+      });
+  });
+  return servers.filter((server) => !silent.has(server));
 }
 
 function unreachable(place: string, why: string): Failure {
@@ -197,7 +221,11 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /** Undefined if the server at `url` accepts a connection, else the reason in a few words. */
-export function connects(url: string, withinMs: number): Promise<string | undefined> {
+export function connects(
+  url: string,
+  withinMs: number,
+  until: 'connect' | 'data' = 'connect',
+): Promise<string | undefined> {
   const { hostname, port } = new URL(url);
   const host = hostname.replace(/^\[|\]$/g, '');
   const socket = connect({ host, port: Number(port), timeout: withinMs });
@@ -206,7 +234,8 @@ export function connects(url: string, withinMs: number): Promise<string | undefi
       socket.destroy();
       resolve(reason);
     };
-    socket.on('connect', () => end(undefined));
+    socket.on(until, () => end(undefined));
+    socket.on('end', () => end('connection closed'));
     socket.on('timeout', () => end(`no answer within ${withinMs / 1000} s`));
     socket.on('error', (error) => end(reasonOf(error)));
   });
