@@ -56,6 +56,21 @@ export async function componentsNow(
     !isRead && (services.some(({ copies }) => copies.length > 0) || (await hasSynced(log, signal)));
   const unleased = hasRun ? 'no answer' : 'never started';
   const all = relevant.map((service) => componentOf(service, checkedMs, unleased));
+  return judged(all, checkedMs);
+}
+
+/** Neither a component nor its lease could be reached. */
+export function noneAnswers(nowMs: number): Components {
+  const silent = (component: ServiceName): ComponentNow => ({
+    component,
+    state: 'down',
+    detail: 'no answer',
+    copies: [],
+  });
+  return judged([silent('watcher'), silent('assigner'), silent('publisher')], nowMs);
+}
+
+function judged(all: readonly ComponentNow[], checkedMs: number): Components {
   const works = (name: ServiceName): boolean =>
     all.every((one) => one.component !== name || warningsOf(one, checkedMs).length === 0);
   return {

@@ -1,11 +1,13 @@
 /** `sluice status`: which components run, where each egress IP is, and the state of BGP routing. */
 import { sleep } from '../../adapters/clock.ts';
+import { Unanswered } from '../../adapters/nats/connection.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import {
   type Answering,
   type Components,
   componentsNow,
+  noneAnswers,
   warningLines,
 } from '../shared/components.ts';
 import { exit } from '../shared/failure.ts';
@@ -46,8 +48,9 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
     if (asked.status === 'fulfilled') terminal.err(warningLines(asked.value.warnings));
     throw reading.reason;
   }
-  if (asked.status === 'rejected') throw asked.reason;
-  let components = asked.value;
+  if (asked.status === 'rejected' && !(asked.reason instanceof Unanswered)) throw asked.reason;
+  // The log can be read while NATS elects leaders and the components reconnect.
+  let components = asked.status === 'fulfilled' ? asked.value : noneAnswers(terminal.nowMs());
   const screen = new Screen(ask, terminal);
   const show = (): void => screen.show(reader.report(components, terminal.nowMs()));
   show();

@@ -1,5 +1,6 @@
 /** What the commands say when a node takes Sluice with it, or has done so. */
 import assert from 'node:assert/strict';
+import { Unanswered } from '../../adapters/nats/connection.ts';
 import { placementFinding } from '../../analysis/check.ts';
 import { withHeadroom } from '../../analysis/headroom.ts';
 import { podsOf, stopsOf } from '../../analysis/installation.ts';
@@ -55,7 +56,9 @@ async function statusOf({ events, nowMs }: Scene, down = ''): Promise<Ran> {
   });
   const screen = screenAt(nowMs);
   const ask = { output: 'table', watch: false, headers: true, settings, place: 'here' } as const;
-  return [await status(logOf(events, undefined, services), ask, screen), screen.text()];
+  const log = logOf(events, undefined, services);
+  if (down === 'all') log.servicesNow = () => Promise.reject(new Unanswered('an election'));
+  return [await status(log, ask, screen), screen.text()];
 }
 
 async function planOf(
@@ -166,6 +169,7 @@ describe('an address on a node that is dead, or may be', () => {
 
   it('is unconfirmed without the watcher or its probes', async () => {
     isNotFine(await statusOf(scene(), 'watcher'), 'Unconfirmed');
+    isNotFine(await statusOf(scene(), 'all'), 'watcher is down (no answer)');
     isNotFine(await statusOf(scene().see(isolated)), 'the prober appears isolated');
     isNotFine(await whyOf(scene(), 'the watcher is down'), 'was last seen on a');
     isNotFine(await whyOf(scene().see(isolated)), 'was last seen on a');
