@@ -50,6 +50,11 @@ export interface Service<State, Input, Action> {
   /** It decides by the log and the time alone, so `sluice verify` can repeat its decisions. */
   readonly replayable?: boolean;
   initialState(): State;
+  /**
+   * A service that has this also runs on standby, where its events are dropped; so its actions must
+   * change nothing. At a takeover, the new state gets what the log cannot know from that run.
+   */
+  inherit?(state: State, standby: State, nowMs: number): void;
   /** Changes the state by an event of the log, its own included. Unknown kinds change nothing. */
   apply(state: State, stored: StoredEvent): void;
   /** Changes the state by an input. */

@@ -14,6 +14,9 @@ const MARGIN_MS = 500;
 const RENEW_MS = 1_000;
 /** How often a standby replica reads the lease, and a request without an answer is repeated. */
 const READ_MS = 250;
+const CHECK_MS = 50;
+/** nats-server replaces a dead leader within 9 s; the rest is for the requests around that. */
+const ELECTION_MS = 12_000;
 
 /**
  * Invariant: `mayWrite()` is true only within LIFE_MS - MARGIN_MS after a renewal was sent that the
@@ -65,6 +68,17 @@ export class Lease {
     return this.leads && ago < LIFE_MS - MARGIN_MS;
   }
 
+  /**
+   * Waits while NATS may be electing the leader that a renewal needs. If the same term is renewed,
+   * no other replica has led in between.
+   */
+  async untilRenewed(signal: AbortSignal): Promise<void> {
+    const mayCome = (): boolean =>
+      this.leads && this.#clock.monotonicMs() - this.#renewed.monotonicMs < ELECTION_MS;
+    while (!signal.aborted && !this.mayWrite() && mayCome())
+      await this.#clock.sleep(CHECK_MS, signal);
+  }
+
   /** Waits until this replica leads, or `signal` aborts. */
   async lead(signal: AbortSignal): Promise<void> {
     while (!signal.aborted && !this.leads) {
@@ -112,15 +126,18 @@ export class Lease {
   }
 
   async #renew(signal: AbortSignal): Promise<void> {
-    for (let pauseMs = RENEW_MS; ; ) {
+    // Counted from the request, because a late answer has used up a part of the lease.
+    const dueInMs = (): number =>
+      Math.max(0, this.#renewed.monotonicMs + RENEW_MS - this.#clock.monotonicMs());
+    for (let pauseMs = dueInMs(); ; ) {
       await this.#clock.sleep(pauseMs, signal);
       if (signal.aborted) return;
       try {
         const known = await this.#renewOnce();
-        pauseMs = known ? RENEW_MS : 0;
+        pauseMs = known ? dueInMs() : 0;
       } catch {
         // Reading creates the stream again if it was lost.
-        await this.#store.read().catch(() => undefined);
+        void this.#store.read().catch(() => undefined);
         pauseMs = READ_MS;
       }
     }
@@ -167,12 +184,15 @@ const usualClock: LeaseClock = {
 
 /** Another replica may take a lease that was not renewed for this long. */
 export const LIFE_MS = 3_000;
-/** After so long without reading the lease, the wait for its end starts again. */
+/** After so long without reading the lease, its holder may have been unable to renew it, too. */
 const BLIND_MS = 1_000;
+/** Then a living holder gets this long to do so: three of its attempts. */
+const GRACE_MS = 750;
 
 class StandbyTimer {
   readonly #instance: string;
   #seen: { readonly revision: number; readonly sinceMs: number; readonly lastMs: number };
+  #graceEndMs = 0;
   #first = true;
   #tried = '';
   #alive = '';
@@ -198,9 +218,12 @@ class StandbyTimer {
     const { revision: before, sinceMs, lastMs } = this.#seen;
     const first = this.#first;
     this.#first = false;
-    const same = revision === before && nowMs - lastMs < BLIND_MS;
+    const blindMs = nowMs - lastMs;
+    if (blindMs >= BLIND_MS) this.#graceEndMs = nowMs + GRACE_MS;
+    // The time of an election counts. A lease that is missing may have come and gone meanwhile.
+    const same = revision === before && blindMs < (revision > 0 ? ELECTION_MS : BLIND_MS);
     this.#seen = { revision, sinceMs: same ? sinceMs : nowMs, lastMs: nowMs };
-    if (nowMs - this.#seen.sinceMs >= LIFE_MS) {
+    if (nowMs - this.#seen.sinceMs >= LIFE_MS && nowMs >= this.#graceEndMs) {
       this.#alive = '';
       return true;
     }

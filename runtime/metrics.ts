@@ -64,6 +64,15 @@ export function metricsOf(
   );
   gauge('actions_in_flight', 'Writes or probes in progress.', () => stats.inFlight);
   gauge('decide_seconds', 'How long the last decision took.', () => stats.decideMs / 1000);
+  register(
+    registry,
+    {
+      kind: 'gauge',
+      name: 'kubernetes_silent_seconds',
+      help: 'How long the Kubernetes API has not answered.',
+    },
+    () => (stats.apiSilentMs === undefined ? [] : [[stats.apiSilentMs() / 1000]]),
+  );
   const known = new Set<string>();
   /** The metrics of the service, read once for each page. */
   let current = new Map<string, Metric[]>();

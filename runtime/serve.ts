@@ -1,5 +1,6 @@
 /** A service as a process: its settings, its health port, the log on NATS, and its end. */
 import { hostname } from 'node:os';
+import { sleep } from '../adapters/clock.ts';
 import { openLog } from '../adapters/nats/connect.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
 import type { LogOptions } from '../adapters/nats/options.ts';
@@ -15,6 +16,7 @@ import { bufferedOutput, type Logger, openLogger } from './logger.ts';
 import { metricsOf } from './metrics.ts';
 import { eventPrinter } from './print-events.ts';
 import type { Adapters } from './service-run.ts';
+import { Placement } from './standby/placement.ts';
 import { checksOf, copyStatus, initialStats } from './stats.ts';
 import { supervise } from './supervisor.ts';
 
@@ -73,6 +75,7 @@ export async function serve<State, Input, Action>(
     trace = await openTracing(process.env, name, (sentence) => logger.warn(sentence));
     const opened = await open({ config, logger, signal: stop.signal, mayWrite, trace });
     more = opened.checks ?? more;
+    stats.apiSilentMs = opened.apiSilentMs;
     log = await connected({ ...logOptionsOf(config, name), trace, signal: stop.signal }, logger);
     void logConnection('NATS', log.connected, logger, stop.signal);
     void logProgress(stats, logger, stop.signal);
@@ -82,7 +85,8 @@ export async function serve<State, Input, Action>(
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
     const { begin, checkLog } = opened;
-    const replica = { log, lease, stats, logger, begin, checkLog, print };
+    const placement = new Placement(hostname(), { sleep }, logger);
+    const replica = { log, lease, stats, logger, begin, checkLog, print, placement };
     await supervise(opened.service, opened.adapters, replica, stop.signal);
     await opened.last?.();
     await lease.release();

@@ -26,6 +26,10 @@ export interface RuntimeStats {
   decideMs: number;
   /** What the service waits for, or ''. */
   notReadyReason: string;
+  /** Of the components that use the Kubernetes API. */
+  apiSilentMs?: (() => number) | undefined;
+  /** What a standby replica waits for before it could take over at once, or ''. */
+  coldReason: () => string;
   /** The metrics of the service itself; replaced at each start from the log. */
   metrics: () => Iterable<Metric>;
   refreshMetrics: () => boolean;
@@ -42,11 +46,12 @@ export const initialStats = (): RuntimeStats => ({
   inFlight: 0,
   decideMs: 0,
   notReadyReason: 'its streams',
+  coldReason: () => 'its streams',
   metrics: () => [],
   refreshMetrics: () => false,
 });
 
-/** A standby replica is ready, so that a rollout goes on, once it has seen the leader alive. */
+/** A standby replica is ready, so that a rollout goes on, once it is warm and has seen the leader. */
 export function checksOf(
   log: { connected(): boolean } | undefined,
   lease: Lease | undefined,
@@ -54,7 +59,7 @@ export function checksOf(
 ): readonly Check[] {
   const connected = log?.connected() === true;
   const nats = { name: 'nats', ok: connected, state: connected ? 'connected' : 'not connected' };
-  return [nats, stats.leads || lease === undefined ? caughtUp(stats) : leader(lease)];
+  return [nats, stats.leads || lease === undefined ? caughtUp(stats) : leader(lease, stats)];
 }
 
 function caughtUp(stats: RuntimeStats): Check {
@@ -65,9 +70,12 @@ function caughtUp(stats: RuntimeStats): Check {
   return { name: 'caught up', ok, state };
 }
 
-function leader({ standsBy, trouble }: Lease): Check {
+function leader({ standsBy, trouble }: Lease, stats: RuntimeStats): Check {
   if (trouble !== '') return { name: 'lease', ok: false, state: trouble };
   const ok = standsBy !== '';
+  const cold = stats.coldReason();
+  if (ok && cold !== '')
+    return { name: 'leader', ok: false, state: `standby, waiting for ${cold}` };
   const state = ok
     ? `standby, the leader is ${standsBy}`
     : 'waiting for the lease of another replica';

@@ -7,6 +7,8 @@ import type { Lease } from './lease.ts';
 import type { Logger } from './logger.ts';
 import type { PrintEvents } from './print-events.ts';
 import { type Adapters, runService } from './service-run.ts';
+import type { Placement } from './standby/placement.ts';
+import { type Runnable, Standby } from './standby/standby.ts';
 import type { RuntimeStats } from './stats.ts';
 
 /** What a replica has besides its service. */
@@ -20,45 +22,110 @@ export interface Replica {
   /** Resets an older copy of the log; returns how often one was ever found. */
   readonly checkLog: ((log: NatsLog, signal: AbortSignal) => Promise<number>) | undefined;
   readonly print?: PrintEvents | undefined;
+  readonly placement?: Placement;
 }
 
 /** The pause before a service starts again from the log. */
 const RESTART_MS = 250;
+/** A replica that starts alone leads sooner, and needs neither a standby nor a line in its log. */
+const STANDBY_AFTER_MS = 1_000;
+/** How long a lease that was given away is left to the other replica. */
+const HAND_OVER_MS = 1_000;
 
 /** Runs until `signal` aborts. */
 export async function supervise<State, Input, Action>(
   service: Service<State, Input, Action>,
   adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>,
-  { log, lease, stats, logger, begin, checkLog, print }: Replica,
+  replica: Replica,
   signal: AbortSignal,
 ): Promise<void> {
+  const { lease, stats, logger } = replica;
+  const cold = runnable(service, adapters, replica);
+  while (!signal.aborted) {
+    const leave = new AbortController();
+    try {
+      await runOnce(cold, replica, () => leave.abort(), AbortSignal.any([signal, leave.signal]));
+    } catch (error) {
+      if (error instanceof StaleWriter) {
+        logger.warn('starting again from the event log', { because: error.message });
+        await sleep(RESTART_MS, signal);
+      } else if (error !== leave.signal.reason) throw error;
+    }
+    if (leave.signal.aborted) await lease.release();
+    const hasLost = stats.leads && !lease.leads;
+    stats.leads = lease.leads;
+    if (!hasLost || signal.aborted) continue;
+    // The leader shows them now.
+    stats.metrics = () => [];
+    stats.refreshMetrics = () => false;
+    if (leave.signal.aborted) await sleep(HAND_OVER_MS, signal);
+    else logger.warn('another replica is now the leader');
+  }
+}
+
+/** Stands by until this replica leads, then runs the service until it no longer does. */
+async function runOnce<State, Input, Action>(
+  cold: Runnable<State, Input, Action>,
+  { log, lease, stats, logger, begin, checkLog, placement }: Replica,
+  handOver: () => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const end = new AbortController();
+  const running = AbortSignal.any([signal, end.signal]);
+  let standby: Standby<State, Input, Action> | undefined;
+  stats.coldReason = () => standby?.coldReason ?? 'its streams';
+  const timer = setTimeout(() => {
+    logger.info('standby', { leads: lease.standsBy, failureClass: lease.trouble });
+    standby = new Standby(cold, log, (error) => end.abort(error));
+  }, STANDBY_AFTER_MS);
+  try {
+    await lease.lead(running);
+    clearTimeout(timer);
+    stats.leads = lease.leads;
+    const within = AbortSignal.any([running, lease.over]);
+    if (standby !== undefined && lease.leads) logger.info('this replica is now the leader');
+    if (!within.aborted) await begin?.(within);
+    await standby?.catchUp(within);
+    if (checkLog !== undefined && !within.aborted) stats.rollbacks = await checkLog(log, within);
+    // The check may have reset the log that the standby has read.
+    if (checkLog !== undefined) await standby?.catchUp(within);
+    const { service, adapters } = (await standby?.takeOver()) ?? cold;
+    const gatherLeaders = service.name === 'publisher' ? log.gatherLeaders : undefined;
+    void placement?.run({ handOver, gatherLeaders }, within);
+    if (!within.aborted) await runService(service, adapters, stats, within);
+    end.signal.throwIfAborted();
+  } finally {
+    end.abort();
+    await standby?.close();
+  }
+}
+
+/** The service as it starts from the log, with the guards of a leader. */
+function runnable<State, Input, Action>(
+  service: Service<State, Input, Action>,
+  adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>,
+  { log, lease, stats, checkLog, print, placement }: Replica,
+): Runnable<State, Input, Action> {
   // The log may be restored after the first check. Its readers notice that only once they read it.
   const onCaughtUp = async (within: AbortSignal): Promise<void> => {
     const before = stats.rollbacks;
     if (checkLog !== undefined) stats.rollbacks = await checkLog(log, within);
     if (stats.rollbacks !== before) throw new StaleWriter('the event log was reset');
   };
+  const apply: typeof service.apply = (state, stored) => {
+    placement?.apply(stored.event);
+    service.apply(state, stored);
+  };
   const all = { ...adapters, log: fenced(log, lease, print), clock: openClock(), onCaughtUp };
-  while (!signal.aborted) {
-    await lead(lease, logger, signal);
-    stats.leads = lease.leads;
-    const within = AbortSignal.any([signal, lease.over]);
-    try {
-      if (lease.leads) await begin?.(within);
-      if (checkLog !== undefined && lease.leads) stats.rollbacks = await checkLog(log, within);
-      if (lease.leads) await runService(service, all, stats, within);
-    } catch (error) {
-      if (!(error instanceof StaleWriter)) throw error;
-      logger.warn('starting again from the event log', { because: error.message });
-      await sleep(RESTART_MS, within);
-    }
-    stats.leads = lease.leads;
-    if (lease.leads || signal.aborted) continue;
-    logger.warn('another replica is now the leader');
-    // The leader shows them now.
-    stats.metrics = () => [];
-    stats.refreshMetrics = () => false;
-  }
+  const { perform } = adapters;
+  // The actions of other services follow an append, which has waited.
+  if (service.eager === true && perform !== undefined)
+    all.perform = async (action, within) => {
+      if (!lease.mayWrite()) await lease.untilRenewed(within);
+      within.throwIfAborted();
+      return perform(action, within);
+    };
+  return { service: { ...service, apply }, adapters: all };
 }
 
 /**
@@ -69,27 +136,11 @@ function fenced(log: NatsLog, lease: Lease, print: PrintEvents | undefined): Log
   return {
     subscribe: (...what) => log.subscribe(...what),
     append: async (stream, events, last, signal) => {
+      if (!lease.mayWrite()) await lease.untilRenewed(signal);
       if (!lease.mayWrite()) throw new StaleWriter('the lease ran out before events were written');
       const sequences = await log.append(stream, events, last, signal);
       print?.(events, sequences);
       return sequences;
     },
   };
-}
-
-async function lead(lease: Lease, logger: Logger, signal: AbortSignal): Promise<void> {
-  if (lease.leads) return;
-  const waited = new AbortController();
-  const either = AbortSignal.any([signal, waited.signal]);
-  // A replica that starts alone leads at once, which need not be logged.
-  const report = sleep(1_000, either).then(() => {
-    if (either.aborted) return;
-    logger.info('standby', { leads: lease.standsBy, failureClass: lease.trouble });
-    isReported = true;
-  });
-  let isReported = false;
-  await lease.lead(signal);
-  waited.abort();
-  await report;
-  if (isReported && lease.leads) logger.info('this replica is now the leader');
 }

@@ -1,5 +1,6 @@
 /** The part of JetStream's JSON API that the log uses (NATS' ADR-1, ADR-13, ADR-31). */
 import { type Connection, Unanswered } from './connection.ts';
+import { hedged } from './wait.ts';
 
 /** JetStream refused the request; `errCode` says why. */
 export class ApiError extends Error {
@@ -30,12 +31,18 @@ interface StreamInfo {
   readonly cluster?: {
     /** '' while there is no majority. */
     readonly leader?: string;
-    readonly replicas?: readonly { readonly current: boolean; readonly offline?: boolean }[];
+    readonly replicas?: readonly {
+      readonly name: string;
+      readonly current: boolean;
+      readonly offline?: boolean;
+    }[];
   };
 }
 
 interface StoredMessage {
   readonly sequence: number;
+  readonly subject: string;
+  readonly data: Uint8Array;
   /** When the server stored it, in milliseconds since 1970. */
   readonly atMs: number;
   header(name: string): string;
@@ -62,23 +69,44 @@ export function json(body: object): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(body));
 }
 
-/** Undefined if there is no such stream. */
-export function streamInfo(
+/** Undefined if there is no such stream. @throws Unanswered while it has no leader. */
+export async function streamInfo(
   connection: Connection,
   stream: string,
 ): Promise<StreamInfo | undefined> {
-  return unless(notFound.stream, ask<StreamInfo>(connection, `STREAM.INFO.${stream}`, {}));
+  const info = await infoOfAnyCopy(connection, stream);
+  if (info !== undefined && !isOfLeader(info)) throw new Unanswered(`${stream} has no leader`);
+  return info;
+}
+
+/** During an election each server answers for its own copy, which may lack the last events. */
+export function infoOfAnyCopy(
+  connection: Connection,
+  stream: string,
+): Promise<StreamInfo | undefined> {
+  const subject = `STREAM.INFO.${stream}`;
+  return hedged(() => unless(notFound.stream, ask<StreamInfo>(connection, subject, {})));
+}
+
+/** `replicas` are all servers but the one that answers. */
+export function isOfLeader({ cluster }: StreamInfo): boolean {
+  const { leader = '', replicas = [] } = cluster ?? {};
+  return replicas.every(({ name }) => leader !== '' && name !== leader);
 }
 
 /** Undefined if there is no such message or stream. Read from the leader. */
 export async function storedMessage(
   connection: Connection,
   stream: string,
-  which: { readonly seq: number } | { readonly last_by_subj: string },
+  which:
+    | { readonly seq: number; readonly next_by_subj?: string }
+    | { readonly last_by_subj: string },
 ): Promise<StoredMessage | undefined> {
-  type Answer = { message: { seq: number; time: string; hdrs?: string } };
-  const asked = ask<Answer>(connection, `STREAM.MSG.GET.${stream}`, which);
-  const found = await unless(notFound.message, unless(notFound.stream, asked));
+  type Answer = {
+    message: { seq: number; subject: string; time: string; hdrs?: string; data?: string };
+  };
+  const get = (): Promise<Answer> => ask<Answer>(connection, `STREAM.MSG.GET.${stream}`, which);
+  const found = await hedged(() => unless(notFound.message, unless(notFound.stream, get())));
   if (!found) return undefined;
   const lines = Buffer.from(found.message.hdrs ?? '', 'base64')
     .toString('latin1')
@@ -88,7 +116,8 @@ export async function storedMessage(
       .find((line) => line.startsWith(`${name}:`))
       ?.slice(name.length + 1)
       .trim() ?? '';
-  return { sequence: found.message.seq, atMs: Date.parse(found.message.time), header };
+  const { seq: sequence, subject, time, data = '' } = found.message;
+  return { sequence, subject, data: Buffer.from(data, 'base64'), atMs: Date.parse(time), header };
 }
 
 /** Whether a later attempt may help: no answer, no leader, overload. */

@@ -37,6 +37,16 @@ export async function checkpointsOf(
   return checkpoints;
 }
 
+/** The sequence of a stream's last message; 0 = it has none. @throws without an answer. */
+export async function endOf(
+  connection: Connection,
+  { prefix }: Place,
+  service: ServiceName,
+): Promise<number> {
+  const state = (await streamInfo(connection, streamName(prefix, service)))?.state;
+  return state === undefined || state.messages === 0 ? 0 : state.last_seq;
+}
+
 /**
  * How the log contradicts the checkpoints, or ''. Then an older copy of it was restored. A stream
  * that was lost or created again contains nothing old, and a message that newer ones of its subject

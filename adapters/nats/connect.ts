@@ -1,10 +1,9 @@
 /** The event log on NATS JetStream (package `nats`; server 2.12 or newer, for atomic batches). */
 import { accessSync, readFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import {
-  connect,
   type ConnectionOptions,
   createInbox,
   credsAuthenticator,
@@ -29,8 +28,10 @@ import {
 } from './connection.ts';
 import { logOn, type NatsLog } from './log.ts';
 import { inboxPrefixOf, knowsBatches, type LogOptions, patience, type Tls } from './options.ts';
+import { AddressCache, destroyWhenSilent, openSocket } from './socket.ts';
 
 const requestTimeoutMs = 2_000;
+const REFRESH_ADDRESSES_MS = 30_000;
 
 /**
  * After these errors, the request may have been served. There is no answer while JetStream elects a
@@ -64,6 +65,7 @@ export async function openLog(options: LogOptions): Promise<NatsLog> {
     await connection.close();
     throw new Error(`nats-server ${version} is too old: atomic batches need 2.12`);
   }
+  if (options.servers.length > 1) refreshAddresses(connection, options.servers);
   const { prefix = 'sluice', replicas = 1, makes = true, trace, onIgnored } = options;
   const place = { prefix, replicas, makes, trace, onIgnored };
   return logOn(wireOver(connection, inboxPrefixOf(options)), place, () => connection.close());
@@ -74,7 +76,7 @@ async function connected(options: LogOptions): Promise<NatsConnection> {
   for (;;) {
     const attempt = connectionOptions(options);
     try {
-      return await (options.dial ? connectOver(options.dial, attempt) : connect(attempt));
+      return await connectOver(options.dial ?? overTcp, attempt);
     } catch (error) {
       const { code, chainedError, message } = error as Partial<NatsError>;
       if (code !== undefined && final.has(code)) throw error;
@@ -87,28 +89,60 @@ async function connected(options: LogOptions): Promise<NatsConnection> {
   }
 }
 
-/** A connection over streams that the caller opens, such as forwarded ports. */
-class StreamTransport extends NodeTransport {
-  readonly #open: () => Promise<Duplex>;
+type Dial = (server: { hostname: string; port: number }) => Promise<Duplex> | Duplex;
 
-  constructor(open: () => Promise<Duplex>) {
+/** A connection that ends when its server is silent, over TCP or a forwarded port. */
+class StreamTransport extends NodeTransport {
+  readonly #open: Dial;
+  #stream: Duplex | undefined;
+  #isAbandoned = false;
+
+  constructor(open: Dial) {
     super();
     this.#open = open;
   }
 
   /** The client uses only what every stream has. */
-  override dial(): Promise<Socket> {
-    return this.#open() as Promise<Socket>;
+  override async dial(server: Parameters<Dial>[0]): Promise<Socket> {
+    this.#stream = await this.#open(server);
+    if (this.#isAbandoned) this.#stream.destroy();
+    return this.#stream as Socket;
+  }
+
+  /** Each server's certificate is checked against its own name, not that of the first one. */
+  override connect(...[server, options]: Parameters<NodeTransport['connect']>): Promise<void> {
+    const { hostname, port } = server;
+    const tlsName = isIP(hostname) === 0 ? hostname : server.tlsName;
+    return super.connect({ hostname, port, tlsName }, options);
+  }
+
+  override setupHandlers(): void {
+    super.setupHandlers();
+    destroyWhenSilent(this.socket);
+  }
+
+  /** The client would leave the socket of an attempt open that has timed out. */
+  override close(error?: Error): Promise<void> {
+    this.#isAbandoned = true;
+    if (!this.connected) this.#stream?.destroy();
+    return super.close(error);
   }
 }
 
 /** The client has one way to connect for the whole process, so use it for one cluster only. */
-function connectOver(
-  open: () => Promise<Duplex>,
-  options: ConnectionOptions,
-): Promise<NatsConnection> {
+function connectOver(open: Dial, options: ConnectionOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new StreamTransport(open) });
   return NatsConnectionImpl.connect(options);
+}
+
+const addresses = new AddressCache();
+const overTcp: Dial = ({ hostname, port }) => openSocket(hostname, port, addresses);
+
+/** A pod that is replaced keeps its name, and gets another address. */
+function refreshAddresses(connection: NatsConnection, servers: readonly string[]): void {
+  addresses.refresh(servers);
+  const timer = setInterval(() => addresses.refresh(servers), REFRESH_ADDRESSES_MS).unref();
+  void connection.closed().then(() => clearInterval(timer));
 }
 
 function connectionOptions(options: LogOptions): ConnectionOptions {

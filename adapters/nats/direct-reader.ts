@@ -5,9 +5,9 @@
 import { StaleWriter } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
 import { json } from './api.ts';
-import { type Connection, type Delivery, Unanswered } from './connection.ts';
+import { type Connection, type Delivery, type Subscription, Unanswered } from './connection.ts';
 import type { Arrived, Delivered, StreamReading } from './stream-reader.ts';
-import { backOff } from './wait.ts';
+import { backOff, REPEAT_MS } from './wait.ts';
 
 const BATCH = 1_000;
 /** How often the end of the stream is checked for new messages. */
@@ -148,21 +148,18 @@ type Query =
 function directGet(connection: Connection, stream: string, query: Query): Promise<Batch> {
   return new Promise((resolve, reject) => {
     const messages: Delivered[] = [];
-    let timer: NodeJS.Timeout | undefined;
+    const attempts: Subscription[] = [];
     const end = (): void => {
-      clearTimeout(timer);
-      subscription.close();
+      clearTimeout(silence);
+      clearInterval(repeat);
+      for (const attempt of attempts) attempt.close();
     };
     const fail = (why: string): void => {
       end();
       reject(new Unanswered(`direct get from ${stream}: ${why}`));
     };
-    const wait = (): void => {
-      clearTimeout(timer);
-      timer = setTimeout(() => fail('no answer'), SILENCE_MS);
-    };
-    const subscription = connection.subscribe((delivery) => {
-      wait();
+    const receive = (delivery: Delivery): void => {
+      silence.refresh();
       const { status, header } = delivery;
       if (status === 0) messages.push(stored(delivery));
       if (status === 0 && !('last_by_subj' in query)) return;
@@ -171,9 +168,20 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
       end();
       const pending = Number(header('Nats-Num-Pending'));
       resolve({ messages, pending, tooMany: status === 413 });
-    });
-    wait();
-    connection.publish(`$JS.API.DIRECT.GET.${stream}`, json(query), {}, subscription.inbox);
+    };
+    // NATS gives each request to any server, also to a dead one. The first to answer is followed.
+    const send = (): void => {
+      const attempt: Subscription = connection.subscribe((delivery) => {
+        clearInterval(repeat);
+        for (const other of attempts) if (other !== attempt) other.close();
+        receive(delivery);
+      });
+      attempts.push(attempt);
+      connection.publish(`$JS.API.DIRECT.GET.${stream}`, json(query), {}, attempt.inbox);
+    };
+    send();
+    const silence = setTimeout(() => fail('no answer'), SILENCE_MS);
+    const repeat = setInterval(() => connection.connected() && send(), REPEAT_MS);
   });
 }
 

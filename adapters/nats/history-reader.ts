@@ -1,7 +1,8 @@
 /** Reads the log for people: from any point, several streams in the order of time. */
 import { type ServiceName, serviceNames, type StoredEvent } from '../../core/events/event.ts';
+import type { Start } from './consumer.ts';
 import { DirectReader } from './direct-reader.ts';
-import type { Delivered, Start, StreamReading } from './stream-reader.ts';
+import type { Delivered, StreamReading } from './stream-reader.ts';
 import { originSequence, type StreamName } from './streams.ts';
 import { storedOf, type Scope, startReaders } from './subscribe.ts';
 

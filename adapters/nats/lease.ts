@@ -4,6 +4,7 @@ import type { LeaseStore, StoredLease } from '../../core/ports.ts';
 import { ApiError, answerOf, ask, json, storedMessage, streamInfo } from './api.ts';
 import type { Connection } from './connection.ts';
 import type { Place } from './streams.ts';
+import { hedged } from './wait.ts';
 import { asciiLine } from './writer.ts';
 
 /** The revision has changed; in a cluster also: two writers at the same time. */
@@ -47,8 +48,10 @@ async function put(
     'Nats-Expected-Last-Subject-Sequence': String(revision),
   };
   try {
-    const { data } = await connection.request(subject, json({}), headers);
-    return answerOf<{ seq: number }>(data).seq;
+    return await hedged(async () => {
+      const { data } = await connection.request(subject, json({}), headers);
+      return answerOf<{ seq: number }>(data).seq;
+    });
   } catch (error) {
     if (error instanceof ApiError && refusals.has(error.errCode)) return undefined;
     throw error;

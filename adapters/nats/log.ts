@@ -2,9 +2,10 @@
 import type { ServiceName } from '../../core/events/event.ts';
 import type { TopicKind } from '../../core/kinds.ts';
 import type { LeaseStore, Log } from '../../core/ports.ts';
-import { type Checkpoints, checkpointsOf, contradiction, resetLog } from './checkpoint.ts';
+import { type Checkpoints, checkpointsOf, contradiction, endOf, resetLog } from './checkpoint.ts';
 import type { Connection } from './connection.ts';
 import { type Read, read, type ReadOptions, startOf } from './history-reader.ts';
+import { gatherLeaders } from './leaders.ts';
 import { leaseStore } from './lease.ts';
 import { answerFor, type CopyStatus, type ServiceNow, servicesNow } from './services.ts';
 import {
@@ -34,6 +35,10 @@ export interface NatsLog extends Log, CheckpointLog {
   servicesNow(signal: AbortSignal): Promise<readonly ServiceNow[]>;
   /** How NATS stores each stream. */
   streamHealth(): Promise<readonly StreamHealth[]>;
+  /** The last sequence that the leader of the stream has. @throws without an answer. */
+  endOf(service: ServiceName): Promise<number>;
+  /** Makes one server the leader of all streams; returns those that move. */
+  gatherLeaders(server: string): Promise<readonly string[]>;
   /** Ends all subscriptions and reads, then the connection. An append in progress is rejected. */
   close(): Promise<void>;
 }
@@ -109,13 +114,15 @@ export function others(
   connection: Connection,
   place: Place,
   stored: Checkpoints,
-): CheckpointLog & Pick<NatsLog, 'leaseOf' | 'answerFor' | 'servicesNow' | 'streamHealth'> {
+): Omit<NatsLog, keyof Log | 'connected' | 'unreadable' | 'read' | 'close'> {
   return {
     checkpoints: () => checkpointsOf(connection, place),
     contradiction: async (checkpoints) =>
       (await contradiction(connection, place, stored)) ||
       contradiction(connection, place, checkpoints),
     reset: () => resetLog(connection, place),
+    endOf: (service) => endOf(connection, place, service),
+    gatherLeaders: (server) => gatherLeaders(connection, place.prefix, server),
     leaseOf: (service) => leaseStore(connection, place, service),
     answerFor: (service, status) => answerFor(connection, place.prefix, service, status),
     servicesNow: (signal) => servicesNow(connection, place.prefix, signal),

@@ -49,8 +49,9 @@ export const patience = {
   reconnectTimeWait: 500,
   reconnectJitter: 200,
   timeout: 3_000,
-  pingInterval: 10_000,
-  maxPingOut: 2,
+  pingInterval: 250,
+  // A silent server is noticed long before, by `destroyWhenSilent`.
+  maxPingOut: 120,
 } as const;
 
 /**

@@ -5,7 +5,7 @@
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
 import { sleep } from '../clock.ts';
-import { json, storedMessage } from './api.ts';
+import { isTransient, json, storedMessage } from './api.ts';
 import { type Connection, Unanswered } from './connection.ts';
 import { leaseStream, leaseSubject } from './lease.ts';
 
@@ -37,7 +37,7 @@ export interface ServiceNow {
   readonly service: ServiceName;
   /** The replicas that answered, the leader first. */
   readonly copies: readonly CopyStatus[];
-  /** Undefined when no replica ever led, or this login may not read it. */
+  /** Undefined when no replica ever led, or it cannot be read. */
   readonly lease: LastLease | undefined;
 }
 
@@ -102,18 +102,27 @@ export async function servicesNow(
   try {
     const ask = (): void => connection.publish(askSubject(prefix), new Uint8Array(), {}, reply);
     ask();
-    const leases = await leasesOf(connection, prefix);
-    missing = new Set(serviceNames.filter((service) => (leases.get(service)?.holder ?? '') !== ''));
-    check();
+    const reading = leasesOf(connection, prefix).then((found) => {
+      // Without its lease, any service may be running.
+      const isHeld = (service: ServiceName): boolean =>
+        found === undefined || (found.get(service)?.holder ?? '') !== '';
+      missing = new Set(serviceNames.filter(isHeld));
+      check();
+      return found;
+    });
     const end = AbortSignal.any([signal, answered.signal]);
     for (const [index, waitMs] of WAITS_MS.entries()) {
       if (index > 0 && !end.aborted) ask();
       await sleep(waitMs, end);
     }
     await sleep(GRACE_MS, signal);
-    const later = answered.signal.aborted ? leases : await leasesOf(connection, prefix);
+    const leases = await reading;
+    if (leases === undefined && serviceNames.every((service) => copiesOf(service).length === 0))
+      throw new Unanswered('neither JetStream nor a component answers');
+    const isFinal = answered.signal.aborted || leases === undefined;
+    const later = isFinal ? leases : await leasesOf(connection, prefix);
     return serviceNames.map((service) => {
-      const [lease, now] = [leases.get(service), later.get(service)];
+      const [lease, now] = [leases?.get(service), later?.get(service)];
       const renewed = now !== undefined && now.atMs !== lease?.atMs;
       return { service, copies: copiesOf(service), lease: now && { ...now, renewed } };
     });
@@ -122,22 +131,24 @@ export async function servicesNow(
   }
 }
 
+/** Undefined without an answer, as while NATS elects a leader. */
 async function leasesOf(
   connection: Connection,
   prefix: string,
-): Promise<ReadonlyMap<ServiceName, Omit<LastLease, 'renewed'>>> {
+): Promise<ReadonlyMap<ServiceName, Omit<LastLease, 'renewed'>> | undefined> {
   const found = serviceNames.map(async (service) => {
     const which = { last_by_subj: leaseSubject(prefix, service) };
     const asked = storedMessage(connection, leaseStream(prefix), which);
     const message = await asked.catch((error: unknown) => {
-      if (error instanceof Unanswered) throw error;
+      if (isTransient(error)) throw error;
       // This login may not read the lease.
       return undefined;
     });
     if (message === undefined) return [];
     return [[service, { holder: message.header('Holder'), atMs: message.atMs }] as const];
   });
-  return new Map((await Promise.all(found)).flat());
+  const all = await Promise.all(found).catch(() => undefined);
+  return all && new Map(all.flat());
 }
 
 /** With an ID of the replica, which may answer twice. Undefined when it is no valid answer. */

@@ -1,9 +1,25 @@
 /** An ordered pull consumer of one stream: without gaps, without repeats, with back pressure. */
 import { StaleWriter } from '../../core/ports.ts';
-import { ask, isTransient, json, notFound, streamInfo, unless } from './api.ts';
+import { sleep } from '../clock.ts';
+import { isTransient, json, storedMessage, streamInfo } from './api.ts';
 import { type Connection, type Delivery, Unanswered } from './connection.ts';
+import {
+  createConsumer,
+  doubtMs,
+  lookEveryMs,
+  positionOf,
+  pull,
+  Pulls,
+  type Start,
+  window,
+} from './consumer.ts';
 import { checkIdentity, type StreamIdentity } from './streams.ts';
 import { backOff } from './wait.ts';
+
+/** How often the leader of the stream is asked while there is no working consumer. */
+const POLL_MS = 100;
+/** So many messages of the leader are passed on together at most. */
+const POLL_BATCH = 100;
 
 export class Reader {
   readonly #reading: StreamReading;
@@ -14,9 +30,12 @@ export class Reader {
   #reportedPending: number | undefined;
   #last: Delivered | undefined;
   #delivered = 0;
+  /** The last sequence that the consumer has brought. */
+  #consumed = 0;
   #pulls: Pulls | undefined;
   #restart: () => void = () => {};
   #failures = 0;
+  #hasCaughtUp = false;
 
   constructor(metric: StreamReading) {
     this.#reading = metric;
@@ -35,9 +54,14 @@ export class Reader {
 
   /** Reads until `signal` aborts. Throws StaleWriter when the stream was deleted or replaced. */
   async run(signal: AbortSignal): Promise<void> {
+    const stop = new AbortController();
+    const within = AbortSignal.any([signal, stop.signal]);
+    const reading = this.#read(within);
     try {
-      await this.#read(signal);
+      await Promise.race([reading, this.#bridge(within)]);
     } finally {
+      stop.abort();
+      await reading.catch(() => {});
       this.#reading.leave?.(this.#memory());
     }
   }
@@ -54,6 +78,48 @@ export class Reader {
       }
       await backOff(this.#failures, signal);
     }
+  }
+
+  /**
+   * A consumer lives on one server. If that dies, a new one needs the leader of the NATS cluster,
+   * and may be put on the dead server again. Meanwhile the leader of the stream is asked instead.
+   */
+  async #bridge(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const isNeeded = this.#hasCaughtUp && (this.#pulls?.overdue(doubtMs) ?? true);
+      try {
+        if (isNeeded && this.#waiting.length < window && (await this.#poll(signal))) continue;
+      } catch (error) {
+        if (!signal.aborted && !isTransient(error)) throw error;
+      }
+      await sleep(isNeeded ? POLL_MS : 2 * POLL_MS, signal);
+    }
+  }
+
+  /** Returns whether there were new messages. */
+  async #poll(signal: AbortSignal): Promise<boolean> {
+    const { connection, stream, filter } = this.#reading;
+    await connection.ready(signal);
+    const memory = this.#memory();
+    const found: Delivered[] = [];
+    while (found.length < POLL_BATCH) {
+      const seq = (found.at(-1) ?? memory).sequence + 1;
+      const next = await storedMessage(connection, stream, { seq, next_by_subj: filter });
+      if (next === undefined) break;
+      found.push({ sequence: next.sequence, delivery: { ...next, reply: '', status: 0 } });
+    }
+    if (found.length === 0) return false;
+    await checkIdentity(connection, stream, memory);
+    for (const message of found) this.#accept(message);
+    this.#reached(0);
+    return true;
+  }
+
+  /** The consumer and the leader may both bring a message. */
+  #accept(message: Delivered): void {
+    if (message.sequence <= (this.#last?.sequence ?? 0)) return;
+    this.#last = message;
+    this.#waiting.push(message);
   }
 
   async #meet(): Promise<void> {
@@ -99,6 +165,7 @@ export class Reader {
     // Not earlier: a stream that is replaced later takes the consumer with it, which is noticed.
     await checkIdentity(connection, stream, this.#memory());
     this.#delivered = 0;
+    this.#consumed = sequence;
     const next = `$JS.API.CONSUMER.MSG.NEXT.${stream}.${name}`;
     this.#pulls = new Pulls((batch) => {
       connection.publish(next, json({ ...pull, batch }), {}, inbox);
@@ -118,11 +185,11 @@ export class Reader {
     if (delivery.status !== 0) return this.#handleStatus(delivery);
     this.#failures = 0;
     const { sequence, delivered, pending } = positionOf(delivery.reply);
-    const inOrder = delivered === this.#delivered + 1 && sequence > (this.#last?.sequence ?? 0);
+    const inOrder = delivered === this.#delivered + 1 && sequence > this.#consumed;
     if (!inOrder) return this.#restart();
     this.#delivered = delivered;
-    this.#last = { delivery, sequence };
-    this.#waiting.push(this.#last);
+    this.#consumed = sequence;
+    this.#accept({ delivery, sequence });
     this.#pulls?.settle(1);
     this.#pulls?.refill(this.#waiting.length);
     this.#reached(pending);
@@ -132,6 +199,7 @@ export class Reader {
 
   #reached(pending: number): void {
     this.#pending = pending;
+    this.#hasCaughtUp ||= pending === 0;
     this.#reading.notify();
   }
 
@@ -170,118 +238,4 @@ export interface Delivered {
 export interface Arrived {
   readonly messages: readonly Delivered[];
   readonly pending: number;
-}
-
-// The pull requests of one consumer, and whether a heartbeat is overdue.
-
-/** At most this many messages are requested or wait to be taken: the back pressure. */
-const window = 1_000;
-/** The server reports when a pull request expires, and sends heartbeats before (in ns). */
-const pull = { expires: 5e9, idle_heartbeat: 1e9 };
-/** Three heartbeats. */
-const silenceMs = 3_000;
-
-class Pulls {
-  readonly #send: (count: number) => void;
-  /** Messages that the open pull requests may still bring. */
-  #due = 0;
-  #aliveMs = performance.now();
-
-  /** `send` requests the given number of messages. */
-  constructor(send: (count: number) => void) {
-    this.#send = send;
-  }
-
-  /** Requests more when half of the window is free. */
-  refill(waiting: number): void {
-    const service = window - waiting - this.#due;
-    if (service < window / 2) return;
-    if (this.#due === 0) this.alive();
-    this.#due += service;
-    this.#send(service);
-  }
-
-  /** `count` messages of a pull have arrived, or never will. */
-  settle(count: number): void {
-    this.#due -= count;
-  }
-
-  alive(): void {
-    this.#aliveMs = performance.now();
-  }
-
-  /** Neither messages nor heartbeats arrive: the server or the consumer is gone. */
-  overdue(): boolean {
-    return this.#due > 0 && performance.now() - this.#aliveMs > silenceMs;
-  }
-}
-
-const lookEveryMs = silenceMs / 4;
-
-/** Where reading starts. */
-export type Start =
-  | { readonly at: 'last-per-subject' | 'all' | 'new' }
-  | { readonly at: 'time'; readonly sinceMs: number }
-  | { readonly at: 'sequence'; readonly sequence: number };
-
-/** The server deletes a consumer that was not used for this long. */
-const inactiveNs = 120e9;
-
-/** The number of messages for the new consumer; undefined if there is no such stream. */
-async function createConsumer(
-  connection: Connection,
-  stream: string,
-  consumer: { readonly name: string; readonly filter: string; readonly start: Start },
-): Promise<number | undefined> {
-  const { name, filter, start } = consumer;
-  const config = {
-    name,
-    filter_subject: filter,
-    ...policyOf(start),
-    ack_policy: 'none',
-    max_deliver: 1,
-    mem_storage: true,
-    num_replicas: 1,
-    inactive_threshold: inactiveNs,
-  };
-  // The filter is also in the subject, so that the server's permissions can limit what is read.
-  const subject = `CONSUMER.CREATE.${stream}.${name}.${filter}`;
-  const body = { stream_name: stream, config, action: 'create' };
-  const made = ask<{ num_pending: number }>(connection, subject, body);
-  return (await unless(notFound.stream, made))?.num_pending;
-}
-
-function policyOf(start: Start): object {
-  switch (start.at) {
-    case 'last-per-subject':
-      return { deliver_policy: 'last_per_subject' };
-    case 'time':
-      return {
-        deliver_policy: 'by_start_time',
-        opt_start_time: new Date(start.sinceMs).toISOString(),
-      };
-    case 'sequence':
-      return { deliver_policy: 'by_start_sequence', opt_start_seq: start.sequence };
-    case 'all':
-    case 'new':
-      return { deliver_policy: start.at };
-  }
-}
-
-/** The position of a delivered message in the stream and in the consumer, and how many follow. */
-interface ConsumerPosition {
-  readonly sequence: number;
-  readonly delivered: number;
-  readonly pending: number;
-}
-
-/**
- * Reads the acknowledgement subject (ADR-15 of NATS), of 9 words
- * `$JS.ACK.<stream>.<consumer>.<tries>.<sequence>.<delivered>.<ns>.<pending>`, or of 11 or more
- * with domain and account before the stream.
- */
-function positionOf(reply: string): ConsumerPosition {
-  const words = reply.split('.');
-  const [sequence, delivered, , pending] = words.slice(words.length > 9 ? 7 : 5).map(Number);
-  return { sequence: sequence ?? 0, delivered: delivered ?? 0, pending: pending ?? 0 };
 }

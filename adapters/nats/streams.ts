@@ -3,7 +3,7 @@ import { assert } from '../../core/assert.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { SKIPPED_SEQUENCES, StaleWriter } from '../../core/ports.ts';
 import type { TraceHook } from '../otlp/tracing.ts';
-import { ApiError, ask, storedMessage, streamInfo } from './api.ts';
+import { ApiError, ask, infoOfAnyCopy, isOfLeader, storedMessage, streamInfo } from './api.ts';
 import type { Connection } from './connection.ts';
 
 export type StreamName = ServiceName | 'history';
@@ -58,11 +58,11 @@ export function streamHealth(connection: Connection, prefix: string): Promise<St
   return Promise.all(
     all.map(async (one) => {
       const stream = streamName(prefix, one);
-      const info = await streamInfo(connection, stream);
+      const info = await infoOfAnyCopy(connection, stream);
       if (info === undefined) return { stream, state: 'missing', copies: 0, current: 0 };
-      const { leader = 'single', replicas = [] } = info.cluster ?? {};
+      const { replicas = [] } = info.cluster ?? {};
       const others = replicas.filter(({ current, offline }) => current && offline !== true);
-      const state = leader === '' ? 'no leader' : 'ok';
+      const state = isOfLeader(info) ? 'ok' : 'no leader';
       return { stream, state, copies: replicas.length + 1, current: others.length + 1 };
     }),
   );

@@ -2,12 +2,31 @@
 import { backoffMs } from '../../core/backoff.ts';
 import { sleep } from '../clock.ts';
 
-const RETRY = { firstMs: 50, longestMs: 2_000 };
+const RETRY = { firstMs: 50, longestMs: 250 };
+
+/** How long a request waits for its answer before it is sent once more. */
+export const REPEAT_MS = 250;
 
 /** Waits before the next attempt, but not after the first failure. */
 export function backOff(failures: number, signal: AbortSignal): Promise<void> {
   const waitMs = failures === 0 ? 0 : backoffMs(RETRY, failures - 1, Math.random());
   return sleep(waitMs, signal);
+}
+
+/**
+ * A request to a dead leader vanishes, and its successor never gets it. So the request is repeated
+ * while the first attempt waits. Any success counts, but only the failure of the first: a copy of a
+ * guarded write is refused when the original is merely slow.
+ */
+export function hedged<Answer>(attempt: () => Promise<Answer>): Promise<Answer> {
+  const { promise, resolve, reject } = Promise.withResolvers<Answer>();
+  const repeat = (): void => {
+    timer = setTimeout(repeat, REPEAT_MS);
+    attempt().then(resolve, () => {});
+  };
+  let timer = setTimeout(repeat, REPEAT_MS);
+  attempt().then(resolve, reject);
+  return promise.finally(() => clearTimeout(timer));
 }
 
 /** Everything that has arrived by now is handled first. */

@@ -9,13 +9,16 @@ import { answerOf, ApiError, isTransient, storedMessage, streamInfo } from './ap
 import type { Connection, Headers } from './connection.ts';
 import { encode } from './envelope.ts';
 import { ensureStreams, type Place, streamName } from './streams.ts';
-import { backOff, yieldToEventLoop } from './wait.ts';
+import { backOff, hedged, yieldToEventLoop } from './wait.ts';
 
 /** NATS' limit for an atomic batch. */
 const batchLimit = 1_000;
 
 /** Up to this many messages are sent one by one. */
 const runLimit = 64;
+
+/** Copies of a larger batch would add to the load of a slow server. */
+const hedgeLimit = 16;
 
 /** How many are encoded without a pause for other work: about 2 ms. */
 const stride = 100;
@@ -89,7 +92,8 @@ async function append(writer: StreamWriter, batch: Batch, last: number): Promise
         if (landed > 0) return base + landed;
         expected = base;
       }
-      return await post(writer.connection, batch, expected);
+      const attempt = (): Promise<number> => post(writer.connection, batch, expected);
+      return await (batch.size <= hedgeLimit ? hedged(attempt) : attempt());
     } catch (error) {
       if (!mayHaveLanded(error)) throw error;
     }

@@ -77,7 +77,9 @@ class NodeProber implements Prober {
     const { node, path, addresses } = request;
     if (addresses.length === 0) return Promise.resolve(notAsked);
     const key = keyOf(path, node);
-    const running = this.#running.get(key);
+    const known = this.#running.get(key);
+    // Its cancellation would look like silence to the next caller.
+    const running = known?.attempt.cancelled === true ? undefined : known;
     if (running?.addresses.join() === addresses.join()) return running.answer;
     // Another node of the same name, or new addresses: the old answer is useless.
     if (running !== undefined) this.forget(node);

@@ -14,6 +14,7 @@ const SLICE = 500;
 
 export function decide(state: State): Output<Action> {
   const events: NewEvent[] = [];
+  adoptProbes(state);
   for (const topic of [...state.dirty].slice(0, SLICE)) {
     state.dirty.delete(topic);
     const slash = topic.indexOf('/');
@@ -65,8 +66,21 @@ function emit(state: State, event: Fact, summary: string): NewEvent {
 
 // Which nodes are probed.
 
+/** After a takeover, the health of nodes is reported without waiting for the lists. */
+function adoptProbes(state: State): void {
+  const { inherited } = state;
+  state.inherited = undefined;
+  if (inherited === undefined || !state.reported.has('sync/cluster')) return;
+  state.probes.adopt(inherited, ({ name, uid }) => state.reportedReachability(name, uid));
+  state.isWarm = true;
+}
+
 function checkAllNodes(state: State): void {
   state.checkAllNodes = false;
+  if (state.isWarm && state.isListed) {
+    state.isWarm = false;
+    for (const name of state.probes.nodes.keys()) state.dirty.add(`check/${name}`);
+  }
   for (const name of state.nodes.objects.keys()) state.dirty.add(`check/${name}`);
   // Deleted nodes, too: they are no longer probed.
   for (const topic of state.reported.keys()) if (topic.startsWith('probe/')) state.dirty.add(topic);
@@ -80,7 +94,7 @@ function updateSelectors(state: State, name: string): void {
 
 /** Probes a node at once when an EgressIP selects it, and stops when none does any longer. */
 function checkProbing(state: State, name: string): void {
-  if (!state.isListed) return;
+  if (!state.isListed || state.isWarm) return;
   const node = state.nodes.objects.get(name);
   const reported = state.reportedReachability(name, node?.uid ?? '');
   state.actions.push(...state.probes.update(name, node, reported));
@@ -90,7 +104,10 @@ function checkProbing(state: State, name: string): void {
 // What the probes found.
 
 function reachabilityChange(state: State, name: string): NewEvent | undefined {
-  if (!state.isListed || state.checkAllNodes) return undefined;
+  const isKnown = state.isWarm
+    ? state.probes.nodes.has(name)
+    : state.isListed && !state.checkAllNodes;
+  if (!isKnown) return undefined;
   const fact = state.reported.get(`probe/${name}`);
   const reported = fact?.kind === 'ReachabilityObserved' ? fact : undefined;
   const node = state.probes.nodes.get(name);
@@ -120,7 +137,7 @@ function describe({ reachable, suspect, hostSilent }: Reported, because: string)
 }
 
 function evaluateProbes(state: State): readonly NewEvent[] {
-  if (!state.isListed) return [];
+  if (!state.isListed && !state.isWarm) return [];
   for (const name of state.probes.judge(state.takingOver)) state.dirty.add(`probe/${name}`);
   const { isolated, because } = state.probes.isolation;
   if (isolated === state.reportedIsolated()) return [];

@@ -12,6 +12,7 @@ export function watcher(settings: Settings): Service<State, Input, Action> {
     name: 'watcher',
     subscribes: ['watcher'],
     initialState: () => new State(settings),
+    inherit: (state, standby, nowMs) => state.inherit(standby, nowMs),
     apply,
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),

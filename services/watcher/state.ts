@@ -19,6 +19,8 @@ type Reachability = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;
 
 /** A cycle may take as long as this, or begin so late. */
 const LATE_MS = 100;
+/** If it begins so much later, the process was frozen. */
+const FROZEN_MS = 1_000;
 
 export class State {
   settings: Settings;
@@ -42,6 +44,12 @@ export class State {
   #wakeAtMs = 0;
   /** The selectors of the EgressIPs have changed, so other nodes may have to be probed. */
   checkAllNodes = false;
+  /** The probes of a standby run, until the log is read. */
+  inherited: Probes | undefined;
+  /** Those probes go on, and the lists have not yet shown which nodes need them. */
+  isWarm = false;
+  /** When the process last woke up from a freeze. */
+  #thawedMs = -Infinity;
 
   constructor(settings: Settings) {
     this.settings = settings;
@@ -61,7 +69,20 @@ export class State {
   advanceTime(nowMs: number): void {
     const plannedMs = Math.max(0, this.#wakeAtMs - this.#nowMs) + LATE_MS;
     this.probes.advance(Math.min(Math.max(0, nowMs - this.#nowMs), plannedMs));
+    if (this.#nowMs > 0 && nowMs - this.#nowMs > plannedMs + FROZEN_MS) this.#thawedMs = nowMs;
     this.#nowMs = nowMs;
+  }
+
+  /**
+   * Takes the probes of a standby run, unless their results may be from before a freeze. Its objects
+   * are listed again: its watches may be behind the facts of the old leader.
+   */
+  inherit(standby: State, nowMs: number): void {
+    standby.advanceTime(nowMs);
+    const { intervalMs, deadlineMs } = standby.settings;
+    if (nowMs - standby.#thawedMs < intervalMs + deadlineMs) return;
+    this.tune(standby.settings);
+    this.inherited = standby.probes;
   }
 
   /** Infinity = no node is probed. */

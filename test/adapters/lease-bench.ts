@@ -13,6 +13,8 @@ export class Bench {
   stored: StoredLease = { revision: 0, holder: '', instance: '', term: '' };
   /** What the next attempts to put come to: stored or not, and no answer comes. */
   silent: ('stored' | 'lost')[] = [];
+  /** NATS answers nothing until then. */
+  electedAtMs = 0;
   #numbers = 0;
   #sleepers: (Sleeper & { readonly owner: string })[] = [];
   readonly #frozen = new Set<string>();
@@ -53,9 +55,12 @@ export class Bench {
 
   #store(): LeaseStore {
     return {
-      read: () => Promise.resolve(this.stored),
+      read: () =>
+        this.nowMs < this.electedAtMs
+          ? Promise.reject(new Error('no leader'))
+          : Promise.resolve(this.stored),
       put: (words, revision) => {
-        const loss = this.silent.shift();
+        const loss = this.nowMs < this.electedAtMs ? 'lost' : this.silent.shift();
         const known = revision === this.stored.revision;
         if (known && loss !== 'lost') this.stored = { ...words, revision: revision + 1 };
         if (loss !== undefined) return Promise.reject(new Error('no answer'));

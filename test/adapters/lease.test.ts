@@ -75,6 +75,45 @@ describe('the lease of a service', () => {
     }
   });
 
+  const duringElection = async (electionMs: number) => {
+    bench = new Bench();
+    const one = await leading('one');
+    await bench.pass(electionMs % 250);
+    const two = bench.replica('two');
+    void two.lead(forever);
+    await bench.pass(5_000);
+    bench.electedAtMs = bench.nowMs + electionMs;
+    return { one, two };
+  };
+
+  it('runs out while NATS elects a leader, not afterwards', async () => {
+    for (let electionMs = 4_000; electionMs <= 9_000; electionMs += 830) {
+      const { two } = await duringElection(electionMs);
+      bench.freeze('one');
+      await bench.pass(electionMs + 1_000);
+      assert.ok(two.mayWrite(), `after ${electionMs} ms`);
+    }
+  });
+
+  it('stays with a living holder, however long NATS was away', async () => {
+    for (let electionMs = 100; electionMs <= 15_000; electionMs += 1_370) {
+      const { one, two } = await duringElection(electionMs);
+      await bench.pass(electionMs + 3_500);
+      assert.ok(one.mayWrite() && !two.leads, `after ${electionMs} ms`);
+    }
+  });
+
+  it('lets a write wait for an election, but not for longer', async () => {
+    for (const electionMs of [9_000, 20_000]) {
+      const { one } = await duringElection(electionMs);
+      await bench.pass(3_000);
+      assert.ok(!one.mayWrite());
+      const mayWrite = one.untilRenewed(forever).then(() => one.mayWrite());
+      await bench.pass(30_000);
+      assert.equal(await mayWrite, electionMs === 9_000);
+    }
+  });
+
   it('allows no write 2.5 s after the last renewal', async () => {
     const one = await leading('one');
     bench.freeze('one');

@@ -9,7 +9,7 @@ const MOVES = 7;
 const ADDRESS = '10.0.9.1';
 
 export async function benchBrokenWrites(): Promise<readonly Row[]> {
-  const system = await openSystem();
+  const system = await openSystem({ natsServers: 3 });
   try {
     await system.pool('a', 'a1', 'a2');
     await system.egressIP('healthy', [ADDRESS], { pool: 'a' });

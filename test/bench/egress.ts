@@ -12,7 +12,7 @@ export async function benchEgress(): Promise<readonly Row[]> {
     console.log(`time without egress: left out, ${ground}`);
     return [];
   }
-  const sluice = await openLabSystem(ground);
+  const sluice = await openLabSystem(ground, 3);
   try {
     return [...(await eachCase(sluice)), ...(await manyCuts(sluice))];
   } finally {

@@ -22,7 +22,7 @@ interface Move {
 }
 
 export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
-  const system = await openSystem();
+  const system = await openSystem({ natsServers: 3 });
   try {
     for (const index of range(nodes)) await system.node(`worker-${index}`);
     await system.label('worker-0', pool);

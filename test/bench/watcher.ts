@@ -14,7 +14,13 @@ const MEASURE_MS = 30_000;
 export async function benchWatcher(): Promise<readonly Row[]> {
   const { child, port } = await startAgents();
   const env = { SLUICE_PROBE_HOST_PORT: String(port) };
-  const system = await openSystem({ probes: 'grpc', probePort: port, env, before: populate });
+  const system = await openSystem({
+    natsServers: 3,
+    probes: 'grpc',
+    probePort: port,
+    env,
+    before: populate,
+  });
   try {
     const { pid } = system.services.service('watcher');
     await sleep(WARM_UP_MS);

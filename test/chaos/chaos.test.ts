@@ -15,6 +15,7 @@ const rounds = {
   'all services and one server killed': 7,
   // Freezes the leader for 9 s and 6 s: longer than its lease.
   'leading publisher frozen before slow answers': 20,
+  'a node with everything on it stays silent': 21,
 };
 
 describe('Sluice', function () {

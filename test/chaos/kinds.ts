@@ -18,6 +18,7 @@ import {
   truncateFile,
 } from './harm.ts';
 import { twoPublishers } from './publishers.ts';
+import { silentNode } from './silent-node.ts';
 import { streams } from './site.ts';
 
 export interface Kind {
@@ -145,6 +146,7 @@ export const kinds = {
     loses: 'none',
     run: (s) => twoPublishers(s, { how: 'killed', slow: true }),
   },
+  'a node with everything on it stays silent': { loses: 'none', run: silentNode },
 } satisfies Record<string, Kind> as Readonly<Record<string, Kind>>;
 
 /** Each kind once in random order, then again. */

@@ -69,9 +69,14 @@ export class Traffic implements Nodes {
     }
   }
 
+  /** Takes a node out of the pool, after another one has returned where few are left. */
+  async lose(node: string, draw: Draw): Promise<void> {
+    while (this.#good.size <= atLeast) await this.#comfort(draw);
+    await this.#disturb(draw, node);
+  }
+
   /** A node loses its label, its readiness, or is deleted. */
-  async #disturb(draw: Draw): Promise<void> {
-    const node = draw.one(hosts);
+  async #disturb(draw: Draw, node = draw.one(hosts)): Promise<void> {
     const how = draw.between(0, 2);
     if (!this.#good.has(node) || this.#good.size <= atLeast) return;
     this.#good.delete(node);

@@ -17,19 +17,26 @@ import { untilCountsRest, type WriteCounts } from './watched.ts';
 
 export interface SystemOptions extends Partial<ServicesOptions> {
   readonly crd?: CrdShape;
+  readonly natsServers?: 1 | 3;
   /** What exists before the services start. */
   readonly before?: (system: System) => Promise<void>;
 }
 
 /** Starts a control plane and the services; resolves when all have caught up. */
-export async function openSystem({ crd, before, ...options }: SystemOptions = {}): Promise<System> {
-  const plane = await startControlPlane({ crd: crd ?? 'plain' });
+export async function openSystem({
+  crd,
+  before,
+  natsServers = 1,
+  ...options
+}: SystemOptions = {}): Promise<System> {
+  const plane = await startControlPlane({ crd: crd ?? 'plain', natsServers });
   const system = new System(plane);
   try {
     await system.watch();
     await before?.(system);
     const { folder, kubeconfig, natsUrl } = plane;
-    system.services = await startServices({ folder, kubeconfig, natsUrl, ...options });
+    const env = { SLUICE_LOG_REPLICAS: String(natsServers), ...options.env };
+    system.services = await startServices({ folder, kubeconfig, natsUrl, ...options, env });
     await system.services.ready(30_000);
     return system;
   } catch (error) {

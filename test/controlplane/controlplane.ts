@@ -14,6 +14,7 @@ import {
   platformKinds,
 } from './crd.ts';
 import { removeFolder, temporaryFolder } from './leftovers.ts';
+import { startNatsCluster } from './nats-cluster.ts';
 import { etcd, kubeApiserver, kubeconfigText, nats, type Server, type User } from './server.ts';
 import { findTools, type Tools } from './tools.ts';
 
@@ -22,6 +23,8 @@ export interface ControlPlaneOptions {
   readonly kubernetes?: boolean;
   /** nats-server; default true. */
   readonly nats?: boolean;
+  /** 3 = a cluster that syncs each write to disk, as in the chart; `natsUrl` is its first. */
+  readonly natsServers?: 1 | 3;
   /** Which CRDs to apply at the start; default `plain`. */
   readonly crd?: CrdShape | 'none';
   /** Which CRDs of frr-k8s, OVN-Kubernetes and OpenShift to install; default none. */
@@ -83,12 +86,16 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
     await server.child.start();
     return server;
   };
+  const startNats = async (command: string): Promise<Server | undefined> => {
+    if (options.natsServers !== 3) return start(await nats(command, folder, options.natsConfig));
+    const { members } = await startNatsCluster(command, folder);
+    children.push(...members.map(({ child }) => child));
+    return members[0];
+  };
   try {
     const [kube, log] = await Promise.all([
       options.kubernetes === false ? undefined : startKubernetes(tools, folder, options, start),
-      options.nats === false
-        ? undefined
-        : nats(pathOf(tools, 'nats-server'), folder, options.natsConfig).then(start),
+      options.nats === false ? undefined : startNats(pathOf(tools, 'nats-server')),
     ]);
     return joined(folder, kube, log, stop);
   } catch (error) {

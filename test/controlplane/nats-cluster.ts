@@ -8,6 +8,8 @@ import { freePort } from './port.ts';
 import { eventually } from './wait.ts';
 
 const size = 3;
+/** As in the chart. */
+const pings = 'ping_interval: "1s", ping_max: 2';
 
 export interface NatsMember {
   readonly name: string;
@@ -80,7 +82,7 @@ async function member(
     `listen: "127.0.0.1:${port}"`,
     `http: "127.0.0.1:${monitor}"`,
     `server_name: "${name}"`,
-    `cluster { name: "chaos", listen: "${listen}", routes: ${others} }`,
+    `cluster { name: "chaos", listen: "${listen}", routes: ${others}, ${pings} }`,
     `jetstream { store_dir: "${store}", sync_interval: always, max_mem: 64MB, max_file: 2GB }`,
   ];
   writeFileSync(file, lines.join('\n'));
@@ -120,6 +122,7 @@ interface ProbedNode {
 export interface Answer {
   readonly error?: { readonly code: number; readonly err_code: number };
   readonly state?: { readonly last_seq: number };
+  readonly cluster?: { readonly leader?: string };
 }
 
 /** One request to a member that answers; undefined when none does. */

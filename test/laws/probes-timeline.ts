@@ -43,7 +43,7 @@ export class Timeline {
     this.#begin();
   }
 
-  #begin(): void {
+  #begin(atMs = 0): void {
     this.watched.observe(
       listed(
         NODES,
@@ -53,7 +53,7 @@ export class Timeline {
       notServed(CLAIMS),
       notServed(INFRASTRUCTURES),
     );
-    this.#work(0);
+    this.#work(atMs);
   }
 
   /** Restarts the watcher. */
@@ -63,6 +63,16 @@ export class Timeline {
     this.watched.restart();
     this.#begin();
     return this;
+  }
+
+  /** The watcher was a standby, and now leads with this log. Returns the arrival of its lists. */
+  takeOver(log: Watched['log']): () => void {
+    this.#pending = [];
+    this.watched.log.clear();
+    for (const [topic, fact] of log) this.watched.log.set(topic, fact);
+    this.watched.written = [];
+    this.watched.restart(undefined, true);
+    return () => this.#begin(this.nowMs);
   }
 
   fail(nodes: readonly string[], ...outages: readonly Outage[]): this {

@@ -53,10 +53,12 @@ export class Watched {
     this.restart();
   }
 
-  /** Restarts the watcher, which reads the log. */
-  restart(settings = this.#settings): this {
+  /** Restarts the watcher, which reads the log. `isWarm`: the run so far was that of a standby. */
+  restart(settings = this.#settings, isWarm = false): this {
+    const standby = this.#state;
     this.#service = watcher(settings);
     this.#state = this.#service.initialState();
+    if (isWarm) this.#service.inherit?.(this.#state, standby, this.#nowMs);
     this.actions = [];
     this.#service.advanceTime(this.#state, this.#nowMs);
     const sequence = { stream: 'watcher', sequence: 1, atMs: 0, causes: [], summary: '' } as const;

@@ -13,6 +13,7 @@ export const sometimes: readonly string[] = [
   'a second writer was refused by the fence',
   'a write was held back by the fence',
   'another replica took over',
+  'a warm standby was left alone',
   'an older log was reset',
   'a watch went on where it had ended',
   'a list was asked for again',

@@ -2,7 +2,7 @@
 import { isObject, property } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS } from '../../core/kinds.ts';
 import type { Draw } from './draw.ts';
-import type { TimedFault } from './faults.ts';
+import { NODE_LOSS, type TimedFault } from './faults.ts';
 import { addresses, nodeNames } from './objects.ts';
 import { probeEffects } from './probe-effects.ts';
 import { routingEffects } from './routing/fault-effects.ts';
@@ -72,6 +72,7 @@ const effects: Readonly<Record<TimedFault, (state: Simulation, draw: Draw) => st
   'reader starts anew': (state, draw) =>
     state.processes.cutReadings(draw.one(servicesOf(state.shape))),
   ...probeEffects,
+  [NODE_LOSS]: loseNode,
   'status meddled with': ({ server, meddled, scheduler }, draw) => {
     const objects = server.list(EGRESSIPS);
     if (objects.length === 0) return '';
@@ -108,6 +109,27 @@ const effects: Readonly<Record<TimedFault, (state: Simulation, draw: Draw) => st
     return claim.metadata.name;
   },
 };
+
+/**
+ * Each service gets a standby. Later a node falls silent with some or all of the leaders, and NATS
+ * takes as long to elect as the real one.
+ */
+function loseNode(state: Simulation, draw: Draw): string {
+  const { processes, scheduler, ports, log, faults, shape } = state;
+  const node = draw.one(nodeNames);
+  const all = servicesOf(shape);
+  const lost = draw.chance(0.5) ? all : draw.some(all);
+  const afterMs = draw.between(500, 40_000);
+  const electionMs = draw.chance(0.7) ? draw.between(4_000, 9_000) : 0;
+  const ends = all.map((name) => processes.standBy(name));
+  scheduler.after(afterMs, undefined, 'power loss', () => {
+    if (faults.healed) return;
+    ports.setReachable(node, false);
+    log.awayUntilMs = Math.max(log.awayUntilMs, scheduler.nowMs + electionMs);
+    for (const [index, name] of all.entries()) ends[index]?.(lost.includes(name));
+  });
+  return `${node} with [${lost.join()}] in ${afterMs} ms, election ${electionMs} ms`;
+}
 
 /** Refuses the writes of the services to one collection or to all. */
 function refuse({ server, scheduler }: Simulation, draw: Draw, status: number, why: string) {

@@ -90,10 +90,17 @@ export const routingFaults = [
 /** Somebody lets nothing through for a while: a change freeze, or a webhook that is down. */
 export const refusals = ['writes denied by a policy', 'webhook of all writes away'] as const;
 
+/** A power loss: the leaders and the NATS server on the node close no connection. */
+export const NODE_LOSS = 'node lost with everything on it';
+
 type Constant = keyof typeof constantRates;
 export type Rate = keyof typeof rates | keyof typeof routingRates | Constant;
 export type RoutingFault = (typeof routingFaults)[number];
-export type TimedFault = (typeof timedFaults)[number] | (typeof refusals)[number] | RoutingFault;
+export type TimedFault =
+  | (typeof timedFaults)[number]
+  | (typeof refusals)[number]
+  | RoutingFault
+  | typeof NODE_LOSS;
 export type Fault = Rate | TimedFault;
 
 export const faultKinds: readonly Fault[] = [
@@ -102,6 +109,7 @@ export const faultKinds: readonly Fault[] = [
   ...(Object.keys(constantRates) as Rate[]),
   ...timedFaults,
   ...refusals,
+  NODE_LOSS,
   ...routingFaults,
 ];
 

@@ -4,6 +4,7 @@ import {
   type TimedFault,
   timedFaults,
   constantShares,
+  NODE_LOSS,
   rates,
   refusals,
   routingFaults,
@@ -72,6 +73,7 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const steps = [
     ...usualSteps,
     ...refused,
+    ...nodeLossesOf(draw(seed, 'node losses'), chaosMs),
     ...rest,
     ...sequences.flatMap((sequence) => sequence.steps),
   ].sort(byTime);
@@ -121,6 +123,11 @@ function stepsOf(draw: Draw, { cloud }: { cloud: boolean }, chaosMs: number): re
 function refusalsOf(draw: Draw, chaosMs: number): readonly Step[] {
   const many = draw.one([0, 0, 0, 1, 3]);
   return Array.from({ length: many }, () => stepOf(draw, draw.one(refusals), chaosMs));
+}
+
+function nodeLossesOf(draw: Draw, chaosMs: number): readonly Step[] {
+  const many = draw.one([0, 0, 0, 0, 1, 2]);
+  return Array.from({ length: many }, () => stepOf(draw, NODE_LOSS, chaosMs));
 }
 
 const byTime = (a: Step, b: Step): number => a.afterMs - b.afterMs;

@@ -1,6 +1,7 @@
 /** The processes of the simulation: they start, pause, crash and restart. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { openClock, sleep } from '../../adapters/clock.ts';
+import { must } from '../../core/assert.ts';
 import type { ServiceName } from '../../core/events/event.ts';
 import type { Cluster } from '../../core/ports.ts';
 import { Lease } from '../../runtime/lease.ts';
@@ -9,6 +10,7 @@ import { initialStats, type RuntimeStats } from '../../runtime/stats.ts';
 import { type ApiContext, clusterOf } from './api-port.ts';
 import type { ApiWatch } from './api-watch.ts';
 import { draw, type Draw } from './draw.ts';
+import { NODE_LOSS } from './faults.ts';
 import { LogPort, type LogReading } from './log-port.ts';
 import { markedLog } from './log-wire.ts';
 import { proberOf, withCutOff } from './probe-port.ts';
@@ -21,7 +23,7 @@ interface SimulatedProcess {
   readonly row: Row;
   readonly process: Process;
   readonly stats: RuntimeStats;
-  readonly isRival: boolean;
+  isRival: boolean;
   ended: boolean;
 }
 
@@ -77,7 +79,7 @@ export class Processes {
   #reachOf({ process, row, stats, isRival }: SimulatedProcess): Omit<Reach, 'prober' | 'asked'> {
     const { faults, network, plan } = this.#state;
     const server = this.#state.log;
-    const contested = plan.steps.some(({ kind }) => kind === 'rival process');
+    const contested = plan.steps.some(({ kind }) => kind === 'rival process' || kind === NODE_LOSS);
     const surroundings = { server, faults, network, readings: this.readings };
     const onRead = this.#state.read.bind(this.#state);
     const port = new LogPort({ ...surroundings, onRead }, process);
@@ -194,6 +196,25 @@ export class Processes {
       present.pausedUntilMs = this.#state.scheduler.nowMs + draw.between(4_000, 60_000);
     this.#state.scheduler.after(ms, undefined, 'rival ends', () => this.#end(running));
     return `${running.process.name} for ${ms} ms`;
+  }
+
+  /**
+   * Starts a second replica. Returns the loss of a node: it takes the first replica for good, or
+   * spares both, and then the second one leaves a while later.
+   */
+  standBy(name: ServiceName): (takesFirst: boolean) => void {
+    const row = rowsOf(this.#state.shape).find((one) => one.name === name);
+    const second = this.#start(must(row, name), true);
+    return (takesFirst) => {
+      const first = this.#running.find((one) => one.row === row && !one.isRival && !one.ended);
+      if (!takesFirst || first === undefined || second.ended) {
+        this.#state.scheduler.after(20_000, undefined, 'standby ends', () => this.#end(second));
+        return;
+      }
+      if (second.stats.coldReason() === '') this.#state.sometimes('a warm standby was left alone');
+      [first.isRival, second.isRival] = [true, false];
+      this.#end(first);
+    };
   }
 
   cutWatches(): void {

@@ -34,6 +34,12 @@ export class Path {
     if (result !== 'silent') this.replies = [reply, ...this.replies.slice(0, 2)];
   }
 
+  /** The answer to a running probe will never come, so the next one is due. */
+  abandon(): void {
+    if (this.busy) this.startedMs = -Infinity;
+    this.busy = false;
+  }
+
   /** Gives a new reply its time. */
   advanceTo(nowMs: number): void {
     const [last] = this.replies;

@@ -65,6 +65,25 @@ export class Probes {
     for (const path of this.#ended.splice(0)) path.advanceTo(this.#nowMs);
   }
 
+  /**
+   * Continues the probes of a standby run for the nodes that the log has, too. One that the old
+   * leader found unreachable stays so until it answers again.
+   */
+  adopt(standby: Probes, reportedOf: (node: ProbedNode) => Reported | undefined): void {
+    standby.advance(0);
+    this.#nowMs = standby.#nowMs;
+    for (const node of standby.nodes.values()) {
+      const reported = reportedOf(node);
+      if (reported === undefined) continue;
+      // Without any answer, the verdict may only show that the standby was cut off.
+      if (!reported.reachable || node.agent.replies.length === 0) node.restore(reported);
+      node.agent.abandon();
+      node.host.abandon();
+      node.restUntilMs = 0;
+      this.nodes.set(node.name, node);
+    }
+  }
+
   /** Starts or stops probing the node. One with a new uid or address starts from the beginning. */
   update(name: string, node: Node | undefined, reported: Reported | undefined): readonly Action[] {
     const known = this.nodes.get(name);

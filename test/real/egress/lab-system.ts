@@ -107,13 +107,14 @@ export class LabSystem {
 }
 
 /** Starts the lab and all components, with default settings, in about 15 s. */
-export async function openLabSystem(ground: Entrance): Promise<LabSystem> {
+export async function openLabSystem(ground: Entrance, natsServers: 1 | 3 = 1): Promise<LabSystem> {
   let lab: Lab | undefined;
   const labOf = (): Lab => {
     if (lab === undefined) throw new Error('the lab has not started');
     return lab;
   };
   const system = await openSystem({
+    natsServers,
     probes: 'grpc',
     enter: (...service) => labOf().enter(...service),
     before: async (cluster) => {

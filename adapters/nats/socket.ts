@@ -1,0 +1,68 @@
+/** Sockets to NATS servers. A machine that loses power closes none, and may take DNS with it. */
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { createConnection, type LookupFunction, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { patience } from './options.ts';
+
+/** How long DNS may take where it has answered before. Its own retry comes after 5 s. */
+const LOOKUP_MS = 100;
+/** A server that has sent nothing for so many pings counts as dead. */
+const SILENT_PINGS = 5;
+
+type Resolve = (host: string) => Promise<LookupAddress[]>;
+
+/** Resolves the names of servers, and falls back on their last addresses. */
+export class AddressCache {
+  readonly #known = new Map<string, LookupAddress[]>();
+  readonly #resolve: Resolve;
+
+  constructor(resolve: Resolve = (host) => lookup(host, { all: true })) {
+    this.#resolve = resolve;
+  }
+
+  addressesOf(host: string): Promise<LookupAddress[]> {
+    const known = this.#known.get(host);
+    const fresh = this.#resolve(host).then((addresses) => {
+      this.#known.set(host, addresses);
+      return addresses;
+    });
+    if (known === undefined) return fresh;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => resolve(known), LOOKUP_MS);
+      void fresh.then(resolve, () => resolve(known)).finally(() => clearTimeout(timer));
+    });
+  }
+
+  /** Looks up servers that may be needed later. */
+  refresh(urls: readonly string[]): void {
+    for (const url of urls) {
+      const host = URL.parse(url)?.hostname ?? '';
+      if (/^[\w.-]+$/.test(host)) this.addressesOf(host).catch(() => {});
+    }
+  }
+}
+
+/** Begins to connect; the socket reports a failure as its `error`. */
+export function openSocket(host: string, port: number, cache: AddressCache): Socket {
+  const cached: LookupFunction = (name, _, done) => {
+    cache.addressesOf(name).then(
+      (addresses) => done(null, addresses),
+      (error: NodeJS.ErrnoException) => done(error, []),
+    );
+  };
+  return createConnection({ host, port, lookup: cached, autoSelectFamily: true, noDelay: true });
+}
+
+/**
+ * Any data counts as an answer, because on a slow link the answer to a ping waits behind it. Ticks
+ * are counted instead of time, so that a pause of this process is not taken for silence.
+ */
+export function destroyWhenSilent(socket: Duplex): void {
+  let silent = 0;
+  socket.on('data', () => (silent = 0));
+  const timer = setInterval(() => {
+    if (socket.destroyed) clearInterval(timer);
+    else if (++silent > SILENT_PINGS) socket.destroy(new Error('the server is silent'));
+  }, patience.pingInterval).unref();
+}

@@ -1,0 +1,102 @@
+/** What a replica does while another one leads, so that it can take over at once (ADR 40). */
+import { once } from 'node:events';
+import { sleep } from '../../adapters/clock.ts';
+import type { NatsLog } from '../../adapters/nats/log.ts';
+import type { EventBatch, Log } from '../../core/ports.ts';
+import type { Service } from '../../core/service.ts';
+import { type Adapters, runService } from '../service-run.ts';
+import { initialStats } from '../stats.ts';
+import { Follower } from './follower.ts';
+
+const CHECK_MS = 100;
+
+/** A service with what it runs on. */
+export interface Runnable<State, Input, Action> {
+  readonly service: Service<State, Input, Action>;
+  readonly adapters: Adapters<Input, Action>;
+}
+
+export class Standby<State, Input, Action> {
+  readonly #cold: Runnable<State, Input, Action>;
+  readonly #follower: Follower;
+  readonly #stop = new AbortController();
+  readonly #stats = initialStats();
+  readonly #dryRun: Promise<void>;
+  #state: State | undefined;
+  #isCurrent = false;
+
+  /** `onFailure` gets StaleWriter when the log was replaced, and any bug. */
+  constructor(
+    cold: Runnable<State, Input, Action>,
+    log: NatsLog,
+    onFailure: (error: unknown) => void,
+  ) {
+    const fail = (error: unknown): void => {
+      if (!this.#stop.signal.aborted) onFailure(error);
+    };
+    this.#cold = cold;
+    this.#follower = new Follower(log, cold.service);
+    this.#follower.run().catch(fail);
+    this.#dryRun = this.#runDry(this.#stop.signal).catch(fail);
+  }
+
+  /** What it still waits for, or ''. */
+  get coldReason(): string {
+    if (!this.#follower.isRead) return 'its streams';
+    return this.#cold.service.inherit === undefined ? '' : this.#stats.notReadyReason;
+  }
+
+  /** The watcher lists, watches and probes as the leader does, and stores no event. */
+  async #runDry(signal: AbortSignal): Promise<void> {
+    const { service, adapters } = this.#cold;
+    if (service.inherit === undefined) return;
+    while (!signal.aborted && !this.#follower.isRead) await sleep(CHECK_MS, signal);
+    if (signal.aborted) return;
+    const initialState = (): State => (this.#state = service.initialState());
+    const log = discardingLog(this.#follower.snapshot());
+    await runService({ ...service, initialState }, { ...adapters, log }, this.#stats, signal);
+  }
+
+  /** For the replica that has just got the lease; waits until each of its streams has a leader. */
+  async catchUp(signal: AbortSignal): Promise<void> {
+    this.#isCurrent = this.#follower.isRead;
+    if (this.#isCurrent) await this.#follower.catchUp(signal);
+  }
+
+  /** After `catchUp`: the service, starting from what it knows. */
+  async takeOver(): Promise<Runnable<State, Input, Action>> {
+    const { service, adapters } = this.#cold;
+    if (!this.#isCurrent) {
+      await this.close();
+      return this.#cold;
+    }
+    this.#stop.abort();
+    await this.#dryRun;
+    const initialState = (): State => {
+      const state = service.initialState();
+      if (this.#state !== undefined) service.inherit?.(state, this.#state, adapters.clock.nowMs());
+      this.#state = undefined;
+      // Its metrics would keep the state of the dry run in memory.
+      Object.assign(this.#stats, initialStats());
+      return state;
+    };
+    const log: Log = { ...adapters.log, subscribe: (_, within) => this.#follower.handOver(within) };
+    return { service: { ...service, initialState }, adapters: { ...adapters, log } };
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort();
+    await Promise.all([this.#dryRun, this.#follower.close()]);
+  }
+}
+
+/** A log that begins with these batches, and drops what is appended. */
+function discardingLog(batches: EventBatch[]): Log {
+  return {
+    async *subscribe(_, signal) {
+      yield* batches.splice(0);
+      if (!signal.aborted) await once(signal, 'abort');
+    },
+    append: (_, events, last) => Promise.resolve(events.map((__, index) => last + index + 1)),
+  };
+}

@@ -1,0 +1,49 @@
+/** A node falls silent with all active replicas and the NATS server that leads all streams. */
+import { join } from 'node:path';
+import { openLog } from '../../adapters/nats/connect.ts';
+import { eventually } from '../controlplane/wait.ts';
+import { oneOf, type Stage } from './harm.ts';
+import { type Site, streams } from './site.ts';
+
+const waiting = { withinMs: 60_000, everyMs: 50 };
+
+/** Nothing of the node answers again before its addresses have moved. */
+export async function silentNode(stage: Stage): Promise<string> {
+  const { site, draw } = stage;
+  const { judge, plane, services } = site;
+  const server = oneOf(stage);
+  const silent = [server.child, ...services];
+  const place = { folder: join(plane.folder, 'standby'), kubeconfig: plane.kubeconfig };
+  const standbys = await site.newServices(
+    services.map(({ name }) => name),
+    place,
+  );
+  try {
+    await standbys.ready(waiting.withinMs);
+    await leadAllStreams(site, server.name);
+    const items = [...judge.objects.values()].flatMap(({ status }) => status?.items ?? []);
+    const { node } = draw.one(items);
+    const beganMs = Date.now();
+    for (const child of silent) child.freeze();
+    await site.traffic.lose(node, draw);
+    const detail = () => standbys.all.map((one) => `\n${one.name}:\n${one.logTail(6)}`).join('');
+    await eventually(
+      `the addresses have left ${node}`,
+      { ...waiting, detail },
+      () => judge.unsettled().length === 0,
+    );
+    return `moved after ${((Date.now() - beganMs) / 1000).toFixed(1)} s`;
+  } finally {
+    for (const child of silent) child.thaw();
+    await site.settled(waiting.withinMs).finally(() => standbys.stop());
+  }
+}
+
+async function leadAllStreams({ nats }: Site, server: string): Promise<void> {
+  const log = await openLog({ servers: nats.urls.split(','), name: 'chaos' });
+  await eventually(`${server} leads all streams`, { ...waiting, everyMs: 500 }, async () => {
+    await log.gatherLeaders(server).catch(() => []);
+    const asked = [...streams, 'SLUICE_LEASE'].map((stream) => nats.ask(`STREAM.INFO.${stream}`));
+    return (await Promise.all(asked)).every((answer) => answer?.cluster?.leader === server);
+  }).finally(() => log.close());
+}
