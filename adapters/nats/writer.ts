@@ -14,9 +14,6 @@ import { backOff, hedged, yieldToEventLoop } from './wait.ts';
 /** NATS' limit for an atomic batch. */
 const batchLimit = 1_000;
 
-/** Up to this many messages are sent one by one. */
-const runLimit = 64;
-
 /** Copies of a larger batch would add to the load of a slow server. */
 const hedgeLimit = 16;
 
@@ -59,26 +56,10 @@ async function appendAllEvents(
   const sequences: number[] = [];
   for (let from = 0; from < events.length; from += batchLimit) {
     const part = events.slice(from, from + batchLimit);
-    const end = await appendAll(writer, part, sequences.at(-1) ?? last);
+    const end = await append(writer, batchOf(writer, part), sequences.at(-1) ?? last);
     for (let left = part.length - 1; left >= 0; left -= 1) sequences.push(end - left);
   }
   return sequences;
-}
-
-/**
- * For an atomic batch, the server creates a store on disk, which takes some milliseconds. A few
- * messages are faster one by one, each guarded by the one before: what is stored is a beginning of
- * the cycle, and that is a valid state. In a NATS cluster, guarded messages could overtake each
- * other: there, a batch is used.
- */
-function appendAll(
-  writer: StreamWriter,
-  events: readonly NewEvent[],
-  last: number,
-): Promise<number> {
-  const isRun = events.length > 1 && events.length <= runLimit && writer.place.replicas === 1;
-  if (!isRun) return append(writer, batchOf(writer, events), last);
-  return appendRun(writer, batchOf(writer, events), last);
 }
 
 /** The sequence of the batch's last message, however many attempts it takes. */
@@ -128,7 +109,7 @@ function guards(id: string, index: number, final: number, expected: number): Hea
 }
 
 /** Not stored: the last message is another one, or parts of the batch were lost. */
-const unsettled: ReadonlySet<number> = new Set([10070, 10071, 10164, 10176]);
+const unsettled: ReadonlySet<number> = new Set([10071, 10164, 10176]);
 
 /** Where one writer's batches go. */
 interface StreamWriter {
@@ -191,58 +172,8 @@ function mayHaveLanded(error: unknown): boolean {
   return isTransient(error) || (error instanceof ApiError && unsettled.has(error.errCode));
 }
 
-/** The sequence of the last one, however many attempts it takes. */
-async function appendRun(writer: StreamWriter, run: Batch, last: number): Promise<number> {
-  let base = last;
-  let landed = 0;
-  for (let failures = 0; ; failures += 1) {
-    await writer.connection.ready(writer.signal);
-    try {
-      if (failures > 0) ({ base, landed } = await confirmAppend(writer, run, base));
-      if (landed < run.size) await postRun(writer, run, landed, base + landed, failures > 0);
-      return base + run.size;
-    } catch (error) {
-      if (!mayHaveLanded(error)) throw error;
-    }
-    await backOff(failures, writer.signal);
-  }
-}
-
 /**
- * One attempt, from message `from` on. The first is guarded by the last sequence of the stream,
- * each other by the identity of the one before. If another writer gets in between, all later ones
- * are refused; a sequence alone would not ensure that, as it may be the expected one. So the answer
- * to the last message proves that all are stored. Only a retry asks for each, to learn what failed.
- */
-async function postRun(
-  writer: StreamWriter,
-  run: Batch,
-  from: number,
-  expected: number,
-  isRetry: boolean,
-): Promise<void> {
-  const answers: Promise<unknown>[] = [];
-  for (let index = from; index < run.size; index += 1) {
-    const { subject, data, headers } = run.message(index);
-    const guard =
-      index === from
-        ? { 'Nats-Expected-Last-Sequence': String(expected) }
-        : { 'Nats-Expected-Last-Msg-Id': run.idOf(index - 1) };
-    const all = { ...headers, 'Nats-Msg-Id': run.idOf(index), ...guard };
-    // The connection keeps their order.
-    if (!isRetry && index < run.size - 1) writer.connection.publish(subject, data, all);
-    else
-      answers.push(
-        writer.connection.request(subject, data, all).then((answer) => answerOf(answer.data)),
-      );
-  }
-  const settled = await Promise.allSettled(answers);
-  const failed = settled.find((one) => one.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
-}
-
-/**
- * How many of the messages were stored, and behind which sequence. @throws StaleWriter when another
+ * Whether all messages were stored or none, and behind which sequence. @throws StaleWriter when another
  * writer has changed the stream.
  */
 async function confirmAppend(
@@ -261,10 +192,9 @@ async function confirmAppend(
   if (end === base) return { base, landed: 0 };
   // Nothing was known of an empty stream, and nothing was lost: it was purged, or continues.
   if (base === 0 && messages === 0) return { base: end, landed: 0 };
-  const landed = end - base;
-  if (landed > 0 && landed <= batch.size) {
+  if (end === base + batch.size) {
     const top = await storedMessage(connection, stream, { seq: end });
-    if (top?.header('ce-id') === batch.idOf(landed - 1)) return { base, landed };
+    if (top?.header('ce-id') === batch.idOf(batch.size - 1)) return { base, landed: batch.size };
   }
   throw new StaleWriter(`stream ${stream} is at ${end}, not at ${base}`);
 }

@@ -83,7 +83,7 @@ export class LogPort implements Log {
     return sequences;
   }
 
-  /** Small batches are appended one by one, so a crash may leave the first events only. */
+  /** A cycle is appended in parts, so a crash may leave the first events only. */
   async #append(
     service: ServiceName,
     events: readonly NewEvent[],
