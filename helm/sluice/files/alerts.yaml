@@ -22,8 +22,14 @@
   severity: critical
   summary: "{{ $labels.job }} is not connected to NATS"
   description: It makes no decisions until it is connected again. Addresses stay where they are.
+- alert: SluiceKubernetesUnreachable
+  expr: sluice_kubernetes_silent_seconds{SCOPE} > 30
+  for: 1m
+  severity: critical
+  summary: "{{ $labels.job }} gets no answer from the Kubernetes API"
+  description: If this is the active replica, addresses may stay on a failed node.
 - alert: SluiceNotCaughtUp
-  # A standby replica does not read the log, so the best replica counts.
+  # Only the active replica decides, so the best replica counts.
   expr: max by (namespace, job) (sluice_caught_up{SCOPE}) == 0
   for: 5m
   severity: critical
