@@ -130,9 +130,13 @@ class StreamTransport extends NodeTransport {
 }
 
 /** The client has one way to connect for the whole process, so use it for one cluster only. */
-function connectOver(open: Dial, options: ConnectionOptions): Promise<NatsConnection> {
+async function connectOver(open: Dial, options: ConnectionOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new StreamTransport(open) });
-  return NatsConnectionImpl.connect(options);
+  const connection = (await NatsConnectionImpl.connect(options)) as NatsConnectionImpl;
+  // The client leaves its first server at the head of its list, and would reconnect to it first.
+  const { servers } = connection.protocol;
+  if (servers.getServers()[0] === servers.getCurrentServer()) servers.selectServer();
+  return connection;
 }
 
 const addresses = new AddressCache();

@@ -1,5 +1,8 @@
 /** NATS servers, consumers and DNS that fall silent without closing a connection. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
 import { streamInfo } from '../../adapters/nats/api.ts';
 import { openLog } from '../../adapters/nats/connect.ts';
 import { type Connection, Unanswered } from '../../adapters/nats/connection.ts';
@@ -41,6 +44,35 @@ describe('the log beside a silent server', function () {
     );
     assert.deepEqual(await appended, [2, 3]);
     assert.equal(await log.endOf('watcher'), 3);
+  });
+
+  it('turns to another server, not to the silent one again', async () => {
+    const { plane } = await open();
+    const dialled: { relay: number; socket: Socket }[] = [];
+    const relays = [0, 1].map((relay) =>
+      createServer((socket) => {
+        dialled.push({ relay, socket });
+        pipeline(
+          socket,
+          connect(Number(new URL(plane.natsUrl).port), '127.0.0.1'),
+          socket,
+          () => {},
+        );
+      }).listen(0, '127.0.0.1'),
+    );
+    await Promise.all(relays.map((relay) => once(relay, 'listening')));
+    const servers = relays.map(
+      (relay) => `nats://127.0.0.1:${(relay.address() as AddressInfo).port}`,
+    );
+    const log = await openLog({ servers, name: 'relayed' });
+    ends.unshift(async () => {
+      await log.close();
+      for (const { socket } of dialled) socket.destroy();
+      for (const relay of relays) relay.close();
+    });
+    dialled[0]?.socket.unpipe();
+    await eventually('it has reconnected', waiting, () => dialled.length > 1 && log.connected());
+    assert.notEqual(dialled[1]?.relay, dialled[0]?.relay);
   });
 
   it('reads each event once while its consumer is gone, and afterwards', async () => {
