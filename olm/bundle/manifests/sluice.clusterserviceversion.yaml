@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.1.0
+  name: sluice.v0.2.0
   annotations:
     alm-examples: |-
       [
@@ -69,7 +69,7 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.1.0
+    containerImage: sluice:0.2.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -86,7 +86,7 @@ spec:
 
     Set the address of NATS in `spec.config.env` of the Subscription, as `NATS_URL`. The Helm chart
     of Sluice includes NATS.
-  version: 0.1.0
+  version: 0.2.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
@@ -142,7 +142,7 @@ spec:
         description: EgressIP, provided by the platform.
   relatedImages:
     - name: sluice
-      image: sluice:0.1.0
+      image: sluice:0.2.0
   install:
     strategy: deployment
     spec:
@@ -172,7 +172,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.1.0
+                  app.kubernetes.io/version: 0.2.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
@@ -234,7 +234,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.1.0
+                    image: sluice:0.2.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -338,7 +338,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.1.0
+                  app.kubernetes.io/version: 0.2.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
@@ -400,7 +400,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.1.0
+                    image: sluice:0.2.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -504,7 +504,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.1.0
+                  app.kubernetes.io/version: 0.2.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
@@ -566,7 +566,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.1.0
+                    image: sluice:0.2.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -670,7 +670,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.1.0
+                  app.kubernetes.io/version: 0.2.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
@@ -732,7 +732,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.1.0
+                    image: sluice:0.2.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -842,7 +842,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.1.0
+                  app.kubernetes.io/version: 0.2.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
@@ -904,7 +904,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.1.0
+                    image: sluice:0.2.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
