@@ -8,7 +8,7 @@ import { openTracing } from '../adapters/otlp/open.ts';
 import type { Tracing } from '../adapters/otlp/tracing.ts';
 import type { ServiceName } from '../core/events/event.ts';
 import type { Service } from '../core/service.ts';
-import { type Config, ConfigError, readConfig } from './config/config.ts';
+import { type Config, ConfigError, deprecationsOf, readConfig } from './config/config.ts';
 import { logConnection, logProgress } from './dependency-health.ts';
 import { type Check, type Health, openHealth } from './health.ts';
 import { Lease } from './lease.ts';
@@ -58,6 +58,7 @@ export async function serve<State, Input, Action>(
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
   const logger = openLogger(name, config.logLevel);
+  for (const sentence of deprecationsOf(process.env, config)) logger.warn(sentence);
   const stats = initialStats();
   let log: NatsLog | undefined;
   let lease: Lease | undefined;

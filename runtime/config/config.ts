@@ -1,4 +1,10 @@
 /** The settings of a service, from its environment variables. */
+import {
+  countWarning,
+  graceOfCount,
+  OLD_INTERVAL_MS,
+  oldProbeCount,
+} from '../../adapters/old-names.ts';
 import type { Cidr } from '../../core/address.ts';
 import type { Probing } from '../../core/events/fact.ts';
 import { environment, type Environment, type Issue, type levels } from './schema.ts';
@@ -91,8 +97,26 @@ export function readConfig(env: Readonly<Record<string, string | undefined>>): C
   const problems = read.success
     ? contradictions(read.data)
     : read.error.issues.flatMap((issue) => describe(issue, given));
-  if (read.success && problems.length === 0) return configOf(read.data);
+  if (read.success && problems.length === 0)
+    return configOf({ ...read.data, SLUICE_PROBE_GRACE: graceOf(read.data, given) });
   throw new ConfigError(['invalid settings:', ...new Set(problems)].join('\n  '));
+}
+
+function graceOf(settings: Environment, given: Readonly<Record<string, unknown>>): number {
+  const count = settings[oldProbeCount.variable];
+  if (count === undefined || 'SLUICE_PROBE_GRACE' in given) return settings.SLUICE_PROBE_GRACE;
+  const intervalMs =
+    'SLUICE_PROBE_INTERVAL' in given ? settings.SLUICE_PROBE_INTERVAL : OLD_INTERVAL_MS;
+  return graceOfCount(count, intervalMs, settings.SLUICE_PROBE_TIMEOUT);
+}
+
+/** A sentence for each deprecated variable that is set. */
+export function deprecationsOf(
+  env: Readonly<Record<string, string | undefined>>,
+  config: Config,
+): readonly string[] {
+  const { variable } = oldProbeCount;
+  return env[variable] ? [countWarning(variable, 'SLUICE_PROBE_GRACE', config.probeGraceMs)] : [];
 }
 
 const isSetting = (name: string, value: string): boolean =>

@@ -1,5 +1,11 @@
 /** The file with the settings of the probes: read at the start, and again when it changes. */
 import { readFile } from 'node:fs/promises';
+import {
+  countWarning,
+  graceOfCount,
+  OLD_INTERVAL_MS,
+  oldProbeCount,
+} from '../../adapters/old-names.ts';
 import { parseYaml, YamlError } from '../../adapters/yaml.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type Issue, probeFile } from './schema.ts';
@@ -37,7 +43,7 @@ export async function* probeSettings(
     const now = await contentOf(path);
     if (now === text) continue;
     text = now;
-    const read = settingsOf(now, usual);
+    const read = settingsOf(now, usual, (sentence) => reportFailure(`${path}: ${sentence}`));
     if ('problem' in read)
       reportFailure(`${path} is invalid, the previous settings stay in effect: ${read.problem}`);
     else if (JSON.stringify(read) !== last) {
@@ -59,9 +65,10 @@ async function contentOf(path: string): Promise<string> {
 function settingsOf(
   text: string,
   usual: ProbeSettings,
+  warn: (sentence: string) => void,
 ): ProbeSettings | { readonly problem: string } {
   try {
-    return readProbeSettings(text, usual);
+    return readProbeSettings(text, usual, warn);
   } catch (error) {
     if (error instanceof ProbeFileError) return { problem: error.message };
     throw error;
@@ -73,13 +80,23 @@ function settingsOf(
  * `recoveries`, and `isolationShare` in percent.
  * @throws ProbeFileError naming everything that is wrong.
  */
-export function readProbeSettings(text: string, usual: ProbeSettings): ProbeSettings {
+export function readProbeSettings(
+  text: string,
+  usual: ProbeSettings,
+  warn: (sentence: string) => void = () => {},
+): ProbeSettings {
   const read = probeFile.safeParse(valueOf(text) ?? {});
   if (!read.success) throw new ProbeFileError(read.error.issues.flatMap(describe).join('; '));
-  const { timeout, interval, grace, ...counts } = read.data;
+  const { timeout, interval, grace, [oldProbeCount.key]: count, ...counts } = read.data;
   const given = { deadlineMs: timeout, intervalMs: interval, graceMs: grace, ...counts };
   const named = Object.entries(given).filter(([, value]) => value !== undefined);
-  return { ...usual, ...Object.fromEntries(named) };
+  const settings: ProbeSettings = { ...usual, ...Object.fromEntries(named) };
+  if (count === undefined) return settings;
+  // Today's default interval would shorten the time that the count stood for.
+  const intervalMs = interval ?? Math.max(usual.intervalMs, OLD_INTERVAL_MS);
+  const graceMs = grace ?? graceOfCount(count, intervalMs, settings.deadlineMs);
+  warn(countWarning(oldProbeCount.key, 'grace', graceMs));
+  return { ...settings, graceMs };
 }
 
 function valueOf(text: string): unknown {

@@ -1,5 +1,6 @@
 /** What each setting allows, in words and as a schema with its default. */
 import { z } from 'zod';
+import { oldProbeCount } from '../../adapters/old-names.ts';
 import { parseCidr } from '../../core/address.ts';
 
 export const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
@@ -99,6 +100,10 @@ export const environment = z.strictObject({
   SLUICE_PROBE_TIMEOUT: setting('0 to 60 seconds, 0 = off', secondsText(0, 60).default(1000)),
   SLUICE_PROBE_INTERVAL: setting('0.1 to 3600 seconds', secondsText(0.1, 3600).default(1000)),
   SLUICE_PROBE_GRACE: setting('0 to 3600 seconds', secondsText(0, 3600).default(10_000)),
+  [oldProbeCount.variable]: setting(
+    '1 to 100 (deprecated: use SLUICE_PROBE_GRACE)',
+    whole(1, 100).optional(),
+  ),
   SLUICE_PROBE_RECOVERIES: setting('1 to 100', whole(1, 100).default(1)),
   SLUICE_PROBE_ISOLATION_SHARE: setting('1 to 100 percent, 100 = off', whole(1, 100).default(50)),
   SLUICE_PROBE_SETTINGS: setting('the path of a file', file),
@@ -133,6 +138,10 @@ export const probeFile = z.strictObject({
   timeout: setting('0.01 to 60 seconds', seconds(0.01, 60)).optional(),
   interval: setting('0.1 to 3600 seconds', seconds(0.1, 3600)).optional(),
   grace: setting('0 to 3600 seconds', seconds(0, 3600)).optional(),
+  [oldProbeCount.key]: setting(
+    '1 to 100 (deprecated: use grace)',
+    z.int().min(1).max(100),
+  ).optional(),
   recoveries: setting('1 to 100', z.int().min(1).max(100)).optional(),
   isolationShare: setting('1 to 100 percent', z.int().min(1).max(100)).optional(),
 });
