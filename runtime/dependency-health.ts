@@ -8,6 +8,8 @@ const RETRY_MS = 500;
 /** How often a server that answers is asked. */
 const ASK_MS = 5_000;
 
+export const NOT_CONNECTED = 'not connected';
+
 interface DependencyHealth {
   /** Logs the problem; the check fails until the server answers again. */
   trouble(sentence: string): void;
@@ -66,14 +68,15 @@ export function silenceOf(
 /** Logs each loss of a connection, and its return, until `signal` aborts. */
 export async function logConnection(
   what: string,
-  connected: () => boolean,
+  check: () => Check,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   let was = true;
   while (!signal.aborted) {
-    const is = connected();
+    const { ok: is, state } = check();
     if (is !== was && is) logger.info(`${what} is connected again`);
+    else if (is !== was && state !== NOT_CONNECTED) logger.warn(state);
     else if (is !== was) logger.warn(`${what} is not connected: reconnecting`);
     was = is;
     await sleep(RETRY_MS, signal);

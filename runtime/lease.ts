@@ -51,9 +51,15 @@ export class Lease {
     return this.leads ? '' : this.#patience.alive;
   }
 
-  /** Why the lease cannot be read, or ''. */
+  /** Why the lease cannot be read or written, or ''. */
   get trouble(): string {
     return this.#trouble;
+  }
+
+  /** Why its holder has been unable to renew it for longer than an election takes, or ''. */
+  get refusal(): string {
+    const agoMs = this.#clock.monotonicMs() - this.#renewed.monotonicMs;
+    return this.leads && agoMs >= ELECTION_MS ? this.#trouble : '';
   }
 
   /** Aborts when another replica leads. */
@@ -134,8 +140,10 @@ export class Lease {
       if (signal.aborted) return;
       try {
         const known = await this.#renewOnce();
+        this.#trouble = '';
         pauseMs = known ? dueInMs() : 0;
-      } catch {
+      } catch (error) {
+        this.#trouble = error instanceof Error ? error.message : String(error);
         // Reading creates the stream again if it was lost.
         void this.#store.read().catch(() => undefined);
         pauseMs = READ_MS;

@@ -12,12 +12,13 @@ import { type Config, ConfigError, deprecationsOf, readConfig } from './config/c
 import { logConnection, logProgress } from './dependency-health.ts';
 import { type Check, type Health, openHealth } from './health.ts';
 import { Lease } from './lease.ts';
+import { LogUpkeep } from './log-upkeep.ts';
 import { bufferedOutput, type Logger, openLogger } from './logger.ts';
 import { metricsOf } from './metrics.ts';
 import { eventPrinter } from './print-events.ts';
 import type { Adapters } from './service-run.ts';
 import { Placement } from './standby/placement.ts';
-import { checksOf, copyStatus, initialStats } from './stats.ts';
+import { checksOf, copyStatus, initialStats, natsCheck } from './stats.ts';
 import { supervise } from './supervisor.ts';
 
 /** What a service's `main.ts` builds on. */
@@ -64,7 +65,8 @@ export async function serve<State, Input, Action>(
   let lease: Lease | undefined;
   let trace: Tracing | undefined;
   const mayWrite = (): boolean => lease?.mayWrite() === true;
-  const metrics = metricsOf(stats, () => log);
+  const nats = (): Check => natsCheck(log, lease);
+  const metrics = metricsOf(stats, () => log && { ...log, connected: () => nats().ok });
   let more: () => readonly Check[] = () => [];
   const checks = (): readonly Check[] => [...checksOf(log, lease, stats), ...more()];
   const health = await openHealth({
@@ -78,7 +80,7 @@ export async function serve<State, Input, Action>(
     more = opened.checks ?? more;
     stats.apiSilentMs = opened.apiSilentMs;
     log = await connected({ ...logOptionsOf(config, name), trace, signal: stop.signal }, logger);
-    void logConnection('NATS', log.connected, logger, stop.signal);
+    void logConnection('NATS', nats, logger, stop.signal);
     void logProgress(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
     lease = new Lease(log.leaseOf(name), { holder: hostname(), instance: config.instance });
@@ -87,7 +89,8 @@ export async function serve<State, Input, Action>(
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
     const { begin, checkLog } = opened;
     const placement = new Placement(hostname(), { sleep }, logger);
-    const replica = { log, lease, stats, logger, begin, checkLog, print, placement };
+    const upkeep = name === 'publisher' ? new LogUpkeep(log, logger) : undefined;
+    const replica = { log, lease, stats, logger, begin, checkLog, print, placement, upkeep };
     await supervise(opened.service, opened.adapters, replica, stop.signal);
     await opened.last?.();
     await lease.release();

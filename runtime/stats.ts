@@ -1,9 +1,11 @@
 /** How a service runs: for `/readyz`, for metrics, and for `sluice status`. */
 import { hostname } from 'node:os';
+import type { NatsLog } from '../adapters/nats/log.ts';
 import type { CopyStatus } from '../adapters/nats/services.ts';
 import { version } from '../adapters/version.ts';
 import type { ServiceName } from '../core/events/event.ts';
 import type { Metric } from '../core/service.ts';
+import { NOT_CONNECTED } from './dependency-health.ts';
 import type { Check } from './health.ts';
 import type { Lease } from './lease.ts';
 
@@ -53,13 +55,24 @@ export const initialStats = (): RuntimeStats => ({
 
 /** A standby replica is ready, so that a rollout goes on, once it is warm and has seen the leader. */
 export function checksOf(
-  log: { connected(): boolean } | undefined,
+  log: LogHealth | undefined,
   lease: Lease | undefined,
   stats: RuntimeStats,
 ): readonly Check[] {
+  return [
+    natsCheck(log, lease),
+    stats.leads || lease === undefined ? caughtUp(stats) : leader(lease, stats),
+  ];
+}
+
+type LogHealth = Pick<NatsLog, 'connected' | 'refusal'>;
+
+/** A server with a full store keeps its connections. */
+export function natsCheck(log: LogHealth | undefined, lease: Lease | undefined): Check {
   const connected = log?.connected() === true;
-  const nats = { name: 'nats', ok: connected, state: connected ? 'connected' : 'not connected' };
-  return [nats, stats.leads || lease === undefined ? caughtUp(stats) : leader(lease, stats)];
+  const refusal = (connected ? lease?.refusal : log?.refusal?.()) ?? '';
+  if (refusal !== '') return { name: 'nats', ok: false, state: `NATS stores nothing: ${refusal}` };
+  return { name: 'nats', ok: connected, state: connected ? 'connected' : NOT_CONNECTED };
 }
 
 function caughtUp(stats: RuntimeStats): Check {

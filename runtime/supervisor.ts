@@ -2,8 +2,9 @@
 import { openClock, sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
 import { type Log, StaleWriter } from '../core/ports.ts';
-import type { Service } from '../core/service.ts';
+import type { Metric, Service } from '../core/service.ts';
 import type { Lease } from './lease.ts';
+import type { LogUpkeep } from './log-upkeep.ts';
 import type { Logger } from './logger.ts';
 import type { PrintEvents } from './print-events.ts';
 import { type Adapters, runService } from './service-run.ts';
@@ -23,6 +24,7 @@ export interface Replica {
   readonly checkLog: ((log: NatsLog, signal: AbortSignal) => Promise<number>) | undefined;
   readonly print?: PrintEvents | undefined;
   readonly placement?: Placement;
+  readonly upkeep?: LogUpkeep | undefined;
 }
 
 /** The pause before a service starts again from the log. */
@@ -66,7 +68,7 @@ export async function supervise<State, Input, Action>(
 /** Stands by until this replica leads, then runs the service until it no longer does. */
 async function runOnce<State, Input, Action>(
   cold: Runnable<State, Input, Action>,
-  { log, lease, stats, logger, begin, checkLog, placement }: Replica,
+  { log, lease, stats, logger, begin, checkLog, placement, upkeep }: Replica,
   handOver: () => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -84,6 +86,8 @@ async function runOnce<State, Input, Action>(
     stats.leads = lease.leads;
     const within = AbortSignal.any([running, lease.over]);
     if (standby !== undefined && lease.leads) logger.info('this replica is now the leader');
+    // Without a valid lease, each start would list the cluster and fail at its first event.
+    while (lease.leads && !lease.mayWrite() && !within.aborted) await sleep(RESTART_MS, within);
     if (!within.aborted) await begin?.(within);
     await standby?.catchUp(within);
     if (checkLog !== undefined && !within.aborted) stats.rollbacks = await checkLog(log, within);
@@ -92,6 +96,7 @@ async function runOnce<State, Input, Action>(
     const { service, adapters } = (await standby?.takeOver()) ?? cold;
     const gatherLeaders = service.name === 'publisher' ? log.gatherLeaders : undefined;
     void placement?.run({ handOver, gatherLeaders }, within);
+    void upkeep?.run(within);
     if (!within.aborted) await runService(service, adapters, stats, within);
     end.signal.throwIfAborted();
   } finally {
@@ -104,7 +109,7 @@ async function runOnce<State, Input, Action>(
 function runnable<State, Input, Action>(
   service: Service<State, Input, Action>,
   adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>,
-  { log, lease, stats, checkLog, print, placement }: Replica,
+  { log, lease, stats, checkLog, print, placement, upkeep }: Replica,
 ): Runnable<State, Input, Action> {
   // The log may be restored after the first check. Its readers notice that only once they read it.
   const onCaughtUp = async (within: AbortSignal): Promise<void> => {
@@ -125,7 +130,11 @@ function runnable<State, Input, Action>(
       within.throwIfAborted();
       return perform(action, within);
     };
-  return { service: { ...service, apply }, adapters: all };
+  const metrics = (state: State): readonly Metric[] => [
+    ...(service.metrics?.(state) ?? []),
+    ...(upkeep?.metrics() ?? []),
+  ];
+  return { service: { ...service, apply, metrics }, adapters: all };
 }
 
 /**

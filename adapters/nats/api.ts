@@ -26,7 +26,7 @@ interface RawError {
 interface StreamInfo {
   /** When it was created; distinguishes a stream from a later one of the same name. */
   readonly created: string;
-  readonly state: { readonly messages: number; readonly last_seq: number };
+  readonly state: { readonly messages: number; readonly bytes: number; readonly last_seq: number };
   /** Only in a cluster of servers. */
   readonly cluster?: {
     /** '' while there is no majority. */

@@ -4,7 +4,7 @@
  */
 import { StaleWriter } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
-import { json } from './api.ts';
+import { ask, json } from './api.ts';
 import { type Connection, type Delivery, type Subscription, Unanswered } from './connection.ts';
 import type { Arrived, Delivered, StreamReading } from './stream-reader.ts';
 import { backOff, REPEAT_MS } from './wait.ts';
@@ -71,8 +71,10 @@ export class DirectReader {
     return { next_by_subj: this.#reading.filter, batch: BATCH };
   }
 
-  #get(query: Query) {
-    return directGet(this.#reading.connection, this.#reading.stream, query);
+  async #get(query: Query): Promise<Batch> {
+    const batch = await directGet(this.#reading.connection, this.#reading.stream, query);
+    if (batch.messages.length > 0) this.#reading.onProgress?.();
+    return batch;
   }
 
   async #begin(): Promise<void> {
@@ -101,6 +103,19 @@ export class DirectReader {
 
   /** The last message of each subject, where there are too many for one request. */
   async #lastOfEach(): Promise<readonly Delivered[]> {
+    // The list needs a leader of the stream, and a permission that a login may lack.
+    const listed = await subjectsOf(this.#reading).catch(() => undefined);
+    if (listed === undefined) return this.#scan();
+    const found: Delivered[] = [];
+    for (let from = 0; from < listed.subjects.length; from += BATCH) {
+      const multi_last = listed.subjects.slice(from, from + BATCH);
+      found.push(...(await this.#get({ multi_last, up_to_seq: listed.last })).messages);
+    }
+    return found.sort((a, b) => a.sequence - b.sequence);
+  }
+
+  /** The same by reading every message. */
+  async #scan(): Promise<readonly Delivered[]> {
     const found = new Map<string, Delivered>();
     for (let seq = 1, left = 1; left > 0; ) {
       const { messages, pending } = await this.#get({ seq, ...this.#filter });
@@ -124,6 +139,25 @@ export class DirectReader {
   }
 }
 
+/** The subjects that match the filter, and the end of the stream when the list began. */
+async function subjectsOf({
+  connection,
+  stream,
+  filter,
+}: StreamReading): Promise<{ subjects: readonly string[]; last: number }> {
+  type Page = { total: number; state: { last_seq: number; subjects?: Record<string, number> } };
+  const subjects = new Set<string>();
+  for (let offset = 0, last = 0; ; ) {
+    const query = { subjects_filter: filter, offset };
+    const { total, state } = await ask<Page>(connection, `STREAM.INFO.${stream}`, query);
+    const page = Object.keys(state.subjects ?? {});
+    for (const subject of page) subjects.add(subject);
+    last ||= state.last_seq;
+    offset += page.length;
+    if (page.length === 0 || offset >= total) return { subjects: [...subjects], last };
+  }
+}
+
 // One batch of messages by JetStream's direct get (NATS' ADR-31): no consumer is made for it.
 
 export interface Batch {
@@ -140,7 +174,7 @@ const SILENCE_MS = 2_000;
 /** The query as JetStream expects it; without `batch`, there is one message at most. */
 type Query =
   | { readonly last_by_subj: string }
-  | { readonly multi_last: readonly string[] }
+  | { readonly multi_last: readonly string[]; readonly up_to_seq?: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly seq: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly start_time: string };
 

@@ -16,6 +16,8 @@ export interface ReadOptions {
   readonly from: 'last-per-subject' | 'all' | 'new';
   /** Continues with new events; otherwise it stops at the end. */
   readonly follow: boolean;
+  /** Called for each batch of messages. In a large log, many come before the first event. */
+  readonly onProgress?: () => void;
 }
 
 export type Read = StoredEvent & { readonly subject: string };

@@ -1,11 +1,11 @@
 /** The event log over one connection: for services, and for people. */
-import type { ServiceName } from '../../core/events/event.ts';
+import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import type { TopicKind } from '../../core/kinds.ts';
 import type { LeaseStore, Log } from '../../core/ports.ts';
+import { answerOf } from './api.ts';
 import { type Checkpoints, checkpointsOf, contradiction, endOf, resetLog } from './checkpoint.ts';
 import type { Connection } from './connection.ts';
 import { type Read, read, type ReadOptions, startOf } from './history-reader.ts';
-import { gatherLeaders } from './leaders.ts';
 import { leaseStore } from './lease.ts';
 import { answerFor, type CopyStatus, type ServiceNow, servicesNow } from './services.ts';
 import {
@@ -19,10 +19,13 @@ import {
   subjectsOf,
 } from './streams.ts';
 import { subscribe } from './subscribe.ts';
+import { gatherLeaders, purge, storedBytes } from './upkeep.ts';
 import { appendEvents } from './writer.ts';
 
 export interface NatsLog extends Log, CheckpointLog {
   connected(): boolean;
+  /** Why NATS has not stored the waiting events for a while, in its own words; else ''. */
+  refusal?(): string;
   /** How many messages were ignored: not decoded, or not accepted (`core/events/accept.ts`). */
   unreadable(): number;
   /** For people. A stream that does not exist is waited for when following. */
@@ -39,6 +42,9 @@ export interface NatsLog extends Log, CheckpointLog {
   endOf(service: ServiceName): Promise<number>;
   /** Makes one server the leader of all streams; returns those that move. */
   gatherLeaders(server: string): Promise<readonly string[]>;
+  /** Removes the event, and all earlier ones of its subject, from the stream of its service. */
+  purge(stored: StoredEvent): Promise<void>;
+  storedBytes(): Promise<number>;
   /** Ends all subscriptions and reads, then the connection. An append in progress is rejected. */
   close(): Promise<void>;
 }
@@ -53,12 +59,42 @@ export interface CheckpointLog {
 /** A server that has not stored an event for so long counts as not connected: it may be full. */
 const UNSTORED_MS = 10_000;
 
+/** Whether appends get through, and NATS' last error if they do not. */
+class AppendHealth {
+  /** For the requests of appends. */
+  readonly connection: Connection;
+  #sinceMs = Infinity;
+  #error = '';
+
+  constructor(connection: Connection) {
+    const request: Connection['request'] = async (subject, ...rest) => {
+      const answer = await connection.request(subject, ...rest);
+      try {
+        if (!subject.startsWith('$JS.')) answerOf(answer.data);
+      } catch (error) {
+        this.#error = (error as Error).message;
+      }
+      return answer;
+    };
+    this.connection = { ...connection, request };
+  }
+
+  during<Result>(append: Promise<Result>): Promise<Result> {
+    this.#sinceMs = performance.now();
+    this.#error = 'no answer';
+    return append.finally(() => (this.#sinceMs = Infinity));
+  }
+
+  get refusal(): string {
+    return performance.now() - this.#sinceMs < UNSTORED_MS ? '' : this.#error;
+  }
+}
+
 /** The log at `place`; `hangUp` closes the connection. */
 export function logOn(connection: Connection, place: Place, close: () => Promise<void>): NatsLog {
   const closing = new AbortController();
   let unreadable = 0;
-  /** Since when events wait to be stored. */
-  let appendingMs = Infinity;
+  const appends = new AppendHealth(connection);
   const skip = (why: string) => {
     unreadable += 1;
     place.onIgnored?.(why);
@@ -91,19 +127,24 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
         scope(signal),
       ),
     append: (service, events, last, signal) => {
-      appendingMs = performance.now();
-      const writer = { connection, place, service, signal: until(signal) };
-      return appendEvents(writer, events, last).finally(() => (appendingMs = Infinity));
+      const writer = { connection: appends.connection, place, service, signal: until(signal) };
+      return appends.during(appendEvents(writer, events, last));
     },
     read: (options, signal) => {
       const start = startOf(options);
       const readings = options.streams.map((stream) => {
-        return { ...readingOf(stream, options.filter), start, ensure: async () => {} };
+        return {
+          ...readingOf(stream, options.filter),
+          start,
+          ensure: async () => {},
+          onProgress: options.onProgress,
+        };
       });
       return read(readings, options.follow, scope(signal));
     },
     ...others(connection, place, known),
-    connected: () => connection.connected() && performance.now() - appendingMs < UNSTORED_MS,
+    connected: () => connection.connected() && appends.refusal === '',
+    refusal: () => (connection.connected() ? appends.refusal : ''),
     unreadable: () => unreadable,
     close: () => end(closing, common.running, close),
   };
@@ -123,6 +164,8 @@ export function others(
     reset: () => resetLog(connection, place),
     endOf: (service) => endOf(connection, place, service),
     gatherLeaders: (server) => gatherLeaders(connection, place.prefix, server),
+    purge: (stored) => purge(connection, place.prefix, stored),
+    storedBytes: () => storedBytes(connection, place.prefix),
     leaseOf: (service) => leaseStore(connection, place, service),
     answerFor: (service, status) => answerFor(connection, place.prefix, service, status),
     servicesNow: (signal) => servicesNow(connection, place.prefix, signal),

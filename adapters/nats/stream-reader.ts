@@ -225,6 +225,7 @@ export interface StreamReading {
   readonly ensure: () => Promise<void>;
   /** Called when there is something to take. */
   readonly notify: () => void;
+  readonly onProgress?: (() => void) | undefined;
   /** Called at the end, with the end of the stream as it was last read. */
   readonly leave?: (memory: StreamIdentity) => void;
 }

@@ -23,8 +23,9 @@ export async function* readToEnd(
   const silence = new AbortController();
   const within = AbortSignal.any([signal, silence.signal]);
   let timer = setTimeout(() => silence.abort(), silenceMs);
+  const onProgress = (): void => void timer.refresh();
   try {
-    for await (const read of log.read({ ...options, follow: false }, within)) {
+    for await (const read of log.read({ ...options, follow: false, onProgress }, within)) {
       clearTimeout(timer);
       yield read;
       timer = setTimeout(() => silence.abort(), silenceMs);

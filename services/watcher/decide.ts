@@ -15,7 +15,7 @@ const SLICE = 500;
 export function decide(state: State): Output<Action> {
   const events: NewEvent[] = [];
   adoptProbes(state);
-  for (const topic of [...state.dirty].slice(0, SLICE)) {
+  for (const topic of state.dirty.values().take(SLICE).toArray()) {
     state.dirty.delete(topic);
     const slash = topic.indexOf('/');
     const event = topicChange(state, topic.slice(0, slash), topic.slice(slash + 1));

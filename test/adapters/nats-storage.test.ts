@@ -1,6 +1,8 @@
 /** A server with little storage: 64 MB. */
+import assert from 'node:assert/strict';
 import { openLog } from '../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
+import { natsCheck } from '../../runtime/stats.ts';
 import { eventually } from '../controlplane/wait.ts';
 import { type NatsServer, startNatsServer } from './nats-server.ts';
 import { forever, nodeDecided } from './nats-words.ts';
@@ -37,6 +39,8 @@ describe('the event log on a small server', function () {
     };
     const filling = fill().catch(() => undefined);
     await eventually('it is reported', { withinMs: 60_000 }, () => !log.connected());
+    assert.match(natsCheck(log, undefined).state, /^NATS stores nothing: insufficient resources/);
+    assert.ok((await log.storedBytes()) > 0.8 * 64 * 2 ** 20);
     await log.close();
     await filling;
   });

@@ -1,0 +1,84 @@
+/** The leading publisher measures the log, and removes deleted objects from it (ADR 42). */
+import { sleep } from '../adapters/clock.ts';
+import type { NatsLog } from '../adapters/nats/log.ts';
+import { serviceNames, type StoredEvent } from '../core/events/event.ts';
+import { expiredOf } from '../core/events/expiry.ts';
+import { StaleWriter } from '../core/ports.ts';
+import type { Metric } from '../core/service.ts';
+import type { Logger } from './logger.ts';
+import { Follower } from './standby/follower.ts';
+
+const MEASURE_MS = 60_000;
+/** A new leader has more urgent work. */
+const FIRST_REMOVAL_MS = 5 * 60_000;
+const REMOVAL_MS = 6 * 3_600_000;
+const RETRY_MS = 1_000;
+const CHECK_MS = 100;
+
+export class LogUpkeep {
+  readonly #log: NatsLog;
+  readonly #logger: Logger;
+  #bytes: number | undefined;
+
+  constructor(log: NatsLog, logger: Logger) {
+    this.#log = log;
+    this.#logger = logger;
+  }
+
+  metrics(): readonly Metric[] {
+    const value = this.#bytes;
+    const help = 'The size of all streams on each NATS server.';
+    return value === undefined ? [] : [{ kind: 'gauge', name: 'log_stored_bytes', help, value }];
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#measure(signal), this.#remove(signal)]);
+  }
+
+  /** Without an answer the last size stays, so that its alert outlasts a failure of NATS. */
+  async #measure(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      this.#bytes = await this.#log.storedBytes().catch(() => this.#bytes);
+      await sleep(this.#bytes === undefined ? RETRY_MS : MEASURE_MS, signal);
+    }
+  }
+
+  async #remove(signal: AbortSignal): Promise<void> {
+    for (await sleep(FIRST_REMOVAL_MS, signal); !signal.aborted; await sleep(REMOVAL_MS, signal))
+      try {
+        const subjects = await removeExpired(this.#log, Date.now(), signal);
+        if (subjects > 0) this.#logger.info('removed deleted objects from the log', { subjects });
+      } catch (error) {
+        if (signal.aborted || error instanceof StaleWriter) continue;
+        this.#logger.warn('cannot remove deleted objects from the log', { because: String(error) });
+      }
+  }
+}
+
+/** Returns the number of subjects that were removed. */
+export async function removeExpired(
+  log: NatsLog,
+  nowMs: number,
+  signal: AbortSignal,
+): Promise<number> {
+  const expired = expiredOf(await latestOf(log, signal), nowMs);
+  for (const stored of expired) {
+    signal.throwIfAborted();
+    await log.purge(stored);
+  }
+  return expired.length;
+}
+
+async function latestOf(log: NatsLog, signal: AbortSignal): Promise<readonly StoredEvent[]> {
+  const follower = new Follower(log, { subscribes: serviceNames });
+  const end = new AbortController();
+  const within = AbortSignal.any([signal, end.signal]);
+  follower.run().catch((error: unknown) => end.abort(error));
+  try {
+    while (!follower.isRead && !within.aborted) await sleep(CHECK_MS, within);
+    within.throwIfAborted();
+    return follower.snapshot().flatMap(({ events }) => events);
+  } finally {
+    await follower.close();
+  }
+}
