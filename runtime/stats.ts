@@ -53,7 +53,7 @@ export const initialStats = (): RuntimeStats => ({
   refreshMetrics: () => false,
 });
 
-/** A standby replica is ready, so that a rollout goes on, once it is warm and has seen the leader. */
+/** A standby is ready, so that a rollout goes on, once it is warm and has seen the leader. */
 export function checksOf(
   log: LogHealth | undefined,
   lease: Lease | undefined,

@@ -132,9 +132,9 @@ class StreamTransport extends NodeTransport {
 /** The client has one way to connect for the whole process, so use it for one cluster only. */
 async function connectOver(open: Dial, options: ConnectionOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new StreamTransport(open) });
-  const connection = (await NatsConnectionImpl.connect(options)) as NatsConnectionImpl;
+  const connection = await NatsConnectionImpl.connect(options);
   // The client leaves its first server at the head of its list, and would reconnect to it first.
-  const { servers } = connection.protocol;
+  const { servers } = (connection as NatsConnectionImpl).protocol;
   if (servers.getServers()[0] === servers.getCurrentServer()) servers.selectServer();
   return connection;
 }

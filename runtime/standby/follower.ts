@@ -1,4 +1,4 @@
-/** Follows the log on standby, and keeps what a start would read: the last event of each subject. */
+/** Follows the log on standby, and keeps the last event of each subject. */
 import { sleep } from '../../adapters/clock.ts';
 import { isTransient } from '../../adapters/nats/api.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';

@@ -74,7 +74,7 @@ export class State {
   }
 
   /**
-   * Takes the probes of a standby run, unless their results may be from before a freeze. Its objects
+   * Takes the probes of a standby, unless their results may be from before a freeze. Its objects
    * are listed again: its watches may be behind the facts of the old leader.
    */
   inherit(standby: State, nowMs: number): void {
