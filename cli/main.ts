@@ -1,4 +1,5 @@
 /** Runs one command line and explains any failure in one sentence. */
+import { withOldFields } from '../adapters/old-names.ts';
 import { runProgram } from '../adapters/command-line.ts';
 import { Unanswered } from '../adapters/nats/connection.ts';
 import { StaleWriter } from '../core/ports.ts';
@@ -13,7 +14,8 @@ import { guarded, type Terminal } from './shared/terminal.ts';
 export async function main(argv: readonly string[], screen: Terminal): Promise<number> {
   const { words, format } = formatIn(argv);
   const write = await writerOf(format);
-  const terminal = guarded(write === undefined ? screen : { ...screen, write });
+  const extend = (record: object): object => withOldFields(words[0] ?? '', record);
+  const terminal = guarded({ ...screen, extend, write: write ?? screen.write });
   try {
     return await runProgram(programOf(terminal), joinNames(words), terminal);
   } catch (error) {

@@ -1,6 +1,7 @@
 /** The metrics of a service for Prometheus: how it runs, and what it counts itself. */
 import { setImmediate } from 'node:timers/promises';
 import { collectDefaultMetrics, Counter, Gauge, Registry } from '@prometheus-io/client';
+import { oldMetrics } from '../adapters/old-names.ts';
 import { version } from '../adapters/version.ts';
 import type { Metric } from '../core/service.ts';
 import type { Page } from './health.ts';
@@ -33,6 +34,32 @@ export function metricsOf(
 ): { page(): Promise<Page> } {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, ...SAMPLING });
+  registerRuntime(registry, stats, log);
+  const known = new Set<string>();
+  /** The metrics of the service, read once for each page. */
+  let current = new Map<string, Metric[]>();
+  return {
+    async page(): Promise<Page> {
+      const untilMs = performance.now() + REFRESH_MS;
+      while (stats.refreshMetrics() && performance.now() < untilMs) await setImmediate();
+      current = Map.groupBy(stats.metrics(), ({ name }) => name);
+      for (const [name, [metric]] of current) {
+        if (metric === undefined || known.has(name)) continue;
+        known.add(name);
+        register(registry, metric, () =>
+          (current.get(name) ?? []).map(({ value, labels = {} }) => [value, labels]),
+        );
+      }
+      return { contentType: registry.contentType, text: await registry.metrics() };
+    },
+  };
+}
+
+function registerRuntime(
+  registry: Registry,
+  stats: RuntimeStats,
+  log: () => LogState | undefined,
+): void {
   const gauge = (name: string, help: string, read: () => number): void =>
     register(registry, { kind: 'gauge', name, help }, () => [[read()]]);
   register(
@@ -73,24 +100,6 @@ export function metricsOf(
     },
     () => (stats.apiSilentMs === undefined ? [] : [[stats.apiSilentMs() / 1000]]),
   );
-  const known = new Set<string>();
-  /** The metrics of the service, read once for each page. */
-  let current = new Map<string, Metric[]>();
-  return {
-    async page(): Promise<Page> {
-      const untilMs = performance.now() + REFRESH_MS;
-      while (stats.refreshMetrics() && performance.now() < untilMs) await setImmediate();
-      current = Map.groupBy(stats.metrics(), ({ name }) => name);
-      for (const [name, [metric]] of current) {
-        if (metric === undefined || known.has(name)) continue;
-        known.add(name);
-        register(registry, metric, () =>
-          (current.get(name) ?? []).map(({ value, labels = {} }) => [value, labels]),
-        );
-      }
-      return { contentType: registry.contentType, text: await registry.metrics() };
-    },
-  };
 }
 
 /** Samples that `read` does not return are no longer shown. */
@@ -99,6 +108,9 @@ function register(
   { kind, name, help, labels = {} }: Omit<Metric, 'value'>,
   read: () => Iterable<Sample>,
 ): void {
+  const old = oldMetrics[name];
+  if (old !== undefined)
+    register(registry, { kind, name: old, help: `Deprecated: use sluice_${name}.`, labels }, read);
   const options = {
     // Upstream's metrics keep their names: dashboards and alerts that know them go on to work.
     name: name.startsWith('ovnkube_') ? name : `sluice_${name}`,

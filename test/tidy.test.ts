@@ -164,8 +164,11 @@ const oldWords = new RegExp(
   'i',
 );
 
-/** The record of the old words has them, and the vectors have other authors. */
-const hasOldWords = /^(docs\/adr\/0035|test\/(tidy\.test|vectors\/.*\.json))/;
+/** The records of the old words have them, and the vectors have other authors. */
+const hasOldWords = new RegExp(
+  '^(adapters/old-names|docs/(adr/0035|compatibility)|' +
+    'test/(tidy\\.test|compatibility/|vectors/.*\\.json))',
+);
 
 const usesVocabulary: Rule = (file, text) =>
   hasOldWords.test(file) ? [] : lines(text, oldWords, 'has a word of the old language');

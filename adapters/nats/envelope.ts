@@ -1,12 +1,13 @@
 /** The body of a message on the log: one envelope around one event (package `protobufjs`). */
 import protobuf from 'protobufjs/minimal.js';
-import type { Event, StoredEvent } from '../../core/events/event.ts';
+import { withTodayValues } from '../old-names.ts';
+import { type Event, RULES_VERSION, type StoredEvent } from '../../core/events/event.ts';
 import { sluice } from '../../proto/gen/events.js';
 
 /** The content of the body. The message itself says where it is on the log. */
 export type EnvelopeContent = Pick<
   StoredEvent,
-  'event' | 'causes' | 'summary' | 'atMs' | 'positions' | 'emptyCycles'
+  'event' | 'causes' | 'summary' | 'atMs' | 'positions' | 'emptyCycles' | 'rules'
 >;
 
 type Arm = NonNullable<sluice.v1.Envelope['event']>;
@@ -36,6 +37,7 @@ export function encode({
   atMs,
   positions,
   emptyCycles,
+  rules = RULES_VERSION,
 }: EnvelopeContent): Uint8Array {
   const envelope: object = {
     causes,
@@ -43,6 +45,8 @@ export function encode({
     atMs,
     positions,
     emptyCycles,
+    // Without positions, nothing can be replayed under any rules.
+    rules: positions === undefined ? undefined : rules,
     [armOf(event.kind)]: event,
   };
   return Envelope.encode(envelope).finish();
@@ -57,15 +61,16 @@ export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
   const content = opened?.event && opened[opened.event];
   if (!opened?.event || !content || Object.values(content).includes(null)) return undefined;
   const kind = `${opened.event.charAt(0).toUpperCase()}${opened.event.slice(1)}`;
-  const { causes, summary, atMs, positions = [], emptyCycles = [] } = opened;
+  const { causes, summary, atMs, positions = [], emptyCycles = [], rules = 0 } = opened;
   return {
-    event: { kind, ...content } as Event,
+    event: withTodayValues({ kind, ...content } as Event),
     causes,
     summary,
     atMs,
     // Only where it is given: most readers do not need it.
     ...(positions.length > 0 && { positions }),
     ...(emptyCycles.length > 0 && { emptyCycles }),
+    ...(positions.length > 0 && rules !== RULES_VERSION && { rules }),
   };
 }
 

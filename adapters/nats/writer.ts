@@ -1,6 +1,7 @@
 /**
  * Appends the events of a cycle to a stream: all of them once, or the first few (ADR-50 of NATS).
  */
+import { OLD_SUMMARY_HEADER } from '../old-names.ts';
 import { must } from '../../core/assert.ts';
 import type { NewEvent, ServiceName } from '../../core/events/event.ts';
 import { subjectOf, topicOf } from '../../core/events/subject.ts';
@@ -173,8 +174,8 @@ function mayHaveLanded(error: unknown): boolean {
 }
 
 /**
- * Whether all messages were stored or none, and behind which sequence. @throws StaleWriter when another
- * writer has changed the stream.
+ * Whether all messages were stored or none, and behind which sequence. @throws StaleWriter when
+ * another writer has changed the stream.
  */
 async function confirmAppend(
   { connection, place, service }: StreamWriter,
@@ -203,7 +204,7 @@ async function confirmAppend(
 const MOST_SUMMARY = 4_000;
 
 /** The most bytes of all headers together. */
-const MOST_HEADERS = 8_000;
+const MOST_HEADERS = 12_000;
 
 /**
  * `Summary` is the sentence as one line of ASCII, cut where it is long. The others are CloudEvents
@@ -216,8 +217,10 @@ export function headersOf(
   id: string,
   atMs: number,
 ): Headers {
+  const summary = shortLine(event.summary);
   return {
-    Summary: shortLine(event.summary),
+    Summary: summary,
+    [OLD_SUMMARY_HEADER]: summary,
     'ce-specversion': '1.0',
     'ce-id': id,
     'ce-source': `/sluice/${service}`,

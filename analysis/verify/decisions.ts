@@ -13,6 +13,8 @@ export interface CheckedService {
   readonly runs: number;
   /** Decisions that cannot be replayed: the events before them are not on the log. */
   readonly older: number;
+  /** Decisions of a version with other rules: they are counted, and not judged. */
+  readonly otherRules: number;
   /** The first decision that was compared. */
   readonly from: StoredEvent | undefined;
 }
@@ -29,6 +31,7 @@ export class DecisionCheck<State, Input, Action> {
   #lastCycle = '';
   #decisions = 0;
   #older = 0;
+  #otherRules = 0;
   #from: StoredEvent | undefined = undefined;
 
   constructor(service: Service<State, Input, Action>, encode: Encode) {
@@ -43,7 +46,7 @@ export class DecisionCheck<State, Input, Action> {
   get result(): CheckedService {
     const { runs } = this.#comparison;
     const [decisions, older, from] = [this.#decisions, this.#older, this.#from];
-    return { service: this.#name, decisions, runs, older, from };
+    return { service: this.#name, decisions, runs, older, otherRules: this.#otherRules, from };
   }
 
   get findings(): readonly Finding[] {
@@ -93,7 +96,8 @@ export class DecisionCheck<State, Input, Action> {
     const next = this.#waiting.shift();
     if (next === undefined) return;
     const { stored, missing } = next;
-    if (this.#isOlder(stored)) this.#older++;
+    if (stored.rules !== undefined) this.#pass(stored);
+    else if (this.#isOlder(stored)) this.#older++;
     else if (stored.positions === undefined)
       this.#comparison.refuse(stored, 'it does not name the events that it is based on');
     else {
@@ -102,6 +106,12 @@ export class DecisionCheck<State, Input, Action> {
       this.#comparison.compare(stored, stored.positions, missing);
     }
     this.#own.advance(stored.sequence);
+  }
+
+  /** The cursors move on, or they would keep every event up to the upgrade. */
+  #pass(stored: StoredEvent): void {
+    this.#otherRules++;
+    for (const [stream, to] of positionsOf(stored)) this.#cursors.get(stream)?.advance(to);
   }
 
   #isOlder(stored: StoredEvent): boolean {

@@ -1,6 +1,7 @@
 /** `sluice nodes`: which egress nodes work, and what each of them hosts. */
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import { unconfirmedOf } from '../../analysis/status.ts';
 import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
 import { NONE } from '../../core/sentences.ts';
@@ -21,13 +22,22 @@ interface NodesAsk {
 export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): Promise<number> {
   const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
   const events = await readLatest(log, streams, terminal.signal);
-  const all = nodeReports(new Snapshot(ask.settings, events));
+  const snapshot = new Snapshot(ask.settings, events);
+  const all = nodeReports(snapshot);
+  const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   for (const name of ask.names) requireNode(all, name);
   const chosen = all.filter(({ node }) => ask.names.length === 0 || ask.names.includes(node));
-  if (ask.output === 'json') writeJson(terminal, chosen, 2);
-  else terminal.out(textOf(chosen, ask.rows, terminal));
-  return chosen.every(isFine) ? exit.fine : exit.notFine;
+  const shown = unconfirmed === '' ? chosen : chosen.map((node) => doubted(node, unconfirmed));
+  if (ask.output === 'json') writeJson(terminal, shown, 2);
+  else terminal.out(textOf(shown, ask.rows, terminal));
+  return unconfirmed === '' && chosen.every(isFine) ? exit.fine : exit.notFine;
 }
+
+/** A node that looks fine on an outdated log may be dead. */
+const doubted = (node: NodeReport, reason: string): NodeReport => ({
+  ...node,
+  problem: node.problem || `unconfirmed: ${reason}`,
+});
 
 /** Throws Failure 1 when it is not an egress node. */
 export function requireNode(all: readonly NodeReport[], name: string): NodeReport {

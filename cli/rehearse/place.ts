@@ -1,4 +1,5 @@
 /** A value in the file of a rehearsal, with its position for error messages. */
+import { rehearsalKeys } from '../../adapters/old-names.ts';
 import type { Position, YamlDocument } from '../../adapters/yaml.ts';
 import { isObject } from '../../core/json.ts';
 import { didYouMean } from '../../core/names.ts';
@@ -82,7 +83,10 @@ export class Place {
 
   /** The entries of a mapping that may have only these keys. */
   known(what: string, keys: readonly string[]): readonly (readonly [string, Place])[] {
-    const entries = this.entries(what);
+    const entries = this.entries(what).map(([key, place]) => {
+      const today = rehearsalKeys.get(key) ?? key;
+      return [keys.includes(today) ? today : key, place] as const;
+    });
     for (const [key, place] of entries)
       if (!keys.includes(key)) place.failKey(`${what} has no "${key}"${suggestion(key, keys)}`);
     return entries;

@@ -1,4 +1,5 @@
 /** Reads the settings of the services and of the simulated cluster. */
+import { graceOfCount, oldProbeCount } from '../../adapters/old-names.ts';
 import { compile, parseSelector } from '../../core/selector.ts';
 import { type Settings, usualSettings } from '../../simulation/services.ts';
 import type { Place } from './place.ts';
@@ -30,10 +31,16 @@ export function readSettings(document: Place | undefined): Read {
   };
   if (document === undefined) return usual;
   document.known('the document of settings', ['settings']);
-  return document
-    .get('settings')
-    .known('settings', keys)
+  const given = document.get('settings');
+  const old = oldProbeCount.key;
+  const all = given
+    .known('settings', given.has(old) ? [...keys, old] : keys)
+    .filter(([key]) => key !== old)
     .reduce((read, [key, place]) => ({ ...read, ...setting(read.settings, key, place) }), usual);
+  if (!given.has(old) || given.has('grace')) return all;
+  const { intervalMs, deadlineMs } = all.settings;
+  const graceMs = graceOfCount(given.get(old).count(old), intervalMs, deadlineMs);
+  return { ...all, settings: { ...all.settings, graceMs } };
 }
 
 function setting(settings: Settings, key: string, place: Place): Partial<Read> {

@@ -1,5 +1,6 @@
 /** Opens the event log for a command, or says clearly why that is not possible. */
 import { connect } from 'node:net';
+import { OLD_DEFAULT_SERVER } from '../../adapters/old-names.ts';
 import type { Options, OptionSpec } from '../../adapters/command-line.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { LogOptions } from '../../adapters/nats/options.ts';
@@ -98,11 +99,40 @@ async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
   const { env } = terminal;
   const isNamed = ['kubeconfig', 'context', 'namespace', 'release'].some((name) => options[name]);
   const server = options['server'] || (isNamed ? '' : env['NATS_URL']);
-  if (!server) {
-    const { releaseOf } = await import('./release-log.ts');
-    return releaseOf(options, terminal);
+  if (server) return serverWay({ ...options, server }, env);
+  const { releaseOf } = await import('./release-log.ts');
+  try {
+    return await releaseOf(options, terminal);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    const other = await fallbackOf(options, env);
+    if (other === undefined) throw error;
+    const way = await serverWay({ ...options, server: other }, env);
+    terminal.err(warningLines([`reading ${way.place}, because ${error.message}`]));
+    return way;
   }
-  const settings = logOptionsOf({ ...options, server }, env);
+}
+
+/**
+ * Where the first release read the log with these options, for when no Helm release can be used.
+ * It had neither `--context` nor `--release`.
+ */
+export async function fallbackOf(
+  options: Options,
+  env: Terminal['env'],
+  local: string = OLD_DEFAULT_SERVER,
+): Promise<string | undefined> {
+  if (options['context'] || options['release']) return undefined;
+  const namesCluster = options['kubeconfig'] || options['namespace'];
+  if (namesCluster && options['readsCluster'] !== true) return undefined;
+  return env['NATS_URL'] || ((await connects(local, TIMEOUT_MS)) === undefined ? local : undefined);
+}
+
+/** For commands whose `--kubeconfig` may be meant for the cluster's objects alone. */
+export const readingCluster = (options: Options): Options => ({ ...options, readsCluster: true });
+
+async function serverWay(options: Options, env: Terminal['env']): Promise<Way> {
+  const settings = logOptionsOf(options, env);
   checkFiles(env);
   const [servers] = await Promise.all([
     withoutSilent(settings.servers),

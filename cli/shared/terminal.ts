@@ -19,6 +19,8 @@ export interface Terminal {
   readonly warnings?: readonly string[];
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
+  /** Adds fields to each record of `writeJson`. */
+  readonly extend?: (record: object) => object;
   /** Makes the text that `writeJson` writes instead of JSON. */
   readonly write?: ((value: object, isStream: boolean) => string) | undefined;
 }
@@ -66,9 +68,9 @@ export function guarded(terminal: Terminal): Terminal {
  * that could deceive a reader are escaped, which makes no difference to a parser.
  */
 export function writeJson(terminal: Terminal, value: object, indent?: number): void {
-  const { out, warnings = [], write } = terminal;
+  const { out, warnings = [], write, extend = (record: object): object => record } = terminal;
   const marked = (record: object): object =>
-    warnings.length === 0 ? record : { warnings, ...record };
+    extend(warnings.length === 0 ? record : { warnings, ...record });
   const all = Array.isArray(value) ? value.map(marked) : marked(value);
   if (write !== undefined) out(write(all, indent === undefined));
   else out(`${escaped(JSON.stringify(all, null, indent))}\n`);

@@ -1,6 +1,6 @@
 /** The options and the help of `sluice support-bundle`. */
 import type { CommandSpec, Options } from '../../adapters/command-line.ts';
-import { connectionOptions, withLog } from '../shared/connection.ts';
+import { connectionOptions, readingCluster, withLog } from '../shared/connection.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
 import type { Piece } from './support-bundle.ts';
@@ -38,8 +38,8 @@ export const supportBundleOf = (terminal: Terminal, version: string): CommandSpe
     const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, '');
     const file = String(options['file'] ?? `sluice-support-${time}Z.tar.gz`);
     const ask = { file, dryRun: options['dryRun'] === true };
-    const about = versions(options, terminal, version, nowMs);
-    const log = await logOf(options, terminal);
+    const about = versions(readingCluster(options), terminal, version, nowMs);
+    const log = await logOf(readingCluster(options), terminal);
     return withCluster(options, terminal, (cluster) =>
       run([about, ...log, ...cluster], ask, terminal),
     );

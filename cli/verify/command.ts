@@ -4,6 +4,7 @@ import type { CommandSpec } from '../../adapters/command-line.ts';
 import {
   connectionOptions,
   excludedOption,
+  readingCluster,
   settingsOf,
   checkCurrentLog,
 } from '../shared/connection.ts';
@@ -42,13 +43,15 @@ export const verify = (terminal: Terminal): CommandSpec => ({
       const { listedIn } = await import('./cluster.ts');
       return listedIn(options, terminal.signal);
     };
+    // Beside a server, a kubeconfig is named for its objects.
+    const hasBoth = options['kubeconfig'] && (options['server'] || terminal.env['NATS_URL']);
     const ask = {
       sinceMs: sinceOf(options['since'], terminal.nowMs()),
       output: options['output'] === 'json' ? 'json' : 'text',
       settings: settingsOf(options),
-      cluster: options['live'] === true ? cluster : undefined,
+      cluster: options['live'] === true || hasBoth ? cluster : undefined,
       pause: (ms: number) => sleep(ms, terminal.signal),
     } as const;
-    return checkCurrentLog(options, terminal, (log, to) => run(log, ask, to));
+    return checkCurrentLog(readingCluster(options), terminal, (log, to) => run(log, ask, to));
   },
 });

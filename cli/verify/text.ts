@@ -32,8 +32,12 @@ function okText({ services, writes, statuses }: VerifyReport, unsure: number): s
     count(statuses.egressIPs, 'EgressIP'),
   ];
   const but = unsure === 0 ? '' : `, ${unsure} could not be judged`;
-  return `OK: ${list(checked)} verified${but}.`;
+  const others = services.reduce((sum, service) => sum + service.otherRules, 0);
+  return `OK: ${list(checked)} verified${but}${otherRulesText(others)}.`;
 }
+
+const otherRulesText = (decisions: number): string =>
+  decisions === 0 ? '' : `; ${count(decisions, 'decision')} of another version not judged`;
 
 function findingsTable({ findings }: VerifyReport, nowMs: number): string {
   if (findings.length === 0) return '';
@@ -46,13 +50,14 @@ function findingsTable({ findings }: VerifyReport, nowMs: number): string {
 }
 
 function serviceLine(
-  { service, decisions, runs, older, from }: CheckedService,
+  { service, decisions, runs, older, otherRules, from }: CheckedService,
   nowMs: number,
 ): string[] {
   const since = from === undefined ? '' : ` since ${moment(from.atMs, nowMs)}`;
   const begun = from === undefined ? '' : ` (${service} ${from.sequence}), ${count(runs, 'run')}`;
   const before = older === 0 ? '' : `; ${older} older ones cannot be compared`;
-  return [service, `${count(decisions, 'decision')} replayed${since}${begun}${before}`];
+  const replayed = `${count(decisions, 'decision')} replayed${since}${begun}`;
+  return [service, `${replayed}${before}${otherRulesText(otherRules)}`];
 }
 
 function writeLines({ writes, statuses, fromCluster }: VerifyReport): string[][] {
@@ -85,8 +90,16 @@ export function recordOf({
     atMs === undefined ? undefined : new Date(atMs).toISOString();
   const { findings: _, ...counts } = statuses;
   return {
-    services: services.map(({ service, decisions, runs, older, from }) => {
-      return { service, decisions, runs, older, from: from?.sequence, since: time(from?.atMs) };
+    services: services.map(({ service, decisions, runs, older, otherRules, from }) => {
+      return {
+        service,
+        decisions,
+        runs,
+        older,
+        otherRules,
+        from: from?.sequence,
+        since: time(from?.atMs),
+      };
     }),
     writes,
     statuses: { from: fromCluster ? 'cluster' : 'watcher', ...counts },

@@ -40,6 +40,9 @@ export interface EmptyCycle {
   readonly positions: readonly number[];
 }
 
+/** Raise it in a release whose assigner or bgp decides, or words a decision, differently. */
+export const RULES_VERSION = 1;
+
 /** What a service had read when it decided, so that `sluice verify` can repeat the decision. */
 interface Basis {
   /**
@@ -49,6 +52,8 @@ interface Basis {
   readonly positions?: readonly Cause[];
   /** The cycles since its last event that changed its state, but emitted nothing. */
   readonly emptyCycles?: readonly EmptyCycle[];
+  /** The version of the rules that it followed; unset = `RULES_VERSION`. */
+  readonly rules?: number;
 }
 
 export interface StoredEvent extends Basis {

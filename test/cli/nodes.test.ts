@@ -61,6 +61,17 @@ worker-2  yes    yes        cordoned  1          –    –
     assert.equal(code, 1);
   });
 
+  it('confirms no node on an outdated log', async () => {
+    const { events, nowMs } = scene();
+    const ask = { names: ['worker-1'], rows: 'brief', output: 'table', settings } as const;
+    assert.equal(await nodes(logOf(events), ask, screenAt(nowMs)), 0);
+    const screen = screenAt(nowMs, { unconfirmed: 'the watcher is down' });
+    assert.equal(await nodes(logOf(events), ask, screen), 1);
+    assert.match(screen.text(), /^worker-1 .* unconfirmed: the watcher is down$/m);
+    const isolated = scene().see({ kind: 'ProberObserved', isolated: true, because: 'all fail' });
+    assert.match((await list(isolated)).text, /^worker-1 .* unconfirmed: the prober appears/m);
+  });
+
   it('says on which path a node answers', async () => {
     const observed = { kind: 'ReachabilityObserved', reachable: true, because: '' } as const;
     const blocked = { ...observed, name: 'worker-1', uid: 'uid-worker-1', hostSilent: true };
