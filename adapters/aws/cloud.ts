@@ -6,12 +6,14 @@ import type {
   CloudProvider,
   Failure,
 } from '../../core/cloud-port.ts';
-import { listOf, property } from '../../core/json.ts';
+import { property } from '../../core/json.ts';
 import type { Clock } from '../../core/ports.ts';
 import { ApiCaller, CallFailed, Limiter } from './api-caller.ts';
 import { discover, listPeers, OWNER_TAG, peerOf } from './discover.ts';
 import { type Connection, type Ec2, openEc2 } from './ec2.ts';
+import { failureOf } from './failure.ts';
 import { callerIdentity } from './sts.ts';
+import { InvalidEnvironment } from './transport.ts';
 
 export interface AwsOptions {
   readonly clock: Clock;
@@ -51,7 +53,14 @@ export function openAwsCloud(options: AwsOptions): AwsCloud {
   ): Promise<Answer<T>> => {
     const place = placeOf(places, region, options);
     place.ec2 ??= openEc2(connectionOf(region, options));
-    const ec2 = await place.ec2;
+    let ec2: Ec2;
+    try {
+      ec2 = await place.ec2;
+    } catch (error) {
+      if (!(error instanceof InvalidEnvironment)) throw error;
+      place.ec2 = undefined;
+      return { calls: [], queuedMs: 0, failure: failureOf(error, '*', options.environment) };
+    }
     const api = new ApiCaller(place.limiter, options.environment, signal);
     const answer = await api.answer(() => operation(api, ec2, place));
     if ('failure' in answer && needsNewClient(answer.failure)) forget(place, ec2);
@@ -99,9 +108,12 @@ function placeOf(places: Map<string, Place>, region: string, options: AwsOptions
  */
 const doubts: ReadonlySet<string> = new Set(['identity', 'environment']);
 
-/** After a timeout its connections may be dead, or it may wait for credentials for ever. */
+/**
+ * After a timeout its connections may be dead, or it may wait for credentials for ever. After a
+ * refused certificate, the CA bundle may have been renewed.
+ */
 const needsNewClient = ({ failureClass, code }: Failure): boolean =>
-  doubts.has(failureClass) || code === 'TimeoutError';
+  doubts.has(failureClass) || code === 'TimeoutError' || /CERT|LEAF_SIGNATURE/.test(code);
 
 function forget(place: Place, ec2: Ec2): void {
   place.ec2 = undefined;
@@ -174,9 +186,10 @@ async function tag(api: ApiCaller, ec2: Ec2, change: Of<'tag'>): Promise<CloudPe
 /** The peer as it is now. @throws CallFailed of class `gone` if there is none. */
 async function fresh(api: ApiCaller, ec2: Ec2, id: string): Promise<CloudPeer> {
   const input = { RouteServerPeerIds: [id] };
-  const answer = await api.call(ec2, 'DescribeRouteServerPeers', input);
-  const item = listOf(property(answer, 'RouteServerPeers'))[0];
-  if (item !== undefined) return peerOf(item);
+  // Even one peer may come after empty pages.
+  const items = await api.all(ec2, 'DescribeRouteServerPeers', input, 'RouteServerPeers');
+  const peer = items.map(peerOf).find((one) => one.id === id);
+  if (peer !== undefined) return peer;
   const action = 'ec2:DescribeRouteServerPeers';
   const message = `peer ${id} does not exist`;
   throw new CallFailed({ failureClass: 'gone', action, code: 'NotFound', message });

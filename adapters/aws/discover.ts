@@ -12,8 +12,8 @@ import { listOf, property, textOf } from '../../core/json.ts';
 import { type ApiCaller, CallFailed } from './api-caller.ts';
 import type { Ec2 } from './ec2.ts';
 
-/** An accepted value; the maximum of the Route Server calls is not documented. */
-const PAGE = 100;
+/** The largest page that EC2's model allows. */
+const PAGE = 1000;
 /** The limit of all filters of one call. */
 const FILTER_VALUES = 200;
 
@@ -101,11 +101,13 @@ const at = (value: unknown, ...keys: readonly string[]): unknown =>
 
 const numberOf = (value: unknown): number => (typeof value === 'number' ? value : 0);
 
+const persisting: readonly string[] = ['enabled', 'enabling', 'resetting', 'modifying'];
+
 const serverOf = (item: unknown): CloudServer => ({
   id: text(item, 'RouteServerId'),
   state: text(item, 'State'),
   asn: numberOf(property(item, 'AmazonSideAsn')),
-  persistRoutes: ['enabled', 'enabling'].includes(text(item, 'PersistRoutesState')),
+  persistRoutes: persisting.includes(text(item, 'PersistRoutesState')),
 });
 
 export const endpointOf = (item: unknown): CloudEndpoint => ({

@@ -2,6 +2,7 @@
 import type { EC2Client, EC2ClientConfig } from '@aws-sdk/client-ec2';
 import { StaleWriter } from '../../core/ports.ts';
 import { orAborted, within } from '../deadline.ts';
+import { beforeParsing, checkReply, transportOf } from './transport.ts';
 
 /** All calls that Sluice makes; `docs/aws.md` lists the same permissions. */
 export const actions = [
@@ -50,6 +51,7 @@ export interface Ec2 {
 export async function openEc2(connection: Connection): Promise<Ec2> {
   const sdk = await import('@aws-sdk/client-ec2');
   const client = new sdk.EC2Client(configOf(connection));
+  client.middlewareStack.add(checkReply, beforeParsing);
   fence(client, connection.mayWrite ?? (() => true));
   return {
     call: (action, input, signal) => {
@@ -81,18 +83,12 @@ function fence(client: EC2Client, mayWrite: () => boolean): void {
 const send = (client: EC2Client, command: never, abortSignal: AbortSignal): Promise<unknown> =>
   client.send(command, { abortSignal }) as Promise<unknown>;
 
-/** `requestTimeout` alone would only log a warning. */
 function configOf(connection: Connection): EC2ClientConfig {
-  const { region, requestTimeout, connectionTimeout, requestHandler } = connection;
-  const { credentials, endpoint } = connection;
+  const { region, requestHandler, credentials, endpoint } = connection;
   return {
     region,
     maxAttempts: 1,
-    requestHandler: requestHandler ?? {
-      requestTimeout,
-      connectionTimeout,
-      throwOnRequestTimeout: true,
-    },
+    requestHandler: requestHandler ?? transportOf(connection),
     ...(credentials !== undefined && { credentials }),
     ...(endpoint !== undefined && { endpoint }),
   };

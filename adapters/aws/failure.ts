@@ -34,6 +34,8 @@ const troubles: Readonly<Record<string, FailureClass>> = {
   RegionDisabledException: 'configuration',
   RegionDisabled: 'configuration',
   InvalidAction: 'configuration',
+  InvalidEnvironment: 'configuration',
+  UnexpectedReply: 'network',
   IncorrectState: 'state',
   TimeoutError: 'network',
   AbortError: 'network',
@@ -97,6 +99,8 @@ const uuid = /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/gi;
 export const redact = (text: string): string =>
   text
     .replaceAll(encoded, '')
+    .replace(/\s*Deserialization error: .*/, '')
+    .replaceAll(/\/\/[^\s/]*@/g, '//…@')
     .replaceAll(/\s*\(?Request ?ID:? ?[\w-]+\)?/gi, '')
     .replaceAll(uuid, '…')
     .replaceAll(/\b\d{12}\b/g, '…')

@@ -5,6 +5,7 @@
 import type { STSClientConfig } from '@aws-sdk/client-sts';
 import { orAborted, within } from '../deadline.ts';
 import type { Connection } from './ec2.ts';
+import { beforeParsing, checkReply, transportOf } from './transport.ts';
 
 /**
  * Resolves when the credentials are valid; rejects with the SDK's own error. The region selects a
@@ -13,6 +14,7 @@ import type { Connection } from './ec2.ts';
 export async function callerIdentity(connection: Connection, signal: AbortSignal): Promise<void> {
   const { STSClient, GetCallerIdentityCommand } = await import('@aws-sdk/client-sts');
   const client = new STSClient(configOf(connection));
+  client.middlewareStack.add(checkReply, beforeParsing);
   try {
     await within(connection.requestTimeout, signal, (abortSignal) =>
       orAborted(client.send(new GetCallerIdentityCommand({}), { abortSignal }), abortSignal),
@@ -23,16 +25,11 @@ export async function callerIdentity(connection: Connection, signal: AbortSignal
 }
 
 function configOf(connection: Connection): STSClientConfig {
-  const { region, requestTimeout, connectionTimeout, requestHandler } = connection;
-  const { credentials, endpoint } = connection;
+  const { region, requestHandler, credentials, endpoint } = connection;
   return {
     region,
     maxAttempts: 1,
-    requestHandler: requestHandler ?? {
-      requestTimeout,
-      connectionTimeout,
-      throwOnRequestTimeout: true,
-    },
+    requestHandler: requestHandler ?? transportOf(connection),
     ...(credentials !== undefined && { credentials }),
     ...(endpoint !== undefined && { endpoint }),
   };

@@ -328,6 +328,8 @@ export interface CloudOptions {
   pageSize: number;
   /** Whether an empty page precedes each page but the first. */
   emptyPages: boolean;
+  /** Whether each list begins with an empty page, also a list by id. */
+  emptyFirstPage: boolean;
   /** The invariants that are checked. */
   invariants: readonly Invariant[];
 }
@@ -344,5 +346,6 @@ export const defaults: CloudOptions = {
   peersPerEndpoint: 20,
   pageSize: 1_000,
   emptyPages: false,
+  emptyFirstPage: false,
   invariants: ['I1', 'I2', 'I3', 'I5', 'I6'],
 };

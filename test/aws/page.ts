@@ -45,8 +45,9 @@ export function page<T extends Resource>(request: Request, listing: Listing<T>):
     return { items: items.filter((item) => item !== undefined), nextToken };
   }
   const items = inOrder(request, selected(request, listing, seen));
-  const rest = items.slice(size).map(({ id }) => id);
-  return { items: items.slice(0, size), nextToken: tokenFor(request, rest, true) };
+  const first = request.cloud.options.emptyFirstPage ? 0 : size;
+  const rest = items.slice(first).map(({ id }) => id);
+  return { items: items.slice(0, first), nextToken: tokenFor(request, rest, first > 0) };
 }
 
 function selected<T extends Resource>(

@@ -44,7 +44,9 @@ export function nextDiscoveryOf(
     const isPersistent = failure !== undefined && persistent.has(failure.failureClass);
     return { atMs: discoveredMs + (isPersistent ? times.retryMs : waitMs), what: 'all' };
   }
-  const fullMs = snapshotMs + times.refreshMs;
+  // Changes wait for discoveries: one that outlasts the interval must leave them some time.
+  const dueMs = snapshotMs + times.refreshMs;
+  const fullMs = dueMs > discoveredMs ? dueMs : discoveredMs + times.pendingMs;
   const isNew = instancesToDiscover(state, config).some((id) => !region.requestedInstances.has(id));
   const allMs = isNew ? Math.min(fullMs, discoveredMs + GROUP_MS) : fullMs;
   const pendingMs = plan?.pending === true ? discoveredMs + times.pendingMs : Infinity;

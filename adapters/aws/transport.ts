@@ -1,0 +1,103 @@
+/** The way to AWS: proxies and authorities from the environment, and only replies of AWS itself. */
+import { readFileSync } from 'node:fs';
+import { getCACertificates } from 'node:tls';
+
+/** A variable of the environment cannot be used. */
+export class InvalidEnvironment extends Error {
+  override readonly name = 'InvalidEnvironment';
+}
+
+class UnexpectedReply extends Error {
+  override readonly name = 'UnexpectedReply';
+}
+
+interface Limits {
+  readonly requestTimeout: number;
+  readonly connectionTimeout: number;
+}
+
+/**
+ * The options of the SDK's HTTP handler, which reads none of these variables itself. The exchange of
+ * a token for credentials uses the same handler. @throws InvalidEnvironment
+ */
+export function transportOf({
+  requestTimeout,
+  connectionTimeout,
+}: Limits): Record<string, unknown> {
+  const proxyEnv = {
+    HTTPS_PROXY: proxyOf('HTTPS_PROXY'),
+    HTTP_PROXY: proxyOf('HTTP_PROXY'),
+    NO_PROXY: variable('NO_PROXY'),
+  };
+  // The agent's own limit closes a tunnel that the proxy never completes.
+  const httpAgent = { proxyEnv, timeout: 2 * requestTimeout };
+  const httpsAgent = { ...httpAgent, ...authorities(process.env['AWS_CA_BUNDLE'] ?? '') };
+  return { requestTimeout, connectionTimeout, throwOnRequestTimeout: true, httpAgent, httpsAgent };
+}
+
+const variable = (name: string): string =>
+  process.env[name.toLowerCase()] || process.env[name] || '';
+
+/** As for curl and Go, `proxy:3128` means HTTP. The value may contain a password. */
+function proxyOf(name: string): string {
+  const value = variable(name).trim();
+  if (value === '') return '';
+  const url = URL.parse(value.includes('://') ? value : `http://${value}`);
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.href;
+  throw new InvalidEnvironment(`${name} is not the URL of an HTTP or HTTPS proxy`);
+}
+
+function authorities(file: string): { readonly ca?: readonly string[] } {
+  if (file === '') return {};
+  try {
+    const bundle = readFileSync(file, 'utf8');
+    if (!bundle.includes('CERTIFICATE-----')) throw new Error(`${file} has no PEM certificate`);
+    return { ca: [...getCACertificates(), bundle] };
+  } catch (error) {
+    throw new InvalidEnvironment(`AWS_CA_BUNDLE cannot be used: ${(error as Error).message}`);
+  }
+}
+
+/** Several times a page of 1,000 instances. */
+const LARGEST_BYTES = 64 * 1024 * 1024;
+
+interface Reply {
+  readonly statusCode: number;
+  body: AsyncIterable<Uint8Array> | Uint8Array;
+}
+
+/** Where `checkReply` goes: between the connection and the SDK's parser. */
+export const beforeParsing = { step: 'deserialize', priority: 'low', name: 'checkReply' } as const;
+
+/**
+ * A middleware. The SDK takes any 2xx for a success, so an empty body or the page of a proxy would
+ * be an empty list, or a change that was made. A reply of AWS is one element `…Response`.
+ */
+export const checkReply =
+  <Request, Result extends { readonly response: unknown }>(
+    next: (request: Request) => Promise<Result>,
+  ) =>
+  async (request: Request): Promise<Result> => {
+    const result = await next(request);
+    const reply = result.response as Reply;
+    const body = await bytesOf(reply.body);
+    reply.body = body;
+    const isWhole = /<(\/\w+Response|\w+Response[^<>]*\/)>\s*$/.test(
+      body.subarray(-200).toString(),
+    );
+    if (isWhole || reply.statusCode >= 300) return result;
+    const what = body.length === 0 ? 'is empty' : 'is not the XML of AWS';
+    throw new UnexpectedReply(`the reply ${what}: check the endpoint and the proxy`);
+  };
+
+async function bytesOf(body: Reply['body']): Promise<Buffer> {
+  if (body instanceof Uint8Array) return Buffer.from(body);
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of body) {
+    size += chunk.length;
+    if (size > LARGEST_BYTES) throw new UnexpectedReply('the reply is larger than 64 MiB');
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
