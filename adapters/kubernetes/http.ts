@@ -1,5 +1,5 @@
 /** HTTP to the Kubernetes API: connections for calls are shared, a watch has one to itself. */
-import { Agent, type Dispatcher, WebSocket } from 'undici';
+import { Agent, buildConnector, type Dispatcher, WebSocket } from 'undici';
 import { textOf } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import { type ClusterOptions, timingOf } from './options.ts';
@@ -48,7 +48,7 @@ export const WATCH_BUFFER_BYTES = 1024 * 1024;
 
 /** HTTP/1.1 throughout: over one HTTP/2 connection the server was half as fast, and can stall. */
 const agentOf = (options: ClusterOptions, more: Agent.Options = {}): Agent =>
-  new Agent({ connect: connectOf(options), allowH2: false, keepAliveTimeout: 30_000, ...more });
+  new Agent({ connect: connectorOf(options), allowH2: false, keepAliveTimeout: 30_000, ...more });
 
 export function openHttp(options: ClusterOptions): Http {
   const { origin, pathname } = new URL(options.server);
@@ -123,9 +123,30 @@ function call(
   return promise.finally(() => signal.removeEventListener('abort', abort));
 }
 
-function connectOf(options: ClusterOptions): NonNullable<Agent.Options['connect']> {
+/** Trusts the authority of the moment. A new one also discards the TLS sessions of the old one. */
+function connectorOf(options: ClusterOptions): buildConnector.connector {
+  let { ca } = options;
+  let connect = buildConnector(connectOf(options));
+  return (target, callback) => {
+    const current = currentCa(options) || ca;
+    if (current !== ca) connect = buildConnector(connectOf({ ...options, ca: current }));
+    ca = current;
+    return connect(target, callback);
+  };
+}
+
+function currentCa({ readCa }: ClusterOptions): string | undefined {
+  try {
+    return readCa?.();
+  } catch {
+    return undefined;
+  }
+}
+
+function connectOf(options: ClusterOptions): buildConnector.BuildOptions {
   const { ca, cert, key, serverName } = options;
   return {
+    allowH2: false,
     timeout: timingOf(options).answerMs,
     rejectUnauthorized: options.insecure !== true,
     ...(ca === undefined ? {} : { ca }),

@@ -15,9 +15,11 @@ export function inCluster(
   const host = env['KUBERNETES_SERVICE_HOST'];
   const port = env['KUBERNETES_SERVICE_PORT'];
   if (!host || !port) return undefined;
+  const readCa = (): string => readFileSync(join(files, 'ca.crt'), 'utf8');
   return {
     server: `https://${isIPv6(host) ? `[${host}]` : host}:${port}`,
-    ca: readFileSync(join(files, 'ca.crt'), 'utf8'),
+    ca: readCa(),
+    readCa,
     authorization: tokenFile(join(files, 'token')),
   };
 }

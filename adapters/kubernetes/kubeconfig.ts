@@ -50,6 +50,7 @@ export async function kubeconfig(file?: string, context?: string): Promise<Kubec
     namespace: textOf(property(chosen, 'namespace')),
     server: textOf(cluster['server']),
     ca: pem(cluster, 'certificate-authority'),
+    readCa: () => pem(cluster, 'certificate-authority'),
     serverName: textOf(cluster['tls-server-name']) || undefined,
     insecure: cluster['insecure-skip-tls-verify'] === true,
     ...(await identityOf(user, cluster)),

@@ -17,6 +17,8 @@ export interface Timing {
   readonly watchSeconds: number;
   /** A watch that was silent for this long has a dead connection. */
   readonly silenceMs: number;
+  /** A version that has not advanced for this long is compared with the server's. */
+  readonly doubtMs: number;
   /** The pause after the first failure; it doubles with each further one, up to the cap. */
   readonly backoffMs: number;
   readonly backoffCapMs: number;
@@ -36,6 +38,8 @@ export interface ClusterOptions extends Partial<Timing> {
   readonly authorization?: Authorization | undefined;
   /** PEM. Without it the certificate authorities of the system are trusted. */
   readonly ca?: string | undefined;
+  /** Reads `ca` again, for each new connection. While it throws, the last one is used. */
+  readonly readCa?: (() => string | undefined) | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   /** The name that the server's certificate must carry, where it is not the one in `server`. */
@@ -54,8 +58,9 @@ const usual: Timing = {
   listMs: 300_000,
   watchSeconds: 6,
   silenceMs: 14_000,
+  doubtMs: 10_000,
   backoffMs: 500,
-  backoffCapMs: 30_000,
+  backoffCapMs: 10_000,
   steadyMs: 1_000,
   absentMs: 5_000,
   pageSize: 500,

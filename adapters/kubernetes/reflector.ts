@@ -18,6 +18,10 @@ interface Position {
   version: string | undefined;
   /** Undefined until the server has said whether it serves the kind. */
   served: boolean | undefined;
+  /** When the server last showed that it has reached `version`. */
+  confirmedMs: number;
+  /** Watches in a row that found no working server. */
+  unserved: number;
 }
 
 interface Reflected {
@@ -30,6 +34,12 @@ interface Reflected {
 const versionRefused: readonly number[] = [400, 404, 410, 504];
 
 /**
+ * After so many watches without a server, a list follows: etcd may have been restored meanwhile,
+ * and have passed our version with other changes. A restarted server would demand the list anyway.
+ */
+const OUTAGE = 3;
+
+/**
  * Yields the events of the collection until `signal` aborts; when it ends, no connection is left.
  * Never throws: problems are reported and retried.
  */
@@ -38,7 +48,7 @@ export async function* reflect(
   what: Reflected,
   signal: AbortSignal,
 ): AsyncGenerator<readonly WatchEvent[], void, void> {
-  const position: Position = { version: undefined, served: undefined };
+  const position: Position = { version: undefined, served: undefined, confirmedMs: 0, unserved: 0 };
   const pace = new RelistBackoff(what.timing, Math.random);
   while (!signal.aborted) {
     const step = position.version === undefined ? relist : follow;
@@ -62,6 +72,8 @@ async function* relist(
     yield [{ kind: 'Replaced', collection, objects: listing.objects }];
     position.version = listing.version;
     position.served = true;
+    position.confirmedMs = performance.now();
+    position.unserved = 0;
     return 0;
   }
   if (listing.answer.status === 404) {
@@ -84,16 +96,45 @@ async function* follow(
   const { collection, timing } = what;
   const order = { collection, timing, version: position.version ?? '' };
   const feed = openFeed(api, order, signal);
+  // Beside the watch, so that no event waits for it.
+  const check = new AbortController();
+  const restored = isRestored(api, what, position, check.signal);
+  void restored.then((is) => (is ? feed.stop() : undefined));
   try {
     for (let batch = await feed.take(); batch !== undefined; batch = await feed.take()) {
       if (batch.watchEvents.length > 0) yield batch.watchEvents;
+      if (batch.version !== position.version) position.confirmedMs = performance.now();
       position.version = batch.version;
     }
   } finally {
+    check.abort();
     await feed.stop();
   }
   if (signal.aborted) return 0;
-  return afterWatch(what, position, pace, await feed.stop());
+  if (!(await restored)) return afterWatch(what, position, pace, await feed.stop());
+  what.onTrouble(`${collection} is older than version ${order.version}: was etcd restored?`);
+  position.version = undefined;
+  return pace.expired();
+}
+
+/**
+ * Whether the server is behind us. It accepts a watch from a version that it has not reached, and
+ * stays silent, just as when nothing changes.
+ */
+async function isRestored(
+  api: Api,
+  { collection, timing }: Reflected,
+  position: Position,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { version: ours = '', confirmedMs } = position;
+  if (performance.now() - confirmedMs < timing.doubtMs) return false;
+  const path = withQuery(collection, { limit: '1' });
+  const { status, body } = await api.call({ method: 'GET', path }, signal);
+  const theirs = textOf(property(body, 'metadata', 'resourceVersion'));
+  if (status !== 200 || ![ours, theirs].every((version) => /^\d+$/.test(version))) return false;
+  position.confirmedMs = performance.now();
+  return BigInt(theirs) < BigInt(ours);
 }
 
 function afterWatch(
@@ -105,6 +146,7 @@ function afterWatch(
   const { ending, lastedMs } = watched;
   const steady = lastedMs >= what.timing.steadyMs;
   if (steady) pace.steady();
+  if (ending.kind !== 'Refused') position.unserved = 0;
   if (ending.kind === 'Idle' || (ending.kind === 'Ended' && steady)) return 0;
   what.onTrouble(`the watch of ${what.collection} ${sentenceOfEnding(watched)}`);
   if (ending.kind === 'Cut' || ending.kind === 'Ended') return pace.failed(0);
@@ -114,6 +156,8 @@ function afterWatch(
 }
 
 function afterRefusal(answer: KubeAnswer, position: Position, pace: RelistBackoff): number {
+  if (answer.status === 0 || answer.status >= 500) position.unserved += 1;
+  if (position.unserved >= OUTAGE) position.version = undefined;
   if (!versionRefused.includes(answer.status)) return pace.failed(answer.retryAfterMs);
   position.version = undefined;
   return pace.expired();

@@ -55,6 +55,8 @@ export interface RequestsDone {
   readonly result: Result;
   /** '' = it succeeded, or came too early or too late. */
   readonly failing: Failing;
+  /** The server answered 429: it works, but has too many requests. */
+  readonly throttled?: boolean;
   /** The server's words, '' when it succeeded. */
   readonly message: string;
   readonly atMs: number;

@@ -56,6 +56,7 @@ export function publisherPerform(
       kind: 'RequestsDone',
       action,
       ...result,
+      throttled: answer.status === 429,
       message: isDone ? '' : stableWords(answer.message),
       atMs,
       tookMs: atMs - startedMs,

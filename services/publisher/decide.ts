@@ -12,6 +12,8 @@ const WRITES = 16;
 /** A write that takes longer, mostly because of a webhook, leaves its place to another one. */
 const SLOW_MS = 1_000;
 const SLOW_WRITES = 160;
+/** For this long after a 429, slow writes keep their places: they wait in the server's queue. */
+const THROTTLED_MS = 30_000;
 /** Of these, first statuses: no traffic depends on them yet, and moves must not wait for them. */
 const FIRST_STATUSES = 6;
 const CLOUD_WRITES = 12;
@@ -75,10 +77,14 @@ function nextTarget(state: State): Next | undefined {
 }
 
 /** Whether one more write may begin now; otherwise the publisher wakes up when one becomes slow. */
-function hasRoom({ slots, begunMs, nowMs, schedule }: State): boolean {
+function hasRoom({ slots, begunMs, throttledMs, nowMs, schedule }: State): boolean {
   const inFlight = slots.write + slots.first;
   if (inFlight < WRITES) return true;
   if (inFlight >= WRITES + SLOW_WRITES) return false;
+  if (nowMs < throttledMs + THROTTLED_MS) {
+    schedule.wakeBy(throttledMs + THROTTLED_MS);
+    return false;
+  }
   let slow = 0;
   for (const atMs of begunMs.values()) {
     if (atMs + SLOW_MS > nowMs) {

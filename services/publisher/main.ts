@@ -48,7 +48,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         const sentence = failures.sentenceOn(done);
         const retryAt = new Date(done.atMs + done.againMs).toISOString();
         if (sentence !== undefined) logger.warn(sentence, { retryAt });
-        if (done.failing === 'unreachable')
+        if (done.failing === 'unreachable' && done.throttled !== true)
           kubernetesHealth.suspect(`the Kubernetes API does not answer: ${done.message}`);
         return done;
       },

@@ -20,6 +20,7 @@ function observeRequests(state: State, done: RequestsDone): void {
   const { action, atMs, result, tookMs, statusSubresource } = done;
   const { slot } = action;
   state.slots[slot]--;
+  if (done.throttled === true) state.throttledMs = atMs;
   if (statusSubresource !== undefined) observeCrd(state, statusSubresource);
   if (action.kind === 'Write') {
     state.counters.wrote(result, tookMs);

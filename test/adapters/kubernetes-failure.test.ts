@@ -30,6 +30,32 @@ describe('a watch of a failing Kubernetes API', () => {
     assert.deepEqual(brief(await here.observed), ['Listed 0']);
   });
 
+  it('lists again after an outage, in which etcd may have been restored', async () => {
+    const here = await watching();
+    here.watch.end();
+    for (let count = 0; count < 3; count++) (await here.api.next()).refuse(503, 'no backend');
+    (await here.api.next()).list('50', []);
+    assert.deepEqual(brief(await here.observed), ['Listed 0']);
+  });
+
+  it('lists again when the server is behind a quiet watch, and only then', async () => {
+    const here = await setting({ doubtMs: 0 });
+    const listed = here.next();
+    (await here.api.next()).list('10', []);
+    await listed;
+    const seen = here.next();
+    for (const version of ['10', '100', '9']) {
+      const both = [await here.api.next(), await here.api.next()];
+      const watch = both.find(({ isWatch }) => isWatch)?.open();
+      assert.equal(watch?.query.get('resourceVersion'), '10');
+      both.find(({ query }) => query.get('limit') === '1')?.list(version, []);
+      if (version !== '9') setTimeout(() => watch.end(), 100);
+    }
+    (await here.api.next()).list('9', [object('web', '8')]);
+    assert.deepEqual(brief(await seen), ['Listed 1']);
+    assert.match(here.troubles.at(-1) ?? '', /older than version 10: was etcd restored/);
+  });
+
   it('starts the list again when its next page has expired', async () => {
     const here = await setting(atOnceOrNever);
     const seen = here.next();

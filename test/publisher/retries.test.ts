@@ -144,3 +144,24 @@ describe('a write that is refused', () => {
     assert.ok((await server.until(() => server.hasOn('web', 'n2'), 60_000)) <= 30_010);
   });
 });
+
+describe('slow writes', function () {
+  this.timeout(60_000);
+
+  it('get no more places after a 429', async () => {
+    const server = new SlowServer();
+    const moveAll = (node: string): void => {
+      for (let n = 0; n < 60; n++) server.place(`web-${n}`, [item(`10.0.0.${n}`, node)]);
+    };
+    moveAll('n1');
+    await server.pass(5_000);
+    server.answerAll(() => answer(429, {}, 'too many requests'));
+    server.place('web-0', [item('10.0.0.0', 'n2')]);
+    await server.pass(100);
+    server.answerAll(() => answer(429, {}, 'too many requests'), 10_000);
+    server.attempts.length = 0;
+    moveAll('n2');
+    await server.pass(8_000);
+    assert.equal(server.attempts.filter(({ path }) => /web-[1-9]/.test(path)).length, 16);
+  });
+});

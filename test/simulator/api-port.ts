@@ -173,7 +173,10 @@ class ApiPort implements Api {
     const isTimeless = call.path.startsWith(INFRASTRUCTURES);
     const list = listAnswer(server, call.path, isTimeless ? undefined : version);
     const of = textOf(property(property(list?.body, 'metadata'), 'resourceVersion'));
-    if (of !== '') this.#process.listed.set(new URL(call.path, 'http://api').pathname, Number(of));
+    const { pathname, searchParams } = new URL(call.path, 'http://api');
+    // A list of one only asks for the version: no service sees it.
+    if (of !== '' && searchParams.get('limit') !== '1')
+      this.#process.listed.set(pathname, Number(of));
     return (
       discoveryAnswer(server, call.path) ??
       list ??

@@ -59,7 +59,7 @@ export class FailureLog {
   #left = 0;
 
   /** The line to log; undefined = none. */
-  sentenceOn({ action, failing, message, atMs }: RequestsDone): string | undefined {
+  sentenceOn({ action, failing, throttled, message, atMs }: RequestsDone): string | undefined {
     if (failing === '' || action.failed % EVERY !== 0) return undefined;
     if (Math.abs(atMs - this.#sinceMs) >= WINDOW_MS) {
       this.#sinceMs = atMs;
@@ -72,7 +72,8 @@ export class FailureLog {
     this.#lines++;
     const more = this.#left === 0 ? '' : ` (${this.#left} more failures were not logged)`;
     this.#left = 0;
-    return `cannot write ${titleOf(action)} (${failing}): ${message}${more}`;
+    const how = throttled === true ? 'throttled' : failing;
+    return `cannot write ${titleOf(action)} (${how}): ${message}${more}`;
   }
 }
 

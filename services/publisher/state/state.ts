@@ -85,6 +85,8 @@ export class State {
   readonly slots: Record<Slot, number> = { write: 0, first: 0, cloud: 0, retry: 0, record: 0 };
   /** When each write in the slots `write` and `first` began, in that order. */
   readonly begunMs = new Map<Target, number>();
+  /** When the API server last answered 429. */
+  throttledMs = -Infinity;
   #serial = 0;
 
   constructor(mode: Mode = 'enforce', quietMs = 0) {
