@@ -68,6 +68,7 @@ const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
   [/^analysis\//, /^((core|analysis)\/|services\/[\w-]+\/(?!(main|adapter)\.ts))/],
   // The page runs in a browser, and knows the server only by what they tell each other.
   [/^cli\/ui\/page\//, /^(core\/|cli\/(ui\/(page\/|wire\.ts$)|shared\/time\.ts$)|package:preact$)/],
+  [/^cli\/run\/component\.ts$/, /^(core\/|services\/[\w-]+\/main\.ts$)/],
   [/^cli\//, /^((core|runtime|adapters|simulation|cli)\/|analysis\/[\w-]+\.ts$|node:)/],
 ];
 
@@ -199,13 +200,14 @@ function sharedPackages(imports: ReadonlyMap<string, readonly string[]>): string
 }
 
 interface Manifest {
+  readonly compiledIn: readonly string[];
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
 const looseVersions = ({ dependencies, devDependencies }: Manifest): string[] =>
   Object.entries({ ...dependencies, ...devDependencies })
-    .filter(([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version))
+    .filter(([, version]) => !/^(\d+\.\d+\.\d+(-[\w.]+)?|file:tools\/node)$/.test(version))
     .map(([name, version]) => `${name} ${version} is not one version`);
 
 describe('the project', function () {
@@ -258,15 +260,14 @@ describe('the project', function () {
     assert.deepEqual(dead, []);
   });
 
-  it('imports each package that it installs, in one exact version', () => {
+  it('lists the packages that it imports, in one exact version', () => {
     assert.deepEqual(looseVersions(manifest), []);
     const generated = 'proto/gen/events.js';
     const used = new Set([...imports.values()].flat());
     if (existsSync(generated)) for (const to of importsOf(generated, read(generated))) used.add(to);
-    const names = Object.keys(manifest.dependencies ?? {});
     assert.deepEqual(
-      names.filter((name) => !used.has(`package:${name}`)),
-      [],
+      new Set(manifest.compiledIn.map((name) => `package:${name}`)),
+      new Set([...used].filter((name) => name.startsWith('package:'))),
     );
   });
 

@@ -1,5 +1,7 @@
 /** The settings of `make up`. */
 import { networkInterfaces } from 'node:os';
+import { isObject, parseJson } from '../core/json.ts';
+import type { TopologySize } from './aws/region.ts';
 import type { CrdShape } from './controlplane/crd.ts';
 
 export interface Settings {
@@ -41,6 +43,19 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   const { RUN: run = '', BEFORE: before = '', PLATFORM_TYPE: platformType = '' } = env;
   const probing = { probes: how, probePort: port } as const;
   return { run, before, crd, ...probing, mode, platformType, aws, sample: sample === '1' };
+}
+
+/** Reads AWS_PORT and AWS_TOPOLOGY. */
+export function emulatorOf(env: NodeJS.ProcessEnv): { port: number; size: TopologySize } {
+  const port = Number(env['AWS_PORT'] || 0);
+  if (!Number.isInteger(port) || port < 0 || port > 65535)
+    throw new Error(`AWS_PORT=${env['AWS_PORT']}: a port from 0 to 65535 is needed`);
+  const size = parseJson(env['AWS_TOPOLOGY'] || '{}', 1_000);
+  const keys = ['zones', 'nodes', 'endpointsPerZone', 'asn'];
+  const fits = ([key, value]: [string, unknown]): boolean =>
+    keys.includes(key) && Number.isInteger(value) && Number(value) >= 0;
+  if (isObject(size) && Object.entries(size).every(fits)) return { port, size };
+  throw new Error(`AWS_TOPOLOGY=${env['AWS_TOPOLOGY']}: JSON with numbers for ${keys.join(', ')}`);
 }
 
 /** Hosts are probed only on this machine: another address of a made-up node may be somebody's. */

@@ -14,7 +14,7 @@ import {
   startServices,
 } from './controlplane/services.ts';
 import { createTenants, nameCluster, startSample } from './sample.ts';
-import { hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
+import { emulatorOf, hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
 
 /** How long to wait for the components before `RUN`, in milliseconds. */
 const readyMs = 120_000;
@@ -84,8 +84,9 @@ const awsEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
 /** An emulated AWS with a Route Server, endpoints in three zones and three instances. */
 async function startAws() {
   say('starting an emulated AWS');
-  const aws = await openAws({ options: { invariants: [] } });
-  const { server, nodes } = topology(aws.cloud.region('us-east-1'));
+  const { port, size } = emulatorOf(process.env);
+  const aws = await openAws({ port, options: { invariants: [] } });
+  const { server, nodes } = topology(aws.cloud.region('us-east-1'), size);
   say(`# ${server.id} ${nodes.map(({ providerID }) => providerID).join(' ')}`);
   return { env: aws.env, machines: nodes, stop: () => aws.close() };
 }

@@ -9,6 +9,7 @@ import { platformOf } from '../../tools/release/runtimes.ts';
 import { certificatesAt, loadCommands } from '../../tools/release/signature.ts';
 import { run } from '../chart/helm.ts';
 import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { assertAssigns } from './running.ts';
 
 describe('the command line as a single file', function () {
   this.timeout(300_000);
@@ -38,6 +39,9 @@ describe('the command line as a single file', function () {
     assert.match(failed.err, /^sluice: .*127\.0\.0\.1:9/);
     assert.notEqual(failed.status, 0);
   });
+
+  it('runs the components, which assign an egress IP', () =>
+    assertAssigns(join(folder, 'sluice-linux-x64'), []));
 
   it('is a program for Windows without the signature of Node', () => {
     const program = readFileSync(build('windows-x64'));

@@ -2,13 +2,21 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
 import { repository } from '../../test/controlplane/go-module.ts';
 import { nodeVersion } from './runtimes.ts';
 
+interface Component {
+  readonly 'bom-ref': string;
+  name: string;
+  readonly [field: string]: unknown;
+}
+
 interface Bill {
   serialNumber?: string;
-  readonly metadata: { timestamp?: string; readonly component: { name: string } };
-  readonly components: object[];
+  readonly metadata: { timestamp?: string; readonly component: Component };
+  components: Component[];
+  dependencies: { readonly ref: string; readonly dependsOn: readonly string[] }[];
 }
 
 /**
@@ -16,18 +24,34 @@ interface Bill {
  * that the same release has the same bill.
  */
 export function billOfMaterials(): string {
-  const args = ['sbom', '--sbom-format=cyclonedx', '--sbom-type=application', '--omit=dev'];
+  const args = ['sbom', '--sbom-format=cyclonedx', '--sbom-type=application'];
   const text = execFileSync('npm', [...args, '--package-lock-only'], {
     cwd: repository,
     encoding: 'utf8',
     maxBuffer: 64e6,
   });
   const bill = JSON.parse(text) as Bill;
+  keepCompiledIn(bill);
   delete bill.serialNumber;
   delete bill.metadata.timestamp;
   bill.metadata.component.name = 'sluice';
   bill.components.push(node(imageNode(), 'image'), node(nodeVersion, 'command line'));
   return `${JSON.stringify(bill, undefined, 2)}\n`;
+}
+
+/** To npm all packages are for development, since the bundle needs none installed. */
+function keepCompiledIn(bill: Bill): void {
+  const needs = new Map(bill.dependencies.map(({ ref, dependsOn }) => [ref, dependsOn]));
+  const root = bill.metadata.component['bom-ref'];
+  const isListed = (ref: string): boolean =>
+    manifest.compiledIn.some((name) => ref.startsWith(`${name}@`));
+  needs.set(root, needs.get(root)?.filter(isListed) ?? []);
+  const kept = new Set([root]);
+  for (const ref of kept) for (const next of needs.get(ref) ?? []) kept.add(next);
+  bill.dependencies = [...kept].map((ref) => ({ ref, dependsOn: needs.get(ref) ?? [] }));
+  bill.components = bill.components
+    .filter((component) => kept.has(component['bom-ref']))
+    .map((component) => ({ ...component, scope: 'required', properties: [] }));
 }
 
 function imageNode(): string {
@@ -37,7 +61,7 @@ function imageNode(): string {
   return version;
 }
 
-const node = (version: string, part: string): object => ({
+const node = (version: string, part: string): Component => ({
   'bom-ref': `node@${version}`,
   type: 'application',
   name: 'node',

@@ -35,7 +35,8 @@ export function buildProgram(platform: Platform, bundle: string, program: string
       execArgvExtension: 'none',
     };
     writeFileSync(config, JSON.stringify(settings));
-    execFileSync(nodeFor(platformOf('linux-x64')), ['--build-sea', config], { stdio: 'pipe' });
+    const here = platformOf(`${process.platform.replace('darwin', 'macos')}-${process.arch}`);
+    execFileSync(nodeFor(here), ['--build-sea', config], { stdio: 'pipe' });
     renewSignature(program, platform.name);
     chmodSync(program, 0o755);
   } finally {
