@@ -17,8 +17,8 @@ interface Limits {
 }
 
 /**
- * The options of the SDK's HTTP handler, which reads none of these variables itself. The exchange of
- * a token for credentials uses the same handler. @throws InvalidEnvironment
+ * The options of the SDK's HTTP handler, which reads none of these variables itself. The exchange
+ * of a token for credentials uses the same handler. @throws InvalidEnvironment
  */
 export function transportOf({
   requestTimeout,
