@@ -100,6 +100,7 @@ export class Probes {
     const before = known?.uid === uid ? known.reported : known === undefined ? reported : undefined;
     if (before !== undefined) probed.restore(before);
     if (known !== undefined) probed.hostAnswers = undefined;
+    if (known?.uid === uid) probed.because = 'its addresses have changed';
     this.nodes.set(name, probed);
     if (probed.reachable === undefined) this.#new.add(name);
     this.#dueMs = this.#nowMs;
