@@ -7,14 +7,14 @@ import { routingSpecProblem } from './conditions/spec.ts';
 import { type DesiredObject, ownershipOf } from './desired/object.ts';
 import { bySeniority, cudnOf, hasNetwork, networkOwnersOf } from './network-owners.ts';
 import { Subnets } from './overlap.ts';
-import { keyOf, type Snapshot, type State } from './state.ts';
+import { keyOf, type Limits, type Snapshot, type State } from './state.ts';
 import { limitsOf, specProblemOf } from './subnets.ts';
 
 const object = 'ClusterUserDefinedNetwork';
 
 export function takeSnapshot(state: State): Snapshot {
   const routings = [...state.routings.values()].toSorted(bySeniority);
-  const limits = limitsOf(state);
+  const limits = limitsOf(state, advertisedSubnetsOf(state));
   const owners = networkOwnersOf(state, limits);
   const namespaces = namespacesOf(state);
   const canRun = (routing: BgpRouting): boolean =>
@@ -74,6 +74,16 @@ function asRunning(state: State, routing: BgpRouting): BgpRouting {
   const subnets = observed === undefined ? [] : subnetsOf(observed);
   const isSame = subnets.length === 0 || subnets.join() === routing.subnets.join();
   return isSame ? routing : { ...routing, subnets };
+}
+
+/** Network → its subnets, if it exists and has our label. */
+function advertisedSubnetsOf(state: State): Limits['exempt'] {
+  const subnets = new Map<string, readonly string[]>();
+  for (const routing of state.routings.values()) {
+    const { ours } = ownershipOf(state, object, cudnOf(routing));
+    if (ours?.labels[ADVERTISED] === 'true') subnets.set(routing.network, subnetsOf(ours));
+  }
+  return subnets;
 }
 
 /** Observed objects never change, so each is parsed once. */

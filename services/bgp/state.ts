@@ -185,6 +185,8 @@ export interface ReservedRange extends Range {
 
 export interface Limits {
   readonly allowed: readonly Range[];
+  /** Network → subnets that it may keep outside of them: the default binds only new networks. */
+  readonly exempt: ReadonlyMap<string, readonly string[]>;
   /** The allowed ranges as text. */
   readonly text: string;
   /** Networks that are in use, the most important first. */

@@ -50,7 +50,7 @@ const reservedAddressOf = (text: string, what: string): readonly ReservedRange[]
 
 const always = neverAllowed.flatMap(([range, what]) => reservedRangeOf(range, what));
 
-export function limitsOf(state: State): Limits {
+export function limitsOf(state: State, advertised: Limits['exempt']): Limits {
   const config = state.configs.get('cluster');
   const given = config?.allowedSubnets ?? [];
   const texts = given.length > 0 ? given : privateRanges;
@@ -67,6 +67,7 @@ export function limitsOf(state: State): Limits {
   ];
   return {
     allowed: texts.flatMap((text) => rangeOf(text) ?? []),
+    exempt: given.length > 0 ? new Map() : advertised,
     text: list(texts, 10),
     networks: [
       ...always,
@@ -105,7 +106,9 @@ export const specProblemOf = (limits: Limits, routing: BgpRouting): ConditionRes
 /** Why the subnets are not allowed; undefined = they are. */
 function notAllowed(limits: Limits, routing: BgpRouting): ConditionResult | undefined {
   const text = rangesOf(routing)
-    .map((range, at) => range && problemOf(limits, range, routing.subnets[at] ?? ''))
+    .map(
+      (range, at) => range && problemOf(limits, range, routing.subnets[at] ?? '', routing.network),
+    )
     .find((one) => one !== undefined);
   return text === undefined
     ? undefined
@@ -113,15 +116,16 @@ function notAllowed(limits: Limits, routing: BgpRouting): ConditionResult | unde
 }
 
 function problemOf(
-  { allowed, text, networks, addresses }: Limits,
+  { allowed, exempt, text, networks, addresses }: Limits,
   range: Range,
   subnet: string,
+  network: string,
 ): string | undefined {
   const { family, low, high } = range;
   const isInside = allowed.some(
     (one) => one.family === family && one.low <= low && high <= one.high,
   );
-  if (!isInside)
+  if (!isInside && !exempt.get(network)?.includes(subnet))
     return `${subnet} is not within spec.allowedSubnets of the CUDNBgpConfig (${text})`;
   const other =
     addressIn(addresses[family], range) ??

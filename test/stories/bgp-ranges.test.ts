@@ -68,10 +68,23 @@ describe('the subnet', () => {
       assert.deepEqual(advertised(f), ['cluster-udn-prod']);
     });
 
-  it('of a running network is kept and reported when it is no longer allowed', () => {
+  it('of an advertised network is not bound by the default, but a new one is', () => {
     const f = field(['8.0.0.0/8']);
     f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
     f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2 })).rest();
+    assert.equal(f.routingState().phase, 'Ready');
+    f.routing(givenRouting('other', { subnets: ['8.8.9.0/24'] }));
+    f.routing(givenRouting('prod', { subnets: ['8.8.0.0/16'], generation: 2 })).rest();
+    for (const name of ['prod', 'other'])
+      assert.match(f.message('CUDNCreated', name), /not within spec\.allowedSubnets/);
+    assert.deepEqual(advertised(f), ['cluster-udn-prod']);
+  });
+
+  it('of a running network is kept and reported when it is no longer allowed', () => {
+    const f = field(['8.0.0.0/8']);
+    f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
+    const allowedSubnets = ['10.0.0.0/8'];
+    f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2, allowedSubnets })).rest();
     assert.deepEqual(advertised(f), ['cluster-udn-prod']);
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
     assert.equal(f.routingState().phase, 'Degraded');
