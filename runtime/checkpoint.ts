@@ -132,7 +132,9 @@ export function configMapPath(name: string): string {
 function recordOf({ body }: KubeAnswer): CheckpointRecord {
   try {
     const record = JSON.parse(textOf(property(body, 'data', 'log'))) as Partial<CheckpointRecord>;
-    return { checkpoints: record.checkpoints ?? {}, rollbacks: record.rollbacks ?? 0 };
+    // The name in the first release.
+    const marks = property(record, 'marks') as Checkpoints | undefined;
+    return { checkpoints: record.checkpoints ?? marks ?? {}, rollbacks: record.rollbacks ?? 0 };
   } catch {
     return { checkpoints: {}, rollbacks: 0 };
   }

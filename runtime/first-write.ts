@@ -1,6 +1,6 @@
 /** Before an installation first writes EgressIPs, it checks that no other controller does. */
 import { sleep } from '../adapters/clock.ts';
-import { property } from '../core/json.ts';
+import { parseJson, property, textOf } from '../core/json.ts';
 import { FIELD_MANAGER } from '../core/kinds.ts';
 import type { Cluster, KubeAnswer, KubeRequest } from '../core/ports.ts';
 import { configMapPath } from './checkpoint.ts';
@@ -30,6 +30,8 @@ const RETRY_MS = 1_000;
 const CHECK_MS = 60_000;
 /** The key in the ConfigMap. */
 const ENFORCES = 'enforces';
+/** Set if there were objections when an installation that already wrote was upgraded. */
+const CONFIRMED = 'confirmed';
 
 export class FirstWrite {
   readonly #options: FirstWriteOptions;
@@ -41,6 +43,7 @@ export class FirstWrite {
   /** Undefined until the first check after writing began. */
   #objections: string | undefined = undefined;
   #decided = false;
+  #isConfirmedByUpgrade = false;
 
   constructor(
     options: FirstWriteOptions,
@@ -63,7 +66,7 @@ export class FirstWrite {
   /** Objections that came up after writing began, for `/readyz`. */
   checks(): readonly Check[] {
     if (this.#objections === undefined) return [];
-    const { confirmed } = this.#options;
+    const confirmed = this.#options.confirmed || this.#isConfirmedByUpgrade;
     const accepted = confirmed ? 'confirmed, although ' : '';
     const ok = this.#objections === '';
     const state = ok ? 'none found' : `${accepted}${this.#objections}`;
@@ -73,10 +76,15 @@ export class FirstWrite {
   /** Decides once in each process. `signal` ends the attempt, `stop` the process. */
   async check(signal: AbortSignal, stop: AbortSignal): Promise<void> {
     if (this.#decided) return;
-    const enforced = await this.#hasEnforced(signal);
+    const data = await this.#recorded(signal);
+    const isUpgraded = hasOldCheckpoint(data) && property(data, ENFORCES) === undefined;
+    const enforced = isUpgraded || property(data, ENFORCES) === 'true';
     const { mode, confirmed } = this.#options;
     const asks = mode === 'enforce' && !enforced && !confirmed;
     const held = asks ? await this.#findObjections(signal) : '';
+    this.#isConfirmedByUpgrade = isUpgraded
+      ? (await this.#findObjections(signal)) !== ''
+      : enforced && property(data, CONFIRMED) === 'true';
     if (signal.aborted) return;
     this.#decided = true;
     this.#held = held;
@@ -87,7 +95,12 @@ export class FirstWrite {
     }
     // In another mode another controller may take over, so the next change of mode looks again.
     const enforces = mode === 'enforce';
-    if (enforces !== enforced) void this.#remember(enforces ? 'true' : null, stop);
+    const off = hasOldCheckpoint(data) ? 'false' : null;
+    const changes = {
+      [ENFORCES]: enforces ? 'true' : off,
+      [CONFIRMED]: enforces && this.#isConfirmedByUpgrade ? 'true' : null,
+    };
+    if (enforces !== enforced || isUpgraded) void this.#remember(changes, stop);
     if (enforces) void this.#watch(stop);
   }
 
@@ -102,10 +115,10 @@ export class FirstWrite {
     }
   }
 
-  async #hasEnforced(signal: AbortSignal): Promise<boolean> {
-    if (this.#path === '') return false;
+  async #recorded(signal: AbortSignal): Promise<unknown> {
+    if (this.#path === '') return undefined;
     const answer = await this.#read(this.#path, signal);
-    return property(answer.body, 'data', ENFORCES) === 'true';
+    return property(answer.body, 'data');
   }
 
   async #findObjections(signal: AbortSignal): Promise<string> {
@@ -131,17 +144,20 @@ export class FirstWrite {
   }
 
   /** Writing does not wait for it; but without it, the next start might not write. */
-  async #remember(enforces: 'true' | null, stop: AbortSignal): Promise<void> {
+  async #remember(data: Readonly<Record<string, string | null>>, stop: AbortSignal): Promise<void> {
     if (this.#path === '') return;
     const path = `${this.#path}?${FIELD_MANAGER}`;
     const contentType = 'application/merge-patch+json';
-    const data = { [ENFORCES]: enforces };
     const request = { method: 'PATCH', path, contentType, body: { data } } as const;
     const answer = await this.#request(request, 'cannot remember the mode yet', stop);
     if (answer.status === 200 || stop.aborted) return;
     this.#logger.warn('cannot remember the mode', { because: answer.message });
   }
 }
+
+/** The first release recorded no mode. It wrote its checkpoints, as `marks`, only in `enforce`. */
+const hasOldCheckpoint = (data: unknown): boolean =>
+  property(parseJson(textOf(property(data, 'log'))), 'marks') !== undefined;
 
 /** Another replica leads at the moment, so this one may not write. */
 const refused = (error: unknown): KubeAnswer => {

@@ -136,6 +136,7 @@ describe('the first write of an installation', () => {
       }
       return asked.path.includes('/configmaps/') ? answer(200, { data: state.data }) : answer(404);
     };
+    const started: FirstWrite[] = [];
     const lines: string[] = [];
     const logger = { ...quiet, warn: (line: string) => lines.push(line) } as unknown as Logger;
     const start = async (
@@ -147,9 +148,10 @@ describe('the first write of an installation', () => {
       const options = { mode, confirmed, record: 'sluice/sluice-log' };
       const first = new FirstWrite(options, { request }, found, logger);
       await first.check(forever, stop);
+      started.push(first);
       return first.held;
     };
-    return { state, writes, lines, start };
+    return { state, writes, lines, start, started };
   }
 
   it('waits for a confirmation, even after a restart', async () => {
@@ -186,6 +188,29 @@ describe('the first write of an installation', () => {
     Object.assign(state, { fails: 'GET', failures: 2 });
     assert.equal(await start(), '');
     assert.equal(lines.length, 1, lines.join());
+  });
+
+  it('counts writes of the first release as a confirmation, also after a restart', async () => {
+    const { state, start, started } = installation();
+    state.objection = 'somebody else writes';
+    for (const log of ['{"marks":{}}', '{"checkpoints":{}}']) {
+      state.data['log'] = log;
+      const stop = new AbortController();
+      assert.equal(await start('enforce', false, stop.signal), '');
+      await new Promise(setImmediate);
+      stop.abort();
+      assert.equal(started.at(-1)?.checks()[0]?.ok, true);
+    }
+  });
+
+  it('counts neither writes of BGP objects alone, nor those before shadow mode', async () => {
+    const { state, start } = installation();
+    state.objection = 'somebody else writes';
+    state.data['log'] = '{"checkpoints":{}}';
+    assert.equal(await start(), 'somebody else writes');
+    state.data['log'] = '{"marks":{}}';
+    await start('shadow');
+    assert.equal(await start(), 'somebody else writes');
   });
 
   it('needs a confirmation again after shadow mode', async () => {
