@@ -1,9 +1,19 @@
 /** The streams of the log: one per service, and the history that sources them all. */
 import { assert } from '../../core/assert.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
+import { property } from '../../core/json.ts';
 import { SKIPPED_SEQUENCES, StaleWriter } from '../../core/ports.ts';
+import { sleep } from '../clock.ts';
 import type { TraceHook } from '../otlp/tracing.ts';
-import { ApiError, ask, infoOfAnyCopy, isOfLeader, storedMessage, streamInfo } from './api.ts';
+import {
+  ApiError,
+  ask,
+  infoOfAnyCopy,
+  isOfLeader,
+  isTransient,
+  storedMessage,
+  streamInfo,
+} from './api.ts';
 import type { Connection } from './connection.ts';
 
 export type StreamName = ServiceName | 'history';
@@ -68,7 +78,7 @@ export function streamHealth(connection: Connection, prefix: string): Promise<St
   );
 }
 
-/** Creates the missing streams, or waits for them. Existing ones stay as they are. */
+/** Creates the missing streams, or waits for them. Existing ones keep their limits. */
 export async function ensureStreams(connection: Connection, place: Place): Promise<void> {
   if (!place.makes) return;
   for (const service of serviceNames) await ensure(connection, place, service);
@@ -82,7 +92,10 @@ async function ensure(
   bytes = historyBytes,
 ): Promise<void> {
   const name = streamName(place.prefix, stream);
-  if (await streamInfo(connection, name)) return;
+  const info = await streamInfo(connection, name);
+  if (info && stream !== 'history' && lacksRepublish(info))
+    void addRepublish(connection, name, republishOf(place.prefix, stream));
+  if (info) return;
   const shape =
     stream === 'history' ? history(place.prefix, bytes) : await own(connection, place, stream);
   // No compression: nats-server 2.15 may corrupt a compressed block when servers are killed. As
@@ -100,6 +113,55 @@ async function ensure(
   }
 }
 
+/**
+ * NATS repeats each stored event for subscribers in other accounts (ADR 48). The subject is in
+ * upper case, so it is never that of another installation's stream.
+ */
+function republishOf(prefix: string, service: ServiceName): object {
+  const dest = subjectsOf(`${prefix.toUpperCase()}_LIVE`, service);
+  return { src: subjectsOf(prefix, service), dest };
+}
+
+const lacksRepublish = (info: object): boolean => !property(info, 'config', 'republish');
+
+const UPDATE_RETRY_MS = 2_000;
+const never: AbortSignal = new AbortController().signal;
+const updating = new WeakMap<Connection, Set<string>>();
+
+/**
+ * Updates a stream of an older version; nothing waits for that. A refused login tries again after
+ * each reconnection: in an upgrade, servers grant the permission only after their restart.
+ */
+async function addRepublish(
+  connection: Connection,
+  name: string,
+  republish: object,
+): Promise<void> {
+  const names = updating.get(connection) ?? new Set<string>();
+  if (names.has(name)) return;
+  updating.set(connection, names.add(name));
+  let changed = Promise.withResolvers<boolean>();
+  const ignore = connection.onChange((connected) => changed.resolve(connected));
+  const isOpen = (): Promise<boolean> =>
+    connection.ready(never).then(
+      () => true,
+      () => false,
+    );
+  while (await isOpen()) {
+    changed = Promise.withResolvers();
+    try {
+      const info = await streamInfo(connection, name);
+      const config = { ...(property(info, 'config') as object), republish };
+      if (info && lacksRepublish(info)) await ask(connection, `STREAM.UPDATE.${name}`, config);
+      break;
+    } catch (error) {
+      await (isTransient(error) ? sleep(UPDATE_RETRY_MS, never) : changed.promise);
+    }
+  }
+  ignore();
+  names.delete(name);
+}
+
 function history(prefix: string, max_bytes: number): object {
   const sources = serviceNames.map((service) => ({ name: streamName(prefix, service) }));
   return { sources, max_age: historyNs, max_bytes };
@@ -112,6 +174,7 @@ async function own(connection: Connection, place: Place, service: ServiceName): 
     subjects,
     max_msgs_per_subject: keptPerSubject,
     allow_atomic: true,
+    republish: republishOf(place.prefix, service),
     ...(last > 0 && { first_seq: last + SKIPPED_SEQUENCES + 1 }),
   };
 }

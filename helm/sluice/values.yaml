@@ -79,6 +79,12 @@ awsSync:
   roleArn: ""
   # -- Audience of the token for AWS STS.
   audience: sts.amazonaws.com
+  # -- Lets aws-sync reach the agent of EKS Pod Identity. Use it instead of `roleArn`.
+  podIdentity: false
+  # -- Port of the proxy that `HTTPS_PROXY` in `env` names, for the network policy. 0: none.
+  proxyPort: 0
+  # -- ConfigMap with the CAs for calls to AWS (key `ca-bundle.crt`).
+  caConfigMap: ""
   # -- 2: one active and one standby replica, on different nodes. Or 1.
   replicas: 2
   # -- Resource requests and limits.
@@ -109,6 +115,9 @@ nats:
   externalCaSecret: ""
   # -- Number of NATS servers: 3, or 1 for a trial.
   replicas: 3
+  # -- `separate`: an account for each login. `shared`: one for all. `auto`: what the installation has, or
+  # `separate` if Helm sees none. A change loses the history (`docs/upgrade.md`).
+  accounts: auto
   image:
     # -- Image of the NATS servers.
     repository: nats
@@ -203,6 +212,8 @@ prometheusRule:
   labels: {}
   # -- Names of alerts to leave out.
   disabled: []
+  # -- Gives four alerts the names of the first release (`docs/upgrade.md`).
+  oldNames: false
 
 dashboard:
   # -- Creates a ConfigMap with a dashboard for Grafana.

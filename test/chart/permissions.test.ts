@@ -185,15 +185,17 @@ describe('the permissions of the chart', function () {
       assert.equal(await assigner.maySubscribe(inbox), false, inbox);
   });
 
-  it('no login can change a stream, and only the publisher can create or delete one', async () => {
+  it('only the publisher can create, change or delete the stream of a component', async () => {
     for (const user of ['watcher', 'assigner', 'publisher', 'bgp', 'aws-sync', 'sre']) {
       const own = await peer(user);
-      for (const what of ['UPDATE', 'PURGE', 'MSG.DELETE', 'SNAPSHOT', 'RESTORE'])
+      for (const what of ['MSG.DELETE', 'SNAPSHOT', 'RESTORE'])
         assert.equal(await own.mayPublish(`$JS.API.STREAM.${what}.SLUICE_WATCHER`), false);
-      for (const stream of ['HISTORY', 'LEASE'])
-        assert.equal(await own.mayPublish(`$JS.API.STREAM.DELETE.SLUICE_${stream}`), false);
-      const voids = await own.mayPublish('$JS.API.STREAM.DELETE.SLUICE_WATCHER');
-      assert.equal(voids, user === 'publisher', user);
+      for (const what of ['UPDATE', 'PURGE', 'DELETE']) {
+        for (const stream of ['HISTORY', 'LEASE'])
+          assert.equal(await own.mayPublish(`$JS.API.STREAM.${what}.SLUICE_${stream}`), false);
+        const voids = await own.mayPublish(`$JS.API.STREAM.${what}.SLUICE_WATCHER`);
+        assert.equal(voids, user === 'publisher', user);
+      }
       for (const stream of ['WATCHER', 'AWS-SYNC', 'LEASE', 'HISTORY']) {
         const moves = await own.mayPublish(`$JS.API.STREAM.LEADER.STEPDOWN.SLUICE_${stream}`);
         assert.equal(moves, user === 'publisher', user);
@@ -233,8 +235,8 @@ describe('the permissions of the chart', function () {
       'DIRECT.GET.SLUICE_HISTORY',
     ])
       assert.equal(await sre.mayPublish(`$JS.API.${question}`), true, question);
-    // With either of them the server would deliver messages to the subjects of a component.
-    assert.equal(await sre.maySubscribe('sluice.>'), false);
+    assert.equal(await sre.maySubscribe('sluice.>'), true);
+    // With a consumer, the server would deliver messages to the subjects of a component.
     assert.equal(await sre.mayPublish('$JS.API.CONSUMER.CREATE.SLUICE_HISTORY.c'), false);
     assert.equal(await sre.mayPublish('sluice.watcher.node.x'), false);
     assert.equal(await sre.mayPublish('sluice.publisher.egressip.x'), false);

@@ -69,6 +69,7 @@ const nats = closed({
   externalReplicas: oneOf(1, 3),
   externalCaSecret: text,
   replicas: oneOf(1, 3),
+  accounts: oneOf('auto', 'separate', 'shared'),
   image,
   clusterDomain: text,
   storage: closed({
@@ -126,6 +127,9 @@ export function valuesSchema(): Schema {
         enabled: flag,
         roleArn: matching(String.raw`^(arn:aws[a-z-]*:iam::\d{12}:role/\S+)?$`),
         audience: text,
+        podIdentity: flag,
+        proxyPort: { type: 'integer', minimum: 0, maximum: 65_535 },
+        caConfigMap: matching('^[a-z0-9.-]{0,253}$'),
       }),
       ui: closed({ enabled: flag, past: matching(String.raw`^(\d+[smhd])+$`), resources: free }),
       nats,
@@ -145,6 +149,9 @@ export function valuesSchema(): Schema {
         enabled: flag,
         labels: texted,
         disabled: texts,
+        oldNames: flag,
+        // Where the first release had `runbookUrl`.
+        runbookUrl: text,
       }),
       dashboard: closed({ enabled: flag, labels: texted }),
       placement,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ApiObject } from '../controlplane/api.ts';
-import { asArgs, chart, type Helm, helms, type Rendered, type Values } from './helm.ts';
+import { asArgs, chart, type Helm, helm3, helms, type Rendered, type Values } from './helm.ts';
 import { readmeOf, unexplained } from './readme.ts';
 import { valuesSchema } from './schema.ts';
 
@@ -276,3 +276,31 @@ const keys = (rendered: Rendered | undefined): string[] => rendered?.all.map(key
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are read here
 const podOf = (object: any): any => object.spec.template.spec;
+
+describe('the surroundings of the chart', function () {
+  this.timeout(60_000);
+
+  it('may have a proxy, own CAs and EKS Pod Identity', async () => {
+    const awsSync = { proxyPort: 3128, caConfigMap: 'trusted', podIdentity: true };
+    const rendered = await (await helm3()).objects({ awsSync });
+    const [proxy, agent] = rendered.one('NetworkPolicy', 'sluice-aws-sync').spec.egress.slice(-2);
+    assert.deepEqual([proxy.ports[0].port, agent.ports[0].port, agent.to.length], [3128, 80, 2]);
+    const { containers, volumes } = rendered.one('Deployment', 'sluice-aws-sync').spec.template
+      .spec;
+    const { configMap } = volumes.at(-1);
+    const value = `${containers[0].volumeMounts.at(-1).mountPath}/${configMap.items[0].path}`;
+    assert.deepEqual(containers[0].env.at(-1), { name: 'AWS_CA_BUNDLE', value });
+    assert.equal(configMap.name, 'trusted');
+  });
+
+  it('give the size of the store to its alert, in the units of NATS', async () => {
+    for (const [size, bytes] of [
+      ['8GB', 8 * 2 ** 30],
+      ['500M', 5e8],
+      ['1Ti', 2 ** 40],
+    ] as const) {
+      const values = { 'prometheusRule.enabled': true, 'nats.storage.maxFileStore': size };
+      assert.ok((await (await helm3()).template(values)).out.includes(`/ ${bytes} > 0.8`), size);
+    }
+  });
+});

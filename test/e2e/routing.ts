@@ -28,11 +28,11 @@ export const applyRoutingCrds = (cluster: Cluster): Promise<void> =>
   cluster.apply(platformCrds([...kinds, 'networks']));
 
 /** Waits until Sluice has created an object of each kind. */
-export async function createRouting(cluster: Cluster): Promise<void> {
+export async function createRouting(cluster: Cluster, subnet = '10.100.0.0/16'): Promise<void> {
   const labels = { ...node('a').metadata.labels, 'kubernetes.io/hostname': 'worker-1' };
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   await cluster.run(['kubectl', 'label', 'node', 'worker-1', ...pairs]);
-  const network = [namespace('shop', 'prod'), routing('prod', 'prod', '10.100.0.0/16')];
+  const network = [namespace('shop', 'prod'), routing('prod', 'prod', subnet)];
   await cluster.apply([networkOperator, frrPod, config(['a']), ...network]);
   await until('the network is advertised', async () => {
     return (await routedObjects(cluster)).length === kinds.length;

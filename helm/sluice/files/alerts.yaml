@@ -22,6 +22,13 @@
   severity: critical
   summary: "{{ $labels.job }} is not connected to NATS"
   description: It makes no decisions until it is connected again. Addresses stay where they are.
+- alert: SluiceLogAlmostFull
+  # STORE_BYTES = nats.storage.maxFileStore. Each server has a copy of every stream.
+  expr: max by (namespace) (sluice_log_stored_bytes{SCOPE}) / STORE_BYTES > 0.8
+  for: 5m
+  severity: warning
+  summary: "The event log uses {{ $value | humanizePercentage }} of the store of NATS"
+  description: When the store is full, addresses no longer leave failed nodes. Enlarge it.
 - alert: SluiceKubernetesUnreachable
   expr: sluice_kubernetes_silent_seconds{SCOPE} > 30
   for: 1m

@@ -44,6 +44,10 @@
 - name: AWS_WEB_IDENTITY_TOKEN_FILE
   value: /var/run/secrets/aws/token
 {{- end }}
+{{- if .values.caConfigMap }}
+- name: AWS_CA_BUNDLE
+  value: /etc/sluice/aws-ca/ca-bundle.crt
+{{- end }}
 {{- with .values.env }}
 {{ toYaml . }}
 {{- end }}
@@ -99,6 +103,11 @@
   mountPath: /var/run/secrets/aws
   readOnly: true
 {{- end }}
+{{- if .values.caConfigMap }}
+- name: aws-ca
+  mountPath: /etc/sluice/aws-ca
+  readOnly: true
+{{- end }}
 {{- end -}}
 
 {{/* No emptyDir: `kubectl drain` refuses pods that have one. */}}
@@ -129,5 +138,11 @@
           path: token
           audience: {{ .values.audience }}
           expirationSeconds: 3600
+{{- end }}
+{{- with .values.caConfigMap }}
+- name: aws-ca
+  configMap:
+    name: {{ . | quote }}
+    items: [{ key: ca-bundle.crt, path: ca-bundle.crt }]
 {{- end }}
 {{- end -}}

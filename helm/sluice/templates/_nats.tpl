@@ -55,6 +55,10 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 - $JS.API.STREAM.CREATE.{{ $upper }}_{{ upper . }}
 # To discard an older copy of the log (ADR 31).
 - $JS.API.STREAM.DELETE.{{ $upper }}_{{ upper . }}
+# To make a stream of an older version repeat its events for subscribers (ADR 48).
+- $JS.API.STREAM.UPDATE.{{ $upper }}_{{ upper . }}
+# To remove objects that were deleted long ago.
+- $JS.API.STREAM.PURGE.{{ $upper }}_{{ upper . }}
 {{- end }}
 - $JS.API.STREAM.INFO.{{ $upper }}_HISTORY
 - $JS.API.STREAM.MSG.GET.{{ $upper }}_HISTORY
@@ -71,6 +75,7 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 {{/* The subjects that people may publish: requests that only read. */}}
 {{- define "sluice.nats.mayAsk" -}}
 {{- $prefix := include "sluice.prefix" . -}}
+- $JS.API.INFO
 - $JS.API.STREAM.NAMES
 - $JS.API.STREAM.LIST
 - $JS.API.STREAM.INFO.*
@@ -88,6 +93,16 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 {{- if eq .component "sre" }}{{ include "sluice.nats.mayAsk" .root }}{{ else }}{{ include "sluice.nats.mayPublish" . }}{{ end }}
 {{- end -}}
 
+{{/* Answers to a user's requests, `sluice status`, and for people all events; takes root and component. */}}
+{{- define "sluice.nats.subscribes" -}}
+{{- $prefix := include "sluice.prefix" .root -}}
+{{- if eq .component "sre" -}}
+[ "_INBOX.>", "_INBOX_sluice-cli.>", "{{ $prefix }}-status.answer.>", "{{ $prefix }}.>" ]
+{{- else -}}
+[ "_INBOX_sluice-{{ .component }}.>", "{{ $prefix }}-status.ask" ]
+{{- end -}}
+{{- end -}}
+
 {{- define "sluice.nats.quoted" -}}
 {{- range $index, $subject := . }}
 {{- if $index }}{{ "\n" }}{{ end -}}
@@ -102,7 +117,6 @@ NATS_PASSWORD_{{ . | upper | replace "-" "_" }}
 {{/* nats.conf. Passwords come from environment variables, so this file contains no secrets. */}}
 {{- define "sluice.nats.conf" -}}
 {{- $root := . -}}
-{{- $prefix := include "sluice.prefix" . -}}
 {{- $full := include "sluice.fullname" . -}}
 server_name: $POD_NAME
 listen: "0.0.0.0:4222"
@@ -145,6 +159,12 @@ cluster {
   }
 }
 {{- end }}
+{{ include (printf "sluice.nats.%sAccounts" (include "sluice.nats.accounts" .)) . }}
+{{- end -}}
+
+{{- define "sluice.nats.separateAccounts" -}}
+{{- $root := . -}}
+{{- $prefix := include "sluice.prefix" . -}}
 authorization {
   timeout: 5
 }
@@ -163,6 +183,7 @@ accounts {
   {{ $streams }} {
     jetstream: enabled
     exports: [
+      { stream: "{{ upper $prefix }}_LIVE.>", accounts: [ {{ printf "%s-sre" $prefix | quote }} ] }
       {{- range $exports | uniq | sortAlpha }}
       { service: {{ . | quote }}{{ if regexMatch "MSG.NEXT|DIRECT.GET" . }}, response_type: stream{{ end }} }
       {{- end }}
@@ -180,12 +201,7 @@ accounts {
           {{ . | replace "$JS.API." "api." | quote }}
           {{- end }}
         ] }
-        {{- if eq $user "sre" }}
-        subscribe: { allow: [ "_INBOX.>", "_INBOX_sluice-cli.>", "{{ $prefix }}-status.answer.>" ] }
-        {{- else }}
-        # Answers to its requests, and the requests of `sluice status`.
-        subscribe: { allow: [ "_INBOX_sluice-{{ $user }}.>", "{{ $prefix }}-status.ask" ] }
-        {{- end }}
+        subscribe: { allow: {{ include "sluice.nats.subscribes" (dict "root" $root "component" $user) }} }
       }
     } ]
     imports: [
@@ -195,6 +211,7 @@ accounts {
       {{- end }}
       {{- end }}
       {{- if eq $user "sre" }}
+      { stream: { account: {{ $streams }}, subject: "{{ upper $prefix }}_LIVE.>" }, to: "{{ $prefix }}.>" }
       {{- range without $users "sre" }}
       { stream: { account: {{ $prefix }}-{{ . }}, subject: "{{ $prefix }}-status.answer.*.{{ . }}" } }
       {{- end }}

@@ -64,3 +64,13 @@ The scheduler does not check that, and a server there would never start.
 {{- if $lacks }}true{{ end -}}
 {{- end -}}
 {{- end -}}
+
+{{/* nats.storage.maxFileStore as NATS reads it: G is a power of 1000; GB, Gi and GiB are powers of 1024. */}}
+{{- define "sluice.storage.maxBytes" -}}
+{{- $size := .Values.nats.storage.maxFileStore -}}
+{{- $bytes := regexFind "^[0-9.]+" $size | float64 -}}
+{{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4) (regexFind "[KMGT]" $size)) -}}
+{{- $bytes = mulf $bytes (ternary 1024 1000 (regexMatch "[iB]$" $size)) -}}
+{{- end -}}
+{{ printf "%.0f" $bytes }}
+{{- end -}}

@@ -21,6 +21,9 @@ spec:
 {{- if .Values.prometheusRule.enabled }}
 {{- $components := include "sluice.components" . | fromYaml | keys | sortAlpha }}
 {{- $scope := printf "namespace=%q,job=~%q" .Release.Namespace (printf "%s-(%s)" $full (join "|" $components)) }}
+{{- $disabled := .Values.prometheusRule.disabled | default list }}
+{{- /* The chart does not know the size of your own NATS. */}}
+{{- if not .Values.nats.enabled }}{{ $disabled = append $disabled "SluiceLogAlmostFull" }}{{ end }}
 {{- $down := list }}
 {{- range $components }}
 {{- $down = append $down (printf "absent(up{namespace=%q,job=%q} == 1)" $root.Release.Namespace (printf "%s-%s" $full .)) }}
@@ -39,9 +42,10 @@ spec:
       rules:
         {{- range .Files.Get "files/alerts.yaml" | fromYamlArray }}
         {{- $alert := .alert }}
-        {{- if not (has $alert $root.Values.prometheusRule.disabled) }}
-        - alert: {{ .alert }}
-          expr: {{ .expr | replace "SCOPE" $scope | replace "COMPONENTS_DOWN" (join " or " $down) | toJson }}
+        {{- $old := get (include "sluice.oldAlertNames" $root | fromYaml) $alert | default $alert }}
+        {{- if not (or (has $alert $disabled) (has $old $disabled)) }}
+        - alert: {{ if $root.Values.prometheusRule.oldNames }}{{ $old }}{{ else }}{{ $alert }}{{ end }}
+          expr: {{ .expr | replace "SCOPE" $scope | replace "STORE_BYTES" (include "sluice.storage.maxBytes" $root) | replace "COMPONENTS_DOWN" (join " or " $down) | toJson }}
           {{- if ne (index . "for") "0m" }}
           for: {{ index . "for" }}
           {{- end }}
@@ -50,7 +54,7 @@ spec:
           annotations:
             summary: {{ .summary | toJson }}
             description: {{ .description | toJson }}
-            {{- with $root.Values.runbookUrl }}
+            {{- with $root.Values.runbookUrl | default $root.Values.prometheusRule.runbookUrl }}
             runbook_url: {{ printf "%s#%s" . (lower $alert) }}
             {{- end }}
         {{- end }}
@@ -66,7 +70,7 @@ metadata:
   labels: {{- include "sluice.labels" (dict "root" . "component" "monitoring") | nindent 4 }}
     {{- with .Values.dashboard.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 data:
-  {{- $dashboard := .Files.Get "files/dashboard.json" | replace "RUNBOOKS" .Values.runbookUrl }}
+  {{- $dashboard := .Files.Get "files/dashboard.json" | replace "RUNBOOKS" (.Values.runbookUrl | default "") }}
   {{- if not .Values.runbookUrl }}
   {{- $dashboard = $dashboard | fromJson }}
   {{- range prepend $dashboard.panels $dashboard }}{{ $_ := unset . "links" }}{{ end }}

@@ -98,6 +98,10 @@ spec:
       # If two servers are on one node or in one zone, its loss costs the majority.
       topologySpreadConstraints: {{- include "sluice.spread" (dict "root" . "component" "nats" "policy" (include "sluice.nodeTaintsPolicy" $where)) | nindent 8 }}
       dnsConfig: {{- include "sluice.dnsConfig" . | nindent 8 }}
+      {{- if .Values.nats.tls.existingSecret }}
+      # For the signal of the reloader.
+      shareProcessNamespace: true
+      {{- end }}
       containers:
         - name: nats
           image: {{ include "sluice.image" (dict "image" .Values.nats.image "appVersion" "") }}
@@ -143,6 +147,27 @@ spec:
             - { name: config, mountPath: /etc/nats, readOnly: true }
             - { name: certs, mountPath: /etc/nats-certs, readOnly: true }
             - { name: data, mountPath: /data }
+        {{- if .Values.nats.tls.existingSecret }}
+        # NATS reads a renewed certificate only on SIGHUP. Its own image may have no shell.
+        - name: reloader
+          image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            - node
+            - --input-type=module-typescript
+            - --eval
+            - |
+              {{- .Files.Get "files/reloader.ts" | trim | nindent 14 }}
+            - /etc/nats-certs
+            - /data/nats.pid
+          resources:
+            requests: { cpu: 5m, memory: 48Mi }
+            limits: { memory: 192Mi }
+          securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
+          volumeMounts:
+            - { name: certs, mountPath: /etc/nats-certs, readOnly: true }
+            - { name: data, mountPath: /data, readOnly: true }
+        {{- end }}
       volumes:
         - name: config
           configMap: { name: {{ $full }}-nats }

@@ -71,6 +71,16 @@ spec:
     {{- if eq $component "aws-sync" }}
     # EC2 and STS have public addresses that change.
     - ports: [{ protocol: TCP, port: 443 }]
+    {{- with $values.proxyPort }}
+    - ports: [{ protocol: TCP, port: {{ . }} }]
+    {{- end }}
+    {{- if $values.podIdentity }}
+    # The agent of EKS Pod Identity on the pod's node.
+    - ports: [{ protocol: TCP, port: 80 }]
+      to:
+        - ipBlock: { cidr: 169.254.170.23/32 }
+        - ipBlock: { cidr: "fd00:ec2::23/128" }
+    {{- end }}
     {{- end }}
 {{- end }}
 ---

@@ -8,7 +8,7 @@
 {{- $_ := set $files "egressip-spec" .Values.specPolicy }}
 {{- end }}
 {{- range $file, $values := $files }}
-{{- if $values.enabled }}
+{{- if dig "enabled" true ($values | default dict) }}
 {{- $text := $root.Files.Get (printf "policies/%s.yaml" $file) }}
 {{- range $document := regexSplit "(?m)^---$" $text -1 }}
 {{- $object := $document | replace "system:serviceaccount:sluice:sluice-publisher" $user | fromYaml }}
@@ -18,7 +18,7 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if .Values.publisherPolicy.enabled }}
+{{- if dig "enabled" true (.Values.publisherPolicy | default dict) }}
 {{- $text := .Files.Get "policies/publisher.yaml" | replace "system:serviceaccount:sluice:sluice-publisher" $user }}
 {{- if semverCompare "<1.31-0" .Capabilities.KubeVersion.Version }}
 {{- /* Kubernetes 1.30 cannot compare IP addresses in expressions, so IPv6 addresses are not checked. */}}

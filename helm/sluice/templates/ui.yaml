@@ -1,4 +1,6 @@
-{{- if .Values.ui.enabled }}
+{{- if (.Values.ui).enabled }}
+{{- /* With --reuse-values, the defaults are those of the installed chart, which may have none. */}}
+{{- $resources := fromYaml "{ requests: { cpu: 20m, memory: 128Mi }, limits: { memory: 1Gi } }" }}
 {{- $full := include "sluice.fullname" . }}
 {{- $names := dict "root" . "component" "ui" }}
 # The map and the timeline. The page listens on the pod's loopback only: people reach it with `kubectl
@@ -34,7 +36,7 @@ spec:
         - name: ui
           image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [node, /sluice/bin/sluice.mjs, ui, --port, "7171", --past, {{ .Values.ui.past | quote }}, --no-token, --no-browser]
+          command: [node, /sluice/bin/sluice.mjs, ui, --port, "7171", --past, {{ .Values.ui.past | default "7d" | quote }}, --no-token, --no-browser]
           envFrom:
             - configMapRef:
                 name: {{ $full }}-config
@@ -46,7 +48,7 @@ spec:
             initialDelaySeconds: 2
             periodSeconds: 30
             timeoutSeconds: 10
-          resources: {{- toYaml .Values.ui.resources | nindent 12 }}
+          resources: {{- toYaml (dig "resources" $resources .Values.ui) | nindent 12 }}
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
           volumeMounts: {{- include "sluice.componentMounts" (dict "root" . "component" "ui" "values" .Values.ui) | nindent 12 }}
       volumes: {{- include "sluice.componentVolumes" (dict "root" . "component" "ui" "values" .Values.ui) | nindent 8 }}

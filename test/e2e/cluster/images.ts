@@ -60,7 +60,17 @@ async function checkOut(
   fs.mkdirSync(source, { recursive: true });
   await output(['git', 'archive', `--output=${source}.tar`, id]);
   await output(['tar', '-xf', `${source}.tar`, '-C', source]);
+  if (!fs.existsSync(join(source, 'tools/image.sh'))) addBuildScript(source);
   return { source, image: `${workTree.image}-${id}` };
+}
+
+/** The first release could use neither another base image nor npm's settings of this machine. */
+function addBuildScript(source: string): void {
+  fs.cpSync(join(repository, 'tools/image.sh'), join(source, 'tools/image.sh'));
+  const file = join(source, 'Dockerfile');
+  const settings = '--mount=type=secret,id=npmrc NPM_CONFIG_USERCONFIG=/run/secrets/npmrc';
+  const text = fs.readFileSync(file, 'utf8').replace(/^FROM node:\S+/gm, 'FROM $NODE_IMAGE');
+  fs.writeFileSync(file, `ARG NODE_IMAGE\n${text.replace('RUN npm', `RUN ${settings} npm`)}`);
 }
 
 /** Bundled as in a release, so that it starts as fast. */

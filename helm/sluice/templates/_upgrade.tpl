@@ -1,0 +1,63 @@
+{{/* What installations of older versions need (docs/upgrade.md). */}}
+
+{{/* `shared` or `separate`. Streams belong to an account, so an installation keeps what it has. */}}
+{{- define "sluice.nats.accounts" -}}
+{{- $wanted := .Values.nats.accounts | default "auto" -}}
+{{- if eq $wanted "auto" -}}
+{{- $name := printf "%s-nats" (include "sluice.fullname" .) -}}
+{{- $conf := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" "nats.conf" "" -}}
+{{- if and $conf (not (regexMatch "(?m)^accounts " $conf)) }}shared{{ else }}separate{{ end -}}
+{{- else -}}
+{{ $wanted }}
+{{- end -}}
+{{- end -}}
+
+{{/* All logins in the default account of NATS. People keep the consumers that they had there. */}}
+{{- define "sluice.nats.sharedAccounts" -}}
+{{- $prefix := include "sluice.prefix" . -}}
+authorization {
+  timeout: 5
+  users: [
+    {{- range $user := include "sluice.nats.users" . | fromJsonArray }}
+    {{- $names := dict "root" $ "component" $user }}
+    {{- $publishes := include "sluice.nats.publishes" $names | fromYamlArray }}
+    {{- $subscribes := include "sluice.nats.subscribes" $names | fromJsonArray }}
+    {{- if eq $user "sre" }}
+    {{- $publishes = concat $publishes (include "sluice.nats.mayConsume" $ | fromYamlArray) }}
+    {{- $subscribes = concat $subscribes (list (printf "%s-lease.*" $prefix) "$JS.EVENT.ADVISORY.>") }}
+    {{- end }}
+    {
+      user: {{ $user | quote }}
+      password: ${{ include "sluice.nats.passwordVariable" $user }}
+      permissions: {
+        publish: { allow: [ {{- include "sluice.nats.quoted" $publishes | nindent 10 }}
+        ] }
+        subscribe: { allow: [ {{- include "sluice.nats.quoted" $subscribes | nindent 10 }}
+        ] }
+      }
+    }
+    {{- end }}
+  ]
+}
+{{- end -}}
+
+{{- define "sluice.nats.mayConsume" -}}
+- $JS.FC.>
+- $JS.API.CONSUMER.NAMES.*
+- $JS.API.CONSUMER.LIST.*
+- $JS.API.CONSUMER.INFO.*.*
+{{- range append (include "sluice.nats.streams" . | fromYamlArray) "history" }}
+{{- $stream := printf "%s_%s" (include "sluice.prefix" $) . | upper }}
+- $JS.API.CONSUMER.CREATE.{{ $stream }}
+- $JS.API.CONSUMER.CREATE.{{ $stream }}.>
+- $JS.API.CONSUMER.MSG.NEXT.{{ $stream }}.*
+- $JS.API.CONSUMER.DELETE.{{ $stream }}.*
+{{- end }}
+{{- end -}}
+
+{{- define "sluice.oldAlertNames" -}}
+SluiceComponentDown: SluiceRoomDown
+SluiceComponentRestarts: SluiceRoomRestarts
+SluiceConflictingWriter: SluiceForeignWriter
+SluiceSourceDestCheckReverted: SluiceChecksTurnedBack
+{{- end -}}
