@@ -300,7 +300,8 @@ describe('the surroundings of the chart', function () {
       ['1Ti', 2 ** 40],
     ] as const) {
       const values = { 'prometheusRule.enabled': true, 'nats.storage.maxFileStore': size };
-      assert.ok((await (await helm3()).template(values)).out.includes(`/ ${bytes} > 0.8`), size);
+      const { spec } = (await (await helm3()).objects(values)).one('PrometheusRule', 'sluice');
+      assert.ok(JSON.stringify(spec).includes(`/ ${bytes} > 0.8`), size);
     }
   });
 });
