@@ -1,4 +1,5 @@
 /** `sluice why node/NAME`: whether it can host addresses, what it has, and what happened to it. */
+import { unconfirmedOf } from '../../analysis/status.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
@@ -25,6 +26,8 @@ export function nodeTargetOf(target: string): string | undefined {
 interface Answer extends NodeReport {
   /** What would happen to its addresses if it were lost. */
   readonly ifLost: readonly AddressChange[];
+  /** Why the node may have died without a fact on the log, or ''. */
+  readonly unconfirmed: string;
   readonly history: NodeHistory;
   readonly events: readonly StoredEvent[];
 }
@@ -46,13 +49,14 @@ export async function whyNode(
   const { addresses: changes } = planOf(snapshot, [{ kind: 'NodeDeleted', name, uid }], nowMs());
   const answer: Answer = {
     ...report,
+    unconfirmed: terminal.unconfirmed || unconfirmedOf(snapshot),
     ifLost: changes.filter(({ from }) => from === name),
     history: histories.get(name) ?? {},
     events: await latestEvents(log, name, signal),
   };
   if (output === 'json') writeJson(terminal, answer, 2);
   else terminal.out(textOf(answer, terminal));
-  return isFine(report) ? exit.fine : exit.notFine;
+  return isFine(report) && answer.unconfirmed === '' ? exit.fine : exit.notFine;
 }
 
 /** How many events people are shown; `sluice history` has all. */
@@ -114,5 +118,6 @@ function headOf(answer: Answer, nowMs: number): string {
     stuck.length === 0
       ? ''
       : ` Without it, ${count(stuck.length, 'address', 'addresses')} would have no node: ${names}.`;
-  return `${node} works and has ${has}.${loss}`;
+  const state = answer.unconfirmed === '' ? 'works' : `is unconfirmed (${answer.unconfirmed})`;
+  return `${node} ${state} and has ${has}.${loss}`;
 }

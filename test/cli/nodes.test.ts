@@ -70,6 +70,9 @@ worker-2  yes    yes        cordoned  1          –    –
     assert.match(screen.text(), /^worker-1 .* unconfirmed: the watcher is down$/m);
     const isolated = scene().see({ kind: 'ProberObserved', isolated: true, because: 'all fail' });
     assert.match((await list(isolated)).text, /^worker-1 .* unconfirmed: the prober appears/m);
+    const { code, text } = await explain(isolated, 'node/worker-1');
+    assert.match(text, /^worker-1 is unconfirmed \(the prober appears isolated\)/);
+    assert.equal(code, 1);
   });
 
   it('says on which path a node answers', async () => {
