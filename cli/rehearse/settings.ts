@@ -40,7 +40,8 @@ export function readSettings(document: Place | undefined): Read {
   if (!given.has(old) || given.has('grace')) return all;
   const { intervalMs, deadlineMs } = all.settings;
   const graceMs = graceOfCount(given.get(old).count(old), intervalMs, deadlineMs);
-  return { ...all, settings: { ...all.settings, graceMs } };
+  // Such a file knows only the probe of the agent: `reachable: false` is no dead node there.
+  return { ...all, settings: { ...all.settings, graceMs, hostPort: 0 } };
 }
 
 function setting(settings: Settings, key: string, place: Place): Partial<Read> {

@@ -23,6 +23,8 @@ export interface ServicesOptions {
   readonly folder: string;
   readonly kubeconfig: string;
   readonly natsUrl: string;
+  /** Whose components run; default this checkout. */
+  readonly checkout?: string;
   /** How nodes are probed; default `off`. */
   readonly probes?: 'off' | 'tcp' | 'grpc';
   readonly probePort?: number;
@@ -121,7 +123,7 @@ async function newService(name: ServiceName, options: ServicesOptions): Promise<
   const healthUrl = `http://127.0.0.1:${port}`;
   const node = join(repository, 'node_modules', '.bin', 'node');
   const entered = (await options.enter?.(name, port)) ?? [];
-  const main = join(repository, 'services', name, 'main.ts');
+  const main = join(options.checkout ?? repository, 'services', name, 'main.ts');
   const [command, ...args] = [...entered, node, ...heap, main];
   const child = newChild({
     name,

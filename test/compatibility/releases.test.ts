@@ -1,0 +1,225 @@
+/** The log of each release opens whole, and its public surface may only grow. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { openLog } from '../../adapters/nats/connect.ts';
+import { decode } from '../../adapters/nats/envelope.ts';
+import type { NatsLog } from '../../adapters/nats/log.ts';
+import { headersOf } from '../../adapters/nats/writer.ts';
+import { main } from '../../cli/main.ts';
+import { must } from '../../core/assert.ts';
+import { type ServiceName, serviceNames } from '../../core/events/event.ts';
+import { subjectOf } from '../../core/events/subject.ts';
+import { stateOf } from '../adapters/nats-by-hand.ts';
+import { type NatsServer, startNatsServer } from '../adapters/nats-server.ts';
+import { forever } from '../adapters/nats-words.ts';
+import type { Ran } from '../cli/process.ts';
+import { copy, screenAt } from '../cli/stage.ts';
+import { repository } from '../controlplane/go-module.ts';
+import { startServices } from '../controlplane/services.ts';
+import { eventually } from '../controlplane/wait.ts';
+import { exportedBy, withScenario } from './scenario.ts';
+import {
+  declaredIn,
+  fieldsOf,
+  matches,
+  namesOn,
+  questions,
+  releases,
+  sorted,
+  type StoredMessage,
+  textIn,
+} from './surface.ts';
+
+const names = globSync('*.jsonl', { cwd: releases }).map((file) => basename(file, '.jsonl'));
+const linesOf = (file: string): string[] => textIn(releases, file).trim().split('\n');
+
+function assertKept(release: string, kinds: RegExp, today: readonly string[]): void {
+  const promised = linesOf(`${release}.txt`).filter((line) => kinds.test(line));
+  assert.ok(promised.length > 10, `${promised.length} names`);
+  assert.deepEqual([...new Set(promised).difference(new Set(today))], []);
+}
+
+/** Stores the recorded bytes, which today's writer could not produce. */
+async function restore(url: string, messages: readonly StoredMessage[]): Promise<void> {
+  const socket = connect(Number(new URL(url).port), '127.0.0.1').resume();
+  await once(socket, 'connect');
+  socket.write('CONNECT {"verbose":false,"headers":true}\r\n');
+  for (const { subject, headers, data } of messages) {
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    const head = `NATS/1.0\r\n${lines.join('')}\r\n`;
+    const body = Buffer.from(data, 'base64');
+    socket.write(`HPUB ${subject} ${head.length} ${head.length + body.length}\r\n${head}`);
+    socket.write(body);
+    socket.write('\r\n');
+  }
+  await eventually(
+    'the history is whole',
+    { withinMs: 30_000 },
+    async () => (await stateOf(url, 'SLUICE_HISTORY')).messages === messages.length,
+  ).finally(() => socket.destroy());
+}
+
+for (const release of names)
+  describe(`the release ${release}`, function () {
+    this.timeout(120_000);
+    const messages = linesOf(`${release}.jsonl`).map((line) => JSON.parse(line) as StoredMessage);
+    const streamOf = ({ subject }: StoredMessage): ServiceName =>
+      subject.split('.')[1] as ServiceName;
+    const countOf = (stream: ServiceName): number =>
+      messages.filter((one) => streamOf(one) === stream).length;
+    const contentOf = ({ data }: StoredMessage) =>
+      must(decode(Buffer.from(data, 'base64')), 'event');
+    let nats: NatsServer;
+    let log: NatsLog;
+
+    async function sluice(line: string): Promise<Ran> {
+      let err = '';
+      const nowMs = Date.parse(messages.at(-1)?.headers['ce-time'] ?? '') + 60_000;
+      const screen = screenAt(nowMs, {
+        env: { NATS_URL: nats.url },
+        err: (text) => void (err += text),
+      });
+      return { code: await main(line.split(' '), screen), out: screen.text(), err };
+    }
+
+    before(async () => {
+      nats = await startNatsServer();
+      log = await openLog({ servers: [nats.url], name: 'test' });
+      for (const name of serviceNames) log.answerFor(name, () => copy(name, { apiSilentMs: 0 }));
+      // The first reader creates the streams.
+      for await (const _ of log.subscribe(serviceNames, forever)) break;
+      await restore(nats.url, messages);
+      // Commands wait only for a component that holds its lease, and this one answers last.
+      const lease = log.leaseOf('publisher');
+      await lease.put(
+        { holder: 'publisher', instance: '', term: '' },
+        (await lease.read()).revision,
+      );
+    });
+    after(async () => {
+      await log?.close();
+      await nats?.stop();
+    });
+
+    it("has a log whose events are all read, with today's values", async () => {
+      const { out, err } = await sluice('tail --since 2020-01-01T00:00:00Z --no-follow -o json');
+      assert.equal(err, '');
+      assert.equal(out.trim().split('\n').length, messages.length);
+      for (const value of ['unmanaged', 'AddressInUse', 'NeedsAnotherNode', 'DuplicateAddress'])
+        assert.ok(out.includes(`"${value}"`), value);
+    });
+
+    it('has subjects and headers that are still written', () => {
+      const today = messages.flatMap((one) => {
+        const content = contentOf(one);
+        const subject = subjectOf('sluice', streamOf(one), content.event);
+        assert.equal(subject, one.subject);
+        return namesOn({ subject, headers: headersOf(streamOf(one), content, 'id', 0) });
+      });
+      assertKept(release, /^(subject|header) /, today);
+    });
+
+    it('has JSON fields that are still printed', async () => {
+      const today: string[] = [];
+      for (const question of questions) {
+        const { out, err } = await sluice(`${question} -o json`);
+        assert.notEqual(out, '', `${question}: ${err}`);
+        today.push(...fieldsOf(question, out));
+      }
+      // Where the replay began: there is none before today's components have decided.
+      assertKept(release, /^json (?!verify \.\w+\[\]\.(from|since) )/, today);
+    });
+
+    it('has commands, flags, settings and targets that still exist', async () => {
+      // This format is no choice of a command: it is made from the JSON.
+      assert.match((await sluice('status -o yaml')).out, /^rooms:\n +- component: watcher$/m);
+      const yaml = ['flag status -o yaml', 'flag status --output yaml'];
+      assertKept(release, /^(command|flag|variable|probe-setting|make) /, [
+        ...yaml,
+        ...(await declaredIn(repository)),
+      ]);
+    });
+
+    it('has values and alerts that the chart still has', async () => {
+      assertKept(release, /^(value|alert) /, await declaredIn(repository));
+    });
+
+    it('has reasons that still exist, or whose change is documented', async () => {
+      // A reason has room for one value, and the second release had changed some.
+      const changed = release === 'd081064' ? textIn(repository, 'docs/compatibility.md') : '';
+      const today = matches('reason', textIn(repository, '{core,services}/**/*.ts'), /'(\w+)'/g);
+      assertKept(release, /^reason /, [...today, ...matches('reason', changed, /`(\w+)`/g)]);
+    });
+
+    it('has decisions that verify counts, and does not call wrong', async () => {
+      const { code, out } = await sluice('verify');
+      assert.equal(code, 0, out);
+      const counts = JSON.parse((await sluice('verify -o json')).out) as Verified;
+      for (const { service, decisions, otherRules } of counts.services)
+        assert.equal(decisions + otherRules, countOf(service), service);
+    });
+
+    it("has a log that today's assigner continues, and verify judges from there", async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'sluice-release-'));
+      const services = await startServices({
+        folder,
+        kubeconfig: '',
+        natsUrl: nats.url,
+        names: ['assigner'],
+      });
+      try {
+        await services.ready(60_000);
+        const nodesOfWeb = async (): Promise<string> =>
+          (await sluice('why web -o jsonpath={[*].node}')).out.trim();
+        assert.equal(await nodesOfWeb(), 'a1 c1');
+        const [uid = ''] = messages
+          .map(contentOf)
+          .flatMap(({ event }) =>
+            event.kind === 'NodeObserved' && event.node.name === 'c1' ? [event.node.uid] : [],
+          );
+        const event = { kind: 'NodeDeleted', name: 'c1', uid } as const;
+        await log.append(
+          'watcher',
+          [{ event, causes: [], summary: 'deleted' }],
+          countOf('watcher'),
+          forever,
+        );
+        await eventually(
+          'the address leaves',
+          { withinMs: 30_000 },
+          async () => (await nodesOfWeb()) === 'a1',
+        );
+      } finally {
+        await services.stop();
+        rmSync(folder, { recursive: true });
+      }
+      const { out } = await sluice('verify -o json');
+      const report = JSON.parse(out) as Verified;
+      assert.ok((report.services[0]?.decisions ?? 0) > 0, out);
+      // No publisher runs.
+      assert.deepEqual(
+        report.findings.filter(({ kind }) => kind !== 'status'),
+        [],
+      );
+      assertKept(release, /^json verify /, fieldsOf('verify', out));
+    });
+  });
+
+interface Verified {
+  readonly services: readonly { service: ServiceName; decisions: number; otherRules: number }[];
+  readonly findings: readonly { kind: string }[];
+}
+
+describe("today's components", function () {
+  this.timeout(240_000);
+
+  it('have the metrics and log fields of each release', async () => {
+    assert.ok(names.length >= 2);
+    const today = sorted(await withScenario(repository, exportedBy));
+    for (const release of names) assertKept(release, /^(metric|log-field) /, today);
+  });
+});
