@@ -30,8 +30,11 @@ export function transportOf({
     NO_PROXY: variable('NO_PROXY'),
   };
   // The agent's own limit closes a tunnel that the proxy never completes.
-  const httpAgent = { proxyEnv, timeout: 2 * requestTimeout };
-  const httpsAgent = { ...httpAgent, ...authorities(process.env['AWS_CA_BUNDLE'] ?? '') };
+  const timeout = 2 * requestTimeout;
+  // An emulator on this machine is out of a proxy's reach.
+  const NO_PROXY = `localhost,127.0.0.1,${proxyEnv.NO_PROXY}`;
+  const httpAgent = { proxyEnv: { ...proxyEnv, NO_PROXY }, timeout };
+  const httpsAgent = { proxyEnv, timeout, ...authorities(process.env['AWS_CA_BUNDLE'] ?? '') };
   return { requestTimeout, connectionTimeout, throwOnRequestTimeout: true, httpAgent, httpsAgent };
 }
 

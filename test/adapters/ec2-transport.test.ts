@@ -92,6 +92,11 @@ describe('the way to AWS', function () {
     assert.deepEqual([await list(), tunnels], ['ok', 0]);
   });
 
+  it('is direct for an emulator on this machine', async () => {
+    set({ HTTP_PROXY: `http://${proxy}`, AWS_ENDPOINT_URL: aws.url });
+    assert.equal(await list(), 'ok');
+  });
+
   it('reports an invalid proxy and a refusing one, without the password', async () => {
     set({ https_proxy: `socks5://me:wrong@${proxy}` });
     assert.match(await list(), /^configuration: HTTPS_PROXY is not the URL of [\w ]+$/);
