@@ -92,7 +92,7 @@ describe('an upgrade of the chart', function () {
     return log;
   }
 
-  /** Subscribes on each server. The result appends a batch, and checks that all received it once. */
+  /** Subscribes on each server. The result appends a batch, which each must receive once. */
   async function tail(): Promise<(watcher: NatsLog, last: number) => Promise<void>> {
     const received = system.servers.map((): string[] => []);
     for (const [at, { url }] of system.servers.entries()) {
