@@ -24,18 +24,25 @@ export class Addresses {
   readonly changes: Change[] = [];
   readonly #cluster: Cluster;
   readonly #nodes = new Map<string, readonly string[]>();
-  readonly #watch: ChildProcess;
+  #watch: ChildProcess;
   #created = 0;
   #judged = 0;
 
   /** The watch ends with the cluster. */
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    this.#watch = this.#open(cluster);
+  }
+
+  #open(cluster: Cluster): ChildProcess {
     const path = '/apis/k8s.ovn.org/v1/egressips?watch=1&timeoutSeconds=86400';
     const [file = '', ...args] = [...cluster.on(hub), ...cluster.request(path)];
     const watch = spawn(file, args, { env: cluster.env, stdio: ['ignore', 'pipe', 'ignore'] });
     createInterface({ input: watch.stdout }).on('line', (line) => this.#record(line));
-    this.#watch = watch;
+    // The API server ends the watch when the CRD changes.
+    return watch.on('exit', (code) => {
+      if (code === 0 && cluster.initOf(hub) !== undefined) this.#watch = this.#open(cluster);
+    });
   }
 
   #record(line: string): void {
