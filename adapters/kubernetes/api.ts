@@ -6,8 +6,6 @@ import { type Http, type HttpAnswer, type HttpRequest, openHttp } from './http.t
 import { type Authorization, type ClusterOptions, type Timing, timingOf } from './options.ts';
 import { SlowCalls } from './slow-calls.ts';
 
-export { within };
-
 export interface Call {
   readonly method: HttpRequest['method'];
   readonly path: string;

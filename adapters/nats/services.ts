@@ -70,7 +70,15 @@ export function answerFor(
     if (!reply.startsWith(allowed)) return;
     connection.publish(`${reply}.${service}`, json({ ...status(), id }), {});
   };
-  connection.subscribe(({ reply }) => answer(reply), askSubject(prefix));
+  const listen = (): { close(): void } =>
+    connection.subscribe(({ reply }) => answer(reply), askSubject(prefix));
+  let subscription = listen();
+  // The client forgets a refused subscription, and in an upgrade the next server may allow it.
+  connection.onChange((connected) => {
+    if (!connected) return;
+    subscription.close();
+    subscription = listen();
+  });
 }
 
 /**

@@ -144,6 +144,8 @@ describe('an upgrade of the chart', function () {
       const publisher = await logOf('publisher');
       const watcher = await logOf('watcher');
       await watcher.append('watcher', [gone('a'), gone('b')], 0, forever);
+      const status = { name: 'a', version: '', leads: true, problems: [], processed: {} };
+      watcher.answerFor('watcher', () => status);
       const before = await publisher.checkpoints();
 
       await helm('upgrade', 'sluice', chart, '--reuse-values');
@@ -153,6 +155,12 @@ describe('an upgrade of the chart', function () {
         (await sre.request(`$JS.API.STREAM.INFO.${name}`)).string().includes('SLUICE_LIVE'),
       );
       await (await tail())(watcher, 2);
+      const answers = sre.subscribe('sluice-status.answer.x.watcher');
+      await until('the watcher answers `sluice status`', async () => {
+        sre.publish('sluice-status.ask', json({}), { reply: 'sluice-status.answer.x' });
+        await sre.flush();
+        return answers.getReceived() > 0;
+      });
       await assert.rejects(sre.request('sluice.watcher.node.x'), /Permissions Violation/i);
 
       await helm('upgrade', 'sluice', chart, '--reset-then-reuse-values');

@@ -1,5 +1,6 @@
 /** The Kubernetes API as one process reaches it: the real adapter over a simulated connection. */
-import { type Api, type Call, type Stream, within } from '../../adapters/kubernetes/api.ts';
+import { within } from '../../adapters/deadline.ts';
+import type { Api, Call, Stream } from '../../adapters/kubernetes/api.ts';
 import { statusSubresource } from '../../adapters/kubernetes/cluster.ts';
 import { timingOf } from '../../adapters/kubernetes/options.ts';
 import { reflect } from '../../adapters/kubernetes/reflector.ts';
