@@ -73,9 +73,10 @@ function adopt(state: State, egressIP: EgressIPState): void {
     if (isOwnedByAnother(state, egressIP, address)) continue;
     const eligible = nodes.find((node) => assignIfEligible(state, egressIP, address, node));
     const [first] = nodes;
-    if (eligible !== undefined) adopted.set(address, eligible);
+    if (first === undefined) continue;
+    adopted.set(address, eligible ?? first);
     // An ineligible node is adopted, too: then the move away from it is reported with its reason.
-    else if (first !== undefined) state.assign(egressIP, address, first, '');
+    if (eligible === undefined) state.assign(egressIP, address, first, '');
   }
   egressIP.adopted = adopted;
 }
