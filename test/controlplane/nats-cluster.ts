@@ -9,7 +9,7 @@ import { eventually } from './wait.ts';
 
 const size = 3;
 /** As in the chart. */
-const pings = 'ping_interval: "1s", ping_max: 2';
+const pings = 'ping_interval: "2s", ping_max: 4';
 
 export interface NatsMember {
   readonly name: string;

@@ -141,9 +141,10 @@ cluster {
   name: {{ $full | quote }}
   listen: "0.0.0.0:6222"
   no_advertise: true
-  # A node without power closes no connection. Its routes end after 2 to 3 s, so it can join again at once.
-  ping_interval: "1s"
-  ping_max: 2
+  # A node without power closes no connection. Its routes end after 8 to 10 s, so it can join again.
+  # No failover waits for that, and a shorter time would cut off a busy server.
+  ping_interval: "2s"
+  ping_max: 4
   routes: [
     {{- range until (int .Values.nats.replicas) }}
     "nats://{{ $full }}-nats-{{ . }}.{{ $full }}-nats-headless.{{ $root.Release.Namespace }}.svc:6222"
