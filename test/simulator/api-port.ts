@@ -27,6 +27,8 @@ export interface ApiContext {
   readonly faults: Faults;
   readonly network: Network;
   readonly pageSize: number;
+  /** Whether watches end as soon as in production. That doubles the steps of a simulation. */
+  readonly renewsWatches?: boolean;
   readonly watches: Set<ApiWatch>;
   /** Called for each write once it was served: by whom, and when it had been sent. */
   onServed(by: Process, request: KubeRequest, answer: KubeAnswer, sentMs: number): void;
@@ -36,10 +38,15 @@ export interface ApiContext {
   onSeen(by: Process, collection: Collection, events: readonly WatchEvent[]): void;
 }
 
+const longWatches = { watchSeconds: 300, silenceMs: 90_000 };
+
 /** `spared` = without faults, for the cloud controller. */
 export function clusterOf(system: ApiContext, process: Process, spared = false): Cluster {
   const api = new ApiPort(system, process, spared);
-  const patience = timingOf({ pageSize: system.pageSize });
+  const patience = timingOf({
+    pageSize: system.pageSize,
+    ...(!system.renewsWatches && longWatches),
+  });
   const onTrouble = (): void => undefined;
   return {
     watch: (collection, signal) =>

@@ -98,6 +98,7 @@ export class Simulation {
       faults,
       network,
       pageSize,
+      renewsWatches: plan.seed % 8 === 5,
       onServed: (by, request, answer, sentMs) => this.#served(by, request, answer, sentMs),
       onSeen: (by, collection, events) => this.#seen(by, collection, events),
       onWatch: (by, collection, version) => {
