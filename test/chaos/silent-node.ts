@@ -35,15 +35,23 @@ export async function silentNode(stage: Stage): Promise<string> {
     return `moved after ${((Date.now() - beganMs) / 1000).toFixed(1)} s`;
   } finally {
     for (const child of silent) child.thaw();
-    await site.settled(waiting.withinMs).finally(() => standbys.stop());
+    try {
+      await site.settled(waiting.withinMs);
+    } finally {
+      await standbys.stop();
+    }
   }
 }
 
 async function leadAllStreams({ nats }: Site, server: string): Promise<void> {
   const log = await openLog({ servers: nats.urls.split(','), name: 'chaos' });
-  await eventually(`${server} leads all streams`, { ...waiting, everyMs: 500 }, async () => {
-    await log.gatherLeaders(server).catch(() => []);
-    const asked = [...streams, 'SLUICE_LEASE'].map((stream) => nats.ask(`STREAM.INFO.${stream}`));
-    return (await Promise.all(asked)).every((answer) => answer?.cluster?.leader === server);
-  }).finally(() => log.close());
+  try {
+    await eventually(`${server} leads all streams`, { ...waiting, everyMs: 500 }, async () => {
+      await log.gatherLeaders(server).catch(() => []);
+      const asked = [...streams, 'SLUICE_LEASE'].map((stream) => nats.ask(`STREAM.INFO.${stream}`));
+      return (await Promise.all(asked)).every((answer) => answer?.cluster?.leader === server);
+    });
+  } finally {
+    await log.close();
+  }
 }
