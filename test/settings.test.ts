@@ -24,6 +24,8 @@ const slow: Readonly<Record<string, string>> = {
   ROUNDS: 'test/chaos/main.ts',
   KIND: 'test/chaos/main.ts',
   SECONDS: 'test/bench/rest.ts',
+  AWS_TOPOLOGY: 'test/up-settings.ts',
+  AWS_PORT: 'test/up-settings.ts',
   PLATFORMS: 'tools/release/main.ts',
   IMAGE: 'tools/release/main.ts',
 };

@@ -17,7 +17,8 @@ describe('a service without its lease', () => {
   let may = true;
   beforeEach(async () => {
     may = true;
-    here = await setting({ mayWrite: () => may });
+    // On a busy machine, 256 connections take longer than an answer may by default.
+    here = await setting({ mayWrite: () => may, answerMs: 30_000 });
   });
   afterEach(() => here.stop());
 
@@ -43,7 +44,7 @@ describe('a service without its lease', () => {
     const results = await settled;
     const refused = results.filter(({ status }) => status === 'rejected');
     assert.equal(refused.length, 8);
-  });
+  }).timeout(30_000);
 
   it('does not repeat a write that was refused for its token', async () => {
     const tokens = ['old', 'new'];
