@@ -57,7 +57,7 @@ const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
   [/^runtime\//, /^((core|adapters|runtime)\/|package:|node:)/],
   [
     /^simulation\//,
-    /^((core|runtime|adapters|simulation)\/|services\/[\w-]+\/(service|adapter)\.ts$|node:)/,
+    /^((core|runtime|adapters|simulation)\/|services\/[\w-]+\/(service|adapter)\.ts$|node:|package:rfc6902$)/,
   ],
   [
     /^services\/[\w-]+\/main\.ts$/,
@@ -69,7 +69,10 @@ const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
   // The page runs in a browser, and knows the server only by what they tell each other.
   [/^cli\/ui\/page\//, /^(core\/|cli\/(ui\/(page\/|wire\.ts$)|shared\/time\.ts$)|package:preact$)/],
   [/^cli\/run\/component\.ts$/, /^(core\/|services\/[\w-]+\/main\.ts$)/],
-  [/^cli\//, /^((core|runtime|adapters|simulation|cli)\/|analysis\/[\w-]+\.ts$|node:)/],
+  [
+    /^cli\//,
+    /^((core|runtime|adapters|simulation|cli)\/|analysis\/[\w-]+\.ts$|node:|package:(zod|tar-stream)$)/,
+  ],
 ];
 
 const keepsLayers: Rule = (file, text) => {
@@ -189,13 +192,16 @@ const leaksNothing: Rule = (_, text) => [
   ...lines(text, registry, 'names a registry'),
 ];
 
-/** Packages that several source files import. */
+/** These compute and do no I/O, so they need no adapter. */
+const computing = /^package:(zod|yaml|jsonpath-plus|rfc6902|tar-stream|preact)$/;
+
+/** I/O packages that several source files import. */
 function sharedPackages(imports: ReadonlyMap<string, readonly string[]>): string[] {
   const importers = new Map<string, string[]>();
   for (const [file, targets] of imports)
     for (const target of new Set(targets.filter((one) => one.startsWith('package:'))))
       importers.set(target, [...(importers.get(target) ?? []), file]);
-  const shared = [...importers].filter(([, by]) => by.length > 1);
+  const shared = [...importers].filter(([name, by]) => by.length > 1 && !computing.test(name));
   return shared.map(([name, by]) => `${name} is imported by ${by.join(' and ')}`);
 }
 
@@ -247,7 +253,7 @@ describe('the project', function () {
     assert.deepEqual(full, []);
   });
 
-  it('imports each package in one file', () => {
+  it('imports each I/O package in one file', () => {
     assert.deepEqual(sharedPackages(imports), []);
   });
 
