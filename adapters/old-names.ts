@@ -1,6 +1,7 @@
 /**
- * The names of earlier releases (docs/compatibility.md). Input is translated as it is read, and
- * output gets both names as it is written, so that the rest of the code knows only today's.
+ * The names of earlier releases (docs/reference/compatibility.md). Input is translated as it is
+ * read, and output gets both names as it is written, so that the rest of the code knows only
+ * today's.
  */
 import type { Event } from '../core/events/event.ts';
 import { isObject } from '../core/json.ts';

@@ -69,7 +69,7 @@ function kubernetes(answer: KubeAnswer | undefined): Finding {
 function crd(answers: Answers): Finding {
   const check = 'CRD of EgressIP';
   const answer = answers.get(evidence.crd);
-  const install = 'apply helm/sluice/crds/k8s.ovn.org_egressips.yaml (docs/migration.md)';
+  const install = 'apply helm/sluice/crds/k8s.ovn.org_egressips.yaml (docs/install/migration.md)';
   if (answer?.status === 404) return problem(check, 'not installed', install);
   if (answer?.status !== 200) return unread(check, answer);
   const [objection] = objectionsOf(new Map([[evidence.crd, answer]]), 0);
@@ -99,7 +99,11 @@ function otherController(answers: Answers, nowMs: number): Finding {
   if (failed !== undefined) return unread(check, failed);
   const found = objectionsOf(others, nowMs);
   if (found.length === 0) return ok(check, 'none');
-  return problem(check, found.join('; '), 'switch it off before Sluice writes (docs/migration.md)');
+  return problem(
+    check,
+    found.join('; '),
+    'switch it off before Sluice writes (docs/install/migration.md)',
+  );
 }
 
 /** Upstream's policy lets only OVN-Kubernetes write marks; the chart replaces it. */
@@ -132,7 +136,8 @@ function egressNodes(answer: KubeAnswer | undefined): Finding {
 /** `facts` are the latest events of the watcher. */
 export function probeFinding(facts: readonly Event[]): Finding {
   const check = 'health ports';
-  const advice = 'check these nodes, and that the watcher may connect to them (docs/probes.md)';
+  const advice =
+    'check these nodes, and that the watcher may connect to them (docs/guide/failover.md)';
   if (facts.some((fact) => fact.kind === 'Synced' && fact.probing === 'off'))
     return ok(check, 'probes are off: addresses leave a dead node only when it is NotReady');
   const prober = facts.find((fact) => fact.kind === 'ProberObserved');
@@ -146,7 +151,8 @@ export function probeFinding(facts: readonly Event[]): Finding {
   const detail = `${count(probed.length, 'node')} probed, all reachable`;
   const slow = probed.filter(({ hostSilent }) => hostSilent).map(({ name }) => name);
   if (slow.length === 0) return ok(check, detail);
-  const faster = `for a faster failover, open the host port of ${list(slow)} (docs/probes.md)`;
+  const page = 'docs/guide/failover.md';
+  const faster = `for a faster failover, open the host port of ${list(slow)} (${page})`;
   return { check, state: 'ok', detail, advice: faster };
 }
 
@@ -159,7 +165,8 @@ export function placementFinding(snapshot: Snapshot): Finding {
     return { check, state: 'unknown', detail: "the watcher does not report Sluice's pods", advice };
   }
   const stops = stopsOf(snapshot.assigner, pods);
-  const advice = 'run two ready replicas and three NATS servers apart (docs/operating.md)';
+  const advice =
+    'run two ready replicas and three NATS servers apart (docs/operate/maintenance.md)';
   if (stops.length > 0) return { check, state: 'warning', detail: stopsText(stops), advice };
   const missing = [...Map.groupBy(pods, ({ component }) => component)]
     .filter(([, own]) => !own.some(({ ready }) => ready))

@@ -1,6 +1,6 @@
 /**
  * The interface between aws-sync and a cloud provider. All decisions are made in the service,
- * without any I/O (`docs/providers.md`).
+ * without any I/O (`docs/dev/providers.md`).
  */
 
 /** Why a call failed. Services decide by this list, never by messages. */

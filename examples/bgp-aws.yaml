@@ -1,5 +1,5 @@
 # The same on AWS: Sluice finds the neighbors in your VPC Route Server, creates the peers there, and turns off
-# the source/destination check of the router nodes. Replace the region and the ID. `docs/aws.md` has the IAM role.
+# the source/destination check of the router nodes. Replace the region and the ID. `docs/guide/aws.md` has the IAM role.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f bgp-aws.yaml

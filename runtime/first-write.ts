@@ -89,7 +89,7 @@ export class FirstWrite {
     this.#decided = true;
     this.#held = held;
     if (held !== '') {
-      const how = 'see docs/migration.md, then set SLUICE_TAKE_OVER to confirmed';
+      const how = 'see docs/install/migration.md, then set SLUICE_TAKE_OVER to confirmed';
       this.#logger.warn('EgressIPs are in shadow mode until you confirm', { because: held, how });
       return;
     }

@@ -106,9 +106,9 @@ describe('the documents', () => {
     );
   });
 
-  it('docs/log.md lists fields of the envelope', () => {
+  it('docs/reference/log.md lists fields of the envelope', () => {
     const envelope = read('proto/sluice/v1/envelope.proto');
-    const section = read('docs/log.md')
+    const section = read('docs/reference/log.md')
       .split(/^##+ /m)
       .find((part) => part.startsWith('What a com'));
     const fields = [...(section ?? '').matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name);

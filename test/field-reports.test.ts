@@ -29,7 +29,7 @@ interface Row {
   readonly proof: string;
 }
 
-const page = readFileSync(new URL('docs/field-reports.md', root), 'utf8');
+const page = readFileSync(new URL('test/field-reports/README.md', root), 'utf8');
 const rows = page.split('\n').flatMap((line): Row[] => {
   const cells = line.split('|').map((cell) => cell.trim());
   const [, report] = /^([A-E]\d+) /.exec(cells[1] ?? '') ?? [];

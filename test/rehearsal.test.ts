@@ -93,10 +93,10 @@ expect: { status: { web: { 10.0.1.100: worker-1 } }, writes: 0 }
     assert.deepEqual(tally, { passed: 2, failed: 0 });
   });
 
-  const document = readFileSync(new URL('../docs/rehearsal.md', import.meta.url), 'utf8');
+  const document = readFileSync(new URL('../docs/guide/rehearsal.md', import.meta.url), 'utf8');
   const examples = [...document.matchAll(/```yaml\n(.+?)```/gs)].map(([, text = '']) => text);
   for (const text of examples) {
-    it(`plays the example of docs/rehearsal.md: ${text.split('\n')[0]?.slice(2)}`, async () => {
+    it(`plays the example of the guide: ${text.split('\n')[0]?.slice(2)}`, async () => {
       const { lines, tally } = await play(text);
       assert.equal(tally.failed, 0, lines.join('\n'));
       assert.ok(tally.passed >= 5);
@@ -104,7 +104,7 @@ expect: { status: { web: { 10.0.1.100: worker-1 } }, writes: 0 }
     });
   }
 
-  it('has two examples in docs/rehearsal.md', () => assert.equal(examples.length, 2));
+  it('has two examples in docs/guide/rehearsal.md', () => assert.equal(examples.length, 2));
 });
 
 describe('a line of sluice tail', () => {

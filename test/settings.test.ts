@@ -51,7 +51,7 @@ describe('a setting on the command line of make', function () {
     });
 
   it('has a test if the Makefile, the README or the docs name it', () => {
-    const files = ['Makefile', 'README.md', 'CONTRIBUTING.md', ...globSync('docs/*.md')];
+    const files = ['Makefile', 'README.md', 'CONTRIBUTING.md', ...globSync('docs/**/*.md')];
     const named = files.flatMap((file) =>
       readFileSync(file, 'utf8')
         .split('\n')

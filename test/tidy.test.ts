@@ -170,7 +170,7 @@ const oldWords = new RegExp(
 
 /** The records of the old words have them, and the vectors have other authors. */
 const hasOldWords = new RegExp(
-  '^(adapters/old-names|docs/(adr/0035|compatibility)|' +
+  '^(adapters/old-names|docs/(adr/0035|reference/compatibility)|' +
     'test/(tidy\\.test|compatibility/|vectors/.*\\.json))',
 );
 
@@ -283,9 +283,9 @@ describe('the project', function () {
     assert.equal(others.length, 0);
   });
 
-  it('cites only rules that docs/rules.md has', () => {
+  it('cites only rules that docs/dev/rules.md has', () => {
     const rules = new Set(
-      [...read('docs/rules.md').matchAll(/^\*\*([A-Z]\d+)\./gm)].map(([, number]) => number),
+      [...read('docs/dev/rules.md').matchAll(/^\*\*([A-Z]\d+)\./gm)].map(([, number]) => number),
     );
     const cited = all.flatMap((file) => {
       const citations = read(file).match(/\brules? [A-Z]\d+(?:(?:, | and )[A-Z]\d+)*/g) ?? [];

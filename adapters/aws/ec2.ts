@@ -4,7 +4,7 @@ import { StaleWriter } from '../../core/ports.ts';
 import { orAborted, within } from '../deadline.ts';
 import { beforeParsing, checkReply, transportOf } from './transport.ts';
 
-/** All calls that Sluice makes; `docs/aws.md` lists the same permissions. */
+/** All calls that Sluice makes; `docs/guide/aws.md` lists the same permissions. */
 export const actions = [
   'DescribeRouteServers',
   'DescribeRouteServerEndpoints',

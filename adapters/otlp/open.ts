@@ -1,4 +1,4 @@
-/** OpenTelemetry traces, where the standard variables name a collector (docs/operating.md). */
+/** OpenTelemetry traces, if `OTEL_…` names a collector (docs/operate/maintenance.md). */
 import { type TraceSettings, traceSettings } from './settings.ts';
 import type { Tracing } from './tracing.ts';
 

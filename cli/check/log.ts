@@ -60,7 +60,9 @@ async function streamFinding(log: NatsLog): Promise<Finding> {
 function componentFinding(one: ComponentNow): Finding {
   const check = one.component;
   const isFine = one.state === 'running';
-  const advice = isFine ? '' : `kubectl logs deploy/sluice-${one.component} (docs/operating.md)`;
+  const advice = isFine
+    ? ''
+    : `kubectl logs deploy/sluice-${one.component} (docs/operate/troubleshooting.md)`;
   return { check, state: isFine ? 'ok' : 'problem', detail: stateText(one), advice };
 }
 

@@ -1,4 +1,4 @@
-/** Reads a rehearsal: YAML documents, each a Kubernetes object or a step (docs/rehearsal.md). */
+/** Reads a rehearsal: YAML documents, each an object or a step (docs/guide/rehearsal.md). */
 import { parseYamlDocuments, YamlError } from '../../adapters/yaml.ts';
 import { listOf, textOf } from '../../core/json.ts';
 import { readActions, readObject, verbs } from './actions.ts';

@@ -18,12 +18,12 @@ config:
   # -- `enforce`, or `shadow`: Sluice writes nothing to the cluster and reports what it would write.
   SLUICE_MODE: enforce
   # -- `ask`: if Sluice finds another EgressIP controller or an old CRD before its first write,
-  # EgressIPs stay in shadow mode (`docs/migration.md`). `confirmed`: it writes them anyway. `never`:
+  # EgressIPs stay in shadow mode (`docs/install/migration.md`). `confirmed`: it writes them anyway. `never`:
   # it writes only objects of BGP routing.
   SLUICE_TAKE_OVER: ask
 
 # -- Probe settings that take effect without a restart: timeout, interval, grace, recoveries,
-# isolationShare (`docs/probes.md`).
+# isolationShare (`docs/guide/failover.md`).
 probeSettings: {}
 
 watcher:
@@ -95,7 +95,7 @@ awsSync:
   env: []
 
 ui:
-  # -- Runs the map and the timeline (`docs/ui.md`) in the cluster. Open it with `kubectl port-forward`.
+  # -- Runs the map and the timeline (`docs/guide/ui.md`) in the cluster. Open it with `kubectl port-forward`.
   enabled: false
   # -- How far the timeline goes back.
   past: 7d
@@ -116,7 +116,7 @@ nats:
   # -- Number of NATS servers: 3, or 1 for a trial.
   replicas: 3
   # -- `separate`: an account for each login. `shared`: one for all. `auto`: what the installation has, or
-  # `separate` if Helm sees none. A change loses the history (`docs/upgrade.md`).
+  # `separate` if Helm sees none. A change loses the history (`docs/install/upgrade.md`).
   accounts: auto
   image:
     # -- Image of the NATS servers.
@@ -194,7 +194,7 @@ networkPolicies:
         operator: In
         values: [monitoring, openshift-monitoring, openshift-user-workload-monitoring]
 
-# -- Where you publish `docs/operating.md`: `https://…`. Alerts and the dashboard then link to its sections.
+# -- Where you publish `docs/operate/alerts.md`: `https://…`. Alerts and the dashboard then link to its sections.
 runbookUrl: ""
 
 serviceMonitor:
@@ -212,7 +212,7 @@ prometheusRule:
   labels: {}
   # -- Names of alerts to leave out.
   disabled: []
-  # -- Gives four alerts the names of the first release (`docs/upgrade.md`).
+  # -- Gives four alerts the names of the first release (`docs/install/upgrade.md`).
   oldNames: false
 
 dashboard:

@@ -37,7 +37,7 @@ const drainList = new RegExp(`^(?:${taintKey}(?:\\s*,\\s*${taintKey})*)?$`);
 const wordsOf = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
 const natsUrls = /^(nats|tls):\/\/[^\s,/]+(,(nats|tls):\/\/[^\s,/]+)*$/;
 
-/** The environment variables; `docs/probes.md` says why the probes' defaults are what they are. */
+/** The environment variables; `docs/guide/failover.md` explains the probes' defaults. */
 export const environment = z.strictObject({
   SLUICE_PREFIX: setting(
     'lowercase letters, digits, _ and -, at most 32 characters',

@@ -1,6 +1,6 @@
 /**
  * The subnets that a network may have: private ranges, or those that the CUDNBgpConfig allows,
- * without addresses that the cluster or its neighbors use (`docs/bgp.md`).
+ * without addresses that the cluster or its neighbors use (`docs/guide/bgp.md`).
  */
 import { parseAddress } from '../../core/address.ts';
 import { type BgpRouting, failureReasons } from '../../core/events/bgp.ts';

@@ -29,7 +29,7 @@ export function publisher(settings: Settings = { mode: 'enforce' }): Service<Sta
     decide,
     metrics: publisherMetrics,
     notReadyReason: (state) => {
-      if (held() !== '') return `your confirmation: ${held()} (docs/migration.md)`;
+      if (held() !== '') return `your confirmation: ${held()} (docs/install/migration.md)`;
       return state.mode === 'enforce' && state.statusSubresource === undefined
         ? 'the EgressIP CRD to be installed'
         : '';

@@ -1,4 +1,4 @@
-/** How fast the prober sweeps a large cluster, and what it costs (`docs/probes.md`). */
+/** How fast the prober sweeps a large cluster, and what it costs (`docs/guide/failover.md`). */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { monitorEventLoopDelay } from 'node:perf_hooks';

@@ -100,7 +100,7 @@ function violationsOf(kind: Kind, convergedS: number, findings: Findings): strin
   if (kind.loses === 'older' && restarts.length + resets.length === 0)
     violations.push('the older copy of the log was not detected');
   if (kind.loses === 'none' && resets.length > 0) violations.push('a log without losses was reset');
-  // After a partial loss, addresses may move: see docs/reliability.md.
+  // After a partial loss, addresses may move: see docs/dev/testing.md.
   if (kind.loses !== 'part') violations.push(...moves);
   return violations;
 }

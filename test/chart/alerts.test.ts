@@ -127,7 +127,7 @@ function firing(trouble: readonly Series[], names: readonly string[]): object {
   };
 }
 
-const runbooks = readFileSync(join(repository, 'docs', 'operating.md'), 'utf8');
+const runbooks = readFileSync(join(repository, 'docs/operate/alerts.md'), 'utf8');
 const sections = [...runbooks.matchAll(/^### (\w+)$/gm)].map(([, name = '']) => name.toLowerCase());
 
 describe('the alerts', function () {
@@ -153,11 +153,11 @@ describe('the alerts', function () {
     assert.deepEqual(rules.map(({ alert }) => alert).sort(), Object.keys(troubles).sort());
   });
 
-  it('each link to a section of docs/operating.md and have a severity', () => {
+  it('each link to a section of docs/operate/alerts.md and have a severity', () => {
     for (const { alert, labels, annotations } of rules) {
       const [url, anchor = ''] = annotations.runbook_url.split('#');
       assert.equal(url, runbookUrl);
-      assert.ok(sections.includes(anchor), `docs/operating.md has no section ${alert}`);
+      assert.ok(sections.includes(anchor), `docs/operate/alerts.md has no section ${alert}`);
       assert.match(labels.severity, /^(critical|warning|info)$/);
       assert.ok(annotations.summary.length > 10);
     }
@@ -196,7 +196,7 @@ describe('the dashboard', function () {
     return rendered.one('ConfigMap', 'sluice-dashboard').data['sluice.json'];
   };
 
-  it('links to sections of docs/operating.md, if its address is known', async () => {
+  it('links to sections of docs/operate/alerts.md, if its address is known', async () => {
     const text = await dashboard('https://docs.example/operating.md');
     const anchors = [...text.matchAll(/"https:\/\/docs\.example\/operating\.md#(\w+)"/g)];
     assert.ok(anchors.length > 10);

@@ -9,13 +9,13 @@ import { repository } from '../controlplane/go-module.ts';
 import { findTools, lacks } from '../controlplane/tools.ts';
 import { type Helm, helm3, run } from './helm.ts';
 
-const page = readFileSync(join(repository, 'docs', 'gitops.md'), 'utf8');
+const page = readFileSync(join(repository, 'docs/install/gitops.md'), 'utf8');
 const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)];
 
 /** The first block of a language that contains a text. */
 function block(language: string, text: string): string {
   const found = blocks.find(([, kind, body = '']) => kind === language && body.includes(text));
-  assert.ok(found?.[2], `docs/gitops.md has no ${language} with ${text}`);
+  assert.ok(found?.[2], `docs/install/gitops.md has no ${language} with ${text}`);
   return found[2];
 }
 
@@ -27,7 +27,7 @@ function lua(value: unknown): string {
   return `{${entries.join(', ')}}`;
 }
 
-describe('docs/gitops.md', function () {
+describe('docs/install/gitops.md', function () {
   this.timeout(180_000);
 
   describe('for Argo CD', () => {

@@ -65,9 +65,9 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
   };
 }
 
-/** The examples of both kinds in `docs/bgp.md`. */
+/** The examples of both kinds in `docs/guide/bgp.md`. */
 function examples(): readonly unknown[] {
-  const text = readFileSync(join(repository, 'docs', 'bgp.md'), 'utf8');
+  const text = readFileSync(join(repository, 'docs/guide/bgp.md'), 'utf8');
   const blocks = [...text.matchAll(/^```(?:yaml)?\n(apiVersion: [\s\S]*?)^```/gm)];
   const documents = blocks.flatMap(([, block = '']) => parseYamlDocuments(block));
   const kinds = new Map<string, unknown>();

@@ -5,27 +5,7 @@ const head = `# Helm chart
 
 Installs Sluice: five Deployments of one image with two replicas each, and NATS with three servers.
 
-\`\`\`sh
-helm install sluice helm/sluice -n sluice --create-namespace --set image.repository=IMAGE
-helm test sluice -n sluice
-\`\`\`
-
-Options for your cluster:
-
-* **OVN-Kubernetes assigns egress IPs today**: Sluice writes no EgressIP until you confirm. Follow
-  \`docs/migration.md\`, also on OpenShift.
-* **OpenShift**: add \`--set runAsUser=null\`.
-* **The policy \`egressip-mark-annotation-validation\` exists**: add \`--take-ownership\` once, so
-  that the chart replaces it, or \`--set markPolicy.enabled=false\`.
-* **No default StorageClass**: NATS runs without volumes; Sluice can rebuild its event log.
-* **No AWS, or no BGP routing**: \`--set awsSync.enabled=false\`, \`--set bgp.enabled=false\`.
-* **Your own NATS**: set \`nats.enabled=false\` and \`nats.url\`, and create a Secret with a login
-  for each component. \`templates/_nats.tpl\` has the accounts and permissions.
-
-Helm installs missing CRDs and never changes or deletes them. To upgrade them, run
-\`kubectl apply --server-side -f helm/sluice/crds/\`, or set \`crds.managed\` (ADR 24).
-
-For Argo CD and Flux see \`docs/gitops.md\`, for alerts, backup and upgrades \`docs/operating.md\`.
+[The manual](../../docs/install/install.md) has the commands, and the options for your cluster.
 
 ## Values
 

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/operating.md against an installed chart. */
+/** Runs the commands of the manual against an installed chart. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -9,12 +9,14 @@ import { type Ran, run } from './helm.ts';
 import { type Installed, namespace } from './installed.ts';
 import { type PodSpec, runPod } from './pods.ts';
 
+const pages = ['operate/troubleshooting.md', 'operate/alerts.md', 'install/upgrade.md'];
+
 /** The first block of commands that contains a text. */
 export function commandsWith(text: string): string {
-  const page = readFileSync(join(repository, 'docs', 'operating.md'), 'utf8');
+  const page = pages.map((name) => readFileSync(join(repository, 'docs', name), 'utf8')).join('');
   const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, body = '']) => body);
   const found = blocks.find((body) => body.includes(text));
-  assert.ok(found, `docs/operating.md has no commands with ${text}`);
+  assert.ok(found, `the manual has no commands with ${text}`);
   return found;
 }
 

@@ -87,7 +87,7 @@ describe('an old name', () => {
   });
 
   it('is in the manual', () => {
-    const manual = textIn(repository, 'docs/compatibility.md');
+    const manual = textIn(repository, 'docs/reference/compatibility.md');
     const all = [oldMetrics, ...Object.values(oldFields)].flatMap((table) => Object.values(table));
     assert.deepEqual(
       [...all, ...rehearsalKeys.keys()].filter((old) => !manual.includes(`${old}\``)),

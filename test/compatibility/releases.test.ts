@@ -150,7 +150,8 @@ for (const release of names)
 
     it('has reasons that still exist, or whose change is documented', async () => {
       // A reason has room for one value, and the second release had changed some.
-      const changed = release === 'd081064' ? textIn(repository, 'docs/compatibility.md') : '';
+      const changed =
+        release === 'd081064' ? textIn(repository, 'docs/reference/compatibility.md') : '';
       const today = matches('reason', textIn(repository, '{core,services}/**/*.ts'), /'(\w+)'/g);
       assertKept(release, /^reason /, [...today, ...matches('reason', changed, /`(\w+)`/g)]);
     });

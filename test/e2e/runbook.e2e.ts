@@ -1,4 +1,4 @@
-/** What docs/operating.md promises, with its own commands. */
+/** What docs/operate/ promises, with its own commands. */
 import assert from 'node:assert/strict';
 import { until } from './cluster/cluster.ts';
 import { egressAddress } from './cluster/layout.ts';
@@ -8,7 +8,8 @@ import { podsOf, untilHealthy } from './release.ts';
 import { applyRoutingCrds, createRouting, routedObjects } from './routing.ts';
 import { components, describeCluster } from './scene.ts';
 
-const runbook = (words: string): string => documentedBlock('docs/operating.md', words);
+const runbook = (words: string): string =>
+  documentedBlock('docs/operate/troubleshooting.md', words);
 
 describeCluster('the runbook', { workers: 3, controlPlanes: 0, storage: true }, (scene) => {
   it('tests a release twice', async () => {
@@ -25,7 +26,9 @@ describeCluster('the runbook', { workers: 3, controlPlanes: 0, storage: true }, 
   });
 
   it('drains a node', async () => {
-    await scene.cluster.shell(runbook('kubectl drain worker-3'));
+    await scene.cluster.shell(
+      documentedBlock('docs/operate/maintenance.md', 'kubectl drain worker-3'),
+    );
     const left = (await podsOf(scene.cluster)).filter(({ node }) => node === 'worker-3');
     assert.deepEqual([...left, ...scene.addresses.on('worker-3')], []);
     scene.assertNoMove('worker-3');

@@ -45,7 +45,9 @@ export class Scene {
   }
 
   async assertHelmTestPasses(): Promise<void> {
-    const printed = await this.cluster.shell(documented('docs/operating.md', 'helm test'));
+    const printed = await this.cluster.shell(
+      documented('docs/operate/troubleshooting.md', 'helm test'),
+    );
     assert.match(printed, /Phase: +Succeeded[\s\S]*POD LOGS[\s\S]*\bok\b/);
   }
 
@@ -79,7 +81,7 @@ export class Scene {
   }
 
   async uninstall(): Promise<void> {
-    await this.cluster.shell(documented('docs/operating.md', 'helm uninstall'));
+    await this.cluster.shell(documented('docs/install/upgrade.md', 'helm uninstall'));
     await until('no pod is left', async () => {
       assert.equal(await this.cluster.shell('kubectl -n sluice get pods -o name'), '');
       return true;

@@ -1,4 +1,4 @@
-/** What docs/upgrade.md promises, from each released commit, with history, probes and BGP. */
+/** What docs/install/upgrade.md promises, from each release, with history, probes and BGP. */
 import assert from 'node:assert/strict';
 import { Addresses } from './addresses.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
@@ -73,7 +73,7 @@ for (const [commit, flag] of upgrades)
       });
 
       it(`loses nothing with ${flag}`, async () => {
-        const commands = documentedBlock('docs/upgrade.md', 'helm upgrade');
+        const commands = documentedBlock('docs/install/upgrade.md', 'helm upgrade');
         await assertLosesNothing(
           commands.replace(/--reset\S+/, flag).replace('IMAGE', workTree.image),
         );
@@ -93,13 +93,13 @@ for (const [commit, flag] of upgrades)
 
       if (commit === '7d24fca')
         it('loses nothing in a rollback', () =>
-          assertLosesNothing(documentedBlock('docs/upgrade.md', 'helm rollback')));
+          assertLosesNothing(documentedBlock('docs/install/upgrade.md', 'helm rollback')));
       else
         it('loses nothing when the store is enlarged, and NATS gets a reloader', async () => {
           const { cluster } = scene;
           const secret = await cluster.get('/api/v1/namespaces/sluice/secrets/sluice-nats-tls');
           await cluster.apply([{ ...secret, metadata: { name: 'own', namespace: 'sluice' } }]);
-          const commands = documentedBlock('docs/operating.md', '--cascade=orphan').trim();
+          const commands = documentedBlock('docs/operate/alerts.md', '--cascade=orphan').trim();
           await assertLosesNothing(`${commands} --set nats.tls.existingSecret=own`);
           for (const { name } of (await podsOf(cluster)).filter((pod) => pod.component === 'nats'))
             await until(`${name} has reloaded`, async () => {

@@ -1,5 +1,6 @@
 /**
- * Kill -9 of aws-sync at any call, before it takes effect or after: the same end (`docs/aws.md`).
+ * Kill -9 of aws-sync at any call, before it takes effect or after: the same end
+ * (`docs/guide/aws.md`).
  */
 import assert from 'node:assert/strict';
 import { defaultTimes } from '../../services/aws-sync/actions.ts';

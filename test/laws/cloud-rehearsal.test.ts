@@ -95,8 +95,8 @@ describe('a rehearsal on a cloud', () => {
     );
   });
 
-  it('passes the example in docs/cloud.md', async () => {
-    const document = readFileSync(new URL('../../docs/cloud.md', import.meta.url), 'utf8');
+  it('passes the example in docs/guide/cloud.md', async () => {
+    const document = readFileSync(new URL('../../docs/guide/cloud.md', import.meta.url), 'utf8');
     const [, text = ''] = /```yaml\n(.+?)```/s.exec(document) ?? [];
     const lines: string[] = [];
     const tally = await rehearse(text, { print: (line) => lines.push(line) });

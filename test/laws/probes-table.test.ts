@@ -1,4 +1,4 @@
-/** How long each failure takes: the table in docs/probes.md. */
+/** How long each failure takes: the table in docs/guide/failover.md. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Outage } from '../simulator/probe-port.ts';
@@ -65,11 +65,11 @@ function describeTimes(times: readonly number[]): string {
   return `after ${Math.floor(least / 1000)} to ${Math.round(most / 1000)} s`;
 }
 
-describe('the table of failures in docs/probes.md', () => {
-  const page = readFileSync(new URL('../../docs/probes.md', import.meta.url), 'utf8');
+describe('the table of failures in docs/guide/failover.md', () => {
+  const page = readFileSync(new URL('../../docs/guide/failover.md', import.meta.url), 'utf8');
   for (const failure of failures)
     it(failure.what, () => {
       const row = `| ${failure.what} | ${describeTimes(timesOf(failure))}`;
-      assert.ok(page.includes(row), `docs/probes.md must have: ${row} …`);
+      assert.ok(page.includes(row), `docs/guide/failover.md must have: ${row} …`);
     }).timeout(20_000);
 });

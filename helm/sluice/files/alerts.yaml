@@ -1,4 +1,4 @@
-# The alerts. `docs/operating.md` has a runbook for each. SCOPE = the labels of this release's
+# The alerts. `docs/operate/alerts.md` has a runbook for each. SCOPE = the labels of this release's
 # components. COMPONENTS_DOWN = an expression with a row for each component that Prometheus does not see up.
 - alert: SluiceComponentDown
   expr: COMPONENTS_DOWN

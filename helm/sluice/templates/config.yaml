@@ -9,7 +9,7 @@ data:
   {{ $name }}: {{ $value | toString | quote }}
   {{- end }}
 ---
-# Changes take effect without a restart (docs/probes.md).
+# Changes take effect without a restart (docs/guide/failover.md).
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -71,7 +71,7 @@ function withInstance(
   return { ...base, zone: base.zone || zone, subnet, address, state: 'ready' };
 }
 
-/** Without permission to read instances, the zone of the node decides (`docs/aws.md`). */
+/** Without permission to read instances, the zone of the node decides (`docs/guide/aws.md`). */
 function withoutInstance(
   base: Omit<RouterStatus, 'state'>,
   addresses: readonly string[],

@@ -48,7 +48,7 @@ export function desiredPeersOf(
   return { peers: desired, nodesOverCapacity: nodesOverCapacity.toSorted() };
 }
 
-/** Nodes with peers first, then by name: the same nodes at all endpoints (`docs/aws.md`). */
+/** Nodes with peers first, then by name: the same nodes at all endpoints (`docs/guide/aws.md`). */
 function inOrderOfService({ routers, endpoints }: Group, region: Region): Group['routers'] {
   const known = new Set(
     endpoints.flatMap(({ id }) => region.peers.atEndpoint(id)).map((peer) => peer.address),

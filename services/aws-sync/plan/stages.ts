@@ -1,6 +1,6 @@
 /**
  * Replaces peers after a change of ASN or liveness detection, zone by zone and endpoint by
- * endpoint, so that each zone keeps a session (`docs/aws.md`).
+ * endpoint, so that each zone keeps a session (`docs/guide/aws.md`).
  */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';

@@ -67,7 +67,7 @@ function currentSpec(
 
 /**
  * It is created with the first network of a live routing, and stays while any routing is not being
- * deleted (`docs/bgp.md`).
+ * deleted (`docs/guide/bgp.md`).
  */
 export function desiredRouteAdvertisements(
   state: State,

@@ -1,6 +1,6 @@
 /**
- * What is wrong with an object, by the rules alone (`docs/rules.md`): no function of the services
- * is called.
+ * What is wrong with an object, by the rules alone (`docs/dev/rules.md`): no function of the
+ * services is called.
  */
 import { canonicalJson, listOf, property, textOf } from '../../../core/json.ts';
 import type { KubeObject } from '../../../core/ports.ts';
