@@ -31,11 +31,14 @@ export interface HeadroomReport {
 
 /**
  * Computes until `isLate`; it asks after every few milliseconds of work. Undefined until the
- * watcher has listed the whole cluster.
+ * watcher has listed the whole cluster. `state` is changed.
  */
-export function headroomOf(snapshot: Snapshot, isLate: () => boolean): HeadroomReport | undefined {
-  if (!isComplete(snapshot.assigner)) return undefined;
-  const state = snapshot.assignerFrom(snapshot);
+export function headroomOf(
+  snapshot: Snapshot,
+  isLate: () => boolean,
+  state: State = snapshot.assignerFrom(snapshot),
+): HeadroomReport | undefined {
+  if (!isComplete(state)) return undefined;
   finish(settle(state));
   const headroom = new Headroom(state);
   while (!isLate() && headroom.step());

@@ -15,7 +15,7 @@ export class Snapshot {
   /** By stream, kind and name. */
   readonly #latest = new Map<string, StoredEvent>();
   #assigner: State | undefined = undefined;
-  #decided: { readonly state: State; readonly events: number } | undefined = undefined;
+  #decided: State | undefined = undefined;
   #bgp: BgpState | undefined = undefined;
   /**
    * How many nodes of each selector are in which condition, in words: the same for many addresses.
@@ -37,7 +37,7 @@ export class Snapshot {
     this.#assigner = undefined;
     this.#decided = undefined;
     this.#bgp = undefined;
-    this.nodeCounts.clear();
+    if (this.nodeCounts.size > 0) this.nodeCounts.clear();
   }
 
   latest(stream: ServiceName, kind: string, name: string): StoredEvent | undefined {
@@ -54,11 +54,18 @@ export class Snapshot {
     return this.#assigner;
   }
 
-  /** The same once the assigner has decided everything, and how many events that takes. */
-  get decided(): { readonly state: State; readonly events: number } {
+  /** The same to change it, after its last reader. This saves building a second one. */
+  takeAssigner(): State {
+    const state = this.assigner;
+    this.#assigner = undefined;
+    return state;
+  }
+
+  /** The same once the assigner has decided everything. */
+  get decided(): State {
     if (this.#decided === undefined) {
-      const state = this.assignerFrom(this);
-      this.#decided = { events: decideAll(state), state };
+      this.#decided = this.assignerFrom(this);
+      decideAll(this.#decided);
     }
     return this.#decided;
   }

@@ -152,8 +152,6 @@ export interface StatusReport {
   readonly isolated: string;
   /** Nodes whose failure takes longer to detect, because their own address does not answer. */
   readonly hostsSilent: readonly string[];
-  /** How many events the assigner has still to write. */
-  readonly pendingDecisions: number;
   /** How many EgressIPs do not have the status that was decided. */
   readonly pendingWrites: number;
   /** Whether the last write of some EgressIP failed. */
@@ -172,31 +170,35 @@ export function unconfirmedOf(snapshot: Snapshot): string {
   return event?.kind === 'ProberObserved' && event.isolated ? 'the prober appears isolated' : '';
 }
 
-export function statusOf(
-  snapshot: Snapshot,
-  history: AssignmentHistory,
-  nowMs: number,
-): StatusReport {
+/** With `previous` and `sinceMs`, which the last events alone do not show. */
+export function withHistory(egressIP: EgressIPReport, history: AssignmentHistory): EgressIPReport {
+  const addresses = egressIP.addresses.map((one) => {
+    const assignment = history.of(egressIP.name, one.address);
+    return { ...one, previous: assignment?.previous ?? '', sinceMs: assignment?.stored.atMs };
+  });
+  return { ...egressIP, addresses };
+}
+
+export function statusOf(snapshot: Snapshot, nowMs: number): StatusReport {
   const egressIPs = [...snapshot.assigner.egressIPs.values()]
     .filter(({ observed }) => observed !== undefined)
     .sort((a, b) => compareNames(a.name, b.name));
-  const statuses = egressIPs.flatMap((one) => [...addressStatuses(snapshot, one.name).values()]);
   const outcomes = egressIPs.map(({ name }) => outcomeOf(snapshot, name));
   const prober = snapshot.latest('watcher', 'prober', 'cluster')?.event;
+  const reports = egressIPs.map((egressIP) => ({
+    name: egressIP.name,
+    selector: egressIP.group?.selector.description ?? '',
+    mark: egressIP.decided?.mark ?? 0,
+    addresses: addressReports(snapshot, egressIP, nowMs),
+  }));
   return {
-    egressIPs: egressIPs.map((egressIP) => ({
-      name: egressIP.name,
-      selector: egressIP.group?.selector.description ?? '',
-      mark: egressIP.decided?.mark ?? 0,
-      addresses: addressReports(snapshot, history, egressIP, nowMs),
-    })),
-    fine: statuses.every((status) => isFine(status, nowMs)),
+    egressIPs: reports,
+    fine: reports.every(({ addresses }) => addresses.every(({ fine }) => fine)),
     probing: snapshot.assigner.probing,
     isolated: prober?.kind === 'ProberObserved' && prober.isolated ? prober.because : '',
     hostsSilent: [...snapshot.assigner.nodes.keys()]
       .filter((name) => isHostSilent(snapshot, name))
       .sort(compareNames),
-    pendingDecisions: snapshot.decided.events,
     pendingWrites: egressIPs.filter(
       (egressIP, index) => !isPublished(egressIP) && outcomes[index]?.shadow !== true,
     ).length,
@@ -210,14 +212,12 @@ export const compareNames = (a: string, b: string): number => collator.compare(a
 
 function addressReports(
   snapshot: Snapshot,
-  history: AssignmentHistory,
   egressIP: EgressIPState,
   nowMs: number,
 ): readonly AddressReport[] {
   const conflict = conflictOf(snapshot, egressIP.name, nowMs);
   return [...addressStatuses(snapshot, egressIP.name)].map(([address, status]) => {
     const state = stateOf(egressIP, address);
-    const assignment = history.of(egressIP.name, address);
     const written = isWritten(status);
     const unwritten = status.shadow ? 'Shadow' : 'Pending';
     const { nodeDown } = status;
@@ -235,8 +235,8 @@ function addressReports(
       node: status.decided,
       statusNode: status.actual,
       ...(nodeDown !== '' && { nodeDown: true }),
-      previous: assignment?.previous ?? '',
-      sinceMs: assignment?.stored.atMs,
+      previous: '',
+      sinceMs: undefined,
       state: remark === '' ? description : `${description}: ${remark}`,
       reason: reasons.filter((reason) => reason !== '').join('; '),
       written,

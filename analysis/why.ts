@@ -129,7 +129,7 @@ function nextNode(
   address: string,
   state: AddressState,
 ): string | undefined {
-  const next = snapshot.decided.state.egressIPs.get(name)?.assignments.get(address)?.node ?? '';
+  const next = snapshot.decided.egressIPs.get(name)?.assignments.get(address)?.node ?? '';
   return next === (state.kind === 'placed' ? state.placement.node : '') ? undefined : next;
 }
 

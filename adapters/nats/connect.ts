@@ -16,7 +16,11 @@ import {
   NatsError,
   nuid,
 } from 'nats';
-import { NatsConnectionImpl, setTransportFactory } from 'nats/lib/nats-base-client/internal_mod.js';
+import {
+  type MsgImpl,
+  NatsConnectionImpl,
+  setTransportFactory,
+} from 'nats/lib/nats-base-client/internal_mod.js';
 import { NodeTransport } from 'nats/lib/src/node_transport.js';
 import { sleep } from '../clock.ts';
 import {
@@ -26,6 +30,7 @@ import {
   type Subscription,
   Unanswered,
 } from './connection.ts';
+import { RawHeaders } from './headers.ts';
 import { logOn, type NatsLog } from './log.ts';
 import { inboxPrefixOf, knowsBatches, type LogOptions, patience, type Tls } from './options.ts';
 import { AddressCache, destroyWhenSilent, openSocket } from './socket.ts';
@@ -231,23 +236,22 @@ function subscribe(
 ): Subscription {
   // An error means that a permission is missing: the request with this inbox fails as well.
   const callback = (error: Error | null, message: Msg) => {
-    if (error) return;
-    // Messages of the server itself arrive on the inbox's own subject. Checking the headers of all
-    // messages would be slow.
-    const status = message.subject === inbox ? (message.headers?.code ?? 0) : 0;
-    listener(deliveryOf(message, status));
+    if (!error) listener(deliveryOf(message, inbox));
   };
   const subscription = connection.subscribe(inbox, { callback });
   return { inbox, close: () => subscription.unsubscribe() };
 }
 
-function deliveryOf(message: Msg, status = 0): Delivery {
+function deliveryOf(message: Msg, inbox?: string): Delivery {
+  const { _rdata: bytes, _msg: line } = message as MsgImpl;
+  const headers = new RawHeaders(bytes, line.hdr);
   return {
     subject: message.subject,
     reply: message.reply ?? '',
     data: message.data,
-    status,
-    header: (name) => message.headers?.get(name) ?? '',
+    // Messages of the server itself arrive on the inbox's own subject.
+    status: message.subject === inbox ? headers.status : 0,
+    header: (name) => headers.get(name),
   };
 }
 

@@ -25,8 +25,8 @@ export class DirectReader {
   #reportedPending: number | undefined;
   #idle = 0;
 
-  constructor(metric: StreamReading) {
-    this.#reading = metric;
+  constructor(reading: StreamReading) {
+    this.#reading = reading;
   }
 
   /** Everything that has arrived; undefined if there is nothing new. */

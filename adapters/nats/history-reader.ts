@@ -34,7 +34,7 @@ export async function* read(
   scope: Scope,
 ): AsyncGenerator<Read> {
   const lines = readings.map(() => ({ waiting: [] as Read[], behind: true }));
-  const readers = startReaders(readings, scope, (metric) => new DirectReader(metric));
+  const readers = startReaders(readings, scope, (reading) => new DirectReader(reading));
   try {
     while (await readers.arrived()) {
       for (let more = true; more; ) {
@@ -43,7 +43,8 @@ export async function* read(
           if (line.waiting.length > 0) continue;
           const arrived = readers.take(index);
           if (!arrived) continue;
-          line.waiting = arrived.messages.flatMap((message) => readOf(message, scope));
+          // The next one is last: taking the first of a long array copies the rest.
+          line.waiting = arrived.messages.flatMap((message) => readOf(message, scope)).reverse();
           line.behind = arrived.pending > 0;
           more = true;
         }
@@ -60,16 +61,16 @@ export async function* read(
 /** The earliest event first, as long as no stream can still deliver an earlier one. */
 function* ordered(lines: readonly { waiting: Read[]; readonly behind: boolean }[]) {
   while (lines.every(({ waiting, behind }) => waiting.length > 0 || !behind)) {
-    const heads = lines.filter(({ waiting }) => waiting.length > 0);
-    const earliest = heads.sort((a, b) => timeOf(a.waiting) - timeOf(b.waiting))[0];
-    const next = earliest?.waiting.shift();
+    let earliest: Read[] = [];
+    for (const { waiting } of lines) if (timeOf(waiting) < timeOf(earliest)) earliest = waiting;
+    const next = earliest.pop();
     if (!next) return;
     yield next;
   }
 }
 
 function timeOf(waiting: readonly Read[]): number {
-  return waiting[0]?.atMs ?? 0;
+  return waiting.at(-1)?.atMs ?? Infinity;
 }
 
 /** The service is the second token of the subject; on the history, a header has the sequence. */
@@ -79,5 +80,5 @@ function readOf({ delivery, sequence }: Delivered, scope: Pick<Scope, 'skip'>): 
   const source = delivery.header('Nats-Stream-Source');
   const own = source === '' ? sequence : originSequence(source);
   const stored = storedOf(service, { delivery, sequence: own }, { skip: scope.skip });
-  return stored.map((event) => ({ ...event, subject: delivery.subject }));
+  return stored.map((event) => Object.assign(event, { subject: delivery.subject }));
 }

@@ -37,9 +37,9 @@ export class Reader {
   #failures = 0;
   #hasCaughtUp = false;
 
-  constructor(metric: StreamReading) {
-    this.#reading = metric;
-    this.#start = metric.start;
+  constructor(reading: StreamReading) {
+    this.#reading = reading;
+    this.#start = reading.start;
   }
 
   /** Everything that has arrived; undefined if there is nothing new. Requests more messages. */

@@ -92,7 +92,7 @@ export function storedOf(
 export function startReaders(
   readings: readonly Omit<StreamReading, 'notify'>[],
   scope: Scope,
-  open: (metric: StreamReading) => Reader | DirectReader = (metric) => new Reader(metric),
+  open: (reading: StreamReading) => Reader | DirectReader = (reading) => new Reader(reading),
 ) {
   const notifier = new Notifier();
   const stop = new AbortController();

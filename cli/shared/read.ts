@@ -22,13 +22,15 @@ export async function* readToEnd(
 ): AsyncGenerator<Read> {
   const silence = new AbortController();
   const within = AbortSignal.any([signal, silence.signal]);
-  let timer = setTimeout(() => silence.abort(), silenceMs);
+  let isWaiting = true;
+  const timer = setTimeout(() => isWaiting && silence.abort(), silenceMs);
   const onProgress = (): void => void timer.refresh();
   try {
     for await (const read of log.read({ ...options, follow: false, onProgress }, within)) {
-      clearTimeout(timer);
+      isWaiting = false;
       yield read;
-      timer = setTimeout(() => silence.abort(), silenceMs);
+      isWaiting = true;
+      timer.refresh();
     }
   } finally {
     clearTimeout(timer);

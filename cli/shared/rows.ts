@@ -24,6 +24,13 @@ export interface Selection {
 
 export type Screen = Pick<Terminal, 'colours' | 'columns'>;
 
+export function shownRows<One extends Pick<Row, 'fine'>>(all: readonly One[], rows: Rows): One[] {
+  const problems = all.filter(({ fine }) => !fine);
+  if (rows === 'problems') return problems;
+  if (rows === 'brief' && all.length > MAX_ROWS) return problems.slice(0, MAX_ROWS);
+  return [...problems, ...all.filter(({ fine }) => fine)];
+}
+
 /** The table, and a line about the rows that are not in it. '' where there is no row. */
 export function tableOf(
   heads: readonly string[],
@@ -33,15 +40,13 @@ export function tableOf(
 ): string {
   const problems = all.filter(({ fine }) => !fine);
   const others = all.filter(({ fine }) => fine);
-  const mostProblems = rows === 'brief' ? MAX_ROWS : Infinity;
-  const hidesOthers = rows === 'problems' || (rows === 'brief' && all.length > MAX_ROWS);
-  const shown = [...problems.slice(0, mostProblems), ...(hidesOthers ? [] : others)];
+  const shown = shownRows(all, rows);
   const paintOf = (row: number): Paint | undefined =>
     colours && row < problems.length ? paint.red : undefined;
   const cells = shown.map((row) => row.cells);
   const text = shown.length === 0 ? '' : table(heads, cells, { width: columns, paint: paintOf });
   if (shown.length === all.length || rows === 'problems') return text;
-  const more = problems.length - mostProblems;
+  const more = problems.length - shown.length;
   const hidden = [
     more > 0 ? `${more} more ${nouns[more === 1 ? 0 : 1]} with a problem` : '',
     others.length > 0 ? `${count(others.length, ...nouns)} without a problem` : '',

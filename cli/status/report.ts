@@ -1,8 +1,7 @@
 /** Everything that `sluice status` shows: from the log, and from the components themselves. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
-import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
-import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import { decideAll, type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
   type EgressIPReport,
   statusOf,
@@ -15,6 +14,7 @@ import { moment } from '../../core/sentences.ts';
 import type { ComponentNow, Components } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type BgpReport, bgpReportOf, isReady } from './bgp.ts';
+import { SinceReader } from './since.ts';
 
 export interface Report
   extends Pick<StatusReport, 'egressIPs' | 'hostsSilent' | 'isolated' | 'probing'>,
@@ -58,19 +58,20 @@ const HEADROOM_MS = 2_000;
 /** Collects events, and makes a report of them whenever it is asked. */
 export class StatusReader {
   readonly #snapshot: Snapshot;
-  readonly #history = new AssignmentHistory();
+  readonly since: SinceReader;
   /** The last event of each component. */
   readonly #last = new Map<ServiceName, StoredEvent>();
   readonly #filter: Filter;
 
   constructor(settings: Settings, filter: Filter) {
     this.#snapshot = new Snapshot(settings);
+    this.since = new SinceReader(this.#snapshot);
     this.#filter = filter;
   }
 
   add(stored: StoredEvent): void {
     this.#snapshot.add(stored);
-    this.#history.add(stored);
+    this.since.add(stored);
     const last = this.#last.get(stored.stream);
     if (last === undefined || last.sequence < stored.sequence)
       this.#last.set(stored.stream, stored);
@@ -80,14 +81,16 @@ export class StatusReader {
   report(asked: Components, nowMs: number): Report {
     const { all, checkedMs, warnings } = asked;
     const unconfirmed = asked.unconfirmed || unconfirmedOf(this.#snapshot);
-    const status = statusOf(this.#snapshot, this.#history, nowMs);
+    const status = statusOf(this.#snapshot, nowMs);
     const { hostsSilent, isolated, probing } = status;
-    const components = all.map((now) => componentReport(now, this.#last, status, nowMs));
-    const areRunning = components.every(({ state }) => state !== 'down' && state !== 'not ready');
     const chosen = filtered(status.egressIPs, this.#filter, this.#snapshot);
     const egressIPs = unconfirmed === '' ? chosen : chosen.map((one) => doubted(one, unconfirmed));
     const isFiltered = chosen !== status.egressIPs;
     const bgp = isFiltered ? undefined : bgpReportOf(this.#snapshot);
+    const assigner = this.#snapshot.takeAssigner();
+    const backlog = { ...status, pendingDecisions: decideAll(assigner) };
+    const components = all.map((now) => componentReport(now, this.#last, backlog, nowMs));
+    const areRunning = components.every(({ state }) => state !== 'down' && state !== 'not ready');
     const endMs = performance.now() + HEADROOM_MS;
     const isLate = (): boolean => performance.now() >= endMs;
     const areFine = egressIPs.every(({ addresses }) => addresses.every(({ fine }) => fine));
@@ -102,7 +105,7 @@ export class StatusReader {
       egressIPs,
       hostsSilent,
       isolated,
-      headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate),
+      headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate, assigner),
       bgp,
       isFiltered,
       fine: areRunning && warnings.length === 0 && areFine && (bgp === undefined || isReady(bgp)),
@@ -124,12 +127,13 @@ const doubted = (egressIP: EgressIPReport, reason: string): EgressIPReport => ({
 function filtered(
   all: readonly EgressIPReport[],
   { names = [], node }: Filter,
-  { assigner }: Snapshot,
+  snapshot: Snapshot,
 ): readonly EgressIPReport[] {
   if (names.length === 0 && node === undefined) return all;
   const known = new Set(all.map(({ name }) => name));
   for (const name of names) if (!known.has(name)) throw unknown('EgressIP', name, known);
-  if (node !== undefined && !assigner.nodes.has(node))
+  const { assigner } = snapshot;
+  if (node !== undefined && !assigner.nodes.has(node) && snapshot.factsOf(node).length === 0)
     throw unknown('node', node, assigner.nodes.keys());
   const chosen = names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
   if (node === undefined) return chosen;
@@ -166,7 +170,7 @@ type LastEvents = ReadonlyMap<ServiceName, StoredEvent>;
 function componentReport(
   { component, copies, state, detail }: ComponentNow,
   last: LastEvents,
-  status: StatusReport,
+  status: StatusReport & { readonly pendingDecisions: number },
   nowMs: number,
 ): ComponentReport {
   const { pendingDecisions, pendingWrites } = status;

@@ -10,13 +10,13 @@ import {
   noneAnswers,
   warningLines,
 } from '../shared/components.ts';
-import { exit } from '../shared/failure.ts';
-import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { readLatest } from '../shared/read.ts';
 import type { Rows } from '../shared/rows.ts';
 import { CLEAR, type Terminal, writeJson } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
 import { type Filter, type Report, StatusReader } from './report.ts';
-import { recordOf, rowsText, textOf } from './text.ts';
+import { printedNames, recordOf, rowsText, textOf } from './text.ts';
 
 export interface StatusAsk extends Filter {
   readonly output: 'table' | 'wide' | 'json';
@@ -40,7 +40,7 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   const startMs = terminal.nowMs();
   // Side by side, because a lost node delays both.
   const [reading, asked] = await Promise.allSettled([
-    readAll(log, reader, terminal.signal),
+    readLatest(log, serviceNames, terminal.signal),
     componentsNow(log, terminal.nowMs, terminal.signal),
   ]);
   if (reading.status === 'rejected') {
@@ -52,8 +52,10 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   // The log can be read while NATS elects leaders and the components reconnect.
   let components = asked.status === 'fulfilled' ? asked.value : noneAnswers(terminal.nowMs());
   const screen = new Screen(ask, terminal);
-  const show = (): void => screen.show(reader.report(components, terminal.nowMs()));
-  show();
+  for (const read of reading.value) reader.add(read);
+  const show = async (): Promise<void> =>
+    screen.show(await datedReport(log, reader, components, ask, terminal));
+  await show();
   if (!ask.watch) return screen.exitCode;
   const delayed = new Delayed(show);
   const asking = askComponents(log, terminal, (found) => {
@@ -66,16 +68,25 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
     delayed.start();
   }
   await asking;
-  delayed.cancel();
+  await delayed.cancel();
   return screen.exitCode;
 }
 
-async function readAll(log: Readable, reader: StatusReader, signal: AbortSignal): Promise<void> {
-  const streams = ['watcher', 'aws-sync', 'bgp', 'publisher'] as const;
-  for (const read of await readLatest(log, streams, signal)) reader.add(read);
-  // Earlier decisions show since when an address has been on its node.
-  const all = { streams: ['assigner'], from: 'all' } as const;
-  for await (const read of readToEnd(log, all, signal)) reader.add(read);
+async function datedReport(
+  log: Answering,
+  reader: StatusReader,
+  components: Components,
+  ask: StatusAsk,
+  { nowMs, signal }: Terminal,
+): Promise<Report> {
+  const report = reader.report(components, nowMs());
+  try {
+    await reader.since.read(log, printedNames(report, ask), signal);
+  } catch (error) {
+    // A watch outlasts a failure of NATS, and warns of it.
+    if (!ask.watch || !(error instanceof Failure)) throw error;
+  }
+  return { ...report, egressIPs: report.egressIPs.map((one) => reader.since.dated(one)) };
 }
 
 /** A component that crashes writes no event about it, so it has to be asked. */
@@ -101,22 +112,27 @@ async function askComponents(
 
 /** Calls a function once, a moment after the first of several calls to `start`. */
 class Delayed {
-  readonly #run: () => void;
+  readonly #run: () => Promise<void>;
+  #running: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(run: () => void) {
+  constructor(run: () => Promise<void>) {
     this.#run = run;
   }
 
   start(): void {
     this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
-      this.#run();
+      this.#running = this.#running.then(() => {
+        this.#timer = undefined;
+        return this.#run();
+      });
     }, DELAY_MS);
   }
 
-  cancel(): void {
+  /** Resolves when a call that is due has ended. */
+  cancel(): Promise<void> {
     clearTimeout(this.#timer);
+    return this.#running;
   }
 }
 
@@ -135,7 +151,7 @@ class Screen {
   show(report: Report): void {
     const { output, watch, headers } = this.#ask;
     this.exitCode = report.fine ? exit.fine : exit.notFine;
-    const key = JSON.stringify({ ...report, checkedMs: 0 });
+    const key = watch ? JSON.stringify({ ...report, checkedMs: 0 }) : 'once';
     if (key === this.#shown) return;
     const separator = this.#shown === '' ? '' : '\n';
     this.#shown = key;

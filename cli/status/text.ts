@@ -3,7 +3,7 @@ import type { CopyStatus } from '../../adapters/nats/services.ts';
 import type { AddressReport, EgressIPReport } from '../../analysis/status.ts';
 import { NONE, printable } from '../../core/sentences.ts';
 import { stateText, warningLines, warningsField } from '../shared/components.ts';
-import { type Row, type Rows, type Screen, tableOf } from '../shared/rows.ts';
+import { type Row, type Rows, type Screen, shownRows, tableOf } from '../shared/rows.ts';
 import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
 import { bgpTables } from './bgp.ts';
@@ -38,6 +38,18 @@ export function rowsText(report: Report, { output, rows }: TextAsk, nowMs: numbe
     .map(({ cells }) => cells.map((cell) => (cell === NONE ? '-' : printable(cell))))
     .map((cells) => `${cells.join('\t')}\n`)
     .join('');
+}
+
+/** The EgressIPs of which an address is printed. */
+export function printedNames(
+  { egressIPs }: Report,
+  { output, rows = 'brief', headers }: TextAsk & { readonly headers: boolean },
+): ReadonlySet<string> {
+  const all = egressIPs.flatMap(({ name, addresses }) =>
+    addresses.map(({ fine }) => ({ name, fine })),
+  );
+  const isWhole = output === 'json' || (!headers && rows !== 'problems');
+  return new Set(shownRows(all, isWhole ? 'all' : rows).map(({ name }) => name));
 }
 
 function addressTable(

@@ -26,10 +26,13 @@ export function apply(state: State, stored: StoredEvent): void {
     case 'NodeObserved':
       return observeNode(state, event.node.name, event.node, cause);
     case 'NodeDeleted':
+      // A start reads a month of deleted names, which need no state.
+      if (!state.nodes.has(event.name)) return undefined;
       return observeNode(state, event.name, undefined, cause);
     case 'ReachabilityObserved':
       return observeProbe(state, event.name, event, cause);
     case 'ReachabilityForgotten':
+      if (!state.nodes.has(event.name)) return undefined;
       return observeProbe(state, event.name, undefined, cause);
     case 'Synced':
       return sync(state, event.probing, event.kinds);
@@ -249,7 +252,10 @@ function observePlatform(state: State, platform: string, cause: Cause): void {
 /** Applies a decision of an earlier process. */
 function restore(state: State, decision: EgressDecision): void {
   if (decision.kind === 'NodeDecided') {
-    state.node(decision.name).decidedProblems = decision.problems;
+    const node = state.node(decision.name);
+    node.decidedProblems = decision.problems;
+    // It may have been deleted since.
+    state.cycle.nodesToEmit.add(node);
     return;
   }
   state.marks.remember(decision.mark, decision.markSerial);

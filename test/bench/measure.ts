@@ -18,13 +18,21 @@ export async function each<T>(items: readonly T[], act: (item: T, index: number)
   );
 }
 
-/** The memory (RSS) of a process, and its CPU time so far. */
-export function costOf(pid: number): { readonly memoryMb: number; readonly cpuMs: number } {
+export const median = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[values.length >> 1] ?? Infinity;
+
+/** The memory (RSS) of a process, its peak, and its CPU time so far. */
+export function costOf(pid: number): Readonly<Record<'memoryMb' | 'peakMb' | 'cpuMs', number>> {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const kb = Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0);
+  const peakMb = Number(/^VmHWM:\s+(\d+)/m.exec(status)?.[1] ?? 0) / 1000;
   // Field 14 and 15; the name of the program, in brackets, may hold spaces.
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /, '')
     .split(' ');
-  return { memoryMb: kb / 1000, cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS };
+  return {
+    memoryMb: kb / 1000,
+    peakMb,
+    cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS,
+  };
 }

@@ -11,8 +11,10 @@ import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchProbes } from './probes.ts';
 import { isMissed, type Row } from './row.ts';
+import { benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
 import { benchWatcher } from './watcher.ts';
+import { benchYear } from './year.ts';
 
 // The assigner is first, because its peak of memory is that of this process.
 const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
@@ -22,6 +24,8 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   aws: benchAws,
   writes: benchBrokenWrites,
   ui: benchUi,
+  status: benchStatus,
+  year: benchYear,
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),
   egress: benchEgress,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { EgressMap, type MapChanges } from '../../analysis/map.ts';
-import { statusOf } from '../../analysis/status.ts';
+import { statusOf, withHistory } from '../../analysis/status.ts';
 import { Timeline } from '../../analysis/timeline.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { egressIP, node, probe, Scene, seen, synced, where } from '../cli/scene.ts';
@@ -72,7 +72,9 @@ describe('the map', () => {
       history.add(stored);
       const snapshot = new Scene().snapshot;
       for (const one of events) snapshot.add(one);
-      const expected = statusOf(snapshot, history, stored.atMs).egressIPs;
+      const expected = statusOf(snapshot, stored.atMs).egressIPs.map((one) =>
+        withHistory(one, history),
+      );
       const map = new EgressMap(settings, events).changes().egressIPs;
       assert.deepEqual(
         map.map(({ name }) => name).sort(),

@@ -1,0 +1,90 @@
+/** The log of a large cluster: each node and EgressIP has all events that a stream keeps. */
+import type { NatsLog } from '../../adapters/nats/log.ts';
+import { supposed } from '../../analysis/snapshot.ts';
+import type { Event, NewEvent, ServiceName } from '../../core/events/event.ts';
+import type { Fact } from '../../core/events/fact.ts';
+import { noFailure } from '../../core/events/write-failure.ts';
+import { assigner } from '../../services/assigner/service.ts';
+import type { Decided } from '../../services/assigner/state/entities.ts';
+import { forever } from '../adapters/nats-words.ts';
+import { egressIPAt, nodeAt, nodeName, sees } from './cluster.ts';
+import { range } from './measure.ts';
+
+/** `max_msgs_per_subject` of the streams. */
+const KEPT = 64;
+
+export const plain = (event: Event): NewEvent => ({ event, causes: [], summary: 'has changed' });
+
+export async function appendTo(
+  log: NatsLog,
+  stream: ServiceName,
+  events: readonly NewEvent[],
+): Promise<void> {
+  await log.append(stream, events, await log.endOf(stream).catch(() => 0), forever);
+}
+
+/** There are twice as many EgressIPs as nodes. The last decisions are the real assigner's. */
+export async function writeLongLog(log: NatsLog, size: number, rounds = KEPT): Promise<void> {
+  const nodes = range(size).map((index) => nodeAt(index));
+  const egressIPs = range(2 * size).map(egressIPAt);
+  const probes = nodes.map(({ name, uid }): Fact => {
+    return { kind: 'ReachabilityObserved', name, uid, reachable: true, because: 'answers' };
+  });
+  const once: Fact[] = [...probes, { kind: 'Synced', kinds: ['nodes'], probing: 'grpc' }];
+  const created = egressIPs.map((egressIP): Fact => ({ kind: 'EgressIPObserved', egressIP }));
+  const decisions = decisionsOn([...nodes.map(sees), ...created, ...once]);
+  await appendTo(log, 'watcher', once.map(plain));
+  for (const age of range(rounds).reverse()) {
+    const decided = decisions.map((one) => ({ ...one, event: earlier(one.event, age) }));
+    const observed = decided.map(({ event }): Fact => {
+      const egressIP = { ...egressIPAt(Number(event.name.split('-')[1])), items: itemsOf(event) };
+      return { kind: 'EgressIPObserved', egressIP };
+    });
+    const flapped = nodes.map((node) => sees({ ...node, ready: age % 2 === 0 }));
+    await Promise.all([
+      appendTo(log, 'watcher', [...flapped, ...observed].map(plain)),
+      appendTo(log, 'assigner', decided),
+      appendTo(log, 'publisher', decided.map(outcomeOf)),
+    ]);
+  }
+}
+
+type NewDecision = NewEvent & { readonly event: Decided };
+
+function decisionsOn(facts: readonly Fact[]): readonly NewDecision[] {
+  const service = assigner({ excluded: undefined });
+  const state = service.initialState();
+  for (const fact of facts) service.apply(state, supposed(fact));
+  const decisions: NewDecision[] = [];
+  for (let more = true; more; ) {
+    const output = service.decide(state);
+    for (const { event, summary } of output.events)
+      if (event.kind === 'EgressIPDecided') decisions.push({ event, summary, causes: [] });
+    ({ more } = output);
+  }
+  return decisions;
+}
+
+/** The first address moves in each round, the second one never. */
+function earlier(event: Decided, age: number): Decided {
+  const placements = event.placements.map((one, index) =>
+    index === 0 && age > 0 ? { ...one, node: nodeName(age) } : one,
+  );
+  return { ...event, placements };
+}
+
+const itemsOf = ({ placements }: Decided): { egressIP: string; node: string }[] =>
+  placements.map(({ address, node }) => ({ egressIP: address, node }));
+
+const outcomeOf = ({ event }: NewDecision): NewEvent =>
+  plain({
+    ...noFailure,
+    kind: 'EgressIPPublished',
+    name: event.name,
+    uid: event.uid,
+    recordedDecision: 0,
+    items: itemsOf(event),
+    wrote: 'status',
+    shadow: false,
+    conflictingWriter: '',
+  });

@@ -1,0 +1,89 @@
+/** A restart of all components after a year with 180,000 deleted nodes, and on a fresh log. */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { openLog } from '../../adapters/nats/connect.ts';
+import { KEPT_MS } from '../../core/events/expiry.ts';
+import { removeExpired } from '../../runtime/log-upkeep.ts';
+import { forever, gone } from '../adapters/nats-words.ts';
+import { assignable } from '../cluster/objects.ts';
+import { openSystem, type System } from '../cluster/system.ts';
+import { nodeAt, sees } from './cluster.ts';
+import { appendTo, plain } from './long-log.ts';
+import { costOf, median, range } from './measure.ts';
+import type { Row } from './row.ts';
+
+const NAMES = 180_000;
+const MONTHS = 12;
+const YEAR_MS = 365 * 24 * 3_600_000;
+const ROUNDS = 5;
+const LIMIT = 1.5;
+
+export async function benchYear(): Promise<readonly Row[]> {
+  const system = await openSystem();
+  try {
+    for (const name of ['worker-1', 'worker-2'])
+      await system.node(name, { labels: { [assignable]: '' } });
+    await system.egressIP('web', ['10.0.9.1']);
+    await system.untilAssigned('web', /worker/);
+    const fresh = await restarts(system);
+    const left = await passYear(system.plane.natsUrl);
+    const compared = (await restarts(system)).flatMap(({ name, value, unit }, index): Row[] => {
+      const times = value / (fresh[index]?.value ?? 0);
+      return [
+        { name: `after a year: ${name}`, value, unit },
+        { name: `after a year: ${name}, fresh log = 1`, value: times, unit: '', limit: LIMIT },
+      ];
+    });
+    return [{ name: 'after a year: deleted names on the log', value: left, unit: '' }, ...compared];
+  } finally {
+    await system.stop();
+  }
+}
+
+/** Returns how many deleted names the expiry has left. It runs once a month here. */
+async function passYear(url: string): Promise<number> {
+  const log = await openLog({ servers: [url], name: 'bench' });
+  const startMs = Date.now() - YEAR_MS;
+  const timeOf = (index: number): number => startMs + Math.round((index * YEAR_MS) / NAMES);
+  let left = NAMES;
+  try {
+    for (let first = 0; first < NAMES; first += NAMES / MONTHS) {
+      const events = range(NAMES / MONTHS).flatMap((index) => {
+        const atMs = timeOf(first + index);
+        const hash = createHash('sha256').update(String(first + index));
+        const name = `spot-${hash.digest('hex').slice(0, 16)}`;
+        return [plain(sees({ ...nodeAt(index), name })), gone(name)].map((e) => ({ ...e, atMs }));
+      });
+      await appendTo(log, 'watcher', events);
+      left -= await removeExpired(log, timeOf(first + NAMES / MONTHS), forever);
+    }
+  } finally {
+    await log.close();
+  }
+  assert.equal(left, Math.floor((NAMES * KEPT_MS) / YEAR_MS), 'the last 31 days stay');
+  return left;
+}
+
+/** Medians. The components are stopped afterwards. */
+async function restarts(system: System): Promise<readonly Row[]> {
+  const rounds: (readonly Row[])[] = [];
+  for (const _ of range(ROUNDS)) rounds.push(await restart(system));
+  await system.services.kill();
+  return [...Map.groupBy(rounds.flat(), ({ name }) => name)].map(([name, rows]) => {
+    return { name, unit: rows[0]?.unit ?? '', value: median(rows.map(({ value }) => value)) };
+  });
+}
+
+async function restart({ services }: System): Promise<readonly Row[]> {
+  await services.kill();
+  const startMs = performance.now();
+  await services.restart();
+  const readyMs = performance.now() - startMs;
+  const costs = services.all.map(({ name, pid }) => ({ name, ...costOf(pid) }));
+  for (const service of services.all) assert.equal(await service.role(), 'leader');
+  return [
+    { name: 'restart until all are ready', value: readyMs, unit: 'ms' },
+    { name: 'CPU of all', value: costs.reduce((sum, { cpuMs }) => sum + cpuMs, 0), unit: 'ms' },
+    ...costs.map(({ name, peakMb }) => ({ name: `peak of ${name}`, value: peakMb, unit: 'MB' })),
+  ];
+}

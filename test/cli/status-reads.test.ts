@@ -1,0 +1,61 @@
+/** `sluice status` reads earlier decisions only for the rows that it prints. */
+import assert from 'node:assert/strict';
+import { Snapshot } from '../../analysis/snapshot.ts';
+import type { Answering } from '../../cli/shared/components.ts';
+import { status, type StatusAsk } from '../../cli/status/status.ts';
+import { range } from '../bench/measure.ts';
+import { egressIP, node, Scene, seen, START_MS, synced, where } from './scene.ts';
+import { logOf, screenAt } from './stage.ts';
+
+const settings = { excluded: undefined };
+const pool = { pool: 'a' };
+
+/** The last decision on `web` is five minutes younger than the one on its first address. */
+const scene = (): Scene =>
+  new Scene()
+    .see(synced(), seen(node('a', 1, pool)), egressIP('web', ['203.0.113.9'], where(pool)))
+    .see(...range(120).map((n) => egressIP(`e${n}`, [`203.0.113.${100 + n}`], where(pool))))
+    .wait(300_000)
+    .see(egressIP('web', ['203.0.113.9', '203.0.113.10'], where(pool)))
+    .publish();
+
+async function run(more: Partial<StatusAsk>): Promise<{ text: string; filters: string[] }> {
+  const { events, nowMs } = scene();
+  const [log, screen] = [logOf(events), screenAt(nowMs)];
+  const filters: string[] = [];
+  const read: Answering['read'] = (options, signal) => {
+    if (options.from === 'all') filters.push(options.filter ?? '>');
+    return log.read(options, signal);
+  };
+  const ask = { output: 'table', watch: false, headers: true, settings, place: '' } as const;
+  await status({ ...log, read }, { ...ask, ...more }, screen);
+  return { text: screen.text(), filters };
+}
+
+describe('sluice status in a large cluster', () => {
+  it('reads the past of problems only', async () => {
+    const { text, filters } = await run({});
+    assert.match(text, /web +203\.0\.113\.10 +\S +0s /);
+    assert.deepEqual(filters, ['egressip.web']);
+  });
+
+  for (const more of [{ names: ['web'] }, { rows: 'all' }, { headers: false }] as const)
+    it(`dates an address by the decision that placed it: ${JSON.stringify(more)}`, async () => {
+      assert.match((await run(more)).text, /web\s+203\.0\.113\.9\s+a\s+5m/);
+    });
+
+  it('dates every address in JSON, with one read', async () => {
+    const { text, filters } = await run({ output: 'json' });
+    const minute = new Date(START_MS).toISOString().slice(0, 16);
+    assert.equal(text.split(`"since": "${minute}`).length - 1, 121);
+    assert.deepEqual(filters, ['egressip.*']);
+  });
+
+  it('keeps no state for deleted names', () => {
+    const { events } = scene().see(
+      { kind: 'NodeDeleted', name: 'spot', uid: 'spot' },
+      { kind: 'ReachabilityForgotten', name: 'spot' },
+    );
+    assert.deepEqual([...new Snapshot(settings, events).assigner.nodes.keys()], ['a']);
+  });
+});
