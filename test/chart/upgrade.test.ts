@@ -120,6 +120,16 @@ describe('an upgrade of the chart', function () {
     };
   }
 
+  // First, while the namespace does not exist.
+  it('can be rolled back to the revision that created the namespace of FRR', async () => {
+    await helm('install', 'sluice', chartOf('7d24fca'), '--create-namespace', ...asArgs({}));
+    const installed = await helm('get', 'manifest', 'sluice');
+    assert.match(installed, /^kind: Namespace$/m);
+    await helm('upgrade', 'sluice', chart, '--reset-then-reuse-values');
+    await helm('rollback', 'sluice');
+    assert.equal(await helm('get', 'manifest', 'sluice'), installed);
+  });
+
   for (const [commit, replicas] of [
     ['d081064', 1],
     ['7d24fca', 3],

@@ -1,5 +1,11 @@
 {{- if and .Values.bgp.enabled .Values.bgp.createFrrNamespace }}
-{{- if not (lookup "v1" "Namespace" "" "openshift-frr-k8s") }}
+{{- $found := lookup "v1" "Namespace" "" "openshift-frr-k8s" }}
+{{- $owner := list
+  (dig "metadata" "labels" "app.kubernetes.io/managed-by" "" $found)
+  (dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" $found)
+  (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $found) }}
+{{- /* Helm cannot roll back to a revision with an object that exists, but has left the release. */}}
+{{- if or (not $found) (deepEqual $owner (list "Helm" .Release.Namespace .Release.Name)) }}
 # OpenShift creates this namespace only after Sluice has enabled FRR, but the Roles need it before.
 apiVersion: v1
 kind: Namespace
