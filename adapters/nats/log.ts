@@ -2,7 +2,6 @@
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import type { TopicKind } from '../../core/kinds.ts';
 import type { LeaseStore, Log } from '../../core/ports.ts';
-import { answerOf } from './api.ts';
 import { type Checkpoints, checkpointsOf, contradiction, endOf, resetLog } from './checkpoint.ts';
 import type { Connection } from './connection.ts';
 import { type Read, read, type ReadOptions, startOf } from './history-reader.ts';
@@ -61,23 +60,10 @@ const UNSTORED_MS = 10_000;
 
 /** Whether appends get through, and NATS' last error if they do not. */
 class AppendHealth {
-  /** For the requests of appends. */
-  readonly connection: Connection;
   #sinceMs = Infinity;
   #error = '';
 
-  constructor(connection: Connection) {
-    const request: Connection['request'] = async (subject, ...rest) => {
-      const answer = await connection.request(subject, ...rest);
-      try {
-        if (!subject.startsWith('$JS.')) answerOf(answer.data);
-      } catch (error) {
-        this.#error = (error as Error).message;
-      }
-      return answer;
-    };
-    this.connection = { ...connection, request };
-  }
+  readonly onRefusal = (message: string): void => void (this.#error = message);
 
   during<Result>(append: Promise<Result>): Promise<Result> {
     this.#sinceMs = performance.now();
@@ -94,7 +80,7 @@ class AppendHealth {
 export function logOn(connection: Connection, place: Place, close: () => Promise<void>): NatsLog {
   const closing = new AbortController();
   let unreadable = 0;
-  const appends = new AppendHealth(connection);
+  const appends = new AppendHealth();
   const skip = (why: string) => {
     unreadable += 1;
     place.onIgnored?.(why);
@@ -127,7 +113,8 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
         scope(signal),
       ),
     append: (service, events, last, signal) => {
-      const writer = { connection: appends.connection, place, service, signal: until(signal) };
+      const { onRefusal } = appends;
+      const writer = { connection, place, service, onRefusal, signal: until(signal) };
       return appends.during(appendEvents(writer, events, last));
     },
     read: (options, signal) => {

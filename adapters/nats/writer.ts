@@ -71,13 +71,14 @@ async function append(writer: StreamWriter, batch: Batch, last: number): Promise
     try {
       if (failures > 0) {
         const { base, landed } = await confirmAppend(writer, batch, expected);
-        if (landed > 0) return base + landed;
+        if (landed) return base + batch.size;
         expected = base;
       }
       const attempt = (): Promise<number> => post(writer.connection, batch, expected);
       return await (batch.size <= hedgeLimit ? hedged(attempt) : attempt());
     } catch (error) {
       if (!mayHaveLanded(error)) throw error;
+      if (error instanceof ApiError) writer.onRefusal(error.message);
     }
     await backOff(failures, writer.signal);
   }
@@ -118,6 +119,8 @@ interface StreamWriter {
   readonly place: Place;
   readonly service: ServiceName;
   readonly signal: AbortSignal;
+  /** Gets the words of NATS for an attempt that will be repeated. */
+  readonly onRefusal: (message: string) => void;
   /** The header of all messages, where cycles are traced. */
   readonly traceparent?: string | undefined;
 }
@@ -181,21 +184,21 @@ async function confirmAppend(
   { connection, place, service }: StreamWriter,
   batch: Batch,
   base: number,
-): Promise<{ readonly base: number; readonly landed: number }> {
+): Promise<{ readonly base: number; readonly landed: boolean }> {
   const stream = streamName(place.prefix, service);
   const state = (await streamInfo(connection, stream))?.state;
   if (state === undefined) {
     await ensureStreams(connection, place);
     if (base > 0) throw new StaleWriter(`stream ${stream} was deleted`);
-    return { base, landed: 0 };
+    return { base, landed: false };
   }
   const { last_seq: end, messages } = state;
-  if (end === base) return { base, landed: 0 };
+  if (end === base) return { base, landed: false };
   // Nothing was known of an empty stream, and nothing was lost: it was purged, or continues.
-  if (base === 0 && messages === 0) return { base: end, landed: 0 };
+  if (base === 0 && messages === 0) return { base: end, landed: false };
   if (end === base + batch.size) {
     const top = await storedMessage(connection, stream, { seq: end });
-    if (top?.header('ce-id') === batch.idOf(batch.size - 1)) return { base, landed: batch.size };
+    if (top?.header('ce-id') === batch.idOf(batch.size - 1)) return { base, landed: true };
   }
   throw new StaleWriter(`stream ${stream} is at ${end}, not at ${base}`);
 }
