@@ -1,6 +1,7 @@
 /** Two replicas of each service: one leads, the other is on standby and takes over. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { bodyOf } from '../controlplane/http.ts';
 import { serviceNames, type ServiceProcess, startServices } from '../controlplane/services.ts';
 import { eventually } from '../controlplane/wait.ts';
 import { openSystem, type System } from './system.ts';
@@ -30,6 +31,25 @@ describe('a standby replica', function () {
     });
     return Date.now() - startedMs;
   };
+
+  it('of the watcher is not ready before it knows the cluster', async () => {
+    const { folder, kubeconfig, natsUrl, apiserver } = system.plane;
+    const where = { folder: join(folder, 'cold'), kubeconfig, natsUrl };
+    apiserver.freeze();
+    const other = await startServices({ ...where, names: ['watcher'] });
+    try {
+      const second = other.service('watcher');
+      await eventually('it has read the log and waits', { withinMs: 30_000 }, async () =>
+        /standby, waiting for (?!its streams)/.test(await bodyOf(`${second.healthUrl}/readyz`)),
+      );
+      assert.equal(await second.isReady(), false);
+      apiserver.thaw();
+      await untilRole(second, 'standby');
+    } finally {
+      apiserver.thaw();
+      await other.stop();
+    }
+  });
 
   for (const [index, name] of serviceNames.entries())
     it(`of the ${name} takes over without a write`, async () => {
