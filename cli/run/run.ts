@@ -55,7 +55,7 @@ function configOf(env: Terminal['env']): Config {
     return readConfig(env);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    throw new Failure(exit.usage, error.message.replace('\n  ', ' ').replaceAll('\n  ', '; '));
+    throw new Failure(exit.usage, `invalid settings: ${error.problems.join('; ')}`);
   }
 }
 

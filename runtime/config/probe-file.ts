@@ -7,17 +7,21 @@ import {
   oldProbeCount,
 } from '../../adapters/old-names.ts';
 import { parseYaml, YamlError } from '../../adapters/yaml.ts';
+import { isObject } from '../../core/json.ts';
 import type { Clock } from '../../core/ports.ts';
-import { type Issue, probeFile } from './schema.ts';
+import type { Config } from './config.ts';
+import { probeFile, readTable } from './schema.ts';
 
 /** What may be changed without a restart. */
-export interface ProbeSettings {
-  readonly deadlineMs: number;
-  readonly intervalMs: number;
-  readonly graceMs: number;
-  readonly recoveries: number;
-  readonly isolationShare: number;
-}
+export type ProbeSettings = Readonly<Record<Exclude<keyof typeof probeFile, 'count'>, number>>;
+
+export const tuningOf = (config: Config): ProbeSettings => ({
+  deadlineMs: config.probeDeadlineMs,
+  intervalMs: config.probeIntervalMs,
+  graceMs: config.probeGraceMs,
+  recoveries: config.probeRecoveries,
+  isolationShare: config.probeIsolationShare,
+});
 
 /** A mounted ConfigMap is late by up to a minute anyway. */
 const READ_MS = 1000;
@@ -85,16 +89,17 @@ export function readProbeSettings(
   usual: ProbeSettings,
   warn: (sentence: string) => void = () => {},
 ): ProbeSettings {
-  const read = probeFile.safeParse(valueOf(text) ?? {});
-  if (!read.success) throw new ProbeFileError(read.error.issues.flatMap(describe).join('; '));
-  const { timeout, interval, grace, [oldProbeCount.key]: count, ...counts } = read.data;
-  const given = { deadlineMs: timeout, intervalMs: interval, graceMs: grace, ...counts };
+  const content = valueOf(text) ?? {};
+  if (!isObject(content)) throw new ProbeFileError('the file must be a map of settings');
+  const read = readTable(probeFile, content, ({ name, allowed }) => `${name} must be ${allowed}`);
+  if ('problems' in read) throw new ProbeFileError(read.problems.join('; '));
+  const { count, ...given } = read.values;
   const named = Object.entries(given).filter(([, value]) => value !== undefined);
   const settings: ProbeSettings = { ...usual, ...Object.fromEntries(named) };
   if (count === undefined) return settings;
   // Today's default interval would shorten the time that the count stood for.
-  const intervalMs = interval ?? Math.max(usual.intervalMs, OLD_INTERVAL_MS);
-  const graceMs = grace ?? graceOfCount(count, intervalMs, settings.deadlineMs);
+  const intervalMs = given.intervalMs ?? Math.max(usual.intervalMs, OLD_INTERVAL_MS);
+  const graceMs = given.graceMs ?? graceOfCount(count, intervalMs, settings.deadlineMs);
   warn(countWarning(oldProbeCount.key, 'grace', graceMs));
   return { ...settings, graceMs };
 }
@@ -106,12 +111,4 @@ function valueOf(text: string): unknown {
     if (!(error instanceof YamlError)) throw error;
     throw new ProbeFileError(`line ${error.position.line}: ${error.message}`);
   }
-}
-
-function describe(issue: Issue): readonly string[] {
-  if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => `unknown setting ${key}`);
-  const key = String(issue.path[0] ?? '');
-  if (!Object.hasOwn(probeFile.shape, key)) return ['the file must be a map of settings'];
-  const { description } = probeFile.shape[key as keyof typeof probeFile.shape].unwrap();
-  return [`${key} must be ${description}`];
 }

@@ -1,156 +1,275 @@
-/** What each setting allows, in words and as a schema with its default. */
+/** Each setting, once. The type `Config`, the chart's schema and the manual are made from this. */
 import { z } from 'zod';
 import { oldProbeCount } from '../../adapters/old-names.ts';
-import { parseCidr } from '../../core/address.ts';
+import {
+  cidrs,
+  count,
+  countText,
+  drainCauses,
+  file,
+  mapped,
+  matching,
+  name,
+  oneOf,
+  platform,
+  seconds,
+  secondsText,
+  text,
+  type Value,
+} from './values.ts';
 
-export const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
-
-const setting = <T extends z.ZodType>(allowed: string, schema: T): T => schema.describe(allowed);
-
-const whole = (least: number, most: number): z.ZodType<number> =>
-  z
-    .string()
-    .regex(/^\d{1,6}$/)
-    .transform(Number)
-    .pipe(z.number().min(least).max(most))
-    .meta({ minimum: least, maximum: most });
-
-/** Seconds, as milliseconds. */
-const seconds = (least: number, most: number): z.ZodType<number, number> =>
-  z.number().min(least).max(most).transform(inMs);
-
-const inMs = (value: number): number => Math.round(value * 1000);
-
-const secondsText = (least: number, most: number): z.ZodType<number> =>
-  z
-    .string()
-    .regex(/^\d{1,4}(\.\d{1,3})?$/)
-    .transform(Number)
-    .pipe(seconds(least, most))
-    .meta({ minimum: least, maximum: most });
-
-const file = z.string().default('');
-const name = (most: number): z.ZodType<string> => z.string().trim().max(most).default('');
-/** Qualified names; `cordon` looks like one. */
-const taintKey = '(?:[a-z0-9.-]{1,253}/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?';
-const drainList = new RegExp(`^(?:${taintKey}(?:\\s*,\\s*${taintKey})*)?$`);
-const wordsOf = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
-const natsUrls = /^(nats|tls):\/\/[^\s,/]+(,(nats|tls):\/\/[^\s,/]+)*$/;
-
-/** The environment variables; `docs/guide/failover.md` explains the probes' defaults. */
-export const environment = z.strictObject({
-  SLUICE_PREFIX: setting(
-    'lowercase letters, digits, _ and -, at most 32 characters',
-    z
-      .string()
-      .regex(/^[a-z0-9_-]{1,32}$/)
-      .default('sluice'),
-  ),
-  SLUICE_CLUSTER_NAME: setting('a display name, at most 100 characters', name(100)),
-  SLUICE_MODE: setting('enforce or shadow', z.enum(['enforce', 'shadow']).default('enforce')),
-  SLUICE_TAKE_OVER: setting(
-    'ask, confirmed or never',
-    z.enum(['ask', 'confirmed', 'never']).default('ask'),
-  ),
-  SLUICE_PLATFORM_TYPE: setting(
-    'AWS, Azure, GCP, OpenStack, None or another type, spelled as in Infrastructure/cluster',
-    name(63).refine((text) => !isMisspelled(text)),
-  ),
-  NATS_URL: setting(
-    'nats://host:port or tls://host:port, several separated by commas',
-    z.string().regex(natsUrls).default('nats://127.0.0.1:4222'),
-  ),
-  NATS_USER: setting('the name of a user', file),
-  NATS_PASSWORD: setting('a password', file),
-  NATS_CA: setting('the path of a file', file),
-  SLUICE_LOG_REPLICAS: setting(
-    '1 or 3',
-    z
-      .enum(['1', '3'])
-      .default('1')
-      .transform((text) => (text === '3' ? 3 : 1)),
-  ),
-  SLUICE_INSTANCE: setting('a value unique to this process, such as the UID of its pod', name(253)),
-  SLUICE_LOG_RECORD: setting(
-    'namespace/name of a ConfigMap',
-    z
-      .string()
-      .regex(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,253})?$/)
-      .default(''),
-  ),
-  SLUICE_PODS: setting(
-    'namespace/name of a Helm release',
-    z
-      .string()
-      .regex(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,63})?$/)
-      .default(''),
-  ),
-  SLUICE_LOG_STREAMS: setting('make or wait', z.enum(['make', 'wait']).default('make')),
-  KUBECONFIG: setting('the path of a file', file),
-  SLUICE_HEALTH_PORT: setting('0 to 65535, 0 = any', whole(0, 65_535).default(8080)),
-  SLUICE_PROBES: setting('off, tcp or grpc', z.enum(['off', 'tcp', 'grpc']).default('grpc')),
-  SLUICE_PROBE_PORT: setting('1 to 65535', whole(1, 65_535).optional()),
-  SLUICE_PROBE_HOST_PORT: setting('0 to 65535, 0 = off', whole(0, 65_535).default(9107)),
-  SLUICE_PROBE_HOST_CIDRS: setting(
-    'networks such as 192.0.2.0/24, separated by commas, at most 65,536 characters',
-    name(65_536)
-      .refine((text) => wordsOf(text).every((one) => parseCidr(one) !== undefined))
-      .transform((text) => wordsOf(text).flatMap((one) => parseCidr(one) ?? [])),
-  ),
-  SLUICE_PROBE_TIMEOUT: setting('0 to 60 seconds, 0 = off', secondsText(0, 60).default(1000)),
-  SLUICE_PROBE_INTERVAL: setting('0.1 to 3600 seconds', secondsText(0.1, 3600).default(1000)),
-  SLUICE_PROBE_GRACE: setting('0 to 3600 seconds', secondsText(0, 3600).default(10_000)),
-  [oldProbeCount.variable]: setting(
-    '1 to 100 (deprecated: use SLUICE_PROBE_GRACE)',
-    whole(1, 100).optional(),
-  ),
-  SLUICE_PROBE_RECOVERIES: setting('1 to 100', whole(1, 100).default(1)),
-  SLUICE_PROBE_ISOLATION_SHARE: setting('1 to 100 percent, 100 = off', whole(1, 100).default(50)),
-  SLUICE_PROBE_SETTINGS: setting('the path of a file', file),
-  SLUICE_PROBE_CA_FILE: setting('the path of a file', file),
-  SLUICE_PROBE_SERVER_NAME: setting('the name in the certificate', file),
-  SLUICE_AWS_PEERS_PER_ENDPOINT: setting('1 to 1000', whole(1, 1000).default(20)),
-  SLUICE_DRAIN_ON: setting(
-    'cordon and taint keys, separated by commas',
-    z
-      .string()
-      .trim()
-      .regex(drainList)
-      // `Cordon` would be a taint key, which is certainly a typo.
-      .refine((text) => wordsOf(text).every((one) => one === 'cordon' || !/^cordon$/i.test(one)))
-      .default('')
-      .transform(wordsOf),
-  ),
-  SLUICE_NO_HOSTSUBNET_NODES: setting('a label selector', z.string().trim().default('')),
-  SLUICE_LOG_LEVEL: setting(levels.join(', '), z.enum(levels).default('info')),
-  SLUICE_PRINT_DECISIONS: setting('json or none', z.enum(['json', 'none']).default('none')),
-});
-
-/** `aws` would count as bare metal, which is certainly a typo (rule E6). */
-function isMisspelled(platform: string): boolean {
-  const names = ['AWS', 'Azure', 'GCP', 'OpenStack', 'None'];
-  const meant = names.find((one) => one.toLowerCase() === platform.toLowerCase());
-  return meant !== undefined && meant !== platform;
+export interface Setting<T = unknown> {
+  /** The variable, or the key in the file. */
+  readonly name: string;
+  /** What it does, as a sentence. */
+  readonly about: string;
+  readonly allowed: string;
+  /** The default as one would type it; '' = none. */
+  readonly usual: string;
+  readonly schema: z.ZodType<T>;
 }
 
-/** The file with the settings of the probes; what is not in it is as in the environment. */
-export const probeFile = z.strictObject({
-  timeout: setting('0.01 to 60 seconds', seconds(0.01, 60)).optional(),
-  interval: setting('0.1 to 3600 seconds', seconds(0.1, 3600)).optional(),
-  grace: setting('0 to 3600 seconds', seconds(0, 3600)).optional(),
-  [oldProbeCount.key]: setting(
-    '1 to 100 (deprecated: use grace)',
-    z.int().min(1).max(100),
-  ).optional(),
-  recoveries: setting('1 to 100', z.int().min(1).max(100)).optional(),
-  isolationShare: setting('1 to 100 percent', z.int().min(1).max(100)).optional(),
-});
+function setting<T>(variable: string, about: string, value: Value<T>, usual = ''): Setting<T> {
+  return { ...optional(variable, about, value), usual, schema: value.prefault(usual) };
+}
 
-export type Environment = z.output<typeof environment>;
-export type Issue = z.core.$ZodIssue;
+function optional<T>(key: string, about: string, value: z.ZodType<T>): Setting<T | undefined> {
+  const allowed = value.description ?? '';
+  return { name: key, about, allowed, usual: '', schema: value.optional() };
+}
+
+const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
+
+/** The environment variables; `docs/guide/failover.md` explains the probes' defaults. */
+export const environment = {
+  prefix: setting(
+    'SLUICE_PREFIX',
+    'The first token of all subjects, and the beginning of all stream names.',
+    matching(/^[a-z0-9_-]{1,32}$/, 'lowercase letters, digits, _ and -, at most 32 characters'),
+    'sluice',
+  ),
+  clusterName: setting(
+    'SLUICE_CLUSTER_NAME',
+    'Accepted, but without effect.',
+    name(100, 'a display name, at most 100 characters'),
+  ),
+  mode: setting(
+    'SLUICE_MODE',
+    'In shadow mode nothing is written to Kubernetes; the log shows what would be.',
+    oneOf('enforce', 'shadow'),
+    'enforce',
+  ),
+  takeOver: setting(
+    'SLUICE_TAKE_OVER',
+    'When EgressIPs are written: not beside another controller (ask), always, or never.',
+    oneOf('ask', 'confirmed', 'never'),
+    'ask',
+  ),
+  platformType: setting(
+    'SLUICE_PLATFORM_TYPE',
+    'The platform of the cluster; without it, that of Infrastructure/cluster.',
+    platform,
+  ),
+  natsUrl: setting(
+    'NATS_URL',
+    'The servers that have the event log.',
+    matching(
+      /^(nats|tls):\/\/[^\s,/]+(,(nats|tls):\/\/[^\s,/]+)*$/,
+      'nats://host:port or tls://host:port, several separated by commas',
+    ),
+    'nats://127.0.0.1:4222',
+  ),
+  natsUser: setting('NATS_USER', 'The login at NATS.', text('the name of a user')),
+  natsPassword: setting('NATS_PASSWORD', 'The password of that login.', text('a password')),
+  natsCaFile: setting(
+    'NATS_CA',
+    'The authority of the certificate of NATS; without it, those of the system.',
+    file,
+  ),
+  logReplicas: setting(
+    'SLUICE_LOG_REPLICAS',
+    'Copies of each stream that is created.',
+    mapped(oneOf('1', '3'), (copies): 1 | 3 => (copies === '3' ? 3 : 1)),
+    '1',
+  ),
+  instance: setting(
+    'SLUICE_INSTANCE',
+    'A process that restarts with the same value need not wait for its old lease to end.',
+    name(253, 'a value unique to this process, such as the UID of its pod'),
+  ),
+  logRecord: setting(
+    'SLUICE_LOG_RECORD',
+    'Where the publisher keeps the checkpoint by which it notices an older copy of the log.',
+    matching(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,253})?$/, 'namespace/name of a ConfigMap'),
+  ),
+  pods: setting(
+    'SLUICE_PODS',
+    'The release whose pods the watcher reports, to show which loss would stop Sluice.',
+    matching(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,63})?$/, 'namespace/name of a Helm release'),
+  ),
+  logStreams: setting(
+    'SLUICE_LOG_STREAMS',
+    'Whether the component creates missing streams, or waits for them.',
+    oneOf('make', 'wait'),
+    'make',
+  ),
+  kubeconfig: setting(
+    'KUBECONFIG',
+    'The kubeconfig; without it, the ServiceAccount of the pod, or the usual places.',
+    file,
+  ),
+  healthPort: setting(
+    'SLUICE_HEALTH_PORT',
+    'The port of /healthz, /readyz and /metrics.',
+    countText(0, 65_535, ', 0 = any'),
+    '8080',
+  ),
+  probes: setting(
+    'SLUICE_PROBES',
+    'How the agents of the nodes are probed.',
+    oneOf('off', 'tcp', 'grpc'),
+    'grpc',
+  ),
+  probePort: optional(
+    'SLUICE_PROBE_PORT',
+    'The health port of the agents; without it, 9107 for grpc and 9 for tcp.',
+    countText(1, 65_535),
+  ),
+  probeHostPort: setting(
+    'SLUICE_PROBE_HOST_PORT',
+    'A port on the address of each node, open or not, which shows that the host is alive.',
+    countText(0, 65_535, ', 0 = off'),
+    '9107',
+  ),
+  probeHostCidrs: setting(
+    'SLUICE_PROBE_HOST_CIDRS',
+    'Hosts are probed only in these networks; without it, in all.',
+    cidrs,
+  ),
+  probeDeadlineMs: setting(
+    'SLUICE_PROBE_TIMEOUT',
+    'How long a probe waits for its answer.',
+    secondsText(0, 60, ', 0 = off'),
+    '1',
+  ),
+  probeIntervalMs: setting(
+    'SLUICE_PROBE_INTERVAL',
+    'How often each node is probed; more rarely in a very large cluster.',
+    secondsText(0.1, 3600),
+    '1',
+  ),
+  probeGraceMs: setting(
+    'SLUICE_PROBE_GRACE',
+    'How long the agent of a node may be away before the node is unreachable.',
+    secondsText(0, 3600),
+    '10',
+  ),
+  probeCount: optional(
+    oldProbeCount.variable,
+    'Failed probes in a row; converted to a grace time, unless one is set.',
+    countText(1, 100, ' (deprecated: use SLUICE_PROBE_GRACE)'),
+  ),
+  probeRecoveries: setting(
+    'SLUICE_PROBE_RECOVERIES',
+    'How many good probes in a row make a node reachable again.',
+    countText(1, 100),
+    '1',
+  ),
+  probeIsolationShare: setting(
+    'SLUICE_PROBE_ISOLATION_SHARE',
+    'When more of the probed nodes than this fail together, the prober counts as isolated.',
+    countText(1, 100, ' percent, 100 = off'),
+    '50',
+  ),
+  probeSettings: setting(
+    'SLUICE_PROBE_SETTINGS',
+    'A file with settings of the probes, which apply without a restart while it exists.',
+    file,
+  ),
+  probeCaFile: setting(
+    'SLUICE_PROBE_CA_FILE',
+    'The authority for TLS to the agents; needs SLUICE_PROBE_SERVER_NAME.',
+    file,
+  ),
+  probeServerName: setting(
+    'SLUICE_PROBE_SERVER_NAME',
+    'The server name for TLS to the agents; needs SLUICE_PROBE_CA_FILE.',
+    text('the name in the certificate'),
+  ),
+  awsPeersPerEndpoint: setting(
+    'SLUICE_AWS_PEERS_PER_ENDPOINT',
+    'How many BGP peers the quota of the account allows on one Route Server endpoint.',
+    countText(1, 1000),
+    '20',
+  ),
+  drainOn: setting('SLUICE_DRAIN_ON', 'What drains a node besides its annotation.', drainCauses),
+  noHostSubnetNodes: setting(
+    'SLUICE_NO_HOSTSUBNET_NODES',
+    'Nodes that never host addresses, as --no-hostsubnet-nodes of OVN-Kubernetes.',
+    z.string().trim().describe('a label selector'),
+  ),
+  logLevel: setting(
+    'SLUICE_LOG_LEVEL',
+    'The lowest level of messages that the component prints.',
+    z.enum(levels).describe(levels.join(', ')),
+    'info',
+  ),
+  printDecisions: setting(
+    'SLUICE_PRINT_DECISIONS',
+    'Whether decisions and outcomes are also printed, for archives that collect the output.',
+    mapped(oneOf('json', 'none'), (format) => format === 'json'),
+    'none',
+  ),
+} as const satisfies Table;
+
+/** The file with the settings of the probes; what is not in it is as in the environment. */
+export const probeFile = {
+  deadlineMs: optional('timeout', environment.probeDeadlineMs.about, seconds(0.01, 60)),
+  intervalMs: optional('interval', environment.probeIntervalMs.about, seconds(0.1, 3600)),
+  graceMs: optional('grace', environment.probeGraceMs.about, seconds(0, 3600)),
+  count: optional(
+    oldProbeCount.key,
+    environment.probeCount.about,
+    count(1, 100, ' (deprecated: use grace)'),
+  ),
+  recoveries: optional('recoveries', environment.probeRecoveries.about, count(1, 100)),
+  isolationShare: optional(
+    'isolationShare',
+    environment.probeIsolationShare.about,
+    count(1, 100, ' percent'),
+  ),
+} as const satisfies Table;
+
+type Table = Readonly<Record<string, Setting>>;
+
+export type ValuesOf<Of extends Table> = {
+  readonly [Key in keyof Of]: z.output<Of[Key]['schema']>;
+};
+
+const schemaOf = (table: Table): z.ZodObject =>
+  z.strictObject(Object.fromEntries(Object.values(table).map((one) => [one.name, one.schema])));
+
+/** The values, or a sentence for each invalid or unknown setting. */
+export function readTable<Of extends Table>(
+  table: Of,
+  given: object,
+  complain: (invalid: Setting) => string,
+): { readonly values: ValuesOf<Of> } | { readonly problems: readonly string[] } {
+  const { data, error } = schemaOf(table).safeParse(given);
+  if (error === undefined) {
+    const entries = Object.entries(table).map(([field, one]) => [field, data[one.name]]);
+    return { values: Object.fromEntries(entries) as ValuesOf<Of> };
+  }
+  const named = new Set(error.issues.map(({ path }) => path[0]));
+  const invalid = Object.values(table).filter((one) => named.has(one.name));
+  const unknown = error.issues.flatMap((one) => (one.code === 'unrecognized_keys' ? one.keys : []));
+  return {
+    problems: [...invalid.map(complain), ...unknown.map((key) => `unknown setting ${key}`)],
+  };
+}
 
 /** What may be given, as JSON schemas for the chart; ranges of numbers hold for numbers only. */
 export const jsonSchemas = (): { readonly environment: object; readonly probeFile: object } => ({
-  environment: z.toJSONSchema(environment, { io: 'input' }),
-  probeFile: z.toJSONSchema(probeFile, { io: 'input' }),
+  environment: z.toJSONSchema(schemaOf(environment), { io: 'input' }),
+  probeFile: z.toJSONSchema(schemaOf(probeFile), { io: 'input' }),
 });

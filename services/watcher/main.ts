@@ -3,8 +3,7 @@ import { openClock } from '../../adapters/clock.ts';
 import { openProber } from '../../adapters/probes/prober.ts';
 import { readSelector } from '../../core/selector.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
-import type { Config } from '../../runtime/config/config.ts';
-import { type ProbeSettings, probeSettings } from '../../runtime/config/probe-file.ts';
+import { probeSettings, tuningOf } from '../../runtime/config/probe-file.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
@@ -64,13 +63,3 @@ await serve('watcher', async ({ config, logger, signal }) => {
     },
   };
 });
-
-function tuningOf(config: Config): ProbeSettings {
-  return {
-    deadlineMs: config.probeDeadlineMs,
-    intervalMs: config.probeIntervalMs,
-    graceMs: config.probeGraceMs,
-    recoveries: config.probeRecoveries,
-    isolationShare: config.probeIsolationShare,
-  };
-}
