@@ -7,6 +7,7 @@ import { serviceNames } from '../../core/events/event.ts';
 import { ask, headersAt, stateOf } from '../adapters/nats-by-hand.ts';
 import { finish } from '../cli/process.ts';
 import { exportedBy, withScenario } from './scenario.ts';
+import { servedBy } from './served.ts';
 import {
   declaredIn,
   fieldsOf,
@@ -51,6 +52,7 @@ await withScenario(checkout, async (system) => {
     if (out === '') console.log(`not recorded: ${question}: ${err.split('\n')[0]}`);
     else surface.push(...fieldsOf(question, out));
   }
+  if (surface.includes('command ui')) surface.push(...(await servedBy(checkout, system.plane)));
   const messages: StoredMessage[] = [];
   for await (const one of messagesAt(env.NATS_URL)) messages.push(one);
   surface.push(...messages.flatMap(namesOn), ...(await exportedBy(system)));

@@ -22,6 +22,7 @@ import { repository } from '../controlplane/go-module.ts';
 import { startServices } from '../controlplane/services.ts';
 import { eventually } from '../controlplane/wait.ts';
 import { exportedBy, withScenario } from './scenario.ts';
+import { servedBy } from './served.ts';
 import {
   declaredIn,
   fieldsOf,
@@ -29,7 +30,6 @@ import {
   namesOn,
   questions,
   releases,
-  sorted,
   type StoredMessage,
   textIn,
 } from './surface.ts';
@@ -131,7 +131,7 @@ for (const release of names)
         today.push(...fieldsOf(question, out));
       }
       // Where the replay began: there is none before today's components have decided.
-      assertKept(release, /^json (?!verify \.\w+\[\]\.(from|since) )/, today);
+      assertKept(release, /^json (?!check |\/|verify \.\w+\[\]\.(from|since) )/, today);
     });
 
     it('has commands, flags, settings and targets that still exist', async () => {
@@ -218,9 +218,13 @@ interface Verified {
 describe("today's components", function () {
   this.timeout(240_000);
 
-  it('have the metrics and log fields of each release', async () => {
-    assert.ok(names.length >= 2);
-    const today = sorted(await withScenario(repository, exportedBy));
-    for (const release of names) assertKept(release, /^(metric|log-field) /, today);
+  it('have the metrics, log fields, checks and routes of each release', async () => {
+    assert.ok(names.length >= 3);
+    const today = await withScenario(repository, async (system) => [
+      ...(await servedBy(repository, system.plane)),
+      ...(await exportedBy(system)),
+    ]);
+    for (const release of names)
+      assertKept(release, /^((metric|log-field|route|json check) |json \/)/, today);
   });
 });
