@@ -225,7 +225,10 @@ async function request(
     return deliveryOf(await line.orBroken(asked));
   } catch (error) {
     if (!(error instanceof NatsError) || !doubtful.has(error.code)) throw error;
-    throw new Unanswered(`${subject}: ${error.message}`, { cause: error });
+    // NATS tells no client of an error of its disk: it leaves the write unanswered.
+    const isWrite = !subject.startsWith('$JS.API.');
+    const hint = isWrite ? ', and only the log of NATS says why, such as a full disk' : '';
+    throw new Unanswered(`${subject}: ${error.message}${hint}`, { cause: error });
   }
 }
 

@@ -58,6 +58,8 @@ export interface ControlPlane {
   readonly etcdUrl: string;
   readonly apiserver: Child;
   readonly nats: Child;
+  /** Every server that was started. */
+  readonly children: readonly Child[];
   /** Stops what runs and removes the folder. May be called twice. */
   stop(): Promise<void>;
 }
@@ -97,7 +99,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
       options.kubernetes === false ? undefined : startKubernetes(tools, folder, options, start),
       options.nats === false ? undefined : startNats(pathOf(tools, 'nats-server')),
     ]);
-    return joined(folder, kube, log, stop);
+    return joined(folder, kube, log, { children, stop });
   } catch (error) {
     await stop();
     throw error;
@@ -145,9 +147,9 @@ function joined(
   folder: string,
   kube: KubernetesPart | undefined,
   log: Server | undefined,
-  stop: () => Promise<void>,
+  all: Pick<ControlPlane, 'children' | 'stop'>,
 ): ControlPlane {
-  const has = { folder, stop, ...kube, ...(log && { natsUrl: log.url, nats: log.child }) };
+  const has = { folder, ...all, ...kube, ...(log && { natsUrl: log.url, nats: log.child }) };
   // Reading a part that was not started is a mistake of the test.
   return new Proxy(has, {
     get(target, key) {
