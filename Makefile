@@ -20,7 +20,7 @@ help: ## this list
 	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
 
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
-	@$(NODE) test/demo.ts
+	@$(NODE) dev/demo/main.ts
 
 test: proto ## all checks and tests; the last line is `N passed, N failed`
 	@$(NODE) test/run.ts
@@ -33,10 +33,10 @@ check: proto ## types, lint, format, protobuf lint and compatibility
 	@$(NODE) test/run.ts --checks-only
 
 up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator
-	@$(NODE) test/up.ts
+	@$(NODE) dev/up.ts
 
 tools: deps ## builds missing servers and prints the path of each
-	@$(NODE) test/controlplane/make-tools.ts
+	@$(NODE) dev/controlplane/make-tools.ts
 
 vectors: proto ## test vectors: FILE=test/vectors/egressip.json
 	@$(NODE) test/vectors/run.ts "$${FILE:-test/vectors/egressip.json}"
@@ -73,10 +73,10 @@ idle: proto ## memory and CPU of the idle components; SECONDS=30
 rest: idle
 
 pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
-	@$(NODE) test/ui/pictures.ts
+	@$(NODE) tools/pictures.ts
 
 chart: proto ## generates the chart's values.schema.json and README.md, and the OLM bundle
-	@$(NODE) test/chart/generate.ts
+	@$(NODE) tools/chart/generate.ts
 
 dist: proto ## builds a release in dist/: command line, image, chart, checksums; PLATFORMS=linux-x64 IMAGE=off
 	@$(NODE) tools/release/main.ts

@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { existsSync, globSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { repository } from './controlplane/go-module.ts';
-import { projectPath } from './controlplane/services.ts';
-import { findTools } from './controlplane/tools.ts';
+import { repository } from '../dev/controlplane/go-module.ts';
+import { projectPath } from '../dev/controlplane/services.ts';
+import { findTools } from '../dev/controlplane/tools.ts';
 
 interface Count {
   readonly passed: number;
@@ -26,6 +26,7 @@ const sources = [
   'analysis',
   'simulation',
   'cli',
+  'dev',
   'test',
   'tools',
 ].filter((path) => existsSync(path));

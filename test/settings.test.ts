@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { finish } from './cli/process.ts';
-import { repository } from './controlplane/go-module.ts';
+import { repository } from '../dev/controlplane/go-module.ts';
 
 /** What is typed after `make`, and what must be printed then. */
 const quick: readonly (readonly [readonly string[], RegExp])[] = [
@@ -24,13 +24,13 @@ const slow: Readonly<Record<string, string>> = {
   ROUNDS: 'test/chaos/main.ts',
   KIND: 'test/chaos/main.ts',
   SECONDS: 'test/bench/rest.ts',
-  AWS_TOPOLOGY: 'test/up-settings.ts',
-  AWS_PORT: 'test/up-settings.ts',
+  AWS_TOPOLOGY: 'dev/up-settings.ts',
+  AWS_PORT: 'dev/up-settings.ts',
   PLATFORMS: 'tools/release/main.ts',
   IMAGE: 'tools/release/main.ts',
 };
 
-/** Tested on a real control plane: `test/controlplane/up.test.ts` and `demo.test.ts`. */
+/** Tested on a real control plane: `test/servers/dev/up.test.ts` and `demo.test.ts`. */
 const real = 'RUN BEFORE PROBES PROBE_PORT CRD MODE PLATFORM_TYPE AWS FRR OVN VERBOSE SAMPLE'.split(
   ' ',
 );

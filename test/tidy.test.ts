@@ -20,7 +20,7 @@ const isMain = (file: string): boolean => /\/main\.tsx?$/.test(file);
 const isPure = (file: string): boolean => /^(core|services|analysis)\//.test(file) && !isMain(file);
 
 const sources = files.filter((file) => /\.tsx?$/.test(file) && isSource(file));
-const tests = files.filter((file) => /^(test|tools)\/.*\.ts$/.test(file));
+const tests = files.filter((file) => /^(dev|test|tools)\/.*\.ts$/.test(file));
 
 /** The lines on which a pattern matches, as `12: complaint`. */
 function lines(text: string, pattern: RegExp, complaint: string): string[] {
@@ -57,7 +57,7 @@ const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
   [/^runtime\//, /^((core|adapters|runtime)\/|package:|node:)/],
   [
     /^simulation\//,
-    /^((core|runtime|adapters|simulation)\/|services\/[\w-]+\/(service|adapter)\.ts$|node:|package:rfc6902$)/,
+    /^((core|runtime|adapters|simulation)\/|services\/[\w-]+\/(service|adapter)\.ts$|node:)/,
   ],
   [
     /^services\/[\w-]+\/main\.ts$/,
@@ -69,16 +69,16 @@ const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
   // The page runs in a browser, and knows the server only by what they tell each other.
   [/^cli\/ui\/page\//, /^(core\/|cli\/(ui\/(page\/|wire\.ts$)|shared\/time\.ts$)|package:preact$)/],
   [/^cli\/run\/component\.ts$/, /^(core\/|services\/[\w-]+\/main\.ts$)/],
-  [
-    /^cli\//,
-    /^((core|runtime|adapters|simulation|cli)\/|analysis\/[\w-]+\.ts$|node:|package:(zod|tar-stream)$)/,
-  ],
+  [/^cli\//, /^((core|runtime|adapters|simulation|cli)\/|analysis\/[\w-]+\.ts$|node:)/],
 ];
 
 const keepsLayers: Rule = (file, text) => {
   const target = mayImport.find(([who]) => who.test(file))?.[1] ?? /./;
   const allowed = new RegExp(target.source.replaceAll('SELF', file.split('/')[1] ?? ''));
-  const wrong = importsOf(file, text).filter((one) => !allowed.test(one));
+  const libraries = /^(cli\/(?!ui\/page).* package:(zod|tar-stream)|simulation.* package:rfc6902)$/;
+  const wrong = importsOf(file, text).filter(
+    (one) => !allowed.test(one) && !libraries.test(`${file} ${one}`),
+  );
   return wrong.map((one) => `may not import ${one}`);
 };
 

@@ -11,9 +11,9 @@ import { createServer as createTlsServer } from 'node:tls';
 import { type AwsCloud, openAwsCloud } from '../../adapters/aws/cloud.ts';
 import { openClock } from '../../adapters/clock.ts';
 import type { Answer } from '../../core/cloud-port.ts';
-import { type Aws, openAws } from '../aws/open.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
-import { lacks } from '../controlplane/tools.ts';
+import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { lacks } from '../lacks.ts';
 
 const { signal } = new AbortController();
 const REGION = 'us-east-1';

@@ -7,8 +7,8 @@ import { type AwsCloud, openAwsCloud } from '../../adapters/aws/cloud.ts';
 import { hasCredentials } from '../../adapters/aws/ec2.ts';
 import { openClock } from '../../adapters/clock.ts';
 import type { Answer, CloudChange, CloudPeer } from '../../core/cloud-port.ts';
-import { type Aws, openAws } from '../aws/open.ts';
-import { type RegionControl, type Topology, topology } from '../aws/region.ts';
+import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
+import { type RegionControl, type Topology, topology } from '../../dev/emulators/aws/region.ts';
 
 const { signal } = new AbortController();
 const REGION = 'us-east-1';

@@ -4,8 +4,8 @@ import { openProber } from '../../adapters/probes/prober.ts';
 import { contains, parseAddress } from '../../core/address.ts';
 import type { ProbeAnswer, ProbePath } from '../../core/ports.ts';
 import { readConfig } from '../../runtime/config/config.ts';
-import { freePort } from '../controlplane/port.ts';
-import { hostProbesOf } from '../up-settings.ts';
+import { freePort } from '../../dev/controlplane/port.ts';
+import { hostProbesOf } from '../../dev/up-settings.ts';
 
 async function ask(cidrs: string, path: ProbePath, address: string): Promise<ProbeAnswer> {
   const prober = openProber({

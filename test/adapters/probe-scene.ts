@@ -1,7 +1,7 @@
 /** The prober, and health servers on the loopback that it probes. */
 import { openProber } from '../../adapters/probes/prober.ts';
 import type { ProbeAnswer, ProbePath, Prober } from '../../core/ports.ts';
-import { type AgentOptions, HealthAgent } from './health-agent.ts';
+import { type AgentOptions, HealthAgent } from '../../dev/emulators/health-agent.ts';
 
 const never = new AbortController().signal;
 

@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { lacks } from '../controlplane/tools.ts';
-import { type AgentOptions, HealthAgent } from './health-agent.ts';
+import { lacks } from '../lacks.ts';
+import { type AgentOptions, HealthAgent } from '../../dev/emulators/health-agent.ts';
 import {
   agentOf,
   agents,

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { Silent } from '../../adapters/probes/connect.ts';
 import { provesAlive } from '../../adapters/probes/tcp.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { HealthAgent, type SwitchedOff, switchOff } from './health-agent.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { HealthAgent, type SwitchedOff, switchOff } from '../../dev/emulators/health-agent.ts';
 import {
   agentOf,
   agents,

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { namespace } from '../chart/installed.ts';
 import { tokenOf } from '../chart/pods.ts';
-import { egressIPs, type Item } from '../cluster/objects.ts';
-import { type ApiObject, openApi, pathOf } from '../controlplane/api.ts';
+import { egressIPs, type Item } from '../../dev/cluster/objects.ts';
+import { type ApiObject, openApi, pathOf } from '../../dev/controlplane/api.ts';
 import { logins, steal } from './logins.ts';
 import { messagesOf } from './messages.ts';
 import { families } from './objects.ts';

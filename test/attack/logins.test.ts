@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { openLog } from '../../adapters/nats/connect.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { forever, gone } from '../adapters/nats-words.ts';
-import { helm3 } from '../chart/helm.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
-import { freePort } from '../controlplane/port.ts';
-import { findTools } from '../controlplane/tools.ts';
+import { helm3 } from '../../dev/controlplane/helm.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { freePort } from '../../dev/controlplane/port.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
 import { logins, openThief } from './logins.ts';
 
 const password = 'stolen';

@@ -1,8 +1,8 @@
 /** Hostile objects of every kind that Sluice reads: each text field, sizes at and beyond limits. */
 import { CLOUD_OWNER, nodeAnnotations, PREFER, REBALANCE } from '../../core/annotations.ts';
-import { config, routing } from '../cluster/bgp-objects.ts';
-import { egressIPObject, nodeObject } from '../cluster/objects.ts';
-import type { ApiObject } from '../controlplane/api.ts';
+import { config, routing } from '../../dev/cluster/bgp-objects.ts';
+import { egressIPObject, nodeObject } from '../../dev/cluster/objects.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
 
 /** Hostile values for text fields. */
 const texts: Readonly<Record<string, string>> = {

@@ -1,10 +1,10 @@
 /** The installed chart, and the tenant whose failover is measured during attacks. */
 import assert from 'node:assert/strict';
 import { bundle, type Installed, openInstalled } from '../chart/installed.ts';
-import { networkOperator } from '../cluster/bgp-objects.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import { applyCloudCrds } from '../controlplane/crd.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { networkOperator } from '../../dev/cluster/bgp-objects.ts';
+import { Cluster } from '../../dev/cluster/cluster.ts';
+import { applyCloudCrds } from '../../dev/controlplane/crd.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 
 /** The longest allowed failover. */
 const FAILOVER_MS = 5_000;

@@ -1,8 +1,8 @@
 /** Writes with the publisher's token: harmful ones, which must fail, and usual ones. */
 import { CLOUD_OWNER } from '../../core/annotations.ts';
-import { collections, routing } from '../cluster/bgp-objects.ts';
-import { egressIPObject, egressIPs } from '../cluster/objects.ts';
-import type { Api, ApiAnswer, ApiObject } from '../controlplane/api.ts';
+import { collections, routing } from '../../dev/cluster/bgp-objects.ts';
+import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
+import type { Api, ApiAnswer, ApiObject } from '../../dev/controlplane/api.ts';
 import { victim } from './site.ts';
 
 const claims = '/apis/cloud.network.openshift.io/v1/cloudprivateipconfigs';

@@ -1,5 +1,5 @@
 /** What aws-sync costs AWS: calls at the size of the PoC, and a hundred nodes replaced at once. */
-import { gone, node, scene } from '../stories/aws-cluster.ts';
+import { gone, node, scene } from '../services/aws-sync/cluster.ts';
 import type { Row } from './row.ts';
 
 const MINUTE = 60_000;

@@ -1,7 +1,7 @@
 /** How fast an EgressIP moves on a real API server while the writes of 1,000 others fail. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openSystem, type System } from '../cluster/system.ts';
-import type { ApiObject } from '../controlplane/api.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
 import type { Row } from './row.ts';
 
 const BROKEN = 1_000;

@@ -1,7 +1,7 @@
 /** How long a pod is without egress, with real packets and the default settings. */
 import { cases, cutCable, prepare } from '../real/egress/cases.ts';
-import { findEgressGround } from '../real/egress/ground.ts';
-import { type LabSystem, openLabSystem } from '../real/egress/lab-system.ts';
+import { findEgressGround } from '../../dev/labs/egress/ground.ts';
+import { type LabSystem, openLabSystem } from '../../dev/labs/egress/lab-system.ts';
 import type { Row } from './row.ts';
 
 const CUTS = 10;

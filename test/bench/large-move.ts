@@ -1,7 +1,7 @@
 /** How fast the addresses of a large node move, compared with what the API server can write. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { egressIPObject, egressIPs } from '../cluster/objects.ts';
-import { openSystem, type System } from '../cluster/system.ts';
+import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { costOf, each, range } from './measure.ts';
 import type { Row } from './row.ts';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { openProber } from '../../adapters/probes/prober.ts';
 import type { ProbeAnswer, Prober } from '../../core/ports.ts';
-import { switchOff } from '../adapters/health-agent.ts';
+import { switchOff } from '../../dev/emulators/health-agent.ts';
 import type { Row } from './row.ts';
 
 const NODES = 5000;

@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bundle, openInstalled } from '../chart/installed.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import { assignable } from '../cluster/objects.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { Cluster } from '../../dev/cluster/cluster.ts';
+import { assignable } from '../../dev/cluster/objects.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { costOf } from './measure.ts';
 
 const seconds = Number(process.env['SECONDS'] || 30);

@@ -7,7 +7,7 @@ import type { NatsLog } from '../../adapters/nats/log.ts';
 import { startNatsServer } from '../adapters/nats-server.ts';
 import { bundle } from '../chart/installed.ts';
 import { allRun, finish } from '../cli/process.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { nodeAt, sees } from './cluster.ts';
 import { appendTo, plain, writeLongLog } from './long-log.ts';
 import { median, range } from './measure.ts';

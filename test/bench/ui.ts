@@ -1,6 +1,6 @@
 /** The page of `sluice ui` with 5,000 nodes and 20,000 addresses, in a real browser. */
-import { hasBrowser, openBrowser } from '../ui/browser.ts';
-import { serveLargeCluster } from '../ui/large.ts';
+import { hasBrowser, openBrowser } from '../../dev/ui/browser.ts';
+import { serveLargeCluster } from '../cli/ui/large.ts';
 import type { Row } from './row.ts';
 
 const SECONDS = 4;

@@ -1,7 +1,7 @@
 /** What the watcher's process costs while it probes a large cluster in which nothing changes. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nodeObject, nodes } from '../cluster/objects.ts';
-import { openSystem, type System } from '../cluster/system.ts';
+import { nodeObject, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { costOf, each, range } from './measure.ts';
 import { startAgents } from './probes.ts';
 import type { Row } from './row.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Audited, auditedIn } from '../controlplane/audit.ts';
+import { type Audited, auditedIn } from '../../dev/controlplane/audit.ts';
 import { outOfTerm, termsOf } from './handover.ts';
 
 const terms = [

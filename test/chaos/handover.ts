@@ -1,6 +1,6 @@
 /** When each of two publishers led, and which of its requests arrived after that. */
 import { readFileSync } from 'node:fs';
-import { type Audited, auditedIn } from '../controlplane/audit.ts';
+import { type Audited, auditedIn } from '../../dev/controlplane/audit.ts';
 import type { Stage } from './harm.ts';
 import type { Twin } from './publishers.ts';
 

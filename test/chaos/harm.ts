@@ -11,9 +11,9 @@ import {
 } from 'node:fs';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Child } from '../controlplane/child.ts';
-import type { NatsMember } from '../controlplane/nats-cluster.ts';
-import { eventually } from '../controlplane/wait.ts';
+import type { Child } from '../../dev/controlplane/child.ts';
+import type { NatsMember } from '../../dev/controlplane/nats-cluster.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import type { Draw } from '../simulator/draw.ts';
 import type { Handover } from './handover.ts';
 import { type Site, streams } from './site.ts';

@@ -1,6 +1,6 @@
 /** The checker of `make chaos` reports violations, and nothing else. */
 import assert from 'node:assert/strict';
-import type { Item } from '../cluster/objects.ts';
+import type { Item } from '../../dev/cluster/objects.ts';
 import type { Write } from './etcd-watch.ts';
 import { Judge } from './judge.ts';
 import { kinds, planOf } from './kinds.ts';

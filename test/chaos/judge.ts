@@ -1,5 +1,5 @@
 /** Checks every write to the cluster: no address is assigned twice or moves without need. */
-import type { EgressIP, Item } from '../cluster/objects.ts';
+import type { EgressIP, Item } from '../../dev/cluster/objects.ts';
 import type { Write } from './etcd-watch.ts';
 
 const place = '/registry/k8s.ovn.org/egressips/';

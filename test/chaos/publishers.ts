@@ -2,10 +2,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { auditedIn } from '../controlplane/audit.ts';
-import { kubeconfigText, type User } from '../controlplane/server.ts';
-import type { ServiceProcess } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { auditedIn } from '../../dev/controlplane/audit.ts';
+import { kubeconfigText, type User } from '../../dev/controlplane/server.ts';
+import type { ServiceProcess } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { draw, type Draw } from '../simulator/draw.ts';
 import { type Came, judgeHandovers } from './handover.ts';
 import type { Stage } from './harm.ts';

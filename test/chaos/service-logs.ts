@@ -2,7 +2,7 @@
  * Reads from the logs of the services why they restarted, and why the event log was reset.
  */
 import { readFileSync, statSync } from 'node:fs';
-import type { Services } from '../controlplane/services.ts';
+import type { Services } from '../../dev/controlplane/services.ts';
 
 export class ServiceLogs {
   readonly #services: Services['all'];

@@ -1,7 +1,7 @@
 /** A node falls silent with all active replicas and the NATS server that leads all streams. */
 import { join } from 'node:path';
 import { openLog } from '../../adapters/nats/connect.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { oneOf, type Stage } from './harm.ts';
 import { type Site, streams } from './site.ts';
 

@@ -2,12 +2,12 @@
  * The real parts together: three NATS servers, etcd, the API server, and the services as processes.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assignmentsOf } from '../cluster/objects.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { type NatsCluster, startNatsCluster } from '../controlplane/nats-cluster.ts';
-import { type ServiceName, type Services, startServices } from '../controlplane/services.ts';
-import { findTools } from '../controlplane/tools.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { assignmentsOf } from '../../dev/cluster/objects.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { type NatsCluster, startNatsCluster } from '../../dev/controlplane/nats-cluster.ts';
+import { type ServiceName, type Services, startServices } from '../../dev/controlplane/services.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { watchEtcd } from './etcd-watch.ts';
 import { Judge } from './judge.ts';
 import { Traffic } from './traffic.ts';

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ControlPlane } from '../controlplane/controlplane.ts';
+import type { ControlPlane } from '../../dev/controlplane/controlplane.ts';
 
 export interface SlowProxy {
   readonly url: string;

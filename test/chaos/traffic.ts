@@ -1,7 +1,13 @@
 /** Random changes of nodes and EgressIPs from a seed, and which nodes match because of them. */
-import { egressIPObject, egressIPs, nodeObject, nodes, readiness } from '../cluster/objects.ts';
-import type { Api, ApiAnswer, ApiObject } from '../controlplane/api.ts';
-import { eventually } from '../controlplane/wait.ts';
+import {
+  egressIPObject,
+  egressIPs,
+  nodeObject,
+  nodes,
+  readiness,
+} from '../../dev/cluster/objects.ts';
+import type { Api, ApiAnswer, ApiObject } from '../../dev/controlplane/api.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import type { Draw } from '../simulator/draw.ts';
 import type { Nodes } from './judge.ts';
 

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringifyYaml } from '../../adapters/yaml.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
-import { lacks, toolAtHand } from '../controlplane/tools.ts';
-import { type Helm, helm3, run } from './helm.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { toolAtHand } from '../../dev/controlplane/tools.ts';
+import { lacks } from '../lacks.ts';
+import { type Helm, helm3, run } from '../../dev/controlplane/helm.ts';
 
 interface Rule {
   readonly alert: string;

@@ -4,10 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { findTools, lacks } from '../controlplane/tools.ts';
-import { type Helm, helm3, run } from './helm.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { lacks } from '../lacks.ts';
+import { type Helm, helm3, run } from '../../dev/controlplane/helm.ts';
 
 const page = readFileSync(join(repository, 'docs/install/gitops.md'), 'utf8');
 const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)];

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '../cluster/cluster.ts';
-import { assignable, egressIPs, markKey } from '../cluster/objects.ts';
-import { bodyOf } from '../controlplane/http.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
-import { projectPath } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { chart, run } from './helm.ts';
+import { Cluster } from '../../dev/cluster/cluster.ts';
+import { assignable, egressIPs, markKey } from '../../dev/cluster/objects.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { projectPath } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { chart, run } from '../../dev/controlplane/helm.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
 import { commandsWith, shell, uninstall } from './runbook.ts';
 

@@ -4,12 +4,20 @@ import {
   type ControlPlane,
   type ControlPlaneOptions,
   startControlPlane,
-} from '../controlplane/controlplane.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { answers, bodyOf } from '../controlplane/http.ts';
-import { findTools } from '../controlplane/tools.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { asArgs, chart, type Helm, helm3, type Ran, run, type Values } from './helm.ts';
+} from '../../dev/controlplane/controlplane.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { answers, bodyOf } from '../../dev/controlplane/http.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import {
+  asArgs,
+  chart,
+  type Helm,
+  helm3,
+  type Ran,
+  run,
+  type Values,
+} from '../../dev/controlplane/helm.ts';
 import {
   type NatsPorts,
   natsPorts,

@@ -12,7 +12,7 @@ import { createHash } from 'node:crypto';
 import { createServer } from 'node:https';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ApiObject } from '../controlplane/api.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
 import type { PodPlace } from './pods.ts';
 
 export interface KubeletPort {

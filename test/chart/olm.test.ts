@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { helm3, type Rendered } from './helm.ts';
-import { type BundleFiles, bundleOf, values } from './olm.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { helm3, type Rendered } from '../../dev/controlplane/helm.ts';
+import { type BundleFiles, bundleOf, values } from '../../tools/chart/olm.ts';
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are read here
 type Any = any;

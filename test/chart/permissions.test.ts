@@ -1,7 +1,7 @@
 /** The permissions of each component, on a real API server with RBAC and a real nats-server. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Api, type ApiObject, openApi } from '../controlplane/api.ts';
+import { type Api, type ApiObject, openApi } from '../../dev/controlplane/api.ts';
 import { type Installed, namespace, openInstalled } from './installed.ts';
 import { openPeer, type Peer } from './peer.ts';
 import { tokenOf } from './pods.ts';

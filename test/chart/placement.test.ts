@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { asArgs, chart, objectsIn, Rendered, type Values } from './helm.ts';
+import { asArgs, chart, objectsIn, Rendered, type Values } from '../../dev/controlplane/helm.ts';
 import { type Installed, namespace, openInstalled } from './installed.ts';
 
 interface Placed {

@@ -4,14 +4,14 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Api } from '../controlplane/api.ts';
-import { type Child, newChild } from '../controlplane/child.ts';
-import type { ControlPlane } from '../controlplane/controlplane.ts';
-import { answers } from '../controlplane/http.ts';
-import { freePort } from '../controlplane/port.ts';
-import { kubeconfigText } from '../controlplane/server.ts';
-import { projectPath } from '../controlplane/services.ts';
-import { type Ran, run } from './helm.ts';
+import type { Api } from '../../dev/controlplane/api.ts';
+import { type Child, newChild } from '../../dev/controlplane/child.ts';
+import type { ControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { answers } from '../../dev/controlplane/http.ts';
+import { freePort } from '../../dev/controlplane/port.ts';
+import { kubeconfigText } from '../../dev/controlplane/server.ts';
+import { projectPath } from '../../dev/controlplane/services.ts';
+import { type Ran, run } from '../../dev/controlplane/helm.ts';
 
 type Strings = Readonly<Record<string, string>>;
 

@@ -1,10 +1,10 @@
 /** BGP routing works with the permissions of the chart. */
 import assert from 'node:assert/strict';
 import { CONFIGS, ROUTINGS } from '../../core/kinds.ts';
-import { config, namespace, routing } from '../cluster/bgp-objects.ts';
-import { BgpSystem } from '../cluster/bgp-system.ts';
-import { bodyOf } from '../controlplane/http.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
+import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { bundle, type Installed, openInstalled } from './installed.ts';
 import { commandsWith, shell, uninstall } from './runbook.ts';
 

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { repository } from '../controlplane/go-module.ts';
-import { findTools } from '../controlplane/tools.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { type Ran, run } from './helm.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { type Ran, run } from '../../dev/controlplane/helm.ts';
 import { type Installed, namespace } from './installed.ts';
 import { type PodSpec, runPod } from './pods.ts';
 

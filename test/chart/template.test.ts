@@ -2,10 +2,18 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ApiObject } from '../controlplane/api.ts';
-import { asArgs, chart, type Helm, helm3, helms, type Rendered, type Values } from './helm.ts';
-import { readmeOf, unexplained } from './readme.ts';
-import { valuesSchema } from './schema.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
+import {
+  asArgs,
+  chart,
+  type Helm,
+  helm3,
+  helms,
+  type Rendered,
+  type Values,
+} from '../../dev/controlplane/helm.ts';
+import { readmeOf, unexplained } from '../../tools/chart/readme.ts';
+import { valuesSchema } from '../../tools/chart/schema.ts';
 
 const all: Values = {
   'serviceMonitor.enabled': true,

@@ -8,10 +8,18 @@ import { json } from '../../adapters/nats/api.ts';
 import { openLog } from '../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { forever, gone } from '../adapters/nats-words.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { findTools, lacks } from '../controlplane/tools.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { asArgs, chart, objectsIn, Rendered, run, type Values } from './helm.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { lacks } from '../lacks.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import {
+  asArgs,
+  chart,
+  objectsIn,
+  Rendered,
+  run,
+  type Values,
+} from '../../dev/controlplane/helm.ts';
 import { type Installed, namespace, openInstalled } from './installed.ts';
 import { type NatsPorts, natsPorts, newNats, podOf } from './pods.ts';
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { adviceOn } from '../../analysis/bgp.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
-import { BgpSimulation } from '../bgp/field.ts';
-import { givenConfig, givenRouting, zones3 } from '../bgp/givens.ts';
+import { BgpSimulation } from '../services/bgp/field.ts';
+import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };

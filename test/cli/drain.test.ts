@@ -5,7 +5,7 @@ import { drain } from '../../cli/drain/drain.ts';
 import type { Failure } from '../../cli/shared/failure.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { SimulatedCluster } from '../../simulation/cluster.ts';
-import { openCluster, valueAt } from '../adapters/simulated-setting.ts';
+import { openCluster, valueAt } from '../simulation/simulated-setting.ts';
 import { type Screen, screenAt } from './stage.ts';
 
 interface Site {

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { nodes } from '../../cli/nodes/nodes.ts';
 import { why } from '../../cli/why/why.ts';
 import type { NodeReport } from '../../analysis/nodes.ts';
-import { BgpSimulation } from '../bgp/field.ts';
-import { givenConfig, zones3 } from '../bgp/givens.ts';
+import { BgpSimulation } from '../services/bgp/field.ts';
+import { givenConfig, zones3 } from '../services/bgp/givens.ts';
 import { egressIP, node, probe, Scene, seen, synced, where } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 

@@ -9,9 +9,9 @@ import { applyText } from '../../cli/plan/file.ts';
 import { plan, type PlanAsk } from '../../cli/plan/plan.ts';
 import { bgpText } from '../../cli/plan/text.ts';
 import { Failure } from '../../cli/shared/failure.ts';
-import { BgpSimulation } from '../bgp/field.ts';
-import { givenConfig, givenRouting, zones3 } from '../bgp/givens.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { BgpSimulation } from '../services/bgp/field.ts';
+import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const nothing = { lose: [], label: [], unlabel: [], delete: [], files: [] } as const;

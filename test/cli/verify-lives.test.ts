@@ -1,6 +1,6 @@
 /** Random runs with crashes at any moment: every decision can be repeated. */
 import assert from 'node:assert/strict';
-import { seeded } from '../every.ts';
+import { seeded } from '../../dev/every.ts';
 import { Bench } from './verify-bench.ts';
 import { routedFacts } from './verify-routed.ts';
 import { beginning, randomLife } from './verify-steps.ts';

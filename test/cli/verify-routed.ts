@@ -1,8 +1,8 @@
 /** Events of a watcher, in a cluster with BGP routing that obeys late, forgets and is edited. */
 import type { Fact } from '../../core/events/fact.ts';
-import { BgpSimulation } from '../bgp/field.ts';
-import { givenConfig, givenRouting, zones3 } from '../bgp/givens.ts';
-import type { seeded } from '../every.ts';
+import { BgpSimulation } from '../services/bgp/field.ts';
+import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
+import type { seeded } from '../../dev/every.ts';
 
 type Draw = ReturnType<typeof seeded>;
 

@@ -7,7 +7,7 @@ import {
   REBALANCE,
 } from '../../core/annotations.ts';
 import type { EgressIP, Fact, LabelSelector } from '../../core/events/fact.ts';
-import type { seeded } from '../every.ts';
+import type { seeded } from '../../dev/every.ts';
 import { node, where } from './scene.ts';
 
 type Draw = ReturnType<typeof seeded>;

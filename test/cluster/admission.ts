@@ -1,8 +1,8 @@
 /** Admission control that stops all changes of EgressIPs. The EgressIP `web` must exist. */
-import { type ApiObject, pathOf } from '../controlplane/api.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { egressIPs } from './objects.ts';
-import type { System } from './system.ts';
+import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { egressIPs } from '../../dev/cluster/objects.ts';
+import type { System } from '../../dev/cluster/system.ts';
 
 const apiVersion = 'admissionregistration.k8s.io/v1';
 const metadata = { name: 'freeze' };

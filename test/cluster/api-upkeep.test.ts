@@ -7,12 +7,12 @@ import { inCluster } from '../../adapters/kubernetes/in-cluster.ts';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { NODES } from '../../core/kinds.ts';
 import { brief } from '../adapters/kubernetes-setting.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { kubeconfigText } from '../controlplane/server.ts';
-import { startServices } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { assignmentsOf, egressIPs } from './objects.ts';
-import { System } from './system.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { kubeconfigText } from '../../dev/controlplane/server.ts';
+import { startServices } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { assignmentsOf, egressIPs } from '../../dev/cluster/objects.ts';
+import { System } from '../../dev/cluster/system.ts';
 
 const { signal } = new AbortController();
 /** An administrator is never throttled. */

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../controlplane/wait.ts';
-import { openSystem, type System } from './system.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const soon = { withinMs: 40_000 };
 

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { classify } from '../../services/publisher/reconcile/answer.ts';
-import type { Api } from '../controlplane/api.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { applyPlatformCrds } from '../controlplane/crd.ts';
-import { frrConfigurations, frrNamespace } from '../frrk8s/objects.ts';
-import { advertisements } from '../ovnk/objects.ts';
+import type { Api } from '../../dev/controlplane/api.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { applyPlatformCrds } from '../../dev/controlplane/crd.ts';
+import { frrConfigurations, frrNamespace } from '../../dev/emulators/frrk8s/objects.ts';
+import { advertisements } from '../../dev/emulators/ovnk/objects.ts';
 
 const jsonPatch = 'application/json-patch+json';
 const merge = 'application/merge-patch+json';

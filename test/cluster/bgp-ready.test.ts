@@ -1,7 +1,7 @@
 /** BGP routing on a real API server: from the documented examples to Ready, and back. */
 import assert from 'node:assert/strict';
-import { config, namespace, routing } from './bgp-objects.ts';
-import { type BgpSystem, openBgpSystem } from './bgp-system.ts';
+import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
+import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 
 const OURS = { 'app.kubernetes.io/managed-by': 'cudn-bgp-routing-operator' };
 const ADVERTISED = { 'sluice.dev/advertised': 'true' };

@@ -1,7 +1,7 @@
 /** Edits of a running config, beside the webhook of frr-k8s and the copies of OVN-Kubernetes. */
 import assert from 'node:assert/strict';
-import { config, namespace, routing, zones } from './bgp-objects.ts';
-import { type BgpSystem, openBgpSystem } from './bgp-system.ts';
+import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
+import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 
 const LABEL = 'sluice.dev/advertised';
 

@@ -1,8 +1,8 @@
 /** BGP routing while the webhook, other writers or missing CRDs get in its way. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { config } from './bgp-objects.ts';
-import { type BgpSystem, openBgpSystem } from './bgp-system.ts';
+import { config } from '../../dev/cluster/bgp-objects.ts';
+import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 

@@ -1,8 +1,8 @@
 /** Replays all writes to EgressIPs and CloudPrivateIPConfigs in order and checks rule C3. */
 import assert from 'node:assert/strict';
 import { addressOfCloudName } from '../../core/cloud-private-ip.ts';
-import { assignmentsOf, type EgressIP } from './objects.ts';
-import type { Change, KubeObject, Watched } from './watched.ts';
+import { assignmentsOf, type EgressIP } from '../../dev/cluster/objects.ts';
+import type { Change, KubeObject, Watched } from '../../dev/cluster/watched.ts';
 
 export interface CloudPrivateIPConfig extends KubeObject {
   readonly metadata: KubeObject['metadata'] & { readonly deletionTimestamp?: string };

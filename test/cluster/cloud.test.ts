@@ -1,16 +1,16 @@
 /** Egress IPs on a simulated cloud whose calls take time, with a real API server. */
 import assert from 'node:assert/strict';
-import { type RunningCloud, startCloud } from '../controlplane/cloud-controller.ts';
-import { applyCloudCrds, setPlatform } from '../controlplane/crd.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { type RunningCloud, startCloud } from '../../dev/controlplane/cloud-controller.ts';
+import { applyCloudCrds, setPlatform } from '../../dev/controlplane/crd.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import {
   assertConfirmedFirst,
   type CloudPrivateIPConfig,
   cloudPrivateIPConfigs,
 } from './cloud-history.ts';
-import { egressIPs } from './objects.ts';
-import { openSystem, type System } from './system.ts';
-import { Watched } from './watched.ts';
+import { egressIPs } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { Watched } from '../../dev/cluster/watched.ts';
 
 /** How long each call to the cloud takes, in milliseconds. */
 const DELAY_MS = 150;

@@ -1,9 +1,9 @@
 /** The CRDs of BGP routing, as the API server enforces them. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import type { Api, ApiAnswer } from '../controlplane/api.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { findTools } from '../controlplane/tools.ts';
+import type { Api, ApiAnswer } from '../../dev/controlplane/api.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
 
 const apiVersion = 'networking.openshift.io/v1alpha1';
 const configs = `/apis/${apiVersion}/cudnbgpconfigs`;

@@ -5,12 +5,18 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { applyCrds, type CrdShape } from '../controlplane/crd.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { findTools } from '../controlplane/tools.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { egressIPObject, egressIPs, type Item, nodeObject, nodes } from './objects.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { applyCrds, type CrdShape } from '../../dev/controlplane/crd.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import {
+  egressIPObject,
+  egressIPs,
+  type Item,
+  nodeObject,
+  nodes,
+} from '../../dev/cluster/objects.ts';
 
 const ADDRESSES = ['10.0.9.1', '10.0.9.2'];
 

@@ -1,9 +1,9 @@
 /** The Events that `kubectl describe` shows: one per transition, on the object itself. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { findTools } from '../controlplane/tools.ts';
-import type { KubeEvent } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import type { KubeEvent } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 /** All reasons. */
 const reasons = [

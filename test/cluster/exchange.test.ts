@@ -1,7 +1,7 @@
 /** Addresses that pass from one EgressIP to another, and objects that are deleted and recreated. */
 import assert from 'node:assert/strict';
-import { assignmentsOf, egressIPs, markKey, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { assignmentsOf, egressIPs, markKey, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 describe('an egress IP', function () {
   this.timeout(90_000);

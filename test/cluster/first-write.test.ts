@@ -1,9 +1,9 @@
 /** Sluice beside ovnkube-cluster-manager: the publisher writes only after a confirmation. */
 import assert from 'node:assert/strict';
-import { bodyOf } from '../controlplane/http.ts';
-import { type Services, startServices } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { openSystem, type System } from './system.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { type Services, startServices } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const record = 'default/sluice-log';
 const address = '10.0.31.1';

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseYamlDocuments } from '../../adapters/yaml.ts';
 import { finish, start } from '../cli/process.ts';
-import type { ApiObject } from '../controlplane/api.ts';
-import { applyCrds } from '../controlplane/crd.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
+import { applyCrds } from '../../dev/controlplane/crd.ts';
 import { allowWrites, blockWrites, changeFreeze, untilAllowed } from './admission.ts';
-import { egressIPs, type Item, markKey } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { egressIPs, type Item, markKey } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const policyFile = new URL('../../helm/sluice/policies/egressip-mark.yaml', import.meta.url);
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';

@@ -4,12 +4,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { finish, type Ran, start } from '../cli/process.ts';
-import { type Child, newChild } from '../controlplane/child.ts';
-import { bodyOf } from '../controlplane/http.ts';
-import { lacks, toolAtHand } from '../controlplane/tools.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { type Child, newChild } from '../../dev/controlplane/child.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { toolAtHand } from '../../dev/controlplane/tools.ts';
+import { lacks } from '../lacks.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { mountSmallDisk, type SmallDisk, smallDiskRefusal } from './small-disk.ts';
-import { openSystem, type System } from './system.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 for (const natsServers of [1, 3] as const)
   describe(`a full disk under ${natsServers} of ${natsServers} servers`, function () {

@@ -1,10 +1,10 @@
 /** NATS keeps its connections, but refuses to store the lease. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ask } from '../adapters/nats-by-hand.ts';
-import { bodyOf } from '../controlplane/http.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { openSystem, type System } from './system.ts';
+import { ask } from '../../dev/controlplane/nats-by-hand.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 describe('a store that takes nothing', function () {
   this.timeout(180_000);

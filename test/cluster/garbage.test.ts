@@ -1,7 +1,7 @@
 /** Invalid values in objects: each affects only its own object, and is reported once. */
 import assert from 'node:assert/strict';
-import { egressIPObject, egressIPs, markKey, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { egressIPObject, egressIPs, markKey, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 /** Invalid values for the annotations of a node. */
 const texts = [

@@ -1,15 +1,15 @@
 /** What happens to people on call: for each incident, one command that names its cause. */
-import { type Aws, openAws } from '../aws/open.ts';
-import { topology } from '../aws/region.ts';
+import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
+import { topology } from '../../dev/emulators/aws/region.ts';
 import { finish, start } from '../cli/process.ts';
-import type { ApiObject } from '../controlplane/api.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { configOf } from '../demo/bgp-objects.ts';
-import { nameCluster, startSample } from '../sample.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { configOf } from '../../dev/demo/bgp-objects.ts';
+import { nameCluster, startSample } from '../../dev/sample.ts';
 import { allowWrites, blockWrites, changeFreeze, deadWebhook } from './admission.ts';
-import { type BgpSystem, openBgpSystem } from './bgp-system.ts';
-import { egressIPs, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 interface Incident {
   readonly what: string;

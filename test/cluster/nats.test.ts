@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ask } from '../adapters/nats-by-hand.ts';
-import { serviceNames } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { egressIPs, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { ask } from '../../dev/controlplane/nats-by-hand.ts';
+import { serviceNames } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const soon = { withinMs: 30_000 };
 

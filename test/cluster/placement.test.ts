@@ -1,7 +1,7 @@
 /** egressNodeSelector on a real API server: the end-to-end tests of OKEP-6800. */
 import assert from 'node:assert/strict';
-import { assignable, egressIPs, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { assignable, egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 describe('an EgressIP', function () {
   this.timeout(90_000);

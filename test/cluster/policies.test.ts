@@ -1,8 +1,8 @@
 /** Drain, cordon, preferred nodes and rebalancing on a real API server. */
 import assert from 'node:assert/strict';
-import { egressIPObject, egressIPs, type Labels, nodes } from './objects.ts';
-import type { WriteCounts } from './watched.ts';
-import { openSystem, type System } from './system.ts';
+import { egressIPObject, egressIPs, type Labels, nodes } from '../../dev/cluster/objects.ts';
+import type { WriteCounts } from '../../dev/cluster/watched.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const OUT = 'node.kubernetes.io/out-of-service';
 

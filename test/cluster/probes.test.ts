@@ -1,9 +1,9 @@
 /** Health probes over gRPC (rules E19 and E20), answered by servers on loopback. */
 import assert from 'node:assert/strict';
-import { HealthAgent } from '../adapters/health-agent.ts';
-import { freePort } from '../controlplane/port.ts';
-import { egressIPs } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { HealthAgent } from '../../dev/emulators/health-agent.ts';
+import { freePort } from '../../dev/controlplane/port.ts';
+import { egressIPs } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 describe('the watcher', function () {
   this.timeout(90_000);

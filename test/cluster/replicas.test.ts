@@ -1,10 +1,14 @@
 /** Two replicas of each service: one leads, the other is on standby and takes over. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bodyOf } from '../controlplane/http.ts';
-import { serviceNames, type ServiceProcess, startServices } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { openSystem, type System } from './system.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import {
+  serviceNames,
+  type ServiceProcess,
+  startServices,
+} from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 describe('a standby replica', function () {
   this.timeout(240_000);

@@ -1,9 +1,9 @@
 /** Services that are killed with SIGKILL and started again. */
 import assert from 'node:assert/strict';
 import { finish, start } from '../cli/process.ts';
-import { type ServiceName, serviceNames } from '../controlplane/services.ts';
-import { nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { type ServiceName, serviceNames } from '../../dev/controlplane/services.ts';
+import { nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 describe('a killed service', function () {
   this.timeout(120_000);

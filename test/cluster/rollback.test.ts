@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { bodyOf } from '../controlplane/http.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { egressIPs, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const record = 'sluice-log';

@@ -1,8 +1,8 @@
 /** Shadow mode on a real API server. */
 import assert from 'node:assert/strict';
-import { bodyOf } from '../controlplane/http.ts';
-import { egressIPs, type Item, markKey } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { egressIPs, type Item, markKey } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 const address = '10.0.7.1';
 

@@ -2,7 +2,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
-import { childMark, rememberChild } from '../controlplane/leftovers.ts';
+import { childMark, rememberChild } from '../../dev/controlplane/leftovers.ts';
 
 export interface SmallDisk {
   /** The arguments of `nsenter` for a program that sees the disk. */

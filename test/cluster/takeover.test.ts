@@ -1,8 +1,8 @@
 /** Sluice starts in a cluster where another controller has assigned egress IPs. */
 import assert from 'node:assert/strict';
-import type { CrdShape } from '../controlplane/crd.ts';
-import { egressIPObject, egressIPs, type Item, markKey, nodes } from './objects.ts';
-import { openSystem, type System } from './system.ts';
+import type { CrdShape } from '../../dev/controlplane/crd.ts';
+import { egressIPObject, egressIPs, type Item, markKey, nodes } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 /** An EgressIP of the other controller. */
 interface Existing {

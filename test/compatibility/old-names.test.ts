@@ -12,8 +12,8 @@ import { forever } from '../adapters/nats-words.ts';
 import { allRun } from '../cli/process.ts';
 import { synced } from '../cli/scene.ts';
 import { screenAt } from '../cli/stage.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
-import { repository } from '../controlplane/go-module.ts';
+import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
 import { textIn } from './surface.ts';
 
 describe('a count of failed probes', () => {

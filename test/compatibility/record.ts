@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { streamName } from '../../adapters/nats/streams.ts';
 import { serviceNames } from '../../core/events/event.ts';
-import { ask, headersAt, stateOf } from '../adapters/nats-by-hand.ts';
+import { ask, headersAt, stateOf } from '../../dev/controlplane/nats-by-hand.ts';
 import { finish } from '../cli/process.ts';
 import { exportedBy, withScenario } from './scenario.ts';
 import { servedBy } from './served.ts';

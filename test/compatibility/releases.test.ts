@@ -13,14 +13,14 @@ import { main } from '../../cli/main.ts';
 import { must } from '../../core/assert.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { subjectOf } from '../../core/events/subject.ts';
-import { stateOf } from '../adapters/nats-by-hand.ts';
+import { stateOf } from '../../dev/controlplane/nats-by-hand.ts';
 import { type NatsServer, startNatsServer } from '../adapters/nats-server.ts';
 import { forever } from '../adapters/nats-words.ts';
 import type { Ran } from '../cli/process.ts';
 import { copy, screenAt } from '../cli/stage.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { startServices } from '../controlplane/services.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { startServices } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { exportedBy, withScenario } from './scenario.ts';
 import { servedBy } from './served.ts';
 import {

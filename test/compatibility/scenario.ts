@@ -1,8 +1,8 @@
 /** A short life of a cluster, with the components of any checkout: moves, refusals, BGP and AWS. */
-import { openAws } from '../aws/open.ts';
-import { topology } from '../aws/region.ts';
-import { config, namespace, routing, zones } from '../cluster/bgp-objects.ts';
-import { BgpSystem } from '../cluster/bgp-system.ts';
+import { openAws } from '../../dev/emulators/aws/open.ts';
+import { topology } from '../../dev/emulators/aws/region.ts';
+import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
+import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import {
   assignmentsOf,
   egressIPObject,
@@ -10,13 +10,13 @@ import {
   nodeObject,
   nodes,
   readiness,
-} from '../cluster/objects.ts';
-import { startCloud } from '../controlplane/cloud-controller.ts';
-import { startControlPlane } from '../controlplane/controlplane.ts';
-import { bodyOf } from '../controlplane/http.ts';
-import { eventually } from '../controlplane/wait.ts';
-import { nameCluster } from '../sample.ts';
-import { HealthAgent } from '../adapters/health-agent.ts';
+} from '../../dev/cluster/objects.ts';
+import { startCloud } from '../../dev/controlplane/cloud-controller.ts';
+import { startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { nameCluster } from '../../dev/sample.ts';
+import { HealthAgent } from '../../dev/emulators/health-agent.ts';
 import { matches, textIn } from './surface.ts';
 
 type Topology = ReturnType<typeof topology>;

@@ -3,7 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { finish } from '../cli/process.ts';
-import type { ControlPlane } from '../controlplane/controlplane.ts';
+import type { ControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { fieldsOf } from './surface.ts';
 
 const routesAt = (nowMs: number): readonly string[] => [

@@ -1,7 +1,7 @@
 /** Commands as the manual prints them, so that the tests run what users copy. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repository } from '../controlplane/go-module.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
 
 /** The first block of code in a file that contains the words. */
 export function documentedBlock(file: string, words: string): string {

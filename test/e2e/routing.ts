@@ -1,8 +1,14 @@
 /** A routed network on the cluster. Nothing speaks BGP: a sleeping pod stands for frr-k8s. */
-import { config, namespace, networkOperator, node, routing } from '../cluster/bgp-objects.ts';
-import type { ApiObject } from '../controlplane/api.ts';
-import { platformCrds } from '../controlplane/crd.ts';
-import { FRR_NAMESPACE } from '../frrk8s/objects.ts';
+import {
+  config,
+  namespace,
+  networkOperator,
+  node,
+  routing,
+} from '../../dev/cluster/bgp-objects.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
+import { platformCrds } from '../../dev/controlplane/crd.ts';
+import { FRR_NAMESPACE } from '../../dev/emulators/frrk8s/objects.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import { pauseImage } from './cluster/node-files.ts';
 

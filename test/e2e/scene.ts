@@ -1,6 +1,6 @@
 /** Describes tests that share one cluster, each beginning where the one before has ended. */
 import assert from 'node:assert/strict';
-import { lacks } from '../controlplane/tools.ts';
+import { lacks } from '../lacks.ts';
 import { Addresses } from './addresses.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import type { Shape } from './cluster/layout.ts';

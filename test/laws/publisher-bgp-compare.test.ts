@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { canonicalJson } from '../../core/json.ts';
 import { differs } from '../../services/publisher/targets/bgp-object-diff.ts';
-import { every } from '../every.ts';
+import { every } from '../../dev/every.ts';
 
 type Json = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 /** Random runs of the publisher with BGP routing, checked at the end. */
 import assert from 'node:assert/strict';
 import { canonicalJson } from '../../core/json.ts';
-import { seeded } from '../every.ts';
+import { seeded } from '../../dev/every.ts';
 import { routingHarness } from '../publisher/harness.ts';
 import type { Json } from '../publisher/cluster-model.ts';
 import { answer } from '../publisher/harness.ts';

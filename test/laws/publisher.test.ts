@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Decision } from '../../core/events/decision.ts';
-import { seeded } from '../every.ts';
+import { seeded } from '../../dev/every.ts';
 import { ClusterModel } from '../publisher/cluster-model.ts';
 import { PublisherHarness } from '../publisher/harness.ts';
 import { nodeSeen } from '../publisher/scene.ts';

@@ -1,6 +1,6 @@
 /** Describes tests with real parts, which are skipped with a reason where these cannot run. */
 import type { Suite } from 'mocha';
-import { lacks } from '../controlplane/tools.ts';
+import { lacks } from '../lacks.ts';
 
 /** How to describe a suite on `ground`: what its tests need, or the reason why that is missing. */
 export const describeReal =

@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { repository } from '../controlplane/go-module.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { podman } from './containers.ts';
 
 const [, official = '', release = ''] =

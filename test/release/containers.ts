@@ -13,9 +13,9 @@ import {
   type PodSpec,
   tokenOf,
 } from '../chart/pods.ts';
-import { newChild } from '../controlplane/child.ts';
-import { answers } from '../controlplane/http.ts';
-import { freePort } from '../controlplane/port.ts';
+import { newChild } from '../../dev/controlplane/child.ts';
+import { answers } from '../../dev/controlplane/http.ts';
+import { freePort } from '../../dev/controlplane/port.ts';
 
 export const podman = join(import.meta.dirname, 'podman.sh');
 

@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { version } from '../../adapters/version.ts';
-import { run } from '../chart/helm.ts';
-import { repository } from '../controlplane/go-module.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
-import { kubeconfigText } from '../controlplane/server.ts';
+import { run } from '../../dev/controlplane/helm.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { assertAssigns, contained } from './running.ts';
 
 const node = dirname(process.execPath);

@@ -7,8 +7,8 @@ import { version } from '../../adapters/version.ts';
 import { buildProgram, bundleCommandLine } from '../../tools/release/programs.ts';
 import { platformOf } from '../../tools/release/runtimes.ts';
 import { certificatesAt, loadCommands } from '../../tools/release/signature.ts';
-import { run } from '../chart/helm.ts';
-import { removeFolder, temporaryFolder } from '../controlplane/leftovers.ts';
+import { run } from '../../dev/controlplane/helm.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { assertAssigns } from './running.ts';
 
 describe('the command line as a single file', function () {

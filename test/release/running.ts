@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { run } from '../chart/helm.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import { newChild } from '../controlplane/child.ts';
-import { startControlPlane } from '../controlplane/controlplane.ts';
-import { findTools } from '../controlplane/tools.ts';
+import { run } from '../../dev/controlplane/helm.ts';
+import { Cluster } from '../../dev/cluster/cluster.ts';
+import { newChild } from '../../dev/controlplane/child.ts';
+import { startControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
 
 /** No probe and no call to AWS leaves this machine. */
 export const contained: NodeJS.ProcessEnv = {

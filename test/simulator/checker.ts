@@ -6,7 +6,7 @@ import type {
   KubeRequest,
   WatchEvent,
 } from '../../core/ports.ts';
-import type { Answer } from '../aws/serve.ts';
+import type { Answer } from '../../dev/emulators/aws/serve.ts';
 import type { Change } from './api-server.ts';
 import type { Append } from './log-server.ts';
 import type { Process } from './processes.ts';

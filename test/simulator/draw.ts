@@ -1,5 +1,5 @@
 /** Random numbers by purpose: draws for one purpose do not influence the others. */
-import { seeded } from '../every.ts';
+import { seeded } from '../../dev/every.ts';
 
 export interface Draw {
   /** From 0 to 1, without 1. */

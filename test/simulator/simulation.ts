@@ -11,7 +11,7 @@ import type {
 } from '../../core/ports.ts';
 import { CloudController } from '../../simulation/cloud-controller.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
-import type { Answer } from '../aws/serve.ts';
+import type { Answer } from '../../dev/emulators/aws/serve.ts';
 import { clusterOf } from './api-port.ts';
 import { ApiServer, type Change } from './api-server.ts';
 import type { Checker } from './checker.ts';

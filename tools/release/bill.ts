@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { repository } from '../../test/controlplane/go-module.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
 import { nodeVersion } from './runtimes.ts';
 
 interface Component {

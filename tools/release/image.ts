@@ -1,7 +1,7 @@
 /** Builds and saves the image with docker or podman. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { repository } from '../../test/controlplane/go-module.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
 
 /** BUILDER, or the first container engine that works here. */
 export function containerEngine(): string {

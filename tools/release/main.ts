@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { version } from '../../adapters/version.ts';
-import { repository } from '../../test/controlplane/go-module.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
 import { billOfMaterials } from './bill.ts';
 import { buildImage, containerEngine, saveImage } from './image.ts';
 import { buildProgram, bundleCommandLine } from './programs.ts';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repository } from '../../test/controlplane/go-module.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
 import { nodeFor, type Platform, platformOf } from './runtimes.ts';
 import { renewSignature } from './signature.ts';
 

@@ -1,7 +1,7 @@
 /** The cgroups of a cluster. They are below those of the caller, whose limits still apply. */
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { eventually } from '../../controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 
 const needed = ['cpu', 'cpuacct', 'cpuset', 'memory', 'devices', 'freezer', 'pids'];
 

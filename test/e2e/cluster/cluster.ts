@@ -2,9 +2,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { ApiAnswer, ApiObject } from '../../controlplane/api.ts';
-import { repository } from '../../controlplane/go-module.ts';
-import { eventually } from '../../controlplane/wait.ts';
+import type { ApiAnswer, ApiObject } from '../../../dev/controlplane/api.ts';
+import { repository } from '../../../dev/controlplane/go-module.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { below, type Cgroup, joining } from './cgroups.ts';
 import { apiServer, type Node, nodesOf, type Shape } from './layout.ts';
 import { programFolders } from './programs.ts';

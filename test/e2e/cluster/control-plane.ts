@@ -1,6 +1,6 @@
 /** Starts etcd, the API server, the controllers, the scheduler and DNS. */
 import { randomUUID } from 'node:crypto';
-import { findTools } from '../../controlplane/tools.ts';
+import { findTools } from '../../../dev/controlplane/tools.ts';
 import { type Cluster, hub, until } from './cluster.ts';
 import { apiServer, controlAddress, serviceNetwork } from './layout.ts';
 import { flags } from './shell.ts';

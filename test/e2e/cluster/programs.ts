@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withLock } from '../../controlplane/lock.ts';
-import { toolCache } from '../../controlplane/tools.ts';
+import { withLock } from '../../../dev/controlplane/lock.ts';
+import { toolCache } from '../../../dev/controlplane/tools.ts';
 import { obstacle as imageObstacle } from '../../release/base-image.ts';
 import { cgroupObstacle } from './cgroups.ts';
 import { output, succeeds } from './shell.ts';

@@ -1,6 +1,6 @@
 /** Runs the programs that make and use the cluster. */
 import { execFile } from 'node:child_process';
-import { repository } from '../../controlplane/go-module.ts';
+import { repository } from '../../../dev/controlplane/go-module.ts';
 
 export interface Running {
   readonly env?: NodeJS.ProcessEnv;

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { eventually } from '../../controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { describeRealBgp } from './describe.ts';
 
 const soon = { withinMs: 30_000 };

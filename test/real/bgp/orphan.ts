@@ -1,9 +1,9 @@
 /** A run for tests to kill: starts two connected boxes, and prints their folder. */
 import { join } from 'node:path';
-import { temporaryFolder } from '../../controlplane/leftovers.ts';
-import { startFrrBox } from './frr-box.ts';
-import { findGround } from './ground.ts';
-import { newBridge, plugIn } from './wire.ts';
+import { temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
+import { startFrrBox } from '../../../dev/labs/bgp/frr-box.ts';
+import { findGround } from '../../../dev/labs/bgp/ground.ts';
+import { newBridge, plugIn } from '../../../dev/labs/bgp/wire.ts';
 
 const ground = await findGround();
 if (typeof ground === 'string') throw new Error(ground);

@@ -1,14 +1,14 @@
 /** All services with real frr-k8s and FRR, and a double of OVN-Kubernetes. */
-import { networkOperator } from '../../cluster/bgp-objects.ts';
-import { BgpSystem } from '../../cluster/bgp-system.ts';
-import type { ApiObject } from '../../controlplane/api.ts';
-import { startControlPlane } from '../../controlplane/controlplane.ts';
-import { eventually } from '../../controlplane/wait.ts';
-import { frrConfiguration, frrConfigurations } from '../../frrk8s/objects.ts';
-import { openOvnk } from '../../ovnk/ovnk.ts';
-import type { Ground } from './ground.ts';
-import { localAsn, remoteAsn, type Rig, startRig } from './rig.ts';
-import { startWebhook, type Webhook } from './webhook.ts';
+import { networkOperator } from '../../../dev/cluster/bgp-objects.ts';
+import { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
+import type { ApiObject } from '../../../dev/controlplane/api.ts';
+import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
+import { frrConfiguration, frrConfigurations } from '../../../dev/emulators/frrk8s/objects.ts';
+import { openOvnk } from '../../../dev/emulators/ovnk/ovnk.ts';
+import type { Ground } from '../../../dev/labs/bgp/ground.ts';
+import { localAsn, remoteAsn, type Rig, startRig } from '../../../dev/labs/bgp/rig.ts';
+import { startWebhook, type Webhook } from '../../../dev/labs/bgp/webhook.ts';
 
 export interface SluiceOnFrr {
   /** The services and the watched collections. */

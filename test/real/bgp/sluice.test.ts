@@ -1,13 +1,13 @@
 /** Sluice with real frr-k8s, its real webhook, and FRR on two nodes and four upstream routers. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { namespace, routing } from '../../cluster/bgp-objects.ts';
-import type { BgpSystem } from '../../cluster/bgp-system.ts';
-import { eventually } from '../../controlplane/wait.ts';
-import { frrConfiguration, frrConfigurations } from '../../frrk8s/objects.ts';
-import { applyFrrCrds } from './crds.ts';
+import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
+import type { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
+import { frrConfiguration, frrConfigurations } from '../../../dev/emulators/frrk8s/objects.ts';
+import { applyFrrCrds } from '../../../dev/labs/bgp/crds.ts';
 import { describeRealBgp } from './describe.ts';
-import { localAsn, type Rig } from './rig.ts';
+import { localAsn, type Rig } from '../../../dev/labs/bgp/rig.ts';
 import { configOf, neighborsOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
 
 const pods = '10.100.0.0/16';

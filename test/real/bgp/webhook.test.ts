@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ApiAnswer } from '../../controlplane/api.ts';
-import { type ControlPlane, startControlPlane } from '../../controlplane/controlplane.ts';
-import { eventually } from '../../controlplane/wait.ts';
+import type { ApiAnswer } from '../../../dev/controlplane/api.ts';
+import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import {
   frrConfiguration,
   type FrrConfiguration,
   frrConfigurations,
   type Labels,
-} from '../../frrk8s/objects.ts';
-import { type Case, table } from '../../frrk8s/table.ts';
-import { applyFrrCrds } from './crds.ts';
+} from '../../../dev/emulators/frrk8s/objects.ts';
+import { type Case, table } from '../../dev/emulators/frrk8s/table.ts';
+import { applyFrrCrds } from '../../../dev/labs/bgp/crds.ts';
 import { describeRealBgp } from './describe.ts';
-import { startWebhook, type Webhook } from './webhook.ts';
+import { startWebhook, type Webhook } from '../../../dev/labs/bgp/webhook.ts';
 
 const soon = { withinMs: 30_000, everyMs: 10 };
 const dryRun = `${frrConfigurations}?dryRun=All`;

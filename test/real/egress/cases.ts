@@ -1,8 +1,8 @@
 /** What happens to the node of an egress IP: `prepare` puts everything in order before each. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assignable, nodes } from '../../cluster/objects.ts';
-import { type NodeName, workers } from './addresses.ts';
-import type { LabSystem, Outcome } from './lab-system.ts';
+import { assignable, nodes } from '../../../dev/cluster/objects.ts';
+import { type NodeName, workers } from '../../../dev/labs/egress/addresses.ts';
+import type { LabSystem, Outcome } from '../../../dev/labs/egress/lab-system.ts';
 
 export interface Case {
   /** Completes `moves when …`, or `stays when …`. */

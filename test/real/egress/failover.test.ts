@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cases, prepare } from './cases.ts';
 import { describeRealEgress } from './describe.ts';
-import { type LabSystem, lineOf, openLabSystem } from './lab-system.ts';
+import { type LabSystem, lineOf, openLabSystem } from '../../../dev/labs/egress/lab-system.ts';
 
 /** Generous, since the machine may be busy: `make bench` has the exact figures. */
 const mostMs = 30_000;

@@ -1,8 +1,8 @@
 /** FRR on the simulated nodes: it applies the FRRConfigurations and reports its sessions. */
 import type { JsonObject } from '../../../core/json.ts';
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES, SESSIONS } from '../../../core/kinds.ts';
-import type { FrrConfiguration, Labels } from '../../frrk8s/objects.ts';
-import { selects, type Session, sessionsOf } from '../../frrk8s/rules.ts';
+import type { FrrConfiguration, Labels } from '../../../dev/emulators/frrk8s/objects.ts';
+import { selects, type Session, sessionsOf } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { ApiServer } from '../api-server.ts';
 import { frrPod, podName } from './objects.ts';
 

@@ -14,14 +14,19 @@ import {
 import type { KubeAnswer } from '../../../core/ports.ts';
 import { failure, type Review } from '../../../simulation/api-server.ts';
 import { routingCollections } from '../../../simulation/kinds.ts';
-import { newCloud } from '../../aws/cloud.ts';
-import { AwsEmulator } from '../../aws/control.ts';
-import type { Key, Machine } from '../../aws/model.ts';
-import { type RegionControl, type Topology, topology } from '../../aws/region.ts';
-import type { FrrConfiguration, Labels } from '../../frrk8s/objects.ts';
-import { judge } from '../../frrk8s/rules.ts';
-import type { Namespace, Network, Node, RouteAdvertisements } from '../../ovnk/objects.ts';
-import { reconcile } from '../../ovnk/reconcile.ts';
+import { newCloud } from '../../../dev/emulators/aws/cloud.ts';
+import { AwsEmulator } from '../../../dev/emulators/aws/control.ts';
+import type { Key, Machine } from '../../../dev/emulators/aws/model.ts';
+import { type RegionControl, type Topology, topology } from '../../../dev/emulators/aws/region.ts';
+import type { FrrConfiguration, Labels } from '../../../dev/emulators/frrk8s/objects.ts';
+import { judge } from '../../../dev/emulators/frrk8s/rules.ts';
+import type {
+  Namespace,
+  Network,
+  Node,
+  RouteAdvertisements,
+} from '../../../dev/emulators/ovnk/objects.ts';
+import { reconcile } from '../../../dev/emulators/ovnk/reconcile.ts';
 import type { ApiServer } from '../api-server.ts';
 import type { Draw } from '../draw.ts';
 import { nodeNames } from '../objects.ts';

@@ -1,0 +1,113 @@
+/** All services as processes on a real control plane, and counts of what was written. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stateOf } from '../controlplane/nats-by-hand.ts';
+import { startControlPlane } from '../controlplane/controlplane.ts';
+import type { CrdShape } from '../controlplane/crd.ts';
+import { bodyOf } from '../controlplane/http.ts';
+import {
+  type ServiceName,
+  type Services,
+  type ServicesOptions,
+  startServices,
+} from '../controlplane/services.ts';
+import { Cluster } from './cluster.ts';
+import { assignmentsOf, type EgressIP } from './objects.ts';
+import { untilCountsRest, type WriteCounts } from './watched.ts';
+
+export interface SystemOptions extends Partial<ServicesOptions> {
+  readonly crd?: CrdShape;
+  readonly natsServers?: 1 | 3;
+  /** What exists before the services start. */
+  readonly before?: (system: System) => Promise<void>;
+}
+
+/** Starts a control plane and the services; resolves when all have caught up. */
+export async function openSystem({
+  crd,
+  before,
+  natsServers = 1,
+  ...options
+}: SystemOptions = {}): Promise<System> {
+  const plane = await startControlPlane({ crd: crd ?? 'plain', natsServers });
+  const system = new System(plane);
+  try {
+    await system.watch();
+    await before?.(system);
+    const { folder, kubeconfig, natsUrl } = plane;
+    const env = { SLUICE_LOG_REPLICAS: String(natsServers), ...options.env };
+    system.services = await startServices({ folder, kubeconfig, natsUrl, ...options, env });
+    await system.services.ready(30_000);
+    return system;
+  } catch (error) {
+    await system.stop();
+    throw error;
+  }
+}
+
+export class System extends Cluster {
+  services!: Services;
+
+  async stop(): Promise<void> {
+    this.unwatch();
+    await this.services?.stop();
+    await this.plane.stop();
+  }
+
+  override snapshot(): string {
+    const logs = this.services?.all.map(({ name, logTail }) => `\n${name}:\n${logTail(4)}`) ?? [];
+    return [super.snapshot(), ...logs].join('');
+  }
+
+  /** How many writes the cluster has seen, and the last sequence of each stream of the log. */
+  async writeCounts(): Promise<WriteCounts> {
+    const last = async (name: string): Promise<number> =>
+      (await stateOf(this.plane.natsUrl, `SLUICE_${name}`)).last;
+    return {
+      egressIPs: this.egressIPs.history.length,
+      nodes: this.nodes.history.length,
+      events: this.events.history.length,
+      watcher: await last('WATCHER'),
+      assigner: await last('ASSIGNER'),
+      publisher: await last('PUBLISHER'),
+    };
+  }
+
+  /** Waits until nothing has been written for `ms`. */
+  untilIdle(ms = 500): Promise<WriteCounts> {
+    return untilCountsRest(
+      () => this.writeCounts(),
+      ms,
+      () => this.snapshot(),
+    );
+  }
+
+  /** Asserts that nothing has been written since `before`, nor is for `ms`. */
+  async assertIdle(before: WriteCounts, ms = 1_500): Promise<void> {
+    await sleep(ms);
+    assert.deepEqual(await this.writeCounts(), before, this.snapshot());
+  }
+
+  /** For an `afterEach`: a failure must never end a process. */
+  assertServicesRun(): void {
+    for (const service of this.services.all) assert.notEqual(service.pid, 0, service.logTail());
+  }
+
+  /** Replays the history: after each write, every address is in one status at most. */
+  assertAddressesUnique(): void {
+    const now = new Map<string, EgressIP>();
+    for (const { type, object } of this.egressIPs.history) {
+      if (type === 'DELETED') now.delete(object.metadata.name);
+      else now.set(object.metadata.name, object);
+      const items = [...now.values()].flatMap(({ status }) => status?.items ?? []);
+      const addresses = items.map(({ egressIP }) => egressIP);
+      const all = [...now.values()].map((one) => `${one.metadata.name}: ${assignmentsOf(one)}`);
+      assert.equal(new Set(addresses).size, addresses.length, all.join('\n'));
+    }
+  }
+
+  /** The text that a service answers to the readiness probe. */
+  readyz(name: ServiceName): Promise<string> {
+    return bodyOf(`${this.services.service(name).healthUrl}/readyz`);
+  }
+}

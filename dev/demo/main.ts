@@ -1,0 +1,94 @@
+/** `make demo`: a guided tour on a real control plane. VERBOSE=1 prints the whole log. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openAws } from '../emulators/aws/open.ts';
+import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
+import { repository } from '../controlplane/go-module.ts';
+import { freePort } from '../controlplane/port.ts';
+import { sluiceAlias, startServices } from '../controlplane/services.ts';
+import { findTools } from '../controlplane/tools.ts';
+import { playAll } from './acts.ts';
+import { packetsPart } from './packets.ts';
+import { detail, heading, note, openTour, sluice, verbose } from './screen.ts';
+import { makeCluster } from './steps.ts';
+import { findGround } from '../labs/bgp/ground.ts';
+
+const started: { stop(): Promise<void> }[] = [];
+const keeps = process.env['KEEP'] === '1';
+/** The exit code after Ctrl-C. With KEEP=1 this is the normal end, after all parts. */
+let interrupted = 130;
+process.on('SIGINT', () => void end(interrupted));
+process.chdir(repository);
+try {
+  await end(await demo());
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  await end(1);
+}
+
+async function demo(): Promise<number> {
+  const needed = ['kube-apiserver', 'etcd', 'nats-server'];
+  await findTools(keeps ? [...needed, 'kubectl'] : needed);
+  console.log('Sluice on a real API server. Each step says what happens, what Sluice decides, and');
+  console.log(`how long it takes.${verbose ? '' : ' VERBOSE=1 prints the whole event log.'}`);
+  // Where FRR is installed, this builds frr-k8s during the first parts. Part 3 waits for it.
+  findGround().catch(() => {});
+  await packetsPart(started);
+  heading('Part 2: two tenants with their own egress nodes');
+  note('Three nodes have the label tier=staging, three tier=production.');
+  const plane = await startControlPlane({ platform: 'all', progress: detail });
+  started.push(plane);
+  const env = { ...process.env, KUBECONFIG: plane.kubeconfig, NATS_URL: plane.natsUrl };
+  await play(plane, env);
+  heading('At the end: sluice status');
+  const status = await sluice(['status'], env);
+  interrupted = status;
+  if (keeps) await keep(plane);
+  return status;
+}
+
+/** Starts the components, then runs the parts that share them. */
+async function play(plane: ControlPlane, env: NodeJS.ProcessEnv): Promise<void> {
+  const probePort = await freePort('127.64.1.2');
+  // Faster than the real one, whose peers are pending for more than a minute.
+  const aws = await openAws({ options: { pendingMs: 1_000, deletingMs: 1_000 } });
+  started.push({ stop: () => aws.close() });
+  const cluster = await makeCluster(plane, probePort);
+  started.push(cluster);
+  const { folder, kubeconfig, natsUrl } = plane;
+  const settings = { folder, kubeconfig, natsUrl, probes: 'grpc', probePort } as const;
+  const services = await startServices({ ...settings, awsEnv: aws.env, supervisor: detail });
+  started.push(services);
+  await services.ready(60_000, detail);
+  const tour = openTour(env);
+  try {
+    await playAll({ plane, cluster, services, aws, env, step: tour.step });
+  } catch (error) {
+    for (const service of services.all)
+      console.error(`\nthe ${service.name}:\n${service.logTail(8)}`);
+    throw error;
+  } finally {
+    tour.stop();
+  }
+}
+
+async function keep(plane: ControlPlane): Promise<never> {
+  console.log(`\nexport KUBECONFIG='${plane.kubeconfig}'\nexport NATS_URL='${plane.natsUrl}'`);
+  console.log(sluiceAlias);
+  console.log(`\nIt runs until Ctrl-C; logs are in ${plane.folder}/log. In another terminal, try:`);
+  console.log('  kubectl get egressips -o wide; kubectl label node staging-1 tier-');
+  // The child processes do not keep this one running.
+  for (;;) await sleep(1_000_000);
+}
+
+async function end(status: number): Promise<never> {
+  let worst = status;
+  for (const part of started.splice(0).toReversed())
+    try {
+      await part.stop();
+    } catch (error) {
+      // The emulated AWS throws here if one of its rules was broken. The others are stopped anyway.
+      console.error(error instanceof Error ? error.message : error);
+      worst ||= 1;
+    }
+  process.exit(worst);
+}

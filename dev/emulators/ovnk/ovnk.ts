@@ -1,0 +1,72 @@
+/** OVN-Kubernetes on a real API server: it watches the cluster and writes what it would write. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  ADVERTISEMENTS,
+  FRR_CONFIGURATIONS,
+  NAMESPACES,
+  NODES,
+  CUDNS,
+} from '../../../core/kinds.ts';
+import { type KubeObject, Watched } from '../../cluster/watched.ts';
+import type { ControlPlane } from '../../controlplane/controlplane.ts';
+import type { FrrConfiguration } from '../frrk8s/objects.ts';
+import type { Namespace, Network, Node, RouteAdvertisements } from './objects.ts';
+import { reconcile } from './reconcile.ts';
+
+export interface OvnkDouble {
+  /** Ends; what it created stays. */
+  stop(): Promise<void>;
+}
+
+/** In milliseconds. */
+const POLL_MS = 30;
+const RETRY_MS = 300;
+
+const all = <T extends KubeObject>({ objects }: Watched<T>): T[] => [...objects.values()];
+
+/** Runs until `stop`; kinds may be served later. Nodes need the label `kubernetes.io/hostname`. */
+export function openOvnk(plane: ControlPlane): OvnkDouble {
+  const stopped = new AbortController();
+  const namespaces = new Watched<Namespace>(plane, NAMESPACES);
+  const nodes = new Watched<Node>(plane, NODES);
+  const networks = new Watched<Network>(plane, CUDNS);
+  const advertisements = new Watched<RouteAdvertisements>(plane, ADVERTISEMENTS);
+  const configs = new Watched<FrrConfiguration & KubeObject>(plane, FRR_CONFIGURATIONS);
+  const watches = [namespaces, nodes, networks, advertisements, configs];
+  // Without them every network would seem to have no namespace.
+  const listed = Promise.all([namespaces.start(), nodes.start()]);
+  for (const one of [networks, advertisements, configs]) void one.start();
+
+  const update = async (): Promise<boolean> => {
+    const cluster = {
+      ...{ namespaces: all(namespaces), nodes: all(nodes), networks: all(networks) },
+      ...{ advertisements: all(advertisements), configs: all(configs) },
+    };
+    const requests = reconcile(cluster, Date.now());
+    let isDone = true;
+    for (let next = requests.next(); next.done !== true; ) {
+      const { method, path, body, contentType } = next.value;
+      const answer = await plane.api.call(method, path, body, contentType);
+      isDone &&= answer.status < 300 || answer.status === 404;
+      next = requests.next({ status: answer.status, message: String(answer.body?.message ?? '') });
+    }
+    return isDone;
+  };
+  const run = async (): Promise<void> => {
+    const { signal } = stopped;
+    await Promise.race([listed, new Promise((end) => signal.addEventListener('abort', end))]);
+    while (!signal.aborted) {
+      // The API server may be down.
+      const isDone = await update().catch(() => false);
+      await sleep(isDone ? POLL_MS : RETRY_MS, undefined, { signal }).catch(() => {});
+    }
+  };
+  const ended = run();
+  return {
+    stop: async () => {
+      stopped.abort();
+      for (const watched of watches) watched.stop();
+      await ended;
+    },
+  };
+}

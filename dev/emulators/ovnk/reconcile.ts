@@ -1,0 +1,136 @@
+/**
+ * The requests of OVN-Kubernetes that bring a cluster up to date: a generator, so that a real API
+ * server can answer them as well as a simulated one.
+ */
+import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
+import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS } from '../../../core/kinds.ts';
+import { type FrrConfiguration, frrConfiguration, type FrrSpec } from '../frrk8s/objects.ts';
+import {
+  ADVERTISED_BY,
+  type Condition,
+  GENERATED,
+  type Namespace,
+  type Network,
+  type Node,
+  PROTECTION,
+  type RouteAdvertisements,
+} from './objects.ts';
+import { advertise, mistaken, serve } from './rules.ts';
+
+/** Everything that OVN-Kubernetes reads. */
+export interface Cluster {
+  readonly networks: readonly Network[];
+  readonly namespaces: readonly Namespace[];
+  readonly nodes: readonly Node[];
+  readonly advertisements: readonly RouteAdvertisements[];
+  readonly configs: readonly FrrConfiguration[];
+  /** Deleted networks that are in use: they keep their finalizer. */
+  readonly inUse?: ReadonlySet<string>;
+}
+
+type Writes<T = void> = Generator<KubeRequest, T, Pick<KubeAnswer, 'status' | 'message'>>;
+
+const MERGE = 'application/merge-patch+json';
+
+/** Yields each request that brings the cluster up to date, and takes its answer. */
+export function* reconcile(cluster: Cluster, nowMs: number): Writes {
+  const served = new Map(
+    cluster.networks.map((one) => [one, serve(one, cluster.networks, cluster.namespaces)]),
+  );
+  for (const [network, { condition }] of served)
+    yield* writeNetwork(cluster, network, condition, nowMs);
+  const networks = cluster.networks.filter((one) => served.get(one)?.namespaces.length);
+  for (const ra of cluster.advertisements) {
+    const { condition, generated } = advertise(ra, { ...cluster, networks });
+    const refusal = generated === undefined ? '' : yield* writeCopies(cluster, ra, generated);
+    const result = refusal === '' ? condition : mistaken(refusal, 'InternalError').condition;
+    const status = result.status === 'True' ? 'Accepted' : `Not Accepted: ${result.message}`;
+    const { generation = 0 } = ra.metadata;
+    const dated = { ...result, observedGeneration: generation };
+    yield* writeStatus(ADVERTISEMENTS, ra, dated, nowMs, { status });
+  }
+  const owners = new Set(cluster.advertisements.map(({ metadata }) => metadata.name));
+  for (const copy of cluster.configs.filter(isCopy))
+    if (!owners.has(copy.metadata.labels?.[ADVERTISED_BY] ?? '')) yield deletionOf(copy);
+}
+
+function* writeNetwork(
+  { inUse }: Cluster,
+  network: Network,
+  condition: Condition,
+  nowMs: number,
+): Writes {
+  const { name, finalizers = [], deletionTimestamp, resourceVersion } = network.metadata;
+  const others = finalizers.filter((one) => one !== PROTECTION);
+  const isProtected = others.length < finalizers.length;
+  const isLeaving = deletionTimestamp !== undefined;
+  if (isLeaving === isProtected) {
+    if (isLeaving && inUse?.has(name) === true) return;
+    const kept = isLeaving ? others : [...others, PROTECTION];
+    const body = { metadata: { resourceVersion, finalizers: kept } };
+    yield { method: 'PATCH', path: `${CUDNS}/${name}`, contentType: MERGE, body };
+  } else if (!isLeaving) yield* writeStatus(CUDNS, network, condition, nowMs);
+}
+
+function* writeStatus(
+  collection: string,
+  { metadata, status }: Network | RouteAdvertisements,
+  condition: Condition,
+  nowMs: number,
+  more: object = {},
+): Writes {
+  const before = status?.conditions?.find(({ type }) => type === condition.type);
+  const now = new Date(nowMs).toISOString().replace(/\.\d+Z$/, 'Z');
+  const since = before?.status === condition.status ? before.lastTransitionTime : now;
+  const next = { ...condition, lastTransitionTime: since ?? now };
+  if (isDeepStrictEqual(before, next)) return;
+  const path = `${collection}/${metadata.name}/status`;
+  const body = { status: { ...more, conditions: [next] } };
+  yield { method: 'PATCH', path, contentType: MERGE, body };
+}
+
+/** Creates, updates and deletes the copies of one RouteAdvertisements; returns why it failed. */
+function* writeCopies(
+  { configs }: Cluster,
+  { metadata: { name: owner } }: RouteAdvertisements,
+  wanted: ReadonlyMap<string, FrrSpec>,
+): Writes<string> {
+  const keyOf = ({ metadata }: FrrConfiguration) => metadata.annotations?.[ADVERTISED_BY] ?? '';
+  const own = configs.filter(
+    (one) => isCopy(one) && one.metadata.labels?.[ADVERTISED_BY] === owner,
+  );
+  for (const copy of own) if (!wanted.has(keyOf(copy))) yield deletionOf(copy);
+  for (const [key, spec] of wanted) {
+    const before = own.find((copy) => keyOf(copy) === key);
+    if (before !== undefined && isDeepStrictEqual(before.spec, spec)) continue;
+    const { status, message } = yield before === undefined
+      ? creationOf(owner, key, spec)
+      : {
+          ...{ method: 'PATCH', path: `${FRR_CONFIGURATIONS}/${before.metadata.name}` },
+          contentType: 'application/json-patch+json',
+          body: [{ op: 'replace', path: '/spec', value: spec }],
+        };
+    // 409: it exists already, and has not been read yet.
+    if (status >= 300 && status !== 409) return message;
+  }
+  return '';
+}
+
+/** The real names end at random; these are the same each time, so that none is created twice. */
+function creationOf(owner: string, key: string, spec: FrrSpec): KubeRequest {
+  const name = `${GENERATED}${createHash('sha256').update(key).digest('hex').slice(0, 8)}`;
+  const body = frrConfiguration(name, spec, {
+    labels: { [ADVERTISED_BY]: owner },
+    annotations: { [ADVERTISED_BY]: key },
+  });
+  return { method: 'POST', path: FRR_CONFIGURATIONS, contentType: 'application/json', body };
+}
+
+const isCopy = ({ metadata }: FrrConfiguration): boolean => metadata.name.startsWith(GENERATED);
+
+const deletionOf = ({ metadata }: FrrConfiguration): KubeRequest => ({
+  ...{ method: 'DELETE', path: `${FRR_CONFIGURATIONS}/${metadata.name}`, contentType: '' },
+  body: undefined,
+});

@@ -1,0 +1,98 @@
+/** Four workers that look real, with health servers: for `make up SAMPLE=1` and the examples. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseYamlDocuments } from '../adapters/yaml.ts';
+import { HealthAgent } from './emulators/health-agent.ts';
+import type { Machine } from './emulators/aws/model.ts';
+import { nodeObject, nodes } from './cluster/objects.ts';
+import type { Api, ApiObject } from './controlplane/api.ts';
+import { repository } from './controlplane/go-module.ts';
+
+const pools = ['shop', 'shop', 'bank', 'bank'];
+
+export interface SampleOptions {
+  /** Where health servers answer; undefined = there are none. */
+  readonly probePort?: number | undefined;
+  /** The instances of the nodes in an emulated AWS. */
+  readonly machines?: readonly Machine[];
+}
+
+export async function startSample(
+  api: Api,
+  { probePort, machines = [] }: SampleOptions = {},
+): Promise<{ stop(): Promise<void> }> {
+  const agents: HealthAgent[] = [];
+  for (const [index, pool] of pools.entries()) {
+    const number = index + 1;
+    const { status, ...node } = sampleNode(number, pool, machines[index]);
+    await api.apply(node as ApiObject);
+    await api.patch(`${nodes}/worker-${number}/status`, { status });
+    if (probePort === undefined) continue;
+    const agent = new HealthAgent({ host: `127.64.${number}.2` });
+    agent.port = probePort;
+    agents.push(await agent.start());
+  }
+  const stop = async (): Promise<void> => {
+    await Promise.all(agents.map((agent) => agent.stop()));
+  };
+  return { stop };
+}
+
+/** What `kubectl get nodes -o wide` shows of a real node, and what OVN-Kubernetes writes to it. */
+function sampleNode(number: number, pool: string, machine: Machine | undefined): ApiObject {
+  const name = `worker-${number}`;
+  const own = { ipv4: `203.0.113.${10 + number}/24`, ipv6: `2001:db8:113::${10 + number}/64` };
+  const address = machine?.address ?? `203.0.113.${10 + number}`;
+  const node = nodeObject(name, number, {
+    labels: {
+      'egress-pool': pool,
+      'kubernetes.io/hostname': name,
+      'kubernetes.io/os': 'linux',
+      'node-role.kubernetes.io/worker': '',
+      'topology.kubernetes.io/zone': machine?.zone ?? `zone-${number % 2 === 1 ? 'a' : 'b'}`,
+    },
+    annotations: {
+      'k8s.ovn.org/node-primary-ifaddr': JSON.stringify(own),
+      'k8s.ovn.org/host-cidrs': JSON.stringify(Object.values(own)),
+    },
+  });
+  const status = {
+    ...(node['status'] as object),
+    addresses: [
+      { type: 'InternalIP', address },
+      { type: 'Hostname', address: name },
+    ],
+    nodeInfo: {
+      architecture: 'amd64',
+      bootID: '',
+      containerRuntimeVersion: 'cri-o://1.33.1',
+      kernelVersion: '6.12.0',
+      kubeProxyVersion: '',
+      kubeletVersion: 'v1.36.3',
+      machineID: '',
+      operatingSystem: 'linux',
+      osImage: 'Sample (no real machine)',
+      systemUUID: '',
+    },
+  };
+  const spec = machine === undefined ? {} : { providerID: machine.providerID };
+  return { ...node, spec, status };
+}
+
+/** Creates the objects of the first example. */
+export async function createTenants(api: Api): Promise<void> {
+  const text = readFileSync(join(repository, 'examples', 'two-tenants.yaml'), 'utf8');
+  for (const { value } of parseYamlDocuments(text)) await api.apply(value as ApiObject);
+}
+
+/** Sets the infrastructure name, which aws-sync writes into tags. */
+export async function nameCluster(api: Api): Promise<void> {
+  const apiVersion = 'config.openshift.io/v1';
+  const metadata = { name: 'cluster' };
+  const infrastructure = { apiVersion, kind: 'Infrastructure', metadata };
+  const made = await api.call('POST', `/apis/${apiVersion}/infrastructures`, infrastructure);
+  // Somebody has named it already.
+  if (made.status === 409) return;
+  const path = `/apis/${apiVersion}/infrastructures/cluster/status`;
+  await api.patch(path, { status: { infrastructureName: 'emulated' } });
+}

@@ -1,0 +1,85 @@
+/** `sluice ui` on a real control plane: a small cluster with egress IPs and BGP routing. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { sluiceProgram } from '../controlplane/services.ts';
+import { type BgpSystem, openBgpSystem } from '../cluster/bgp-system.ts';
+import { config, namespace, routing, zones } from '../cluster/bgp-objects.ts';
+import { Cluster } from '../cluster/cluster.ts';
+
+export interface Site {
+  readonly system: BgpSystem;
+  readonly cluster: Cluster;
+  /** With the token. */
+  readonly url: string;
+  readonly env: NodeJS.ProcessEnv;
+  stop(): Promise<void>;
+}
+
+/** Three zones with three nodes each; the first one of each zone is a router. */
+export async function openSite(): Promise<Site> {
+  const system = await openBgpSystem({ nodes: false, probes: 'off' });
+  const cluster = new Cluster(system.plane);
+  const env = { NATS_URL: system.plane.natsUrl };
+  const program = spawn(process.execPath, [sluiceProgram, 'ui', '--port', '0', '--no-browser'], {
+    env,
+  });
+  const stop = async (): Promise<void> => {
+    program.kill('SIGINT');
+    if (program.exitCode === null) await once(program, 'exit');
+    cluster.unwatch();
+    await system.stop();
+  };
+  try {
+    const lines = createInterface({ input: program.stdout });
+    const [url] = (await once(lines, 'line')) as [string];
+    await cluster.watch();
+    for (const [index, zone] of zones.entries())
+      for (const number of [1, 2, 3]) await makeNode(system, cluster, zone, index, number);
+    return { system, cluster, url, env, stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function makeNode(
+  { frr }: BgpSystem,
+  cluster: Cluster,
+  zone: string,
+  index: number,
+  number: number,
+): Promise<void> {
+  const name = `worker-${index * 3 + number}`;
+  const router = { bgp_router: 'true', bgp_router_subnet: String(index + 1) };
+  const labels = {
+    'topology.kubernetes.io/zone': `us-east-1${zone}`,
+    'egress-pool': number === 3 ? 'partners' : 'dmz',
+    ...(number === 1 && router),
+  };
+  await cluster.node(name, { labels });
+  if (number === 1) await frr.pod(name);
+}
+
+/** Two networks over BGP, with two sessions in each zone. */
+export async function routeNetworks({ system }: Site): Promise<void> {
+  await system.create(config());
+  for (const [name, subnet] of [
+    ['prod', '10.100.0.0/16'],
+    ['staging', '10.101.0.0/16'],
+  ] as const) {
+    await system.create(namespace(`${name}-apps`, name));
+    await system.create(routing(name, name, subnet));
+  }
+  await system.untilPhase('cudnbgproutings', 'staging', 'Ready');
+}
+
+export async function assignAddresses({ cluster }: Site): Promise<void> {
+  const dmz = { 'egress-pool': 'dmz' };
+  await cluster.egressIP('prod-web', ['10.0.20.10', '10.0.20.11'], dmz);
+  await cluster.egressIP('prod-api', ['10.0.20.20', '10.0.20.21'], dmz);
+  await cluster.egressIP('payments', ['10.0.20.30'], dmz);
+  await cluster.egressIP('partners', ['10.0.30.10', '10.0.30.11'], { 'egress-pool': 'partners' });
+  await cluster.untilAssigned('partners', / on .* on /);
+  await cluster.untilAssigned('payments', / on /);
+}

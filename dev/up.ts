@@ -1,0 +1,158 @@
+/** `make up`: a control plane and all components, until Ctrl-C or while a command runs. */
+import { spawn } from 'node:child_process';
+import { constants } from 'node:os';
+import { isCloud } from '../core/cloud-private-ip.ts';
+import { openAws } from './emulators/aws/open.ts';
+import { topology } from './emulators/aws/region.ts';
+import { startCloud } from './controlplane/cloud-controller.ts';
+import { type ControlPlane, startControlPlane } from './controlplane/controlplane.ts';
+import {
+  projectPath,
+  type Services,
+  type ServicesOptions,
+  sluiceAlias,
+  startServices,
+} from './controlplane/services.ts';
+import { createTenants, nameCluster, startSample } from './sample.ts';
+import { emulatorOf, hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
+
+/** How long to wait for the components before `RUN`, in milliseconds. */
+const readyMs = 120_000;
+
+/** Ctrl-C: everything is stopped first. */
+class Interrupted extends Error {}
+
+const interrupted = new Promise<never>((_, reject) => {
+  process.on('SIGINT', () => reject(new Interrupted('SIGINT')));
+});
+interrupted.catch(() => {});
+
+async function main(): Promise<number> {
+  const started: { stop(): Promise<void> }[] = [];
+  try {
+    return await Promise.race([interrupted, up(settingsOf(process.env), started)]);
+  } catch (error) {
+    if (error instanceof Interrupted) {
+      // Without a command, Ctrl-C is the normal end.
+      return process.env['RUN'] ? 128 + constants.signals.SIGINT : 0;
+    }
+    say(error instanceof Error ? error.message : String(error));
+    return 1;
+  } finally {
+    for (const part of started.toReversed()) await part.stop();
+  }
+}
+
+async function up(settings: Settings, started: { stop(): Promise<void> }[]): Promise<number> {
+  say('starting etcd, kube-apiserver and nats-server');
+  const kinds = { crd: settings.crd, platform: 'all', cloud: true } as const;
+  const plane = await startControlPlane({ ...kinds, progress: say });
+  started.push(plane);
+  // Addresses are assigned only after a cloud has confirmed them.
+  if (isCloud(settings.platformType)) started.push(await startCloud(plane.kubeconfig));
+  const aws = settings.aws === 'emulator' ? await startAws() : undefined;
+  if (aws !== undefined) started.push(aws);
+  const awsEnv = aws?.env ?? awsEnvironment(process.env);
+  const env = { ...environmentOf(plane), ...aws?.env };
+  if (settings.before !== '') {
+    const status = await runCommand('BEFORE', settings.before, env);
+    if (status !== 0) return status;
+  }
+  if (aws !== undefined) await nameCluster(plane.api);
+  if (settings.sample) {
+    const probePort = settings.probes === 'off' ? undefined : settings.probePort;
+    started.push(await startSample(plane.api, { probePort, machines: aws?.machines ?? [] }));
+    await createTenants(plane.api);
+  }
+  say('starting the components');
+  const services = await startServices({ ...servicesOptions(settings, plane), awsEnv });
+  started.push(services);
+  await services.ready(readyMs, say);
+  const all = { ...env, ...processIds(services) };
+  if (settings.run !== '') return runCommand('RUN', settings.run, all);
+  for (const [name, value] of Object.entries(all)) console.log(`export ${name}='${value}'`);
+  console.log(sluiceAlias);
+  if (settings.sample) say('four workers and two tenants are there: examples/README.md');
+  say(`all components are ready; logs are in ${plane.folder}/log; Ctrl-C stops everything`);
+  return interrupted;
+}
+
+/** The variables for AWS, which only aws-sync gets. */
+const awsEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => name.startsWith('AWS_')));
+
+/** An emulated AWS with a Route Server, endpoints in three zones and three instances. */
+async function startAws() {
+  say('starting an emulated AWS');
+  const { port, size } = emulatorOf(process.env);
+  const aws = await openAws({ port, options: { invariants: [] } });
+  const { server, nodes } = topology(aws.cloud.region('us-east-1'), size);
+  say(`# ${server.id} ${nodes.map(({ providerID }) => providerID).join(' ')}`);
+  return { env: aws.env, machines: nodes, stop: () => aws.close() };
+}
+
+const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptions => ({
+  folder: plane.folder,
+  kubeconfig: plane.kubeconfig,
+  natsUrl: plane.natsUrl,
+  probes: settings.probes,
+  probePort: settings.probePort,
+  env: {
+    SLUICE_MODE: settings.mode,
+    SLUICE_PLATFORM_TYPE: settings.platformType,
+    ...hostProbesOf(process.env),
+  },
+  supervisor: say,
+});
+
+function environmentOf(plane: ControlPlane): Record<string, string> {
+  const { kubeconfig, server, token, natsUrl } = plane;
+  return { KUBECONFIG: kubeconfig, SERVER: server, TOKEN: token, NATS_URL: natsUrl };
+}
+
+function processIds(services: Services): Record<string, string> {
+  const named = services.all.map(
+    (service) => [pidVariable(service.name), String(service.pid)] as const,
+  );
+  return Object.fromEntries(named);
+}
+
+/** `PID_WATCHER` for the watcher. */
+const pidVariable = (service: string): string =>
+  `PID_${service.toUpperCase().replaceAll('-', '_')}`;
+
+/** Runs a command in a shell. Returns its exit status, or 128 + n for signal n. */
+function runCommand(
+  what: string,
+  command: string,
+  env: Readonly<Record<string, string>>,
+): Promise<number> {
+  say(`${what}: ${command}`);
+  const child = spawn('sh', ['-c', command], {
+    stdio: 'inherit',
+    env: { ...withoutMake(process.env), ...env, PATH: projectPath() },
+  });
+  // Ctrl-C also reaches the command, but a signal to this process does not.
+  interrupted.catch(() => child.kill('SIGTERM'));
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('exit', (code, signal) => {
+      const status = code ?? 128 + constants.signals[signal ?? 'SIGKILL'];
+      if (status !== 0) say(`${what} ended with status ${status}`);
+      resolve(status);
+    });
+  });
+}
+
+/** The environment without the variables of make: a `make` in RUN must not run RUN again. */
+function withoutMake(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const ours = /^(MAKEFLAGS|MFLAGS|MAKEOVERRIDES|MAKELEVEL|RUN|BEFORE)$/;
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !ours.test(name)));
+}
+
+function say(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+// With exitCode, an interrupted start would continue.
+process.exit(await main());

@@ -1,0 +1,209 @@
+/** The page of `sluice ui` in a real browser, on a real control plane. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { Browser, Page } from 'playwright-core';
+import { finish, start } from '../../cli/process.ts';
+import { lacks } from '../../lacks.ts';
+import { hasBrowser, openBrowser, openPage } from '../../../dev/ui/browser.ts';
+import { assignAddresses, openSite, routeNetworks, type Site } from '../../../dev/ui/site.ts';
+
+const IP = '10.0.20.10';
+const key = `egressip/prod-web/${IP}`;
+
+interface PlanRecord {
+  readonly addresses: readonly { readonly address: string; readonly to: string }[];
+}
+
+function describeInBrowser(title: string, tests: () => void): void {
+  if (hasBrowser()) describe(title, tests);
+  else
+    it(title, function () {
+      lacks(this, 'Chromium is not installed');
+    });
+}
+
+describeInBrowser('the page of sluice ui', function () {
+  let site: Site;
+  let browser: Browser;
+  let page: Page;
+  const complaints: string[] = [];
+
+  /** The card of the node that shows the address. */
+  const hostOf = async (address = key): Promise<string> => {
+    const card = page.locator('.node', { has: page.locator(`[data-key="${address}"]`) });
+    return (await card.locator('.title b').textContent()) ?? '';
+  };
+  const cli = async (...args: readonly string[]): Promise<unknown> => {
+    const { out, err } = await finish(start([...args, '-o', 'json'], site.env));
+    assert.notEqual(out, '', err);
+    return JSON.parse(out) as unknown;
+  };
+  /** Goes to another place on the page. */
+  const visit = async (hash: string): Promise<void> => {
+    await page.evaluate(`location.hash = ${JSON.stringify(hash)}`);
+    await page.locator('.node').first().waitFor();
+  };
+
+  before(async function () {
+    this.timeout(300_000);
+    [site, browser] = await Promise.all([openSite(), openBrowser()]);
+    page = await openPage(browser, site.url, complaints);
+    page.setDefaultTimeout(60_000);
+  });
+  after(async function () {
+    this.timeout(30_000);
+    await browser?.close();
+    await site?.stop();
+  });
+
+  it('shows each address on its node, and BGP sessions', async function () {
+    this.timeout(120_000);
+    await assignAddresses(site);
+    await page.locator(`[data-key="${key}"]`).waitFor();
+    assert.equal(await hostOf(), site.cluster.nodeOf('prod-web', IP));
+    await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
+    await routeNetworks(site);
+    await page.getByText('established').nth(5).waitFor();
+    assert.match((await page.getByLabel('Networks').textContent()) ?? '', /prod.*10.100.0.0\/16/);
+  });
+
+  it('shows an address moving away from a node that fails, and the time before', async function () {
+    this.timeout(120_000);
+    const before = await hostOf();
+    const beforeMs = Date.now();
+    await site.cluster.setReady(before, false);
+    const moved = page.locator(`[data-key="${key}"].moved`, { hasText: `← ${before}` });
+    await moved.waitFor();
+    console.log(`      seen on the map ${Date.now() - beforeMs} ms after the node failed`);
+    await page.getByRole('heading', { name: '1 node down' }).waitFor();
+    assert.equal(await hostOf(), site.cluster.nodeOf('prod-web', IP));
+    // A link from the incident channel.
+    const link = new URL(`/#at=${new Date(beforeMs).toISOString()}`, site.url).href;
+    await page.goto('about:blank');
+    await page.goto(link);
+    assert.equal(await hostOf(), before);
+    await page.getByRole('button', { name: 'Play' }).click();
+    await page.getByText('Live', { exact: true }).waitFor();
+    assert.notEqual(await hostOf(), before);
+    await site.cluster.setReady(before, true);
+    await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
+  });
+
+  it('withdraws its all-clear when the server falls silent', async function () {
+    this.timeout(120_000);
+    const other = await openPage(browser, site.url, []);
+    await other.clock.install();
+    await other.reload();
+    await other.locator('.node').first().waitFor();
+    await other.route('**/api/live*', () => {});
+    await other.clock.fastForward(10_000);
+    await other.getByText('The server does not answer').waitFor();
+    assert.match((await other.locator('h1').textContent()) ?? '', /unconfirmed/);
+    await other.close();
+  });
+
+  it('explains an address and plans a loss as the command line does', async function () {
+    this.timeout(120_000);
+    const four = [10, 11, 12, 13].map((last) => `10.0.30.${last}`);
+    await site.cluster.egressIP('partners', four, { 'egress-pool': 'partners' });
+    const troubles = page.getByLabel('Needs attention');
+    await troubles.getByRole('button', { name: /needs another node/ }).click();
+    const [answer] = (await cli('why', 'partners', '10.0.30.13')) as readonly {
+      readonly summary: string;
+      readonly advice: string;
+    }[];
+    const details = page.locator('.details');
+    await details
+      .getByText(answer?.summary || 'no answer')
+      .first()
+      .waitFor();
+    await details
+      .getByText(answer?.advice || 'no advice')
+      .first()
+      .waitFor();
+    await page.keyboard.press('Escape');
+
+    const zone = page.getByLabel('us-east-1a', { exact: true });
+    await zone.getByRole('button', { name: 'What if it fails?' }).click();
+    const { addresses } = (await cli('plan', '--lose', 'zone/us-east-1a')) as PlanRecord;
+    assert.ok(addresses.length > 0);
+    await page.locator('.address.planned').first().waitFor();
+    for (const { address, to } of addresses) {
+      const card = page.locator('.node', { has: page.getByText(to, { exact: true }) });
+      const place = to === '' ? page.locator('.troubles') : card;
+      await place.getByText(address, { exact: true }).waitFor();
+    }
+    await page.getByText('2 BGP sessions close; none is left in us-east-1a').waitFor();
+    assert.equal(await page.getByText('would close').count(), 2);
+    await page.getByRole('button', { name: 'End the plan' }).click();
+    assert.equal(await page.locator('.planned').count(), 0);
+  });
+
+  it('can be used with the keyboard alone', async function () {
+    this.timeout(120_000);
+    await page.goto(new URL('/', site.url).href);
+    await page.reload();
+    await page.locator('.node').first().waitFor();
+    const focused = page.locator(':focus');
+    await page.keyboard.press('Tab');
+    assert.match((await focused.textContent()) ?? '', /Skip to the timeline/);
+    await page.keyboard.press('Tab');
+    await page.keyboard.type(IP);
+    await page.keyboard.press('Enter');
+    await page.getByRole('heading', { name: IP }).waitFor();
+    assert.equal(await focused.textContent(), IP);
+    await page.getByText(/is on worker-/).waitFor();
+    await page.keyboard.press('Escape');
+    await page.getByRole('heading', { name: 'What happened' }).waitFor();
+    await page.getByRole('slider', { name: 'Time' }).focus();
+    for (let step = 0; step < 4; step++) await page.keyboard.press('ArrowLeft');
+    await page.getByText('back to live').waitFor();
+    assert.match(page.url(), /#at=/);
+    await page.keyboard.press('End');
+    await page.getByText('Live', { exact: true }).waitFor();
+  });
+
+  it('shows any text of the cluster as text', async function () {
+    this.timeout(60_000);
+    const hostile = '<img src=x onerror=alert(1)>';
+    await site.cluster.egressIP('hostile', [hostile], { 'egress-pool': 'dmz' });
+    await page.getByText(hostile).first().waitFor();
+    assert.equal(await page.locator('img').count(), 0);
+  });
+
+  const places = ['', `on=${key}`, 'on=node/worker-1', 'lose=node/worker-1'];
+
+  it('passes an accessibility checker, light and dark', async function () {
+    this.timeout(150_000);
+    const axe = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
+    await page.evaluate(readFileSync(axe, 'utf8'));
+    for (const colorScheme of ['light', 'dark'] as const)
+      for (const hash of places) {
+        await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+        await visit(hash);
+        const found = (await page.evaluate(
+          'axe.run({ resultTypes: ["violations"] }).then(({ violations }) => violations.flatMap' +
+            '(({ nodes }) => nodes.map((n) => n.failureSummary + n.html.slice(0, 200))))',
+        )) as readonly string[];
+        assert.deepEqual(found, [], `${colorScheme}, ${hash}`);
+      }
+  });
+
+  it('fits into any width from 360 to 3,000 pixels', async function () {
+    this.timeout(60_000);
+    for (const width of [360, 768, 1440, 3000])
+      for (const hash of places) {
+        await page.setViewportSize({ width, height: 900 });
+        await visit(hash);
+        const overflow = await page.evaluate(
+          'document.documentElement.scrollWidth - document.documentElement.clientWidth',
+        );
+        assert.equal(overflow, 0, `${width} px wide, ${hash}`);
+      }
+  });
+
+  it('asks no other server for anything, and has no errors', () => {
+    assert.deepEqual(complaints, []);
+  });
+});

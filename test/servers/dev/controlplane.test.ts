@@ -1,0 +1,61 @@
+/** The control plane of the tests: clear errors, and no server or folder left behind. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
+import { isAlive } from '../../../dev/controlplane/lock.ts';
+import { findTools } from '../../../dev/controlplane/tools.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
+
+describe('a control plane of the tests', function () {
+  this.timeout(120_000);
+
+  it('has the version of go.mod, and a kubeconfig that kubectl accepts', async () => {
+    const plane = await startControlPlane({ nats: false });
+    try {
+      const kubectl = (await findTools(['kubectl'])).get('kubectl') ?? '';
+      const args = ['--kubeconfig', plane.kubeconfig, 'get', '--raw', '/version'];
+      const { gitVersion } = JSON.parse(execFileSync(kubectl, args, { encoding: 'utf8' }));
+      const source = toolSources.find(({ name }) => name === 'kube-apiserver');
+      assert.equal(gitVersion, source && versionOf(source));
+      assert.throws(() => plane.natsUrl, /started without natsUrl/);
+    } finally {
+      await plane.stop();
+    }
+    assert.equal(existsSync(plane.folder), false);
+  });
+
+  it('names the server that does not start, with the end of its log', async () => {
+    const broken = startControlPlane({ kubernetes: false, natsConfig: 'nonsense { ' });
+    await assert.rejects(broken, /nats-server ended \(exit code 1\); the end of its log:\n.*nats/s);
+  });
+
+  for (const signal of ['SIGTERM', 'SIGKILL'] as const)
+    it(`leaves no server behind when its run ends by ${signal}`, async () => {
+      const run = await otherRun();
+      run.owner.kill(signal);
+      await run.ended;
+      if (signal === 'SIGKILL') {
+        // The next run cleans up.
+        assert.ok(isAlive(run.server));
+        const next = await otherRun();
+        next.owner.stdin?.end();
+        await next.ended;
+      }
+      await eventually('its server is gone', { withinMs: 20_000 }, () => !isAlive(run.server));
+      assert.equal(existsSync(run.folder), false);
+    });
+});
+
+/** Another run with its own nats-server. */
+async function otherRun() {
+  const script = join(import.meta.dirname, 'orphan.ts');
+  const owner = spawn(process.execPath, [script], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const ended = once(owner, 'exit');
+  const [line] = await once(createInterface({ input: owner.stdout }), 'line');
+  const { server, folder } = JSON.parse(String(line)) as { server: number; folder: string };
+  return { owner, ended, server, folder };
+}

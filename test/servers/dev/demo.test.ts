@@ -1,0 +1,56 @@
+/** The demo without optional packages, and with FRR and OVN where they are installed. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { finish } from '../../cli/process.ts';
+import { findGround } from '../../../dev/labs/bgp/ground.ts';
+import { findEgressGround } from '../../../dev/labs/egress/ground.ts';
+import { repository } from '../../../dev/controlplane/go-module.ts';
+
+/** Runs the demo to its end, or until it waits for Ctrl-C; returns its output. */
+async function play(env: NodeJS.ProcessEnv): Promise<string> {
+  const all = { ...process.env, ...env };
+  const demo = spawn(process.execPath, ['dev/demo/main.ts'], { cwd: repository, env: all });
+  demo.stdout.on('data', (chunk) => {
+    if (String(chunk).includes('It runs until Ctrl-C')) demo.kill('SIGINT');
+  });
+  const { code, out, err } = await finish(demo);
+  assert.equal(code, 0, `${out.slice(-4_000)}\n${err.slice(-4_000)}`);
+  return out;
+}
+
+/** As the README promises: a few lines for each step. */
+function assertIsShort(out: string): void {
+  const lines = out.split('\n');
+  const steps = lines.filter((line) => line.startsWith('▸'));
+  assert.ok(steps.length >= 18, `${steps.length} steps`);
+  assert.ok(lines.length < 200, `${lines.length} lines`);
+}
+
+describe('the demo without OVN and FRR', function () {
+  this.timeout(600_000);
+
+  it('says what it leaves out, and with KEEP=1 runs until Ctrl-C', async () => {
+    const out = await play({ FRR: 'off', OVN: 'off', KEEP: '1' });
+    assert.match(out, /Left out: OVN=off\./);
+    assert.match(out, /The routers: simulated frr-k8s and FRR \(FRR=off\)/);
+    assert.match(out, /the config is deleted: first the sessions in FRR, then the peers in AWS/);
+    assert.match(out, /It runs until Ctrl-C/);
+    assert.match(out, /^alias sluice='\S+node \S+sluice\.ts'$/m);
+    assertIsShort(out);
+  });
+});
+
+const [routers, ovn] = await Promise.all([findGround(), findEgressGround()]);
+
+describe('the demo', function () {
+  this.timeout(600_000);
+
+  it('uses real routers and packets where it can; VERBOSE=1 prints the whole log', async () => {
+    const out = await play({ VERBOSE: '1' });
+    if (typeof routers === 'string') assert.match(out, /The routers: simulated/);
+    else assert.match(out, /The routers: frr-k8s and FRR, [^]* show bgp summary/);
+    if (typeof ovn === 'string') assert.match(out, /Left out: /);
+    else assert.match(out, /The host now sees 172\.18\.0\.200\.[^]*after a gap of [\d.]+ m?s/);
+    assert.match(out, /^[\d:.]+ +publisher +egressip\/staging +wrote status/m);
+  });
+});

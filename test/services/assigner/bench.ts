@@ -1,0 +1,167 @@
+/** The assigner with a log and a clock that the test controls. */
+import assert from 'node:assert/strict';
+import { withHeadroom } from '../../../analysis/headroom.ts';
+import type { Labels } from '../../../core/annotations.ts';
+import type { Decision } from '../../../core/events/decision.ts';
+import type { Event, ServiceName, StoredEvent } from '../../../core/events/event.ts';
+import type { EgressIP, Fact, LabelSelector, Node } from '../../../core/events/fact.ts';
+import { assigner } from '../../../services/assigner/service.ts';
+import { Streams } from '../../../simulation/streams.ts';
+
+export type Decided = Extract<Decision, { kind: 'EgressIPDecided' }>;
+
+const service = withHeadroom(assigner({ excluded: undefined }));
+
+export class Bench {
+  nowMs = 1;
+  state = service.initialState();
+  readonly log = new Streams(() => this.nowMs);
+  /** All decisions in order, and the summary of each. */
+  readonly decisions: Decision[] = [];
+  readonly sentences: string[] = [];
+  /** The time of the next wake-up. */
+  #wakeAtMs = Infinity;
+  #wakes = 0;
+
+  constructor(probing: 'off' | 'grpc' = 'off', platform: '' | 'AWS' = '') {
+    const kinds = ['nodes', 'egressips'];
+    if (platform !== '') {
+      kinds.push('cloudprivateipconfigs');
+      this.#append('watcher', { kind: 'PlatformObserved', platform, infrastructureName: '' });
+    }
+    this.observe([{ kind: 'Synced', kinds, probing }]);
+  }
+
+  /** Applies the facts and returns what is decided. */
+  observe(facts: readonly Fact[]): readonly Decision[] {
+    for (const fact of facts) this.#append('watcher', fact);
+    return this.#decideOnce();
+  }
+
+  /** Time passes, and the assigner is woken when it asked for it. Returns what is decided. */
+  advance(ms: number): readonly Decision[] {
+    const endMs = this.nowMs + ms;
+    const decisions: Decision[] = [];
+    while (this.#wakeAtMs <= endMs) {
+      // Half of the timers fire a millisecond early.
+      this.nowMs = Math.max(this.nowMs, this.#wakeAtMs - (this.#wakes++ % 2));
+      service.advanceTime(this.state, this.nowMs);
+      decisions.push(...this.#decideOnce());
+    }
+    this.nowMs = endMs;
+    return decisions;
+  }
+
+  /** The time of the next wake-up; Infinity = never. */
+  get nextWakeMs(): number {
+    return Math.max(this.nowMs, this.#wakeAtMs);
+  }
+
+  #decideOnce(): readonly Decision[] {
+    const decisions = this.decide();
+    assert.deepEqual(this.decide(), [], 'its own decisions lead to no further ones');
+    return decisions;
+  }
+
+  decide(): readonly Decision[] {
+    const decisions: Decision[] = [];
+    for (let cycles = 0, more = true; more; cycles++) {
+      assert.ok(cycles < 1_000, 'the assigner stops deciding');
+      const output = service.decide(this.state);
+      for (const { event, summary } of output.events) {
+        this.sentences.push(summary);
+        this.#append('assigner', event);
+        decisions.push(event as Decision);
+      }
+      this.#wakeAtMs = output.wakeAtMs;
+      more = output.more;
+    }
+    this.decisions.push(...decisions);
+    return decisions;
+  }
+
+  #append(stream: ServiceName, event: Event): void {
+    service.apply(this.state, this.log.add(stream, event));
+  }
+
+  /** The last event on each subject. */
+  get events(): readonly StoredEvent[] {
+    return this.log.latest(...service.subscribes);
+  }
+
+  /** Restarts the assigner, which reads the log in the given order. */
+  replay(
+    order = (log: readonly StoredEvent[]): readonly StoredEvent[] => log,
+  ): readonly Decision[] {
+    this.state = service.initialState();
+    this.#wakeAtMs = Infinity;
+    for (const stored of order(this.events)) service.apply(this.state, stored);
+    return this.decide();
+  }
+
+  /** Restarts the assigner, which reads this stream before the other one. */
+  replayFrom(first: ServiceName): readonly Decision[] {
+    return this.replay((log) =>
+      log.toSorted((a, b) => Number(b.stream === first) - Number(a.stream === first)),
+    );
+  }
+
+  /** The last decision on each EgressIP that exists. */
+  get decided(): ReadonlyMap<string, Decided> {
+    const found = new Map<string, Decided>();
+    for (const { event } of this.events)
+      if (event.kind === 'EgressIPDecided') found.set(event.name, event);
+    return found;
+  }
+
+  /** Address → node, of all EgressIPs. */
+  get assigned(): ReadonlyMap<string, string> {
+    const placements = [...this.decided.values()].flatMap((decided) => decided.placements);
+    return new Map(placements.map(({ address, node }) => [address, node]));
+  }
+
+  placements(name: string): Record<string, string> {
+    const placements = this.decided.get(name)?.placements ?? [];
+    return Object.fromEntries(placements.map(({ address, node }) => [address, node]));
+  }
+
+  refusals(name: string): Record<string, string> {
+    const refusals = this.decided.get(name)?.refusals ?? [];
+    return Object.fromEntries(refusals.map(({ address, reason }) => [address, reason]));
+  }
+}
+
+export const ASSIGNABLE = 'k8s.ovn.org/egress-assignable';
+
+/** A ready node of 10.0.0.0/24 with an address that ends in `host`, and further host CIDRs. */
+export function node(
+  name: string,
+  host: number,
+  more: Partial<Node> & { hosts?: string[] } = {},
+): Node {
+  const { hosts = [], ...rest } = more;
+  const primary = `10.0.0.${host}/24`;
+  return {
+    name,
+    uid: `uid-${name}`,
+    labels: { [ASSIGNABLE]: '' },
+    ready: true,
+    providerID: '',
+    internalIPs: [],
+    annotations: {
+      'k8s.ovn.org/node-primary-ifaddr': JSON.stringify({ ipv4: primary, ipv6: '' }),
+      'k8s.ovn.org/node-subnets': JSON.stringify({ default: `10.128.${host}.0/24` }),
+      'k8s.ovn.org/host-cidrs': JSON.stringify([primary, ...hosts]),
+    },
+    ...rest,
+  };
+}
+
+export const nodeObserved = (seen: Node): Fact => ({ kind: 'NodeObserved', node: seen });
+
+export function egressIP(name: string, addresses: string[], more: Partial<EgressIP> = {}): Fact {
+  const base = { name, uid: `uid-${name}`, createdMs: 0, items: [], annotations: {} };
+  return { kind: 'EgressIPObserved', egressIP: { ...base, addresses, ...more } };
+}
+
+export const on = (matchLabels: Labels): LabelSelector => ({ matchLabels, matchExpressions: [] });

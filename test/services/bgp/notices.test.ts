@@ -1,0 +1,117 @@
+/** The Kubernetes Events and metrics of BGP routing. */
+import assert from 'node:assert/strict';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import { BgpSimulation } from './field.ts';
+import { givenConfig, givenRouting, zones3 } from './givens.ts';
+
+/** All notices since, each as `Warning Degraded: …`. */
+function kubeEvents(cluster: BgpSimulation, from = 0): string[] {
+  const notices = cluster.log
+    .slice(from)
+    .flatMap(({ event }): readonly KubeEvent[] => ('kubeEvents' in event ? event.kubeEvents : []));
+  return notices.map(({ type, reason, note }) => `${type} ${reason}: ${note}`);
+}
+
+function running(): BgpSimulation {
+  const cluster = BgpSimulation.withNodes('ab');
+  cluster.config(givenConfig({ zones: zones3.slice(0, 2) }));
+  cluster.namespace('app1', 'prod');
+  cluster.routing(givenRouting()).rest();
+  return cluster;
+}
+
+describe('Kubernetes Events of BGP routing', () => {
+  it('report the way to Ready without a Warning', () => {
+    const notices = kubeEvents(running());
+    assert.deepEqual(
+      notices.filter((text) => text.startsWith('Warning')),
+      [],
+    );
+    const ready = notices.filter((text) => text.startsWith('Normal Ready'));
+    assert.equal(ready.length, 2, 'the config and the routing');
+    assert.ok(notices.some((text) => text.startsWith('Normal WaitingForConfig: ')));
+  });
+
+  it('report once that a zone is down, by name, and once that it is back', () => {
+    const cluster = running();
+    const from = cluster.log.length;
+    for (const { address } of zones3[1]!.neighbors) cluster.silentPeers.add(address);
+    cluster.rest();
+    cluster.pass(120_000);
+    cluster.silentPeers.clear();
+    cluster.rest();
+    const notices = kubeEvents(cluster, from).map((text) => text.replace(/;.*/, ''));
+    assert.deepEqual(notices, [
+      'Warning SessionsDown: 2 of 4 sessions established',
+      'Warning ZoneDown: no session for a minute in us-east-1b',
+      'Normal Ready: 4 sessions established',
+    ]);
+  });
+
+  it('name the owner of a network on the duplicate only', () => {
+    const cluster = running();
+    const from = cluster.log.length;
+    cluster.routing(givenRouting('twin', { network: 'prod', createdMs: cluster.nowMs + 1 }));
+    cluster.rest();
+    assert.deepEqual(kubeEvents(cluster, from), [
+      'Warning DuplicateNetwork: network "prod" already belongs to CUDNBgpRouting "prod"',
+    ]);
+  });
+
+  it('report once that a deleted config waits for routings', () => {
+    const cluster = running();
+    const from = cluster.log.length;
+    cluster.deleteConfig().rest();
+    cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1a').rest();
+    assert.deepEqual(kubeEvents(cluster, from), [
+      'Normal Deleting: delete 1 CUDNBgpRouting first: prod',
+    ]);
+  });
+});
+
+describe('the metrics of BGP routing', () => {
+  it('count sessions by zone, routings by phase, and claims', () => {
+    const cluster = running();
+    cluster.silentPeers.add('10.0.2.91');
+    cluster.routing(givenRouting('twin', { network: 'prod', createdMs: cluster.nowMs + 1 }));
+    cluster.rest();
+    const texts = [...(cluster.service.metrics?.(cluster.state) ?? [])].map(
+      ({ name, value, labels = {} }) => `${name} ${Object.values(labels).join()} ${value}`,
+    );
+    assert.deepEqual(
+      new Set(texts),
+      new Set([
+        'bgp_sessions_desired us-east-1a 2',
+        'bgp_sessions_established us-east-1a 2',
+        'bgp_sessions_closing us-east-1a 0',
+        'bgp_sessions_desired us-east-1b 2',
+        'bgp_sessions_established us-east-1b 1',
+        'bgp_sessions_closing us-east-1b 0',
+        'bgp_routings Pending 0',
+        'bgp_routings Configuring 0',
+        'bgp_routings Ready 1',
+        'bgp_routings Degraded 1',
+        'bgp_owned_networks  1',
+      ]),
+    );
+  });
+
+  it('are 0 without a CUDNBgpConfig', () => {
+    const cluster = BgpSimulation.withNodes('a');
+    cluster.decide();
+    const values = [...(cluster.service.metrics?.(cluster.state) ?? [])].map(({ value }) => value);
+    assert.deepEqual(new Set(values), new Set([0]));
+  });
+});
+
+describe('a decision of bgp', () => {
+  it('names the facts that caused it', () => {
+    const cluster = running();
+    cluster.routing(givenRouting('twin', { network: 'prod', createdMs: cluster.nowMs + 1 }));
+    const sequence = cluster.log.at(-1)?.sequence;
+    const { events } = cluster.service.decide(cluster.state);
+    const all = [...events, ...cluster.service.decide(cluster.state).events];
+    assert.deepEqual(all.at(-1)?.causes, [{ stream: 'watcher', sequence }]);
+    assert.match(all.at(-1)?.summary ?? '', /^Degraded: network "prod" already belongs/);
+  });
+});

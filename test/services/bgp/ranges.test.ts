@@ -1,0 +1,102 @@
+/** Which subnets a CUDNBgpRouting can have. */
+import assert from 'node:assert/strict';
+import { BgpSimulation } from './field.ts';
+import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
+import { advertised } from './ovnk.ts';
+
+const clusterNetworks = JSON.stringify({
+  clusterNetwork: [{ cidr: '10.128.0.0/14', hostPrefix: 23 }],
+  serviceNetwork: ['172.30.0.0/16'],
+});
+
+/** A config that is Ready, and namespaces for the networks prod and other. */
+function field(allowedSubnets: readonly string[] = []): BgpSimulation {
+  const made = BgpSimulation.withNodes('a');
+  made.put('Network', 'cluster', { spec: clusterNetworks });
+  const [node] = made.nodes.values();
+  assert.ok(node);
+  made.observe({
+    kind: 'NodeObserved',
+    node: { ...node, internalIPs: ['10.0.1.10', '2001:db8::10'] },
+  });
+  made.config(givenConfig({ zones: zones3.slice(0, 1), allowedSubnets }));
+  made.namespace('app', 'prod');
+  made.namespace('app2', 'other').rest();
+  return made;
+}
+
+const everything = ['0.0.0.0/0', '::/0'];
+
+const refused: readonly (readonly [string, readonly string[], RegExp])[] = [
+  ['8.8.8.0/24', [], /not within spec\.allowedSubnets .*10\.0\.0\.0\/8/],
+  ['0.0.0.0/0', [], /not within spec\.allowedSubnets/],
+  ['2001:db8::/64', [], /not within spec\.allowedSubnets/],
+  ['192.168.0.0/24', ['10.0.0.0/8'], /not within spec\.allowedSubnets .*\(10\.0\.0\.0\/8\)/],
+  ['10.0.1.47/32', [], /overlaps 10\.0\.1\.47, the address of a BGP neighbor/],
+  ['10.0.1.0/28', [], /overlaps 10\.0\.1\.10, the address of node worker-a/],
+  ['10.128.4.0/24', [], /overlaps 10\.128\.0\.0\/14 \(pods of the cluster\)/],
+  ['172.30.0.0/24', [], /overlaps 172\.30\.0\.0\/16 \(services of the cluster\)/],
+  ['100.64.0.0/24', [], /inside OVN-Kubernetes/],
+  ['127.0.0.0/24', everything, /loopback/],
+  ['169.254.169.0/24', everything, /link-local/],
+  ['224.1.0.0/16', everything, /multicast/],
+  ['fe80::/64', everything, /link-local/],
+  ['0.0.0.0/0', everything, /overlaps/],
+];
+
+describe('the subnet', () => {
+  for (const [subnet, allowed, why] of refused)
+    it(`${subnet} is refused when ${allowed.join(' and ') || 'the default'} is allowed`, () => {
+      const f = field(allowed);
+      f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
+      assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
+      assert.match(f.message('CUDNCreated', 'prod'), why);
+      assert.deepEqual(advertised(f), []);
+    });
+
+  for (const [subnet, allowed] of [
+    ['10.100.0.0/16', []],
+    ['192.168.7.0/24', []],
+    ['fd00:1::/64', []],
+    ['8.8.8.0/24', ['8.0.0.0/8']],
+    ['2001:db8:1::/64', everything],
+  ] as const)
+    it(`${subnet} is accepted when ${allowed.join(' and ') || 'the default'} is allowed`, () => {
+      const f = field(allowed);
+      f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
+      assert.equal(f.condition('CUDNCreated', 'prod'), 'True Created');
+      assert.deepEqual(advertised(f), ['cluster-udn-prod']);
+    });
+
+  it('of an advertised network is not bound by the default, but a new one is', () => {
+    const f = field(['8.0.0.0/8']);
+    f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
+    f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2 })).rest();
+    assert.equal(f.routingState().phase, 'Ready');
+    f.routing(givenRouting('other', { subnets: ['8.8.9.0/24'] }));
+    f.routing(givenRouting('prod', { subnets: ['8.8.0.0/16'], generation: 2 })).rest();
+    for (const name of ['prod', 'other'])
+      assert.match(f.message('CUDNCreated', name), /not within spec\.allowedSubnets/);
+    assert.deepEqual(advertised(f), ['cluster-udn-prod']);
+  });
+
+  it('of a running network is kept and reported when it is no longer allowed', () => {
+    const f = field(['8.0.0.0/8']);
+    f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
+    const allowedSubnets = ['10.0.0.0/8'];
+    f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2, allowedSubnets })).rest();
+    assert.deepEqual(advertised(f), ['cluster-udn-prod']);
+    assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
+    assert.equal(f.routingState().phase, 'Degraded');
+  });
+
+  it('of a valid routing is not blocked by older routings that cannot run', () => {
+    const f = field(everything);
+    const old = { createdMs: NOW_MS - 1 };
+    f.routing(givenRouting('greedy', { ...old, subnets: ['0.0.0.0/0'] }));
+    f.routing(givenRouting('lone', { ...old, subnets: ['10.0.0.0/8'] }));
+    f.routing(givenRouting('twin', { ...old, network: 'prod', subnets: ['127.0.0.0/8'] }));
+    f.routing(givenRouting()).rest();
+    assert.equal(f.routingState().phase, 'Ready');
+  });
+});

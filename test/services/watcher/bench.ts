@@ -1,0 +1,193 @@
+/** The watcher with a log; the test delivers watch events and answers of probes. */
+import assert from 'node:assert/strict';
+import type { Fact } from '../../../core/events/fact.ts';
+import { topicOf } from '../../../core/events/subject.ts';
+import { same } from '../../../core/json.ts';
+import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
+import type { Action, Input, Settings } from '../../../services/watcher/actions.ts';
+import { watcher } from '../../../services/watcher/service.ts';
+
+export const NODES = '/api/v1/nodes';
+export const EGRESSIPS = '/apis/k8s.ovn.org/v1/egressips';
+export const CLAIMS = '/apis/cloud.network.openshift.io/v1/cloudprivateipconfigs';
+export const INFRASTRUCTURES = '/apis/config.openshift.io/v1/infrastructures';
+
+/** The defaults, without probes. */
+export const noProbes: Settings = {
+  probing: 'off',
+  port: 9107,
+  hostPort: 10_256,
+  deadlineMs: 1000,
+  intervalMs: 1000,
+  graceMs: 10_000,
+  recoveries: 1,
+  excluded: undefined,
+};
+
+/** The default probes. */
+export const usualProbes: Settings = {
+  ...noProbes,
+  probing: 'grpc',
+  slotMs: 250,
+  isolationShare: 50,
+};
+
+type Written = readonly [topic: string, fact: Fact];
+
+export class Watched {
+  /** The last fact on each topic, in the order of the first. */
+  readonly log = new Map<string, Fact>();
+  /** All facts since this was emptied. */
+  written: Written[] = [];
+  sentences: string[] = [];
+  /** Whether a fact may be written again although nothing changed. */
+  mayRepeat = false;
+  actions: Action[] = [];
+  readonly #settings: Settings;
+  #service = watcher(noProbes);
+  #state = this.#service.initialState();
+  #nowMs = 0;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+    this.restart();
+  }
+
+  /** Restarts the watcher, which reads the log. `isWarm`: the run so far was that of a standby. */
+  restart(settings = this.#settings, isWarm = false): this {
+    const standby = this.#state;
+    this.#service = watcher(settings);
+    this.#state = this.#service.initialState();
+    if (isWarm) this.#service.inherit?.(this.#state, standby, this.#nowMs);
+    this.actions = [];
+    this.#service.advanceTime(this.#state, this.#nowMs);
+    const sequence = { stream: 'watcher', sequence: 1, atMs: 0, causes: [], summary: '' } as const;
+    for (const event of this.log.values())
+      this.#service.apply(this.#state, { ...sequence, event: structuredClone(event) });
+    return this.decide();
+  }
+
+  /** Delivers the inputs together, then decides until nothing is left. */
+  observe(...inputs: readonly Input[]): this {
+    for (const input of inputs) this.#service.observe(this.#state, input);
+    return this.advanceTo(this.#nowMs);
+  }
+
+  /** The next probes are due, in the same cycle in which the inputs arrive. */
+  tick(...inputs: readonly Input[]): this {
+    for (const input of inputs) this.#service.observe(this.#state, input);
+    return this.advanceTo(this.#nowMs + (this.#settings.slotMs ?? this.#settings.intervalMs));
+  }
+
+  advanceTo(nowMs: number): this {
+    this.#nowMs = nowMs;
+    this.#service.advanceTime(this.#state, nowMs);
+    return this.decide();
+  }
+
+  decide(): this {
+    for (let cycles = 0; ; cycles++) {
+      assert.ok(cycles < 1000, 'the watcher stops deciding');
+      const output = this.#service.decide(this.#state);
+      this.actions.push(...output.actions);
+      for (const { event, summary } of output.events) this.#write(event as Fact, summary);
+      if (output.events.length === 0 && !output.more) return this;
+    }
+  }
+
+  #write(fact: Fact, sentence: string): void {
+    const { kind, name } = topicOf(fact);
+    const topic = `${kind}/${name}`;
+    const isRepeated = same(this.log.get(topic), fact);
+    assert.ok(!isRepeated || this.mayRepeat, `${topic} is written twice: ${sentence}`);
+    this.log.set(topic, fact);
+    this.written.push([topic, fact]);
+    this.sentences.push(`${topic} ${sentence}`);
+  }
+
+  get notReadyReason(): string {
+    return this.#service.notReadyReason(this.#state);
+  }
+
+  /** The facts on the log without deletions. */
+  get facts(): ReadonlyMap<string, Fact> {
+    const there = [...this.log].filter(([, { kind }]) => !/Deleted$|Forgotten$/.test(kind));
+    return new Map(there.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  }
+}
+
+export const listed = (collection: string, objects: readonly KubeObject[]): WatchEvent => ({
+  kind: 'Replaced',
+  collection,
+  objects,
+});
+
+export const put = (collection: string, object: KubeObject): WatchEvent => ({
+  kind: 'Upserted',
+  collection,
+  object,
+});
+
+export const gone = (collection: string, name: string, uid: string): WatchEvent => ({
+  kind: 'Deleted',
+  collection,
+  name,
+  uid,
+});
+
+export const notServed = (collection: string): WatchEvent => ({ kind: 'NotServed', collection });
+
+/** A Ready node whose management address is 10.128.`subnet`.2. */
+export function nodeObject(name: string, uid: string, subnet: number, ready = 'True'): KubeObject {
+  const subnets = JSON.stringify({ default: `10.${128 + (subnet >> 8)}.${subnet & 255}.0/24` });
+  return {
+    metadata: {
+      name,
+      uid,
+      resourceVersion: '1',
+      labels: { zone: `zone-${subnet}` },
+      annotations: {
+        'k8s.ovn.org/node-subnets': subnets,
+        'k8s.ovn.org/node-primary-ifaddr': JSON.stringify({
+          ipv4: `172.16.${subnet >> 8}.${subnet & 255}/16`,
+        }),
+        'example.com/heartbeat': '17',
+      },
+    },
+    status: { conditions: [{ type: 'Ready', status: ready }] },
+  } as KubeObject;
+}
+
+/** An EgressIP for every node. */
+export function egressIPObject(name: string, uid: string, address: string): KubeObject {
+  return {
+    metadata: { name, uid, resourceVersion: '1', creationTimestamp: '2026-01-05T10:00:00Z' },
+    spec: { egressIPs: [address], egressNodeSelector: {}, namespaceSelector: {} },
+  } as KubeObject;
+}
+
+export function claimObject(name: string, uid: string, node: string): KubeObject {
+  const conditions = [
+    { type: 'Other', status: 'False' },
+    {
+      type: 'Assigned',
+      status: 'True',
+      message: 'done',
+      lastTransitionTime: '2026-01-05T10:00:00Z',
+    },
+  ];
+  return {
+    metadata: {
+      name,
+      uid,
+      resourceVersion: '1',
+      annotations: { 'k8s.ovn.org/egressip-owner-ref': 'web' },
+    },
+    spec: { node },
+    status: { node, conditions },
+  } as KubeObject;
+}
+
+export function infrastructure(status: unknown, name = 'cluster'): KubeObject {
+  return { metadata: { name, uid: 'infra', resourceVersion: '1' }, status } as KubeObject;
+}

@@ -1,0 +1,167 @@
+/** Nodes that fall silent and come back, a watcher that probes them, and the time for all that. */
+import type { ProbePath, ProbeRequest, ProbeResult } from '../../../core/ports.ts';
+import type { Input, Settings } from '../../../services/watcher/actions.ts';
+import { ask, type Outage } from '../../simulator/probe-port.ts';
+import {
+  CLAIMS,
+  EGRESSIPS,
+  egressIPObject,
+  INFRASTRUCTURES,
+  listed,
+  NODES,
+  nodeObject,
+  notServed,
+  usualProbes,
+  Watched,
+} from './bench.ts';
+
+interface Pending {
+  readonly atMs: number;
+  readonly input: Input;
+}
+
+const API_SERVER = 'the API server';
+
+export class Timeline {
+  readonly watched: Watched;
+  readonly outages = new Map<string, readonly Outage[]>();
+  nowMs = 0;
+  /** The process is frozen until then. */
+  frozenUntilMs = 0;
+  /** How many probes there were. */
+  probes = 0;
+  readonly #names: readonly string[];
+  #pending: Pending[] = [];
+  readonly #results = new Map<string, ProbeResult>();
+  readonly #stepMs: number;
+
+  /** The first probes have been answered when this returns. */
+  constructor(nodes: number, settings: Settings = usualProbes, stepMs = 25) {
+    this.#stepMs = stepMs;
+    this.#names = Array.from({ length: nodes }, (_, index) => `worker-${index}`);
+    this.watched = new Watched(settings);
+    this.#begin();
+  }
+
+  #begin(atMs = 0): void {
+    this.watched.observe(
+      listed(
+        NODES,
+        this.#names.map((name, index) => nodeObject(name, name, index)),
+      ),
+      listed(EGRESSIPS, [egressIPObject('web', 'web', '10.0.0.100')]),
+      notServed(CLAIMS),
+      notServed(INFRASTRUCTURES),
+    );
+    this.#work(atMs);
+  }
+
+  /** Restarts the watcher. */
+  restart(): this {
+    this.#pending = [];
+    this.#results.clear();
+    this.watched.restart();
+    this.#begin();
+    return this;
+  }
+
+  /** The watcher was a standby, and now leads with this log. Returns the arrival of its lists. */
+  takeOver(log: Watched['log']): () => void {
+    this.#pending = [];
+    this.watched.log.clear();
+    for (const [topic, fact] of log) this.watched.log.set(topic, fact);
+    this.watched.written = [];
+    this.watched.restart(undefined, true);
+    return () => this.#begin(this.nowMs);
+  }
+
+  fail(nodes: readonly string[], ...outages: readonly Outage[]): this {
+    for (const node of nodes) this.outages.set(node, outages);
+    return this;
+  }
+
+  /** Nodes and API server: the watcher's own network is gone. */
+  cutOff(outage: Outage): this {
+    return this.fail([...this.#names, API_SERVER], outage);
+  }
+
+  run(untilMs: number): this {
+    while (this.nowMs < untilMs) {
+      this.nowMs += this.#stepMs;
+      if (this.nowMs >= this.frozenUntilMs) this.#work(this.nowMs);
+    }
+    return this;
+  }
+
+  /** Runs until the condition holds, and returns when that was. */
+  until(condition: () => boolean, latestMs = 120_000): number {
+    while (!condition() && this.nowMs < latestMs) this.run(this.nowMs + this.#stepMs);
+    return this.nowMs;
+  }
+
+  #work(atMs: number): void {
+    const due = this.#pending.filter((pending) => pending.atMs <= this.nowMs);
+    if (due.length > 0)
+      this.#pending = this.#pending.filter((pending) => pending.atMs > this.nowMs);
+    this.watched.advanceTo(atMs);
+    // One by one, as they come in: what belongs together is for the watcher to know. Many come
+    // together, because the runtime collects them for some milliseconds.
+    const inputs = due.map(({ input }) => input);
+    while (inputs.length > 0)
+      this.watched.observe(...inputs.splice(0, inputs.length > 50 ? 50 : 1));
+    for (const action of this.watched.actions.splice(0)) {
+      if (action.kind === 'Probe') this.#probe(action.request, action.probeId);
+      else if (action.kind === 'AskApiServer') {
+        const { afterMs, result } = this.#ask(API_SERVER, 'host', action.deadlineMs);
+        const input = { kind: 'ApiServerAsked', answered: result === 'answered' } as const;
+        this.#pending.push({ atMs: this.nowMs + afterMs, input });
+      }
+    }
+  }
+
+  #probe({ node, path, deadlineMs }: ProbeRequest, probeId: number): void {
+    this.probes++;
+    const key = `${path}/${node}`;
+    const { afterMs, ...answer } = this.#ask(node, path, deadlineMs, this.#results.get(key));
+    this.#results.set(key, answer.result);
+    const because = `${path} ${answer.result}`;
+    const input = { kind: 'Probed', node, path, probeId, because, ...answer } as const;
+    this.#pending.push({ atMs: this.nowMs + afterMs, input });
+  }
+
+  #ask(node: string, path: ProbePath, deadlineMs: number, last?: ProbeResult) {
+    return ask(this.outages.get(node) ?? [], path, this.nowMs, deadlineMs, last);
+  }
+
+  #where(condition: 'unreachable' | 'suspect' | 'hostSilent'): readonly string[] {
+    return [...this.watched.log.values()].flatMap((fact) => {
+      if (fact.kind !== 'ReachabilityObserved') return [];
+      const holds = condition === 'unreachable' ? !fact.reachable : fact[condition] === true;
+      return holds ? [fact.name] : [];
+    });
+  }
+
+  /** The nodes that count as unreachable. */
+  get lost(): readonly string[] {
+    return this.#where('unreachable');
+  }
+
+  /** The nodes that get no new addresses. */
+  get suspects(): readonly string[] {
+    return this.#where('suspect');
+  }
+
+  /** The nodes whose own address does not answer. */
+  get hostsSilent(): readonly string[] {
+    return this.#where('hostSilent');
+  }
+
+  get isolated(): boolean {
+    const fact = this.watched.log.get('prober/cluster');
+    return fact?.kind === 'ProberObserved' && fact.isolated;
+  }
+
+  names(from: number, to: number): readonly string[] {
+    return this.#names.slice(from, to);
+  }
+}

@@ -1,0 +1,271 @@
+/** Makes the OLM bundle from the rendered chart. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseYaml, parseYamlDocuments, stringifyYaml } from '../../adapters/yaml.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { chart, type Helm, type Rendered, type Values } from '../../dev/controlplane/helm.ts';
+
+/** Paths below `olm/`, and their text. */
+export type BundleFiles = Readonly<Record<string, string>>;
+
+/**
+ * OLM has no StatefulSets, so NATS must exist already, and no admission or network policies. The
+ * platform chooses the user, as on OpenShift.
+ */
+export const values: Values = {
+  'nats.enabled': false,
+  'nats.url': 'tls://sluice-nats:4222',
+  'nats.externalCaSecret': 'sluice-nats-ca',
+  'bgp.createFrrNamespace': false,
+  'networkPolicies.enabled': false,
+  'markPolicy.enabled': false,
+  'statusPolicy.enabled': false,
+  'specPolicy.enabled': false,
+  'publisherPolicy.enabled': false,
+  // The same bundle must work on ROSA, which rejects pods that tolerate the control plane.
+  'placement.controlPlane': false,
+  runAsUser: null,
+};
+
+const mediaTypes = {
+  'operators.operatorframework.io.bundle.mediatype.v1': 'registry+v1',
+  'operators.operatorframework.io.bundle.manifests.v1': 'manifests/',
+  'operators.operatorframework.io.bundle.metadata.v1': 'metadata/',
+  'operators.operatorframework.io.bundle.package.v1': 'sluice',
+  'operators.operatorframework.io.bundle.channels.v1': 'alpha',
+  'operators.operatorframework.io.bundle.channel.default.v1': 'alpha',
+  'com.redhat.openshift.versions': 'v4.21',
+};
+
+const crds = ['cudnbgpconfigs', 'cudnbgproutings'];
+
+/** All files of the bundle. */
+export async function bundleOf(helm: Helm): Promise<BundleFiles> {
+  const rendered = (await helm.objects(values)).withoutHooks;
+  const { appVersion } = parseYaml(readChart('Chart.yaml')) as { appVersion: string };
+  const owned = crds.map((name) => readChart(`crds/networking.openshift.io_${name}.yaml`));
+  const csv = clusterServiceVersion(rendered, appVersion, owned.map(parseYaml), examples());
+  // OLM creates only accounts with permissions.
+  const granted = accountsOf(rendered).filter(
+    ({ own, everywhere }) => own.length + everywhere.length,
+  );
+  const accounts = rendered
+    .of('ServiceAccount')
+    .filter(({ metadata }) => granted.every(({ account }) => account !== metadata.name));
+  const plain = ['ConfigMap', 'Service', 'PodDisruptionBudget']
+    .flatMap((kind) => rendered.of(kind))
+    .concat(accounts);
+  return {
+    'bundle/manifests/sluice.clusterserviceversion.yaml': yaml(csv),
+    ...Object.fromEntries(crds.map((name, index) => [crdFile(name), owned[index] ?? ''])),
+    ...Object.fromEntries(plain.map((object) => [fileOf(object), yaml(withoutHelm(object))])),
+    'bundle/metadata/annotations.yaml': yaml({ annotations: mediaTypes }),
+    'bundle.Dockerfile': dockerfile(),
+  };
+}
+
+/** The examples of both kinds in `docs/guide/bgp.md`. */
+function examples(): readonly unknown[] {
+  const text = readFileSync(join(repository, 'docs/guide/bgp.md'), 'utf8');
+  const blocks = [...text.matchAll(/^```(?:yaml)?\n(apiVersion: [\s\S]*?)^```/gm)];
+  const documents = blocks.flatMap(([, block = '']) => parseYamlDocuments(block));
+  const kinds = new Map<string, unknown>();
+  for (const { value } of documents) {
+    const { kind } = value as ApiObject;
+    if (kind.startsWith('CUDNBgp') && !kinds.has(kind)) kinds.set(kind, value);
+  }
+  return [...kinds.values()];
+}
+
+const readChart = (name: string): string => readFileSync(join(chart, name), 'utf8');
+const crdFile = (name: string): string => `bundle/manifests/networking.openshift.io_${name}.yaml`;
+const fileOf = ({ kind, metadata }: ApiObject): string =>
+  `bundle/manifests/${metadata.name}.${kind.toLowerCase()}.yaml`;
+/** Converts to JSON first, because repeated objects would become YAML anchors. */
+const yaml = (value: unknown): string =>
+  `# Made by \`make chart\`.\n${stringifyYaml(JSON.parse(JSON.stringify(value)))}`;
+
+/** Removes the namespace: OLM sets it at installation. */
+function withoutHelm(object: ApiObject): ApiObject {
+  const {
+    namespace: _,
+    labels = {},
+    ...metadata
+  } = object.metadata as ApiObject['metadata'] & {
+    labels?: Record<string, string>;
+  };
+  const kept = Object.entries(labels).filter(([label]) => !label.startsWith('helm.sh/'));
+  const all = { ...Object.fromEntries(kept), 'app.kubernetes.io/managed-by': 'olm' };
+  return { ...object, metadata: { ...metadata, labels: all } };
+}
+
+function dockerfile(): string {
+  const labels = Object.entries(mediaTypes).map(([name, value]) => `LABEL ${name}=${value}`);
+  const copies = ['manifests', 'metadata'].map((name) => `COPY bundle/${name} /${name}/`);
+  return ['# Made by `make chart`.', 'FROM scratch', ...labels, ...copies, ''].join('\n');
+}
+
+const description = `Sluice is the egress control plane of a cluster with OVN-Kubernetes. It assigns
+egress IPs to nodes and keeps pod networks routed over BGP, on bare metal and on AWS.
+
+**Before you install it**, you need:
+
+* a NATS server with JetStream, version 2.12 or newer
+* the Secrets \`sluice-nats-watcher\`, \`-assigner\`, \`-bgp\`, \`-aws-sync\` and \`-publisher\`,
+  with the keys \`username\` and \`password\`
+* the Secret \`sluice-nats-ca\` with the key \`ca.crt\`
+
+Set the address of NATS in \`spec.config.env\` of the Subscription, as \`NATS_URL\`. The Helm chart
+of Sluice includes NATS.
+`;
+
+/** CRDs that the cluster must have. */
+const required = [
+  ['frrconfigurations.frrk8s.metallb.io', 'v1beta1', 'FRRConfiguration'],
+  ['clusteruserdefinednetworks.k8s.ovn.org', 'v1', 'ClusterUserDefinedNetwork'],
+  ['routeadvertisements.k8s.ovn.org', 'v1', 'RouteAdvertisements'],
+  ['egressips.k8s.ovn.org', 'v1', 'EgressIP'],
+] as const;
+
+const modes = {
+  OwnNamespace: true,
+  SingleNamespace: true,
+  MultiNamespace: false,
+  AllNamespaces: false,
+};
+
+const descriptions: Readonly<Record<string, string>> = {
+  CUDNBgpConfig:
+    'Router nodes, BGP neighbors by zone, and AWS Route Servers. One object, named `cluster`.',
+  CUDNBgpRouting: 'A pod network that is routed over BGP.',
+};
+
+/** `owned` = the CRDs themselves; `examples` = an object of each. */
+export function clusterServiceVersion(
+  rendered: Rendered,
+  version: string,
+  owned: readonly unknown[],
+  examples: readonly unknown[],
+): object {
+  const deployments = rendered.of('Deployment').map(deploymentOf);
+  const accounts = accountsOf(rendered);
+  return {
+    apiVersion: 'operators.coreos.com/v1alpha1',
+    kind: 'ClusterServiceVersion',
+    metadata: {
+      name: `sluice.v${version}`,
+      annotations: {
+        'alm-examples': JSON.stringify(examples, null, 2),
+        capabilities: 'Seamless Upgrades',
+        categories: 'Networking',
+        containerImage: imageOf(rendered.of('Deployment')[0]),
+        'operatorframework.io/suggested-namespace': 'sluice',
+      },
+    },
+    spec: {
+      displayName: 'Sluice',
+      description,
+      version,
+      maturity: 'alpha',
+      minKubeVersion: '1.31.0',
+      keywords: ['egress', 'egressip', 'ovn-kubernetes', 'bgp', 'frr', 'networking'],
+      provider: { name: 'Sluice' },
+      installModes: Object.entries(modes).map(([type, supported]) => ({ type, supported })),
+      customresourcedefinitions: { owned: owned.map(ownedOf), required: required.map(requiredOf) },
+      relatedImages: [{ name: 'sluice', image: imageOf(rendered.of('Deployment')[0]) }],
+      install: { strategy: 'deployment', spec: { deployments, ...permissionsOf(accounts) } },
+    },
+  };
+}
+
+function permissionsOf(accounts: readonly Grants[]): object {
+  const listed = (what: 'own' | 'everywhere'): object[] =>
+    accounts
+      .filter((grants) => grants[what].length > 0)
+      .map((grants) => ({ serviceAccountName: grants.account, rules: grants[what] }));
+  return { permissions: listed('own'), clusterPermissions: listed('everywhere') };
+}
+
+// oxlint-disable-next-line no-explicit-any -- any kind is read here
+type Any = any;
+
+/** The namespace is known only at installation, so the process gets it from the platform. */
+function deploymentOf({ metadata, spec }: Any): object {
+  const copy = structuredClone(spec) as Any;
+  delete copy.template.metadata.labels['helm.sh/chart'];
+  copy.template.metadata.labels['app.kubernetes.io/managed-by'] = 'olm';
+  for (const container of copy.template.spec.containers)
+    container.env = container.env.flatMap(withNamespace);
+  return { name: metadata.name, label: copy.selector.matchLabels, spec: copy };
+}
+
+function withNamespace(variable: Any): Any[] {
+  if (!['SLUICE_LOG_RECORD', 'SLUICE_PODS'].includes(variable.name)) return [variable];
+  const fieldRef = { fieldPath: 'metadata.namespace' };
+  const name = 'POD_NAMESPACE';
+  const value = variable.value.replace(/^[^/]*/, `$(${name})`);
+  return [
+    { name, valueFrom: { fieldRef } },
+    { ...variable, value },
+  ];
+}
+
+const imageOf = (deployment: Any): string => deployment.spec.template.spec.containers[0].image;
+
+function ownedOf(crd: Any): object {
+  const { names, versions } = crd.spec;
+  return {
+    name: (crd as ApiObject).metadata.name,
+    version: versions[0].name,
+    kind: names.kind,
+    displayName: names.kind,
+    description: descriptions[names.kind],
+  };
+}
+
+const requiredOf = ([name, version, kind]: (typeof required)[number]): object => ({
+  name,
+  version,
+  kind,
+  displayName: kind,
+  description: `${kind}, provided by the platform.`,
+});
+
+// The permissions of each account, in the form that OLM can grant.
+
+export type Rule = Readonly<Record<string, unknown>>;
+
+/** OLM grants permissions either in its own namespace or everywhere. */
+export interface Grants {
+  readonly account: string;
+  readonly own: readonly Rule[];
+  readonly everywhere: readonly Rule[];
+}
+
+/** All accounts of the Deployments, including those without permissions. */
+export function accountsOf(rendered: Rendered, namespace = 'sluice'): readonly Grants[] {
+  const names = rendered.of('ServiceAccount').map(({ metadata }) => metadata.name);
+  const bindings: Any[] = [...rendered.of('RoleBinding'), ...rendered.of('ClusterRoleBinding')];
+  const rulesOf = (account: string, isOwn: boolean): Rule[] =>
+    bindings
+      .filter(({ subjects }) => subjects.some(({ name }: Any) => name === account))
+      .filter(({ metadata }) => (metadata.namespace === namespace) === isOwn)
+      .flatMap((binding) => roleOf(rendered, binding).rules as Rule[]);
+  return names.sort().map((account) => ({
+    account,
+    own: rulesOf(account, true),
+    everywhere: rulesOf(account, false),
+  }));
+}
+
+function roleOf(rendered: Rendered, { roleRef, metadata }: Any): Any {
+  const found = rendered
+    .of(roleRef.kind)
+    .find((role: Any) => role.metadata.name === roleRef.name && isThere(role, metadata.namespace));
+  if (found === undefined) throw new Error(`there is no ${roleRef.kind} ${roleRef.name}`);
+  return found;
+}
+
+const isThere = (role: Any, namespace: string | undefined): boolean =>
+  role.kind === 'ClusterRole' || role.metadata.namespace === namespace;
