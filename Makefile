@@ -14,7 +14,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test e2e check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures chart dist image proto deps node rest bundle
+.PHONY: help demo test e2e check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
@@ -74,6 +74,9 @@ rest: idle
 
 pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
 	@$(NODE) tools/pictures.ts
+
+docs: proto ## generates the settings, metrics and CRD fields in docs/reference
+	@$(NODE) tools/reference/main.ts
 
 chart: proto ## generates the chart's values.schema.json and README.md, and the OLM bundle
 	@$(NODE) tools/chart/generate.ts

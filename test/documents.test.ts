@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
+import { generators, pageWith } from '../tools/reference/pages.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
   encoding: 'utf8',
@@ -70,6 +71,57 @@ describe('the documents', () => {
       assert.deepEqual(missingTitles(text), [], 'titles of tests');
       assert.deepEqual(brokenLinks(file, text), [], 'links');
     });
+
+  it('are all in the index of the manual', () => {
+    const pages = documents.filter((file) => /^docs\/(?!adr\/)\w+\//.test(file));
+    assert.ok(pages.length > 20);
+    const index = read('docs/README.md');
+    assert.deepEqual(
+      pages.filter((file) => !index.includes(`](${file.slice(5)})`)),
+      [],
+    );
+  });
+
+  it('exist where the program, the chart or a comment names them', () => {
+    const code = files.filter((file) => /\.(tsx?|tpl|txt|yaml|sh)$/.test(file));
+    const named = code.flatMap((file) => read(file).match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+    assert.ok(named.length > 20);
+    assert.deepEqual(
+      named.filter((page) => !existsSync(page)),
+      [],
+    );
+  });
+
+  it('lead from the link of each alert, also of a released chart, to its runbook', () => {
+    const lists = files.filter((file) => /\/(releases\/\w+\.txt|alerts\.yaml)$/.test(file));
+    const alerts = lists.flatMap((file) => read(file).match(/(?<=alert:? )Sluice\w+/g) ?? []);
+    assert.ok(alerts.includes('SluiceRoomDown'));
+    const page = read('docs/operating.md');
+    const leadsOn = (alert: string): boolean =>
+      page.includes(`## ${alert}\n\n[Runbook](operate/alerts.md#`);
+    assert.deepEqual(
+      alerts.filter((alert) => !leadsOn(alert)),
+      [],
+    );
+  });
+
+  for (const [file, generate] of Object.entries(generators))
+    it(`${file} is current`, async () => {
+      assert.equal(read(file), pageWith(file, await generate()), 'run `make docs`');
+    });
+
+  it('list each metric of the alerts, the dashboard and the releases', () => {
+    const users = files.filter((file) => /^helm\/sluice\/files\/|\/releases\/\w+\.txt$/.test(file));
+    const metric = /\b(?:sluice|ovnkube)_\w+/g;
+    const used = users.flatMap((file) => read(file).match(metric) ?? []);
+    const pages = read('docs/reference/metrics.md') + read('docs/reference/compatibility.md');
+    const listed = new Set(pages.match(metric));
+    assert.ok(used.length > 25);
+    assert.deepEqual(
+      used.filter((name) => !listed.has(name)),
+      [],
+    );
+  });
 
   it('list each decision record', () => {
     const records = documents.filter((file) => /^docs\/adr\/\d/.test(file));

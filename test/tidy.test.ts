@@ -161,7 +161,7 @@ const vague = /(^|[/-])(utils?|common|helpers?|managers?|handlers?|misc|index)(\
 
 const isNamed: Rule = (file) => (vague.test(file) ? ['has a vague name'] : []);
 
-/** Words of the first version of Sluice, which had to be learned (ADR 0035). */
+/** Words of the first version of Sluice, which had to be learned. */
 const oldWords = new RegExp(
   '\\b(homeless|siblings?|heard|restless|befalls?|befell|doomed|sayings?|seekers?|strangers?|' +
     'sightings?|hearings?|whoever|any more|(is|are) to be)\\b',
@@ -170,7 +170,7 @@ const oldWords = new RegExp(
 
 /** The records of the old words have them, and the vectors have other authors. */
 const hasOldWords = new RegExp(
-  '^(adapters/old-names|docs/(adr/0035|reference/compatibility)|' +
+  '^(adapters/old-names|docs/reference/compatibility|' +
     'test/(tidy\\.test|compatibility/|vectors/.*\\.json))',
 );
 

@@ -99,7 +99,7 @@ async function ensure(
   const shape =
     stream === 'history' ? history(place.prefix, bytes) : await own(connection, place, stream);
   // No compression: nats-server 2.15 may corrupt a compressed block when servers are killed. As
-  // leader, it then cannot read it, and serves nobody (docs/dev/testing.md).
+  // leader, it then cannot read it, and serves nobody (docs/reference/limits.md).
   const common = { storage: 'file', allow_direct: true, discard: 'old' };
   const config = { name, num_replicas: place.replicas, retention: 'limits', ...common, ...shape };
   try {

@@ -36,16 +36,22 @@ describe('docs/install/gitops.md', function () {
       data: Readonly<Record<string, string>>;
     };
 
+    const ready = (status: string, reason: string): object => ({
+      status: {
+        conditions: [
+          { type: 'Other', status: 'True' },
+          { type: 'Ready', status, reason },
+        ],
+      },
+    });
+
     for (const [kind, object, expected] of [
-      ['k8s.ovn.org_EgressIP', { spec: { egressIPs: ['a'] } }, 'Progressing'],
-      [
-        'k8s.ovn.org_EgressIP',
-        { spec: { egressIPs: ['a'] }, status: { items: [{ node: 'n' }] } },
-        'Healthy',
-      ],
-      ['networking.openshift.io_CUDNBgpConfig', { status: { phase: 'Ready' } }, 'Healthy'],
+      ['k8s.ovn.org_EgressIP', { status: { items: [] } }, 'Progressing'],
+      ['k8s.ovn.org_EgressIP', ready('False', 'NoMatchingNode'), 'Progressing'],
+      ['k8s.ovn.org_EgressIP', ready('True', 'Assigned'), 'Healthy'],
+      ['networking.openshift.io_CUDNBgpConfig', ready('True', 'Ready'), 'Healthy'],
       ['networking.openshift.io_CUDNBgpConfig', {}, 'Progressing'],
-      ['networking.openshift.io_CUDNBgpRouting', { status: { phase: 'Degraded' } }, 'Degraded'],
+      ['networking.openshift.io_CUDNBgpRouting', ready('False', 'Degraded'), 'Degraded'],
     ] as const)
       it(`calls ${kind} ${expected} with ${JSON.stringify(object)}`, function () {
         const check = data[`resource.customizations.health.${kind}`];

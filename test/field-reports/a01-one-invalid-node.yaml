@@ -1,4 +1,4 @@
-# A1: a node with missing or invalid annotations unassigns no other EgressIP (ovnk#6773, OCPBUGS-99273).
+# a01: a node with missing or invalid annotations unassigns no other EgressIP (ovnk#6773, OCPBUGS-99273).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

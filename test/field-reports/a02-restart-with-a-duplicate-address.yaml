@@ -1,4 +1,4 @@
-# A2: after a restart the owner keeps an address that another EgressIP also requests (ovnk#5760).
+# a02: after a restart the owner keeps an address that another EgressIP also requests (ovnk#5760).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

@@ -1,4 +1,4 @@
-# A3: a node that answers again during an update is used within one probe interval (ovnk#3267).
+# a03: a node that answers again during an update is used within one probe interval (ovnk#3267).
 settings: { interval: 5s }
 ---
 nodes:

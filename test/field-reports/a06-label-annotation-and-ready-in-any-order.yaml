@@ -1,4 +1,4 @@
-# A6: a node can host addresses after label, annotation and Ready, in any order (ovnk#3331).
+# a06: a node can host addresses after label, annotation and Ready, in any order (ovnk#3331).
 settings: { platform: AWS }
 ---
 nodes:

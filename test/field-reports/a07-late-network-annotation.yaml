@@ -1,4 +1,4 @@
-# A7: an IPv6 subnet that a cloud node gets late is used, and other annotations cause no work (ovnk#6648).
+# a07: an IPv6 subnet that a cloud node gets late is used, and other annotations cause no work (ovnk#6648).
 settings: { platform: AWS }
 ---
 nodes:

@@ -1,4 +1,4 @@
-# A8: a conflict of the first address does not affect the other addresses (ovnk#5973).
+# a08: a conflict of the first address does not affect the other addresses (ovnk#5973).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

@@ -1,4 +1,4 @@
-# A10: the addresses of a deleted EgressIP are free, even if its node is deleted too (ovnk#6450, OCPBUGS-85540).
+# a10: the addresses of a deleted EgressIP are free, even if its node is deleted too (ovnk#6450, OCPBUGS-85540).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
 egressips:

@@ -1,4 +1,4 @@
-# A11: an EgressIP gets a freed address or place without any change of a node (ovnk#2776).
+# a11: an EgressIP gets a freed address or place without any change of a node (ovnk#2776).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
 egressips:

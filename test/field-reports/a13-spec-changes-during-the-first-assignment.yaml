@@ -1,4 +1,4 @@
-# A13: if the spec changes before the first status is written, the last spec applies (ovnk#3105).
+# a13: if the spec changes before the first status is written, the last spec applies (ovnk#3105).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

@@ -1,4 +1,4 @@
-# A14: at the start, invalid items of an outdated status are replaced and valid ones stay (ovnk#2734).
+# a14: at the start, invalid items of an outdated status are replaced and valid ones stay (ovnk#2734).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24 }

@@ -1,4 +1,4 @@
-# A15, B17: a failed node loses its addresses once, and its return moves nothing (egw#852, egw#583).
+# a15, b17: a failed node loses its addresses once, and its return moves nothing (egw#852, egw#583).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

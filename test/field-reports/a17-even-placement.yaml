@@ -1,4 +1,4 @@
-# A17: addresses are spread evenly, whatever their names are (metallb#2284, antrea#6836).
+# a17: addresses are spread evenly, whatever their names are (metallb#2284, antrea#6836).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

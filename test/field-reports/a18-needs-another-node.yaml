@@ -1,4 +1,4 @@
-# A18: an address without a node says that the other addresses of its EgressIP are the reason (ovnk#6801).
+# a18: an address without a node says that the other addresses of its EgressIP are the reason (ovnk#6801).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

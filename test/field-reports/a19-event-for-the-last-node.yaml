@@ -1,4 +1,4 @@
-# A19: losing the last node causes one event, and so does getting one again (antrea#5996).
+# a19: losing the last node causes one event, and so does getting one again (antrea#5996).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
 egressips:

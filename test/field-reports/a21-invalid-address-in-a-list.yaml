@@ -1,4 +1,4 @@
-# A21: an invalid address is reported, and the valid ones stay where they are (ds-ovnk#349).
+# a21: an invalid address is reported, and the valid ones stay where they are (ds-ovnk#349).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
 egressips:

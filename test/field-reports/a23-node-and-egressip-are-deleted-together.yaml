@@ -1,4 +1,4 @@
-# A23, A24: deleting a node and an EgressIP in any order leaves nothing behind (ovnk#3008).
+# a23, a24: deleting a node and an EgressIP in any order leaves nothing behind (ovnk#3008).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

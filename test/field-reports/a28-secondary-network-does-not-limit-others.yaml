@@ -1,4 +1,4 @@
-# A28: an address on a secondary network does not limit the nodes for the other addresses, in any order.
+# a28: an address on a secondary network does not limit the nodes for the other addresses, in any order.
 nodes:
   n1:
     address: 192.168.1.11/24

@@ -1,4 +1,4 @@
-# A30: nodes that can never host addresses are ignored, with or without the label (ovnk#4093).
+# a30: nodes that can never host addresses are ignored, with or without the label (ovnk#4093).
 settings: { noHostSubnetNodes: kubernetes.io/os=windows }
 ---
 nodes:

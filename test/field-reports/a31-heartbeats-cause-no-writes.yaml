@@ -1,4 +1,4 @@
-# A31, A32: each real change causes one write; heartbeats and Sluice's own writes cause none (ovnk#5286).
+# a31, a32: each real change causes one write; heartbeats and Sluice's own writes cause none (ovnk#5286).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

@@ -1,4 +1,4 @@
-# A33: if two EgressIPs request one address, the older gets it and the other is told who has it (ovnk#3683).
+# a33: if two EgressIPs request one address, the older gets it and the other is told who has it (ovnk#3683).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
 egressips:

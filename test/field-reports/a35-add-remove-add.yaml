@@ -1,4 +1,4 @@
-# A35: an address that is added, removed and added elsewhere is only in the last place (origin#18866).
+# a35: an address that is added, removed and added elsewhere is only in the last place (origin#18866).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { pool: a } }
   n2: { address: 10.0.1.12/24, labels: { pool: b } }

@@ -1,4 +1,4 @@
-# B1: an agent that is away for a moment moves nothing (ovnk#2996, BZ2100536).
+# b01: an agent that is away for a moment moves nothing (ovnk#2996, BZ2100536).
 settings: { interval: 5s, grace: 10s, recoveries: 2 }
 ---
 nodes:

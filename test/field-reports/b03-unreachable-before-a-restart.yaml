@@ -1,4 +1,4 @@
-# B3: a node that was unreachable before a restart is used when it answers again (ovnk#2153).
+# b03: a node that was unreachable before a restart is used when it answers again (ovnk#2153).
 settings: { interval: 5s }
 ---
 nodes:

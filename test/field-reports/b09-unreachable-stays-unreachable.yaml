@@ -1,4 +1,4 @@
-# B9: a node stays unreachable when an address is created again (sdn#503).
+# b09: a node stays unreachable when an address is created again (sdn#503).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

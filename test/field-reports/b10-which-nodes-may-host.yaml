@@ -1,4 +1,4 @@
-# B10: a node can host addresses if it matches, is Ready and answers; taints, cordons and other conditions do not matter.
+# b10: a node can host addresses if it matches, is Ready and answers; taints, cordons and other conditions do not matter.
 nodes:
   good: { address: 10.0.1.11/24, labels: { case: good } }
   not-ready: { address: 10.0.1.12/24, labels: { case: not-ready }, ready: false }

@@ -1,4 +1,4 @@
-# B11: no state depends on a dead node to clear it (cilium#41547).
+# b11: no state depends on a dead node to clear it (cilium#41547).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { role: egress } }
   n2: { address: 10.0.1.12/24 }

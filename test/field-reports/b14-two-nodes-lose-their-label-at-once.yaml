@@ -1,4 +1,4 @@
-# B14: if two nodes lose their label at once, all addresses move to the third one in one step (metallb#1147).
+# b14: if two nodes lose their label at once, all addresses move to the third one in one step (metallb#1147).
 nodes:
   w01: { address: 10.0.1.11/24, labels: { pool: lb } }
   w02: { address: 10.0.1.12/24, labels: { pool: lb } }

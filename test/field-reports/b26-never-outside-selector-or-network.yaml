@@ -1,4 +1,4 @@
-# B26: an address is never on a node outside of its selector or its network (metallb#2068).
+# b26: an address is never on a node outside of its selector or its network (metallb#2068).
 nodes:
   a1: { address: 10.0.1.11/24, labels: { zone: a }, ready: false }
   a2: { address: 10.0.2.12/24, labels: { zone: a } }

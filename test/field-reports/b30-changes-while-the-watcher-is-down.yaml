@@ -1,4 +1,4 @@
-# B30: the watcher detects everything that was created or deleted while it was down.
+# b30: the watcher detects everything that was created or deleted while it was down.
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

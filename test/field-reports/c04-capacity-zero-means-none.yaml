@@ -1,4 +1,4 @@
-# C4: capacity 0 means no address; a missing or empty capacity means no limit (OCPBUGS-60806).
+# c04: capacity 0 means no address; a missing or empty capacity means no limit (OCPBUGS-60806).
 settings: { platform: AWS }
 ---
 nodes:

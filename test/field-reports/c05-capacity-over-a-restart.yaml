@@ -1,4 +1,4 @@
-# C5, C27: an address that the cloud has not confirmed yet uses capacity but is not assigned, also after a restart (OCPBUGS-63348).
+# c05, c27: an address that the cloud has not confirmed yet uses capacity but is not assigned, also after a restart (OCPBUGS-63348).
 settings: { platform: AWS }
 ---
 nodes:

@@ -1,4 +1,4 @@
-# C10: a CloudPrivateIPConfig without an owner is never changed, and uses capacity (OCPBUGS-4500).
+# c10: a CloudPrivateIPConfig without an owner is never changed, and uses capacity (OCPBUGS-4500).
 settings: { platform: AWS }
 ---
 nodes:

@@ -1,4 +1,4 @@
-# C11, C9: a CloudPrivateIPConfig that was never assigned is deleted with its EgressIP or address (ovnk#2946).
+# c11, c09: a CloudPrivateIPConfig that was never assigned is deleted with its EgressIP or address (ovnk#2946).
 settings: { platform: AWS }
 ---
 nodes:

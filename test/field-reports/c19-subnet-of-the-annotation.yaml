@@ -1,4 +1,4 @@
-# C19: the subnet in egress-ipconfig counts, not the prefix of the node's own address (BZ2035439).
+# c19: the subnet in egress-ipconfig counts, not the prefix of the node's own address (BZ2035439).
 settings: { platform: AWS }
 ---
 nodes:

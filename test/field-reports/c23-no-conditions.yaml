@@ -1,4 +1,4 @@
-# C23: a CloudPrivateIPConfig without conditions or status counts as not confirmed.
+# c23: a CloudPrivateIPConfig without conditions or status counts as not confirmed.
 settings: { platform: AWS }
 ---
 nodes:

@@ -1,4 +1,4 @@
-# C25: when a node fails, the others take as many addresses as fit, the oldest EgressIPs first; the rest report full nodes.
+# c25: when a node fails, the others take as many addresses as fit, the oldest EgressIPs first; the rest report full nodes.
 settings: { platform: AWS }
 ---
 nodes:

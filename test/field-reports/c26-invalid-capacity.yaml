@@ -1,4 +1,4 @@
-# C26: a capacity that is not an integer is reported on the node; a negative one means no address (antrea#8115).
+# c26: a capacity that is not an integer is reported on the node; a negative one means no address (antrea#8115).
 settings: { platform: AWS }
 ---
 nodes:

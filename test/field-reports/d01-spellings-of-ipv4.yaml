@@ -1,4 +1,4 @@
-# D1: different spellings of one address conflict; leading zeros and spaces are invalid (ovnk#3138).
+# d01: different spellings of one address conflict; leading zeros and spaces are invalid (ovnk#3138).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
 ---

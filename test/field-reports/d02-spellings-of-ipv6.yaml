@@ -1,4 +1,4 @@
-# D2: different spellings of an IPv6 address are one address; the status is canonical and not rewritten.
+# d02: different spellings of an IPv6 address are one address; the status is canonical and not rewritten.
 nodes:
   n1: { address: 'fd00::11/64', labels: { k8s.ovn.org/egress-assignable: '' } }
 ---

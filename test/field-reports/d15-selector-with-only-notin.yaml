@@ -1,4 +1,4 @@
-# D15: an EgressIP whose selector has only NotIn leaves nothing behind when it is deleted (OCPBUGS-24055).
+# d15: an EgressIP whose selector has only NotIn leaves nothing behind when it is deleted (OCPBUGS-24055).
 settings: { platform: AWS }
 ---
 nodes:

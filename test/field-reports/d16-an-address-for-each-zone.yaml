@@ -1,4 +1,4 @@
-# D16: if a zone fails, an EgressIP with an address for each zone keeps the other one (ipam-op#69).
+# d16: if a zone fails, an EgressIP with an address for each zone keeps the other one (ipam-op#69).
 nodes:
   a1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '', zone: a } }
   b1: { address: 10.0.2.11/24, labels: { k8s.ovn.org/egress-assignable: '', zone: b } }

@@ -1,4 +1,4 @@
-# D18: a node that lists its egress IP among its own addresses causes no conflict (kubernetes#74197).
+# d18: a node that lists its egress IP among its own addresses causes no conflict (kubernetes#74197).
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
   n2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }

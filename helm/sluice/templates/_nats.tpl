@@ -32,7 +32,7 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 {{ concat (include "sluice.components" . | fromYaml | keys | sortAlpha) (list "sre") | toJson }}
 {{- end -}}
 
-{{/* The subjects that a component may publish (docs/reference/log.md), as a YAML list; takes root and component. */}}
+{{/* The subjects that a component may publish (docs/install/install.md), as a YAML list; takes root and component. */}}
 {{- define "sluice.nats.mayPublish" -}}
 {{- $prefix := include "sluice.prefix" .root -}}
 {{- $upper := upper $prefix -}}

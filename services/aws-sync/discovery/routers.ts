@@ -71,7 +71,7 @@ function withInstance(
   return { ...base, zone: base.zone || zone, subnet, address, state: 'ready' };
 }
 
-/** Without permission to read instances, the zone of the node decides (`docs/guide/aws.md`). */
+/** Without permission to read instances, the zone of the node decides. */
 function withoutInstance(
   base: Omit<RouterStatus, 'state'>,
   addresses: readonly string[],

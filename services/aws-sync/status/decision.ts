@@ -120,7 +120,7 @@ const unknown = ({ type }: Condition): Condition => ({
   message: 'AWS could not be read',
 });
 
-/** Incomplete nodes and uncovered zones do not affect the phase (`docs/guide/aws.md`). */
+/** Incomplete nodes and uncovered zones do not affect the phase (`docs/reference/api.md`). */
 const phaseOf = (conditions: readonly Condition[]): Phase =>
   worstPhase(
     ['AWSEndpointsDiscovered', 'AWSResourcesReconciled'].map((type) => {

@@ -127,7 +127,7 @@ export function awsPhase({ aws, generation }: BgpConfig, decision: AwsDecided | 
 
 // What OVN-Kubernetes reports about an object of ours.
 
-/** After this time without a report the object counts as accepted (`docs/guide/bgp.md`). */
+/** After this time without a report the object counts as accepted (`docs/reference/api.md`). */
 const REPORT_MS = 60_000;
 
 export interface Report {

@@ -202,7 +202,7 @@ function problemOf({ node, address, state }: SessionState): readonly string[] {
 export const establishedIn = (zones: readonly ZoneSessions[]): number =>
   zones.reduce((sum, { sessions }) => sum + sessions.filter(isUp).length, 0);
 
-// FRR must be ready on at least one router node (`docs/guide/bgp.md`).
+// FRR must be ready on at least one router node (`docs/reference/api.md`).
 
 const READINESS = 'FRRNamespaceReady';
 const MAX_NODES = 10;

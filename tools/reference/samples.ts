@@ -1,0 +1,82 @@
+/**
+ * The metrics of each service, from a state in which each has a sample. A metric that appears only
+ * in a certain situation needs that situation here.
+ */
+import { setImmediate } from 'node:timers/promises';
+import { withHeadroom } from '../../analysis/headroom.ts';
+import type { Event, ServiceName } from '../../core/events/event.ts';
+import type { Metric, Service } from '../../core/service.ts';
+import { LogUpkeep } from '../../runtime/log-upkeep.ts';
+import { assigner } from '../../services/assigner/service.ts';
+import { awsSync } from '../../services/aws-sync/service.ts';
+import { bgp } from '../../services/bgp/service.ts';
+import { publisher } from '../../services/publisher/service.ts';
+import { configOf } from '../../services/watcher/objects/project-bgp.ts';
+import { egressIPOf } from '../../services/watcher/objects/project.ts';
+import { watcher } from '../../services/watcher/service.ts';
+import { usualSettings } from '../../simulation/services.ts';
+
+const metadata = { name: 'cluster', uid: '1', resourceVersion: '1' };
+const address = '192.0.2.1';
+const zone = { nodeSelector: {}, neighbors: [{ address, remoteASN: 2 }] };
+const config = { routerNodeSelector: {}, bgp: { localASN: 1, availabilityZones: [zone] } };
+const status = { items: [{ egressIP: address, node: 'a' }] };
+const pod = { name: 'a', component: 'watcher', node: 'a', ready: true, hostsAddresses: true };
+
+const facts: readonly Event[] = [
+  {
+    kind: 'EgressIPObserved',
+    egressIP: egressIPOf({ metadata, spec: { egressIPs: [address] }, status }),
+  },
+  { kind: 'BgpConfigObserved', config: configOf({ metadata, spec: config }) },
+  { kind: 'InstallationObserved', pods: [pod] },
+];
+
+export async function sampleMetrics(): Promise<Record<ServiceName, readonly Metric[]>> {
+  const published = metricsOf(publisher(), ({ counters, routing }) => {
+    counters.wrote('done', 1);
+    counters.unassigned.set('NoMatchingNode', 1);
+    routing.counters.wrote('network', 'update');
+    routing.counters.restored('network', 'update');
+    routing.counters.failed('network', 'denied');
+  });
+  return {
+    watcher: metricsOf(watcher(usualSettings)),
+    assigner: metricsOf(withHeadroom(assigner({ excluded: undefined }))),
+    bgp: metricsOf(bgp()),
+    'aws-sync': metricsOf(awsSync(), ({ counters }) => {
+      counters.calls.set('', { action: 'DescribeSubnets', code: '', count: 1 });
+    }),
+    publisher: [...published, ...(await upkeepMetrics())],
+  };
+}
+
+function metricsOf<State, Input, Action>(
+  service: Service<State, Input, Action>,
+  count?: (state: State) => void,
+): Metric[] {
+  const state = service.initialState();
+  for (const [index, event] of facts.entries())
+    service.apply(state, {
+      stream: 'watcher',
+      sequence: index + 1,
+      atMs: 0,
+      causes: [],
+      summary: '',
+      event,
+    });
+  count?.(state);
+  service.refreshMetrics?.(state);
+  return [...(service.metrics?.(state) ?? [])];
+}
+
+/** It is stopped after its first measurement, so it needs no more of the log. */
+async function upkeepMetrics(): Promise<readonly Metric[]> {
+  const upkeep = new LogUpkeep({ storedBytes: () => Promise.resolve(0) } as never, console);
+  const stop = new AbortController();
+  const running = upkeep.run(stop.signal);
+  await setImmediate();
+  stop.abort();
+  await running;
+  return upkeep.metrics();
+}
