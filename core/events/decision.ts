@@ -12,6 +12,17 @@ export interface Placement {
   readonly previous: string;
 }
 
+/** An address gets a node, changes it, or loses it. */
+export interface Transition {
+  readonly address: string;
+  /** The node that it leaves, or ''. */
+  readonly from: string;
+  /** Its new node, or ''. */
+  readonly to: string;
+  /** Why it leaves a node, for people: `worker-2 is not ready`; '' if it had none. */
+  readonly because: string;
+}
+
 /** Why an address has no node: a closed list. */
 export type RefusalReason =
   /** The spec lists it more than once. It is served nevertheless. */
@@ -75,6 +86,11 @@ export type EgressDecision =
       readonly problems?: readonly string[];
       /** What has changed, for people. */
       readonly kubeEvents: readonly KubeEvent[];
+      /**
+       * The Events `Assigned`, `Moved` and `Released` as data, one for each address. All of them,
+       * or none: if they are too large, or an earlier release decided.
+       */
+      readonly transitions?: readonly Transition[];
     }
   | {
       readonly kind: 'EgressIPForgotten';

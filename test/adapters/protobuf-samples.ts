@@ -7,6 +7,8 @@ export interface Values {
   flag(): boolean;
   whole(): number;
   list<T>(make: () => T): T[];
+  /** A list that is younger than the golden bytes, which have none of it. */
+  later<T>(make: () => T): T[];
   labels(): Record<string, string>;
 }
 
@@ -155,7 +157,7 @@ function aws(values: Values) {
 }
 
 function egress(values: Values) {
-  const { flag, list } = values;
+  const { flag, later, list } = values;
   const of = fieldsFrom(values);
   const items = () => list(() => of('egressIP node'));
   const kubeEvents = () => list(() => of(KUBE_EVENT));
@@ -197,6 +199,7 @@ function egress(values: Values) {
       cooldowns: list(() => of('address node untilMs#')),
       kubeEvents: kubeEvents(),
       ...of('problems*'),
+      transitions: later(() => of('address from to because')),
     },
     EgressIPForgotten: of(`${WHO} mark# markSerial#`),
     NodeDecided: { ...of(`${WHO} problems*`), kubeEvents: kubeEvents() },
@@ -224,6 +227,7 @@ export function plain(): Values {
     flag: () => true,
     whole: () => (count += 1),
     list: (make) => [make(), make()],
+    later: () => [],
     labels: () => ({ [text()]: text(), [text()]: text() }),
   };
 }
@@ -262,5 +266,5 @@ export function nasty(seed: number): Values {
   // As JSON.parse makes them: '__proto__' is a key like any other.
   const labels = () => Object.fromEntries(list(() => [text(), text()])) as Record<string, string>;
   const whole = () => nastyWholes[below(nastyWholes.length)] ?? 0;
-  return { text, list, labels, whole, flag: () => below(2) === 1 };
+  return { text, list, later: list, labels, whole, flag: () => below(2) === 1 };
 }

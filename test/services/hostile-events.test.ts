@@ -48,7 +48,7 @@ function hostile(seed: number): Values {
   const text = (): string => (next() < 0.6 ? one(['cluster', 'cluster', 'web']) : one(texts));
   const list = <T>(make: () => T): T[] => Array.from({ length: Math.floor(next() * 3) }, make);
   const labels = () => Object.fromEntries(list(() => [text(), text()])) as Record<string, string>;
-  return { text, list, labels, whole: () => one(wholes), flag: () => next() < 0.5 };
+  return { text, list, later: list, labels, whole: () => one(wholes), flag: () => next() < 0.5 };
 }
 
 const services: readonly (() => Service<unknown, never, object>)[] = [

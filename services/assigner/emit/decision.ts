@@ -5,6 +5,7 @@ import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
 import { byName } from '../../../core/names.ts';
 import { brief, sentences } from '../../../core/sentences.ts';
+import { summarize } from '../../../core/events/transitions.ts';
 import {
   describeHostConflicts,
   describeOtherRequesters,
@@ -19,8 +20,9 @@ import {
   describeRecovered,
   failureEvents,
 } from './cloud-failures.ts';
-import { kubeEventsOf, summarize } from './kube-events.ts';
+import { kubeEventsOf } from './kube-events.ts';
 import { describeDecision, describeMatchingNodes } from './sentences.ts';
+import { ifFitting, transitionsOf } from './transitions.ts';
 
 const none: readonly never[] = [];
 
@@ -87,10 +89,12 @@ function eventOf(
 ): NewEvent & { readonly event: Decided } {
   const pool = describeMatchingNodes(state, egressIP);
   const failures = failureEvents(state, egressIP);
-  const kubeEvents = summarize([...kubeEventsOf(egressIP, decision, pool), ...failures]);
+  const transitions = transitionsOf(egressIP, decision);
+  const news = kubeEventsOf(egressIP, decision, transitions, pool);
+  const kubeEvents = summarize([...news, ...failures]);
   const cloudNews = [...failures.map(({ note }) => note), ...describeRecovered(egressIP)];
   return {
-    event: { ...decision, kubeEvents },
+    event: { ...decision, kubeEvents, transitions: ifFitting(transitions) },
     causes: egressIP.causes,
     summary: brief(describeDecision(egressIP, decision, pool, cloudNews)),
   };
@@ -161,7 +165,7 @@ export function emitRelease(state: State, egressIP: EgressIPState): NewEvent | u
   const placements = decided.placements.filter(
     ({ address }) => (state.assigneeOf(address) ?? egressIP) === egressIP,
   );
-  const event: Decided = { ...decided, placements, kubeEvents: [] };
+  const event: Decided = { ...decided, placements, kubeEvents: [], transitions: [] };
   egressIP.decided = event;
   return { event, causes, summary: 'releases addresses that other EgressIPs take over' };
 }

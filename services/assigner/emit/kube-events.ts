@@ -1,9 +1,10 @@
 /** The Kubernetes Events of a decision: one per transition, from the closed list. */
-import type { Placement, Refusal } from '../../../core/events/decision.ts';
+import type { Placement, Refusal, Transition } from '../../../core/events/decision.ts';
 import type { KubeEvent, KubeEventReason } from '../../../core/events/kube-event.ts';
 import { omittedCount } from '../../../core/limits.ts';
 import { brief, explainRefusal, list, type PoolDescription } from '../../../core/sentences.ts';
-import { type Decided, type EgressIPState, nodesOf } from '../state/entities.ts';
+import { transitionEvent } from '../../../core/events/transitions.ts';
+import type { Decided, EgressIPState } from '../state/entities.ts';
 
 /** Refusals because of the nodes, rather than of the address or the spec. */
 const aboutNodes = new Set<Refusal['reason']>([
@@ -13,61 +14,28 @@ const aboutNodes = new Set<Refusal['reason']>([
   'NeedsAnotherNode',
 ]);
 
-/** What has changed since the last decision. Addresses that were adopted have no Event. */
+/** What has changed since the last decision. */
 export function kubeEventsOf(
   egressIP: EgressIPState,
   next: Decided,
+  transitions: readonly Transition[],
   pool: PoolDescription,
 ): readonly KubeEvent[] {
-  if (next.refusals.length === 0 && !next.problems?.length) return placementEvents(egressIP, next);
+  const moves = transitions.map(transitionEvent);
+  if (next.refusals.length === 0 && !next.problems?.length) return moves;
   return [
-    ...placementEvents(egressIP, next),
+    ...moves,
     ...addressEvents(egressIP, next),
     ...objectEvents(egressIP, next, pool),
     ...problemEvents(egressIP.decided, next),
   ];
 }
 
-/** More Events of one reason than this become one, so that hundreds of addresses have a few. */
-const MOST = 5;
-
-export function summarize(kubeEvents: readonly KubeEvent[]): readonly KubeEvent[] {
-  if (kubeEvents.length <= MOST) return kubeEvents;
-  return [...Map.groupBy(kubeEvents, ({ reason }) => reason)].flatMap(([reason, group]) => {
-    if (group.length <= MOST) return group;
-    const notes = group.map(({ note }) => note);
-    return [{ reason, type: group[0]?.type ?? 'Normal', note: brief(notes, 3) }];
-  });
-}
-
-const normal = (reason: KubeEventReason, note: string): KubeEvent => ({
-  reason,
-  type: 'Normal',
-  note,
-});
 const warning = (reason: KubeEventReason, note: string): KubeEvent => ({
   reason,
   type: 'Warning',
   note,
 });
-
-function placementEvents(egressIP: EgressIPState, next: Decided): readonly KubeEvent[] {
-  const before = nodesOf(egressIP.decided);
-  const kubeEvents: KubeEvent[] = [];
-  for (const { address, node } of next.placements) {
-    const eviction = egressIP.evictions.get(address);
-    if (eviction !== undefined && eviction.from !== node)
-      kubeEvents.push(
-        normal('Moved', `${address} moved from ${eviction.from} to ${node}: ${eviction.because}`),
-      );
-    else if (egressIP.adopted?.get(address) !== node && before.get(address) !== node)
-      kubeEvents.push(normal('Assigned', `${address} is on ${node}`));
-  }
-  for (const [address, { from, because: why }] of egressIP.evictions)
-    if (!egressIP.assignments.has(address))
-      kubeEvents.push(normal('Released', `${address} left ${from}: ${why}`));
-  return kubeEvents;
-}
 
 /** Refusals of single addresses that are new, or have changed. */
 function addressEvents(egressIP: EgressIPState, next: Decided): readonly KubeEvent[] {
