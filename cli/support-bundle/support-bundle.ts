@@ -1,6 +1,8 @@
 /** `sluice support-bundle`: writes everything that support needs into one file. */
 import { writeFileSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
+import tar from 'tar-stream';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 
@@ -41,7 +43,7 @@ export async function supportBundle(
     }
   }
   if (missing.length > 0) entries.push({ name: 'sluice/missing.txt', text: missing.join('') });
-  const bytes = archive(entries, terminal.nowMs());
+  const bytes = await archive(entries, terminal.nowMs());
   write(file, bytes);
   terminal.err(`${file}: ${entries.length} files, ${sizeOf(bytes.length)}. `);
   terminal.err(
@@ -69,40 +71,16 @@ function sizeOf(bytes: number): string {
   return bytes < 1_000_000 ? `${Math.ceil(bytes / 1000)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }
 
-// The archive: tar in the format of POSIX 1003.1-1988 (ustar), compressed with gzip.
-
-export interface Entry {
-  /** At most 100 ASCII characters. */
+interface Entry {
   readonly name: string;
   readonly text: string;
 }
 
-const BLOCK = 512;
-
 /** The bytes of the `.tar.gz`. */
-function archive(entries: readonly Entry[], nowMs: number): Buffer {
-  const blocks = entries.flatMap(({ name, text }) => {
-    const data = Buffer.from(text);
-    const rest = Buffer.alloc((BLOCK - (data.length % BLOCK)) % BLOCK);
-    return [header(name, data.length, nowMs), data, rest];
-  });
-  return gzipSync(Buffer.concat([...blocks, Buffer.alloc(2 * BLOCK)]));
-}
-
-function header(name: string, size: number, nowMs: number): Buffer {
-  const block = Buffer.alloc(BLOCK);
-  const octal = (value: number, at: number, length: number): void => {
-    block.write(value.toString(8).padStart(length - 1, '0'), at, 'latin1');
-  };
-  block.write(name.slice(0, 100), 0, 'latin1');
-  octal(0o600, 100, 8);
-  octal(0, 108, 8);
-  octal(0, 116, 8);
-  octal(size, 124, 12);
-  octal(Math.floor(nowMs / 1000), 136, 12);
-  block.write('        0', 148, 'latin1');
-  block.write('ustar\u000000', 257, 'latin1');
-  const sum = block.reduce((total, byte) => total + byte, 0);
-  block.write(`${sum.toString(8).padStart(6, '0')}\u0000 `, 148, 'latin1');
-  return block;
+async function archive(entries: readonly Entry[], nowMs: number): Promise<Buffer> {
+  const pack = tar.pack();
+  const mtime = new Date(nowMs);
+  for (const { name, text } of entries) pack.entry({ name, mode: 0o600, mtime }, text);
+  pack.finalize();
+  return gzipSync(await buffer(pack));
 }

@@ -39,6 +39,12 @@ describe('a support bundle', () => {
     assert.equal(statSync(file()).mode & 0o777, 0o600);
   });
 
+  it('keeps a name of more than 100 characters whole', async () => {
+    const name = `pods/${'x'.repeat(120)}.log`;
+    await supportBundle([piece(name, 'a')], { file: file(), dryRun: false }, screenAt(0));
+    assert.equal(tar('-tz'), `sluice/${name}\n`);
+  });
+
   it('lists what is missing and why, and is created anyway', async () => {
     const lost = { ...piece('log.jsonl', ''), read: () => Promise.reject(new Error('no server')) };
     const screen = screenAt(0);

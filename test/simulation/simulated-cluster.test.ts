@@ -39,6 +39,29 @@ describe('the simulated cluster', () => {
     assert.deepEqual(valueAt(cluster.get(EGRESSIPS, 'web'), 'status'), { items: [] });
   });
 
+  it('takes a missing value for null in the test of a JSON patch', async () => {
+    const { ask } = openCluster();
+    await ask('POST', EGRESSIPS, web);
+    const isNull = async (at: string): Promise<number> =>
+      (await ask('PATCH', path, [{ op: 'test', path: at, value: null }], 'json-patch')).status;
+    assert.equal(await isNull('/metadata/deletionTimestamp'), 200);
+    assert.equal(await isNull('/metadata/name'), 422);
+  });
+
+  it('answers a JSON patch that does not apply with 422, and keeps no part of it', async () => {
+    const { cluster, ask } = openCluster();
+    await ask('POST', EGRESSIPS, web);
+    const first = { op: 'add', path: '/metadata/labels', value: { a: 'b' } };
+    for (const wrong of [
+      { op: 'remove', path: '/spec/nothing' },
+      { op: 'add', path: '/metadata/name/below', value: 1 },
+      { op: 'add', path: 'spec', value: 1 },
+      { op: 'swap', path: '/spec' },
+    ])
+      assert.equal((await ask('PATCH', path, [first, wrong], 'json-patch')).status, 422);
+    assert.equal(valueAt(cluster.get(EGRESSIPS, 'web'), 'metadata', 'labels', 'a'), undefined);
+  });
+
   it('answers 404, 409, 415 and 422 as the API server does', async () => {
     const { ask } = openCluster();
     assert.equal((await ask('PATCH', path, {})).status, 404);
