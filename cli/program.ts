@@ -94,8 +94,8 @@ const rehearse = (terminal: Terminal): CommandSpec => ({
   name: 'rehearse',
   summary: 'simulate a cluster to test a change',
   description:
-    'Runs all components in this process with a simulated cluster, as a file describes it; ' +
-    'needs no server.',
+    'Runs watcher, assigner and publisher in this process with a simulated cluster, as a file ' +
+    'describes it. It needs no server, and has no BGP.',
   operands: [['<file>', 'the file to run']],
   options: [],
   examples: [['sluice rehearse story.yaml', 'exit code 1 when an expectation fails']],
