@@ -1,5 +1,5 @@
 /** The adapter to the command line: commands as data in, an exit code out (package `commander`). */
-import { Command, CommanderError, Option } from 'commander';
+import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 
 export interface OptionSpec {
   /** `-o, --output <format>`: as commander reads it; `<what...>` takes several and repeats. */
@@ -9,6 +9,8 @@ export interface OptionSpec {
   readonly env?: string;
   readonly initial?: string;
   readonly choices?: readonly string[];
+  /** What is allowed beside the choices, and its description. */
+  readonly also?: { readonly pattern: RegExp; readonly text: string };
 }
 
 /** Options of the form `<what...>` are lists. */
@@ -36,6 +38,9 @@ export interface ProgramSpec {
   readonly commands: readonly CommandSpec[];
 }
 
+/** Is called with the parsed options before a command runs; returns those that it gets. */
+type Prepare = (command: string, options: Options) => Promise<Options>;
+
 interface Writers {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
@@ -49,13 +54,19 @@ export async function runProgram(
   spec: ProgramSpec,
   argv: readonly string[],
   writers: Writers,
+  prepare: Prepare,
 ): Promise<number> {
   let status = 0;
   const program = new Command(spec.name).description(spec.summary);
   program.version(spec.version, '-V, --version', 'print the version');
   dress(program, writers);
-  for (const command of spec.commands)
-    program.addCommand(commandOf(command, writers, (code) => (status = code)));
+  for (const one of spec.commands) {
+    const command = commandOf(one, writers);
+    command.action(async () => {
+      status = await one.run(command.args, await prepare(one.name, command.opts<Options>()));
+    });
+    program.addCommand(command);
+  }
   program.addHelpText('after', examplesOf(spec));
   program.helpCommand('help [command]', 'print the help of a command');
   if (argv.length === 0) {
@@ -71,16 +82,13 @@ export async function runProgram(
   }
 }
 
-function commandOf(spec: CommandSpec, writers: Writers, done: (status: number) => void): Command {
+function commandOf(spec: CommandSpec, writers: Writers): Command {
   const command = new Command(spec.name).summary(spec.summary);
   command.description(spec.description ?? spec.summary);
   dress(command, writers);
   for (const [name, description] of spec.operands) command.argument(name, description);
   for (const option of spec.options) command.addOption(optionOf(option));
   command.addHelpText('after', examplesOf(spec));
-  command.action(async () => {
-    done(await spec.run(command.args, command.opts<Options>()));
-  });
   return command;
 }
 
@@ -97,12 +105,19 @@ function dress(command: Command, { out, err }: Writers): void {
 
 const isSub = (word: string, index: number): boolean => index === 0 || word !== 'sluice';
 
-function optionOf({ flags, description, env, initial, choices }: OptionSpec): Option {
+function optionOf({ flags, description, env, initial, choices, also }: OptionSpec): Option {
   const option = new Option(flags, description);
   if (env !== undefined) option.env(env);
   if (initial !== undefined) option.default(initial);
-  if (choices !== undefined) option.choices([...choices]);
-  return option;
+  if (choices === undefined) return option;
+  option.choices([...choices]);
+  if (also === undefined) return option;
+  return option.argParser((given: string): string => {
+    // kubectl accepts `-o=json`, of which commander passes `=json`.
+    const value = given.replace(/^=/, '');
+    if (choices.includes(value) || also.pattern.test(value)) return value;
+    throw new InvalidArgumentError(`Allowed choices are ${choices.join(', ')}, ${also.text}.`);
+  });
 }
 
 function examplesOf({ examples }: Pick<CommandSpec, 'examples'>): string {

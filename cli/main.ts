@@ -1,23 +1,28 @@
 /** Runs one command line and explains any failure in one sentence. */
 import { withOldFields } from '../adapters/old-names.ts';
-import { runProgram } from '../adapters/command-line.ts';
+import { type Options, runProgram } from '../adapters/command-line.ts';
 import { Unanswered } from '../adapters/nats/connection.ts';
 import { StaleWriter } from '../core/ports.ts';
 import { printable } from '../core/sentences.ts';
 import { programOf } from './program.ts';
 import { exit, Failure } from './shared/failure.ts';
-import { formatIn, writerOf } from './shared/formats.ts';
+import { writerOf } from './shared/formats.ts';
 import { joinNames } from './shared/object-name.ts';
 import { guarded, type Terminal } from './shared/terminal.ts';
 
 /** `argv` does not contain the name of the program. Returns the exit code. */
 export async function main(argv: readonly string[], screen: Terminal): Promise<number> {
-  const { words, format } = formatIn(argv);
-  const write = await writerOf(format);
-  const extend = (record: object): object => withOldFields(words[0] ?? '', record);
-  const terminal = guarded({ ...screen, extend, write: write ?? screen.write });
+  const terminal = { ...guarded(screen) };
+  /** Commands know only JSON; the terminal makes the other formats from it. */
+  const prepare = async (command: string, options: Options): Promise<Options> => {
+    terminal.extend = (record) => withOldFields(command, record);
+    const write = await writerOf(String(options['output']));
+    if (write === undefined) return options;
+    terminal.write = write;
+    return { ...options, output: 'json' };
+  };
   try {
-    return await runProgram(programOf(terminal), joinNames(words), terminal);
+    return await runProgram(programOf(terminal), joinNames(argv), terminal, prepare);
   } catch (error) {
     const { exitCode, message } = failureOf(error);
     terminal.err(`sluice: ${message}\n`);

@@ -2,33 +2,13 @@
 import { exit, Failure } from './failure.ts';
 import type { Terminal } from './terminal.ts';
 
-const FORMAT = /^(yaml|jsonpath=.*)$/s;
-
-interface Asked {
-  /** The command line with `json`, the only such format that commands know. */
-  readonly words: readonly string[];
-  /** `yaml`, `jsonpath={.a.b}`, or '' for neither. */
-  readonly format: string;
-}
-
-export function formatIn(argv: readonly string[]): Asked {
-  let format = '';
-  const words = argv.map((word, index) => {
-    const [, option = '', value = word] = /^(--output=|-o=?)(.+)$/s.exec(word) ?? [];
-    const isValue = option !== '' || ['-o', '--output'].includes(argv[index - 1] ?? '');
-    if (!isValue || !FORMAT.test(value)) return word;
-    format = value;
-    return `${option}json`;
-  });
-  return { words, format };
-}
-
+/** Undefined for a format that the command writes itself. */
 export async function writerOf(format: string): Promise<Terminal['write']> {
-  if (format === '') return undefined;
   if (format === 'yaml') {
     const { stringifyYaml } = await import('../../adapters/yaml.ts');
     return (value, isStream) => `${isStream ? '---\n' : ''}${stringifyYaml(value)}`;
   }
+  if (!format.startsWith('jsonpath=')) return undefined;
   const { valuesAt } = await import('../../adapters/json-path.ts');
   const template = format.slice('jsonpath='.length);
   /** `.items[*].name`, or a text in quotes such as `"\n"`. */

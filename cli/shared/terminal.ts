@@ -82,10 +82,13 @@ const escaped = (json: string): string =>
 
 /** The option `-o`. The first format is the default. */
 export function output(initial: string, ...others: string[]): OptionSpec {
+  const also = { pattern: /^(yaml|jsonpath=.*)$/s, text: 'yaml or jsonpath={…}' };
+  const hasJson = others.includes('json');
   return {
     flags: '-o, --output <format>',
-    description: `output format${others.includes('json') ? ', also yaml or jsonpath={…}' : ''}`,
+    description: hasJson ? `output format, also ${also.text}` : 'output format',
     initial,
     choices: [initial, ...others],
+    ...(hasJson && { also }),
   };
 }

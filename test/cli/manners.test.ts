@@ -1,8 +1,10 @@
 /** What people are used to from kubectl. */
 import assert from 'node:assert/strict';
-import { formatIn, writerOf } from '../../cli/shared/formats.ts';
+import { main } from '../../cli/main.ts';
+import { writerOf } from '../../cli/shared/formats.ts';
 import { joinNames } from '../../cli/shared/object-name.ts';
 import { parseSince } from '../../cli/shared/time.ts';
+import { screenAt } from './stage.ts';
 
 describe('a kind and a name as two words', () => {
   const same: readonly (readonly [string, string])[] = [
@@ -27,16 +29,24 @@ describe('the output of a command with -o json', () => {
       { name: 'api', ips: [] },
     ],
   };
-  const written = async (...words: string[]): Promise<string | undefined> => {
-    const asked = formatIn(['status', ...words]);
-    assert.ok(asked.words.join(' ').endsWith('json'), asked.words.join(' '));
-    return (await writerOf(asked.format))?.(value, false);
-  };
+  const written = async (format: string): Promise<string | undefined> =>
+    (await writerOf(format))?.(value, false);
 
   it('can be YAML', async () => {
-    for (const words of [['-o', 'yaml'], ['-oyaml'], ['--output=yaml']])
-      assert.match((await written(...words)) ?? '', /^items:\n {2}- name: web\n/);
-    assert.equal(await written('-o', 'json'), undefined);
+    assert.match((await written('yaml')) ?? '', /^items:\n {2}- name: web\n/);
+    assert.equal(await written('json'), undefined);
+  });
+
+  it('is chosen in each spelling of kubectl, and the last one counts', async () => {
+    const version = async (words: string): Promise<string> => {
+      const screen = screenAt(0);
+      await main(`version --client ${words}`.split(' '), screen);
+      return screen.text();
+    };
+    for (const words of ['-o yaml', '-oyaml', '-o=yaml', '--output=yaml', '-o json -o yaml'])
+      assert.match(await version(words), /^\w+: /, words);
+    assert.match(await version('-o yaml -o json'), /^\{/);
+    assert.match(await version('-o xml'), /Allowed choices are text, json, yaml or jsonpath=/);
   });
 
   it('can be a template of JSONPath', async () => {
@@ -46,8 +56,8 @@ describe('the output of a command with -o json', () => {
       ['{$.items[?(@.name=="api")].name}{"\\t"}is empty', 'api\tis empty\n'],
       ['{.nothing}', '\n'],
     ] as const)
-      assert.equal(await written('-o', `jsonpath=${template}`), text);
-    await assert.rejects(written('-o', 'jsonpath={.items[?(@.x=}'), { exitCode: 64 });
+      assert.equal(await written(`jsonpath=${template}`), text);
+    await assert.rejects(written('jsonpath={.items[?(@.x=}'), { exitCode: 64 });
   });
 });
 
