@@ -4,7 +4,7 @@ import type { Labels } from '../../core/annotations.ts';
 import type { Event, NewEvent, ServiceName, StoredEvent } from '../../core/events/event.ts';
 import type { Fact, LabelSelector, Node } from '../../core/events/fact.ts';
 import { assigner } from '../../services/assigner/service.ts';
-import { Streams } from '../../simulation/streams.ts';
+import { Driver } from '../services/driver.ts';
 
 export const START_MS = Date.parse('2026-11-30T10:14:00Z');
 
@@ -59,23 +59,21 @@ export const synced = (probing: 'off' | 'grpc' = 'off'): Fact => ({
 });
 
 export class Scene {
-  readonly events: StoredEvent[] = [];
-  readonly #service = assigner({ excluded: undefined });
-  readonly #state = this.#service.initialState();
-  readonly #log = new Streams(() => this.#nowMs);
+  readonly #driver = new Driver(START_MS);
+  readonly events: StoredEvent[] = this.#driver.events;
   readonly #listener: (service: ServiceName, event: NewEvent) => void;
-  #nowMs = START_MS;
 
   /** `listener` receives each event in order, to put it on a real log. */
   constructor(listener: (service: ServiceName, event: NewEvent) => void = () => {}) {
     this.#listener = listener;
+    const onEvent = (event: NewEvent): void => listener('assigner', event);
+    this.#driver.start(assigner({ excluded: undefined }), { onEvent });
   }
 
   /** The watcher says these; the assigner decides a few milliseconds later. */
   see(...facts: readonly Fact[]): this {
     for (const event of facts) this.say('watcher', event, wordsOf(event));
-    this.#nowMs += 4;
-    return this.decide();
+    return this.wait(4).decide();
   }
 
   /** The watcher sees that the statuses are as decided. */
@@ -101,21 +99,18 @@ export class Scene {
   }
 
   decide(): this {
-    for (let more = true; more; ) {
-      const turn = this.#service.decide(this.#state);
-      for (const event of turn.events) this.#add('assigner', event);
-      more = turn.more;
-    }
+    this.#driver.decide();
     return this;
   }
 
   say(service: ServiceName, event: Event, summary: string): this {
-    this.#add(service, { event, causes: [], summary });
+    this.#driver.append(service, event, { summary });
+    this.#listener(service, { event, causes: [], summary });
     return this;
   }
 
   wait(ms: number): this {
-    this.#nowMs += ms;
+    this.#driver.nowMs += ms;
     return this;
   }
 
@@ -126,14 +121,7 @@ export class Scene {
   }
 
   get nowMs(): number {
-    return this.#nowMs;
-  }
-
-  #add(stream: ServiceName, event: NewEvent): void {
-    const stored = this.#log.add(stream, event.event, event);
-    this.events.push(stored);
-    this.#listener(stream, event);
-    this.#service.apply(this.#state, stored);
+    return this.#driver.nowMs;
   }
 }
 

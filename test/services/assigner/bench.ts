@@ -3,58 +3,69 @@ import assert from 'node:assert/strict';
 import { withHeadroom } from '../../../analysis/headroom.ts';
 import type { Labels } from '../../../core/annotations.ts';
 import type { Decision } from '../../../core/events/decision.ts';
-import type { Event, ServiceName, StoredEvent } from '../../../core/events/event.ts';
+import type { ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import type { EgressIP, Fact, LabelSelector, Node } from '../../../core/events/fact.ts';
 import { assigner } from '../../../services/assigner/service.ts';
-import { Streams } from '../../../simulation/streams.ts';
+import type { Streams } from '../../../simulation/streams.ts';
+import { Driver } from '../driver.ts';
 
 export type Decided = Extract<Decision, { kind: 'EgressIPDecided' }>;
 
 const service = withHeadroom(assigner({ excluded: undefined }));
 
 export class Bench {
-  nowMs = 1;
-  state = service.initialState();
-  readonly log = new Streams(() => this.nowMs);
   /** All decisions in order, and the summary of each. */
   readonly decisions: Decision[] = [];
   readonly sentences: string[] = [];
-  /** The time of the next wake-up. */
-  #wakeAtMs = Infinity;
-  #wakes = 0;
+  readonly #driver = new Driver(1);
+  readonly #assigner = this.#driver.start(service, {
+    onEvent: ({ event, summary }) => {
+      this.decisions.push(event as Decision);
+      this.sentences.push(summary);
+    },
+  });
 
   constructor(probing: 'off' | 'grpc' = 'off', platform: '' | 'AWS' = '') {
     const kinds = ['nodes', 'egressips'];
     if (platform !== '') {
       kinds.push('cloudprivateipconfigs');
-      this.#append('watcher', { kind: 'PlatformObserved', platform, infrastructureName: '' });
+      this.#driver.append('watcher', {
+        kind: 'PlatformObserved',
+        platform,
+        infrastructureName: '',
+      });
     }
     this.observe([{ kind: 'Synced', kinds, probing }]);
   }
 
+  get nowMs(): number {
+    return this.#driver.nowMs;
+  }
+
+  get state(): ReturnType<typeof service.initialState> {
+    return this.#assigner.state;
+  }
+
+  get log(): Streams {
+    return this.#driver.log;
+  }
+
   /** Applies the facts and returns what is decided. */
   observe(facts: readonly Fact[]): readonly Decision[] {
-    for (const fact of facts) this.#append('watcher', fact);
+    for (const fact of facts) this.#driver.append('watcher', fact);
     return this.#decideOnce();
   }
 
   /** Time passes, and the assigner is woken when it asked for it. Returns what is decided. */
   advance(ms: number): readonly Decision[] {
-    const endMs = this.nowMs + ms;
     const decisions: Decision[] = [];
-    while (this.#wakeAtMs <= endMs) {
-      // Half of the timers fire a millisecond early.
-      this.nowMs = Math.max(this.nowMs, this.#wakeAtMs - (this.#wakes++ % 2));
-      service.advanceTime(this.state, this.nowMs);
-      decisions.push(...this.#decideOnce());
-    }
-    this.nowMs = endMs;
+    this.#driver.pass(ms, () => decisions.push(...this.#decideOnce()));
     return decisions;
   }
 
   /** The time of the next wake-up; Infinity = never. */
   get nextWakeMs(): number {
-    return Math.max(this.nowMs, this.#wakeAtMs);
+    return Math.max(this.nowMs + 1, Math.ceil(this.#driver.wakeAtMs));
   }
 
   #decideOnce(): readonly Decision[] {
@@ -64,38 +75,19 @@ export class Bench {
   }
 
   decide(): readonly Decision[] {
-    const decisions: Decision[] = [];
-    for (let cycles = 0, more = true; more; cycles++) {
-      assert.ok(cycles < 1_000, 'the assigner stops deciding');
-      const output = service.decide(this.state);
-      for (const { event, summary } of output.events) {
-        this.sentences.push(summary);
-        this.#append('assigner', event);
-        decisions.push(event as Decision);
-      }
-      this.#wakeAtMs = output.wakeAtMs;
-      more = output.more;
-    }
-    this.decisions.push(...decisions);
-    return decisions;
-  }
-
-  #append(stream: ServiceName, event: Event): void {
-    service.apply(this.state, this.log.add(stream, event));
+    return this.#assigner.cycle().map(({ event }) => event as Decision);
   }
 
   /** The last event on each subject. */
   get events(): readonly StoredEvent[] {
-    return this.log.latest(...service.subscribes);
+    return this.#assigner.latest;
   }
 
   /** Restarts the assigner, which reads the log in the given order. */
   replay(
     order = (log: readonly StoredEvent[]): readonly StoredEvent[] => log,
   ): readonly Decision[] {
-    this.state = service.initialState();
-    this.#wakeAtMs = Infinity;
-    for (const stored of order(this.events)) service.apply(this.state, stored);
+    this.#assigner.restart(order(this.events));
     return this.decide();
   }
 

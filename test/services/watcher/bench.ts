@@ -6,6 +6,7 @@ import { same } from '../../../core/json.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 import type { Action, Input, Settings } from '../../../services/watcher/actions.ts';
 import { watcher } from '../../../services/watcher/service.ts';
+import { Driver } from '../driver.ts';
 
 export const NODES = '/api/v1/nodes';
 export const EGRESSIPS = '/apis/k8s.ovn.org/v1/egressips';
@@ -44,9 +45,11 @@ export class Watched {
   mayRepeat = false;
   actions: Action[] = [];
   readonly #settings: Settings;
-  #service = watcher(noProbes);
-  #state = this.#service.initialState();
-  #nowMs = 0;
+  readonly #driver = new Driver(0);
+  readonly #watcher = this.#driver.start(watcher(noProbes), {
+    onEvent: ({ event, summary }) => this.#write(event as Fact, summary),
+    perform: (action) => void this.actions.push(action),
+  });
 
   constructor(settings: Settings) {
     this.#settings = settings;
@@ -55,44 +58,36 @@ export class Watched {
 
   /** Restarts the watcher, which reads the log. `isWarm`: the run so far was that of a standby. */
   restart(settings = this.#settings, isWarm = false): this {
-    const standby = this.#state;
-    this.#service = watcher(settings);
-    this.#state = this.#service.initialState();
-    if (isWarm) this.#service.inherit?.(this.#state, standby, this.#nowMs);
-    this.actions = [];
-    this.#service.advanceTime(this.#state, this.#nowMs);
     const sequence = { stream: 'watcher', sequence: 1, atMs: 0, causes: [], summary: '' } as const;
-    for (const event of this.log.values())
-      this.#service.apply(this.#state, { ...sequence, event: structuredClone(event) });
+    const log = [...this.log.values()].map((event) => ({ ...sequence, event }));
+    this.actions = [];
+    this.#watcher.service = watcher(settings);
+    this.#watcher.restart(structuredClone(log), isWarm);
     return this.decide();
   }
 
   /** Delivers the inputs together, then decides until nothing is left. */
   observe(...inputs: readonly Input[]): this {
-    for (const input of inputs) this.#service.observe(this.#state, input);
-    return this.advanceTo(this.#nowMs);
+    for (const input of inputs) this.#watcher.observe(input);
+    return this.decide();
   }
 
   /** The next probes are due, in the same cycle in which the inputs arrive. */
   tick(...inputs: readonly Input[]): this {
-    for (const input of inputs) this.#service.observe(this.#state, input);
-    return this.advanceTo(this.#nowMs + (this.#settings.slotMs ?? this.#settings.intervalMs));
+    for (const input of inputs) this.#watcher.observe(input);
+    return this.advanceTo(
+      this.#driver.nowMs + (this.#settings.slotMs ?? this.#settings.intervalMs),
+    );
   }
 
   advanceTo(nowMs: number): this {
-    this.#nowMs = nowMs;
-    this.#service.advanceTime(this.#state, nowMs);
+    this.#driver.nowMs = nowMs;
     return this.decide();
   }
 
   decide(): this {
-    for (let cycles = 0; ; cycles++) {
-      assert.ok(cycles < 1000, 'the watcher stops deciding');
-      const output = this.#service.decide(this.#state);
-      this.actions.push(...output.actions);
-      for (const { event, summary } of output.events) this.#write(event as Fact, summary);
-      if (output.events.length === 0 && !output.more) return this;
-    }
+    this.#watcher.decide();
+    return this;
   }
 
   #write(fact: Fact, sentence: string): void {
@@ -106,7 +101,7 @@ export class Watched {
   }
 
   get notReadyReason(): string {
-    return this.#service.notReadyReason(this.#state);
+    return this.#watcher.service.notReadyReason(this.#watcher.state);
   }
 
   /** The facts on the log without deletions. */
