@@ -1,10 +1,12 @@
 /** Runs a service: applies events and inputs, decides, appends its events, starts its actions. */
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
-import { type Clock, type EventBatch, type Log, StaleWriter } from '../core/ports.ts';
-import { EVENTS_PER_PART, type Service } from '../core/service.ts';
-import { CycleRecorder, type Stamped } from './cycle-recorder.ts';
-import { Inbox } from './inbox.ts';
-import { RateLimiter } from './rate-limiter.ts';
+import type { Clock, EventBatch, Log } from '../core/ports.ts';
+import type { Output, Service } from '../core/service.ts';
+import { Actions } from './cycle/actions.ts';
+import { Inbox } from './cycle/inbox.ts';
+import { Outbox } from './cycle/outbox.ts';
+import { RateLimiter } from './cycle/rate-limiter.ts';
+import { CycleRecorder } from './cycle/recorder.ts';
 import type { RuntimeStats } from './stats.ts';
 import { Timer } from './timer.ts';
 
@@ -54,9 +56,6 @@ export async function runService<State, Input, Action>(
   }
 }
 
-/** The first events of a cycle are appended alone: other services can begin with them. */
-const FIRST = 16;
-
 class ServiceRun<State, Input, Action> {
   readonly #service: Service<State, Input, Action>;
   readonly #adapters: Adapters<Input, Action>;
@@ -69,10 +68,10 @@ class ServiceRun<State, Input, Action> {
   readonly #rateLimiter: RateLimiter;
   readonly #cycles: CycleRecorder;
   readonly #timer: Timer;
-  readonly #unsent: Stamped[] = [];
-  /** The last sequence on the service's own stream. */
-  #last = 0;
-  #hasWritten = false;
+  readonly #outbox: Outbox;
+  readonly #actions: Actions<Input, Action>;
+  /** The current cycle took more than one call of `decide`. */
+  #wasSliced = false;
 
   constructor(
     service: Service<State, Input, Action>,
@@ -91,6 +90,16 @@ class ServiceRun<State, Input, Action> {
     this.#rateLimiter = new RateLimiter(adapters.clock, adapters.paceMs ?? 0, signal);
     this.#cycles = new CycleRecorder(service.subscribes);
     this.#timer = new Timer(adapters.clock, signal, () => inbox.put([]));
+    this.#outbox = new Outbox({
+      stream: service.name,
+      log: adapters.log,
+      onStored: (stored) => service.apply(this.#state, stored),
+      rateLimiter: this.#rateLimiter,
+      stats,
+      signal,
+    });
+    const { perform } = adapters;
+    this.#actions = new Actions({ name: service.name, perform, inbox, stats, signal });
     stats.metrics = () => service.metrics?.(this.#state) ?? [];
     stats.refreshMetrics = () => service.refreshMetrics?.(this.#state) ?? false;
     stats.processed.clear();
@@ -105,7 +114,7 @@ class ServiceRun<State, Input, Action> {
       this.#stats.caughtUp = this.#behind.size === 0;
       if (this.#signal.aborted) return;
       if (this.#behind.size > 0) continue;
-      await this.#decide();
+      await this.#decideUntilRest();
       this.#stats.notReadyReason = this.#service.notReadyReason(this.#state);
       if (this.#service.eager !== true) await this.#rateLimiter.pause(startedMs);
     }
@@ -122,13 +131,12 @@ class ServiceRun<State, Input, Action> {
     const { stream, last } = batch;
     const isOwn = stream === this.#service.name;
     // What the service has appended comes back, and is applied already.
-    const isEcho = isOwn && last !== undefined && last <= this.#last;
+    const isEcho = isOwn && last !== undefined && this.#outbox.knows(last);
     for (const stored of isEcho ? [] : batch.events) {
       this.#apply(stored);
       await this.#rateLimiter.yieldToEventLoop();
     }
-    // An ignored message at the end of the own stream counts: the next one is written behind it.
-    if (isOwn) this.#last = Math.max(this.#last, last ?? 0);
+    if (isOwn) this.#outbox.skipTo(last ?? 0);
     else if (last !== undefined) this.#stats.processed.set(stream, last);
     if (batch.pending === 0 && this.#behind.delete(stream) && this.#behind.size === 0)
       await this.#adapters.onCaughtUp?.(this.#signal);
@@ -136,10 +144,8 @@ class ServiceRun<State, Input, Action> {
 
   #apply(stored: StoredEvent): void {
     if (stored.stream === this.#service.name) {
-      if (stored.sequence <= this.#last) return;
-      if (this.#hasWritten) throw new StaleWriter(`another process writes as ${stored.stream}`);
-      this.#last = stored.sequence;
-      this.#stats.last = stored.sequence;
+      if (this.#outbox.knows(stored.sequence)) return;
+      this.#outbox.found(stored.sequence);
     }
     this.#stats.eventsRead++;
     this.#stats.processed.set(stored.stream, stored.sequence);
@@ -148,34 +154,22 @@ class ServiceRun<State, Input, Action> {
   }
 
   /**
-   * Decides until the service is at rest. The events of a large cycle are appended part by part, so
+   * Runs cycles until one leaves nothing to append. A cycle ends early when the outbox is full, so
    * that other services begin early: each beginning of a cycle is a valid state.
    */
-  async #decide(): Promise<void> {
+  async #decideUntilRest(): Promise<void> {
     const startedMs = this.#adapters.clock.nowMs();
-    const actions: Action[] = [];
-    this.#beginCycle();
-    let first = FIRST;
-    for (let hadMore = false; ; ) {
-      const output = this.#service.decide(this.#state);
-      for (const event of output.events) this.#unsent.push(this.#cycles.stamp(event));
-      hadMore ||= output.more;
-      actions.push(...output.actions);
-      if (this.#service.eager === true) this.#start(actions);
-      if (output.more && this.#unsent.length < EVENTS_PER_PART) {
-        await this.#rateLimiter.yieldToEventLoop();
-        continue;
-      }
-      const isOver = !output.more && (this.#unsent.length === 0 || this.#mayAppendLater());
-      if (!isOver) await this.#appendAll(first);
-      else if (this.#service.replayable === true) this.#cycles.rest(hadMore);
-      this.#start(actions);
-      this.#stats.decideMs = this.#adapters.clock.nowMs() - startedMs;
-      if (isOver) this.#timer.set(output.wakeAtMs);
-      if (isOver || this.#signal.aborted) return;
-      hadMore = false;
-      first = 0;
+    for (let isFirst = true; isFirst || !this.#signal.aborted; isFirst = false) {
       this.#beginCycle();
+      let output = this.#decideSlice();
+      while (output.more && !this.#outbox.isFull) {
+        await this.#rateLimiter.yieldToEventLoop();
+        output = this.#decideSlice();
+      }
+      if (!output.more && (this.#outbox.isEmpty || this.#postponeSending()))
+        return this.#rest(output.wakeAtMs, startedMs);
+      await this.#outbox.send(isFirst);
+      this.#endCycle(startedMs);
     }
   }
 
@@ -183,49 +177,39 @@ class ServiceRun<State, Input, Action> {
     const nowMs = this.#adapters.clock.nowMs();
     this.#service.advanceTime(this.#state, nowMs);
     this.#cycles.begin(nowMs);
+    this.#wasSliced = false;
   }
 
-  #start(actions: Action[]): void {
-    const { perform } = this.#adapters;
-    for (const action of actions.splice(0)) {
-      if (perform === undefined) throw new Error(`${this.#service.name} cannot perform actions`);
-      this.#stats.inFlight++;
-      const done = perform(action, this.#signal).then(
-        (input) => this.#inbox.put([input]),
-        (error: unknown) => this.#inbox.fail(error),
-      );
-      void done.finally(() => this.#stats.inFlight--);
-    }
+  /** One call of `decide`. The actions of an eager service do not wait for its events. */
+  #decideSlice(): Output<Action> {
+    const output = this.#service.decide(this.#state);
+    for (const event of output.events) this.#outbox.add(this.#cycles.stamp(event));
+    this.#wasSliced ||= output.more;
+    this.#actions.add(output.actions);
+    if (this.#service.eager === true) this.#actions.start();
+    return output;
   }
 
-  /** An eager service does not append single events, but a few together. */
-  #mayAppendLater(): boolean {
-    if (this.#service.eager !== true || this.#unsent.length >= EVENTS_PER_PART) return false;
+  /**
+   * An eager service does not append single events, but a few together. If its events may wait,
+   * sets the timer for them and returns true.
+   */
+  #postponeSending(): boolean {
+    if (this.#service.eager !== true || this.#outbox.isFull) return false;
     const { sendAtMs } = this.#rateLimiter;
     if (sendAtMs > 0) this.#timer.set(sendAtMs);
     return sendAtMs > 0;
   }
 
-  /** With `first` events in a batch of their own. */
-  async #appendAll(first: number): Promise<void> {
-    const events = this.#unsent.splice(0);
-    for (const part of [events.slice(0, first), events.slice(first)])
-      if (part.length > 0) await this.#append(part);
-    this.#rateLimiter.sent(events.length);
+  #endCycle(startedMs: number): void {
+    this.#actions.start();
+    this.#stats.decideMs = this.#adapters.clock.nowMs() - startedMs;
   }
 
-  async #append(events: readonly Stamped[]): Promise<void> {
-    const stream = this.#service.name;
-    this.#hasWritten = true;
-    const sequences = await this.#adapters.log.append(stream, events, this.#last, this.#signal);
-    for (const [index, event] of events.entries()) {
-      const sequence = sequences[index] ?? this.#last;
-      this.#last = sequence;
-      this.#service.apply(this.#state, { stream, sequence, ...event });
-      await this.#rateLimiter.yieldToEventLoop();
-    }
-    this.#stats.last = this.#last;
-    this.#stats.processed.set(stream, this.#last);
-    this.#stats.eventsWritten += events.length;
+  /** Ends the last cycle, which appended nothing. `sluice verify` must repeat it, too. */
+  #rest(wakeAtMs: number, startedMs: number): void {
+    if (this.#service.replayable === true) this.#cycles.rest(this.#wasSliced);
+    this.#endCycle(startedMs);
+    this.#timer.set(wakeAtMs);
   }
 }

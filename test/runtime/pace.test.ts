@@ -1,6 +1,6 @@
 /** The pace of a service, by a clock that is put back. */
 import assert from 'node:assert/strict';
-import { RateLimiter } from '../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../runtime/cycle/rate-limiter.ts';
 
 /** A clock that tests set. */
 function clockAt(startMs: number) {

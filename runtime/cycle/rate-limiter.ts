@@ -1,5 +1,5 @@
 /** Keeps the event loop free, and makes a few larger cycles of many small ones. */
-import type { Clock } from '../core/ports.ts';
+import type { Clock } from '../../core/ports.ts';
 
 /** The longest that applying or deciding may block the event loop. */
 const BLOCK_MS = 2;

@@ -1,7 +1,7 @@
 /**
  * Records with each event which events the service had read, so that a decision can be repeated.
  */
-import type { Cause, EmptyCycle, NewEvent, ServiceName } from '../core/events/event.ts';
+import type { Cause, EmptyCycle, NewEvent, ServiceName } from '../../core/events/event.ts';
 
 /** How many cycles without events are remembered. */
 const MOST_EMPTY = 1_000;
