@@ -138,8 +138,11 @@ class StreamTransport extends NodeTransport {
 async function connectOver(open: Dial, options: ConnectionOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new StreamTransport(open) });
   const connection = await NatsConnectionImpl.connect(options);
-  // The client leaves its first server at the head of its list, and would reconnect to it first.
   const { servers } = (connection as NatsConnectionImpl).protocol;
+  // The client forgets each server that failed before its first connection.
+  const kept = new Set(servers.getServers().map(({ src }) => src));
+  for (const url of [options.servers ?? []].flat()) if (!kept.has(url)) servers.addServer(url);
+  // It leaves its first server at the head of its list, and would reconnect to it first.
   if (servers.getServers()[0] === servers.getCurrentServer()) servers.selectServer();
   return connection;
 }

@@ -46,12 +46,14 @@ describe('the log beside a silent server', function () {
     assert.equal(await log.endOf('watcher'), 3);
   });
 
-  it('turns to another server, not to the silent one again', async () => {
+  /** Two servers, which are relays to one. `isUp` gets the dials so far, this one last. */
+  const openRelayed = async (isUp: (relays: number[]) => boolean) => {
     const { plane } = await open();
     const dialled: { relay: number; socket: Socket }[] = [];
     const relays = [0, 1].map((relay) =>
       createServer((socket) => {
         dialled.push({ relay, socket });
+        if (!isUp(dialled.map((dial) => dial.relay))) return void socket.destroy();
         pipeline(
           socket,
           connect(Number(new URL(plane.natsUrl).port), '127.0.0.1'),
@@ -70,9 +72,23 @@ describe('the log beside a silent server', function () {
       for (const { socket } of dialled) socket.destroy();
       for (const relay of relays) relay.close();
     });
+    return { log, dialled };
+  };
+
+  it('turns to another server, not to the silent one again', async () => {
+    const { log, dialled } = await openRelayed(() => true);
     dialled[0]?.socket.unpipe();
     await eventually('it has reconnected', waiting, () => dialled.length > 1 && log.connected());
     assert.notEqual(dialled[1]?.relay, dialled[0]?.relay);
+  });
+
+  it('turns to a server that was down at its start', async () => {
+    const { log, dialled } = await openRelayed(
+      (relays) => relays.length === 2 || (relays.length > 2 && relays.at(-1) === relays[0]),
+    );
+    dialled[1]?.socket.unpipe();
+    await eventually('it has reconnected', waiting, () => dialled.length > 2 && log.connected());
+    assert.equal(dialled[2]?.relay, dialled[0]?.relay);
   });
 
   it('reads each event once while its consumer is gone, and afterwards', async () => {
