@@ -17,7 +17,8 @@ const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclud
 const read = (file: string): string => readFileSync(file, 'utf8');
 const isSource = (file: string): boolean => layers.includes(file.split('/')[0] ?? '');
 const isMain = (file: string): boolean => /\/main\.tsx?$/.test(file);
-const isPure = (file: string): boolean => /^(core|services|analysis)\//.test(file) && !isMain(file);
+const isPure = (file: string): boolean =>
+  /^(core|services|analysis)\//.test(file) && !isMain(file) && !file.includes('/adapters/');
 
 const sources = files.filter((file) => /\.tsx?$/.test(file) && isSource(file));
 const tests = files.filter((file) => /^(dev|test|tools)\/.*\.ts$/.test(file));
@@ -60,12 +61,12 @@ const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
     /^((core|runtime|adapters|simulation)\/|services\/[\w-]+\/(service|adapter)\.ts$|node:)/,
   ],
   [
-    /^services\/[\w-]+\/main\.ts$/,
+    /^services\/[\w-]+\/(main\.ts$|adapters\/)/,
     /^((core|runtime|adapters|services\/SELF)\/|analysis\/[\w-]+\.ts$|node:)/,
   ],
-  [/^services\//, /^(core|services\/SELF)\//],
+  [/^services\//, /^(core|services\/SELF)\/(?!adapters\/)/],
   // Of services, only the pure parts; of analysis, others use only the files at the top.
-  [/^analysis\//, /^((core|analysis)\/|services\/[\w-]+\/(?!(main|adapter)\.ts))/],
+  [/^analysis\//, /^((core|analysis)\/|services\/[\w-]+\/(?!(main|adapter)\.ts|adapters\/))/],
   // The page runs in a browser, and knows the server only by what they tell each other.
   [/^cli\/ui\/page\//, /^(core\/|cli\/(ui\/(page\/|wire\.ts$)|shared\/time\.ts$)|package:preact$)/],
   [/^cli\/run\/component\.ts$/, /^(core\/|services\/[\w-]+\/main\.ts$)/],

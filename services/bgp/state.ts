@@ -14,7 +14,7 @@ import type {
 import type { Cause } from '../../core/events/event.ts';
 import { kinds } from '../../core/kinds.ts';
 import { GENERATED } from '../../core/kube-object.ts';
-import { MultiMap } from '../../core/multimap.ts';
+import { MultiMap } from '../../core/collections/multimap.ts';
 import { byName } from '../../core/names.ts';
 import type { Plural } from './kinds.ts';
 import type { Range } from './overlap.ts';

@@ -1,9 +1,9 @@
 /** The publisher as a process: the only one that may write to the cluster. */
 import { openClock } from '../../adapters/clock.ts';
-import { CheckpointWriter } from '../../runtime/checkpoint.ts';
+import { CheckpointWriter } from './adapters/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
-import { FirstWrite } from '../../runtime/first-write.ts';
+import { FirstWrite } from './adapters/first-write.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Action } from './actions.ts';
 import { publisherPerform, publisherSources } from './adapter.ts';

@@ -1,7 +1,7 @@
 /** How an older copy of the event log is detected, without services. */
 import assert from 'node:assert/strict';
 import type { NatsLog } from '../../adapters/nats/log.ts';
-import { CheckpointWriter } from '../../runtime/checkpoint.ts';
+import { CheckpointWriter } from '../../services/publisher/adapters/checkpoint.ts';
 import { openLog } from '../../adapters/nats/connect.ts';
 import { openLogger } from '../../runtime/logger.ts';
 import { type NatsServer, startNatsServer } from '../adapters/nats-server.ts';

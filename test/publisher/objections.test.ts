@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { sleep } from '../../adapters/clock.ts';
 import { type KubeAnswer, type KubeRequest, StaleWriter } from '../../core/ports.ts';
-import { FirstWrite } from '../../runtime/first-write.ts';
+import { FirstWrite } from '../../services/publisher/adapters/first-write.ts';
 import { type Logger, openLogger } from '../../runtime/logger.ts';
 import {
   evidence,

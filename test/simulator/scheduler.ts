@@ -1,7 +1,7 @@
 /** The scheduler: it runs everything that waits, one at a time, in a seeded order. */
 import { createHash } from 'node:crypto';
 import type { Draw } from './draw.ts';
-import { Heap } from './heap.ts';
+import { Heap } from '../../core/collections/heap.ts';
 import type { Process } from './processes.ts';
 
 export interface Job {

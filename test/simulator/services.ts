@@ -7,7 +7,7 @@ import type { CloudProvider } from '../../core/cloud-port.ts';
 import type { ServiceName } from '../../core/events/event.ts';
 import type { Clock, Cluster, Prober } from '../../core/ports.ts';
 import type { Service } from '../../core/service.ts';
-import { CheckpointWriter } from '../../runtime/checkpoint.ts';
+import { CheckpointWriter } from '../../services/publisher/adapters/checkpoint.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { Adapters } from '../../runtime/service-run.ts';

@@ -1,7 +1,8 @@
 /** The state of the assigner: nodes, EgressIPs, who has which address, and the current cycle. */
 import type { Cause } from '../../../core/events/event.ts';
 import type { CloudPrivateIPConfig, Probing } from '../../../core/events/fact.ts';
-import { MultiMap } from '../../../core/multimap.ts';
+import { MultiMap } from '../../../core/collections/multimap.ts';
+import { Timers } from '../../../core/collections/timers.ts';
 import type { Selector } from '../../../core/selector.ts';
 import { Cycle } from './cycle.ts';
 import { EgressIPState, type Failure, NodeState, type SelectorGroup } from './entities.ts';
@@ -9,7 +10,6 @@ import { Marks } from './marks.ts';
 import { NodePools } from './node-pools.ts';
 import { Ranks } from './ranks.ts';
 import { SelectorGroups } from './selector-groups.ts';
-import { Timers } from './timers.ts';
 
 export interface Settings {
   /** Nodes that never host (`--no-hostsubnet-nodes`), or undefined. */
@@ -46,7 +46,7 @@ export class State {
   readonly failures = new Map<string, Failure>();
   /** In milliseconds since 1970. */
   nowMs = 0;
-  readonly timers = new Timers();
+  readonly timers = new Timers<string>();
   readonly cycle = new Cycle();
   /** This process has emitted an event: from then on its stream contains only what it knows. */
   hasEmitted = false;
@@ -100,7 +100,7 @@ export class State {
 
   /** Has the EgressIPs that request the address checked at that time. */
   setTimer(atMs: number, address: string): void {
-    if (atMs > this.nowMs) this.timers.set(atMs, address);
+    if (atMs > this.nowMs) this.timers.set(address, Math.min(atMs, this.timers.timeOf(address)));
     else this.enqueueRequesters(address, undefined);
   }
 
@@ -108,7 +108,8 @@ export class State {
   advanceTime(nowMs: number): void {
     if (nowMs <= this.nowMs) return;
     this.nowMs = nowMs;
-    for (const address of this.timers.due(nowMs)) this.enqueueRequesters(address, undefined);
+    for (const address of this.timers.due(nowMs).toSorted())
+      this.enqueueRequesters(address, undefined);
   }
 
   joinGroup(egressIP: EgressIPState, selector: Selector): void {

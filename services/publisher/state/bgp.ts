@@ -1,6 +1,6 @@
 /** What the publisher remembers of BGP routing: the objects, and the two custom resources. */
 import type { ManagedKind, Resource } from '../../../core/events/bgp.ts';
-import { MultiMap } from '../../../core/multimap.ts';
+import { MultiMap } from '../../../core/collections/multimap.ts';
 import { BgpObjectTarget } from './bgp-object.ts';
 import { BgpStatusTarget } from './bgp-status.ts';
 import { BgpCounters } from './counters.ts';

@@ -2,7 +2,7 @@
 import { parseAddress } from '../../../core/address.ts';
 import { cloudName } from '../../../core/cloud-private-ip.ts';
 import type { CloudPrivateIPConfig } from '../../../core/events/fact.ts';
-import { MultiMap } from '../../../core/multimap.ts';
+import { MultiMap } from '../../../core/collections/multimap.ts';
 import type { EgressIPTarget } from './egressip.ts';
 import { type Step, Writes } from './writes.ts';
 

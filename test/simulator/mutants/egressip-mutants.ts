@@ -361,7 +361,7 @@ export const mutants: readonly Mutant[] = [
     seed: 8,
     patches: [
       patch(
-        'runtime/checkpoint.ts',
+        'services/publisher/adapters/checkpoint.ts',
         "    if (because === '') return this.#rollbacks;\n",
         '    if (because.length >= 0) return this.#rollbacks;\n',
       ),

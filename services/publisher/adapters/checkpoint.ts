@@ -1,11 +1,11 @@
 /** Records in the cluster how far the log had come, to recognise a log from an older backup. */
-import { sleep } from '../adapters/clock.ts';
-import type { Checkpoints } from '../adapters/nats/checkpoint.ts';
-import type { CheckpointLog } from '../adapters/nats/log.ts';
-import { property, textOf } from '../core/json.ts';
-import { FIELD_MANAGER } from '../core/kinds.ts';
-import { type Cluster, type KubeAnswer, StaleWriter } from '../core/ports.ts';
-import type { Logger } from './logger.ts';
+import { sleep } from '../../../adapters/clock.ts';
+import type { Checkpoints } from '../../../adapters/nats/checkpoint.ts';
+import type { CheckpointLog } from '../../../adapters/nats/log.ts';
+import { property, textOf } from '../../../core/json.ts';
+import { FIELD_MANAGER } from '../../../core/kinds.ts';
+import { type Cluster, type KubeAnswer, StaleWriter } from '../../../core/ports.ts';
+import type { Logger } from '../../../runtime/logger.ts';
 
 /** How long after a write the checkpoint follows; it covers all writes until then. */
 const AFTER_MS = 1_000;

@@ -1,11 +1,11 @@
 /** Before an installation first writes EgressIPs, it checks that no other controller does. */
-import { sleep } from '../adapters/clock.ts';
-import { parseJson, property, textOf } from '../core/json.ts';
-import { FIELD_MANAGER } from '../core/kinds.ts';
-import type { Cluster, KubeAnswer, KubeRequest } from '../core/ports.ts';
+import { sleep } from '../../../adapters/clock.ts';
+import { parseJson, property, textOf } from '../../../core/json.ts';
+import { FIELD_MANAGER } from '../../../core/kinds.ts';
+import type { Cluster, KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { configMapPath } from './checkpoint.ts';
-import type { Check } from './health.ts';
-import type { Logger } from './logger.ts';
+import type { Check } from '../../../runtime/health.ts';
+import type { Logger } from '../../../runtime/logger.ts';
 
 /** What is read before the first write, and the objections that follow from it. */
 interface Evidence {
