@@ -14,7 +14,7 @@ import { groupsOf } from '../services/bgp/desired/zones.ts';
 import { mainProblemOf } from '../services/bgp/emit/kube-events.ts';
 import { bgp } from '../services/bgp/service.ts';
 import type { ObjectDecided, State } from '../services/bgp/state.ts';
-import { differs } from '../services/publisher/targets/bgp-object-diff.ts';
+import { differs } from '../services/publisher/targets/bgp-object/differences.ts';
 import { Snapshot, supposed } from './snapshot.ts';
 
 export interface ObjectChange {

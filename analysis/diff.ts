@@ -1,9 +1,13 @@
 /** The differences between what the cluster has and what Sluice would write. */
 import type { StoredEvent } from '../core/events/event.ts';
-import { allDifferences, type Difference } from '../services/publisher/report/difference.ts';
+import {
+  allDifferences,
+  type Difference,
+  forPeople,
+} from '../services/publisher/report/difference.ts';
 import { publisher } from '../services/publisher/service.ts';
 
-export type { Difference };
+export { type Difference, forPeople };
 
 /** Objects that a user can ask about. */
 export type DiffKind = 'egressip' | 'cudnbgpconfig' | 'cudnbgprouting';
@@ -23,11 +27,11 @@ export class ClusterDiff {
 
   /** The names of the objects of this kind that the cluster has. */
   names(kind: DiffKind): readonly string[] {
-    const { egressIPs, routing } = this.#state;
+    const { egressIPs, bgpStatuses } = this.#state;
     const existing =
       kind === 'egressip'
         ? [...egressIPs.values()].filter(({ uid }) => uid !== '')
-        : [...routing.resources].filter((one) => one.kind === kind && one.observed !== undefined);
+        : [...bgpStatuses.all()].filter((one) => one.kind === kind && one.observed !== undefined);
     return existing.map(({ name }) => name);
   }
 
@@ -46,7 +50,7 @@ export class ClusterDiff {
 
   #createdFor(kind: DiffKind, name: string): Set<string> {
     const owners = [`${kind}/${name}`, `${kind}/*`];
-    const owned = [...this.#state.routing.objects].filter(({ desired }) =>
+    const owned = [...this.#state.bgpObjects.all()].filter(({ desired }) =>
       owners.includes(desired?.decision.owner ?? ''),
     );
     return new Set(owned.map((one) => `${one.object.toLowerCase()}/${one.name}`));

@@ -57,7 +57,8 @@ export function openHttp(options: ClusterOptions): Http {
     return { origin, method, path: root + path, headers, body };
   };
   const mayWrite = options.mayWrite ?? (() => true);
-  const openCalls = (): Agent => agentOf(options, { connections: 256 });
+  // More than the publisher has requests in flight: none waits here behind slow ones (ADR 50).
+  const openCalls = (): Agent => agentOf(options, { connections: 1_100 });
   const openWatches = (): Agent => agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
   let [calls, watches] = [openCalls(), openWatches()];
   const alone = agentOf(options, { pipelining: 0 });

@@ -77,7 +77,7 @@ export class PublisherSnapshot {
       const config = this.state.cloudConfigs.known(what);
       return [own, `egressip/${config?.observed?.owner}`, `egressip/${config?.requester?.name}`];
     }
-    const owned = [...this.state.routing.objects].filter(
+    const owned = [...this.state.bgpObjects.all()].filter(
       ({ desired }) => desired?.decision.owner === own,
     );
     return [own, ...owned.map((one) => `${one.object.toLowerCase()}/${one.name}`)];

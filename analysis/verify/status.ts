@@ -1,10 +1,14 @@
 /** Compares everything that Sluice writes with its last decisions. */
 import { BGP_MANAGER, MANAGED_BY } from '../../core/annotations.ts';
 import { NONE } from '../../core/sentences.ts';
-import { allDifferences, type Difference } from '../../services/publisher/report/difference.ts';
-import type { BgpObjectTarget } from '../../services/publisher/state/bgp-object.ts';
-import type { BgpStatusTarget } from '../../services/publisher/state/bgp-status.ts';
-import { finalizers } from '../../services/publisher/targets/bgp-status.ts';
+import {
+  allDifferences,
+  type Difference,
+  forPeople,
+} from '../../services/publisher/report/difference.ts';
+import type { BgpObjectTarget } from '../../services/publisher/targets/bgp-object/target.ts';
+import type { BgpStatusTarget } from '../../services/publisher/targets/bgp-status/target.ts';
+import { finalizers } from '../../services/publisher/targets/bgp-status/step.ts';
 import { awsFindings } from './aws.ts';
 import type { Finding } from './finding.ts';
 import type { PublisherSnapshot } from './publisher.ts';
@@ -30,7 +34,7 @@ export function checkStatus(snapshot: PublisherSnapshot, nowMs: number): StatusC
   const all = [...unexplainedObjects(snapshot), ...allDifferences(state)].filter(isOurs);
   const late = all.filter((one) => snapshot.latestMs(one) <= nowMs - GRACE_MS);
   const egressIPs = [...state.egressIPs.values()].filter(({ uid }) => uid !== '');
-  const bgpObjects = [...state.routing.objects, ...state.routing.resources];
+  const bgpObjects = [...state.bgpObjects.all(), ...state.bgpStatuses.all()];
   const hasDecision = (one: (typeof bgpObjects)[number]): boolean =>
     one.observed !== undefined && ('desired' in one ? one.desired : one.current) !== undefined;
   return {
@@ -54,7 +58,7 @@ function isInShadow({ shadow, isShadow }: PublisherSnapshot, { kind, name }: Dif
 }
 
 function findingOf(snapshot: PublisherSnapshot, difference: Difference): Finding {
-  const { what, cluster, sluice } = difference;
+  const { what, cluster, sluice } = forPeople(difference);
   const object = `${difference.kind}/${difference.name}`;
   const failure = snapshot.failureOf(object);
   const why = failure === '' ? '' : ` (the publisher: ${failure})`;
@@ -70,13 +74,12 @@ function unexplainedObjects({ state, stored }: PublisherSnapshot): readonly Diff
     .map(({ kind, name }) => unexplained(kind, name, STATUS));
   // Without events of bgp, another controller manages BGP routing.
   if (!stored.some(({ stream }) => stream === 'bgp')) return found;
-  const { objects, resources } = state.routing;
   return [
     ...found,
-    ...[...objects]
+    ...[...state.bgpObjects.all()]
       .filter(isWithoutDecision)
       .map(({ object, name }) => unexplained(object.toLowerCase(), name, LABEL)),
-    ...[...resources]
+    ...[...state.bgpStatuses.all()]
       .filter(hasStatusWithoutDecision)
       .map(({ kind, name }) => unexplained(kind, name, STATUS)),
   ];

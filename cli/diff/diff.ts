@@ -1,5 +1,5 @@
 /** `sluice diff`: what the cluster has, and what Sluice would write instead. */
-import { ClusterDiff, type Difference, type DiffKind } from '../../analysis/diff.ts';
+import { ClusterDiff, type Difference, type DiffKind, forPeople } from '../../analysis/diff.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { count, NONE } from '../../core/sentences.ts';
@@ -30,12 +30,14 @@ export async function diff(log: Readable, ask: DiffAsk, terminal: Terminal): Pro
 function textOf(differences: readonly Difference[], title: string | undefined): string {
   const on = title === undefined ? '' : ` on ${title}`;
   if (differences.length === 0) return `No differences${on}.\n`;
-  const rows = differences.map(({ kind, name, what, cluster, sluice }) => [
-    `${kind}/${name}`,
-    what,
-    cluster || NONE,
-    sluice || NONE,
-  ]);
+  const rows = differences
+    .map(forPeople)
+    .map(({ kind, name, what, cluster, sluice }) => [
+      `${kind}/${name}`,
+      what,
+      cluster || NONE,
+      sluice || NONE,
+    ]);
   const objects = new Set(rows.map(([object]) => object)).size;
   const total = `${count(differences.length, 'difference')} on ${count(objects, 'object')}.\n`;
   return `${table(['OBJECT', 'WHAT', 'CLUSTER', 'SLUICE'], rows)}${total}`;

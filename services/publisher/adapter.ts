@@ -2,13 +2,12 @@
 import { isObject, property, textOf } from '../../core/json.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import type { Clock, Cluster, KubeAnswer, KubeObject } from '../../core/ports.ts';
-import type { Action, Input, ReadAction, RecordAction, WriteAction } from './actions.ts';
-import { type Classified, classify, stableWords, waitMs } from './reconcile/answer.ts';
+import type { Action, Input, ReadAction, RecordAction, WriteAction } from './reconcile/actions.ts';
+import { type Classified, classify, stableWords } from './reconcile/answer.ts';
 import { otherWriterOf } from './reconcile/other-writer.ts';
-import { holds, itemsIn, preconditionRequest } from './reconcile/precondition.ts';
 import { getRequest } from './reconcile/requests.ts';
 import { crdKeepsConditions, evidence } from './report/objections.ts';
-import { sameItems } from './state/egressip.ts';
+import { waitMs } from './state/retry.ts';
 
 export function publisherSources(
   cluster: Cluster,
@@ -39,7 +38,6 @@ export function publisherPerform(
   return async (action, signal) => {
     if (action.kind === 'Read') return read(cluster, clock, action, signal);
     const startedMs = clock.nowMs();
-    const { target } = action;
     const isWrite = action.kind === 'Write';
     const before =
       isWrite && action.readFirst !== undefined
@@ -63,7 +61,7 @@ export function publisherPerform(
       againMs: isDone ? 0 : waitMs(answer, action.failed, jitter()),
       version: textOf(property(body, 'metadata', 'resourceVersion')),
       ...(isKubeObject(body) && { stored: body }),
-      otherWriter: otherWriterOf(before?.body, target),
+      otherWriter: isWrite && action.overlaps ? otherWriterOf(before?.body, action.overlaps) : '',
     };
   };
 }
@@ -74,9 +72,11 @@ async function read(
   action: ReadAction,
   signal: AbortSignal,
 ): Promise<Input> {
-  const { status, body } = await cluster.request(action.request, signal);
+  const startedMs = clock.nowMs();
+  const { status, body } = await cluster.request(getRequest(action.target.path), signal);
   const stored = status === 200 && isKubeObject(body) ? { stored: body } : {};
-  return { kind: 'ReadDone', action, status, ...stored, atMs: clock.nowMs() };
+  const atMs = clock.nowMs();
+  return { kind: 'ReadDone', action, status, ...stored, atMs, tookMs: atMs - startedMs };
 }
 
 /** What is in the place of an object that could not be created. */
@@ -119,12 +119,13 @@ async function record(
 const noAnswer: KubeAnswer = { status: 0, body: undefined, message: '', retryAfterMs: 0 };
 
 async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal): Promise<Attempt> {
-  const { preconditions, requests, expected } = action;
-  for (const precondition of preconditions) {
-    const answer = await cluster.request(preconditionRequest(precondition), signal);
-    const held = holds(precondition, answer);
-    if (held === false) return { result: 'stale', failing: '', answer };
-    if (held === undefined) return { ...classify(answer, 'GET'), result: 'failed', answer };
+  const { preconditions = [], requests, expected } = action;
+  for (const { path, holds } of preconditions) {
+    const answer = await cluster.request(getRequest(path), signal);
+    const { status, body } = answer;
+    if (status !== 200 && status !== 404)
+      return { ...classify(answer, 'GET'), result: 'failed', answer };
+    if (!holds(status === 200 ? body : undefined)) return { result: 'stale', failing: '', answer };
   }
   let answer = noAnswer;
   for (const request of requests) {
@@ -133,7 +134,7 @@ async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal)
     if (classified.result !== 'done')
       return checkCrd(cluster, action, { ...classified, answer }, signal);
   }
-  if (expected === undefined || sameItems(itemsIn(answer.body), expected.items))
+  if (expected === undefined || expected.isIn(answer.body))
     return { result: 'done', failing: '', answer };
   const message = 'the API server accepted the write, but did not store the status as written';
   const dropped: Attempt = { result: 'failed', failing: 'invalid', answer: { ...answer, message } };
@@ -153,7 +154,7 @@ async function checkCrd(
   const { status } = attempt.answer;
   if (expected === undefined) return attempt;
   if (status !== 200 && !(expected.statusSubresource && status === 404)) return attempt;
-  const statusSubresource = await cluster.hasStatusSubresource(EGRESSIPS, signal);
+  const statusSubresource = await cluster.hasStatusSubresource(expected.collection, signal);
   if (statusSubresource === expected.statusSubresource) return { ...attempt, statusSubresource };
   return { ...attempt, result: 'moved', failing: '', statusSubresource };
 }

@@ -1,43 +1,45 @@
 /** What the publisher learns from its own requests. */
-import type { Input, RequestsDone } from './actions.ts';
 import { finishRecording } from './events/recorder.ts';
-import { finishRead } from './reconcile/confirmation.ts';
+import type { Input, ReadDone, RequestsDone } from './reconcile/actions.ts';
 import { finishWrite } from './reconcile/engine.ts';
-import { BgpStatusTarget } from './state/bgp-status.ts';
-import { EgressIPTarget } from './state/egressip.ts';
-import type { State } from './state/state.ts';
+import { finishLoadCheck } from './reconcile/load-check.ts';
+import { finishRead } from './reconcile/unobserved.ts';
+import type { EventSubject } from './state/event-subject.ts';
+import type { Target } from './state/target.ts';
+import { observeCrd } from './targets/egressip/apply.ts';
+import { kindOf, type State } from './targets/kinds.ts';
 
 export function observe(state: State, input: Input): void {
   state.advanceTime(input.atMs);
   if (input.kind === 'CrdRead') {
     state.keepsConditions = input.keepsConditions === true;
     observeCrd(state, input.statusSubresource);
-  } else if (input.kind === 'ReadDone') finishRead(state, input);
+  } else if (input.kind === 'ReadDone') observeRead(state, input);
   else observeRequests(state, input);
 }
 
-function observeRequests(state: State, done: RequestsDone): void {
-  const { action, atMs, result, tookMs, statusSubresource } = done;
-  const { slot } = action;
-  state.slots[slot]--;
-  if (done.throttled === true) state.throttledMs = atMs;
-  if (statusSubresource !== undefined) observeCrd(state, statusSubresource);
-  if (action.kind === 'Write') {
-    state.counters.wrote(result, tookMs);
-    if (slot === 'write' || slot === 'first') {
-      state.wroteMs = atMs;
-      state.begunMs.delete(action.target);
-    }
-    return finishWrite(state, action, done);
-  }
-  const { target } = action;
-  finishRecording(state, target, done);
-  if (target instanceof EgressIPTarget) state.forgetEgressIP(target);
-  else if (target instanceof BgpStatusTarget) state.routing.forgetResource(target);
+function observeRead(state: State, done: ReadDone): void {
+  const { target, unobserved } = done.action;
+  if (unobserved === undefined) return finishLoadCheck(state, done);
+  state.queue.end('read', target);
+  finishRead(state, kindOf(target), done);
 }
 
-function observeCrd(state: State, statusSubresource: boolean): void {
-  if (state.statusSubresource === statusSubresource) return;
-  state.statusSubresource = statusSubresource;
-  for (const egressIP of state.egressIPs.values()) state.egressIPsToWrite.add(egressIP);
+function observeRequests(state: State, done: RequestsDone): void {
+  const { action, atMs, result, tookMs } = done;
+  if (done.throttled === true) state.throttledMs = atMs;
+  if (action.kind === 'Record') {
+    const { target } = action;
+    state.queue.end('record', target);
+    finishRecording(state, target, done);
+    // It was deleted meanwhile, and can be forgotten now.
+    if (target.uid === '' && isTarget(target)) state.enqueue(target);
+    return;
+  }
+  state.queue.end(action.class, action.target);
+  state.counters.wrote(result, tookMs);
+  if (action.class !== 'retry' && action.class !== 'cloud') state.wroteMs = atMs;
+  finishWrite(state, kindOf(action.target), action, done);
 }
+
+const isTarget = (subject: EventSubject): subject is EventSubject & Target => 'writes' in subject;

@@ -1,11 +1,12 @@
 /** The publisher: the only component that writes to the cluster. It writes only what differs. */
 import type { Service } from '../../core/service.ts';
-import type { Action, Input } from './actions.ts';
 import { apply } from './apply.ts';
 import { decide } from './decide.ts';
 import { observe } from './observe.ts';
+import type { Action, Input } from './reconcile/actions.ts';
 import { publisherMetrics } from './report/metrics.ts';
-import { type Mode, State } from './state/state.ts';
+import type { Mode } from './state/state.ts';
+import { initialState, type State } from './targets/kinds.ts';
 
 export interface Settings {
   readonly mode: Mode;
@@ -22,7 +23,7 @@ export function publisher(settings: Settings = { mode: 'enforce' }): Service<Sta
     name: 'publisher',
     subscribes: ['watcher', 'assigner', 'bgp', 'aws-sync', 'publisher'],
     eager: true,
-    initialState: () => new State(held() === '' ? mode : 'routing', quietMs),
+    initialState: () => initialState(held() === '' ? mode : 'routing', quietMs),
     apply,
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),

@@ -5,7 +5,8 @@ import { Failure } from '../../cli/shared/failure.ts';
 import type { Decision } from '../../core/events/decision.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Item } from '../../core/events/fact.ts';
-import { routing, settled } from '../publisher/bgp-scene.ts';
+import { frr, routing, settled } from '../publisher/bgp-scene.ts';
+import { routingHarness } from '../publisher/harness.ts';
 import { egressIP } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -67,6 +68,18 @@ describe('sluice diff', () => {
 
   it('exits with 64 for an EgressIP that does not exist', async () => {
     await assert.rejects(run('worker-1', 'table', 'wbe'), Failure);
+  });
+
+  it('shows an object that Sluice would create as present, and as `made` in JSON', async () => {
+    const bench = routingHarness('shadow');
+    bench.receive('bgp', frr());
+    const shown = async (output: 'table' | 'json'): Promise<string> => {
+      const screen = screenAt(0);
+      await diff(logOf(bench.received), { name: undefined, output }, screen);
+      return screen.text();
+    };
+    assert.match(await shown('table'), /^frrconfiguration\/cudn-bgp-a +object +\S+ +present$/m);
+    assert.match(await shown('json'), /"sluice": "made"/);
   });
 
   it('shows what differs on one resource of BGP routing and on its objects', async () => {

@@ -197,6 +197,6 @@ describe('the finalizer of a CUDNBgpRouting', () => {
     const object = { resource: 'cudnbgprouting', name: 'prod', uid } as const;
     await bench.append('bgp', { kind: 'ResourceForgotten', ...object });
     assert.deepEqual(bench.writes(), ['PATCH cudnbgproutings/prod']);
-    assert.deepEqual([...bench.state.routing.resources], []);
+    assert.deepEqual([...bench.state.bgpStatuses.all()], []);
   });
 });

@@ -1,20 +1,20 @@
 /** What the publisher logs about failed writes. */
 import assert from 'node:assert/strict';
-import type { RequestsDone } from '../../services/publisher/actions.ts';
+import type { RequestsDone } from '../../services/publisher/reconcile/actions.ts';
 import { FailureLog } from '../../services/publisher/report/failures.ts';
-import { EgressIPTarget } from '../../services/publisher/state/egressip.ts';
+import { EgressIPTarget } from '../../services/publisher/targets/egressip/target.ts';
 
 function failed(name: string, attempts: number, atMs: number): RequestsDone {
   return {
     kind: 'RequestsDone',
     action: {
       kind: 'Write',
-      target: new EgressIPTarget('egressip', name),
+      target: new EgressIPTarget(name),
       preconditions: [],
       readFirst: undefined,
       requests: [],
       failed: attempts,
-      slot: 'retry',
+      class: 'retry',
     },
     result: 'refused',
     failing: 'denied',

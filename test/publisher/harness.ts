@@ -1,13 +1,14 @@
 /** The publisher with a simulated API server, whose answers and time a test controls. */
 import type { Event, NewEvent, ServiceName, StoredEvent } from '../../core/events/event.ts';
 import type { Clock, Cluster, KubeAnswer, KubeRequest } from '../../core/ports.ts';
-import type { Action, Input } from '../../services/publisher/actions.ts';
+import type { Action, Input } from '../../services/publisher/reconcile/actions.ts';
 import { publisherPerform } from '../../services/publisher/adapter.ts';
 import { publisher } from '../../services/publisher/service.ts';
-import type { Mode, State } from '../../services/publisher/state/state.ts';
+import type { Mode } from '../../services/publisher/state/state.ts';
+import type { State } from '../../services/publisher/targets/kinds.ts';
 import { bgpKinds } from '../../services/watcher/objects/kinds.ts';
 import { round } from '../../simulation/activity.ts';
-import { Streams } from '../../simulation/streams.ts';
+import { Driver, type Running } from '../services/driver.ts';
 import { ClusterModel, type Json } from './cluster-model.ts';
 
 const enforce = { mode: 'enforce' } as const;
@@ -31,8 +32,6 @@ export const answer = (
 
 export class PublisherHarness {
   readonly model: ClusterModel;
-  state: State;
-  nowMs = Date.UTC(2026, 0, 5, 12);
   /** Requests that the API server has not answered. */
   pending: Pending[] = [];
   /** How long the API server takes for a request. */
@@ -41,26 +40,35 @@ export class PublisherHarness {
   fault: (request: KubeRequest) => KubeAnswer | undefined = () => undefined;
   /** What the publisher wrote to the log. */
   readonly events: NewEvent[] = [];
-  readonly #service: ReturnType<typeof publisher>;
-  readonly #log = new Streams(() => this.nowMs);
+  readonly #driver = new Driver(Date.UTC(2026, 0, 5, 12));
   /** Every event, in order. */
-  readonly received: StoredEvent[] = [];
-  /** The time of the next wake-up. */
-  #wakeAtMs = Infinity;
-  #wakes = 0;
-  #stop = new AbortController();
-  #perform!: (action: Action, signal: AbortSignal) => Promise<Input>;
+  readonly received: readonly StoredEvent[] = this.#driver.events;
+  readonly #running: Running<State, Input, Action>;
 
   constructor(model = new ClusterModel(), options: Parameters<typeof publisher>[0] = enforce) {
     this.model = model;
-    this.#service = publisher(options);
-    this.state = this.#service.initialState();
+    this.#running = this.#driver.start(publisher(options), {
+      onEvent: (event) => this.events.push(event),
+      perform: this.#adapter(),
+    });
     this.receive('watcher', { kind: 'PlatformObserved', platform: 'AWS', infrastructureName: '' });
     this.receive('watcher', { kind: 'Synced', kinds: [], probing: 'off' });
-    this.#open();
+    this.#readCrd();
   }
 
-  #open(): void {
+  get state(): State {
+    return this.#running.state;
+  }
+
+  get nowMs(): number {
+    return this.#driver.nowMs;
+  }
+
+  set nowMs(nowMs: number) {
+    this.#driver.nowMs = nowMs;
+  }
+
+  #adapter(): (action: Action, signal: AbortSignal) => Promise<Input> {
     const clock: Clock = {
       nowMs: () => this.nowMs,
       yieldToEventLoop: round,
@@ -74,19 +82,18 @@ export class PublisherHarness {
       request,
       hasStatusSubresource: async () => this.model.statusSubresource,
     };
-    this.#perform = publisherPerform(cluster as Cluster, clock, () => 0.3333);
+    return publisherPerform(cluster as Cluster, clock, () => 0.3333);
+  }
+
+  #readCrd(): void {
     const { statusSubresource, keepsConditions } = this.model;
     const atMs = this.nowMs;
-    const crd = { kind: 'CrdRead', statusSubresource, keepsConditions, atMs } as const;
-    this.#service.observe(this.state, crd);
+    this.#running.observe({ kind: 'CrdRead', statusSubresource, keepsConditions, atMs });
   }
 
   /** An event on the log; returns its sequence. */
   receive(stream: ServiceName, event: Event, more?: Partial<NewEvent>): number {
-    const stored = this.#log.add(stream, event, more);
-    this.received.push(stored);
-    this.#service.apply(this.state, stored);
-    return stored.sequence;
+    return this.#driver.append(stream, event, more).sequence;
   }
 
   receiveAll(stream: ServiceName, events: readonly Event[]): void {
@@ -106,22 +113,7 @@ export class PublisherHarness {
 
   /** Lets the publisher decide until it has no more events; its requests become `pending`. */
   async decide(): Promise<void> {
-    const { signal } = this.#stop;
-    this.#service.advanceTime(this.state, this.nowMs);
-    for (let more = true, cycles = 0; more; cycles++) {
-      if (cycles > 50) throw new Error('the publisher does not stop writing events');
-      const output = this.#service.decide(this.state);
-      for (const event of output.events) {
-        this.events.push(event);
-        this.receive('publisher', event.event, event);
-      }
-      for (const action of output.actions)
-        void this.#perform(action, signal).then((input) => {
-          if (!signal.aborted) this.#service.observe(this.state, input);
-        });
-      this.#wakeAtMs = output.wakeAtMs;
-      more = output.more || output.events.length > 0 || output.actions.length > 0;
-    }
+    this.#running.decide();
     await round();
   }
 
@@ -162,15 +154,9 @@ export class PublisherHarness {
     for (;;) {
       await this.rest();
       if (isSo()) return this.nowMs - startMs;
-      // Timers know whole milliseconds, and half of them fire one early.
-      const wakeMs = Math.floor(this.#wakeAtMs) - (this.#wakes++ % 2);
-      const dueMs = this.pending.reduce((least, one) => Math.min(least, one.dueMs), wakeMs);
-      const nextMs = Math.max(this.nowMs + 1, dueMs);
-      if (nextMs > startMs + withinMs) break;
-      this.nowMs = nextMs;
+      const dueMs = this.pending.reduce((least, one) => Math.min(least, one.dueMs), Infinity);
+      if (!this.#driver.step(startMs + withinMs, dueMs)) return withinMs;
     }
-    this.nowMs = startMs + withinMs;
-    return withinMs;
   }
 
   /** Moves time on, and nothing else happens. */
@@ -187,7 +173,7 @@ export class PublisherHarness {
   /** Sets the clock back; timers are not affected. */
   putBack(ms: number): void {
     this.nowMs -= ms;
-    this.#wakeAtMs -= ms;
+    this.#running.wakeAtMs -= ms;
   }
 
   /**
@@ -195,15 +181,10 @@ export class PublisherHarness {
    * server carries out a pending request; without it the publisher rests afterwards.
    */
   async restart({ arrives, order = (log) => log }: Restart = {}): Promise<this> {
-    this.#stop.abort();
     for (const { request } of this.pending) if (arrives?.()) this.model.request(request);
     this.pending = [];
-    this.#stop = new AbortController();
-    this.#wakeAtMs = Infinity;
-    this.state = this.#service.initialState();
-    for (const stored of order(this.#log.latest(...this.#service.subscribes)))
-      this.#service.apply(this.state, structuredClone(stored));
-    this.#open();
+    this.#running.restart(structuredClone(order(this.#running.latest)));
+    this.#readCrd();
     await this.decide();
     return arrives === undefined ? await this.rest() : this;
   }

@@ -92,19 +92,7 @@ describe('an EgressIP whose writes succeed', function () {
     await server.moveHealthy();
     server.answerAll(() => undefined);
     await server.pass(300_000);
-    assert.equal(server.state.counters.restored, 0, 'a late mark is not a restoration');
-  });
-
-  it('moves within 90 s while the first attempts for 1,000 others take 10 s each', async () => {
-    const server = new SlowServer();
-    server.placeBroken('n1');
-    server.place('healthy', [item('10.9.0.1', 'n1')]);
-    await server.until(() => server.hasOn('healthy', 'n1'), 60_000);
-    server.answerAll(({ path }) => (path.includes('/broken-') ? DOWN : undefined), 10_000);
-    server.placeBroken('n2');
-    server.place('healthy', [item('10.9.0.1', 'n2')]);
-    const tookMs = await server.until(() => server.hasOn('healthy', 'n2'), 3_600_000);
-    assert.ok(tookMs < 90_000, `moved after ${tookMs} ms`);
+    assert.equal(server.state.egressIPCounters.restored, 0, 'a late mark is not a restoration');
   });
 
   it('gets its CloudPrivateIPConfig within 500 ms while 1,000 others are refused', async () => {
@@ -121,6 +109,47 @@ describe('an EgressIP whose writes succeed', function () {
     );
     assert.ok(tookMs < 500, `requested after ${tookMs} ms`);
   });
+});
+
+describe('a slow webhook on 1,000 EgressIPs that have never failed', function () {
+  this.timeout(120_000);
+
+  /** Admission does not apply to reads. */
+  const isAdmitted = ({ method, path, body }: KubeRequest): boolean =>
+    method !== 'GET' && /\/broken-|"broken-/.test(path + JSON.stringify(body));
+
+  for (const [how, afterMs, refusal] of [
+    ['fails after 10 s', 10_000, DOWN],
+    ['accepts after 3 s', 3_000, undefined],
+    ['accepts after 500 ms', 500, undefined],
+  ] as const)
+    it(`delays the move of one behind them by less than 2 s if it ${how}`, async () => {
+      const server = new SlowServer();
+      server.placeBroken('n1');
+      server.place('healthy', [item('10.9.0.1', 'n1')]);
+      await server.until(() => server.hasOn('healthy', 'n1'), 60_000);
+      server.fault = (request) => (isAdmitted(request) ? refusal : undefined);
+      server.latencyMs = (request) => (isAdmitted(request) ? afterMs : 5);
+      server.placeBroken('n2');
+      server.place('healthy', [item('10.9.0.1', 'n2')]);
+      const tookMs = await server.until(() => server.hasOn('healthy', 'n2'), 120_000);
+      assert.ok(tookMs < 2_000, `moved after ${tookMs} ms`);
+    });
+
+  for (const cloud of [false, true])
+    it(`delays the first ${cloud ? 'cloud request' : 'status'} by less than 2 s`, async () => {
+      const server = new SlowServer();
+      const kind = cloud ? '/cloudprivateipconfigs' : '/egressips';
+      const isSlow = (request: KubeRequest): boolean =>
+        request.path.includes(kind) && isAdmitted(request);
+      server.answerAll((request) => (isSlow(request) ? DOWN : undefined), 10_000);
+      server.placeBroken('n1', cloud);
+      server.place('healthy', [item('10.9.0.1', 'n1')], cloud);
+      const isWritten = (): boolean =>
+        cloud ? server.model.cloudConfig('10.9.0.1') !== undefined : server.hasOn('healthy', 'n1');
+      const tookMs = await server.until(isWritten, 120_000);
+      assert.ok(tookMs < 2_000, `written after ${tookMs} ms`);
+    });
 });
 
 describe('a write that is refused', () => {
@@ -147,6 +176,27 @@ describe('a write that is refused', () => {
 
 describe('slow writes', function () {
   this.timeout(60_000);
+
+  it('get no more places while reads are slow, too', async () => {
+    const server = new SlowServer();
+    const moveAll = (node: string): void => {
+      for (let n = 0; n < 200; n++) server.place(`web-${n}`, [item(`10.0.0.${n}`, node)]);
+    };
+    moveAll('n1');
+    await server.pass(5_000);
+    let most = 0;
+    server.latencyMs = () => {
+      most = Math.max(
+        most,
+        server.pending.filter(({ request }) => request.method !== 'GET').length,
+      );
+      return 1_500;
+    };
+    moveAll('n2');
+    await server.until(() => server.hasOn('web-199', 'n2'), 60_000);
+    assert.ok(server.hasOn('web-199', 'n2'));
+    assert.equal(most, 16);
+  });
 
   it('get no more places after a 429', async () => {
     const server = new SlowServer();

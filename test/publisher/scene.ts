@@ -1,7 +1,8 @@
 /** The publisher with EgressIPs, and decisions of the assigner about them. */
-import type { Decision, Refusal } from '../../core/events/decision.ts';
+import type { Decision, Refusal, Transition } from '../../core/events/decision.ts';
 import type { Fact, Item } from '../../core/events/fact.ts';
 import type { KubeEvent } from '../../core/events/kube-event.ts';
+import { summarize, transitionEvent } from '../../core/events/transitions.ts';
 import type { KubeRequest } from '../../core/ports.ts';
 import type { Mode } from '../../services/publisher/state/state.ts';
 import { ClusterModel } from './cluster-model.ts';
@@ -41,7 +42,23 @@ export class Scene extends PublisherHarness {
     this.receive('assigner', decided(name, uid, items, this.#cloud, kubeEvents));
   }
 
-  /** The same with addresses that get no node. */
+  /** A decision that has its moves as data, as the assigner writes it; the publisher reacts. */
+  async move(
+    name: string,
+    transitions: readonly Transition[],
+    fault?: (request: KubeRequest) => number,
+    staying: readonly Item[] = [],
+  ): Promise<void> {
+    const placed = transitions.filter(({ to }) => to !== '');
+    const items = [...staying, ...placed.map(({ address, to }) => item(address, to))];
+    const uid = this.model.egressIP(name)?.uid ?? '';
+    const kubeEvents = summarize(transitions.map(transitionEvent));
+    const decision = decided(name, uid, items, this.#cloud, kubeEvents);
+    if (decision.kind === 'EgressIPDecided') this.receive('assigner', { ...decision, transitions });
+    await this.rest(fault);
+  }
+
+  /** Like `place`, with addresses that get no node. */
   async refuse(name: string, items: readonly Item[], ...refusals: Refusal[]): Promise<void> {
     const uid = this.model.egressIP(name)?.uid ?? '';
     const decision = decided(name, uid, items, this.#cloud);

@@ -1,5 +1,6 @@
 /** Kubernetes Events on an EgressIP report what is true in the cluster, not what was decided. */
 import assert from 'node:assert/strict';
+import type { Transition } from '../../core/events/decision.ts';
 import type { KubeEvent } from '../../core/events/kube-event.ts';
 import type { KubeRequest } from '../../core/ports.ts';
 import { item, openScene, type Scene } from './scene.ts';
@@ -10,6 +11,10 @@ const normal = (reason: KubeEvent['reason'], note: string): KubeEvent => {
 };
 const moved = (from: string, to: string): KubeEvent =>
   normal('Moved', `${A} moved from ${from} to ${to}: ${from} is not ready`);
+
+const move = (from: string, to: string, address = A): Transition => {
+  return { address, from, to, because: from === '' ? '' : `${from} is not ready` };
+};
 
 /** A policy denies all changes of EgressIPs. */
 const frozen = ({ method, path }: KubeRequest): number =>
@@ -43,10 +48,27 @@ describe('the Event that an address moved', () => {
 
   it('names the last written node if a move in between was refused', async () => {
     const scene = await placed();
+    await scene.move('web', [move('n1', 'n2')], frozen);
+    notes(scene);
+    await scene.move('web', [move('n2', 'n3')]);
+    assert.deepEqual(notes(scene), [`${A} moved from n1 to n3: n2 is not ready`]);
+  });
+
+  it('names that node after a restart, too', async () => {
+    const scene = await placed();
+    await scene.move('web', [move('n1', 'n2')], frozen);
+    await scene.move('web', [move('n2', 'n3')], frozen);
+    notes(scene);
+    await scene.restart();
+    assert.deepEqual(notes(scene), [`${A} moved from n1 to n3: n2 is not ready`]);
+  });
+
+  it('names that node, without the reason, if the decisions have only sentences', async () => {
+    const scene = await placed();
     await scene.assign('web', [item(A, 'n2')], [moved('n1', 'n2')], frozen);
     notes(scene);
     await scene.assign('web', [item(A, 'n3')], [moved('n2', 'n3')]);
-    assert.deepEqual(notes(scene), [`${A} moved from n1 to n3: n2 is not ready`]);
+    assert.deepEqual(notes(scene), [`${A} moved from n1 to n3`]);
   });
 
   it('is not recorded if the decision was reversed before the address moved', async () => {
@@ -77,6 +99,45 @@ describe('the Event that an address moved', () => {
     await scene.serve(0, 0, true);
     await scene.restart();
     assert.deepEqual(notes(scene), [`${A} moved from n1 to n2: n1 is not ready`]);
+  });
+});
+
+describe('the one Event about six addresses', () => {
+  const six = [1, 2, 3, 4, 5, 6].map((n) => `10.0.0.${n}`);
+  const all = (from: string, to: string): readonly Transition[] =>
+    six.map((address) => move(from, to, address));
+
+  /** They are on n1, and their move to n2 was refused. */
+  async function refused(): Promise<Scene> {
+    const scene = await openScene([]);
+    scene.model.ask('web', six);
+    await scene.move('web', all('', 'n1'));
+    notes(scene);
+    await scene.move('web', all('n1', 'n2'), frozen);
+    assert.deepEqual(
+      scene.recorded().map(({ reason }) => reason),
+      ['WriteRefused'],
+    );
+    notes(scene);
+    return scene;
+  }
+
+  it('names no node that an address never was on', async () => {
+    const scene = await refused();
+    await scene.move('web', all('n2', 'n3'));
+    const [note = '', ...others] = notes(scene);
+    assert.match(note, /^10\.0\.0\.1 moved from n1 to n3.*10\.0\.0\.2 moved from n1 to n3/);
+    assert.doesNotMatch(note, /(from|to) n2/);
+    assert.deepEqual(others, []);
+  });
+
+  it('leaves out an address that is decided differently before it moves', async () => {
+    const scene = await refused();
+    const staying = six.slice(1).map((address) => item(address, 'n2'));
+    await scene.move('web', [move('n2', 'n3')], undefined, staying);
+    const [five = '', ...others] = notes(scene);
+    assert.match(five, /^10\.0\.0\.2 moved from n1 to n2/);
+    assert.deepEqual(others, [`${A} moved from n1 to n3: n2 is not ready`]);
   });
 });
 

@@ -12,10 +12,10 @@ import type { Service } from '../../core/service.ts';
 import { assigner } from '../../services/assigner/service.ts';
 import { awsSync } from '../../services/aws-sync/service.ts';
 import { bgp } from '../../services/bgp/service.ts';
-import { preconditionRequest } from '../../services/publisher/reconcile/precondition.ts';
 import { publisher } from '../../services/publisher/service.ts';
-import { readObject } from '../../services/publisher/targets/bgp-object.ts';
-import { egressIPRequests } from '../../services/publisher/targets/egressip.ts';
+import { BgpObjectTarget } from '../../services/publisher/targets/bgp-object/target.ts';
+import { absentFrom } from '../../services/publisher/targets/egressip/items.ts';
+import { egressIPRequests } from '../../services/publisher/targets/egressip/requests.ts';
 import { watcher } from '../../services/watcher/service.ts';
 import { oneOfEach, type Values } from '../adapters/protobuf-samples.ts';
 import { seeded } from '../../dev/every.ts';
@@ -147,10 +147,7 @@ describe('an event on the log', () => {
   it('cannot lead to another API path by its name', () => {
     const name = '../../../api/v1/secrets?x';
     const [write] = egressIPRequests(name, 'uid', { items: [] }, 0, true);
-    const looks = [
-      preconditionRequest({ kind: 'Absent', name, address: '' }),
-      readObject('Network', name),
-    ];
+    const looks = [absentFrom(name, ''), new BgpObjectTarget('Network', name)];
     for (const { path } of [...looks, ...(write === undefined ? [] : [write])])
       assert.match(path, /\/\.\.%2F\.\.%2F\.\.%2Fapi%2Fv1%2Fsecrets%3Fx/);
   });

@@ -4,11 +4,13 @@ import type { ManagedObject } from '../../core/events/bgp.ts';
 import type { EgressIP, Fact } from '../../core/events/fact.ts';
 import { managedOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
-import { decideObject, observeObject } from '../../services/publisher/apply/bgp-object.ts';
 import { publisher } from '../../services/publisher/service.ts';
-import { BgpObjectTarget, type DesiredObject } from '../../services/publisher/state/bgp-object.ts';
-import { Routing } from '../../services/publisher/state/bgp.ts';
-import { objectStep } from '../../services/publisher/targets/bgp-object-diff.ts';
+import {
+  BgpObjectTarget,
+  type DesiredObject,
+} from '../../services/publisher/targets/bgp-object/target.ts';
+import { BgpObjects } from '../../services/publisher/targets/bgp-object/state.ts';
+import { objectStep } from '../../services/publisher/targets/bgp-object/step.ts';
 import { ObjectCache } from '../../services/watcher/objects/cache.ts';
 import {
   egressIPKind,
@@ -51,7 +53,7 @@ describe('an object that is created and deleted before the watcher reports it', 
     managed.observed = managedOf('ClusterUserDefinedNetwork', network);
     managed.createdUid = 'first';
     managed.deletedUid = 'first';
-    const routing = new Routing();
+    const routing = new BgpObjects();
     routing.served.set('clusteruserdefinednetworks', true);
     managed.desired = wanted;
     assert.equal(objectStep(routing, managed)?.verb, 'create');
@@ -64,11 +66,13 @@ describe('an object that is created and deleted before the watcher reports it', 
     const { decision } = wanted;
     const absent = { ...decision, desired: 'absent', uid: 'first' } as const;
     const summary = { stream: 'bgp', sequence: 1, atMs: 0, causes: [], summary: '' } as const;
-    decideObject(state, { ...summary, event: absent }, absent);
+    publisher().apply(state, { ...summary, event: absent });
     publisher().decide(state);
-    observeObject(state, managedOf('ClusterUserDefinedNetwork', network));
-    const managed = state.routing.object('ClusterUserDefinedNetwork', 'cluster-udn-green');
-    assert.equal(objectStep(state.routing, managed)?.verb, 'delete');
+    const observed = managedOf('ClusterUserDefinedNetwork', network);
+    const event = { kind: 'ObjectObserved', observed } as const;
+    publisher().apply(state, { ...summary, stream: 'watcher', event });
+    const managed = state.bgpObjects.of('ClusterUserDefinedNetwork', 'cluster-udn-green');
+    assert.equal(objectStep(state.bgpObjects, managed)?.verb, 'delete');
   });
 
   it('is created again for its network (seed 87)', async function () {
@@ -174,7 +178,7 @@ describe('an object that loses the label of Sluice', () => {
       summary: '',
       event,
     });
-    return state.routing.object('ClusterUserDefinedNetwork', 'cluster-udn-green').owned;
+    return state.bgpObjects.of('ClusterUserDefinedNetwork', 'cluster-udn-green').owned;
   };
 
   it('is still ours after a restart of the publisher', () => {

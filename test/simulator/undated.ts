@@ -4,15 +4,16 @@
  */
 import type { Clock, Cluster } from '../../core/ports.ts';
 import type { Service } from '../../core/service.ts';
-import type { Action, Input } from '../../services/publisher/actions.ts';
 import { publisherPerform } from '../../services/publisher/adapter.ts';
-import { type EgressIPTarget, sameItems } from '../../services/publisher/state/egressip.ts';
-import type { State, Target } from '../../services/publisher/state/state.ts';
-import { objectStep } from '../../services/publisher/targets/bgp-object-diff.ts';
-import { statusStep } from '../../services/publisher/targets/bgp-status.ts';
-import { cloudStep } from '../../services/publisher/targets/cloudprivateipconfig.ts';
-import { itemsOf } from '../../services/publisher/targets/egressip.ts';
-import { kindOf } from '../../services/publisher/targets/kinds.ts';
+import type { Action, Input } from '../../services/publisher/reconcile/actions.ts';
+import type { Target } from '../../services/publisher/state/target.ts';
+import { objectStep } from '../../services/publisher/targets/bgp-object/step.ts';
+import { statusStep } from '../../services/publisher/targets/bgp-status/step.ts';
+import { cloudStep } from '../../services/publisher/targets/cloudprivateipconfig/step.ts';
+import { sameItems } from '../../services/publisher/targets/egressip/items.ts';
+import { itemsOf } from '../../services/publisher/targets/egressip/step.ts';
+import type { EgressIPTarget } from '../../services/publisher/targets/egressip/target.ts';
+import type { State } from '../../services/publisher/targets/kinds.ts';
 
 /** The publisher, which throws when it forgets something that is not as decided. */
 export function dated(service: Service<State, Input, Action>): Service<State, Input, Action> {
@@ -30,21 +31,19 @@ export function dated(service: Service<State, Input, Action>): Service<State, In
 }
 
 function* undatedIn(state: State): Generator<string> {
-  const { egressIPs, cloudConfigs, routing, firstStatuses } = state;
-  const isDated = (target: Target): boolean => {
-    const queue = kindOf(target).queue(state);
-    if (target.writes.inFlight !== undefined || state.toRetry.has(target)) return true;
-    return queue.has(target) || state.schedule.has(queue, target);
-  };
+  const { egressIPs, cloudConfigs, bgpObjects, bgpStatuses, queue } = state;
+  const isDated = (target: Target): boolean =>
+    target.writes.inFlight !== undefined ||
+    queue.has(target.writeClass, target) ||
+    queue.has('retry', target);
   for (const egressIP of egressIPs.values())
-    if (isLate(state, egressIP) && !firstStatuses.has(egressIP) && !isDated(egressIP))
-      yield egressIP.title;
+    if (isLate(state, egressIP) && !isDated(egressIP)) yield egressIP.title;
   for (const target of cloudConfigs.all())
     if (cloudStep(state, target) !== undefined && !isDated(target)) yield target.title;
-  for (const target of routing.objects)
-    if (objectStep(routing, target) !== undefined && !isDated(target)) yield target.title;
-  for (const resource of routing.resources)
-    if (statusStep(routing, resource) !== undefined && !isDated(resource)) yield resource.title;
+  for (const target of bgpObjects.all())
+    if (objectStep(bgpObjects, target) !== undefined && !isDated(target)) yield target.title;
+  for (const resource of bgpStatuses.all())
+    if (statusStep(bgpObjects, resource) !== undefined && !isDated(resource)) yield resource.title;
 }
 
 function isLate(state: State, egressIP: EgressIPTarget): boolean {

@@ -9,9 +9,10 @@ import {
 } from '../../core/cloud-private-ip.ts';
 import { property, textOf } from '../../core/json.ts';
 import { primaryIfaddr } from '../../core/node-annotations.ts';
-import { holds } from '../../services/publisher/reconcile/precondition.ts';
-import { State } from '../../services/publisher/state/state.ts';
-import { cloudStep } from '../../services/publisher/targets/cloudprivateipconfig.ts';
+import { publisher } from '../../services/publisher/service.ts';
+import { cloudStep } from '../../services/publisher/targets/cloudprivateipconfig/step.ts';
+import { isConfirmed } from '../../services/publisher/targets/cloudprivateipconfig/target.ts';
+import { egressIPOf } from '../../services/publisher/targets/egressip/state.ts';
 import type { Row } from './unit.ts';
 
 /** What upstream writes for "unlimited". */
@@ -53,7 +54,7 @@ export const cloudTables: Readonly<Record<string, Row>> = {
     const node = textOf(property(now, 'spec'));
     return {
       want: property(row, 'add'),
-      got: isConfirmed(now, node) && !isConfirmed(before, textOf(property(before, 'spec'))),
+      got: looksConfirmed(now, node) && !looksConfirmed(before, textOf(property(before, 'spec'))),
     };
   },
 };
@@ -74,10 +75,10 @@ function whereClaimEnds(row: unknown): string {
     textOf(property(pending ?? property(row, 'new'), 'toDelete')),
     textOf(property(property(row, 'new'), 'toAdd')),
   ];
-  const state = new State();
-  state.cloud = state.synced = true;
+  const state = publisher().initialState();
+  state.cloudConfigs.isCloud = state.cloudConfigs.isSynced = true;
   const egressIP = state.cloudConfigs.of('10.0.0.1');
-  const owner = state.target('egressip', 'web');
+  const owner = egressIPOf(state, 'web');
   const of = { sequence: 1, atMs: 0, uid: '1', mark: 0, cloud: true, refusals: [] };
   owner.uid = '1';
   owner.desired = { ...of, items: wanted === '' ? [] : [{ egressIP: '10.0.0.1', node: wanted }] };
@@ -98,13 +99,12 @@ const annotated = (key: string, value: unknown): Record<string, string> =>
   typeof value === 'string' ? { [key]: value } : {};
 
 /** The publisher's own look at the object, right before it writes the address into a status. */
-function isConfirmed(claim: unknown, node: string): boolean {
+function looksConfirmed(claim: unknown, node: string): boolean {
   if (claim === null || claim === undefined) return false;
   const body = {
     metadata: { annotations: { [CLOUD_OWNER]: 'web' } },
     spec: { node },
     status: property(claim, 'status'),
   };
-  const look = { kind: 'Confirmed', name: 'web', owner: 'web', node } as const;
-  return holds(look, { status: 200, body, message: '', retryAfterMs: 0 }) === true;
+  return isConfirmed(body, 'web', node);
 }

@@ -5,7 +5,7 @@ import { provesAlive } from '../../adapters/probes/tcp.ts';
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
 import type { Item } from '../../core/events/fact.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
-import { egressIPRequests } from '../../services/publisher/targets/egressip.ts';
+import { egressIPRequests } from '../../services/publisher/targets/egressip/requests.ts';
 import { jsonPatch, mergePatch } from '../../simulation/patch.ts';
 import type { Compared, Row } from './unit.ts';
 

@@ -33,12 +33,12 @@ const facts: readonly Event[] = [
 ];
 
 export async function sampleMetrics(): Promise<Record<ServiceName, readonly Metric[]>> {
-  const published = metricsOf(publisher(), ({ counters, routing }) => {
+  const published = metricsOf(publisher(), ({ counters, egressIPCounters, bgpObjects }) => {
     counters.wrote('done', 1);
-    counters.unassigned.set('NoMatchingNode', 1);
-    routing.counters.wrote('network', 'update');
-    routing.counters.restored('network', 'update');
-    routing.counters.failed('network', 'denied');
+    egressIPCounters.unassigned.set('NoMatchingNode', 1);
+    bgpObjects.counters.wrote('network', 'update');
+    bgpObjects.counters.restored('network', 'update');
+    bgpObjects.counters.failed('network', 'denied');
   });
   return {
     watcher: metricsOf(watcher(usualSettings)),

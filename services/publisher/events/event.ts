@@ -11,19 +11,6 @@ import type { EventSubject, PendingEvents } from '../state/event-subject.ts';
 const NOTE = 1024;
 const NAME = 253;
 
-const regarding: Readonly<Record<EventSubject['kind'], { apiVersion: string; kind: string }>> = {
-  egressip: { apiVersion: kinds.EgressIP.apiVersion, kind: 'EgressIP' },
-  node: { apiVersion: kinds.Node.apiVersion, kind: 'Node' },
-  cudnbgpconfig: { apiVersion: kinds.CUDNBgpConfig.apiVersion, kind: 'CUDNBgpConfig' },
-  cudnbgprouting: { apiVersion: kinds.CUDNBgpRouting.apiVersion, kind: 'CUDNBgpRouting' },
-};
-const actions = {
-  egressip: 'PlaceAddresses',
-  node: 'ReadNode',
-  cudnbgpconfig: 'RouteNetworks',
-  cudnbgprouting: 'RouteNetworks',
-};
-
 /**
  * The name follows from the object, the time and the sequence of the decision (two may be of the
  * same millisecond) and the place of the Event in it: what was recorded before a crash is refused
@@ -54,6 +41,7 @@ function creation(
   atMs: number,
 ): KubeRequest {
   const { reason, type } = kubeEvent;
+  const { action, ...regarding } = subject.regarding;
   return createRequest(EVENTS, {
     apiVersion: kinds.Event.apiVersion,
     kind: 'Event',
@@ -61,11 +49,11 @@ function creation(
     eventTime: microTime(atMs),
     reportingController: 'sluice.dev/publisher',
     reportingInstance: 'sluice-publisher',
-    action: actions[subject.kind],
+    action,
     reason,
     type,
     note: cut(printable(kubeEvent.note)),
-    regarding: { ...regarding[subject.kind], name: subject.name, uid: subject.uid },
+    regarding: { ...regarding, name: subject.name, uid: subject.uid },
   });
 }
 

@@ -1,53 +1,64 @@
 /** Kubernetes Events: each recorded once, over restarts, and equal ones counted as a series. */
-import { must } from '../../../core/assert.ts';
-import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
-import type { RecordAction, RequestsDone } from '../actions.ts';
-import { egressIPPublished, resourcePublished } from '../report/outcomes.ts';
-import { BgpStatusTarget } from '../state/bgp-status.ts';
-import { EgressIPTarget } from '../state/egressip.ts';
-import type { EventSubject, Recording } from '../state/event-subject.ts';
-import type { State } from '../state/state.ts';
+import type { RecordAction, RequestsDone } from '../reconcile/actions.ts';
+import {
+  type EventSubject,
+  pendingEvent,
+  type PendingEvents,
+  type Recording,
+} from '../state/event-subject.ts';
+import type { SharedState } from '../state/state.ts';
 import { eventName, eventRequest } from './event.ts';
-import { trueOf } from './transitions.ts';
 
 /** Decisions on one object whose Events wait. While none can be recorded, the oldest are lost. */
 const MOST = 50;
 
-/** An Event of our own: what happened to the object on the way to the cluster. */
-export function recordEvent(
-  state: State,
-  target: EventSubject,
-  kubeEvent: KubeEvent,
-  atMs: number,
-): void {
-  const { uid, pendingEvents } = target;
-  if (uid === '') return;
-  const serial = state.nextSerial();
-  const settled = new Map();
-  pendingEvents.push({ decision: 0, serial, atMs, uid, kubeEvents: [kubeEvent], settled });
-  state.toRecord.add(target);
+export function recordLater(state: SharedState, target: EventSubject, of: PendingEvents): void {
+  if (of.events.length === 0) return;
+  target.pendingEvents.push(of);
+  state.queue.add('record', target);
 }
 
-export function startRecording(state: State, target: EventSubject): RecordAction | undefined {
+/** The object has changed: Events that wait for it may be true now. */
+export function recordPending(state: SharedState, target: EventSubject): void {
+  if (target.pendingEvents.length > 0) state.queue.add('record', target);
+}
+
+/** An Event of our own: what happened to the object on the way to the cluster. */
+export function recordWarning(
+  state: SharedState,
+  target: EventSubject,
+  reason: string,
+  note: string,
+  atMs: number,
+): void {
+  const { uid } = target;
+  if (uid === '') return;
+  const events = [pendingEvent({ reason, type: 'Warning', note })];
+  recordLater(state, target, { decision: 0, serial: state.nextSerial(), atMs, uid, events });
+}
+
+export function startRecording(state: SharedState, target: EventSubject): RecordAction | undefined {
   const { uid, recordRetry } = target;
   if (target.recording !== undefined || uid === '') return undefined;
   const next = nextEvents(target);
   if (next === undefined) return undefined;
-  if (state.mustWait(state.toRecord, target, recordRetry.atMs)) return undefined;
-  const { of, places } = next;
+  if (state.isBefore(recordRetry.atMs)) {
+    state.queue.add('record', target, recordRetry.atMs);
+    return undefined;
+  }
+  const { of, events } = next;
   const requests: KubeRequest[] = [];
   let after = target.history;
-  for (const place of places) {
-    const kubeEvent = must(of.kubeEvents[place], 'an event');
-    const planned = after.plan(kubeEvent, eventName(target, of, place), of.atMs);
+  for (const one of events) {
+    const name = eventName(target, of, of.events.indexOf(one));
+    const planned = after.plan(one.kubeEvent, name, of.atMs);
     requests.push(eventRequest(target, planned.entry, of.atMs));
     after = planned.after;
   }
-  target.recording = { of, places, after };
-  state.slots.record++;
-  return { kind: 'Record', target, requests, failed: recordRetry.failed, slot: 'record' };
+  target.recording = { of, events, after };
+  return { kind: 'Record', target, requests, failed: recordRetry.failed };
 }
 
 /**
@@ -60,44 +71,49 @@ function nextEvents(target: EventSubject): Omit<Recording, 'after'> | undefined 
   if (at < 0) return undefined;
   pendingEvents.splice(0, Math.max(at, pendingEvents.length - MOST));
   for (const of of pendingEvents) {
-    const places = trueOf(target, of);
-    if (of.uid === target.uid && places.length > 0) return { of, places };
+    const events = of.events.filter((one) => !one.isDone && target.isTrue(one));
+    if (of.uid === target.uid && events.length > 0) return { of, events };
   }
   return undefined;
 }
 
-export function finishRecording(state: State, target: EventSubject, done: RequestsDone): void {
-  const { recording, recordRetry, pendingEvents } = target;
+export function finishRecording(
+  state: SharedState,
+  target: EventSubject,
+  done: RequestsDone,
+): void {
+  const { recording, recordRetry } = target;
   const { result, failing, message } = done;
   target.recording = undefined;
   if (recording === undefined) return;
+  recordPending(state, target);
   if (result === 'gone') target.history = target.history.forgotten();
   // What is invalid stays so; everything else may work later.
-  if (result !== 'done' && failing !== 'invalid') {
-    recordRetry.miss(done);
-    state.toRecord.add(target);
-    return;
-  }
+  if (result !== 'done' && failing !== 'invalid') return void recordRetry.miss(done);
   recordRetry.clear();
   if (result === 'done') target.history = recording.after;
-  const { of, places } = recording;
-  for (const place of places) of.settled.set(place, 'recorded');
-  if (pendingEvents.length > 0) state.toRecord.add(target);
+  const { of, events } = recording;
+  for (const one of events) one.isDone = true;
   // The others of this decision are not true yet.
-  if ([...of.kubeEvents.keys()].some((place) => of.settled.get(place) !== 'recorded')) return;
-  const at = pendingEvents.indexOf(of);
-  if (at >= 0) pendingEvents.splice(at, 1);
+  if (of.events.some(({ isDone }) => !isDone)) return;
+  target.pendingEvents = target.pendingEvents.filter((one) => one !== of);
   if (of.decision === 0) return;
-  if (target instanceof BgpStatusTarget && of.stream === 'aws-sync')
-    target.recordedAwsDecision = of.decision;
-  // One that became true late may be older than others.
-  else target.recordedDecision = Math.max(target.recordedDecision, of.decision);
-  const reasons = list([...new Set(of.kubeEvents.map(({ reason }) => reason))], 5);
+  const reasons = list(reasonsOf(of), 5);
   const isRefused = result === 'refused';
   const summary = isRefused ? `could not record ${reasons}: ${message}` : `recorded ${reasons}`;
-  const wrote = 'events';
-  if (target instanceof BgpStatusTarget)
-    state.events.push(resourcePublished(target, { wrote }, summary));
-  else if (target instanceof EgressIPTarget)
-    state.events.push(egressIPPublished(target, { wrote, decision: of.decision }, summary));
+  const outcome = target.recorded(of, summary, false);
+  if (outcome !== undefined) state.events.push(outcome);
 }
+
+/** Shadow mode: Kubernetes Events are not recorded, not even later when the mode changes. */
+export function dropEvents(state: SharedState, target: EventSubject): void {
+  const last = target.pendingEvents.at(-1);
+  target.pendingEvents = [];
+  if (last === undefined || target.recordedDecision === last.decision) return;
+  const outcome = target.recorded(last, `would record ${reasonsOf(last).join(', ')}`, true);
+  if (outcome !== undefined) state.events.push(outcome);
+}
+
+const reasonsOf = ({ events }: PendingEvents): readonly string[] => [
+  ...new Set(events.map(({ kubeEvent }) => kubeEvent.reason)),
+];

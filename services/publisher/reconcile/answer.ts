@@ -1,21 +1,7 @@
-/** What an answer of the API server means for a write, and how long until the next attempt. */
-import { backoffMs } from '../../../core/backoff.ts';
-import { type Failing, RETRY_MS } from '../../../core/events/write-failure.ts';
+/** What an answer of the API server means for a write. */
+import type { Failing } from '../../../core/events/write-failure.ts';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
-
-export type Result =
-  /** The server accepted all requests. */
-  | 'done'
-  /** The object is gone, or another one has its name: nothing is left to do. */
-  | 'gone'
-  /** The server will not accept it until somebody changes something. */
-  | 'refused'
-  /** A precondition does not hold, or somebody was faster: the facts are late. */
-  | 'stale'
-  /** The status is elsewhere: the CRD got or lost its status subresource. */
-  | 'moved'
-  /** It may work later. */
-  | 'failed';
+import type { Result } from '../state/target.ts';
 
 export interface Classified {
   readonly result: Result;
@@ -74,18 +60,4 @@ export function stableWords(message: string): string {
       return `: [${fields.split(nextField).toSorted().join(', ')}]`;
     });
   return words.length <= LONGEST ? words : `${words.slice(0, LONGEST - 1)}…`;
-}
-
-const RETRY = { firstMs: 200, longestMs: RETRY_MS };
-
-/**
- * How long until the next attempt, whatever was answered: a policy may be lifted at any time.
- * `failed` = attempts that failed before this one; `jitter` = a number from 0 to 1.
- */
-export function waitMs(
-  { retryAfterMs }: Pick<KubeAnswer, 'retryAfterMs'>,
-  failed: number,
-  jitter: number,
-): number {
-  return Math.min(RETRY_MS, Math.max(retryAfterMs, backoffMs(RETRY, failed, jitter)));
 }

@@ -2,93 +2,84 @@
  * The one way in which objects are written: compare, wait, check, write, learn from the answer.
  * What differs from kind to kind is in `targets/`.
  */
-import type { RequestsDone, WriteAction } from '../actions.ts';
-import type { Slot, State, Target } from '../state/state.ts';
-import type { Step } from '../state/writes.ts';
-import { kindOf } from '../targets/kinds.ts';
-import { expectConfirmed } from './confirmation.ts';
+import { must } from '../../../core/assert.ts';
+import type { SharedState } from '../state/state.ts';
+import type { Step, Target, WriteClass } from '../state/target.ts';
+import type { RequestsDone, WriteAction, WriteRequests } from './actions.ts';
+import type { Accepted, AnyTargetKind } from './kind.ts';
+import { getRequest } from './requests.ts';
+import { expectFact } from './unobserved.ts';
 
-/** The next write of an object, if it needs one now. */
-export function startWrite(state: State, target: Target, slot: Slot): WriteAction | undefined {
+/** The next write of an object that was taken from this class of the queue, if it needs one now. */
+export function startWrite(
+  state: SharedState,
+  kind: AnyTargetKind<SharedState>,
+  target: Target,
+  taken: WriteClass,
+): WriteAction | undefined {
   const { writes } = target;
   if (writes.inFlight !== undefined) return undefined;
-  const kind = kindOf(target);
   const step = kind.next(state, target);
-  if (step === undefined) {
-    kind.settled(state, target);
-    return undefined;
-  }
+  if (step === undefined) return undefined;
 
-  const queue = kind.queue(state);
-  const retry = kind.retryOf(target, step);
+  const retry = step.retryOf?.('') ?? writes.retry;
   const restores = writes.restores(step);
-  if (state.mustWait(queue, target, retry.atMs)) return undefined;
+  if (state.mustWait(target, retry.atMs)) return undefined;
   const isHeld = restores && step.isUrgent !== true;
-  if (isHeld && state.mustWait(queue, target, writes.conflict.heldUntilMs)) return undefined;
+  if (isHeld && state.mustWait(target, writes.conflict.heldUntilMs)) return undefined;
 
-  const objection = kind.objection(state, target, step);
+  const { objection = '' } = step;
   if (objection !== '') {
     writes.lived = true;
     const isNew = retry.forbid(objection, state.nowMs);
-    kind.failed(state, target, step, { retry, isNew, done: undefined });
-    state.schedule.set(queue, target, retry.atMs);
+    kind.finish(state, target, step, { isAccepted: false, done: undefined, isNew, retry });
+    state.enqueue(target, retry.atMs);
     return undefined;
   }
-  if ((retry.failing !== '' || step.isRetry === true) && slot !== 'retry')
-    return void state.toRetry.add(target);
-
-  const requests = kind.requests(state, target, step);
-  const readsFirst = restores && writes.conflict.writer === '' && isPatch(requests);
-  writes.lived = true;
-  state.setInFlight(target, step);
-  state.slots[slot]++;
-  if (slot === 'write' || slot === 'first') state.begunMs.set(target, state.nowMs);
-  return {
-    kind: 'Write',
-    target,
-    preconditions: [],
-    ...requests,
-    readFirst: readsFirst ? kind.readRequest(target) : undefined,
-    failed: retry.failed,
-    slot,
-  };
-}
-
-const isPatch = ({ requests }: Pick<WriteAction, 'requests'>): boolean =>
-  requests.at(-1)?.method === 'PATCH';
-
-export function finishWrite(state: State, action: WriteAction, done: RequestsDone): void {
-  const { target } = action;
-  const step: Step | undefined = target.writes.inFlight;
-  if (step === undefined) return;
-  const kind = kindOf(target);
-  const isDone = done.result === 'done';
-  if (isDone) kind.accepted(state, target, step, done);
-  state.setInFlight(target, undefined);
-  if (isDone) {
-    expectConfirmed(state, target, done.atMs);
-    succeed(state, action, step, done);
-  } else {
-    const retry = kind.retryOf(target, step, done);
-    kind.failed(state, target, step, { retry, isNew: retry.miss(done), done });
+  const own = retry.failing !== '' || step.isRetry === true ? 'retry' : target.writeClass;
+  if (taken !== own && taken !== 'retry') {
+    state.queue.add(own, target);
+    return undefined;
   }
-  kind.enqueue(state, target);
-  kind.forget(state, target);
+
+  writes.inFlight = step;
+  const requests = kind.begin(state, target, step);
+  writes.lived = true;
+  const readsFirst = restores && writes.conflict.writer === '' && isPatch(requests);
+  const readFirst = readsFirst ? getRequest(target.path) : undefined;
+  return { kind: 'Write', target, class: taken, failed: retry.failed, readFirst, ...requests };
 }
 
-function succeed(state: State, action: WriteAction, step: Step, done: RequestsDone): void {
+const isPatch = ({ requests }: WriteRequests): boolean => requests.at(-1)?.method === 'PATCH';
+
+export function finishWrite(
+  state: SharedState,
+  kind: AnyTargetKind<SharedState>,
+  action: WriteAction,
+  done: RequestsDone,
+): void {
   const { target } = action;
   const { writes } = target;
-  const kind = kindOf(target);
+  const step = must(writes.inFlight, `the write to ${target.title}`);
+  writes.inFlight = undefined;
+  const isDone = done.result === 'done';
+  if (isDone) {
+    kind.finish(state, target, step, accept(action, step, done));
+    if (!target.isObserved) expectFact(state, target, done.atMs);
+  } else {
+    const retry = step.retryOf?.(done.failing) ?? writes.retry;
+    kind.finish(state, target, step, { isAccepted: false, done, isNew: retry.miss(done), retry });
+  }
+  state.enqueue(target);
+}
+
+function accept(action: WriteAction, step: Step, done: RequestsDone): Accepted {
+  const { writes } = action.target;
   const hadTrouble = writes.retry.clear();
-  // A late fact made us write what the object had already.
   const isSame = isPatch(action) && done.version !== '' && done.version === writes.version;
   const restores = !isSame && writes.restores(step);
   writes.content = step.content;
   writes.version = done.version;
-  if (isSame && !hadTrouble) return;
-  const { conflict } = writes;
-  if (restores && conflict.addRestoration(kind.conflictLimits, done.atMs, done.otherWriter))
-    kind.reportConflict(state, target, step, done.atMs);
-  kind.succeeded(state, target, step, done, restores);
+  const isConflict = restores && writes.conflict.addRestoration(done.atMs, done.otherWriter);
+  return { isAccepted: true, done, isNew: !isSame || hadTrouble, restores, isConflict };
 }

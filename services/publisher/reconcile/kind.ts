@@ -1,55 +1,77 @@
-/** What the engine needs to know about a kind of object. */
-import type { KubeObject, KubeRequest } from '../../../core/ports.ts';
-import type { RequestsDone, WriteAction } from '../actions.ts';
-import type { ConflictLimits } from '../state/conflict.ts';
+/** What the publisher needs to know about a kind of object. Each has a folder in `targets/`. */
+import type { StoredEvent } from '../../../core/events/event.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import type { Metric } from '../../../core/service.ts';
 import type { Retry } from '../state/retry.ts';
-import type { State, Target } from '../state/state.ts';
-import type { Step } from '../state/writes.ts';
+import type { Step, Target } from '../state/target.ts';
+import type { RequestsDone, WriteRequests } from './actions.ts';
 
-/** The part of an action that depends on the kind. */
-type Requests = Pick<WriteAction, 'requests' | 'readExisting' | 'expected'> &
-  Partial<Pick<WriteAction, 'preconditions'>>;
-
-export interface Failure {
-  readonly retry: Retry;
-  /** It fails for another reason than before. */
-  readonly isNew: boolean;
-  /** Undefined = the publisher's own rules forbid the write. */
-  readonly done: RequestsDone | undefined;
+/** Enough for a kind that only has Kubernetes Events. `Own` = what it adds to the state. */
+export interface Kind<Own, State> {
+  /** The `kind` of its objects. */
+  readonly names: readonly string[];
+  initialState(): Own;
+  /** Gets every event of the log. */
+  apply(state: State, stored: StoredEvent): void;
+  metrics?(state: State): Iterable<Metric>;
 }
 
-export interface TargetKind<T extends Target, S extends Step> {
-  readonly conflictLimits: ConflictLimits;
-  /** Where objects wait that may need a write. */
-  queue(state: State): Set<T>;
-  /** Puts it into the queue, and whatever depends on it into others. */
-  enqueue(state: State, target: T): void;
-
+/** A kind whose objects are written. */
+export interface TargetKind<Own, State, T extends Target, S extends Step> extends Kind<Own, State> {
+  targets(state: State): Iterable<T>;
   /** The smallest write; undefined = the object is as desired, or something must happen first. */
   next(state: State, target: T): S | undefined;
-  /** The object needs no write. */
-  settled(state: State, target: T): void;
-  /** The rule of the publisher that forbids the step, even if it was decided; '' = none does. */
-  objection(state: State, target: T, step: S): string;
-  requests(state: State, target: T, step: S): Requests;
-  /** What counts the failed attempts; without `done`, of the step that comes next. */
-  retryOf(target: T, step: S, done?: RequestsDone): Retry;
-
-  /** The server accepted the step: updates what is known of the cluster. */
-  accepted(state: State, target: T, step: S, done: RequestsDone): void;
-  /** Reports an accepted step; `restores` = another client had undone it. */
-  succeeded(state: State, target: T, step: S, done: RequestsDone, restores: boolean): void;
-  failed(state: State, target: T, step: S, failure: Failure): void;
-  /** `target.writes.conflict` has become a conflict. */
-  reportConflict(state: State, target: T, step: S, atMs: number): void;
-  /** Forgets the object if it is neither in the cluster nor desired. */
-  forget(state: State, target: T): void;
-
-  /** Reads the object itself. */
-  readRequest(target: T): KubeRequest;
-  /** Whether facts show what we wrote. */
-  isConfirmed(target: T): boolean;
-  /** The object was read: this counts more than any fact. */
-  found(state: State, target: T, stored: KubeObject): void;
-  missing(state: State, target: T): void;
+  /** The step is in flight from now on. */
+  begin(state: State, target: T, step: S): WriteRequests;
+  /** Learns from an attempt, and reports it. */
+  finish(state: State, target: T, step: S, attempt: Accepted | Failed): void;
+  /** The object was read, which counts more than any fact; undefined = it does not exist. */
+  found(state: State, target: T, stored: KubeObject | undefined): void;
+  /** Without a write: for shadow mode and `sluice diff`. */
+  compare(state: State, target: T): Comparison;
 }
+
+export type AnyTargetKind<State> = TargetKind<unknown, State, Target, Step>;
+
+export interface Accepted {
+  readonly isAccepted: true;
+  readonly done: RequestsDone;
+  /** False = a late fact made the publisher write what the object had already. */
+  readonly isNew: boolean;
+  /** Another client had undone the same write. */
+  readonly restores: boolean;
+  /** With this restoration, `writes.conflict` has become a conflict. */
+  readonly isConflict: boolean;
+}
+
+export interface Failed {
+  readonly isAccepted: false;
+  /** Undefined = the objection of the step forbids the write. */
+  readonly done: RequestsDone | undefined;
+  /** It fails for another reason than before. */
+  readonly isNew: boolean;
+  readonly retry: Retry;
+}
+
+export interface Comparison {
+  /** Empty without a decision on the object that exists. */
+  readonly differences: readonly Difference[];
+  /** Shadow mode calls this in place of the write. */
+  readonly report?: () => void;
+}
+
+export interface Difference {
+  /** `egressip`, `cloudprivateipconfig`, `frrconfiguration`, `cudnbgprouting`, …. */
+  readonly kind: string;
+  readonly name: string;
+  /** The address, or `mark`; of BGP routing a path in the object, or `object` for all of it. */
+  readonly what: string;
+  /** The node, or the mark, in the cluster; '' = none. */
+  readonly cluster: string;
+  /** The same as Sluice would write it; '' = none. */
+  readonly sluice: string;
+}
+
+/** The values of a difference about a whole object or a finalizer. Scripts read them. */
+export const TO_CREATE = 'made';
+export const TO_DELETE = 'there';

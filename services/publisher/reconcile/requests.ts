@@ -2,6 +2,9 @@
 import { FIELD_MANAGER } from '../../../core/kinds.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
 
+export const objectPath = (collection: string, name: string): string =>
+  `${collection}/${encodeURIComponent(name)}`;
+
 export const getRequest = (path: string): KubeRequest => ({
   method: 'GET',
   path,

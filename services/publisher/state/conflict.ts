@@ -1,5 +1,4 @@
 /** Another client keeps changing what belongs to Sluice: it is restored at once, up to a limit. */
-
 import { backoffMs } from '../../../core/backoff.ts';
 
 /** After this many restorations within the window, the next one has to wait. */
@@ -25,9 +24,15 @@ export class Conflict {
   #holds = 0;
   /** The last field manager that was seen to change it, or ''. */
   #lastWriter = '';
+  readonly #limits: ConflictLimits;
+
+  constructor(limits: ConflictLimits) {
+    this.#limits = limits;
+  }
 
   /** The object was restored. Returns whether the conflict must be reported now. */
-  addRestoration({ most, windowMs }: ConflictLimits, atMs: number, writer: string): boolean {
+  addRestoration(atMs: number, writer: string): boolean {
+    const { most, windowMs } = this.#limits;
     this.#lastWriter = writer || this.#lastWriter;
     if (atMs - (this.restoredMs.at(-1) ?? 0) >= PEACE_MS) this.end();
     this.restoredMs = [...this.restoredMs, atMs].slice(-most);

@@ -1,9 +1,16 @@
 /** An object on which Kubernetes Events are recorded, and the Events that wait for it. */
-import type { Resource } from '../../../core/events/bgp.ts';
-import type { ServiceName } from '../../../core/events/event.ts';
+import type { NewEvent, ServiceName } from '../../../core/events/event.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { EventHistory } from './event-history.ts';
 import { Retry } from './retry.ts';
+
+export interface PendingEvent {
+  kubeEvent: KubeEvent;
+  /** It is recorded, or will never be true. */
+  isDone: boolean;
+}
+
+export const pendingEvent = (kubeEvent: KubeEvent): PendingEvent => ({ kubeEvent, isDone: false });
 
 /** The Kubernetes Events of one decision that are still to be recorded. */
 export interface PendingEvents {
@@ -15,35 +22,41 @@ export interface PendingEvents {
   readonly serial: string;
   readonly atMs: number;
   readonly uid: string;
-  readonly kubeEvents: readonly KubeEvent[];
-  /** By place in `kubeEvents`: recorded, or true once, whatever was decided since. */
-  readonly settled: Map<number, 'recorded' | 'true'>;
+  readonly events: readonly PendingEvent[];
 }
 
 /** Kubernetes Events in flight. */
 export interface Recording {
   readonly of: PendingEvents;
-  /** Their places in it. */
-  readonly places: readonly number[];
+  readonly events: readonly PendingEvent[];
   /** The history of the object once this has succeeded. */
   readonly after: EventHistory;
 }
 
-export class EventSubject {
-  readonly kind: 'egressip' | 'node' | Resource;
+/** What each Event says about the kind of its object. */
+export interface Regarding {
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** The field `action` of the Event. */
+  readonly action: string;
+}
+
+export abstract class EventSubject {
+  /** As on the log: `egressip`. */
+  abstract readonly kind: string;
+  abstract readonly regarding: Regarding;
   readonly name: string;
   /** Of the object in the cluster; '' = it does not exist. */
   uid = '';
   /** The sequence of the decision whose Events were last recorded; 0 = none. */
   recordedDecision = 0;
   /** Oldest first. */
-  readonly pendingEvents: PendingEvents[] = [];
+  pendingEvents: PendingEvents[] = [];
   history = new EventHistory();
   recording: Recording | undefined = undefined;
   readonly recordRetry = new Retry();
 
-  constructor(kind: EventSubject['kind'], name: string) {
-    this.kind = kind;
+  constructor(name: string) {
     this.name = name;
   }
 
@@ -51,4 +64,19 @@ export class EventSubject {
   get title(): string {
     return `${this.kind}/${this.name}`;
   }
+
+  /** An Event that is not true yet waits. */
+  isTrue(_event: PendingEvent): boolean {
+    return true;
+  }
+
+  /** The log says that these Events were recorded before a restart. */
+  recall(recordedDecision: number): void {
+    if (recordedDecision === 0) return;
+    this.recordedDecision = recordedDecision;
+    this.pendingEvents = this.pendingEvents.filter(({ decision }) => decision !== recordedDecision);
+  }
+
+  /** All Events of a decision are recorded, or dropped in shadow mode. Returns the outcome. */
+  abstract recorded(of: PendingEvents, summary: string, shadow: boolean): NewEvent | undefined;
 }

@@ -1,6 +1,12 @@
 /** A write that keeps failing: why, since when, and when it is tried again. */
-import { type Failing, noFailure, type WriteFailure } from '../../../core/events/write-failure.ts';
-import { waitMs } from '../reconcile/answer.ts';
+import { backoffMs } from '../../../core/backoff.ts';
+import {
+  type Failing,
+  noFailure,
+  RETRY_MS,
+  type WriteFailure,
+} from '../../../core/events/write-failure.ts';
+import type { KubeAnswer } from '../../../core/ports.ts';
 
 interface FailedAttempt {
   /** '' = it came too early or too late, which is not a failure. */
@@ -9,6 +15,20 @@ interface FailedAttempt {
   readonly atMs: number;
   /** How long to wait before the next attempt. */
   readonly againMs: number;
+}
+
+const RETRY = { firstMs: 200, longestMs: RETRY_MS };
+
+/**
+ * How long until the next attempt, whatever was answered: a policy may be lifted at any time.
+ * `failed` = attempts that failed before this one; `jitter` = a number from 0 to 1.
+ */
+export function waitMs(
+  { retryAfterMs }: Pick<KubeAnswer, 'retryAfterMs'>,
+  failed: number,
+  jitter: number,
+): number {
+  return Math.min(RETRY_MS, Math.max(retryAfterMs, backoffMs(RETRY, failed, jitter)));
 }
 
 /** How many attempts may come too early: about a second. */

@@ -1,17 +1,41 @@
-/** The kinds of objects that the publisher writes, for the engine. */
-import type { TargetKind } from '../reconcile/kind.ts';
-import { BgpObjectTarget } from '../state/bgp-object.ts';
-import { CloudConfigTarget } from '../state/cloud-config.ts';
-import { EgressIPTarget } from '../state/egressip.ts';
-import type { Target } from '../state/state.ts';
-import type { Step } from '../state/writes.ts';
-import { bgpObjects } from './bgp-object.ts';
-import { bgpStatuses } from './bgp-status.ts';
-import { cloudConfigs } from './cloudprivateipconfig.ts';
-import { egressIPs } from './egressip.ts';
+/** The kinds of objects, and the state that they have together. A kind follows those it imports. */
+import { must } from '../../../core/assert.ts';
+import type { AnyTargetKind, Kind } from '../reconcile/kind.ts';
+import { type Mode, SharedState } from '../state/state.ts';
+import type { Target } from '../state/target.ts';
+import { bgpObjectKind } from './bgp-object/kind.ts';
+import { bgpStatusKind } from './bgp-status/kind.ts';
+import { cloudConfigKind } from './cloudprivateipconfig/kind.ts';
+import { egressIPKind } from './egressip/kind.ts';
+import { nodeKind } from './node/kind.ts';
 
-export function kindOf(target: Target): TargetKind<Target, Step> {
-  if (target instanceof EgressIPTarget) return egressIPs;
-  if (target instanceof CloudConfigTarget) return cloudConfigs;
-  return target instanceof BgpObjectTarget ? bgpObjects : bgpStatuses;
-}
+/** In the mode `routing` these are only compared. */
+export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind] as const;
+export const routingKinds = [bgpObjectKind, bgpStatusKind] as const;
+
+type Listed = (typeof egressKinds | typeof routingKinds)[number];
+
+/** `A & B` of `A | B`. */
+type All<U> = (U extends unknown ? (one: U) => void : never) extends (all: infer I) => void
+  ? I
+  : never;
+
+export type State = SharedState & All<ReturnType<Listed['initialState']>>;
+
+export const allKinds: readonly Kind<object, State>[] = [...egressKinds, ...routingKinds];
+
+export const initialState = (mode: Mode, quietMs: number): State =>
+  Object.assign(new SharedState(mode, quietMs), ...allKinds.map((kind) => kind.initialState()));
+
+/** Of these kinds, those whose objects are written. */
+export const written = (some: readonly Kind<unknown, State>[]): readonly AnyTargetKind<State>[] =>
+  some.filter((kind): kind is AnyTargetKind<State> => 'targets' in kind);
+
+const byName = new Map(written(allKinds).flatMap((one) => one.names.map((name) => [name, one])));
+const egressNames = new Set(egressKinds.flatMap(({ names }) => names));
+
+export const kindOf = ({ kind }: Target): AnyTargetKind<State> => must(byName.get(kind), kind);
+
+/** Whether objects of this kind are compared, and not written. */
+export const isShadowed = ({ mode }: SharedState, kind: string): boolean =>
+  mode === 'shadow' || (mode === 'routing' && egressNames.has(kind));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { Failure } from '../../../core/cloud-port.ts';
 import type { BgpConfig, BgpRouting, ManagedKind } from '../../../core/events/bgp.ts';
 import { conditionForFailure } from '../../../services/aws-sync/status/conditions.ts';
-import { failureConditions } from '../../../services/publisher/targets/conditions.ts';
+import { failureConditions } from '../../../services/publisher/targets/bgp-status/conditions.ts';
 import { BgpSimulation } from './field.ts';
 import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
 import { seedReasons } from './operator-reasons.ts';

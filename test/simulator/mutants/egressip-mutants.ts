@@ -156,14 +156,14 @@ export const mutants: readonly Mutant[] = [
     seed: 19,
     patches: [
       patch(
-        'services/publisher/targets/egressip.ts',
+        'services/publisher/targets/egressip/step.ts',
         '  const holders = state.holders.get(address);',
         '  const holders = undefined as Set<EgressIPTarget> | undefined;',
       ),
       patch(
-        'services/publisher/targets/egressip.ts',
+        'services/publisher/targets/egressip/requests.ts',
         'const former = [...(state.formerHolders.get(egressIP) ?? [])];',
-        'const former: EgressIPTarget[] = state.cloud && egressIP === "" ? [] : [];',
+        'const former: EgressIPTarget[] = state.keepsConditions && egressIP === "" ? [] : [];',
       ),
     ],
   },
@@ -174,17 +174,17 @@ export const mutants: readonly Mutant[] = [
     seed: 17,
     patches: [
       patch(
-        'services/publisher/targets/egressip.ts',
+        'services/publisher/targets/cloudprivateipconfig/target.ts',
         "if (observed.owner !== name || observed.assigned !== 'True') return false;",
         'if (observed.owner !== name) return false;',
       ),
       patch(
-        'services/publisher/targets/egressip.ts',
+        'services/publisher/targets/cloudprivateipconfig/target.ts',
         'return observed.node === node && observed.statusNode === node;',
         'return observed.node === node;',
       ),
       patch(
-        'services/publisher/reconcile/precondition.ts',
+        'services/publisher/targets/cloudprivateipconfig/target.ts',
         "    property(status, 'node') === node &&\n" +
           "    property(assigned, 'status') === 'True'",
         '    assigned !== null',
@@ -198,12 +198,12 @@ export const mutants: readonly Mutant[] = [
     seed: 14,
     patches: [
       patch(
-        'services/publisher/targets/cloudprivateipconfig.ts',
+        'services/publisher/targets/cloudprivateipconfig/step.ts',
         '  if (state.holders.has(target.address)) return undefined;\n',
         '',
       ),
       patch(
-        'services/publisher/targets/cloudprivateipconfig.ts',
+        'services/publisher/targets/cloudprivateipconfig/step.ts',
         "names.delete('');",
         'names.clear();',
       ),
@@ -216,7 +216,7 @@ export const mutants: readonly Mutant[] = [
     seed: 2,
     patches: [
       patch(
-        'services/publisher/targets/cloudprivateipconfig.ts',
+        'services/publisher/targets/cloudprivateipconfig/step.ts',
         'isOrphan(state, target, observed) ?',
         "isOrphan(state, target, observed) && observed.node === '' ?",
       ),
@@ -229,10 +229,10 @@ export const mutants: readonly Mutant[] = [
     needs: 'status meddled with',
     patches: [
       patch(
-        'services/publisher/apply/egressip.ts',
-        '  state.setItems(egressIP, observed.items);',
+        'services/publisher/targets/egressip/apply.ts',
+        '  setItems(state, egressIP, observed.items);',
         '  const own = egressIP.items.length > 0 ? egressIP.items : observed.items;\n' +
-          '  state.setItems(egressIP, own);',
+          '  setItems(state, egressIP, own);',
       ),
     ],
   },
@@ -243,8 +243,8 @@ export const mutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/publisher/reconcile/engine.ts',
-        '  kind.enqueue(state, target);',
-        '  if (isDone) kind.enqueue(state, target);',
+        '  state.enqueue(target);',
+        '  if (isDone) state.enqueue(target);',
       ),
     ],
   },
@@ -256,8 +256,8 @@ export const mutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/publisher/reconcile/engine.ts',
-        '  kind.enqueue(state, target);',
-        "  if (done.result !== 'refused') kind.enqueue(state, target);",
+        '  state.enqueue(target);',
+        "  if (done.result !== 'refused') state.enqueue(target);",
       ),
     ],
   },

@@ -104,12 +104,12 @@ export const knownMutants: readonly Mutant[] = [
     seed: 34,
     patches: [
       patch(
-        'services/publisher/targets/egressip.ts',
-        'if (writesStatus) state.setItems(egressIP, items);',
+        'services/publisher/targets/egressip/kind.ts',
+        'if (writesStatus) egressIP.items = items;',
         '',
       ),
       patch(
-        'services/publisher/targets/egressip.ts',
+        'services/publisher/targets/egressip/requests.ts',
         'const former = [...(state.formerHolders.get(egressIP) ?? [])];',
         'const former: EgressIPTarget[] = [];',
       ),

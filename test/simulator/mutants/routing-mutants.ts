@@ -3,8 +3,8 @@ import { type Mutant, patch } from './mutant.ts';
 
 /** The publisher checks this, too, so the patch changes both. */
 const heedless = patch(
-  'services/publisher/targets/bgp-status.ts',
-  ' && !routing.hasLeftovers(resource)',
+  'services/publisher/targets/bgp-status/step.ts',
+  ' && !objects.hasLeftovers(resource.title)',
   '',
 );
 
@@ -75,7 +75,7 @@ export const routingMutants: readonly Mutant[] = [
         'if (true) return undefined;',
       ),
       patch(
-        'services/publisher/targets/bgp-status.ts',
+        'services/publisher/targets/bgp-status/step.ts',
         'return currentAws === undefined ? observed?.aws !== true : currentAws.released;',
         'return currentAws === undefined || observed?.aws !== undefined;',
       ),
@@ -121,13 +121,13 @@ export const routingMutants: readonly Mutant[] = [
     seed: 21,
     patches: [
       patch(
-        'services/publisher/targets/bgp-object-diff.ts',
+        'services/publisher/targets/bgp-object/step.ts',
         'observed.uid === deletedUid && observedUid',
         'observed.uid === "" && observedUid',
       ),
       patch(
         'services/publisher/reconcile/engine.ts',
-        '    expectConfirmed(state, target, done.atMs);\n',
+        '    if (!target.isObserved) expectFact(state, target, done.atMs);\n',
         '',
       ),
       patch(

@@ -1,0 +1,109 @@
+/** What the publisher does in the cluster, and what comes back. */
+import type { Failing } from '../../../core/events/write-failure.ts';
+import type { KubeObject, KubeRequest } from '../../../core/ports.ts';
+import type { EventSubject } from '../state/event-subject.ts';
+import type { Result, Target, Unobserved, WriteClass } from '../state/target.ts';
+
+/**
+ * What must be true at the moment of a write that depends on another object. It is read from the
+ * cluster, as facts may be late.
+ */
+export interface Precondition {
+  readonly path: string;
+  /** `object` = undefined if it does not exist. */
+  readonly holds: (object: unknown) => boolean;
+}
+
+/** How a step is written. */
+export interface WriteRequests {
+  /** In order; the first that fails ends the action. */
+  readonly requests: readonly KubeRequest[];
+  readonly preconditions?: readonly Precondition[];
+  /** Reads what exists under the name of an object to be created: no fact may show it yet. */
+  readonly readExisting?: KubeRequest;
+  /** For a status whose CRD may get or lose its subresource. */
+  readonly expected?: {
+    readonly collection: string;
+    readonly statusSubresource: boolean;
+    /** Whether the server's answer to the last request has the status. */
+    readonly isIn: (stored: unknown) => boolean;
+  };
+  /** Whether an entry of `managedFields` has fields that the publisher writes. */
+  readonly overlaps?: (fields: unknown) => boolean;
+}
+
+export interface WriteAction extends WriteRequests {
+  readonly kind: 'Write';
+  readonly target: Target;
+  readonly class: WriteClass;
+  /** How many attempts failed before this one: the wait before the next grows with it. */
+  readonly failed: number;
+  /**
+   * The write restores what another client has changed. The object is read just before, since the
+   * write removes the trace of that client.
+   */
+  readonly readFirst: KubeRequest | undefined;
+}
+
+/** Records Kubernetes Events. */
+export interface RecordAction extends Pick<WriteAction, 'requests' | 'failed'> {
+  readonly kind: 'Record';
+  readonly target: EventSubject;
+}
+
+export interface ReadAction {
+  readonly kind: 'Read';
+  readonly target: Target;
+  /** The write that no fact has shown; undefined = the read checks the load of the API server. */
+  readonly unobserved: Unobserved | undefined;
+}
+
+export type Action = WriteAction | RecordAction | ReadAction;
+
+/** The result of an action's requests; reported at once, as the service schedules the retry. */
+export interface RequestsDone {
+  readonly kind: 'RequestsDone';
+  readonly action: WriteAction | RecordAction;
+  readonly result: Result;
+  /** '' = it succeeded, or came too early or too late. */
+  readonly failing: Failing;
+  /** The server answered 429: it works, but has too many requests. */
+  readonly throttled?: boolean;
+  /** The server's words, '' when it succeeded. */
+  readonly message: string;
+  readonly atMs: number;
+  /** How long the requests took. */
+  readonly tookMs: number;
+  /** How long to wait before the next attempt. */
+  readonly againMs: number;
+  /** `metadata.resourceVersion` of the object after the last request, or ''. */
+  readonly version: string;
+  /** What the server has now: after the write, or in the place of what was to be created. */
+  readonly stored?: KubeObject;
+  /** What the server says of the CRD now, where it was asked. */
+  readonly statusSubresource?: boolean;
+  /** The field manager whose change was undone; '' = none, or it is not known. */
+  readonly otherWriter: string;
+}
+
+export interface ReadDone {
+  readonly kind: 'ReadDone';
+  readonly action: ReadAction;
+  /** 404 = it does not exist; 0 = no answer. */
+  readonly status: number;
+  readonly stored?: KubeObject;
+  readonly atMs: number;
+  readonly tookMs: number;
+}
+
+export type Input =
+  /** Whether EgressIPs have a status subresource; none is written before that is known. */
+  | {
+      readonly kind: 'CrdRead';
+      readonly statusSubresource: boolean;
+      /** Whether it keeps conditions in the status; absent = no. */
+      readonly keepsConditions?: boolean;
+      readonly atMs: number;
+    }
+  | RequestsDone
+  | ReadDone;

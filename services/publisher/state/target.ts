@@ -1,0 +1,99 @@
+/** An object that the publisher writes, whatever its kind, and the state of the writes to it. */
+import type { Failing } from '../../../core/events/write-failure.ts';
+import { same } from '../../../core/json.ts';
+import { Conflict, type ConflictLimits } from './conflict.ts';
+import { Retry } from './retry.ts';
+
+export interface Target {
+  /** As on the log: `egressip`, `frrconfiguration`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly title: string;
+  /** On the API server. */
+  readonly path: string;
+  readonly writes: Writes<Step>;
+  /** In which class of the queue it waits, unless its last write failed. */
+  readonly writeClass: WriteClass;
+  /** Whether facts show what the publisher wrote. */
+  readonly isObserved: boolean;
+  /** What counts its failed attempts; nothing while no decision is on the object. */
+  readonly retries: readonly Retry[];
+}
+
+export type WriteClass = 'routing' | 'routingStatus' | 'retry' | 'move' | 'first' | 'cloud';
+
+/** One write that brings an object closer to what is desired. */
+export interface Step {
+  /** `metadata.uid` of the object that is changed; '' when it is created. */
+  readonly uid: string;
+  /**
+   * What it brings about, as a text to compare. When the server accepts the same content twice,
+   * another client had changed the object in between. '' = not compared.
+   */
+  readonly content: string;
+  /**
+   * The rule of the publisher that forbids it, even if it was decided: a stolen login on the log
+   * cannot make it write what no decision of Sluice would contain. '' = none does.
+   */
+  readonly objection?: string;
+  /** It removes something harmful: a conflict does not hold it back. */
+  readonly isUrgent?: boolean;
+  /** It waits among the retries although its own last attempt did not fail. */
+  readonly isRetry?: boolean;
+  /** What counts such a failure, if not `writes.retry`; with '', what the step waits for. */
+  readonly retryOf?: (failing: Failing) => Retry;
+}
+
+export type Result =
+  /** The server accepted all requests. */
+  | 'done'
+  /** The object is gone, or another one has its name: nothing is left to do. */
+  | 'gone'
+  /** The server will not accept it until somebody changes something. */
+  | 'refused'
+  /** A precondition does not hold, or somebody was faster: the facts are late. */
+  | 'stale'
+  /** The status is elsewhere: the CRD got or lost its status subresource. */
+  | 'moved'
+  /** It may work later. */
+  | 'failed';
+
+/** Written, not yet observed: the server has accepted a write, and no fact has shown it. */
+export interface Unobserved {
+  /** When the object is read instead. */
+  readonly dueMs: number;
+  /** How often it was read. */
+  readonly reads: number;
+}
+
+export class Writes<S extends Step> {
+  inFlight: S | undefined = undefined;
+  unobserved: Unobserved | undefined = undefined;
+  readonly retry = new Retry();
+  readonly conflict: Conflict;
+  /** The content that the server accepted last. */
+  content = '';
+  /** `metadata.resourceVersion` after that write, or ''. */
+  version = '';
+  /** Something was written, or refused, since the start: what the log says of it is older. */
+  lived = false;
+  /** Shadow mode: how many places differ. */
+  differences = 0;
+
+  /** Without limits, for steps that have no content to compare. */
+  constructor(limits: ConflictLimits = NO_LIMITS) {
+    this.conflict = new Conflict(limits);
+  }
+
+  /** Whether this step restores what another client has changed. */
+  restores({ content }: Step): boolean {
+    return content !== '' && content === this.content;
+  }
+
+  /** Whether the last fact shows the object as it is known. One that is not known may exist. */
+  isShown<T>(known: T | undefined, lastFact: T | undefined): boolean {
+    return known === undefined ? this.unobserved === undefined : same(known, lastFact);
+  }
+}
+
+const NO_LIMITS: ConflictLimits = { most: Infinity, windowMs: 0 };

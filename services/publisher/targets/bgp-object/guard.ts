@@ -1,0 +1,46 @@
+/** The publisher's own rules for the objects of BGP routing. */
+import { ADVERTISE, ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../../core/annotations.ts';
+import type { ManagedKind } from '../../../../core/events/bgp.ts';
+import { canonicalJson, isObject, parseJson } from '../../../../core/json.ts';
+import { networkSpec } from '../../../../core/kube-object.ts';
+import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
+
+/** How the names of Sluice's objects begin; there is one Network. */
+const ownNames: Readonly<Record<ManagedKind, RegExp>> = {
+  Network: /^cluster$/,
+  FRRConfiguration: /^cudn-bgp-/,
+  ClusterUserDefinedNetwork: /^cluster-udn-/,
+  RouteAdvertisements: /^cudn-bgp-/,
+};
+
+const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE]);
+
+/** Why this may not be done to an object of BGP routing; '' = it may. */
+export function objectionToStep(
+  target: BgpObjectTarget,
+  { verb, uid, desired }: BgpObjectStep,
+): string {
+  const { object, name, observed, createdUid, owned } = target;
+  const title = `${object} ${name}`;
+  if (!ownNames[object].test(name)) return `${title} does not have a name that Sluice uses`;
+  const { decision } = desired;
+  const foreign = [...Object.keys(decision.labels), ...decision.removedLabels].find(
+    (key) => !ownLabels.has(key),
+  );
+  if (foreign !== undefined) return `Sluice does not use the label ${foreign}`;
+  const spec = parseJson(decision.spec);
+  if (object === 'Network')
+    return canonicalJson(networkSpec(spec)) === canonicalJson(spec)
+      ? ''
+      : 'only two fields of the Network belong to Sluice';
+  if (verb === 'create' && decision.labels[MANAGED_BY] !== BGP_MANAGER)
+    return `${title} would lack the label ${MANAGED_BY}`;
+  if (verb !== 'create' && createdUid !== uid && owned !== uid)
+    return `${title} was not created by Sluice`;
+  const isNew = verb === 'create' || (verb === 'update' && decision.spec !== observed?.spec);
+  if (object === 'FRRConfiguration' && isNew && isObject(spec) && 'raw' in spec)
+    return `${title} would have raw configuration`;
+  return '';
+}
+
+export const managedKinds = Object.keys(ownNames) as readonly ManagedKind[];

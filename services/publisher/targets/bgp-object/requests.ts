@@ -1,0 +1,69 @@
+/** The smallest request that makes an object of BGP routing as desired. */
+import { parseJson, property } from '../../../../core/json.ts';
+import { kinds } from '../../../../core/kinds.ts';
+import type { KubeRequest } from '../../../../core/ports.ts';
+import type { WriteRequests } from '../../reconcile/actions.ts';
+import {
+  createRequest,
+  deleteRequest,
+  getRequest,
+  jsonPatch,
+  mergePatch,
+  type Operation,
+} from '../../reconcile/requests.ts';
+import { desiredContent, labelsDiffer, specDiffers } from './differences.ts';
+import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
+
+export function objectWrite(target: BgpObjectTarget, step: BgpObjectStep): WriteRequests {
+  const requests = [requestOf(target, step)];
+  if (step.verb === 'create') return { requests, readExisting: getRequest(target.path) };
+  const overlaps = (fields: unknown): boolean =>
+    (property(fields, 'f:spec') ?? property(fields, 'f:metadata', 'f:labels')) !== undefined;
+  return { requests, overlaps };
+}
+
+function requestOf(target: BgpObjectTarget, { verb, uid }: BgpObjectStep): KubeRequest {
+  const { object, path, desired } = target;
+  if (verb === 'create') return creation(target);
+  if (verb === 'delete') return deleteRequest(path, uid);
+  // Both fields at once, and no other: the rules of OpenShift's schema bind them together.
+  if (object === 'Network') {
+    const spec = parseJson(desired?.decision.spec ?? '');
+    return mergePatch(path, { metadata: { uid }, spec });
+  }
+  return jsonPatch(path, operationsOf(target, uid));
+}
+
+function creation({ object, name, desired }: BgpObjectTarget): KubeRequest {
+  const { apiVersion, collection, namespace } = kinds[object];
+  const labels = desired?.decision.labels ?? {};
+  const metadata = { name, ...(namespace !== '' && { namespace }), labels };
+  const spec = parseJson(desired?.decision.spec ?? '');
+  return createRequest(collection, { apiVersion, kind: object, metadata, spec });
+}
+
+/** Labels, annotations and finalizers of others stay; an object that is being deleted, too. */
+function operationsOf(target: BgpObjectTarget, uid: string): readonly Operation[] {
+  const { observed } = target;
+  if (observed === undefined) return [];
+  const desired = desiredContent(target);
+  const { labels, removedLabels, spec } = desired;
+  const operations: Operation[] = [
+    { op: 'test', path: '/metadata/uid', value: uid },
+    { op: 'test', path: '/metadata/deletionTimestamp', value: null },
+  ];
+  if (specDiffers(observed.spec, desired).length > 0)
+    operations.push({ op: 'replace', path: '/spec', value: parseJson(spec) });
+  if (labelsDiffer(observed.labels, desired).length === 0) return operations;
+  if (Object.keys(observed.labels).length === 0)
+    return [...operations, { op: 'add', path: '/metadata/labels', value: labels }];
+  for (const [key, value] of Object.entries(labels))
+    if (observed.labels[key] !== value) operations.push({ op: 'add', path: labelPath(key), value });
+  for (const key of removedLabels)
+    if (observed.labels[key] !== undefined) operations.push({ op: 'remove', path: labelPath(key) });
+  return operations;
+}
+
+/** RFC 6901: `~` and `/` are escaped in a pointer. */
+const labelPath = (key: string): string =>
+  `/metadata/labels/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;

@@ -1,0 +1,45 @@
+/** All CUDNBgpConfigs and CUDNBgpRoutings. */
+import type { Resource } from '../../../../core/events/bgp.ts';
+import type { BgpObjectState } from '../bgp-object/state.ts';
+import { BgpStatusTarget } from './target.ts';
+
+/** The owner of the objects that all CUDNBgpRoutings share. */
+export const EVERY_ROUTING = 'cudnbgprouting/*';
+
+export class BgpStatuses {
+  readonly #byTitle = new Map<string, BgpStatusTarget>();
+
+  all(): Iterable<BgpStatusTarget> {
+    return this.#byTitle.values();
+  }
+
+  of(kind: Resource, name: string): BgpStatusTarget {
+    const resource = this.#byTitle.get(`${kind}/${name}`) ?? new BgpStatusTarget(kind, name);
+    this.#byTitle.set(resource.title, resource);
+    return resource;
+  }
+
+  /** Those that the `owner` of a decision means. */
+  owners(owner: string): readonly BgpStatusTarget[] {
+    if (owner === EVERY_ROUTING)
+      return [...this.all()].filter(({ kind }) => kind === 'cudnbgprouting');
+    const resource = this.#byTitle.get(owner);
+    return resource === undefined ? [] : [resource];
+  }
+
+  /** Forgets one that neither the cluster nor a decision has. */
+  forget(resource: BgpStatusTarget): void {
+    const { observed, conclusion, writes, recording, title } = resource;
+    if (observed !== undefined || conclusion !== undefined) return;
+    if (writes.inFlight !== undefined || recording !== undefined) return;
+    if (this.#byTitle.get(title) === resource) this.#byTitle.delete(title);
+  }
+}
+
+export interface OwnBgpStatusState {
+  readonly bgpStatuses: BgpStatuses;
+}
+
+export interface BgpStatusState extends BgpObjectState {
+  readonly bgpStatuses: BgpStatuses;
+}

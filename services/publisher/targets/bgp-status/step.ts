@@ -1,0 +1,84 @@
+/** The next write to a CUDNBgpConfig or CUDNBgpRouting. */
+import { CONFIG_FINALIZER, ROUTING_FINALIZER } from '../../../../core/annotations.ts';
+import type { Resource } from '../../../../core/events/bgp.ts';
+import type { BgpObjects } from '../bgp-object/state.ts';
+import { objectStep } from '../bgp-object/step.ts';
+import {
+  contentOfStatus,
+  desiredStatus,
+  failureConditions,
+  sameStatus,
+  type WriteProblem,
+} from './conditions.ts';
+import { EVERY_ROUTING } from './state.ts';
+import type { BgpStatusStep, BgpStatusTarget, DesiredStatus } from './target.ts';
+
+export const finalizers: Readonly<Record<Resource, string>> = {
+  cudnbgpconfig: CONFIG_FINALIZER,
+  cudnbgprouting: ROUTING_FINALIZER,
+};
+
+/** Undefined when no decision is on the object that exists, or all is as decided. */
+export function statusStep(
+  objects: BgpObjects,
+  resource: BgpStatusTarget,
+): BgpStatusStep | undefined {
+  const { observed, current } = resource;
+  if (observed === undefined || current === undefined) return undefined;
+  const { uid } = observed;
+  const has = observed.finalizers.includes(finalizers[resource.kind]);
+  if (has && isReleased(resource) && !objects.hasLeftovers(resource.title))
+    return { uid, content: 'released', finalizer: 'remove', status: undefined };
+  const adds = !has && current.finalizer && !observed.deleting;
+  const status = statusOf(objects, resource);
+  const differs = status !== undefined && !sameStatus(status, observed.status);
+  if (!adds && !differs) return undefined;
+  return {
+    uid,
+    content: status === undefined ? '' : contentOfStatus(status),
+    finalizer: adds ? 'add' : undefined,
+    status: differs ? status : undefined,
+  };
+}
+
+/** With `spec.aws`, aws-sync must have reported that none of our resources is left in AWS. */
+function isReleased({ current, currentAws, observed }: BgpStatusTarget): boolean {
+  if (current === undefined || current.finalizer) return false;
+  return currentAws === undefined ? observed?.aws !== true : currentAws.released;
+}
+
+function statusOf(objects: BgpObjects, resource: BgpStatusTarget): DesiredStatus | undefined {
+  const { current, currentAws, observed, written } = resource;
+  if (current === undefined) return undefined;
+  const failures = failureConditions(problemsOf(objects, resource));
+  const known = [written, observed?.status].flatMap((one) => one?.conditions ?? []);
+  return desiredStatus(current, currentAws, failures, known);
+}
+
+/** Objects of the resource that cannot be written, or that another client keeps changing. */
+function problemsOf(
+  objects: BgpObjects,
+  { title, kind, current }: BgpStatusTarget,
+): readonly WriteProblem[] {
+  const types = new Set(current?.conditions.map(({ type }) => type));
+  const shared = kind === 'cudnbgprouting' ? problemsIn(objects, EVERY_ROUTING) : [];
+  return [...problemsIn(objects, title), ...shared.filter(({ condition }) => types.has(condition))];
+}
+
+function problemsIn(objects: BgpObjects, owner: string): readonly WriteProblem[] {
+  return objects.ownedBy(owner).flatMap((target) => {
+    const { retry, conflict } = target.writes;
+    const { writer: conflictingWriter, restoredMs } = conflict;
+    const isFailing = retry.failing !== '' && objectStep(objects, target) !== undefined;
+    if (!isFailing && conflictingWriter === '') return [];
+    return {
+      object: target.object,
+      name: target.name,
+      condition: target.desired?.decision.condition ?? '',
+      failing: isFailing ? retry.failing : '',
+      failure: isFailing ? retry.failure : '',
+      conflictingWriter,
+      atMs: isFailing ? retry.sinceMs : (restoredMs[0] ?? retry.sinceMs),
+    };
+  });
+}

@@ -1,0 +1,90 @@
+/** The requests that write an EgressIP (rule E16), and what must be true before them. */
+import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
+import { must } from '../../../../core/assert.ts';
+import type { Item } from '../../../../core/events/fact.ts';
+import { isObject, property } from '../../../../core/json.ts';
+import { EGRESSIPS } from '../../../../core/kinds.ts';
+import type { KubeRequest } from '../../../../core/ports.ts';
+import type { Precondition, WriteRequests } from '../../reconcile/actions.ts';
+import { conditionBody } from '../../reconcile/conditions.ts';
+import { mergePatch, objectPath } from '../../reconcile/requests.ts';
+import { absentFrom, hasItem, itemsIn, sameItems } from './items.ts';
+import type { EgressIPState } from './state.ts';
+import type { EgressIPStep, EgressIPTarget } from './target.ts';
+
+export function egressIPWrite(
+  state: EgressIPState,
+  egressIP: EgressIPTarget,
+  { uid, items, writesStatus, conditions, mark }: EgressIPStep,
+): WriteRequests {
+  const statusSubresource = state.statusSubresource === true;
+  const status = {
+    ...(writesStatus && { items }),
+    ...(conditions !== undefined && { conditions: conditions.map(conditionBody) }),
+  };
+  const isIn = (stored: unknown): boolean => sameItems(itemsIn(stored), items);
+  return {
+    requests: egressIPRequests(egressIP.name, uid, status, mark, statusSubresource),
+    preconditions: preconditionsOf(state, egressIP, items),
+    ...(writesStatus && { expected: { collection: EGRESSIPS, statusSubresource, isIn } }),
+    overlaps,
+  };
+}
+
+/** An address is in one status at a time, and never outruns the cloud (rule C3). */
+function preconditionsOf(
+  state: EgressIPState,
+  target: EgressIPTarget,
+  items: readonly Item[],
+): readonly Precondition[] {
+  const added = items.filter((item) => !hasItem(target.items, item));
+  const absent = added.flatMap(({ egressIP }) => {
+    const former = [...(state.formerHolders.get(egressIP) ?? [])];
+    const others = former.filter((holder) => holder !== target && holder.uid !== '');
+    return others.map(({ name }) => absentFrom(name, egressIP));
+  });
+  if (target.desired?.cloud !== true) return absent;
+  const confirmed = added.map((item) =>
+    must(state.cloudConfigs.known(item.egressIP), item.egressIP).confirms(target, item),
+  );
+  return [...absent, ...confirmed];
+}
+
+function overlaps(fields: unknown): boolean {
+  const status = property(fields, 'f:status');
+  const mark = property(fields, 'f:metadata', 'f:annotations', `f:${EGRESSIP_MARK}`);
+  // An empty entry stands for the whole status; others may keep conditions beside the items.
+  const isWhole = isObject(status) && Object.keys(status).length === 0;
+  return isWhole || property(status, 'f:items') !== undefined || mark !== undefined;
+}
+
+/**
+ * Annotations of others stay, and so does what they write into the status beside the items
+ * (OKEP-6227). The uid is a precondition.
+ */
+const patch = (name: string, body: object, subresource = ''): KubeRequest =>
+  mergePatch(`${objectPath(EGRESSIPS, name)}${subresource}`, body);
+
+interface StatusPatch {
+  readonly items?: readonly Item[];
+  readonly conditions?: readonly object[];
+}
+
+/**
+ * An empty `status` and `mark` 0 leave the status and the mark as they are. The mark is on the
+ * object no later than the first item (rule E17): in the same patch, or before it where the status
+ * is a subresource.
+ */
+export function egressIPRequests(
+  name: string,
+  uid: string,
+  status: StatusPatch,
+  mark: number,
+  statusSubresource: boolean,
+): readonly KubeRequest[] {
+  const marked = { uid, annotations: { [EGRESSIP_MARK]: String(mark) } };
+  if (Object.keys(status).length === 0) return [patch(name, { metadata: marked })];
+  if (!statusSubresource) return [patch(name, { metadata: mark === 0 ? { uid } : marked, status })];
+  const last = patch(name, { metadata: { uid }, status }, '/status');
+  return mark === 0 ? [last] : [patch(name, { metadata: marked }), last];
+}
