@@ -38,6 +38,7 @@ function observeRequests(state: State, done: RequestsDone): void {
   }
   state.queue.end(action.class, action.target);
   state.counters.wrote(result, tookMs);
+  if (done.failing !== '') state.failedMs = atMs;
   if (action.class !== 'retry' && action.class !== 'cloud') state.wroteMs = atMs;
   finishWrite(state, kindOf(action.target), action, done);
 }

@@ -174,6 +174,44 @@ describe('a write that is refused', () => {
   });
 });
 
+describe('1,000 EgressIPs whose writes have failed, and that lose their node', function () {
+  this.timeout(120_000);
+
+  async function failing(): Promise<SlowServer> {
+    const server = new SlowServer();
+    server.answerAll(({ path }) => (path.includes('/egressips/broken-') ? DOWN : undefined));
+    server.placeBroken('n1');
+    await server.pass(90_000);
+    return server;
+  }
+
+  it('are tried again within 30 s, and not all at once, while they keep failing', async () => {
+    const server = await failing();
+    const tried = (): number =>
+      new Set(server.attempts.map(({ path }) => path).filter((one) => one.includes('/broken-')))
+        .size;
+    // Until each has just failed once more.
+    server.attempts.length = 0;
+    await server.until(() => tried() === MANY, 30_000);
+    await server.pass(100);
+    server.attempts.length = 0;
+    server.placeBroken('n2');
+    await server.pass(500);
+    assert.ok(tried() > 0 && tried() < 100, `${tried()} were tried in 500 ms`);
+    await server.pass(29_500);
+    assert.equal(tried(), MANY);
+  });
+
+  it('are all tried at once if no write has failed for a second', async () => {
+    const server = await failing();
+    server.answerAll(() => undefined);
+    await server.pass(1_500);
+    server.placeBroken('n2');
+    await server.pass(1_000);
+    for (let index = 0; index < MANY; index++) assert.ok(server.hasOn(`broken-${index}`, 'n2'));
+  });
+});
+
 describe('slow writes', function () {
   this.timeout(60_000);
 

@@ -2,6 +2,7 @@
 import type { NewEvent } from '../../../core/events/event.ts';
 import { Counters } from './counters.ts';
 import { WorkQueue } from './queue.ts';
+import type { Retry } from './retry.ts';
 import type { Target } from './target.ts';
 
 /**
@@ -16,6 +17,10 @@ const LONGEST_WAIT_MS = 60_000;
 /** A clock that differs by less was corrected, not put back. */
 const PUT_BACK_MS = 1_000;
 
+/** Attempts before their time are this far apart, if a write has failed within `FAILING_MS`. */
+const EARLY_GAP_MS = 25;
+const FAILING_MS = 1_000;
+
 export class SharedState {
   readonly mode: Mode;
   /** How long nothing must have been written before Kubernetes Events are recorded. */
@@ -28,9 +33,12 @@ export class SharedState {
   loadCheckMs = 0;
   /** When the API server last answered 429. */
   throttledMs = -Infinity;
+  /** When a write last failed. */
+  failedMs = -Infinity;
   readonly counters = new Counters();
   readonly events: NewEvent[] = [];
   #serial = 0;
+  #earlyMs = 0;
 
   constructor(mode: Mode, quietMs: number) {
     this.mode = mode;
@@ -57,6 +65,19 @@ export class SharedState {
     if (!this.isBefore(untilMs)) return false;
     this.enqueue(target, untilMs);
     return true;
+  }
+
+  /**
+   * Something else is desired: the next attempt is made at once. While writes keep failing, such
+   * attempts are spread out, or the loss of one node would load the API server with all of them.
+   */
+  retryEarly(retry: Retry): void {
+    const isFailing = retry.failing !== '' && this.nowMs < this.failedMs + FAILING_MS;
+    if (!isFailing) retry.atMs = 0;
+    const atMs = this.isBefore(this.#earlyMs) ? this.#earlyMs : this.nowMs;
+    if (atMs >= retry.atMs) return;
+    retry.atMs = atMs;
+    this.#earlyMs = atMs + EARLY_GAP_MS;
   }
 
   /** Distinguishes Kubernetes Events of our own that are of the same millisecond. */

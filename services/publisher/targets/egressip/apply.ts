@@ -85,8 +85,7 @@ function decideEgressIP(
   const items = placements.map(({ address, node }) => ({ egressIP: address, node }));
   const events = pendingEventsOf(egressIP, decision, items);
   setDesired(state, egressIP, { sequence, atMs, uid, items, mark, cloud, refusals });
-  // Something else is desired: that is tried at once, though among the retries.
-  egressIP.writes.retry.atMs = 0;
+  state.retryEarly(egressIP.writes.retry);
   state.enqueue(egressIP);
   if (egressIP.recordedDecision === sequence) return;
   recordLater(state, egressIP, { decision: sequence, serial: '', atMs, uid, events });
