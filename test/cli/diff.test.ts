@@ -5,8 +5,8 @@ import { Failure } from '../../cli/shared/failure.ts';
 import type { Decision } from '../../core/events/decision.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Item } from '../../core/events/fact.ts';
-import { frr, routing, settled } from '../publisher/bgp-scene.ts';
-import { routingHarness } from '../publisher/harness.ts';
+import { frr, routing, settled } from '../services/publisher/bgp-scene.ts';
+import { routingHarness } from '../services/publisher/harness.ts';
 import { egressIP } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 

@@ -6,10 +6,16 @@ import type { AwsFact, ObservedPeer, PeerChange } from '../../core/events/aws.ts
 import type { CloudPrivateIPConfig, Fact } from '../../core/events/fact.ts';
 import { noFailure } from '../../core/events/write-failure.ts';
 import { canonicalJson } from '../../core/json.ts';
-import { type PublisherHarness, routingHarness } from '../publisher/harness.ts';
-import type { Json } from '../publisher/cluster-model.ts';
-import { answer } from '../publisher/harness.ts';
-import { awsDecided, decided, frrSpec, redecided, settled } from '../publisher/bgp-scene.ts';
+import { type PublisherHarness, routingHarness } from '../services/publisher/harness.ts';
+import type { Json } from '../services/publisher/cluster-model.ts';
+import { answer } from '../services/publisher/harness.ts';
+import {
+  awsDecided,
+  decided,
+  frrSpec,
+  redecided,
+  settled,
+} from '../services/publisher/bgp-scene.ts';
 import { egressIP, where } from './scene.ts';
 import { logOf } from './stage.ts';
 import { type Answer, verified } from './verify-bench.ts';

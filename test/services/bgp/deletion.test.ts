@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { Phase } from '../../../core/events/bgp.ts';
 import { BgpSimulation } from './field.ts';
 import { awsEndpoints, givenAws, givenConfig, givenRouting } from './givens.ts';
-import { awsDecided } from '../../publisher/bgp-scene.ts';
+import { awsDecided } from '../publisher/bgp-scene.ts';
 
 function running(): BgpSimulation {
   const cluster = BgpSimulation.ready('abc');

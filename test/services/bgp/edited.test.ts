@@ -4,14 +4,14 @@ import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { defaultTimes } from '../../../services/aws-sync/actions.ts';
 import { awsSync } from '../../../services/aws-sync/service.ts';
-import { type PublisherHarness, routingHarness } from '../../publisher/harness.ts';
+import { type PublisherHarness, routingHarness } from '../publisher/harness.ts';
 import {
   awsDecided,
   condition,
   configDecided,
   config as configObject,
   standing,
-} from '../../publisher/bgp-scene.ts';
+} from '../publisher/bgp-scene.ts';
 import { BgpSimulation } from './field.ts';
 import { givenAws, givenConfig, neighbor, zone, zones3 } from './givens.ts';
 

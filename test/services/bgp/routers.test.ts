@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { BgpSimulation } from './field.ts';
 import { awsEndpoints, givenAws, givenConfig, givenRouting, zone, zones3 } from './givens.ts';
-import { awsDecided } from '../../publisher/bgp-scene.ts';
+import { awsDecided } from '../publisher/bgp-scene.ts';
 
 const typo = { routerNodeSelector: { 'bgp-router': 'true' }, generation: 2 };
 

@@ -1,8 +1,8 @@
 /** Decisions about BGP routing, for tests of the publisher. */
-import type { AwsDecision } from '../../core/events/aws.ts';
-import type { BgpDecision, Condition, ManagedKind, Phase } from '../../core/events/bgp.ts';
-import type { KubeEvent } from '../../core/events/kube-event.ts';
-import { canonicalJson } from '../../core/json.ts';
+import type { AwsDecision } from '../../../core/events/aws.ts';
+import type { BgpDecision, Condition, ManagedKind, Phase } from '../../../core/events/bgp.ts';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import { canonicalJson } from '../../../core/json.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
 import type { Json } from './cluster-model.ts';
 

@@ -1,6 +1,6 @@
 /** The publisher checks decisions itself: somebody may have stolen a login to the log. */
 import assert from 'node:assert/strict';
-import { canonicalJson } from '../../core/json.ts';
+import { canonicalJson } from '../../../core/json.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
 import {
   condition,

@@ -1,8 +1,8 @@
 /** Kubernetes Events on an EgressIP report what is true in the cluster, not what was decided. */
 import assert from 'node:assert/strict';
-import type { Transition } from '../../core/events/decision.ts';
-import type { KubeEvent } from '../../core/events/kube-event.ts';
-import type { KubeRequest } from '../../core/ports.ts';
+import type { Transition } from '../../../core/events/decision.ts';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import type { KubeRequest } from '../../../core/ports.ts';
 import { item, openScene, type Scene } from './scene.ts';
 
 const A = '10.0.0.1';

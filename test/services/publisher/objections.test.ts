@@ -1,15 +1,15 @@
 /** What the publisher checks before its first write. */
 import assert from 'node:assert/strict';
-import { sleep } from '../../adapters/clock.ts';
-import { type KubeAnswer, type KubeRequest, StaleWriter } from '../../core/ports.ts';
-import { FirstWrite } from '../../services/publisher/adapters/first-write.ts';
-import { type Logger, openLogger } from '../../runtime/logger.ts';
+import { sleep } from '../../../adapters/clock.ts';
+import { type KubeAnswer, type KubeRequest, StaleWriter } from '../../../core/ports.ts';
+import { FirstWrite } from '../../../services/publisher/adapters/first-write.ts';
+import { type Logger, openLogger } from '../../../runtime/logger.ts';
 import {
   evidence,
   evidencePaths,
   objectionsOf,
-} from '../../services/publisher/report/objections.ts';
-import { forever } from '../adapters/nats-words.ts';
+} from '../../../services/publisher/report/objections.ts';
+import { forever } from '../../adapters/nats-words.ts';
 
 const nowMs = Date.parse('2026-12-17T12:00:00Z');
 const answer = (status: number, body?: unknown): KubeAnswer => {

@@ -1,6 +1,6 @@
 /** A conflicting writer of an object of BGP routing is reported, and reverted for a while. */
 import assert from 'node:assert/strict';
-import { canonicalJson } from '../../core/json.ts';
+import { canonicalJson } from '../../../core/json.ts';
 import type { Json } from './cluster-model.ts';
 import type { PublisherHarness } from './harness.ts';
 import { frrIn, frrSpec, redecided, settled, standing } from './bgp-scene.ts';

@@ -1,6 +1,6 @@
 /** The message of the same refusal differs each time; a status must not. */
 import assert from 'node:assert/strict';
-import { stableWords } from '../../services/publisher/reconcile/answer.ts';
+import { stableWords } from '../../../services/publisher/reconcile/answer.ts';
 
 describe('the message of a refused write', () => {
   it('is the same for any order of the invalid fields', () => {

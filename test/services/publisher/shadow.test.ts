@@ -1,8 +1,8 @@
 /** Shadow mode: Sluice runs beside another controller, writes nothing, and reports differences. */
 import assert from 'node:assert/strict';
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
-import { allDifferences } from '../../services/publisher/report/difference.ts';
-import { publisherMetrics } from '../../services/publisher/report/metrics.ts';
+import { EGRESSIP_MARK } from '../../../core/annotations.ts';
+import { allDifferences } from '../../../services/publisher/report/difference.ts';
+import { publisherMetrics } from '../../../services/publisher/report/metrics.ts';
 import { item, openScene, type Scene } from './scene.ts';
 
 const reports = ({ events }: Scene): readonly string[] =>

@@ -1,11 +1,11 @@
 /** The metrics of the publisher, with the names of upstream beside its own (rule E18). */
 import assert from 'node:assert/strict';
-import type { Refusal } from '../../core/events/decision.ts';
-import type { KubeEvent } from '../../core/events/kube-event.ts';
-import type { KubeRequest } from '../../core/ports.ts';
-import { metricsOf } from '../../runtime/metrics.ts';
-import { initialStats } from '../../runtime/stats.ts';
-import { publisherMetrics } from '../../services/publisher/report/metrics.ts';
+import type { Refusal } from '../../../core/events/decision.ts';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import type { KubeRequest } from '../../../core/ports.ts';
+import { metricsOf } from '../../../runtime/metrics.ts';
+import { initialStats } from '../../../runtime/stats.ts';
+import { publisherMetrics } from '../../../services/publisher/report/metrics.ts';
 import { decided, item, openScene, type Scene } from './scene.ts';
 
 /** Fails unless the page for Prometheus has all of these lines. */

@@ -1,5 +1,5 @@
 /** A cloud controller in single steps, and a judge of what the publisher writes meanwhile. */
-import { listOf, property, textOf } from '../../core/json.ts';
+import { listOf, property, textOf } from '../../../core/json.ts';
 import {
   CLOUD_FINALIZER,
   type CloudStatus,
@@ -7,8 +7,8 @@ import {
   hasStatus,
   nextStep,
   statusObject,
-} from '../../simulation/cloud-protocol.ts';
-import type { ClusterModel, Json } from '../publisher/cluster-model.ts';
+} from '../../../simulation/cloud-protocol.ts';
+import type { ClusterModel, Json } from './cluster-model.ts';
 
 const CONFIGS = 'cloudprivateipconfigs';
 

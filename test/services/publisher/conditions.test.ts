@@ -1,6 +1,6 @@
 /** The conditions of an EgressIP, for `kubectl wait` and GitOps tools. */
 import assert from 'node:assert/strict';
-import type { Refusal, RefusalReason } from '../../core/events/decision.ts';
+import type { Refusal, RefusalReason } from '../../../core/events/decision.ts';
 import { item, openScene, type Scene } from './scene.ts';
 
 const crd = { crdConditions: true };

@@ -1,10 +1,10 @@
 /** The publisher with EgressIPs, and decisions of the assigner about them. */
-import type { Decision, Refusal, Transition } from '../../core/events/decision.ts';
-import type { Fact, Item } from '../../core/events/fact.ts';
-import type { KubeEvent } from '../../core/events/kube-event.ts';
-import { summarize, transitionEvent } from '../../core/events/transitions.ts';
-import type { KubeRequest } from '../../core/ports.ts';
-import type { Mode } from '../../services/publisher/state/state.ts';
+import type { Decision, Refusal, Transition } from '../../../core/events/decision.ts';
+import type { Fact, Item } from '../../../core/events/fact.ts';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import { summarize, transitionEvent } from '../../../core/events/transitions.ts';
+import type { KubeRequest } from '../../../core/ports.ts';
+import type { Mode } from '../../../services/publisher/state/state.ts';
 import { ClusterModel } from './cluster-model.ts';
 import { PublisherHarness } from './harness.ts';
 

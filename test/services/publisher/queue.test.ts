@@ -1,7 +1,7 @@
 /** The work queue of the publisher: due times, priorities, and the limit of each class. */
 import assert from 'node:assert/strict';
-import { type Work, WorkQueue } from '../../services/publisher/state/queue.ts';
-import { EgressIPTarget } from '../../services/publisher/targets/egressip/target.ts';
+import { type Work, WorkQueue } from '../../../services/publisher/state/queue.ts';
+import { EgressIPTarget } from '../../../services/publisher/targets/egressip/target.ts';
 
 const many = (count: number): readonly EgressIPTarget[] =>
   Array.from({ length: count }, (_, index) => new EgressIPTarget(String(index + 1)));

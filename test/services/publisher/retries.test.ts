@@ -1,7 +1,7 @@
 /** Writes that keep failing are retried at least every 30 s and do not delay others. */
 import assert from 'node:assert/strict';
-import type { Item } from '../../core/events/fact.ts';
-import type { KubeAnswer, KubeRequest } from '../../core/ports.ts';
+import type { Item } from '../../../core/events/fact.ts';
+import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { ClusterModel } from './cluster-model.ts';
 import { answer, PublisherHarness } from './harness.ts';
 import { decided, item, nodeSeen } from './scene.ts';

@@ -1,8 +1,8 @@
 /** What the publisher logs about failed writes. */
 import assert from 'node:assert/strict';
-import type { RequestsDone } from '../../services/publisher/reconcile/actions.ts';
-import { FailureLog } from '../../services/publisher/report/failures.ts';
-import { EgressIPTarget } from '../../services/publisher/targets/egressip/target.ts';
+import type { RequestsDone } from '../../../services/publisher/reconcile/actions.ts';
+import { FailureLog } from '../../../services/publisher/report/failures.ts';
+import { EgressIPTarget } from '../../../services/publisher/targets/egressip/target.ts';
 
 function failed(name: string, attempts: number, atMs: number): RequestsDone {
   return {

@@ -1,8 +1,8 @@
 /** When an object is as desired: defaults of the API server are no drift, anything else is. */
 import assert from 'node:assert/strict';
-import { canonicalJson } from '../../core/json.ts';
-import { differs } from '../../services/publisher/targets/bgp-object/differences.ts';
-import { every } from '../../dev/every.ts';
+import { canonicalJson } from '../../../core/json.ts';
+import { differs } from '../../../services/publisher/targets/bgp-object/differences.ts';
+import { every } from '../../../dev/every.ts';
 
 type Json = Record<string, unknown>;
 

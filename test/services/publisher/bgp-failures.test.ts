@@ -1,6 +1,6 @@
 /** Writes for BGP routing that fail: reported on their owner, retried, and not blocking others. */
 import assert from 'node:assert/strict';
-import type { KubeAnswer } from '../../core/ports.ts';
+import type { KubeAnswer } from '../../../core/ports.ts';
 import type { Json } from './cluster-model.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
 import {

@@ -1,7 +1,7 @@
 /** Kubernetes Events: repetitions are counted, a flood is summed up, none is created twice. */
 import assert from 'node:assert/strict';
-import type { KubeEvent } from '../../core/events/kube-event.ts';
-import { EventHistory } from '../../services/publisher/state/event-history.ts';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import { EventHistory } from '../../../services/publisher/state/event-history.ts';
 import { item, openScene } from './scene.ts';
 
 const warning = (note: string): KubeEvent => ({ reason: 'NoAvailableNode', type: 'Warning', note });

@@ -1,14 +1,14 @@
 /** The publisher with a simulated API server, whose answers and time a test controls. */
-import type { Event, NewEvent, ServiceName, StoredEvent } from '../../core/events/event.ts';
-import type { Clock, Cluster, KubeAnswer, KubeRequest } from '../../core/ports.ts';
-import type { Action, Input } from '../../services/publisher/reconcile/actions.ts';
-import { publisherPerform } from '../../services/publisher/adapter.ts';
-import { publisher } from '../../services/publisher/service.ts';
-import type { Mode } from '../../services/publisher/state/state.ts';
-import type { State } from '../../services/publisher/targets/kinds.ts';
-import { bgpKinds } from '../../services/watcher/objects/kinds.ts';
-import { round } from '../../simulation/activity.ts';
-import { Driver, type Running } from '../services/driver.ts';
+import type { Event, NewEvent, ServiceName, StoredEvent } from '../../../core/events/event.ts';
+import type { Clock, Cluster, KubeAnswer, KubeRequest } from '../../../core/ports.ts';
+import type { Action, Input } from '../../../services/publisher/reconcile/actions.ts';
+import { publisherPerform } from '../../../services/publisher/adapter.ts';
+import { publisher } from '../../../services/publisher/service.ts';
+import type { Mode } from '../../../services/publisher/state/state.ts';
+import type { State } from '../../../services/publisher/targets/kinds.ts';
+import { bgpKinds } from '../../../services/watcher/objects/kinds.ts';
+import { round } from '../../../simulation/activity.ts';
+import { Driver, type Running } from '../driver.ts';
 import { ClusterModel, type Json } from './cluster-model.ts';
 
 const enforce = { mode: 'enforce' } as const;

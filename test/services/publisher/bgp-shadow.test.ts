@@ -1,7 +1,7 @@
 /** Shadow mode and the metrics of BGP routing. */
 import assert from 'node:assert/strict';
-import { allDifferences } from '../../services/publisher/report/difference.ts';
-import { publisherMetrics } from '../../services/publisher/report/metrics.ts';
+import { allDifferences } from '../../../services/publisher/report/difference.ts';
+import { publisherMetrics } from '../../../services/publisher/report/metrics.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
 import {
   condition,
