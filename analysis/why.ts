@@ -18,6 +18,7 @@ import {
   type AddressState,
   describeState,
   explainState,
+  namedNodes,
   stateOf,
 } from './why/address-state.ts';
 import { type Choice, choiceOf } from './why/choice.ts';
@@ -60,6 +61,8 @@ export interface Explanation {
   readonly description: string;
   /** Half a sentence. */
   readonly because: string;
+  /** The nodes whose trouble `because` names. */
+  readonly named: readonly string[];
   readonly status: AddressStatus;
   /** By name. Empty where the address or the selector is invalid. */
   readonly nodes: readonly NodeView[];
@@ -100,6 +103,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     state,
     description: describeState(snapshot, egressIP, state),
     because: explainState(assigner, egressIP, state),
+    named: namedNodes(assigner, egressIP, state),
     status: must(addressStatuses(snapshot, name).get(address), `${address} of EgressIP ${name}`),
     nodes,
     remedies,
@@ -168,9 +172,7 @@ function viewOf(
   const reason =
     mayStay(eligibility) && node.draining
       ? `drained: ${describeDrain(node.drainReason)}`
-      : explainEligibility(eligibility, node, egressIP, address.text)
-          .slice(node.name.length + 1)
-          .replace(/^is /, '');
+      : explainEligibility(eligibility, node, egressIP, address.text, 'verdict');
   return {
     node: node.name,
     matches: egressIP.group?.selector.matches(node.labels) === true,

@@ -4,18 +4,18 @@ import { DRAIN, HOST_CIDRS, type Labels, NODE_SUBNETS, PRIMARY_IFADDR } from './
 import { isObject, listOf, parseJson, property, textOf } from './json.ts';
 import { omittedCount } from './limits.ts';
 
-/** A value or a problem. `absent`: the annotation is missing and may still come. */
+/** A value or a problem. `missing`: the key of an annotation that may still come, or ''. */
 export type Parsed<T> =
-  | { readonly value: T; readonly problem?: undefined; readonly absent?: undefined }
-  | { readonly value?: undefined; readonly problem: string; readonly absent: boolean };
+  | { readonly value: T; readonly problem?: undefined; readonly missing?: undefined }
+  | { readonly value?: undefined; readonly problem: string; readonly missing: string };
 
 const missingAnnotation = (key: string): Parsed<never> => ({
   problem: `${key} is missing`,
-  absent: true,
+  missing: key,
 });
 export const invalidAnnotation = (key: string, why: string): Parsed<never> => ({
   problem: `${key} ${why}`,
-  absent: false,
+  missing: '',
 });
 
 /** The parsed JSON text of an annotation. */

@@ -17,9 +17,9 @@ export function moment(atMs: number, nowMs: number): string {
 }
 
 /** `a, b and 3 more`. */
-export function list(names: readonly string[], most = 3): string {
-  if (names.length <= most) return names.join(', ');
-  return `${names.slice(0, most).join(', ')} and ${names.length - most} more`;
+export function list(names: readonly string[], most = 3, separator = ', '): string {
+  if (names.length <= most) return names.join(separator);
+  return `${names.slice(0, most).join(separator)} and ${names.length - most} more`;
 }
 
 /** The first sentences, and how many more there are. */
@@ -56,6 +56,8 @@ export interface PoolDescription {
   readonly problem: string;
   /** `worker-2 is not ready, worker-3 is unreachable`, or ''. */
   readonly unavailable: string;
+  /** The nodes that `unavailable` names; of many it names only some. */
+  readonly named: readonly string[];
   /** The networks of the available nodes, or ''. */
   readonly networks: string;
 }

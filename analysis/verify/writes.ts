@@ -3,6 +3,7 @@ import { canonicalAddress } from '../../core/address.ts';
 import { addressOfCloudName } from '../../core/cloud-private-ip.ts';
 import type { BgpDecision } from '../../core/events/bgp.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
+import { writtenParts } from '../../core/events/outcome.ts';
 import { type Finding, findingOn, objectOf } from './finding.ts';
 
 /** How the writes that follow from one service's decisions are checked. */
@@ -113,8 +114,9 @@ interface Write {
 function writeOf({ event }: StoredEvent): Write | undefined {
   if (event.kind === 'EgressIPPublished') {
     const { name, wrote, shadow, items } = event;
-    if (shadow || !/status|mark/.test(wrote)) return undefined;
-    const written = wrote.includes('status') ? items : [];
+    const parts = writtenParts(wrote);
+    if (shadow || !parts.some((part) => part === 'status' || part === 'mark')) return undefined;
+    const written = parts.includes('status') ? items : [];
     const places = written.map(({ egressIP, node }) => `${canonicalAddress(egressIP)} on ${node}`);
     return { egressIP: name, places };
   }

@@ -55,6 +55,18 @@ export function explainState(
   }
 }
 
+/** The nodes whose trouble `explainState` names. */
+export function namedNodes(
+  assigner: State,
+  egressIP: EgressIPState,
+  state: AddressState,
+): readonly string[] {
+  if (state.kind !== 'refused') return [];
+  const { reason, node } = state.refusal;
+  if (reason === 'HostConflict' || reason === 'AddressInUse') return [node];
+  return describeMatchingNodes(assigner, egressIP).named;
+}
+
 /** For a table: `NoAvailableNode (1 not ready, 1 unreachable)`. */
 export function describeState(
   snapshot: Snapshot,

@@ -70,8 +70,7 @@ async function releaseOf(
   const wanted = { namespace: textOf(options['namespace']), release: textOf(options['release']) };
   return findRelease(cluster, wanted, current, signal).catch((error: unknown) => {
     if (!(error instanceof Failure) || error.exitCode === exit.usage) throw error;
-    const [missing = ''] = error.message.split('. ');
-    return { missing };
+    return { missing: error.problem };
   });
 }
 

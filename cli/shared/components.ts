@@ -16,6 +16,8 @@ export interface ComponentNow {
   readonly state: 'running' | 'not ready' | 'down';
   /** What it waits for, or since when it is down: half a sentence, or ''. */
   readonly detail: string;
+  /** Since when it is down, if that is known; in milliseconds since 1970. */
+  readonly downSinceMs?: number | undefined;
   readonly copies: readonly CopyStatus[];
 }
 
@@ -128,8 +130,10 @@ function componentOf(
   const [first] = copies;
   if (first === undefined) {
     const unanswered = 'it renews its lease but does not answer: may its NATS login answer?';
-    const since = lease === undefined ? unleased : sinceText(lease.atMs, nowMs);
-    return { ...about, state: 'down', detail: lease?.renewed === true ? unanswered : since };
+    if (lease === undefined) return { ...about, state: 'down', detail: unleased };
+    if (lease.renewed) return { ...about, state: 'down', detail: unanswered };
+    const downSinceMs = lease.atMs;
+    return { ...about, state: 'down', detail: sinceText(downSinceMs, nowMs), downSinceMs };
   }
   const detail = first.problems.join('; ');
   const works = first.leads && first.problems.length === 0;
@@ -146,12 +150,9 @@ const consequences: Readonly<Record<ServiceName, string>> = {
   publisher: 'nothing is written to the cluster',
 };
 
-function warningsOf(
-  { component, state, detail, copies }: ComponentNow,
-  nowMs: number,
-): readonly string[] {
-  if (state !== 'running')
-    return [`${component} is ${stateText({ state, detail })}: ${consequences[component]}`];
+function warningsOf(one: ComponentNow, nowMs: number): readonly string[] {
+  const { component, state, copies } = one;
+  if (state !== 'running') return [`${component} is ${stateText(one)}: ${consequences[component]}`];
   const silentMs = copies[0]?.apiSilentMs ?? 0;
   if (silentMs < API_SILENCE_MS) return [];
   const since = sinceText(nowMs - silentMs, nowMs);
@@ -161,8 +162,14 @@ function warningsOf(
 }
 
 /** `down since 10:14:20`, `not ready (caught up: waits for its streams)`. */
-export const stateText = ({ state, detail }: { state: string; detail: string }): string =>
-  `${state}${detail === '' ? '' : detail.startsWith('since') ? ` ${detail}` : ` (${detail})`}`;
+export function stateText({
+  state,
+  detail,
+  downSinceMs,
+}: Pick<ComponentNow, 'detail' | 'downSinceMs'> & { readonly state: string }): string {
+  if (detail === '') return state;
+  return downSinceMs === undefined ? `${state} (${detail})` : `${state} ${detail}`;
+}
 
 /** The first lines of an answer that may be out of date. */
 export const warningLines = (warnings: readonly string[]): string =>

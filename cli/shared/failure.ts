@@ -9,10 +9,13 @@ export const exit = { fine: 0, notFine: 1, outdated: 3, usage: 64, unavailable: 
 export class Failure extends Error {
   override readonly name = 'Failure';
   readonly exitCode: number;
+  /** The message without the advice. */
+  readonly problem: string;
 
-  /** `message` is one line; the name of the program is put before it. */
-  constructor(exitCode: number, message: string) {
-    super(message);
+  /** The message is one line; the name of the program is put before it. */
+  constructor(exitCode: number, problem: string, advice = '') {
+    super(advice === '' ? problem : `${problem}. ${advice}`);
     this.exitCode = exitCode;
+    this.problem = problem;
   }
 }

@@ -80,8 +80,8 @@ function notFound(
   const where = answers.length > near.length ? 'the cluster' : `namespace ${near.join(' or ')}`;
   return new Failure(
     exit.unavailable,
-    `${what} has pods in ${where}. Try another --context or -n; or what a new installation ` +
-      'needs: sluice check',
+    `${what} has pods in ${where}`,
+    'Try another --context or -n; or what a new installation needs: sluice check',
   );
 }
 
@@ -96,7 +96,8 @@ export function refusal({ status, message }: KubeAnswer, namespace: string): Fai
   const binding = `create rolebinding sluice-readers --role=sluice-reader --user=${user}`;
   return new Failure(
     exit.unavailable,
-    `${message}. The chart has a Role that allows it; an administrator can grant it: ` +
+    message,
+    'The chart has a Role that allows it; an administrator can grant it: ' +
       `kubectl -n ${namespace} ${binding}`,
   );
 }

@@ -156,6 +156,7 @@ interface ComponentReport {
   readonly state: ComponentNow['state'] | 'behind' | 'failing';
   /** Since when it is down, what it waits for, or ''. */
   readonly detail: string;
+  readonly downSinceMs: ComponentNow['downSinceMs'];
   /** How many events it has written. */
   readonly events: number;
   /** When it wrote the last one, in milliseconds since 1970. */
@@ -168,7 +169,7 @@ interface ComponentReport {
 type LastEvents = ReadonlyMap<ServiceName, StoredEvent>;
 
 function componentReport(
-  { component, copies, state, detail }: ComponentNow,
+  { component, copies, state, detail, downSinceMs }: ComponentNow,
   last: LastEvents,
   status: StatusReport & { readonly pendingDecisions: number },
   nowMs: number,
@@ -187,6 +188,7 @@ function componentReport(
     component,
     state: stuck !== '' ? 'not ready' : state === 'running' ? working : state,
     detail: stuck || detail,
+    downSinceMs,
     events: own?.sequence ?? 0,
     lastMs: own?.atMs,
     pending,

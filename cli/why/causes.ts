@@ -51,12 +51,17 @@ export function triggerOf(links: readonly Link[], previous: string): StoredEvent
   const direct = links
     .slice(1, end < 0 ? undefined : end)
     .flatMap(({ stored }) => (stored?.stream === 'watcher' ? stored : []));
-  const aboutNodes = direct.filter(({ event }) => /^(Node|Reachability)/.test(event.kind));
-  return (
-    aboutNodes.findLast(({ event }) => topicOf(event).name === previous) ??
-    direct.findLast(({ summary }) => /^(spec\.egressIPs|egressNodeSelector) /.test(summary))
-  );
+  return direct.findLast((fact) => isAbout(fact, previous)) ?? direct.findLast(changesSpec);
 }
+
+/** Whether the event is about this node or its probes. */
+export function isAbout({ event }: StoredEvent, node: string): boolean {
+  const { kind, name } = topicOf(event);
+  return (kind === 'node' || kind === 'probe') && name === node;
+}
+
+const changesSpec = ({ event }: StoredEvent): boolean =>
+  event.kind === 'EgressIPObserved' && (event.specChanges ?? []).length > 0;
 
 /** `worker-5 lost label egress-pool=lan`. */
 export function triggerText({ event, summary }: StoredEvent): string {

@@ -6,7 +6,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import { count, moment, NONE, printable } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
-import { type Link, triggerOf, triggerText } from './causes.ts';
+import { isAbout, type Link, triggerOf, triggerText } from './causes.ts';
 import type { NodeHistory } from './node-history.ts';
 
 export interface Answer extends Explanation {
@@ -48,7 +48,7 @@ function headOf(answer: Answer, nowMs: number, withAge = true): string {
     const still = unwritten === '' ? '' : ` Its status still has ${actual}: ${unwritten}.`;
     const trigger = triggerOf(causes, assignment?.previous ?? '');
     // What is wrong with a node that matches is in `because`.
-    const isKnown = trigger === undefined || because.includes(topicOf(trigger.event).name);
+    const isKnown = trigger === undefined || answer.named.some((node) => isAbout(trigger, node));
     const why = isKnown ? because : `${triggerText(trigger)}. Now ${because}`;
     return `${address} of ${egressIP} has no node${since}: ${why}.${still}`;
   }

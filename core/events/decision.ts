@@ -49,6 +49,9 @@ export interface Refusal {
   readonly previous: string;
 }
 
+/** The kind of a problem, which is the reason of its Event. */
+export type ProblemReason = 'InvalidAnnotation' | 'UnsupportedRequest' | 'EgressIPConflict';
+
 /** A node that failed for an address in the cloud is not chosen for it until then. */
 export interface Cooldown {
   readonly address: string;
@@ -84,6 +87,8 @@ export type EgressDecision =
        * annotations, other EgressIPs that request its addresses.
        */
       readonly problems?: readonly string[];
+      /** The kind of each problem, in their order. Earlier releases name none. */
+      readonly problemReasons?: readonly ProblemReason[];
       /** What has changed, for people. */
       readonly kubeEvents: readonly KubeEvent[];
       /**

@@ -101,12 +101,20 @@ export interface InstallationPod {
 /** How the watcher probes: `off` means that every node counts as reachable. */
 export type Probing = 'off' | 'tcp' | 'grpc';
 
+/** The fields of an EgressIP's spec that Sluice reads. */
+export type SpecField = 'egressIPs' | 'egressNodeSelector';
+
 export type Fact =
   | BgpFact
   | AwsFact
   | { readonly kind: 'NodeObserved'; readonly node: Node }
   | { readonly kind: 'NodeDeleted'; readonly name: string; readonly uid: string }
-  | { readonly kind: 'EgressIPObserved'; readonly egressIP: EgressIP }
+  | {
+      readonly kind: 'EgressIPObserved';
+      readonly egressIP: EgressIP;
+      /** The fields that differ from the fact before. Only to explain; no decision depends on it. */
+      readonly specChanges?: readonly SpecField[];
+    }
   | { readonly kind: 'EgressIPDeleted'; readonly name: string; readonly uid: string }
   | { readonly kind: 'CloudPrivateIPConfigObserved'; readonly config: CloudPrivateIPConfig }
   | { readonly kind: 'CloudPrivateIPConfigDeleted'; readonly name: string; readonly uid: string }

@@ -8,6 +8,13 @@ import type { WriteFailure } from './write-failure.ts';
 
 export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome;
 
+/** What a write of an EgressIP consists of. */
+export type WrittenPart = 'status' | 'mark' | 'conditions' | 'events';
+
+/** Decodes `wrote` of `EgressIPPublished`, which all releases store in this form. */
+export const writtenParts = (wrote: string): readonly WrittenPart[] =>
+  wrote === '' ? [] : (wrote.split('+') as WrittenPart[]);
+
 /** Outcomes of the assigner's decisions. */
 export type EgressOutcome =
   | (WriteFailure & {
@@ -18,7 +25,7 @@ export type EgressOutcome =
       readonly recordedDecision: number;
       /** The items last written by us, or that would have been written in shadow mode. */
       readonly items: readonly Item[];
-      /** 'status', 'mark', 'events', joined by '+'; '' when the write failed. */
+      /** Each `WrittenPart`, joined by '+'; '' when the write failed. */
       readonly wrote: string;
       /** Shadow mode: nothing was written, this is what would have been. */
       readonly shadow: boolean;

@@ -171,6 +171,7 @@ function egress(values: Values) {
     },
     NodeDeleted: of(WHO),
     EgressIPObserved: {
+      specChanges: later(() => of('field').field),
       egressIP: {
         ...of(`${WHO} createdMs# addresses*`),
         ...(flag() && { nodeSelector: selector() }),
@@ -199,6 +200,7 @@ function egress(values: Values) {
       cooldowns: list(() => of('address node untilMs#')),
       kubeEvents: kubeEvents(),
       ...of('problems*'),
+      problemReasons: later(() => of('reason').reason),
       transitions: later(() => of('address from to because')),
     },
     EgressIPForgotten: of(`${WHO} mark# markSerial#`),

@@ -12,9 +12,14 @@ interface Props {
   readonly go: Go;
 }
 
-function sentenceOf(model: Model, isCurrent: boolean): string {
+interface Verdict {
+  readonly isWell: boolean;
+  readonly sentence: string;
+}
+
+function verdictOf(model: Model, isCurrent: boolean): Verdict {
   const { all, nowhere, late, nodes, sessions, components } = troublesIn(model);
-  if (model.atMs === 0) return 'Reading the event log';
+  if (model.atMs === 0) return { isWell: true, sentence: 'Reading the event log' };
   const parts = [
     nowhere.length > 0 && `${count(nowhere.length, 'address', 'addresses')} without a node`,
     late.length > 0 && `${count(late.length, 'address', 'addresses')} not written yet`,
@@ -22,16 +27,16 @@ function sentenceOf(model: Model, isCurrent: boolean): string {
     sessions.length > 0 && `${count(sessions.length, 'BGP session')} down`,
     components.length > 0 && `${count(components.length, 'component')} of Sluice not running`,
   ].filter((part) => part !== false);
-  if (parts.length > 0) return parts.join(', ');
-  if (!isCurrent) return 'The state of the addresses is unconfirmed';
-  return all === 0 ? 'No egress addresses yet' : `All ${grouped(all)} addresses are on their nodes`;
+  if (parts.length > 0) return { isWell: false, sentence: parts.join(', ') };
+  if (!isCurrent) return { isWell: false, sentence: 'The state of the addresses is unconfirmed' };
+  if (all === 0) return { isWell: true, sentence: 'No egress addresses yet' };
+  return { isWell: true, sentence: `All ${grouped(all)} addresses are on their nodes` };
 }
 
 export function Headline({ model, connected, place, go }: Props) {
   const { warnings } = model.components;
   const isCurrent = place.atMs !== undefined || (connected && warnings.length === 0);
-  const sentence = sentenceOf(model, isCurrent);
-  const isWell = /^(All|No|Reading)/.test(sentence);
+  const { isWell, sentence } = verdictOf(model, isCurrent);
   useEffect(() => {
     document.title = `${isWell ? '' : '▲ '}${sentence} · Sluice`;
   }, [sentence]);

@@ -1,12 +1,11 @@
 /** Numbers and times for people; times are in UTC like those of the command line. */
-import { count as counted } from '../../../core/sentences.ts';
 
 /** `20,000` */
 export const grouped = (number: number): string => number.toLocaleString('en-US');
 
 /** `20,000 nodes` */
-export const count = (number: number, one: string, many?: string): string =>
-  counted(number, one, many).replace(String(number), grouped(number));
+export const count = (number: number, one: string, many = `${one}s`): string =>
+  `${grouped(number)} ${number === 1 ? one : many}`;
 
 /** `10:14:20` */
 export const clockOf = (ms: number): string => new Date(ms).toISOString().slice(11, 19);

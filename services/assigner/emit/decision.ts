@@ -1,6 +1,6 @@
 /** Emits what changed: the decision on an EgressIP or a Node, with its reasons. */
 import { EGRESSIP_MARK } from '../../../core/annotations.ts';
-import type { Decision, Placement, Refusal } from '../../../core/events/decision.ts';
+import type { Decision, Placement, ProblemReason, Refusal } from '../../../core/events/decision.ts';
 import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
 import { byName } from '../../../core/names.ts';
@@ -54,6 +54,7 @@ const isUndecided = ({ decided, awaitingProbe, requested }: EgressIPState): bool
 function decisionOn(state: State, egressIP: EgressIPState, uid: string): Decided {
   const { name } = egressIP;
   const { mark, serial } = markFor(state, egressIP);
+  const problems = problemsOf(state, egressIP);
   return {
     kind: 'EgressIPDecided',
     name,
@@ -64,7 +65,8 @@ function decisionOn(state: State, egressIP: EgressIPState, uid: string): Decided
     markSerial: serial,
     cloud: state.cloud,
     cooldowns: cooldownsOf(state, egressIP),
-    problems: problemsOf(state, egressIP),
+    problems: problems.length === 0 ? none : problems.map(({ note }) => note),
+    problemReasons: problems.length === 0 ? none : problems.map(({ reason }) => reason),
     kubeEvents: [],
   };
 }
@@ -100,12 +102,20 @@ function eventOf(
   };
 }
 
-function problemsOf(state: State, egressIP: EgressIPState): readonly string[] {
-  const claims = [
-    ...describeOtherRequesters(state, egressIP),
-    ...describeHostConflicts(state, egressIP),
+interface Problem {
+  readonly reason: ProblemReason;
+  readonly note: string;
+}
+
+const withReason = (reason: ProblemReason, notes: readonly string[]): readonly Problem[] =>
+  notes.length === 0 ? none : notes.map((note) => ({ reason, note }));
+
+function problemsOf(state: State, egressIP: EgressIPState): readonly Problem[] {
+  return [
+    ...withReason('InvalidAnnotation', egressIP.problems),
+    ...withReason('UnsupportedRequest', describeOtherRequesters(state, egressIP)),
+    ...withReason('EgressIPConflict', describeHostConflicts(state, egressIP)),
   ];
-  return claims.length === 0 ? egressIP.problems : [...egressIP.problems, ...claims];
 }
 
 function placementsOf({ requested, assignments }: EgressIPState): readonly Placement[] {

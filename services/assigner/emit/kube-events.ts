@@ -1,4 +1,5 @@
 /** The Kubernetes Events of a decision: one per transition, from the closed list. */
+import { must } from '../../../core/assert.ts';
 import type { Placement, Refusal, Transition } from '../../../core/events/decision.ts';
 import type { KubeEvent, KubeEventReason } from '../../../core/events/kube-event.ts';
 import { omittedCount } from '../../../core/limits.ts';
@@ -136,7 +137,7 @@ function nothingPlaced(
 ): readonly KubeEvent[] {
   if (first.reason === 'NoMatchingNode') return [warning('NoMatchingNodeFound', why)];
   const all = refused.map(({ address }) => address);
-  const addresses = list(all, 10).replaceAll(', ', ' ');
+  const addresses = list(all, 10, ' ');
   return [
     warning('NoAvailableNode', why),
     warning(
@@ -157,26 +158,19 @@ function refusalKeyOf(decision: Decided | undefined): string {
 /** Problems of an EgressIP whose addresses are served nevertheless. */
 const problemsOf = (decided: Decided | undefined): readonly string[] => decided?.problems ?? [];
 
-function newProblems(before: Decided | undefined, now: Decided): readonly string[] {
-  const known = problemsOf(before);
-  return problemsOf(now).filter((problem) => !known.includes(problem));
-}
-
 function problemEvents(before: Decided | undefined, now: Decided): readonly KubeEvent[] {
-  return newProblems(before, now).map((note) => {
-    if (isAboutAnnotation(note)) return warning('InvalidAnnotation', note);
-    return warning(note.startsWith('node ') ? 'EgressIPConflict' : 'UnsupportedRequest', note);
-  });
+  const known = problemsOf(before);
+  return problemsOf(now).flatMap((note, index) =>
+    known.includes(note) ? [] : warning(must(now.problemReasons?.[index], 'its reason'), note),
+  );
 }
-
-/** The sentence begins with the key of an annotation. */
-const isAboutAnnotation = (problem: string): boolean => problem.startsWith('sluice.dev/');
 
 /** The new problems, or that all are solved. */
 export function describeProblems(before: Decided | undefined, now: Decided): readonly string[] {
   const solved = problemsOf(now).length === 0 ? problemsOf(before) : [];
-  if (solved.length === 0) return newProblems(before, now);
-  return [
-    solved.every(isAboutAnnotation) ? 'all annotations are valid again' : 'all problems are solved',
-  ];
+  if (solved.length === 0) return problemEvents(before, now).map(({ note }) => note);
+  const wereAnnotations = solved.every(
+    (_, index) => before?.problemReasons?.[index] === 'InvalidAnnotation',
+  );
+  return [wereAnnotations ? 'all annotations are valid again' : 'all problems are solved'];
 }

@@ -51,7 +51,13 @@ export function describeDecision(
 /** If more nodes than this are unavailable, they are grouped by their condition. */
 const NAMED = 3;
 
-const nothing: PoolDescription = { selector: '', problem: '', unavailable: '', networks: '' };
+const nothing: PoolDescription = {
+  selector: '',
+  problem: '',
+  unavailable: '',
+  named: [],
+  networks: '',
+};
 
 /** The nodes that match the selector, for the sentences about refusals. */
 export function describeMatchingNodes(state: State, egressIP: EgressIPState): PoolDescription {
@@ -77,24 +83,27 @@ function describe(state: State, group: SelectorGroup): PoolDescription {
   return {
     selector: group.selector.description,
     problem: '',
-    unavailable: describeUnavailable(matching.filter((node) => !node.usable)),
+    ...describeUnavailable(matching.filter((node) => !node.usable)),
     networks: list([...networks].toSorted()),
   };
 }
 
 /** `worker-2 is not ready, worker-3 is unreachable`, sorted by name. */
-function describeUnavailable(nodes: readonly NodeState[]): string {
-  const sorted = nodes.toSorted(byName);
+function describeUnavailable(
+  nodes: readonly NodeState[],
+): Pick<PoolDescription, 'unavailable' | 'named'> {
   const isBrief = nodes.length > NAMED;
-  const groups = Map.groupBy(sorted, (node) => describeCondition(node, isBrief));
-  const parts = [...groups].map(([condition, group]) => {
+  const groups = Map.groupBy(nodes.toSorted(byName), (node) => describeCondition(node, isBrief));
+  const named: string[] = [];
+  const parts = [...groups].map(([predicate, group]) => {
     const names = group.map(({ name }) => name);
-    if (!isBrief) return names.map((name) => `${name} ${condition}`).join(', ');
-    const plural = condition.replace(/^is /, 'are ').replace(/^has /, 'have ');
-    const verb = names.length === 1 ? condition : plural;
-    return `${count(names.length, 'node')} ${verb} (${list(names)})`;
+    named.push(...names.slice(0, NAMED));
+    if (!isBrief) return names.map((name) => `${name} ${predicate}`).join(', ');
+    const [, second] = group;
+    const verb = second === undefined ? predicate : conditionTexts[second.condition].plural;
+    return `${count(names.length, 'node')} ${verb} (${list(names, NAMED)})`;
   });
-  return parts.join(', ');
+  return { unavailable: parts.join(', '), named };
 }
 
 function describeCondition(node: NodeState, isBrief: boolean): string {

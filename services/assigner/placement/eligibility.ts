@@ -49,36 +49,34 @@ export function mayChoose(
   return egressIP.cooldowns.length === 0 || !inCooldown(state, egressIP, address.text, node.name);
 }
 
-/** Half a sentence: `worker-2 is not ready`. */
+/** What follows the name of the node: `is not ready` in a sentence, `not ready` in a table. */
 export function explainEligibility(
   eligibility: Eligibility,
   node: NodeState,
   egressIP: EgressIPState,
   address: string,
+  form: 'predicate' | 'verdict',
 ): string {
   switch (eligibility) {
     case 'may host':
-      return `${node.name} may host it`;
+      return 'may host it';
     case 'does not match':
-      return `${node.name} does not match ${egressIP.group?.selector.description ?? ''}`;
+      return `does not match ${egressIP.group?.selector.description ?? ''}`;
     case 'not infrastructure-ready':
-      return `${node.name} ${explainInfrastructure(node)}`;
+      return explainInfrastructure(node);
     case 'unreachable':
-      return `${node.name} is unreachable (${node.reachableBecause})`;
     case 'not answering':
-      return `${node.name} did not answer its last probe (${node.reachableBecause})`;
+      return `${conditionTexts[eligibility][form]} (${node.reachableBecause})`;
     case 'no network':
-      return `${node.name} has no network that contains ${address}`;
+      return `has no network that contains ${address}`;
     default:
-      return `${node.name} ${conditionTexts[eligibility].predicate}`;
+      return conditionTexts[eligibility][form];
   }
 }
 
-const MISSING = ' is missing';
-
 /** Which annotation is missing or invalid; follows the name of the node. */
-export function explainInfrastructure({ infrastructureProblem }: NodeState): string {
-  return infrastructureProblem.endsWith(MISSING)
-    ? `has no annotation ${infrastructureProblem.slice(0, -MISSING.length)} yet`
-    : `has an invalid annotation: ${infrastructureProblem}`;
+export function explainInfrastructure(node: NodeState): string {
+  return node.missingAnnotation === ''
+    ? `has an invalid annotation: ${node.infrastructureProblem}`
+    : `has no annotation ${node.missingAnnotation} yet`;
 }

@@ -34,22 +34,47 @@ export function conditionOf(node: ObservedNode): NodeCondition {
   return node.suspect ? 'not answering' : 'available';
 }
 
-/** For people: `predicate` follows the name of a node, `adjective` a number of nodes. */
-export const conditionTexts: Readonly<
-  Record<NodeCondition, { readonly predicate: string; readonly adjective: string }>
-> = {
-  gone: { predicate: 'is gone', adjective: 'gone' },
-  excluded: { predicate: 'is a no-hostsubnet node', adjective: 'no-hostsubnet' },
+/** A condition for people. */
+interface ConditionText {
+  /** Follows the name of a node. */
+  readonly predicate: string;
+  /** Follows `3 nodes`. */
+  readonly plural: string;
+  /** Stands beside the name of a node in a table. */
+  readonly verdict: string;
+  /** Follows a number alone. */
+  readonly adjective: string;
+}
+
+const being = (adjective: string): ConditionText => ({
+  predicate: `is ${adjective}`,
+  plural: `are ${adjective}`,
+  verdict: adjective,
+  adjective,
+});
+
+export const conditionTexts: Readonly<Record<NodeCondition, ConditionText>> = {
+  gone: being('gone'),
+  excluded: {
+    predicate: 'is a no-hostsubnet node',
+    plural: 'are no-hostsubnet nodes',
+    verdict: 'a no-hostsubnet node',
+    adjective: 'no-hostsubnet',
+  },
   'not infrastructure-ready': {
     predicate: 'has no valid OVN annotations',
+    plural: 'have no valid OVN annotations',
+    verdict: 'has no valid OVN annotations',
     adjective: 'without OVN annotations',
   },
-  'not ready': { predicate: 'is not ready', adjective: 'not ready' },
-  unreachable: { predicate: 'is unreachable', adjective: 'unreachable' },
-  'not probed yet': { predicate: 'is not probed yet', adjective: 'not probed yet' },
+  'not ready': being('not ready'),
+  unreachable: being('unreachable'),
+  'not probed yet': being('not probed yet'),
   'not answering': {
     predicate: 'did not answer its last probe',
+    plural: 'did not answer their last probe',
+    verdict: 'did not answer its last probe',
     adjective: 'not answering',
   },
-  available: { predicate: 'is available', adjective: 'available' },
+  available: being('available'),
 };

@@ -136,7 +136,8 @@ function whyNotKept(state: State, egressIP: EgressIPState, text: string): string
   if (address === undefined) return 'it is no longer in the spec';
   const node = state.node(assignment.node);
   const eligibility = eligibilityOf(egressIP, address, node);
-  return mayStay(eligibility) ? undefined : explainEligibility(eligibility, node, egressIP, text);
+  if (mayStay(eligibility)) return undefined;
+  return `${node.name} ${explainEligibility(eligibility, node, egressIP, text, 'predicate')}`;
 }
 
 /** A node hosts one address of an EgressIP at most: the first one of the spec stays (rule E10). */

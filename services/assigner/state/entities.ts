@@ -175,8 +175,10 @@ export class NodeState {
   /** The result of the probe in words. */
   reachableBecause = '';
   infrastructure: Infrastructure | undefined = undefined;
-  /** The annotation that is missing or invalid, or ''. */
+  /** The first annotation that is missing or invalid, as a sentence, or ''. */
   infrastructureProblem = '';
+  /** Its key if it is missing, else ''. */
+  missingAnnotation = '';
   /** Invalid annotations, a sentence each. */
   problems: readonly string[] = [];
   networks: readonly Network[] = [];

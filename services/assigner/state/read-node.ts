@@ -67,6 +67,7 @@ function readAnnotations(node: NodeState, annotations: Labels, cloud: boolean): 
     ignored.length === 0 ? [] : [`${HOST_CIDRS} has ${list(ignored)}: too large, and ignored`];
   node.problems = [...problemsOf(needed), ...drainProblems(annotations), ...labels, ...wide];
   node.infrastructureProblem = missingOf(needed, hosts);
+  node.missingAnnotation = needed.find(({ problem }) => problem !== undefined)?.missing ?? '';
   node.capacity = config?.value?.capacity ?? unlimited;
   node.infrastructure =
     node.infrastructureProblem === '' ? infrastructureOf(primary, hosts, config) : undefined;
@@ -96,8 +97,8 @@ function addressesOf(
 
 /** Invalid annotations. A missing one may still come. */
 function problemsOf(needed: readonly Parsed<unknown>[]): readonly string[] {
-  return needed.flatMap(({ problem, absent }) =>
-    problem !== undefined && !absent ? [problem] : [],
+  return needed.flatMap(({ problem, missing }) =>
+    problem !== undefined && missing === '' ? [problem] : [],
   );
 }
 

@@ -27,6 +27,7 @@ import {
   podChange,
   routingChange,
   sessionChange,
+  specChanges,
 } from './sentences.ts';
 
 export interface ObservedObject {
@@ -77,7 +78,14 @@ export const egressIPKind: WatchedKind<EgressIP> = {
   ...kinds.EgressIP,
   written: true,
   project: egressIPOf,
-  toFact: (egressIP) => ({ kind: 'EgressIPObserved', egressIP }),
+  toFact: (egressIP, reported) => {
+    const changes = specChanges(egressIPKind.fromFact(reported), egressIP);
+    return {
+      kind: 'EgressIPObserved',
+      egressIP,
+      ...(changes.length > 0 && { specChanges: changes }),
+    };
+  },
   toDeletion: (name, uid) => ({ kind: 'EgressIPDeleted', name, uid }),
   fromFact: (fact) => (fact?.kind === 'EgressIPObserved' ? fact.egressIP : undefined),
   describe: egressIPChange,

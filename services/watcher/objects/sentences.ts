@@ -15,6 +15,7 @@ import type {
   EgressIP,
   LabelSelector,
   Node,
+  SpecField,
 } from '../../../core/events/fact.ts';
 import { same } from '../../../core/json.ts';
 import { cut } from '../../../core/limits.ts';
@@ -89,14 +90,24 @@ export const editedInEgressIP = (
 const newValue = (text: string | undefined): string =>
   text === undefined ? 'removed' : `is ${cut(text, MAX_TEXT)}`;
 
+/** None if the object is new. */
+export function specChanges(before: EgressIP | undefined, now: EgressIP): readonly SpecField[] {
+  if (before?.uid !== now.uid) return [];
+  const fields: SpecField[] = [];
+  if (!same(before.addresses, now.addresses)) fields.push('egressIPs');
+  const [was, is] = [before.nodeSelector, now.nodeSelector];
+  if (!same(was, is) && textOf(was) !== textOf(is)) fields.push('egressNodeSelector');
+  return fields;
+}
+
 export function egressIPChange(before: EgressIP | undefined, now: EgressIP): string {
   if (before === undefined || before.uid !== now.uid)
     return `${before === undefined ? 'appeared' : 'was replaced'}: ${specOf(now)}`;
-  const changes: string[] = [];
-  if (before.addresses.join() !== now.addresses.join())
-    changes.push(`spec.egressIPs is [${list(now.addresses)}]`);
-  if (textOf(before.nodeSelector) !== textOf(now.nodeSelector))
-    changes.push(`egressNodeSelector is ${textOf(now.nodeSelector)}`);
+  const changes = specChanges(before, now).map((field): string =>
+    field === 'egressIPs'
+      ? `spec.egressIPs is [${list(now.addresses)}]`
+      : `egressNodeSelector is ${textOf(now.nodeSelector)}`,
+  );
   if (itemsOf(before) !== itemsOf(now)) changes.push(`status is ${itemsOf(now) || 'empty'}`);
   changes.push(...annotationChanges(before.annotations, now.annotations));
   changes.push(...conditionChanges(before.conditions ?? [], now.conditions ?? []).slice(0, 1));

@@ -118,7 +118,11 @@ class Small {
   #check(sort: Sort): void {
     const truth = this.#there.get(sort);
     const expected = truth && sort.fact(truth.uid, truth.v);
-    assert.deepEqual(this.watched.facts.get(sort.topic), expected, sort.topic);
+    const fact = this.watched.facts.get(sort.topic);
+    // `specChanges` is about the way there, and no part of the state.
+    const state =
+      fact?.kind === 'EgressIPObserved' ? { kind: fact.kind, egressIP: fact.egressIP } : fact;
+    assert.deepEqual(state, expected, sort.topic);
   }
 
   #happen(step: (typeof steps)[number], sort: Sort): void {
