@@ -59,6 +59,12 @@ export interface Cooldown {
   readonly untilMs: number;
 }
 
+/** The cloud refuses an address on its node, or does not answer. */
+export interface CloudFailure {
+  readonly address: string;
+  readonly node: string;
+}
+
 export type Decision = EgressDecision | BgpDecision | AwsDecision;
 
 /** Decisions of the assigner. */
@@ -82,6 +88,8 @@ export type EgressDecision =
        */
       readonly cloud: boolean;
       readonly cooldowns: readonly Cooldown[];
+      /** Placements that fail in the cloud; each has been reported. */
+      readonly cloudFailures?: readonly CloudFailure[];
       /**
        * Problems that do not keep its addresses from being served, a sentence each: invalid
        * annotations, other EgressIPs that request its addresses.

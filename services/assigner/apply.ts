@@ -6,7 +6,7 @@ import type { Cause, StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { compile } from '../../core/selector.ts';
 import { ownerOf } from './placement/ownership.ts';
-import { observeCloudPrivateIPConfig } from './state/cloud.ts';
+import { failuresIn, observeCloudPrivateIPConfig } from './state/cloud.ts';
 import {
   type Decided,
   type EgressIPState,
@@ -158,6 +158,7 @@ function forget(state: State, egressIP: EgressIPState, cause: Cause): void {
   egressIP.evictions.clear();
   egressIP.awaitingProbe.clear();
   egressIP.cooldowns = [];
+  egressIP.cloudFailures = [];
   egressIP.staleDecision ??= egressIP.decided;
   egressIP.decided = undefined;
   egressIP.adopted = undefined;
@@ -282,6 +283,7 @@ function restoreDecision(state: State, egressIP: EgressIPState, decision: Decide
       state.owners.set(address, egressIP);
   }
   egressIP.cooldowns = decision.cooldowns;
+  egressIP.cloudFailures = failuresIn(decision);
   for (const { untilMs, address } of decision.cooldowns) state.setTimer(untilMs, address);
   const own = egressIP.observed?.annotations[EGRESSIP_MARK];
   if (decision.mark !== 0 && own === undefined) state.marks.reserve(egressIP.name, decision.mark);

@@ -201,6 +201,7 @@ function egress(values: Values) {
       kubeEvents: kubeEvents(),
       ...of('problems*'),
       problemReasons: later(() => of('reason').reason),
+      cloudFailures: later(() => of('address node')),
       transitions: later(() => of('address from to because')),
     },
     EgressIPForgotten: of(`${WHO} mark# markSerial#`),

@@ -19,6 +19,7 @@ import {
   cooldownsOf,
   describeRecovered,
   failureEvents,
+  failuresOf,
 } from './cloud-failures.ts';
 import { kubeEventsOf } from './kube-events.ts';
 import { describeDecision, describeMatchingNodes } from './sentences.ts';
@@ -65,6 +66,7 @@ function decisionOn(state: State, egressIP: EgressIPState, uid: string): Decided
     markSerial: serial,
     cloud: state.cloud,
     cooldowns: cooldownsOf(state, egressIP),
+    cloudFailures: failuresOf(egressIP),
     problems: problems.length === 0 ? none : problems.map(({ note }) => note),
     problemReasons: problems.length === 0 ? none : problems.map(({ reason }) => reason),
     kubeEvents: [],

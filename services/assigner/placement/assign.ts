@@ -1,5 +1,5 @@
 /** Assigns an address to a node within a cycle, before the decision is emitted. */
-import { endCooldown } from '../state/cloud.ts';
+import { forgetFailure } from '../state/cloud.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 
@@ -13,7 +13,7 @@ export function assignNew(
 ): void {
   egressIP.refusals.delete(address);
   egressIP.justAssigned.add(address);
-  endCooldown(egressIP, address, node);
+  forgetFailure(egressIP, address, node);
   // A failure that the cloud reported for this node earlier counts from now on.
   if (state.failures.get(address)?.node === node) state.cycle.toReconsider.add(egressIP);
   if (state.node(node).draining) {

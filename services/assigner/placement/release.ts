@@ -3,7 +3,7 @@
  */
 import { parseAddress } from '../../../core/address.ts';
 import { describeDrain } from '../../../core/node-annotations.ts';
-import { failureOf, forgetConfirmed, inCooldown, startCooldown } from '../state/cloud.ts';
+import { failureOf, forgetConfirmed, recordRefusal } from '../state/cloud.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { clearAwaitingBetterNode, mustStayForNow } from './assign.ts';
@@ -165,7 +165,7 @@ function evictIfBetterNode(state: State, egressIP: EgressIPState, address: strin
   }
   const failure = failureOf(state, egressIP, address);
   if (failure === undefined) return;
-  if (!inCooldown(state, egressIP, address, node)) startCooldown(state, egressIP, address, node);
+  recordRefusal(state, egressIP, address, node);
   evict(state, egressIP, address, failure, true);
 }
 

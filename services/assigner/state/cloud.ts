@@ -1,9 +1,9 @@
 /** What the cloud reports about addresses, and which nodes failed there (rules C4 and C5). */
 import { addressOfCloudName } from '../../../core/cloud-private-ip.ts';
-import type { Cooldown } from '../../../core/events/decision.ts';
+import type { CloudFailure, Cooldown } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { CloudPrivateIPConfig } from '../../../core/events/fact.ts';
-import type { EgressIPState, Failure } from './entities.ts';
+import type { Decided, EgressIPState, Failure } from './entities.ts';
 import type { State } from './state.ts';
 
 /** The cloud controller retries by itself; after this time a failure counts. */
@@ -88,28 +88,36 @@ export function failureOf(
   return `the cloud cannot assign it on ${failure.node}${why}`;
 }
 
-export function startCooldown(
+/** The cloud refuses the address on its node: the node is not chosen for it for a while. */
+export function recordRefusal(
   state: State,
   egressIP: EgressIPState,
   address: string,
   node: string,
 ): void {
+  addFailure(egressIP, address, node);
+  if (inCooldown(state, egressIP, address, node)) return;
   const untilMs = state.nowMs + COOLDOWN_MS;
-  setCooldown(egressIP, { address, node, untilMs });
+  const others = egressIP.cooldowns.filter((one) => !isOf(one, address, node));
+  egressIP.cooldowns = [...others, { address, node, untilMs }];
   state.setTimer(untilMs, address);
 }
 
-function setCooldown(egressIP: EgressIPState, cooldown: Cooldown): void {
-  endCooldown(egressIP, cooldown.address, cooldown.node);
-  egressIP.cooldowns = [...egressIP.cooldowns, cooldown];
+function addFailure(egressIP: EgressIPState, address: string, node: string): void {
+  if (!egressIP.cloudFailures.some((one) => isOf(one, address, node)))
+    egressIP.cloudFailures = [...egressIP.cloudFailures, { address, node }];
 }
 
-export function endCooldown(egressIP: EgressIPState, address: string, node: string): void {
-  if (egressIP.cooldowns.length === 0) return;
-  egressIP.cooldowns = egressIP.cooldowns.filter(
-    (cooldown) => cooldown.address !== address || cooldown.node !== node,
-  );
+/** Ends the failure and the cooldown of the address on this node. */
+export function forgetFailure(egressIP: EgressIPState, address: string, node: string): void {
+  const { cooldowns, cloudFailures } = egressIP;
+  if (cooldowns.length + cloudFailures.length === 0) return;
+  egressIP.cooldowns = cooldowns.filter((one) => !isOf(one, address, node));
+  egressIP.cloudFailures = cloudFailures.filter((one) => !isOf(one, address, node));
 }
+
+export const isOf = (one: CloudFailure | Cooldown, address: string, node: string): boolean =>
+  one.address === address && one.node === node;
 
 export function inCooldown(
   state: State,
@@ -117,19 +125,14 @@ export function inCooldown(
   address: string,
   node: string,
 ): boolean {
-  return egressIP.cooldowns.some(
-    (cooldown) =>
-      cooldown.address === address && cooldown.node === node && cooldown.untilMs > state.nowMs,
-  );
+  return egressIP.cooldowns.some((one) => isOf(one, address, node) && one.untilMs > state.nowMs);
 }
 
-/**
- * Whether the address is assigned to this very node: then the cooldown shows that it fails there.
- */
-export const isOnOwnNode = (egressIP: EgressIPState, { address, node }: Cooldown): boolean =>
+/** Whether the address is still assigned to the node on which it failed. */
+export const isOnOwnNode = (egressIP: EgressIPState, { address, node }: CloudFailure): boolean =>
   egressIP.assignments.get(address)?.node === node;
 
-/** Adds a cooldown that is over at once for each request that the cloud does not answer. */
+/** A request that the cloud does not answer is a failure, but not of the node: no cooldown. */
 export function observeUnanswered(state: State, egressIP: EgressIPState): void {
   if (state.failures.size === 0) return;
   for (const [address, { node }] of egressIP.assignments) {
@@ -137,18 +140,29 @@ export function observeUnanswered(state: State, egressIP: EgressIPState): void {
     if (failure?.node !== node || !failure.unanswered) continue;
     // An address has one timer, the earliest: this one may have been replaced.
     if (failure.countsFromMs > state.nowMs) state.setTimer(failure.countsFromMs, address);
-    else if (!egressIP.cooldowns.some((one) => one.address === address && one.node === node))
-      setCooldown(egressIP, { address, node, untilMs: state.nowMs });
+    else addFailure(egressIP, address, node);
   }
 }
 
-/** Removes the cooldowns of nodes that have the address by now. */
+/** Forgets the failures of addresses that have another node by now, or that the cloud confirms. */
 export function forgetConfirmed(state: State, egressIP: EgressIPState): void {
-  if (egressIP.cooldowns.length === 0) return;
-  const left = egressIP.cooldowns.filter((cooldown) => {
-    const config = state.cloudConfigs.get(cooldown.address);
-    const isAssigned = config?.node === cooldown.node && isConfirmed(config);
-    return !isAssigned || !isOnOwnNode(egressIP, cooldown);
-  });
-  if (left.length < egressIP.cooldowns.length) egressIP.cooldowns = left;
+  for (const failure of egressIP.cloudFailures) {
+    const { address, node } = failure;
+    // An evicted address has no node for the moment, and may return.
+    const now = egressIP.assignments.get(address)?.node;
+    const config = state.cloudConfigs.get(address);
+    if (now === node && config?.node === node && isConfirmed(config))
+      forgetFailure(egressIP, address, node);
+    else if (now !== node && !egressIP.evictions.has(address))
+      egressIP.cloudFailures = egressIP.cloudFailures.filter((one) => one !== failure);
+  }
+}
+
+/** The failures in a decision. Earlier releases store each as a cooldown on the address's node. */
+export function failuresIn(decided: Decided): readonly CloudFailure[] {
+  const { cloudFailures = [], cooldowns, placements } = decided;
+  if (cloudFailures.length > 0 || cooldowns.length === 0) return cloudFailures;
+  return cooldowns
+    .filter((one) => placements.some(({ address, node }) => isOf(one, address, node)))
+    .map(({ address, node }) => ({ address, node }));
 }

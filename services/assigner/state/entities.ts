@@ -2,7 +2,7 @@
 import { type Address, contains, parseAddress } from '../../../core/address.ts';
 import type { Labels } from '../../../core/annotations.ts';
 import { type Capacity, unlimited } from '../../../core/cloud-private-ip.ts';
-import type { Cooldown, Decision, Refusal } from '../../../core/events/decision.ts';
+import type { CloudFailure, Cooldown, Decision, Refusal } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { EgressIP, Node } from '../../../core/events/fact.ts';
 import {
@@ -50,6 +50,8 @@ export interface Failure {
 const none: readonly never[] = [];
 const nothing: ReadonlyMap<string, never> = new Map<string, never>();
 
+const noFailures: readonly CloudFailure[] = [];
+
 export class EgressIPState {
   readonly name: string;
   observed: EgressIP | undefined = undefined;
@@ -78,6 +80,8 @@ export class EgressIPState {
   readonly awaitingBetterNode = new SparseSet();
   /** Nodes that failed for an address in the cloud, and until when they are not chosen for it. */
   cooldowns: readonly Cooldown[] = [];
+  /** Addresses that have failed on a node, until they get another one or the cloud confirms. */
+  cloudFailures: readonly CloudFailure[] = noFailures;
   /**
    * Addresses that were assigned in this cycle: no decision was emitted, so they may still move.
    */

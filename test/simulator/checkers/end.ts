@@ -125,7 +125,7 @@ const inCooldown = (state: Simulation, address: string): boolean =>
     .some(
       ({ event }) =>
         event.kind === 'EgressIPDecided' &&
-        event.cooldowns.some((rest) => rest.address === address),
+        [...event.cooldowns, ...(event.cloudFailures ?? [])].some((one) => one.address === address),
     );
 
 // Eventually: each status and each CloudPrivateIPConfig is as decided last.
