@@ -30,7 +30,7 @@ export interface CloudConfig {
 
 /**
  * `cloud.network.openshift.io/egress-ipconfig`: the first element's subnets and capacity, each key
- * on its own: absent = unlimited, 0 or less = no service (rule C4, intended semantics).
+ * on its own: absent = unlimited, 0 or less = no room (rule C4, intended semantics).
  */
 export function cloudConfig(annotations: Labels): Parsed<CloudConfig> {
   const read = parseAnnotation(annotations, EGRESS_IPCONFIG);

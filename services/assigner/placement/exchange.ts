@@ -25,7 +25,7 @@ interface Move {
   readonly to: NodeState | undefined;
 }
 
-/** One step of a path: the address leaves its node to `next`, which needs the service. */
+/** One step of a path: the address leaves its node to `next`, which needs the room. */
 interface Step extends PendingAddress {
   readonly next: Step | undefined;
 }
