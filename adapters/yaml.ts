@@ -1,5 +1,15 @@
 /** The adapter to YAML: text to plain values with positions, and back. */
-import { isNode, LineCounter, parseAllDocuments, stringify } from 'yaml';
+import {
+  type Document,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+  stringify,
+  visit,
+} from 'yaml';
 
 /** A place in a text, counted from 1 as editors do. */
 export interface Position {
@@ -18,12 +28,18 @@ export class YamlError extends Error {
   }
 }
 
+export type Path = readonly (string | number)[];
+
 /** One document of a file. */
 export interface YamlDocument {
   /** Plain JSON values. */
   readonly value: unknown;
   /** The position of the value at a path, or of its nearest existing parent. */
-  positionOf(path: readonly (string | number)[]): Position;
+  positionOf(path: Path): Position;
+  /** The position of the key at a path, or of the value if it has no key. */
+  keyPositionOf(path: Path): Position;
+  /** A single value as it is written: `1.10`, `True`. Undefined behind an alias. */
+  spellingOf(path: Path): string | undefined;
 }
 
 /**
@@ -37,21 +53,69 @@ export function parseYamlDocuments(text: string): YamlDocument[] {
     return { line, column: col };
   };
   const documents: YamlDocument[] = [];
-  for (const document of parseAllDocuments(text, { lineCounter: lines, prettyErrors: false })) {
+  // kubectl reads `<<: *anchor`, too.
+  const options = { lineCounter: lines, prettyErrors: false, merge: true };
+  for (const document of parseAllDocuments(text, options)) {
     const [error] = document.errors;
     if (error !== undefined) throw new YamlError(error.message, at(error.pos[0]));
-    const value: unknown = document.toJS();
+    const value = valueOf(document, at);
     if (value === null || value === undefined) continue;
-    const positionOf = (path: readonly (string | number)[]): Position => {
-      for (let length = path.length; length >= 0; length -= 1) {
-        const node = document.getIn(path.slice(0, length), true);
-        if (isNode(node) && node.range) return at(node.range[0]);
-      }
-      return at(0);
-    };
-    documents.push({ value, positionOf });
+    documents.push({
+      value,
+      positionOf: (path) => at(offsetOf(entryAt(document, path).value)),
+      keyPositionOf: (path) => {
+        const entry = entryAt(document, path);
+        return at(offsetOf(entry.key ?? entry.value));
+      },
+      spellingOf: (path) => {
+        const { value: node, isExact } = entryAt(document, path);
+        return isExact && isScalar(node) ? node.source : undefined;
+      },
+    });
   }
   return documents;
+}
+
+const offsetOf = (node: unknown): number => (isNode(node) ? (node.range?.[0] ?? 0) : 0);
+
+/** The library finds wrong aliases only while it makes the value, and names no position. */
+function valueOf(document: Document, at: (offset: number) => Position): unknown {
+  visit(document, {
+    Alias: (_, alias, parents) => {
+      const target = alias.resolve(document);
+      if (target !== undefined && !parents.includes(target)) return;
+      const why = target === undefined ? 'has no anchor above it' : 'is inside its own anchor';
+      throw new YamlError(`the alias *${alias.source} ${why}`, at(offsetOf(alias)));
+    },
+  });
+  try {
+    return document.toJS();
+  } catch (error) {
+    throw new YamlError((error as Error).message, at(offsetOf(document.contents)));
+  }
+}
+
+interface Entry {
+  readonly key: unknown;
+  readonly value: unknown;
+  /** False if this is only the nearest parent. */
+  readonly isExact: boolean;
+}
+
+function entryAt(document: Document, path: Path): Entry {
+  let entry: Entry = { key: undefined, value: document.contents, isExact: true };
+  for (const step of path) {
+    const next = childOf(entry.value, step);
+    if (next === undefined) return { ...entry, isExact: false };
+    entry = { key: next.key, value: next.value ?? next.key, isExact: true };
+  }
+  return entry;
+}
+
+function childOf(node: unknown, step: string | number): Omit<Entry, 'isExact'> | undefined {
+  if (isMap(node)) return node.items.find(({ key }) => isScalar(key) && String(key.value) === step);
+  const value = isSeq(node) ? node.items[Number(step)] : undefined;
+  return value === undefined ? undefined : { key: undefined, value };
 }
 
 /** The value of a text with one document; undefined when it is empty. Throws YamlError. */

@@ -1,5 +1,7 @@
 /** Joins the services, the same code that runs in a cluster, to simulated adapters. */
 import type { Service } from '../core/service.ts';
+import { readConfig } from '../runtime/config/config.ts';
+import { watcherSettingsOf } from '../runtime/config/watcher-settings.ts';
 import { type Adapters, runService } from '../runtime/service-run.ts';
 import { initialStats } from '../runtime/stats.ts';
 import { assigner } from '../services/assigner/service.ts';
@@ -11,17 +13,8 @@ import type { Parts, SimulatedService } from './simulation.ts';
 
 export type Settings = Parameters<typeof watcher>[0];
 
-/** The defaults, except that stories stay short: probes are rare, and one failure is enough. */
-export const usualSettings: Settings = {
-  probing: 'grpc',
-  port: 9107,
-  hostPort: 10_256,
-  deadlineMs: 1_000,
-  intervalMs: 5_000,
-  excluded: undefined,
-  graceMs: 0,
-  recoveries: 1,
-};
+/** The defaults of production. */
+export const usualSettings: Settings = watcherSettingsOf(readConfig({}));
 
 /** The services that egress IPs need. A test may pass an assigner that it can look into. */
 export const egressServices = (

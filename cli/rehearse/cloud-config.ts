@@ -1,10 +1,12 @@
 /** CloudPrivateIPConfigs in a rehearsal: the expected and the observed ones. */
+import { z } from 'zod';
 import { parseAddress } from '../../core/address.ts';
 import { CLOUD_OWNER } from '../../core/annotations.ts';
 import { cloudName } from '../../core/cloud-private-ip.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS } from '../../core/kinds.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import { flag, mapping, mustBe, text } from './forms.ts';
 import type { Place } from './place.ts';
 
 /** Fields that are undefined do not matter. */
@@ -12,27 +14,31 @@ export interface ExpectedConfig {
   readonly address: string;
   /** 'none' = the object does not exist or is being deleted. */
   readonly node: string;
-  readonly owner: string | undefined;
-  readonly assigned: string | undefined;
-  readonly deleting: boolean | undefined;
+  readonly owner?: string | undefined;
+  readonly assigned?: string | undefined;
+  readonly deleting?: boolean | undefined;
 }
 
-/** `10.0.1.10: worker-1`, `none`, or `{node, owner, assigned, deleting}`. */
-export function readConfig(text: string, place: Place): ExpectedConfig {
-  const address = parseAddress(text)?.text ?? place.failKey(`"${text}" is not a valid IP address`);
-  const nothing = { owner: undefined, assigned: undefined, deleting: undefined };
-  if (typeof place.value === 'string') return { address, node: place.value, ...nothing };
-  place.known('a CloudPrivateIPConfig', ['node', 'owner', 'assigned', 'deleting']);
-  const summary = (key: string): string | undefined =>
-    place.has(key) ? place.get(key).text(key) : undefined;
-  return {
-    address,
-    node: summary('node') ?? place.fail('a CloudPrivateIPConfig needs its "node"'),
-    owner: summary('owner'),
-    assigned: summary('assigned'),
-    deleting: place.has('deleting') ? place.get('deleting').flag('deleting') : undefined,
-  };
-}
+/** YAML reads a bare `True` as a flag. */
+const conditionStatus = z
+  .union([z.string(), z.boolean()], mustBe('True, False or Unknown'))
+  .transform((status) => (typeof status === 'string' ? status : status ? 'True' : 'False'));
+
+const expectedFields = z.preprocess(
+  (value) => (typeof value === 'string' ? { node: value } : value),
+  mapping({
+    node: text,
+    owner: text.optional(),
+    assigned: conditionStatus.optional(),
+    deleting: flag.optional(),
+  }),
+);
+
+/** `worker-1`, `none`, or `{node, owner, assigned, deleting}`. */
+export const readConfig = (address: string, place: Place): ExpectedConfig => ({
+  address,
+  ...place.read(expectedFields),
+});
 
 interface ObservedConfig {
   readonly node: string;
@@ -65,12 +71,12 @@ export function observedConfig(
 
 /** Whether the cloud has assigned the address to the node for this EgressIP. */
 export function isConfirmed(
-  egressIP: ObservedConfig | undefined,
+  config: ObservedConfig | undefined,
   owner: string,
   node: string,
 ): boolean {
-  if (egressIP === undefined || egressIP.deleting || egressIP.owner !== owner) return false;
-  return egressIP.node === node && egressIP.statusNode === node && egressIP.assigned === 'True';
+  if (config === undefined || config.deleting || config.owner !== owner) return false;
+  return config.node === node && config.statusNode === node && config.assigned === 'True';
 }
 
 /** What differs from the expectation, or undefined. */

@@ -1,5 +1,7 @@
 /** Reads changes of the cloud's behavior. */
+import type { z } from 'zod';
 import type { CloudBehavior, SimulatedCloud } from '../../simulation/cloud.ts';
+import { count, duration, flag, recordOf, text } from './forms.ts';
 import type { Place } from './place.ts';
 
 export interface CloudChange {
@@ -7,61 +9,48 @@ export interface CloudChange {
   change(cloud: SimulatedCloud): void;
 }
 
-const keys = ['moves', 'delay', 'retry', 'tries', 'fails', 'releaseFails', 'limits', 'outages'];
+type Reader = (place: Place) => CloudChange['change'];
+
+const behavior =
+  <Key extends keyof CloudBehavior>(key: Key, form: z.ZodType<CloudBehavior[Key]>): Reader =>
+  (place) => {
+    const value = place.read(form);
+    return (cloud) => void (cloud.behavior = { ...cloud.behavior, [key]: value });
+  };
+
+/** `{worker-1: VALUE, worker-2: null}`; null removes the entry. */
+const byNode =
+  <T>(form: z.ZodType<T>, mapOf: (cloud: SimulatedCloud) => Map<string, T>): Reader =>
+  (place) => {
+    const given = Object.entries(place.read(recordOf(form.nullable())));
+    return (cloud) => {
+      for (const [node, value] of given)
+        if (value === null) mapOf(cloud).delete(node);
+        else mapOf(cloud).set(node, value);
+    };
+  };
+
+const readers: Readonly<Record<string, Reader>> = {
+  moves: behavior('canMove', flag),
+  delay: behavior('delayMs', duration),
+  retry: behavior('retryMs', duration),
+  tries: behavior('maxAttempts', count),
+  fails: byNode(text, (cloud) => cloud.assignFailures),
+  releaseFails: byNode(text, (cloud) => cloud.releaseFailures),
+  limits: byNode(count, (cloud) => cloud.limits),
+  outages: (place) => {
+    const outages = place.read(count);
+    return (cloud) => void (cloud.outages = outages);
+  },
+};
 
 /** `cloud: {delay: 2s, fails: {worker-1: quota}}`; the rest stays as it is. */
 export function readCloud(place: Place): readonly CloudChange[] {
-  return place.known('cloud', keys).map(([key, inside]) => ({
-    summary: `${key} ${JSON.stringify(inside.value)}`,
-    change: changeOf(key, inside),
-  }));
-}
-
-function changeOf(key: string, place: Place): (cloud: SimulatedCloud) => void {
-  switch (key) {
-    case 'moves':
-      return behavior({ canMove: place.flag(key) });
-    case 'delay':
-      return behavior({ delayMs: place.duration(key) });
-    case 'retry':
-      return behavior({ retryMs: place.duration(key) });
-    case 'tries':
-      return behavior({ maxAttempts: place.count(key) });
-    case 'outages': {
-      const count = place.count(key);
-      return (cloud) => void (cloud.outages = count);
-    }
-    case 'limits':
-      return byNode(place, key, (one) => one.count('a limit'), 'limits');
-    case 'fails':
-      return byNode(place, key, (one) => one.text('a reason'), 'assignFailures');
-    default:
-      return byNode(place, key, (one) => one.text('a reason'), 'releaseFailures');
-  }
-}
-
-const behavior = (changes: Partial<CloudBehavior>) => (cloud: SimulatedCloud) =>
-  void (cloud.behavior = { ...cloud.behavior, ...changes });
-
-type PerNode = 'limits' | 'assignFailures' | 'releaseFailures';
-
-/** `{worker-1: VALUE, worker-2: null}`; null removes the entry. */
-function byNode(
-  place: Place,
-  key: string,
-  read: (one: Place) => string | number,
-  what: PerNode,
-): (cloud: SimulatedCloud) => void {
-  const given = place
-    .entries(key)
-    .map(([node, one]): [string, string | number | undefined] => [
-      node,
-      one.value === null ? undefined : read(one),
-    ]);
-  return (cloud) => {
-    const map = cloud[what] as Map<string, string | number>;
-    for (const [node, value] of given)
-      if (value === undefined) map.delete(node);
-      else map.set(node, value);
-  };
+  const described = Object.entries(readers).map(([key, read]) => {
+    const changeAt = (inside: Place): readonly CloudChange[] => [
+      { summary: `${key} ${JSON.stringify(inside.value)}`, change: read(inside) },
+    ];
+    return [key, changeAt] as const;
+  });
+  return place.readEach(Object.fromEntries(described));
 }

@@ -33,12 +33,9 @@ export function examine(check: Check, stage: Stage, since: Since): Finding {
       return compare(`mark of ${check.name} ${check.mark}`, check.mark, got);
     }
     case 'cloudPrivateIPConfig': {
-      const { egressIP } = check;
-      const instead = configDifference(
-        egressIP,
-        observedConfig(stage.simulation, egressIP.address),
-      );
-      return { what: `CloudPrivateIPConfig of ${egressIP.address} on ${egressIP.node}`, instead };
+      const { config } = check;
+      const instead = configDifference(config, observedConfig(stage.simulation, config.address));
+      return { what: `CloudPrivateIPConfig of ${config.address} on ${config.node}`, instead };
     }
     case 'tail': {
       const found = since.summaries.some((summary) => summary.includes(check.text));

@@ -1,7 +1,8 @@
 /** The objects that a rehearsal has defined so far, to find mistyped names. */
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
-import { suggestion, type Place } from './place.ts';
+import * as form from './forms.ts';
+import type { Place } from './place.ts';
 import type { Reference } from './script.ts';
 
 const collections = {
@@ -37,7 +38,7 @@ export class Names {
   defined(kind: Reference['kind'], name: string, fail: (message: string) => never): Reference {
     if (this.#known[kind].has(name)) return reference(kind, name);
     return fail(
-      `${kind} "${name}" is not defined above${suggestion(name, [...this.#known[kind]])}`,
+      `${kind} "${name}" is not defined above${form.suggestion(name, [...this.#known[kind]])}`,
     );
   }
 
@@ -58,10 +59,11 @@ export class Names {
 export function servicesAt(place: Place): readonly ServiceName[] {
   if (place.value === 'all' || place.value === 'log') return serviceNames;
   return place.items().map((item) => {
-    const name = item.text('a component');
+    const name = item.read(form.text);
     const known = serviceNames.find((service) => service === name);
     return (
-      known ?? item.fail(`unknown component "${name}"${suggestion(name, [...serviceNames, 'all'])}`)
+      known ??
+      item.fail(`unknown component "${name}"${form.suggestion(name, [...serviceNames, 'all'])}`)
     );
   });
 }

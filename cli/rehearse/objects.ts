@@ -1,4 +1,5 @@
 /** Makes Kubernetes objects from the short forms of nodes and EgressIPs. */
+import { z } from 'zod';
 import { parseCidr } from '../../core/address.ts';
 import {
   EGRESS_IPCONFIG,
@@ -7,29 +8,60 @@ import {
   PRIMARY_IFADDR,
 } from '../../core/annotations.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { parseSelector } from '../../core/selector.ts';
+import type { Answers } from '../../simulation/prober.ts';
+import * as form from './forms.ts';
+import { labelSelector } from './manifests.ts';
 import type { Place } from './place.ts';
 
-const nodeKeys = ['address', 'also', 'capacity', 'labels', 'annotations', 'ready', 'reachable'];
+/** The conditions of a node, from the status of Ready; `missing` = none at all. */
+export const conditions: z.ZodType<readonly JsonObject[]> = z
+  .literal([true, false, 'Unknown', 'missing'], form.mustBe('true, false, Unknown or missing'))
+  .transform((ready) => {
+    if (ready === 'missing') return [];
+    return [{ type: 'Ready', status: ready === 'Unknown' ? ready : ready ? 'True' : 'False' }];
+  });
 
-/** The Ready condition: `true`, `false`, `Unknown`, or `missing` for none at all. */
-export function conditionsOf(place: Place): readonly JsonObject[] {
-  const { value } = place;
-  if (value === 'missing') return [];
-  if (value === true || value === false)
-    return [{ type: 'Ready', status: value ? 'True' : 'False' }];
-  if (value === 'Unknown') return [{ type: 'Ready', status: 'Unknown' }];
-  return place.fail('ready must be true, false, Unknown or missing');
-}
+export const answers: z.ZodType<Answers> = z.literal(
+  [true, false, 'host'],
+  form.mustBe('true, false or host'),
+);
+
+const cidrs = form.listOf(
+  form.parsed(
+    (text) => (parseCidr(text) === undefined ? undefined : text),
+    'an address with prefix length, such as 10.0.1.11/24',
+  ),
+);
+
+/** `capacity: 10` in all, `{ipv4: 14, ipv6: 15}` by family, `{}` = without limit. */
+const capacity = z.preprocess(
+  (value) => (typeof value === 'number' ? { ip: value } : value),
+  form.mapping({ ip: form.count, ipv4: form.count, ipv6: form.count }).partial(),
+);
+
+const texts = form.recordOf(
+  z.union([z.string(), z.number(), z.boolean(), z.null()], form.mustBe('a text')),
+);
+
+const shortNode = form
+  .mapping({
+    address: cidrs,
+    also: cidrs,
+    capacity,
+    labels: texts,
+    annotations: texts,
+    ready: conditions,
+    reachable: answers,
+  })
+  .partial();
 
 /**
  * `{address: 10.0.1.11/24, also: [192.168.7.3/24], labels: {tier: production}, ready: true}`;
  * `number` gives the node its own pod network.
  */
 export function nodeFrom(name: string, place: Place, number: number): JsonObject {
-  place.known(`node ${name}`, nodeKeys);
-  const own = place.has('address') ? cidrsOf(place.get('address')) : [];
-  const also = place.has('also') ? cidrsOf(place.get('also')) : [];
+  const node = place.read(shortNode);
+  const { address: own = [], also = [] } = node;
   const families = own.map((text) => (text.includes(':') ? 6 : 4));
   const subnets = families.map((family) =>
     family === 4
@@ -44,98 +76,63 @@ export function nodeFrom(name: string, place: Place, number: number): JsonObject
   };
   const metadata = {
     name,
-    ...(place.has('labels') ? { labels: textsOf(place.get('labels'), 'labels') } : {}),
+    ...(node.labels && { labels: textsOf(place.get('labels'), '') }),
     annotations: {
-      ...(own.length > 0 ? annotations : {}),
-      ...(place.has('capacity') ? cloudAnnotation(own, place.get('capacity')) : {}),
-      ...(place.has('annotations') ? textsOf(place.get('annotations'), 'annotations') : {}),
+      ...(own.length > 0 && annotations),
+      ...(node.capacity && cloudAnnotation(own, node.capacity)),
+      ...(node.annotations && textsOf(place.get('annotations'), '')),
     },
   };
-  const conditions = place.has('ready') ? { conditions: conditionsOf(place.get('ready')) } : {};
-  return {
-    apiVersion: 'v1',
-    kind: 'Node',
-    metadata,
-    ...(place.has('ready') ? { status: conditions } : {}),
-  };
+  const status = node.ready && { status: { conditions: node.ready } };
+  return { apiVersion: 'v1', kind: 'Node', metadata, ...status };
 }
 
-/** `capacity: 10` in all, `{ipv4: 14, ipv6: 15}` by family, `{}` = without limit. */
-function cloudAnnotation(own: readonly string[], place: Place): Record<string, string> {
+function cloudAnnotation(own: readonly string[], limits: object): Record<string, string> {
   const families = own.map((text) => [text.includes(':') ? 'ipv6' : 'ipv4', networkIn(text)]);
-  const limits =
-    typeof place.value === 'number'
-      ? { ip: place.count('capacity') }
-      : Object.fromEntries(
-          place
-            .known('capacity', ['ip', 'ipv4', 'ipv6'])
-            .map(([key, limit]) => [key, limit.count(key)]),
-        );
   const config = { interface: 'eni-0', ifaddr: Object.fromEntries(families), capacity: limits };
   return { [EGRESS_IPCONFIG]: JSON.stringify([config]) };
 }
 
 const networkIn = (text: string): string => parseCidr(text)?.network ?? text;
 
-function cidrsOf(place: Place): readonly string[] {
-  return place.items().map((item) => {
-    const text = item.text('an address');
-    if (parseCidr(text) !== undefined) return text;
-    return item.fail(`"${text}" is not an address with prefix length, such as 10.0.1.11/24`);
-  });
-}
-
-/** A mapping of texts; null stays null and removes a key. */
-export function textsOf(place: Place, what: string): Readonly<Record<string, string | null>> {
-  const entries = place.entries(what).map(([key, value]): [string, string | null] => {
-    const plain = typeof value.value === 'boolean' ? String(value.value) : undefined;
-    return [key, value.value === null ? null : (plain ?? value.text(`${what} ${key}`))];
+/** A mapping of texts, each as it is written. A key without a value gets `nothing`. */
+export function textsOf(place: Place, nothing: '' | null): Readonly<Record<string, string | null>> {
+  const entries = Object.entries(place.read(texts)).map(([key, value]): [string, string | null] => {
+    if (value === null) return [key, nothing];
+    return [key, typeof value === 'string' ? value : place.get(key).spelling];
   });
   return Object.fromEntries(entries);
 }
 
-const egressIPKeys = ['addresses', 'on', 'nodeSelector', 'namespaces', 'annotations', 'status'];
+const shortEgressIP = form.mapping({
+  // Invalid addresses are allowed, to see what happens.
+  addresses: form.listOf(form.text),
+  on: form.selector.optional(),
+  nodeSelector: labelSelector.optional(),
+  namespaces: texts.optional(),
+  annotations: texts.optional(),
+  status: form.recordOf(form.text).optional(),
+});
 
 /** `{addresses: [10.0.1.10], on: tier=production}`; without `on`, the default selector applies. */
 export function egressIPFrom(name: string, place: Place): JsonObject {
-  place.known(`egressip ${name}`, egressIPKeys);
-  if (!place.has('addresses')) place.failKey(`egressip ${name} needs "addresses"`);
-  const namespace = { 'kubernetes.io/metadata.name': name };
-  const namespaces = place.has('namespaces')
-    ? textsOf(place.get('namespaces'), 'namespaces')
-    : namespace;
-  const spec = {
-    egressIPs: addressesOf(place.get('addresses')),
-    namespaceSelector: { matchLabels: namespaces },
-    ...selectorFrom(place),
-  };
-  const status = place.has('status') ? textsOf(place.get('status'), 'status') : undefined;
+  const { addresses, on, nodeSelector, namespaces, annotations, status } =
+    place.read(shortEgressIP);
+  if (on && nodeSelector) place.get('on').failKey('use either "on" or "nodeSelector"');
+  const egressNodeSelector = on ? { ...on } : nodeSelector;
+  const matchLabels = namespaces
+    ? textsOf(place.get('namespaces'), '')
+    : { 'kubernetes.io/metadata.name': name };
   const items = Object.entries(status ?? {}).map(([egressIP, node]) => ({ egressIP, node }));
-  const annotations = place.has('annotations')
-    ? textsOf(place.get('annotations'), 'annotations')
-    : {};
   return {
     apiVersion: 'k8s.ovn.org/v1',
     kind: 'EgressIP',
-    metadata: { name, annotations },
-    spec,
-    ...(status === undefined ? {} : { status: { items } }),
+    metadata: { name, annotations: annotations ? textsOf(place.get('annotations'), '') : {} },
+    spec: {
+      egressIPs: addresses,
+      namespaceSelector: { matchLabels },
+      ...(egressNodeSelector && { egressNodeSelector }),
+    },
+    ...(status && { status: { items } }),
   };
 }
-
-/** Invalid addresses are allowed, to see what happens. */
-const addressesOf = (place: Place): readonly string[] =>
-  place.items().map((item) => item.text('an address'));
-
-function selectorFrom(place: Place): JsonObject {
-  if (place.has('nodeSelector'))
-    return { egressNodeSelector: Object.fromEntries(rawOf(place.get('nodeSelector'))) };
-  if (!place.has('on')) return {};
-  const text = place.get('on').text('a selector');
-  const selector = parseSelector(text);
-  if (selector !== undefined) return { egressNodeSelector: { ...selector } };
-  return place.get('on').fail(`"${text}" is not a label selector, such as tier=production,!gpu`);
-}
-
-const rawOf = (place: Place): readonly (readonly [string, unknown])[] =>
-  place.entries('nodeSelector').map(([key, inside]) => [key, inside.value]);

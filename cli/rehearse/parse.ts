@@ -1,9 +1,10 @@
 /** Reads a rehearsal: YAML documents, each an object or a step (docs/guide/rehearsal.md). */
 import { parseYamlDocuments, YamlError } from '../../adapters/yaml.ts';
-import { listOf, textOf } from '../../core/json.ts';
-import { readActions, readObject, verbs } from './actions.ts';
+import { actionReaders } from './actions.ts';
+import * as form from './forms.ts';
+import { readObjects } from './manifests.ts';
 import { Names } from './names.ts';
-import { Place, ScriptError, suggestion } from './place.ts';
+import { Place, ScriptError } from './place.ts';
 import type { Script, ScriptAction, Step } from './script.ts';
 import { readSettings } from './settings.ts';
 
@@ -12,8 +13,7 @@ const describing = ['nodes', 'egressips', 'apply'];
 
 /** @throws ScriptError with line and column of the first error. */
 export function parseScript(text: string): Script {
-  const lines = text.split('\n');
-  const places = documentsOf(text).map((document) => new Place(document, lines));
+  const places = documentsOf(text).map((document) => new Place(document));
   if (places.length === 0) throw new ScriptError('the file is empty', { line: 1, column: 1 });
   const names = new Names();
   const first = places[0];
@@ -29,11 +29,11 @@ export function parseScript(text: string): Script {
   };
   for (const place of first?.has('settings') === true ? places.slice(1) : places) {
     if (place.has('kind') || place.has('apiVersion')) {
-      objects.push(...objectsAt(place, names));
+      objects.push(...readObjects(place, names));
       continue;
     }
     const step = readStep(place, names);
-    const describes = place.entries('a step').every(([key]) => describing.includes(key));
+    const describes = place.entries().every(([key]) => describing.includes(key));
     if (describes && steps.length === 0) {
       objects.push(...step.actions);
       continue;
@@ -54,22 +54,9 @@ function documentsOf(text: string): ReturnType<typeof parseYamlDocuments> {
   }
 }
 
-/** An object, or a List as `kubectl get nodes,egressips -o yaml` prints it. */
-function objectsAt(place: Place, names: Names): readonly ScriptAction[] {
-  if (textOf(place.get('kind').value) !== 'List') return [readObject(place, names)];
-  return listOf(place.get('items').value).map((_, index) =>
-    readObject(place.get('items').get(index), names),
-  );
-}
-
 function readStep(place: Place, names: Names): Step {
-  const entries = place.entries('a document');
-  for (const [key, inside] of entries) {
-    if (key === 'settings') inside.failKey('settings belong in the first document');
-    if (key !== 'step' && !verbs.includes(key))
-      inside.failKey(`a step has no "${key}"${suggestion(key, ['step', ...verbs])}`);
-  }
-  const title = place.has('step') ? place.get('step').text('the title of a step') : '';
-  const actions = entries.filter(([key]) => key !== 'step');
-  return { title, actions: actions.flatMap(([verb, inside]) => readActions(verb, inside, names)) };
+  const settings = place.entries().find(([key]) => key === 'settings')?.[1];
+  settings?.failKey('settings belong in the first document');
+  const title = place.has('step') ? place.get('step').read(form.text) : '';
+  return { title, actions: place.readEach({ step: () => [], ...actionReaders(names) }, 'a step') };
 }

@@ -1,8 +1,10 @@
-/** A value in the file of a rehearsal, with its position for error messages. */
+/** A value in the file of a rehearsal: reads it with a schema, and names the position of errors. */
+import { z } from 'zod';
 import { rehearsalKeys } from '../../adapters/old-names.ts';
-import type { Position, YamlDocument } from '../../adapters/yaml.ts';
+import type { Path, Position, YamlDocument } from '../../adapters/yaml.ts';
+import { must } from '../../core/assert.ts';
 import { isObject } from '../../core/json.ts';
-import { didYouMean } from '../../core/names.ts';
+import { listOf, mapping, recordOf } from './forms.ts';
 
 /** An error in the file: `story.yaml:14:7: node "worker-9" is not …`. */
 export class ScriptError extends Error {
@@ -15,21 +17,16 @@ export class ScriptError extends Error {
   }
 }
 
+/** The keys that a mapping may have, each with the function that reads its value. */
+export type Readers<T> = Readonly<Record<string, (place: Place) => readonly T[]>>;
+
 export class Place {
   readonly value: unknown;
   readonly #document: YamlDocument;
-  readonly #path: readonly (string | number)[];
-  /** The lines of the whole file, to find the position of a key. */
-  readonly #lines: readonly string[];
+  readonly #path: Path;
 
-  constructor(
-    document: YamlDocument,
-    lines: readonly string[],
-    path: readonly (string | number)[] = [],
-    value: unknown = document.value,
-  ) {
+  constructor(document: YamlDocument, path: Path = [], value: unknown = document.value) {
     this.#document = document;
-    this.#lines = lines;
     this.#path = path;
     this.value = value;
   }
@@ -38,16 +35,13 @@ export class Place {
     return this.#document.positionOf(this.#path);
   }
 
-  /** The position of the key, or of the value if it has no key. */
   get keyPosition(): Position {
-    const key = this.#path.at(-1);
-    if (typeof key !== 'string') return this.position;
-    let { line, column } = this.position;
-    for (; line > 0; line--, column = Number.POSITIVE_INFINITY) {
-      const found = (this.#lines[line - 1] ?? '').slice(0, column - 1).lastIndexOf(key);
-      if (found >= 0) return { line, column: found + 1 };
-    }
-    return this.position;
+    return this.#document.keyPositionOf(this.#path);
+  }
+
+  /** The value as it is written: YAML reads `1.10` as the number 1.1. */
+  get spelling(): string {
+    return this.#document.spellingOf(this.#path) ?? String(this.value);
   }
 
   fail(message: string): never {
@@ -63,72 +57,53 @@ export class Place {
     return isObject(this.value) && Object.hasOwn(this.value, key);
   }
 
+  /** A single value is the only item of its list. */
   get(key: string | number): Place {
-    const inside = (this.value as Record<string | number, unknown>)[key];
-    return new Place(this.#document, this.#lines, [...this.#path, key], inside);
+    if (typeof key === 'number' && !Array.isArray(this.value)) return this;
+    const inside = (this.value as Record<string | number, unknown> | null | undefined)?.[key];
+    return new Place(this.#document, [...this.#path, key], inside ?? null);
   }
 
-  /** The entries of a mapping, in order. */
-  entries(what: string): readonly (readonly [string, Place])[] {
-    if (!isObject(this.value))
-      return this.fail(`${what} must be a mapping, got ${kindOf(this.value)}`);
-    return Object.keys(this.value).map((key) => [key, this.get(key)] as const);
+  /** @throws ScriptError at the first issue. `whole` is what a whole document is called. */
+  read<T>(schema: z.ZodType<T>, whole = 'a document'): T {
+    const result = schema.safeParse(this.value);
+    if (result.success) return result.data;
+    // A mistyped key also makes the right one missing, and is the better hint.
+    const { issues } = result.error;
+    const issue =
+      issues.find(({ code }) => code === 'unrecognized_keys') ?? must(issues[0], 'issue');
+    const place = (issue.path as Path).reduce<Place>((outer, key) => outer.get(key), this);
+    if (issue.code === 'custom') return place.fail(issue.message);
+    const message = `${z.core.toDotPath(place.#path) || whole} ${issue.message}`;
+    if (issue.code !== 'unrecognized_keys') return place.fail(message);
+    return place.get(issue.keys[0] ?? '').failKey(message);
   }
 
-  /** The items of a list; a single value counts as a list of one. */
+  /** The entries of a mapping with any keys, in order. */
+  entries(): readonly (readonly [key: string, place: Place])[] {
+    return Object.keys(this.read(recordOf(z.unknown()))).map((key) => [key, this.get(key)]);
+  }
+
+  /** The items of a list, or the single value. */
   items(): readonly Place[] {
-    if (!Array.isArray(this.value)) return [this];
-    return this.value.map((_, index) => this.get(index));
+    return this.read(listOf(z.unknown())).map((_, index) => this.get(index));
   }
 
-  /** The entries of a mapping that may have only these keys. */
-  known(what: string, keys: readonly string[]): readonly (readonly [string, Place])[] {
-    const entries = this.entries(what).map(([key, place]) => {
-      const today = rehearsalKeys.get(key) ?? key;
-      return [keys.includes(today) ? today : key, place] as const;
-    });
-    for (const [key, place] of entries)
-      if (!keys.includes(key)) place.failKey(`${what} has no "${key}"${suggestion(key, keys)}`);
-    return entries;
-  }
-
-  text(what: string): string {
-    if (typeof this.value === 'string') return this.value;
-    if (typeof this.value === 'number') return String(this.value);
-    return this.fail(`${what} must be a text, got ${kindOf(this.value)}`);
-  }
-
-  flag(what: string): boolean {
-    if (typeof this.value === 'boolean') return this.value;
-    return this.fail(`${what} must be true or false, got ${kindOf(this.value)}`);
-  }
-
-  count(what: string): number {
-    const { value } = this;
-    if (typeof value === 'number' && Number.isInteger(value) && value >= 0) return value;
-    return this.fail(`${what} must be a whole number, got ${kindOf(value)}`);
-  }
-
-  /** `250ms`, `10s`, `5m`, `1h` in milliseconds. */
-  duration(what: string): number {
-    const [, number, unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(String(this.value)) ?? [];
-    if (number === undefined)
-      return this.fail(`${what} must be a duration, such as 10s, 250ms, 5m or 1h`);
-    return Number(number) * (units[unit] ?? 1);
+  /** What the readers make of the entries of a mapping, in the order of the file. */
+  readEach<T>(readers: Readers<T>, whole?: string): readonly T[] {
+    const all = new Map(Object.entries(readers));
+    for (const [old, today] of rehearsalKeys) {
+      const reader = all.get(today);
+      if (reader !== undefined) all.set(old, reader);
+    }
+    const shape = Object.fromEntries(all.keys().map((key) => [key, z.unknown().optional()]));
+    this.read(mapping(shape), whole);
+    return this.entries().flatMap(([key, place]) => all.get(key)?.(place) ?? []);
   }
 }
 
-const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-
-function kindOf(value: unknown): string {
-  if (value === null || value === undefined) return 'nothing';
-  if (Array.isArray(value)) return 'a list';
-  return typeof value === 'object' ? 'a mapping' : JSON.stringify(value);
-}
-
-/** `; did you mean "worker-1"?`, or a list of all names where none is similar. */
-export function suggestion(name: string, names: readonly string[]): string {
-  const hint = didYouMean(name, names).trim();
-  if (hint !== '') return `; ${hint.replace(/^D/, 'd')}`;
-  return names.length === 0 || names.length > 20 ? '' : `; known: ${names.join(', ')}`;
-}
+/** For `Names`: reports an error at the key of the place. */
+export const failKey =
+  (place: Place) =>
+  (message: string): never =>
+    place.failKey(message);

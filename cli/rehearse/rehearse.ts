@@ -1,4 +1,4 @@
-/** Runs a rehearsal: all components in one process with a simulated cluster. */
+/** Runs a rehearsal: watcher, assigner and publisher in one process with a simulated cluster. */
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS } from '../../core/kinds.ts';
 import { placeOf } from '../../simulation/api-server.ts';
 import { exit, Failure } from '../shared/failure.ts';

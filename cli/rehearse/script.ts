@@ -53,7 +53,7 @@ export type Check = { readonly position: Position } & (
   | { readonly of: 'writes'; readonly count: number }
   | { readonly of: 'probed'; readonly nodes: readonly string[] }
   | { readonly of: 'mark'; readonly name: string; readonly mark: string }
-  | { readonly of: 'cloudPrivateIPConfig'; readonly egressIP: ExpectedConfig }
+  | { readonly of: 'cloudPrivateIPConfig'; readonly config: ExpectedConfig }
   | { readonly of: 'tail'; readonly text: string }
 );
 

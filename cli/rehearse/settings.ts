@@ -1,96 +1,71 @@
-/** Reads the settings of the services and of the simulated cluster. */
-import { graceOfCount, oldProbeCount } from '../../adapters/old-names.ts';
-import { compile, parseSelector } from '../../core/selector.ts';
-import { type Settings, usualSettings } from '../../simulation/services.ts';
+/** Reads the settings of a rehearsal. Those of the services are read as in production. */
+import { z } from 'zod';
+import { oldProbeCount } from '../../adapters/old-names.ts';
+import { property, textOf } from '../../core/json.ts';
+import { parseSelector } from '../../core/selector.ts';
+import { readConfig } from '../../runtime/config/config.ts';
+import { environment, type Setting } from '../../runtime/config/schema.ts';
+import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
+import { parseTime } from '../shared/time.ts';
+import * as form from './forms.ts';
 import type { Place } from './place.ts';
 import type { Script } from './script.ts';
 
 type Read = Pick<Script, 'settings' | 'statusSubresource' | 'startMs' | 'platform'>;
 
-const keys = [
-  'probes',
-  'port',
-  'deadline',
-  'interval',
-  'grace',
-  'recoveries',
-  'noHostSubnetNodes',
-  'drainOn',
-  'statusSubresource',
-  'start',
-  'platform',
-];
+const digits = form.count.transform(String);
+const seconds = form.duration.transform((ms) => String(Math.round(ms) / 1_000));
+// YAML 1.1 reads a bare `off` as false.
+const probing = z.preprocess((value) => (value === false ? 'off' : value), form.text);
+const selector = form.parsed(
+  (text) => (parseSelector(text) === undefined ? undefined : text),
+  'a label selector, such as tier=production,!gpu',
+);
 
-/** `settings: {probes: tcp, interval: 5s, grace: 10s, …}`; the rest has its defaults. */
+/** The keys that stand for a variable of production, each with the form that makes its text. */
+const variables: Readonly<Record<string, readonly [Setting, z.ZodType<string>]>> = {
+  probes: [environment.probes, probing],
+  port: [environment.probePort, digits],
+  deadline: [environment.probeDeadlineMs, seconds],
+  interval: [environment.probeIntervalMs, seconds],
+  grace: [environment.probeGraceMs, seconds],
+  recoveries: [environment.probeRecoveries, digits],
+  [oldProbeCount.key]: [environment.probeCount, digits],
+  noHostSubnetNodes: [environment.noHostSubnetNodes, selector],
+  drainOn: [environment.drainOn, form.listOf(form.text).transform((keys) => keys.join())],
+  platform: [environment.platformType, form.text],
+};
+
+const allowed = ([setting, text]: (typeof variables)[string]): z.ZodType<string> =>
+  text.refine((value) => setting.schema.safeParse(value).success, {
+    error: ({ path = [] }) => `settings.${String(path.at(-1))} must be ${setting.allowed}`,
+  });
+
+const schema = form.mapping({
+  settings: form
+    .mapping({
+      ...Object.fromEntries(Object.entries(variables).map(([key, one]) => [key, allowed(one)])),
+      statusSubresource: form.flag,
+      start: form.parsed(parseTime, 'a time, such as 2026-01-05T10:00:00Z'),
+    })
+    .partial(),
+});
+
+/** `settings: {probes: tcp, interval: 5s, grace: 10s, …}`; the rest has production's defaults. */
 export function readSettings(document: Place | undefined): Read {
-  const usual: Read = {
-    settings: usualSettings,
-    statusSubresource: false,
-    startMs: undefined,
-    platform: '',
+  const given = document?.read(schema, 'the document of settings').settings ?? {};
+  const env = Object.entries(variables).map(([key, [{ name }]]) => [
+    name,
+    textOf(property(given, key)),
+  ]);
+  const config = readConfig(Object.fromEntries(env));
+  // A file that counts failures knows only the agent: `reachable: false` is no dead node there.
+  const isOld = oldProbeCount.key in given && !('grace' in given);
+  return {
+    // The watcher reads the platform from the simulated cluster.
+    settings: { ...watcherSettingsOf(config), platform: undefined, ...(isOld && { hostPort: 0 }) },
+    statusSubresource: given.statusSubresource ?? false,
+    startMs: given.start,
+    platform: config.platformType,
   };
-  if (document === undefined) return usual;
-  document.known('the document of settings', ['settings']);
-  const given = document.get('settings');
-  const old = oldProbeCount.key;
-  const all = given
-    .known('settings', given.has(old) ? [...keys, old] : keys)
-    .filter(([key]) => key !== old)
-    .reduce((read, [key, place]) => ({ ...read, ...setting(read.settings, key, place) }), usual);
-  if (!given.has(old) || given.has('grace')) return all;
-  const { intervalMs, deadlineMs } = all.settings;
-  const graceMs = graceOfCount(given.get(old).count(old), intervalMs, deadlineMs);
-  // Such a file knows only the probe of the agent: `reachable: false` is no dead node there.
-  return { ...all, settings: { ...all.settings, graceMs, hostPort: 0 } };
-}
-
-function setting(settings: Settings, key: string, place: Place): Partial<Read> {
-  switch (key) {
-    case 'statusSubresource':
-      return { statusSubresource: place.flag(key) };
-    case 'platform':
-      return { platform: place.text(key) };
-    case 'start':
-      return { startMs: timeOf(place) };
-    default:
-      return { settings: { ...settings, ...serviceSetting(key, place) } };
-  }
-}
-
-function serviceSetting(key: string, place: Place): Partial<Settings> {
-  switch (key) {
-    case 'probes':
-      return { probing: probingOf(place) };
-    case 'deadline':
-      return { deadlineMs: place.duration(key) };
-    case 'interval':
-      return { intervalMs: place.duration(key) };
-    case 'grace':
-      return { graceMs: place.duration(key) };
-    case 'noHostSubnetNodes':
-      return { excluded: selectorAt(place) };
-    case 'drainOn':
-      return { drainOn: place.items().map((item) => item.text('cordon or the key of a taint')) };
-    default:
-      return { [key]: place.count(key) };
-  }
-}
-
-function probingOf(place: Place): Settings['probing'] {
-  // YAML 1.1 reads a bare `off` as false.
-  if (place.value === false || place.value === 'off') return 'off';
-  if (place.value === 'tcp' || place.value === 'grpc') return place.value;
-  return place.fail('probes must be off, tcp or grpc');
-}
-
-function selectorAt(place: Place): Settings['excluded'] {
-  const selector = parseSelector(place.text('a selector'));
-  return selector === undefined ? place.fail('invalid label selector') : compile(selector);
-}
-
-function timeOf(place: Place): number {
-  const atMs = Date.parse(place.text('start'));
-  return Number.isNaN(atMs)
-    ? place.fail('start must be a time, such as 2026-01-05T10:00:00Z')
-    : atMs;
 }

@@ -49,7 +49,11 @@ export function parseSince(text: string, nowMs: number): number | undefined {
     return atMs === undefined || atMs <= nowMs + SKEW_MS ? atMs : atMs - day;
   }
   const durationMs = parseDuration(text);
-  if (durationMs !== undefined) return Math.max(0, nowMs - durationMs);
+  return durationMs === undefined ? parseTime(text) : Math.max(0, nowMs - durationMs);
+}
+
+/** A date or a time in the format of RFC 3339, in milliseconds since 1970; without a zone, UTC. */
+export function parseTime(text: string): number | undefined {
   if (!/^\d{4}-\d{2}-\d{2}([T ]\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}:\d{2})?)?$/.test(text))
     return undefined;
   const zoned = /(Z|[+-]\d{2}:\d{2})$/.test(text)

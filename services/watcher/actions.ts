@@ -14,7 +14,7 @@ export interface Tuning {
   /** How many probes in a row must succeed before an unreachable node is reachable again. */
   readonly recoveries: number;
   /** If more nodes than this fail together, the prober is isolated; in percent. */
-  readonly isolationShare?: number | undefined;
+  readonly isolationShare: number;
 }
 
 export interface Settings extends Tuning {

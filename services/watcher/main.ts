@@ -1,18 +1,15 @@
 /** Runs the watcher: it reads the cluster and probes nodes. */
 import { openClock } from '../../adapters/clock.ts';
 import { openProber } from '../../adapters/probes/prober.ts';
-import { readSelector } from '../../core/selector.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { probeSettings, tuningOf } from '../../runtime/config/probe-file.ts';
+import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
 import { watcherPerform, watcherSources, watchPods } from './adapter.ts';
 import { podsOfRelease } from './objects/installation.ts';
 import { watcher } from './service.ts';
-
-/** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
-const SLOT_MS = 250;
 
 await serve('watcher', async ({ config, logger, signal }) => {
   const answers = async (within: AbortSignal): Promise<boolean> =>
@@ -26,17 +23,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
   });
   const tuning = tuningOf(config);
   const pods = config.pods === '' ? undefined : podsOfRelease(config.pods);
-  const settings = {
-    ...tuning,
-    probing: config.probes,
-    port: config.probePort,
-    hostPort: config.probeHostPort,
-    excluded: readSelector(config.noHostSubnetNodes),
-    drainOn: config.drainOn,
-    pods,
-    slotMs: SLOT_MS,
-    platform: config.platformType === '' ? undefined : config.platformType,
-  };
+  const settings = { ...watcherSettingsOf(config), pods };
   const clock = openClock();
   const { probeSettings: path } = config;
   const reportFailure = (sentence: string): void => logger.warn(sentence);

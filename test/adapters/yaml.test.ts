@@ -31,6 +31,24 @@ describe('a YAML file', () => {
     assert.throws(broken, (error) => error instanceof YamlError && error.position.line >= 2);
   });
 
+  it('has the position of a key, also of one that is a number', () => {
+    const [only] = parseYamlDocuments('a:\n  # 7\n  7:\n    b: 1\n');
+    assert.deepEqual(only?.keyPositionOf(['a', '7']), { line: 3, column: 3 });
+  });
+
+  it('may merge an anchor, as for kubectl', () => {
+    const value = parseYaml('a: &a { x: 1 }\nb: { <<: *a, y: 2 }\n');
+    assert.deepEqual(value, { a: { x: 1 }, b: { x: 1, y: 2 } });
+  });
+
+  it('is rejected at an alias that has no anchor, or is inside it', () => {
+    for (const text of ['a: 1\nb: *c\n', 'a: &a\n  b: *a\n'])
+      assert.throws(
+        () => parseYaml(text),
+        (error) => error instanceof YamlError && error.position.line === 2,
+      );
+  });
+
   it('can be empty', () => {
     assert.equal(parseYaml(''), undefined);
     assert.deepEqual(parseYamlDocuments('# only a comment\n'), []);

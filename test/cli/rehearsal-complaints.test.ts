@@ -62,12 +62,58 @@ describe('sluice rehearse', () => {
     ],
     ['what is gone when it is its turn', 'delete: [web, web]', '6:15: egressips "web" not found'],
     ['settings that come late', 'settings: {}', '6:1: settings belong in the first document'],
+    [
+      'a mistyped key of a node',
+      'nodes: { n: { adress: 10.0.0.1/24 } }',
+      '6:15: nodes.n has no "adress"; did you mean "address"?',
+    ],
+    [
+      'a value of the wrong type',
+      'ready: { worker-1: no }',
+      '6:20: ready["worker-1"] must be true, false, Unknown or missing, got "no"',
+    ],
+    ['a missing key', 'egressips: { x: { on: a=b } }', '6:17: egressips.x.addresses is missing'],
+    [
+      'a negative number',
+      'expect: { writes: -1 }',
+      '6:19: expect.writes must be a whole number, got -1',
+    ],
+    [
+      'a selector without matchLabels, which would match every node',
+      'egressips: { x: { addresses: [], nodeSelector: { tier: a } } }',
+      '6:50: egressips.x.nodeSelector has no "tier"; known: matchLabels, matchExpressions',
+    ],
+    [
+      'two selectors',
+      'egressips: { x: { addresses: [], on: a=b, nodeSelector: {} } }',
+      '6:34: use either "on" or "nodeSelector"',
+    ],
+    [
+      'a condition that YAML reads as a flag',
+      'apply: { kind: Node, metadata: { name: n }, status: { conditions: [{ status: True }] } }',
+      '6:78: apply.status.conditions[0].status must be a text in quotes, got true',
+    ],
+    [
+      'an alias without an anchor',
+      'label: *labels',
+      '6:8: the alias *labels has no anchor above it',
+    ],
   ];
   for (const [what, line, message] of complaints) {
     it(`names line, column and a hint for ${what}`, async () => {
       assert.equal(await complaint(`${cluster}${line}\n`), `rehearse: story.yaml:${message}`);
     });
   }
+
+  for (const [settings, message] of [
+    ['{ interval: 0s }', '1:23: settings.interval must be 0.1 to 3600 seconds'],
+    ['{ probes: http }', '1:21: settings.probes must be off, tcp or grpc'],
+    ['{ start: 01/02/2026 }', '1:20: "01/02/2026" is not a time, such as 2026-01-05T10:00:00Z'],
+    ['{ intervall: 1s }', '1:13: settings has no "intervall"; did you mean "interval"?'],
+  ])
+    it(`rejects the settings ${settings}`, async () => {
+      assert.equal(await complaint(`settings: ${settings}`), `rehearse: story.yaml:${message}`);
+    });
 
   it('rejects a file that is not YAML, not a mapping, or empty', async () => {
     assert.match(await complaint('a: ['), /^rehearse: story\.yaml:\d+:\d+: /);

@@ -7,6 +7,8 @@ import { rehearse } from '../../cli/rehearse/rehearse.ts';
 import { Stage } from '../../cli/rehearse/stage.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import { tailLine } from '../../core/sentences.ts';
+import { readConfig } from '../../runtime/config/config.ts';
+import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
 
 const cluster = `nodes:
   worker-1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
@@ -64,6 +66,59 @@ expect:
     stage.simulation.cluster.set(EGRESSIPS, 'other', { spec, status });
     assert.deepEqual(guard.check(), ['10.0.1.100 is in the status of both web and other']);
     assert.deepEqual(guard.check(), []);
+  });
+
+  it('predicts with the defaults of production: an agent may be away for 10 s', async () => {
+    const { lines, tally } = await play(`${cluster}nodes:
+  worker-2: { address: 10.0.1.12/24, labels: { k8s.ovn.org/egress-assignable: '' } }
+---
+reachable: { worker-1: host }
+advance: 6s
+expect: { status: { web: { 10.0.1.100: worker-1 } } }
+---
+advance: 6s
+expect: { status: { web: { 10.0.1.100: worker-2 } } }
+`);
+    assert.deepEqual(tally, { passed: 2, failed: 0 }, lines.join('\n'));
+  });
+
+  it('reads its settings as production reads the variables', () => {
+    const settingsOf = (text: string): object => parseScript(`settings: ${text}`).settings;
+    const production = (env: Record<string, string>): object => watcherSettingsOf(readConfig(env));
+    assert.deepEqual(settingsOf('{}'), production({}));
+    assert.deepEqual(settingsOf('{probes: tcp}'), production({ SLUICE_PROBES: 'tcp' }));
+    assert.deepEqual(settingsOf('{deadline: 0s}'), production({ SLUICE_PROBE_TIMEOUT: '0' }));
+    assert.deepEqual(
+      settingsOf('{port: 9000, interval: 250ms, grace: 1m30s, recoveries: 2, drainOn: cordon}'),
+      production({
+        SLUICE_PROBE_PORT: '9000',
+        SLUICE_PROBE_INTERVAL: '0.25',
+        SLUICE_PROBE_GRACE: '90',
+        SLUICE_PROBE_RECOVERIES: '2',
+        SLUICE_DRAIN_ON: 'cordon',
+      }),
+    );
+  });
+
+  it('takes durations as the options of the command line do', async () => {
+    const { lines } = await play(`${cluster}advance: 1m30s\n---\ndelete: web\n`);
+    assert.ok(lines.some((line) => /^10:01:30\.000 +you +egressip\/web +delete$/.test(line)));
+  });
+
+  it('takes a label as it is written, and one without a value as empty', async () => {
+    const { lines, tally } = await play(`nodes:
+  a: { address: 10.0.1.11/24, labels: { version: 1.10, rack: 007, fast: True, edge: } }
+egressips:
+  web: { addresses: [10.0.1.100], on: 'version=1.10,rack=007,fast=True,edge=' }
+---
+expect: { status: { web: { 10.0.1.100: a } } }
+`);
+    assert.deepEqual(tally, { passed: 1, failed: 0 }, lines.join('\n'));
+  });
+
+  it('takes a start without a zone as UTC', () => {
+    const { startMs } = parseScript('settings: { start: 2026-03-01 08:00 }');
+    assert.equal(startMs, Date.UTC(2026, 2, 1, 8));
   });
 
   it('accepts a cluster as kubectl prints it, with uids', async () => {

@@ -1,5 +1,5 @@
 # a03: a node that answers again during an update is used within one probe interval (ovnk#3267).
-settings: { interval: 5s }
+settings: { interval: 5s, grace: 0s }
 ---
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }

@@ -1,5 +1,5 @@
 # b03: a node that was unreachable before a restart is used when it answers again (ovnk#2153).
-settings: { interval: 5s }
+settings: { interval: 5s, grace: 0s }
 ---
 nodes:
   n1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }

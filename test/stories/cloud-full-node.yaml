@@ -1,5 +1,5 @@
 # An address moves after the cloud has refused its node for five seconds; the cooldown is 15 minutes.
-settings: { platform: AWS }
+settings: { platform: AWS, interval: 5s }
 ---
 nodes:
   worker-1: { address: 10.0.1.11/24, capacity: 10, labels: { egress: yes } }

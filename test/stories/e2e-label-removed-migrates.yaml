@@ -1,4 +1,6 @@
 # An address moves to another matching node when its node loses the label.
+settings: { grace: 0s }
+---
 nodes:
   ovn-control-plane: { address: 172.18.0.2/16 }
   ovn-worker: { address: 172.18.0.3/16, labels: { network-zone: dmz } }

@@ -32,6 +32,10 @@ export class Harness {
     const { noHostSubnetNodes, reachabilityTotalTimeout } = vector.config ?? {};
     const settings = {
       ...usualSettings,
+      // As upstream: all nodes are probed together every 5 s, and one failure is enough.
+      intervalMs: 5_000,
+      slotMs: undefined,
+      graceMs: 0,
       probing: reachabilityTotalTimeout === 0 ? ('off' as const) : usualSettings.probing,
       excluded:
         noHostSubnetNodes === undefined

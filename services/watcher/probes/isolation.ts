@@ -6,9 +6,6 @@ import { count } from '../../../core/sentences.ts';
 import type { Settings } from '../actions.ts';
 import type { ProbedNode } from './node.ts';
 
-/** In percent. */
-const DEFAULT_SHARE = 50;
-
 /** Two nodes may well fail together. */
 const MIN_NODES = 3;
 
@@ -20,8 +17,7 @@ export class Isolation {
   /** Returns whether the prober has just stopped being isolated. */
   update(nodes: Iterable<ProbedNode>, nowMs: number, settings: Settings): boolean {
     const { failing, probed, unknown } = countNodes(nodes, nowMs, settings);
-    const share = settings.isolationShare ?? DEFAULT_SHARE;
-    const areMostFailing = failing * 100 > share * probed;
+    const areMostFailing = failing * 100 > settings.isolationShare * probed;
     // It does not end because nodes are deleted and few are left, but when enough of them answer.
     const isIsolated = areMostFailing && (this.isolated || failing >= MIN_NODES);
     if (isIsolated === this.isolated) return false;

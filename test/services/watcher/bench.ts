@@ -6,6 +6,7 @@ import { same } from '../../../core/json.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 import type { Action, Input, Settings } from '../../../services/watcher/actions.ts';
 import { watcher } from '../../../services/watcher/service.ts';
+import { usualSettings } from '../../../simulation/services.ts';
 import { Driver } from '../driver.ts';
 
 export const NODES = '/api/v1/nodes';
@@ -13,25 +14,11 @@ export const EGRESSIPS = '/apis/k8s.ovn.org/v1/egressips';
 export const CLAIMS = '/apis/cloud.network.openshift.io/v1/cloudprivateipconfigs';
 export const INFRASTRUCTURES = '/apis/config.openshift.io/v1/infrastructures';
 
-/** The defaults, without probes. */
-export const noProbes: Settings = {
-  probing: 'off',
-  port: 9107,
-  hostPort: 10_256,
-  deadlineMs: 1000,
-  intervalMs: 1000,
-  graceMs: 10_000,
-  recoveries: 1,
-  excluded: undefined,
-};
+/** The default probes, with a port of the hosts that differs from the agents'. */
+export const usualProbes: Settings = { ...usualSettings, hostPort: 10_256 };
 
-/** The default probes. */
-export const usualProbes: Settings = {
-  ...noProbes,
-  probing: 'grpc',
-  slotMs: 250,
-  isolationShare: 50,
-};
+/** The defaults, without probes. */
+export const noProbes: Settings = { ...usualProbes, probing: 'off', slotMs: undefined };
 
 type Written = readonly [topic: string, fact: Fact];
 

@@ -1,0 +1,65 @@
+/** Reads complete Kubernetes objects, as kubectl takes and prints them. */
+import { z } from 'zod';
+import type { JsonObject } from '../../core/json.ts';
+import { problemOf } from '../../simulation/admission.ts';
+import { mapping, mustBe, recordOf, text } from './forms.ts';
+import type { Names } from './names.ts';
+import type { Place } from './place.ts';
+import type { Reference, ScriptAction } from './script.ts';
+
+const kinds: ReadonlyMap<string, Reference['kind']> = new Map([
+  ['Node', 'node'],
+  ['EgressIP', 'egressip'],
+  ['CloudPrivateIPConfig', 'cloudprivateipconfig'],
+  ['Infrastructure', 'infrastructure'],
+]);
+
+/** The API server does not take a number or a flag for a text. */
+const quoted = z.string(mustBe('a text in quotes'));
+const texts = recordOf(quoted.nullable().transform((value) => value ?? ''));
+const list = <T>(item: z.ZodType<T>): z.ZodType<T[]> => z.array(item, mustBe('a list'));
+const open = <Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$loose> =>
+  z.looseObject(shape, mustBe('a mapping'));
+
+/** Only the structure: an invalid operator or value is allowed, to see what happens. */
+export const labelSelector: z.ZodType<JsonObject> = mapping({
+  matchLabels: texts.nullish(),
+  matchExpressions: list(
+    mapping({
+      key: quoted.optional(),
+      operator: quoted.optional(),
+      values: list(quoted).nullish(),
+    }),
+  ).nullish(),
+});
+
+/** The fields that would be misread silently. `problemOf` checks the required ones. */
+const manifest = open({
+  kind: text,
+  metadata: open({
+    name: text.pipe(z.string().min(1, 'is empty')),
+    labels: texts.nullish(),
+    annotations: texts.nullish(),
+  }),
+  spec: open({ egressNodeSelector: labelSelector.nullish() }).nullish(),
+  status: open({ conditions: list(open({ status: quoted.optional() })).nullish() }).nullish(),
+});
+
+/** An object, or a List as `kubectl get nodes,egressips -o yaml` prints it. */
+export function readObjects(place: Place, names: Names): readonly ScriptAction[] {
+  const { kind } = place.read(open({ kind: text }));
+  if (kind === 'List') {
+    const items = place.get('items');
+    return items.value === null ? [] : items.items().flatMap((item) => readObjects(item, names));
+  }
+  const known =
+    kinds.get(kind) ?? place.fail(`unsupported kind "${kind}"; supported: Node, EgressIP`);
+  const object = place.read(manifest);
+  return [applyAction(names.define(known, object.metadata.name), object, place)];
+}
+
+export function applyAction(on: Reference, object: JsonObject, place: Place): ScriptAction {
+  const problem = problemOf(on.collection, object);
+  if (problem !== undefined) return place.fail(`${on.kind} ${on.name} is invalid: ${problem}`);
+  return { do: 'apply', on, object };
+}

@@ -1,0 +1,29 @@
+/** The settings of the watcher, the same for a cluster and for a rehearsal. */
+import type { Probing } from '../../core/events/fact.ts';
+import { readSelector, type Selector } from '../../core/selector.ts';
+import type { Config } from './config.ts';
+import { type ProbeSettings, tuningOf } from './probe-file.ts';
+
+/** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
+const SLOT_MS = 250;
+
+interface WatcherSettings extends ProbeSettings {
+  readonly probing: Probing;
+  readonly port: number;
+  readonly hostPort: number;
+  readonly excluded: Selector | undefined;
+  readonly drainOn: readonly string[];
+  readonly slotMs: number;
+  readonly platform: string | undefined;
+}
+
+export const watcherSettingsOf = (config: Config): WatcherSettings => ({
+  ...tuningOf(config),
+  probing: config.probes,
+  port: config.probePort,
+  hostPort: config.probeHostPort,
+  excluded: readSelector(config.noHostSubnetNodes),
+  drainOn: config.drainOn,
+  slotMs: SLOT_MS,
+  platform: config.platformType === '' ? undefined : config.platformType,
+});
