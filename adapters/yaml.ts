@@ -55,7 +55,8 @@ export function parseYamlDocuments(text: string): YamlDocument[] {
   const documents: YamlDocument[] = [];
   // kubectl reads `<<: *anchor`, too.
   const options = { lineCounter: lines, prettyErrors: false, merge: true };
-  for (const document of parseAllDocuments(text, options)) {
+  // YAML allows a carriage return alone as a line break, but the library does not.
+  for (const document of parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options)) {
     const [error] = document.errors;
     if (error !== undefined) throw new YamlError(error.message, at(error.pos[0]));
     const value = valueOf(document, at);

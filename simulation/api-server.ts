@@ -6,7 +6,8 @@ import { hasStatusPath } from './kinds.ts';
 import { jsonPatch, mergePatch, PatchError } from './patch.ts';
 import type { Store } from './store.ts';
 
-const nameForm = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
+/** The names that the API server accepts. */
+export const nameForm = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
 
 /** The answer of an admission webhook; undefined = allowed. */
 export type Review = (

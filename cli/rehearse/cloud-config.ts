@@ -26,12 +26,15 @@ const conditionStatus = z
 
 const expectedFields = z.preprocess(
   (value) => (typeof value === 'string' ? { node: value } : value),
-  mapping({
-    node: text,
-    owner: text.optional(),
-    assigned: conditionStatus.optional(),
-    deleting: flag.optional(),
-  }),
+  mapping(
+    {
+      node: text,
+      owner: text.optional(),
+      assigned: conditionStatus.optional(),
+      deleting: flag.optional(),
+    },
+    'a node, none or a mapping',
+  ),
 );
 
 /** `worker-1`, `none`, or `{node, owner, assigned, deleting}`. */

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { oldProbeCount, rehearsalKeys } from '../../adapters/old-names.ts';
 import type { LabelSelector } from '../../core/events/fact.ts';
+import { cut } from '../../core/limits.ts';
 import { nearest } from '../../core/names.ts';
 import { parseSelector } from '../../core/selector.ts';
 import { parseDuration } from '../shared/time.ts';
@@ -19,10 +20,14 @@ export const mustBe = (form: string): { readonly error: (issue: Given) => string
     input === undefined ? 'is missing' : `must be ${form}, got ${kindOf(input)}`,
 });
 
+/** Characters of a wrong text that are shown. */
+const SHOWN = 60;
+
 function kindOf(value: unknown): string {
   if (value === null) return 'nothing';
   if (Array.isArray(value)) return 'a list';
-  return typeof value === 'object' ? 'a mapping' : JSON.stringify(value);
+  if (typeof value === 'object') return 'a mapping';
+  return JSON.stringify(typeof value === 'string' ? cut(value, SHOWN) : value);
 }
 
 /** `; did you mean "worker-1"?`, or a list of all names where none is similar. */
@@ -40,13 +45,14 @@ export const flag: z.ZodType<boolean> = z.boolean(mustBe('true or false'));
 
 export const count: z.ZodType<number> = z.int(mustBe('a whole number')).min(0);
 
+const YEAR_MS = 365 * 24 * 3_600_000;
 const aDuration = 'must be a duration, such as 10s, 250ms, 5m or 1h';
 
 /** In milliseconds. */
 export const duration: z.ZodType<number> = z
   .string(aDuration)
   .transform(parseDuration)
-  .pipe(z.number(aDuration));
+  .pipe(z.number(aDuration).max(YEAR_MS, 'must be at most 365d'));
 
 /** A text that `parse` accepts, as its result. */
 export const parsed = <T>(parse: (given: string) => T | undefined, form: string): z.ZodType<T> =>
@@ -72,12 +78,18 @@ export const listOf = <T>(item: z.ZodType<T>): z.ZodType<T[]> =>
 export const recordOf = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
   z.record(z.string(), value, mustBe('a mapping'));
 
-/** A mapping that may have only these keys. Those of earlier releases are not suggested. */
-export function mapping<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape> {
+/**
+ * A mapping that may have only these keys. Those of earlier releases are not suggested. `form` says
+ * what else is allowed in its place.
+ */
+export function mapping<Shape extends z.ZodRawShape>(
+  shape: Shape,
+  form = 'a mapping',
+): z.ZodObject<Shape> {
   const keys = Object.keys(shape).filter((key) => !isOldKey(key));
   return z.strictObject(shape, {
     error: (issue) => {
-      if (issue.code !== 'unrecognized_keys') return mustBe('a mapping').error(issue);
+      if (issue.code !== 'unrecognized_keys') return mustBe(form).error(issue);
       const [key = ''] = issue.keys;
       return `has no "${key}"${suggestion(key, keys)}`;
     },

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { JsonObject } from '../../core/json.ts';
 import { problemOf } from '../../simulation/admission.ts';
+import { nameForm } from '../../simulation/api-server.ts';
 import { mapping, mustBe, recordOf, text } from './forms.ts';
 import type { Names } from './names.ts';
 import type { Place } from './place.ts';
@@ -37,7 +38,7 @@ export const labelSelector: z.ZodType<JsonObject> = mapping({
 const manifest = open({
   kind: text,
   metadata: open({
-    name: text.pipe(z.string().min(1, 'is empty')),
+    name: text,
     labels: texts.nullish(),
     annotations: texts.nullish(),
   }),
@@ -59,6 +60,8 @@ export function readObjects(place: Place, names: Names): readonly ScriptAction[]
 }
 
 export function applyAction(on: Reference, object: JsonObject, place: Place): ScriptAction {
+  if (!nameForm.test(on.name))
+    place.failKey(`"${on.name}" is not a valid name; use lowercase letters, digits, - and .`);
   const problem = problemOf(on.collection, object);
   if (problem !== undefined) return place.fail(`${on.kind} ${on.name} is invalid: ${problem}`);
   return { do: 'apply', on, object };

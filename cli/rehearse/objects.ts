@@ -1,6 +1,6 @@
 /** Makes Kubernetes objects from the short forms of nodes and EgressIPs. */
 import { z } from 'zod';
-import { parseCidr } from '../../core/address.ts';
+import { familyOf, parseCidr } from '../../core/address.ts';
 import {
   EGRESS_IPCONFIG,
   HOST_CIDRS,
@@ -36,7 +36,9 @@ const cidrs = form.listOf(
 /** `capacity: 10` in all, `{ipv4: 14, ipv6: 15}` by family, `{}` = without limit. */
 const capacity = z.preprocess(
   (value) => (typeof value === 'number' ? { ip: value } : value),
-  form.mapping({ ip: form.count, ipv4: form.count, ipv6: form.count }).partial(),
+  form
+    .mapping({ ip: form.count, ipv4: form.count, ipv6: form.count }, 'a number or a mapping')
+    .partial(),
 );
 
 const texts = form.recordOf(
@@ -45,7 +47,10 @@ const texts = form.recordOf(
 
 const shortNode = form
   .mapping({
-    address: cidrs,
+    address: cidrs.refine(
+      (all) => new Set(all.map(familyOf)).size === all.length,
+      'a node has one address of each family; list further ones under "also"',
+    ),
     also: cidrs,
     capacity,
     labels: texts,
@@ -62,7 +67,7 @@ const shortNode = form
 export function nodeFrom(name: string, place: Place, number: number): JsonObject {
   const node = place.read(shortNode);
   const { address: own = [], also = [] } = node;
-  const families = own.map((text) => (text.includes(':') ? 6 : 4));
+  const families = own.map(familyOf);
   const subnets = families.map((family) =>
     family === 4
       ? `10.${128 + (number >> 8)}.${number % 256}.0/24`

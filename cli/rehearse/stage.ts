@@ -1,4 +1,5 @@
 /** Carries out the actions of a rehearsal and remembers their effects. */
+import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
@@ -23,17 +24,18 @@ export class Stage {
 
   constructor(script: Script, stored: (stored: StoredEvent) => void) {
     const { settings, statusSubresource, startMs, platform } = script;
-    this.cloud = platform === '' ? undefined : new SimulatedCloud(behaviorOf(platform));
+    this.cloud = isCloud(platform) ? new SimulatedCloud(behaviorOf(platform)) : undefined;
     this.simulation = new Simulation({
       services: egressServices(settings),
       statusSubresource,
       cloud: this.cloud,
       ...(startMs === undefined ? {} : { startMs }),
     });
-    if (platform !== '')
-      this.simulation.cluster.set(INFRASTRUCTURES, 'cluster', {
-        status: { platformStatus: { type: platform } },
-      });
+    if (platform !== '') {
+      const { cluster } = this.simulation;
+      cluster.setServed(INFRASTRUCTURES, true);
+      cluster.set(INFRASTRUCTURES, 'cluster', { status: { platformStatus: { type: platform } } });
+    }
     this.simulation.log.onStored = (one) => {
       this.#events.push(one);
       stored(one);

@@ -54,9 +54,9 @@ export function parseSince(text: string, nowMs: number): number | undefined {
 
 /** A date or a time in the format of RFC 3339, in milliseconds since 1970; without a zone, UTC. */
 export function parseTime(text: string): number | undefined {
-  if (!/^\d{4}-\d{2}-\d{2}([T ]\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}:\d{2})?)?$/.test(text))
+  if (!/^\d{4}-\d{2}-\d{2}([T ]\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}:?\d{2})?)?$/.test(text))
     return undefined;
-  const zoned = /(Z|[+-]\d{2}:\d{2})$/.test(text)
+  const zoned = /(Z|[+-]\d{2}:?\d{2})$/.test(text)
     ? text
     : `${text}${text.includes(':') ? 'Z' : ''}`;
   const ms = Date.parse(zoned.replace(' ', 'T'));

@@ -98,6 +98,17 @@ describe('sluice rehearse', () => {
       'label: *labels',
       '6:8: the alias *labels has no anchor above it',
     ],
+    [
+      'a name that Kubernetes refuses',
+      'egressips: { Web Shop: { addresses: [] } }',
+      '6:14: "Web Shop" is not a valid name; use lowercase letters, digits, - and .',
+    ],
+    [
+      'two primary addresses of one family',
+      'nodes: { n: { address: [10.0.1.1/24, 10.0.2.1/24] } }',
+      '6:24: a node has one address of each family; list further ones under "also"',
+    ],
+    ['a time beyond the calendar', 'advance: 999999999d', '6:10: advance must be at most 365d'],
   ];
   for (const [what, line, message] of complaints) {
     it(`names line, column and a hint for ${what}`, async () => {

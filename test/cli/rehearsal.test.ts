@@ -1,6 +1,9 @@
 /** `sluice rehearse`: what it prints, what it counts, and how it complains. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { rehearseFile } from '../../cli/rehearse/file.ts';
 import { Guard } from '../../cli/rehearse/guard.ts';
 import { parseScript } from '../../cli/rehearse/parse.ts';
 import { rehearse } from '../../cli/rehearse/rehearse.ts';
@@ -9,6 +12,7 @@ import { EGRESSIPS } from '../../core/kinds.ts';
 import { tailLine } from '../../core/sentences.ts';
 import { readConfig } from '../../runtime/config/config.ts';
 import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
+import { screenAt } from './stage.ts';
 
 const cluster = `nodes:
   worker-1: { address: 10.0.1.11/24, labels: { k8s.ovn.org/egress-assignable: '' } }
@@ -117,8 +121,32 @@ expect: { status: { web: { 10.0.1.100: a } } }
   });
 
   it('takes a start without a zone as UTC', () => {
-    const { startMs } = parseScript('settings: { start: 2026-03-01 08:00 }');
-    assert.equal(startMs, Date.UTC(2026, 2, 1, 8));
+    for (const start of ['2026-03-01 08:00', '2026-03-01T09:00:00+0100'])
+      assert.equal(parseScript(`settings: { start: ${start} }`).startMs, Date.UTC(2026, 2, 1, 8));
+  });
+
+  const placed = `${cluster}expect: { status: { web: { 10.0.1.100: worker-1 } } }\n`;
+
+  it('needs no confirmation on a platform that is no cloud', async () => {
+    const { lines, tally } = await play(`settings: { platform: BareMetal }\n---\n${placed}`);
+    assert.deepEqual(tally, { passed: 1, failed: 0 }, lines.join('\n'));
+    assert.ok(lines.some((line) => line.includes('the platform is BareMetal')));
+  });
+
+  it('reads a file with any line ends, in UTF-8 or UTF-16', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'sluice-rehearsal-'));
+    const file = join(folder, 'story.yaml');
+    try {
+      for (const end of ['\n', '\r\n', '\r'])
+        for (const encoding of ['utf8', 'utf16le'] as const) {
+          writeFileSync(file, `\ufeff${placed.replaceAll('\n', end)}`, encoding);
+          const screen = screenAt(0);
+          assert.equal(await rehearseFile(file, screen), 0);
+          assert.match(screen.text(), /\n1 passed, 0 failed\n$/);
+        }
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 
   it('accepts a cluster as kubectl prints it, with uids', async () => {
