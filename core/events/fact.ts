@@ -112,7 +112,7 @@ export type Fact =
   | {
       readonly kind: 'EgressIPObserved';
       readonly egressIP: EgressIP;
-      /** The fields that differ from the fact before. Only to explain; no decision depends on it. */
+      /** The fields that differ from the fact before. No decision depends on it. */
       readonly specChanges?: readonly SpecField[];
     }
   | { readonly kind: 'EgressIPDeleted'; readonly name: string; readonly uid: string }

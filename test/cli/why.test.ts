@@ -95,6 +95,34 @@ worker-1 does not match tier=production
     assert.equal(code, 0);
   });
 
+  it('names a change of the spec as the trigger, whatever its summary says', async () => {
+    const headAfter = async (more: object): Promise<string> => {
+      const edited = new Scene()
+        .see(synced(), seen(node('worker-1', 1, production)))
+        .see(egressIP('web', [IP], where(production)))
+        .say('watcher', { ...egressIP('web', [IP], where({ tier: 'x' })), ...more }, 'pool is x')
+        .decide();
+      return (await run(edited, 'web')).text.split('\n')[0] ?? '';
+    };
+    const specChanges = ['egressNodeSelector'];
+    assert.match(
+      await headAfter({ specChanges }),
+      /: its pool is x\. Now no node matches tier=x\.$/,
+    );
+    assert.match(await headAfter({}), /\): no node matches tier=x\.$/);
+  });
+
+  it('names the node that left although the name of another one begins with its name', async () => {
+    const left = new Scene()
+      .see(synced(), seen(node('worker-1', 1, production)))
+      .see(seen(node('worker-10', 10, production, { ready: false })))
+      .see(egressIP('web', [IP], where(production)))
+      .say('watcher', seen(node('worker-1', 1)), 'lost label tier=production')
+      .decide();
+    const { text } = await run(left, 'web');
+    assert.match(text, /: worker-1 lost label tier=production\. Now worker-10 is not ready/);
+  });
+
   it('shows a move that is not written yet, the reason and the next attempt', async () => {
     const moved = new Scene()
       .see(synced(), seen(node('worker-1', 1, production)))

@@ -1,5 +1,6 @@
 /** The log says who changed a node or an EgressIP, where Kubernetes knows. */
 import assert from 'node:assert/strict';
+import type { Fact } from '../../../core/events/fact.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { ObjectCache } from '../../../services/watcher/objects/cache.ts';
 import { egressIPKind, nodeKindWith } from '../../../services/watcher/objects/kinds.ts';
@@ -44,6 +45,25 @@ describe('a change on the log', () => {
     const after = { spec: { egressNodeSelector }, manager: 'argocd-controller', fields };
     const text = 'egressNodeSelector is pool=dmz (by argocd-controller)';
     assert.equal(sentence(egressIP(), {}, after), text);
+  });
+
+  it('lists the fields of the spec that changed, and none for a new object', () => {
+    const cache = egressIP();
+    cache.replace([objectOf({})]);
+    let reported: Fact | undefined;
+    const changesBy = (edit: Edit): readonly string[] | undefined => {
+      cache.upsert(objectOf(edit));
+      reported = cache.change('one', reported)?.event;
+      assert.ok(reported?.kind === 'EgressIPObserved');
+      return reported.specChanges;
+    };
+    const [egressIPs, egressNodeSelector] = [['10.0.0.1'], { matchLabels: { pool: 'dmz' } }];
+    assert.equal(changesBy({}), undefined);
+    assert.deepEqual(changesBy({ spec: { egressIPs } }), ['egressIPs']);
+    assert.deepEqual(changesBy({ spec: { egressNodeSelector } }), [
+      'egressIPs',
+      'egressNodeSelector',
+    ]);
   });
 
   it('names nobody where Kubernetes does not know: a removed label has no owner', () => {
