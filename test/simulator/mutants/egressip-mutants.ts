@@ -252,7 +252,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a rejected write is never retried',
     from: 'tried on call, 2',
     needs: 'writes denied by a policy',
-    seed: 3,
+    seed: 7,
     patches: [
       patch(
         'services/publisher/reconcile/engine.ts',

@@ -101,7 +101,7 @@ export const knownMutants: readonly Mutant[] = [
   {
     name: 'a write is forgotten until the watch reports it',
     from: 'KEP-5647',
-    seed: 34,
+    seed: 12,
     patches: [
       patch(
         'services/publisher/targets/egressip/kind.ts',
