@@ -43,7 +43,7 @@ export const networkOperator: ApiObject = {
   spec: { managementState: 'Managed', defaultNetwork: { type: 'OVNKubernetes' } },
 };
 
-/** The explicit example of the seed: two neighbours in each of three zones. */
+/** Two neighbors in each of three zones. */
 const neighbors: Readonly<Record<string, readonly string[]>> = {
   a: ['10.0.1.47', '10.0.1.183'],
   b: ['10.0.2.91', '10.0.2.204'],

@@ -1,4 +1,4 @@
-/** Every state x owner x attributes of a peer, as the facts' table has it, and as AWS plays it. */
+/** What aws-sync does with a peer of each state, owner and attributes, also in the emulated AWS. */
 import assert from 'node:assert/strict';
 import { defaultTimes } from '../../../services/aws-sync/actions.ts';
 import { peerActionFor } from '../../../services/aws-sync/plan/create-peers.ts';
@@ -10,7 +10,7 @@ const owners = ['ours', 'untagged', 'other'] as const;
 const policies = ['IfMatches', 'IfUntagged', 'Never'] as const;
 type Owner = (typeof owners)[number];
 
-/** The facts' table (1.1), line by line: ours, untagged, foreign, ours that differs. */
+/** The action for each state, if the peer is: ours, untagged, foreign, ours that differs. */
 const spec: Readonly<Record<(typeof states)[number], readonly string[]>> = {
   pending: ['wait', 'adopt', 'conflict', 'wait'],
   available: ['keep', 'adopt', 'conflict', 'replace'],

@@ -1,4 +1,4 @@
-/** Objects for tests of BGP routing, each complete, with the values of the seed's example. */
+/** Objects for tests of BGP routing, each complete: three zones with two neighbors each. */
 import { type Labels } from '../../../core/annotations.ts';
 import type {
   AwsScope,
