@@ -6,18 +6,38 @@ export interface Choose {
 
 /** Returns the number of runs; each sequence of choices is run once. */
 export function every(body: (choose: Choose) => void): number {
+  let runs = 0;
+  for (const choose of sequences()) {
+    body(choose);
+    runs++;
+  }
+  return runs;
+}
+
+/** The same for a body that waits; the runs follow one another. */
+export async function everyAsync(body: (choose: Choose) => Promise<void>): Promise<number> {
+  let runs = 0;
+  for (const choose of sequences()) {
+    await body(choose);
+    runs++;
+  }
+  return runs;
+}
+
+/** Each item must have made all its choices before the next is taken. */
+function* sequences(): Generator<Choose> {
   let path: { value: number; bound: number }[] = [];
-  for (let runs = 1; ; runs++) {
+  for (;;) {
     let position = 0;
-    body({
+    yield {
       one(options) {
         if (position === path.length) path.push({ value: 0, bound: options.length });
         return options[path[position++]!.value]!;
       },
-    });
+    };
     while (path.length > 0 && path.at(-1)!.value + 1 === path.at(-1)!.bound)
       path = path.slice(0, -1);
-    if (path.length === 0) return runs;
+    if (path.length === 0) return;
     path.at(-1)!.value++;
   }
 }

@@ -9,12 +9,12 @@ import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
-function field(): BgpSimulation {
+async function field(): Promise<BgpSimulation> {
   const made = BgpSimulation.withNodes('ab');
   made.config(givenConfig({ zones: zones3.slice(0, 2) }));
   made.namespace('app1', 'prod');
   made.routing(givenRouting());
-  made.rest();
+  await made.rest();
   return made;
 }
 
@@ -37,7 +37,7 @@ async function explain(
 
 describe('sluice status with BGP routing', () => {
   it('shows zones, neighbors, sessions and routings', async () => {
-    const { code, text } = await show(field());
+    const { code, text } = await show(await field());
     assert.equal(code, 0);
     assert.equal(
       text.slice(text.indexOf('BGP')),
@@ -89,18 +89,18 @@ prod     prod     10.100.0.0/16  app1        90s    Ready
     };
     const seen = { kind: 'PeersObserved', region: 'us-east-1', server: 'rs-1' } as const;
     made.observeAws({ ...seen, endpoint: 'rse-1', peers: [peer] });
-    made.rest();
+    await made.rest();
     const { text } = await show(made);
     assert.match(text, /10\.0\.1\.47 +64512 +Established +down +–/);
     assert.match(text, /10\.0\.1\.183 +64512 +Established +no peer +–/);
   });
 
   it('exits with 1 while a routing is not Ready, and shows the reason', async () => {
-    const made = field();
+    const made = await field();
     made.routing(givenRouting('twin', { network: 'prod', createdMs: made.nowMs + 1 }));
     made.silentPeers.add('10.0.2.91');
     made.pod('worker-a', false);
-    made.rest();
+    await made.rest();
     const { code, text } = await show(made);
     assert.equal(code, 1);
     assert.match(text, /^twin .* Degraded \(DuplicateNetwork\)$/m);
@@ -116,29 +116,29 @@ prod     prod     10.100.0.0/16  app1        90s    Ready
 });
 
 describe('a typo in routerNodeSelector', () => {
-  const typo = (): BgpSimulation => {
-    const made = field();
+  const typo = async (): Promise<BgpSimulation> => {
+    const made = await field();
     const routerNodeSelector = { 'bgp-router': 'true' };
     made.config(givenConfig({ zones: zones3.slice(0, 2), routerNodeSelector, generation: 2 }));
-    made.rest();
+    await made.rest();
     return made;
   };
 
   it('is shown by sluice status, which exits with 1', async () => {
-    const { code, text } = await show(typo());
+    const { code, text } = await show(await typo());
     assert.equal(code, 1);
     assert.match(text, /^BGP +Degraded \(NoRouterNodes\) .* 4 of 4 sessions established, /m);
   });
 
   it('is explained by sluice why, with the label that is missing', async () => {
-    const { code, text } = await explain(typo(), 'cudnbgpconfig/cluster');
+    const { code, text } = await explain(await typo(), 'cudnbgpconfig/cluster');
     assert.equal(code, 1);
     assert.match(text, /^What to do: .*kubectl label node NODE bgp-router=true\./m);
   });
 
   it('shows zones without a node once the sessions are closed', async () => {
-    const made = typo();
-    made.pass(600_000);
+    const made = await typo();
+    await made.pass(600_000);
     const { text } = await show(made);
     assert.match(text, /0 of 4 sessions established, /);
     assert.match(text, /^us-east-1a +– +10\.0\.1\.47 +64512 +no router node +–$/m);
@@ -147,9 +147,9 @@ describe('a typo in routerNodeSelector', () => {
 
 describe('sluice why cudnbgprouting/NAME', () => {
   it('shows each condition, and what to do about it', async () => {
-    const made = field();
+    const made = await field();
     made.routing(givenRouting('twin', { network: 'prod', createdMs: made.nowMs + 1 }));
-    made.rest();
+    await made.rest();
     const { code, text } = await explain(made, 'cudnbgprouting/twin');
     assert.equal(code, 1);
     assert.match(text, /^cudnbgprouting\/twin is Degraded \(DuplicateNetwork\) for 90s: network /m);
@@ -160,8 +160,8 @@ describe('sluice why cudnbgprouting/NAME', () => {
   });
 
   it('exits with 0 when it is Ready, and also explains a CUDNBgpConfig', async () => {
-    assert.equal((await explain(field(), 'cudnbgprouting/prod')).code, 0);
-    const { code, text } = await explain(field(), 'cudnbgpconfig/cluster');
+    assert.equal((await explain(await field(), 'cudnbgprouting/prod')).code, 0);
+    const { code, text } = await explain(await field(), 'cudnbgpconfig/cluster');
     assert.equal(code, 0);
     assert.match(text, /^SessionsEstablished +True +Established +4 sessions established$/m);
     assert.doesNotMatch(text, /CUDNBgpRouting/, 'nobody asked for routings');
@@ -176,7 +176,7 @@ describe('sluice why cudnbgprouting/NAME', () => {
   });
 
   it('suggests a similar name for an unknown one', async () => {
-    await assert.rejects(explain(field(), 'cudnbgprouting/prd'), /Did you mean "prod"\?/);
-    await assert.rejects(explain(field(), 'cudnbgpconfig/mine'), /no CUDNBgpConfig "mine"/);
+    await assert.rejects(explain(await field(), 'cudnbgprouting/prd'), /Did you mean "prod"\?/);
+    await assert.rejects(explain(await field(), 'cudnbgpconfig/mine'), /no CUDNBgpConfig "mine"/);
   });
 });

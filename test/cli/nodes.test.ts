@@ -101,7 +101,7 @@ worker-2  yes    yes        cordoned  1          –    –
     const made = BgpSimulation.withNodes('ab');
     made.config(givenConfig({ zones: zones3.slice(0, 2) }));
     made.silentPeers.add('10.0.2.91');
-    made.rest();
+    await made.rest();
     const screen = screenAt(made.nowMs);
     const ask = { names: [], rows: 'all', output: 'json', settings } as const;
     assert.equal(await nodes(logOf(made.log), ask, screen), 1, 'one session is down');

@@ -17,12 +17,12 @@ import { logOf, screenAt } from './stage.ts';
 const nothing = { lose: [], label: [], unlabel: [], delete: [], files: [] } as const;
 
 /** Three zones and the network prod, all as decided. */
-function field(): BgpSimulation {
+async function field(): Promise<BgpSimulation> {
   const made = BgpSimulation.withNodes('abc');
   made.namespace('app-prod', 'prod');
   made.config(givenConfig({ zones: zones3 }));
   made.routing(givenRouting('prod'));
-  made.rest();
+  await made.rest();
   return made;
 }
 
@@ -68,48 +68,48 @@ const zoneYaml = (letter: string, ...addresses: string[]): string =>
 const peersOf = (at: number): string[] => zones3[at]?.neighbors.map(({ address }) => address) ?? [];
 
 describe('sluice plan and BGP routing', () => {
-  it('shows which objects a new network needs', () => {
-    const state = field();
+  it('shows which objects a new network needs', async () => {
+    const state = await field();
     state.namespace('app-second', 'second');
-    state.rest();
+    await state.rest();
     const text = planned(state, routingYaml('second', '10.200.0.0/16'));
     assert.match(text, /^clusteruserdefinednetwork\/cluster-udn-second +created +network second$/m);
     assert.match(text, /^cudnbgprouting\/second +– → Configuring +/m);
     assert.doesNotMatch(text, /frrconfiguration/);
   });
 
-  it('shows which FRRConfiguration a new neighbor changes, and where', () => {
+  it('shows which FRRConfiguration a new neighbor changes, and where', async () => {
     const zones = [
       zoneYaml('a', '10.0.1.47', '10.0.1.183', '10.0.1.200'),
       zoneYaml('b', '10.0.2.91', '10.0.2.204'),
       zoneYaml('c', '10.0.3.62', '10.0.3.178'),
     ];
-    const text = planned(field(), configYaml(zones.join(', ')));
+    const text = planned(await field(), configYaml(zones.join(', ')));
     assert.match(text, /^1 BGP object would be written first\.$/m);
     assert.match(text, /^frrconfiguration\/\S+ +changed: spec\.bgp\.routers\[0\]\.neighbors /m);
   });
 
-  it('shows the phase of a network that cannot be routed', () => {
-    const text = planned(field(), routingYaml('second', '10.200.0.0/16'));
+  it('shows the phase of a network that cannot be routed', async () => {
+    const text = planned(await field(), routingYaml('second', '10.200.0.0/16'));
     assert.match(text, /^0 BGP objects would be written first\.$/m);
     assert.match(text, /^cudnbgprouting\/second +– → Degraded +no namespace has the labels .*$/m);
     assert.doesNotMatch(text, /follows/);
   });
 
-  it('says when a file changes nothing', () => {
-    const text = planned(field(), routingYaml('prod', '10.100.0.0/16'));
+  it('says when a file changes nothing', async () => {
+    const text = planned(await field(), routingYaml('prod', '10.100.0.0/16'));
     assert.equal(text, 'BGP routing does not change.\n');
   });
 
   it('shows which objects the deletion of a network removes, and no egress IP', async () => {
-    const { code, text } = await run(field(), { delete: ['cudnbgprouting/prod'] });
+    const { code, text } = await run(await field(), { delete: ['cudnbgprouting/prod'] });
     assert.match(text, /^routeadvertisements\/cudn-bgp-route-advertisements +deleted /m);
     assert.doesNotMatch(text, /Nothing moves/);
     assert.equal(code, 0);
   });
 
   it('gives the same answer when it is repeated', async () => {
-    const state = field();
+    const state = await field();
     const [before, lines] = [
       state.log.length,
       await run(state, { delete: ['cudnbgprouting/prod'] }),
@@ -119,8 +119,8 @@ describe('sluice plan and BGP routing', () => {
   });
 
   it('exits with 2 when a Ready network would become Degraded', async () => {
-    const ready = field();
-    ready.pass(60_000);
+    const ready = await field();
+    await ready.pass(60_000);
     assert.equal(ready.routingState('prod').phase, 'Ready');
     const { routings } = ready;
     const prod = routings.get('prod');
@@ -136,7 +136,7 @@ describe('sluice plan and BGP routing', () => {
   });
 
   it('exits with 2 and names the sessions that a typo in a selector would close', async () => {
-    const state = field();
+    const state = await field();
     const folder = temporaryFolder();
     const zones = 'abc'.split('').map((letter, at) => zoneYaml(letter, ...peersOf(at)));
     const text = configYaml(zones.join(', ')).replace('bgp_router', 'bgp-router');
@@ -154,42 +154,43 @@ describe('sluice plan and BGP routing', () => {
 
   it('names the networks that would lose their last router', async () => {
     const nodes = ['node/worker-a', 'node/worker-b', 'node/worker-c'];
-    const { code, text } = await run(field(), { lose: nodes });
+    const { code, text } = await run(await field(), { lose: nodes });
     assert.equal(code, 2);
     assert.match(
       text,
       /^6 BGP sessions of 3 nodes .* No router would be left for network prod\.$/m,
     );
-    const some = await run(field(), { lose: nodes.slice(0, 2) });
+    const some = await run(await field(), { lose: nodes.slice(0, 2) });
     assert.doesNotMatch(some.text, /No router/);
   });
 
   it('exits with 2 when the last router of a zone would be lost or lose its label', async () => {
-    const lost = await run(field(), { lose: ['node/worker-b'] });
+    const lost = await run(await field(), { lose: ['node/worker-b'] });
     assert.equal(lost.code, 2);
     assert.match(lost.text, /^2 BGP sessions of 1 node would be closed; no .* left in .*b\.$/m);
-    const bare = await run(field(), { unlabel: ['node/worker-b', 'bgp_router'] });
+    const bare = await run(await field(), { unlabel: ['node/worker-b', 'bgp_router'] });
     assert.equal(bare.code, 2);
-    const two = field();
+    const two = await field();
     two.addNode('worker-b2', 'b');
-    two.rest();
+    await two.rest();
     const fine = await run(two, { lose: ['node/worker-b'] });
     assert.equal(fine.code, 0);
     assert.match(fine.text, /^2 BGP sessions of 1 node would be closed\.$/m);
   });
 
   it('writes the same as JSON', async () => {
-    const { text } = await run(field(), { delete: ['cudnbgprouting/prod'], output: 'json' });
+    const { text } = await run(await field(), { delete: ['cudnbgprouting/prod'], output: 'json' });
     const { routing } = JSON.parse(text) as { routing: { objects: { object: string }[] } };
     assert.ok(routing.objects.some(({ object }) => object.startsWith('routeadvertisements/')));
   });
 
   it('rejects unknown and invalid objects', async () => {
-    const of = (word: string) => run(field(), { delete: [word] });
+    const cluster = await field();
+    const of = (word: string) => run(cluster, { delete: [word] });
     await assert.rejects(of('cudnbgprouting/prad'), /no CUDNBgpRouting "prad".*"prod"/);
     const bad = 'kind: CUDNBgpRouting\nmetadata: { name: x }\nspec: {}\n';
-    assert.throws(() => planned(field(), bad), /file\.yaml:1:1: .*spec\.network\.name: Required/);
-    assert.throws(() => planned(field(), 'kind: Pod\nmetadata: { name: x }\n'), Failure);
+    assert.throws(() => planned(cluster, bad), /file\.yaml:1:1: .*spec\.network\.name: Required/);
+    assert.throws(() => planned(cluster, 'kind: Pod\nmetadata: { name: x }\n'), Failure);
   });
 
   it('fails until the watcher has listed the whole cluster', () => {

@@ -34,7 +34,7 @@ async function routedLife(seed: number): Promise<Bench> {
   const draw = seeded(seed);
   const bench = new Bench();
   let lastMs = 0;
-  for (const facts of routedFacts(draw, STEPS)) {
+  for await (const facts of routedFacts(draw, STEPS)) {
     const lateMs = facts.nowMs - lastMs;
     lastMs = facts.nowMs;
     await bench.append(...facts.facts);

@@ -11,17 +11,17 @@ const names = ['prod', 'second'] as const;
 const edited = ['FRRConfiguration', 'ClusterUserDefinedNetwork', 'RouteAdvertisements'] as const;
 
 /** The facts of each step, and the time of the cluster after it. */
-export function* routedFacts(
+export async function* routedFacts(
   draw: Draw,
   steps: number,
-): Generator<{ readonly facts: readonly Fact[]; readonly nowMs: number }> {
+): AsyncGenerator<{ readonly facts: readonly Fact[]; readonly nowMs: number }> {
   const simulation = BgpSimulation.withNodes('abc');
   for (const name of names) simulation.namespace(`app-${name}`, name);
   for (let step = 0, seen = 0; step < steps; step++) {
-    act(simulation, draw, step);
+    await act(simulation, draw, step);
     for (let round = draw.one([0, 1, 2, 3]); round > 0; round--) {
       simulation.decide();
-      if (draw.next() < 0.8) simulation.react();
+      if (draw.next() < 0.8) await simulation.react();
     }
     const facts = simulation.log.slice(seen).filter(({ stream }) => stream === 'watcher');
     seen = simulation.log.length;
@@ -29,11 +29,11 @@ export function* routedFacts(
   }
 }
 
-function act(simulation: BgpSimulation, { one, next }: Draw, step: number): void {
+async function act(simulation: BgpSimulation, { one, next }: Draw, step: number): Promise<void> {
   const name = one(names);
   const zone = one(zones3);
   const address = zone.neighbors[0]?.address ?? '';
-  one([
+  await one([
     () => simulation.config(givenConfig({ uid: 'config', generation: step, zones: zones3 })),
     () => putRouting(simulation, name, step),
     () => simulation.routings.get(name)?.deleting === false && simulation.deleteRouting(name),

@@ -4,17 +4,17 @@ import type { BgpRouting } from '../../../core/events/bgp.ts';
 import { BgpSimulation } from './field.ts';
 import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
 import { advertised } from './ovnk.ts';
-import { type Choose, every } from '../../../dev/every.ts';
+import { type Choose, everyAsync } from '../../../dev/every.ts';
 
 const CUDN = 'ClusterUserDefinedNetwork';
 const networks = ['x', 'y'];
 const subnets = { x: '10.1.0.0/16', y: '10.2.0.0/16' };
 
-function open(): BgpSimulation {
+async function open(): Promise<BgpSimulation> {
   const cluster = BgpSimulation.withNodes('a');
   cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
   for (const network of networks) cluster.namespace(`app-${network}`, network);
-  cluster.rest();
+  await cluster.rest();
   return cluster;
 }
 
@@ -46,7 +46,7 @@ function anytime(cluster: BgpSimulation): void {
 }
 
 /** What must hold at the end. */
-function atRest(cluster: BgpSimulation): void {
+async function atRest(cluster: BgpSimulation): Promise<void> {
   const live = [...cluster.routings.values()];
   const expected = [...new Set(live.map(({ network }) => `cluster-udn-${network}`))].toSorted();
   assert.deepEqual(cluster.names(CUDN), expected, 'a network exists while a CUDNBgpRouting has it');
@@ -60,17 +60,17 @@ function atRest(cluster: BgpSimulation): void {
       if (name !== ready[0]?.name)
         assert.equal(cluster.condition('CUDNCreated', name), 'False DuplicateNetwork');
   }
-  assert.equal(cluster.rest(), 0);
+  assert.equal(await cluster.rest(), 0);
   cluster.restart();
-  assert.equal(cluster.rest(), 0, 'a restart writes nothing');
+  assert.equal(await cluster.rest(), 0, 'a restart writes nothing');
 }
 
 /** Runs until nothing changes, and checks the owners in each round. */
-function settle(cluster: BgpSimulation): void {
+async function settle(cluster: BgpSimulation): Promise<void> {
   for (let round = 0; round < 30; round++) {
     const decided = cluster.decide();
     anytime(cluster);
-    if (!cluster.react() && decided === 0) return;
+    if (!(await cluster.react()) && decided === 0) return;
   }
   assert.fail('it does not come to rest');
 }
@@ -87,14 +87,14 @@ const orders = [
 describe('networks that several CUDNBgpRoutings request', function () {
   this.timeout(120_000);
 
-  it('go to the oldest, then by name, in whatever order they are observed', () => {
-    const worlds = every((choose) => {
+  it('go to the oldest, then by name, in whatever order they are observed', async () => {
+    const worlds = await everyAsync(async (choose) => {
       const routings = routingsOf(choose, [0, 1]);
       const order = choose.one(orders);
-      const cluster = open();
+      const cluster = await open();
       for (const name of order) cluster.routing(routings.find((one) => one.name === name)!);
-      settle(cluster);
-      atRest(cluster);
+      await settle(cluster);
+      await atRest(cluster);
       for (const network of networks) {
         const [first] = routings
           .filter((one) => one.network === network)
@@ -105,19 +105,19 @@ describe('networks that several CUDNBgpRoutings request', function () {
     assert.equal(worlds, 4 ** 3 * 6);
   });
 
-  it('stay with their owner while others are created and deleted in any order', () => {
-    every((choose) => {
+  it('stay with their owner while others are created and deleted in any order', async () => {
+    await everyAsync(async (choose) => {
       // The owner keeps its network, whatever the creation times are.
       const sign = choose.one([1, -1]);
       const routings = routingsOf(choose, [0]).map((one, index) => ({
         ...one,
         createdMs: one.createdMs + sign * index * 1_000,
       }));
-      const cluster = open();
+      const cluster = await open();
       for (const routing of routings) {
         const before = new Map(cluster.state.routingsDecided);
         cluster.routing(routing);
-        settle(cluster);
+        await settle(cluster);
         for (const [name, { ownsNetwork }] of before)
           assert.equal(cluster.routingState(name).ownsNetwork, ownsNetwork, 'a claim is kept');
       }
@@ -128,7 +128,7 @@ describe('networks that several CUDNBgpRoutings request', function () {
         const { network, ownsNetwork } = cluster.routingState(name);
         cluster.deleteRouting(name);
         if (hasty) cluster.decide();
-        else settle(cluster);
+        else await settle(cluster);
         if (!ownsNetwork && !hasty)
           assert.equal(
             cluster.object(CUDN, `cluster-udn-${network}`),
@@ -137,8 +137,8 @@ describe('networks that several CUDNBgpRoutings request', function () {
           );
         anytime(cluster);
       }
-      settle(cluster);
-      atRest(cluster);
+      await settle(cluster);
+      await atRest(cluster);
       assert.equal(cluster.routings.size, 0);
     });
   });

@@ -11,8 +11,8 @@ const conditions = (cluster: BgpSimulation): string[] =>
   cluster.configState().conditions.map((one) => `${one.type} ${one.status} ${one.reason}`);
 
 describe('a CUDNBgpConfig without a cloud', () => {
-  it('enables FRR, creates one FRRConfiguration per zone and becomes Ready (rule B5)', () => {
-    const cluster = BgpSimulation.ready('abc');
+  it('enables FRR, creates one FRRConfiguration per zone and becomes Ready (rule B5)', async () => {
+    const cluster = await BgpSimulation.ready('abc');
     const { phase, finalizer } = cluster.configState();
     assert.deepEqual({ phase, finalizer }, { phase: 'Ready', finalizer: true });
     assert.deepEqual(conditions(cluster), [
@@ -33,8 +33,8 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.decide(), 0, 'nothing else is written');
   });
 
-  it('creates FRRConfigurations like the original operator, plus a label and connectTime', () => {
-    const cluster = BgpSimulation.ready('a');
+  it('creates FRRConfigurations like the original operator, plus a label and connectTime', async () => {
+    const cluster = await BgpSimulation.ready('a');
     const found = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a');
     assert.deepEqual(found?.labels, { ...ours, [ADVERTISED]: 'true' });
     const each = (address: string) => ({
@@ -52,9 +52,11 @@ describe('a CUDNBgpConfig without a cloud', () => {
     });
   });
 
-  it('gives each neighbor a BFD profile when livenessDetection is bfd (rule B5)', () => {
+  it('gives each neighbor a BFD profile when livenessDetection is bfd (rule B5)', async () => {
     const cluster = BgpSimulation.withNodes('a');
-    cluster.config(givenConfig({ zones: zones3.slice(0, 1), livenessDetection: 'bfd' })).rest();
+    await cluster
+      .config(givenConfig({ zones: zones3.slice(0, 1), livenessDetection: 'bfd' }))
+      .rest();
     const spec = cluster.spec('FRRConfiguration', 'cudn-bgp-us-east-1a') as {
       bgp: { bfdProfiles: object[]; routers: { neighbors: { bfdProfile: string }[] }[] };
     };
@@ -63,7 +65,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(spec.bgp.routers[0]?.neighbors[1]?.bfdProfile, 'cudn-bgp');
   });
 
-  it('prefers the selector of the zone, and selects all nodes with an empty one', () => {
+  it('prefers the selector of the zone, and selects all nodes with an empty one', async () => {
     const cluster = BgpSimulation.withNodes('ab');
     cluster.observe({
       kind: 'NodeObserved',
@@ -71,7 +73,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
     });
     cluster.pod('other', true);
     const edge = { nodeSelector: { bgp_router: 'edge' }, neighbors: [neighbor('10.0.9.1')] };
-    cluster.config(givenConfig({ zones: [edge] })).rest();
+    await cluster.config(givenConfig({ zones: [edge] })).rest();
     const [name = ''] = cluster.names('FRRConfiguration');
     assert.match(name, /^cudn-bgp-[0-9a-f]{8}$/);
     assert.deepEqual(
@@ -82,19 +84,19 @@ describe('a CUDNBgpConfig without a cloud', () => {
     );
     const all = { nodeSelector: {}, neighbors: [neighbor('100.72.142.4', 64501)] };
     const two = BgpSimulation.withNodes('ab');
-    two.config(givenConfig({ zones: [all], routerNodeSelector: {} })).rest();
+    await two.config(givenConfig({ zones: [all], routerNodeSelector: {} })).rest();
     assert.equal(two.configState().phase, 'Ready');
     assert.match(two.message('SessionsEstablished'), /^2 sessions established/);
   });
 
-  it('peers with IPv4 and IPv6 neighbors, however an address is written', () => {
+  it('peers with IPv4 and IPv6 neighbors, however an address is written', async () => {
     const cluster = BgpSimulation.withNodes('a');
     const both = ['100.72.142.4', '2A00:8a00:4000:780::4'].map((one) => neighbor(one, 64501));
     cluster.config(givenConfig({ zones: [{ nodeSelector: {}, neighbors: both }] }));
     cluster.decide();
     const session = { name: 's', uid: 's', node: 'worker-a', vrf: '', bfdStatus: '' };
     const peer = '2a00:8a00:4000:780::4';
-    cluster.rest();
+    await cluster.rest();
     cluster.observe({
       kind: 'SessionObserved',
       session: { ...session, peer, bgpStatus: 'Established' },
@@ -103,7 +105,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.message('SessionsEstablished'), '2 sessions established');
   });
 
-  it('deletes FRRConfigurations without a zone, but only its own (rules B5 and B2)', () => {
+  it('deletes FRRConfigurations without a zone, but only its own (rules B5 and B2)', async () => {
     const cluster = BgpSimulation.withNodes('a');
     const spec = JSON.stringify({
       nodeSelector: { matchLabels: { x: 'y' } },
@@ -112,7 +114,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
     cluster.put('FRRConfiguration', 'cudn-bgp-az-3', { labels: ours, spec });
     cluster.put('FRRConfiguration', 'user-custom-frr', { labels: { owner: 'user' }, spec });
     cluster.put('FRRConfiguration', 'mine-too', { labels: ours, spec });
-    cluster.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
+    await cluster.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), [
       'cudn-bgp-us-east-1a',
       'mine-too',
@@ -120,11 +122,11 @@ describe('a CUDNBgpConfig without a cloud', () => {
     ]);
   });
 
-  it('reports an object of another owner with its name, and leaves it alone', () => {
+  it('reports an object of another owner with its name, and leaves it alone', async () => {
     const cluster = BgpSimulation.withNodes('ab');
     const spec = JSON.stringify({ nodeSelector: {}, bgp: { routers: [] } });
     cluster.put('FRRConfiguration', 'cudn-bgp-us-east-1a', { labels: { owner: 'user' }, spec });
-    cluster.config(givenConfig({ zones: zones3.slice(0, 2) })).rest();
+    await cluster.config(givenConfig({ zones: zones3.slice(0, 2) })).rest();
     assert.deepEqual(cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.labels, {
       owner: 'user',
     });
@@ -137,8 +139,8 @@ describe('a CUDNBgpConfig without a cloud', () => {
     );
   });
 
-  it('restores its label on an object that lost it (rule B2)', () => {
-    const cluster = BgpSimulation.ready('a');
+  it('restores its label on an object that lost it (rule B2)', async () => {
+    const cluster = await BgpSimulation.ready('a');
     cluster.put('FRRConfiguration', 'cudn-bgp-us-east-1a', { labels: {} });
     cluster.decide();
     assert.equal(
@@ -148,15 +150,15 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.configState().phase, 'Ready', 'it is repaired at once');
   });
 
-  it('is Configuring while FRR starts, and continues with the first node that runs it', () => {
+  it('is Configuring while FRR starts, and continues with the first node that runs it', async () => {
     const cluster = new BgpSimulation();
     cluster.serve();
     for (const letter of 'abc') cluster.addNode(`worker-${letter}`, letter, false);
-    cluster.config(givenConfig()).rest();
+    await cluster.config(givenConfig()).rest();
     assert.equal(cluster.condition('FRRNamespaceReady'), 'False WaitingForFRR');
     assert.equal(cluster.configState().phase, 'Configuring');
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
-    cluster.pod('worker-b', true).rest();
+    await cluster.pod('worker-b', true).rest();
     assert.equal(cluster.condition('FRRNamespaceReady'), 'True Ready');
     assert.match(
       cluster.message('FRRNamespaceReady'),
@@ -166,9 +168,9 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.configState().phase, 'Ready', 'one session is enough');
   });
 
-  it('waits for kinds that are not served yet (rule B15)', () => {
+  it('waits for kinds that are not served yet (rule B15)', async () => {
     const cluster = BgpSimulation.withNodes('a', [...crd.platform, 'bgpsessionstates']);
-    cluster.config(givenConfig({ zones: [zone('a', '10.0.1.47')] })).rest();
+    await cluster.config(givenConfig({ zones: [zone('a', '10.0.1.47')] })).rest();
     assert.deepEqual(conditions(cluster), [
       'NetworkOperatorPatched False PatchFailed',
       'FRRNamespaceReady True Ready',
@@ -176,7 +178,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
       'SessionsEstablished Unknown NotServed',
     ]);
     assert.equal(cluster.configState().phase, 'Configuring');
-    cluster.serve(['bgpsessionstates']).rest();
+    await cluster.serve(['bgpsessionstates']).rest();
     assert.equal(cluster.configState().phase, 'Ready', 'unknown sessions do not block it');
   });
 
@@ -194,26 +196,26 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.service.notReadyReason(cluster.state), '');
   });
 
-  it('keeps the other routing providers of the Network', () => {
+  it('keeps the other routing providers of the Network', async () => {
     const cluster = BgpSimulation.withNodes('a');
     const providers = ['Other'];
     cluster.put('Network', 'cluster', {
       spec: JSON.stringify({ additionalRoutingCapabilities: { providers } }),
     });
-    cluster.config(givenConfig()).rest();
+    await cluster.config(givenConfig()).rest();
     const spec = cluster.spec('Network', 'cluster') as { additionalRoutingCapabilities: object };
     assert.deepEqual(spec.additionalRoutingCapabilities, { providers: ['Other', 'FRR'] });
   });
 
-  it('reports after ten seconds that the patch of the Network is missing', () => {
-    const cluster = BgpSimulation.ready('abc');
+  it('reports after ten seconds that the patch of the Network is missing', async () => {
+    const cluster = await BgpSimulation.ready('abc');
     cluster.put('Network', 'cluster', { spec: '{}' });
     cluster.decide();
     assert.equal(cluster.condition('NetworkOperatorPatched'), 'True Patched');
     const decided = cluster.state.objectsDecided.get('Network/cluster');
     assert.equal(decided?.desired, 'present');
     cluster.publisherStopped = true;
-    cluster.pass(10_000);
+    await cluster.pass(10_000);
     assert.equal(cluster.condition('NetworkOperatorPatched'), 'False Patching');
   });
 

@@ -5,21 +5,21 @@ import { BgpSimulation } from './field.ts';
 import { awsEndpoints, givenAws, givenConfig, givenRouting } from './givens.ts';
 import { awsDecided } from '../publisher/bgp-scene.ts';
 
-function running(): BgpSimulation {
-  const cluster = BgpSimulation.ready('abc');
+async function running(): Promise<BgpSimulation> {
+  const cluster = await BgpSimulation.ready('abc');
   for (const [index, network] of ['prod', 'second', 'third'].entries()) {
     cluster.namespace(`app-${network}`, network);
     if (index < 2)
       cluster.routing(givenRouting(network, { subnets: [`10.${100 + index}.0.0/16`] }));
   }
-  cluster.rest();
+  await cluster.rest();
   return cluster;
 }
 
 describe('a CUDNBgpConfig that is deleted', () => {
-  it('waits for CUDNBgpRoutings and names them (rule B13)', () => {
-    const cluster = running();
-    cluster.deleteConfig().rest();
+  it('waits for CUDNBgpRoutings and names them (rule B13)', async () => {
+    const cluster = await running();
+    await cluster.deleteConfig().rest();
     assert.equal(cluster.configState().finalizer, true);
     assert.equal(cluster.condition('DeletionBlocked'), 'True RoutingCRsExist');
     assert.match(cluster.message('DeletionBlocked'), /: prod, second$/);
@@ -27,20 +27,20 @@ describe('a CUDNBgpConfig that is deleted', () => {
     assert.equal(cluster.names('FRRConfiguration').length, 3);
   });
 
-  it('still repairs its objects, and serves no new routing', () => {
-    const cluster = running();
-    cluster.deleteConfig().rest();
+  it('still repairs its objects, and serves no new routing', async () => {
+    const cluster = await running();
+    await cluster.deleteConfig().rest();
     cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1b');
-    cluster.routing(givenRouting('third', { subnets: ['10.102.0.0/16'] })).rest();
+    await cluster.routing(givenRouting('third', { subnets: ['10.102.0.0/16'] })).rest();
     assert.equal(cluster.names('FRRConfiguration').length, 3);
     assert.equal(cluster.routingState('third').phase, 'Pending');
     assert.match(cluster.message('CUDNCreated', 'third'), /is being deleted/);
   });
 
-  it('deletes its FRRConfigurations after the last routing, then its finalizer (E2E-04)', () => {
-    const cluster = running();
-    cluster.deleteConfig().rest();
-    cluster.deleteRouting('prod').deleteRouting('second').rest();
+  it('deletes its FRRConfigurations after the last routing, then its finalizer', async () => {
+    const cluster = await running();
+    await cluster.deleteConfig().rest();
+    await cluster.deleteRouting('prod').deleteRouting('second').rest();
     assert.equal(cluster.configs.size, 0);
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
     assert.deepEqual([...cluster.sessions], []);
@@ -49,47 +49,47 @@ describe('a CUDNBgpConfig that is deleted', () => {
     assert.equal(cluster.decide(), 0);
   });
 
-  it('waits until its FRRConfigurations are gone', () => {
-    const cluster = BgpSimulation.ready('a');
+  it('waits until its FRRConfigurations are gone', async () => {
+    const cluster = await BgpSimulation.ready('a');
     cluster.put('FRRConfiguration', 'cudn-bgp-us-east-1a', { finalizers: ['somebody'] });
-    cluster.deleteConfig().rest();
+    await cluster.deleteConfig().rest();
     assert.equal(cluster.condition('DeletionBlocked'), 'True FRRConfigurationsExist');
     assert.equal(cluster.configState().phase, 'Configuring');
-    cluster.routing(givenRouting('late')).rest();
+    await cluster.routing(givenRouting('late')).rest();
     assert.equal(
       cluster.condition('DeletionBlocked'),
       'True FRRConfigurationsExist',
       'no way back',
     );
-    cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1a').rest();
+    await cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1a').rest();
     assert.equal(cluster.configs.size, 0);
     assert.equal(cluster.routingState('late').phase, 'Pending');
   });
 
-  it('is released at once if frr-k8s is no longer served (rule B13)', () => {
-    const cluster = BgpSimulation.ready('a');
+  it('is released at once if frr-k8s is no longer served (rule B13)', async () => {
+    const cluster = await BgpSimulation.ready('a');
     cluster.observe({ kind: 'KindObserved', plural: 'frrconfigurations', served: false });
-    cluster.deleteConfig().rest();
+    await cluster.deleteConfig().rest();
     assert.equal(cluster.configs.size, 0);
   });
 
-  it('leaves no FRRConfiguration behind even without its finalizer', () => {
-    const cluster = running();
+  it('leaves no FRRConfiguration behind even without its finalizer', async () => {
+    const cluster = await running();
     cluster.configs.clear();
-    cluster.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' }).rest();
+    await cluster.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' }).rest();
     assert.equal(cluster.names('FRRConfiguration').length, 3, 'routings still need them');
     assert.equal(cluster.routingState('prod').phase, 'Ready');
-    cluster.deleteRouting('prod').deleteRouting('second').rest();
+    await cluster.deleteRouting('prod').deleteRouting('second').rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
   });
 
-  it('leaves nothing behind for a routing that never ran', () => {
-    const cluster = BgpSimulation.ready('abc');
+  it('leaves nothing behind for a routing that never ran', async () => {
+    const cluster = await BgpSimulation.ready('abc');
     assert.equal(cluster.names('FRRConfiguration').length, 3);
-    cluster.routing(givenRouting('late')).rest();
+    await cluster.routing(givenRouting('late')).rest();
     assert.equal(cluster.routingState('late').phase, 'Degraded', 'its namespace is missing');
     cluster.configs.clear();
-    cluster.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' }).rest();
+    await cluster.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' }).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
   });
 });
@@ -100,30 +100,30 @@ describe('a CUDNBgpConfig with AWS', () => {
     awsDecided('uid-config', phase, [], { released });
   const groups = [awsEndpoints('a', '10.0.1.47'), awsEndpoints('b', '10.0.2.91')];
 
-  it('creates FRRConfigurations from discovered endpoints, and waits for aws-sync', () => {
+  it('creates FRRConfigurations from discovered endpoints, and waits for aws-sync', async () => {
     const cluster = BgpSimulation.withNodes('ab');
-    cluster.config(givenConfig({ zones: [], aws })).rest();
+    await cluster.config(givenConfig({ zones: [], aws })).rest();
     assert.equal(cluster.condition('FRRConfigurationApplied'), 'Unknown WaitingForNeighbors');
     assert.equal(cluster.condition('SessionsEstablished'), 'Unknown WaitingForNeighbors');
-    cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups }).rest();
+    await cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups }).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), [
       'cudn-bgp-us-east-1a',
       'cudn-bgp-us-east-1b',
     ]);
     assert.equal(cluster.configState().phase, 'Configuring', 'aws-sync has not decided yet');
-    cluster.observeAws(result('Ready')).rest();
+    await cluster.observeAws(result('Ready')).rest();
     assert.equal(cluster.configState().phase, 'Ready');
-    cluster.observeAws(result('Degraded')).rest();
+    await cluster.observeAws(result('Degraded')).rest();
     assert.equal(cluster.configState().phase, 'Degraded');
   });
 
-  it('ignores endpoints of an earlier object, and an empty discovery', () => {
+  it('ignores endpoints of an earlier object, and an empty discovery', async () => {
     const cluster = BgpSimulation.withNodes('ab');
     cluster.config(givenConfig({ zones: [], aws }));
-    cluster.observeAws({ kind: 'NeighborsObserved', uid: 'another', groups }).rest();
+    await cluster.observeAws({ kind: 'NeighborsObserved', uid: 'another', groups }).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
-    cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups }).rest();
-    cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups: [] }).rest();
+    await cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups }).rest();
+    await cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups: [] }).rest();
     assert.equal(cluster.names('FRRConfiguration').length, 2, 'nothing is pruned');
   });
 
@@ -147,15 +147,15 @@ describe('a CUDNBgpConfig with AWS', () => {
     );
   });
 
-  it('deletes FRRConfigurations first, then waits until AWS is released', () => {
+  it('deletes FRRConfigurations first, then waits until AWS is released', async () => {
     const cluster = BgpSimulation.withNodes('ab');
     cluster.config(givenConfig({ zones: [], aws }));
     cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups });
-    cluster.observeAws(result('Ready')).rest();
-    cluster.deleteConfig().rest();
+    await cluster.observeAws(result('Ready')).rest();
+    await cluster.deleteConfig().rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
     assert.equal(cluster.condition('DeletionBlocked'), 'True AWSResourcesExist');
-    cluster.observeAws(result('Configuring', true)).rest();
+    await cluster.observeAws(result('Configuring', true)).rest();
     assert.equal(cluster.configs.size, 0);
   });
 });

@@ -13,59 +13,59 @@ import {
   standing,
 } from '../publisher/bgp-scene.ts';
 import { BgpSimulation } from './field.ts';
-import { givenAws, givenConfig, neighbor, zone, zones3 } from './givens.ts';
+import { CONFIG_FINALIZER, givenAws, givenConfig, neighbor, zone, zones3 } from './givens.ts';
 
 const inAws = (generation: number): BgpConfig =>
   givenConfig({ zones: [], aws: givenAws, generation });
 
 describe('a CUDNBgpConfig whose spec is edited', () => {
-  it('waits for a new result from AWS when spec.aws comes back', () => {
+  it('waits for a new result from AWS when spec.aws comes back', async () => {
     const cluster = BgpSimulation.withNodes('a');
     cluster.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2 }));
     cluster.observeAws(awsDecided('uid-config', 'Ready', [], { generation: 2, released: true }));
-    cluster.rest();
+    await cluster.rest();
     assert.equal(cluster.configState().phase, 'Ready');
-    cluster.config(inAws(3)).rest();
+    await cluster.config(inAws(3)).rest();
     assert.equal(cluster.configState().phase, 'Configuring');
-    cluster.observeAws(awsDecided('uid-config', 'Degraded', [], { generation: 3 })).rest();
+    await cluster.observeAws(awsDecided('uid-config', 'Degraded', [], { generation: 3 })).rest();
     assert.equal(cluster.configState().phase, 'Degraded');
   });
 
-  it('keeps its finalizer although AWS was released for a spec without spec.aws', () => {
+  it('keeps its finalizer although AWS was released for a spec without spec.aws', async () => {
     const cluster = BgpSimulation.withNodes('a');
     cluster.config(givenConfig({ generation: 2 }));
     cluster.observeAws(awsDecided('uid-config', 'Ready', [], { generation: 2, released: true }));
-    cluster.rest();
-    cluster.config({ ...inAws(4), deleting: true, finalizers: ['ours'] }).rest();
+    await cluster.rest();
+    await cluster.config({ ...inAws(4), deleting: true, finalizers: [CONFIG_FINALIZER] }).rest();
     assert.equal(cluster.condition('DeletionBlocked'), 'True AWSResourcesExist');
     cluster.observeAws(awsDecided('uid-config', 'Ready', [], { generation: 4, released: true }));
-    cluster.rest();
+    await cluster.rest();
     assert.equal(cluster.configs.size, 0);
   });
 
-  it('withdraws only objects that were never created when it moves to AWS', () => {
+  it('withdraws only objects that were never created when it moves to AWS', async () => {
     const cluster = BgpSimulation.withNodes('ab');
-    cluster.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
+    await cluster.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
     cluster.publisherStopped = true;
-    cluster.config(givenConfig({ zones: zones3.slice(0, 2), generation: 2 })).rest();
+    await cluster.config(givenConfig({ zones: zones3.slice(0, 2), generation: 2 })).rest();
     const presence = (name: string): string =>
       cluster.desired.get(`FRRConfiguration/${name}`)?.desired ?? '';
     assert.equal(presence('cudn-bgp-us-east-1b'), 'present', 'it cannot be created');
-    cluster.config(inAws(3)).rest();
+    await cluster.config(inAws(3)).rest();
     assert.equal(presence('cudn-bgp-us-east-1b'), 'absent');
     assert.equal(presence('cudn-bgp-us-east-1a'), 'present');
     cluster.publisherStopped = false;
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1a']);
     assert.equal(cluster.condition('FRRConfigurationApplied'), 'Unknown WaitingForNeighbors');
   });
 
-  it('withdraws an edit that was refused before it moved to AWS', () => {
-    const cluster = BgpSimulation.ready('a');
+  it('withdraws an edit that was refused before it moved to AWS', async () => {
+    const cluster = await BgpSimulation.ready('a');
     const running = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec;
     cluster.publisherStopped = true;
-    cluster.config(givenConfig({ zones: [zone('a', '10.0.1.99')], generation: 2 })).rest();
-    cluster.config(inAws(3)).rest();
+    await cluster.config(givenConfig({ zones: [zone('a', '10.0.1.99')], generation: 2 })).rest();
+    await cluster.config(inAws(3)).rest();
     assert.equal(cluster.desired.get('FRRConfiguration/cudn-bgp-us-east-1a')?.spec, running);
   });
 });
@@ -91,24 +91,24 @@ describe('an invalid CUDNBgpConfig that an old schema accepts', () => {
     [twice]: zoneOf({}, neighbor('10.0.1.1', 1), neighbor('::ffff:10.0.1.1', 2)),
   };
   for (const [words, more] of Object.entries(invalid))
-    it(`reports the invalid field: ${words}`, () => {
+    it(`reports the invalid field: ${words}`, async () => {
       const cluster = BgpSimulation.withNodes('a');
-      cluster.config(givenConfig({ zones: zones3.slice(0, 1), ...more })).rest();
+      await cluster.config(givenConfig({ zones: zones3.slice(0, 1), ...more })).rest();
       assert.equal(cluster.condition('FRRConfigurationApplied'), 'False ApplyFailed');
       assert.ok(cluster.message('FRRConfigurationApplied').includes(words));
       assert.equal(cluster.configState().phase, 'Degraded');
       assert.deepEqual(cluster.names('FRRConfiguration'), []);
     });
 
-  it('keeps the running FRRConfigurations until it is corrected', () => {
+  it('keeps the running FRRConfigurations until it is corrected', async () => {
     const cluster = BgpSimulation.withNodes('a');
     const zones = zones3.slice(0, 1);
-    cluster.config(givenConfig({ zones })).rest();
+    await cluster.config(givenConfig({ zones })).rest();
     const before = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a');
-    cluster.config(givenConfig({ zones, localASN: 0, generation: 2 })).rest();
+    await cluster.config(givenConfig({ zones, localASN: 0, generation: 2 })).rest();
     assert.deepEqual(cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a'), before);
     assert.equal(cluster.condition('SessionsEstablished'), 'Unknown InvalidSpec');
-    cluster.config(givenConfig({ zones, generation: 3 })).rest();
+    await cluster.config(givenConfig({ zones, generation: 3 })).rest();
     assert.equal(cluster.configState().phase, 'Ready');
   });
 });
@@ -176,9 +176,9 @@ describe('the status of an edited CUDNBgpConfig in AWS', () => {
 });
 
 describe('a CUDNBgpConfig that is deleted before FRR was enabled', () => {
-  it('does not claim that FRR is being enabled', () => {
+  it('does not claim that FRR is being enabled', async () => {
     const cluster = BgpSimulation.withNodes('a');
-    cluster.config({ ...inAws(1), deleting: true, finalizers: ['ours'] }).rest();
+    await cluster.config({ ...inAws(1), deleting: true, finalizers: ['ours'] }).rest();
     assert.equal(cluster.condition('NetworkOperatorPatched'), 'Unknown Deleting');
     assert.equal(cluster.spec('Network', 'cluster') instanceof Object, true);
     assert.equal(cluster.condition('DeletionBlocked'), 'True AWSResourcesExist');

@@ -7,22 +7,14 @@ import type {
   ManagedObject,
   UdnNamespace,
 } from '../../../core/events/bgp.ts';
-import type { Event, ServiceName, StoredEvent } from '../../../core/events/event.ts';
+import type { Event, StoredEvent } from '../../../core/events/event.ts';
 import type { Node } from '../../../core/events/fact.ts';
-import { canonicalJson } from '../../../core/json.ts';
 import { bgp } from '../../../services/bgp/service.ts';
-import { Streams } from '../../../simulation/streams.ts';
 import type { ObjectDecided, State } from '../../../services/bgp/state.ts';
-import {
-  CONFIG_FINALIZER,
-  givenConfig,
-  givenNamespace,
-  givenNode,
-  NOW_MS,
-  ROUTING_FINALIZER,
-  zones3,
-} from './givens.ts';
-import { allSessions, refusalOf, updateOvnk } from './ovnk.ts';
+import { Driver } from '../driver.ts';
+import { FieldPublisher } from './field-publisher.ts';
+import { givenConfig, givenNamespace, givenNode, NOW_MS, zones3 } from './givens.ts';
+import { allSessions, updateOvnk } from './ovnk.ts';
 import { checkReason } from './operator-reasons.ts';
 
 const allKinds = [
@@ -33,11 +25,16 @@ const allKinds = [
 
 export class BgpSimulation {
   readonly service = bgp();
-  state: State = this.service.initialState();
-  nowMs = NOW_MS;
-  /** All events, for a restart. */
-  log: StoredEvent[] = [];
-  readonly #streams = new Streams(() => this.nowMs);
+  readonly #driver = new Driver(NOW_MS);
+  readonly #bgp = this.#driver.start(this.service, {
+    onEvent: ({ event }) => {
+      if ('conditions' in event) event.conditions.forEach(checkReason);
+      if (event.kind === 'ObjectDecided') this.desired.set(`${event.object}/${event.name}`, event);
+    },
+  });
+  readonly #publisher = new FieldPublisher(this);
+  /** All events, except those of the publisher. */
+  readonly log: readonly StoredEvent[] = this.#driver.events;
   readonly objects = new Map<string, ManagedObject>();
   readonly configs = new Map<string, BgpConfig>();
   readonly routings = new Map<string, BgpRouting>();
@@ -51,14 +48,23 @@ export class BgpSimulation {
   readonly denied: string[] = [];
   /** The latest decision on each object. */
   readonly desired = new Map<string, ObjectDecided>();
-  readonly written: string[] = [];
   /** The publisher writes nothing. */
   publisherStopped = false;
   /** OVN-Kubernetes neither copies nor reports. */
   ovnStopped = false;
   #uid = 0;
-  #wakeMs = Number.POSITIVE_INFINITY;
-  #wakes = 0;
+
+  get state(): State {
+    return this.#bgp.state;
+  }
+
+  get nowMs(): number {
+    return this.#driver.nowMs;
+  }
+
+  set nowMs(nowMs: number) {
+    this.#driver.nowMs = nowMs;
+  }
 
   /** All kinds are served, the Network is there, and a node with FRR for each letter. */
   static withNodes(letters: string, unserved: readonly string[] = []): BgpSimulation {
@@ -69,9 +75,9 @@ export class BgpSimulation {
   }
 
   /** As `withNodes`, with a CUDNBgpConfig that has the zones of these nodes and is Ready. */
-  static ready(letters: string): BgpSimulation {
+  static async ready(letters: string): Promise<BgpSimulation> {
     const simulation = BgpSimulation.withNodes(letters);
-    simulation.config(givenConfig({ zones: zones3.slice(0, letters.length) })).rest();
+    await simulation.config(givenConfig({ zones: zones3.slice(0, letters.length) })).rest();
     return simulation;
   }
 
@@ -159,12 +165,22 @@ export class BgpSimulation {
     return this;
   }
 
+  dropConfig(name: string): this {
+    const uid = this.configs.get(name)?.uid ?? '';
+    this.configs.delete(name);
+    return this.observe({ kind: 'BgpConfigDeleted', name, uid });
+  }
+
+  newUid(): string {
+    return `uid-${++this.#uid}`;
+  }
+
   put(object: ManagedKind, name: string, more: Partial<ManagedObject>): ManagedObject {
     const known = this.objects.get(`${object}/${name}`);
     const seen: ManagedObject = {
       object,
       name,
-      uid: known?.uid ?? `uid-${++this.#uid}`,
+      uid: known?.uid ?? more.uid ?? this.newUid(),
       generation: 1,
       labels: {},
       annotations: {},
@@ -207,129 +223,50 @@ export class BgpSimulation {
     if (event.kind === 'NamespaceObserved')
       this.namespaces.set(event.namespace.name, event.namespace);
     if (event.kind === 'NamespaceDeleted') this.namespaces.delete(event.name);
-    this.#deliver('watcher', event);
+    this.#driver.append('watcher', event);
     return this;
   }
 
   /** aws-sync writes an event. */
   observeAws(event: Event): this {
-    this.#deliver('aws-sync', event);
+    this.#driver.append('aws-sync', event);
     return this;
-  }
-
-  #deliver(stream: ServiceName, event: Event, summary = ''): void {
-    const stored = this.#streams.add(stream, event, { summary });
-    this.log.push(stored);
-    this.service.apply(this.state, stored);
   }
 
   /** Lets the service decide until it has nothing to add; returns how many events it wrote. */
   decide(): number {
-    const written = this.#decide();
+    const written = this.#bgp.decide().length;
     this.state.dirty = true;
-    assert.equal(this.#decide(), 0, 'its own events lead to no further ones');
+    assert.deepEqual(this.#bgp.decide(), [], 'its own events lead to no further ones');
     return written;
   }
 
-  #decide(): number {
-    let written = 0;
-    for (let cycles = 0; ; cycles++) {
-      assert.ok(cycles < 1_000, 'bgp stops deciding');
-      const { events, more, wakeAtMs } = this.service.decide(this.state);
-      for (const { event, summary } of events) {
-        if ('conditions' in event) event.conditions.forEach(checkReason);
-        this.#deliver('bgp', event, summary);
-        if (event.kind === 'ObjectDecided')
-          this.desired.set(`${event.object}/${event.name}`, event);
-      }
-      written += events.length;
-      this.#wakeMs = wakeAtMs;
-      if (!more && events.length === 0) return written;
-    }
-  }
-
   /** Runs until nothing changes; returns how many events bgp wrote. */
-  rest(): number {
+  async rest(): Promise<number> {
     for (let round = 0, all = 0; ; round++) {
       assert.ok(round < 100, 'the cluster comes to rest');
       const written = this.decide();
       all += written;
-      if (!this.react() && written === 0) return all;
+      if (!(await this.react()) && written === 0) return all;
     }
   }
 
-  /** Time passes; bgp is woken when it asked for it. */
-  pass(ms: number): this {
-    const endMs = this.nowMs + ms;
-    while (this.#wakeMs <= endMs) {
-      const atMs = this.#wakeMs;
-      // Half of the timers fire a millisecond early.
-      this.nowMs = Math.max(this.nowMs, atMs - (this.#wakes++ % 2));
-      this.service.advanceTime(this.state, this.nowMs);
-      this.rest();
+  /** Time passes; bgp and the publisher are woken when they asked for it. */
+  async pass(ms: number): Promise<void> {
+    for (const endMs = this.nowMs + ms; ; await this.rest()) {
+      const untilMs = Math.min(endMs, this.#driver.wakeAtMs - 1);
+      const hasWritten = !this.publisherStopped && (await this.#publisher.runUntilChange(untilMs));
+      if (!hasWritten && !this.#driver.step(endMs)) return;
     }
-    this.nowMs = endMs;
-    return this;
   }
 
   /** The rest of the cluster reacts once; returns whether anything changed. */
-  react(): boolean {
+  async react(): Promise<boolean> {
     const before = this.log.length;
-    if (!this.publisherStopped) for (const decided of this.desired.values()) this.#write(decided);
-    this.#carryFinalizers();
+    if (!this.publisherStopped) await this.#publisher.react();
     if (!this.ovnStopped) updateOvnk(this);
     this.#frr();
     return this.log.length > before;
-  }
-
-  /** As the publisher does: it changes no object with another uid. */
-  #write(decided: ObjectDecided): void {
-    const { object, name, uid, desired, labels, removedLabels } = decided;
-    const seen = this.object(object, name);
-    // A Network is patched, not replaced.
-    const spec =
-      object === 'Network' && desired === 'present'
-        ? canonicalJson({ ...JSON.parse(seen?.spec ?? '{}'), ...JSON.parse(decided.spec) })
-        : decided.spec;
-    if (desired === 'unmanaged' || (seen !== undefined && seen.uid !== uid)) return;
-    if (desired === 'absent') {
-      if (seen === undefined) return;
-      if (seen.finalizers.length === 0) this.remove(object, name);
-      else if (!seen.deleting) this.put(object, name, { deleting: true });
-      return;
-    }
-    if (seen?.deleting === true) return;
-    const kept = Object.entries(seen?.labels ?? {}).filter(([key]) => !removedLabels.includes(key));
-    const next = { ...Object.fromEntries(kept), ...labels };
-    if (seen?.spec === spec && canonicalJson(seen.labels) === canonicalJson(next)) return;
-    const denial = object === 'FRRConfiguration' ? refusalOf(this, name, spec) : undefined;
-    if (denial !== undefined) {
-      this.denied.push(`${name}: ${denial}`);
-      return;
-    }
-    this.written.push(`${seen === undefined ? 'create' : 'update'} ${name}`);
-    const edited = seen !== undefined && seen.spec !== spec;
-    const generation = (seen?.generation ?? 1) + Number(edited);
-    this.put(object, name, { labels: next, spec, generation });
-  }
-
-  #carryFinalizers(): void {
-    for (const decided of this.state.routingsDecided.values()) {
-      const routing = this.routings.get(decided.name);
-      if (routing?.uid !== decided.uid) continue;
-      const has = routing.finalizers.length > 0;
-      if (routing.deleting && !decided.finalizer) this.dropRouting(routing.name);
-      else if (has !== decided.finalizer && !routing.deleting)
-        this.routing({ ...routing, finalizers: decided.finalizer ? [ROUTING_FINALIZER] : [] });
-    }
-    const config = this.configs.get('cluster');
-    const decided = this.state.configsDecided.get('cluster');
-    if (config === undefined || decided?.uid !== config.uid) return;
-    if (!config.deleting && config.finalizers.length === 0 && decided.finalizer)
-      this.config({ ...config, finalizers: [CONFIG_FINALIZER] });
-    if (!config.deleting || decided.finalizer) return;
-    this.configs.delete('cluster');
-    this.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: config.uid });
   }
 
   #frr(): void {
@@ -354,10 +291,9 @@ export class BgpSimulation {
     }
   }
 
-  /** Restarts bgp, which reads the log again. */
-  restart(): this {
-    this.state = this.service.initialState();
-    for (const stored of this.log) this.service.apply(this.state, stored);
+  /** Restarts bgp, which reads these events. */
+  restart(log: readonly StoredEvent[] = this.log): this {
+    this.#bgp.restart(log);
     return this;
   }
 

@@ -26,7 +26,7 @@ class Life {
     for (const network of Object.keys(subnets)) this.field.namespace(`app-${network}`, network);
   }
 
-  step(): void {
+  async step(): Promise<void> {
     const { draw, field: cluster } = this;
     const changes = [
       () => this.putConfig(),
@@ -40,12 +40,12 @@ class Life {
       () => (cluster.ovnStopped = !cluster.ovnStopped),
       () => draw.next() < 0.2 && this.deleteConfig(),
     ];
-    draw.one(changes)();
+    await draw.one(changes)();
     // The cluster runs on for a moment.
     const pace = draw.one([0, 1, 2, 3]);
     for (let round = 0; round < pace; round++) {
       cluster.decide();
-      if (draw.next() < 0.8) cluster.react();
+      if (draw.next() < 0.8) await cluster.react();
     }
   }
 
@@ -104,18 +104,18 @@ class Life {
   }
 
   /** What all of it must come to. */
-  end(): void {
+  async end(): Promise<void> {
     const { field: cluster } = this;
     cluster.ovnStopped = false;
     cluster.silentPeers.clear();
     for (const letter of letters) cluster.pod(`worker-${letter}`, true);
-    cluster.rest();
-    for (let minute = 0; minute < 12; minute++) cluster.pass(60_000);
-    cluster.rest();
-    assert.equal(cluster.rest(), 0, 'nothing else is written');
+    await cluster.rest();
+    for (let minute = 0; minute < 12; minute++) await cluster.pass(60_000);
+    await cluster.rest();
+    assert.equal(await cluster.rest(), 0, 'nothing else is written');
     cluster.restart();
-    assert.equal(cluster.rest(), 0, 'a restart writes nothing');
-    assert.equal(cluster.react(), false, 'nothing is left to be done');
+    assert.equal(await cluster.rest(), 0, 'a restart writes nothing');
+    assert.equal(await cluster.react(), false, 'nothing is left to be done');
     this.zonesAreServed();
     this.networksAreServed();
   }
@@ -154,12 +154,12 @@ class Life {
 
 describe('BGP routing', function () {
   this.timeout(300_000);
-  it(`converges after random edits, failures and restarts (${SEEDS} runs)`, () => {
+  it(`converges after random edits, failures and restarts (${SEEDS} runs)`, async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const life = new Life(seed);
       try {
-        for (let step = 0; step < STEPS; step++) life.step();
-        life.end();
+        for (let step = 0; step < STEPS; step++) await life.step();
+        await life.end();
       } catch (error) {
         throw new Error(`seed ${seed}`, { cause: error });
       }

@@ -12,17 +12,17 @@ function kubeEvents(cluster: BgpSimulation, from = 0): string[] {
   return notices.map(({ type, reason, note }) => `${type} ${reason}: ${note}`);
 }
 
-function running(): BgpSimulation {
+async function running(): Promise<BgpSimulation> {
   const cluster = BgpSimulation.withNodes('ab');
   cluster.config(givenConfig({ zones: zones3.slice(0, 2) }));
   cluster.namespace('app1', 'prod');
-  cluster.routing(givenRouting()).rest();
+  await cluster.routing(givenRouting()).rest();
   return cluster;
 }
 
 describe('Kubernetes Events of BGP routing', () => {
-  it('report the way to Ready without a Warning', () => {
-    const notices = kubeEvents(running());
+  it('report the way to Ready without a Warning', async () => {
+    const notices = kubeEvents(await running());
     assert.deepEqual(
       notices.filter((text) => text.startsWith('Warning')),
       [],
@@ -32,14 +32,14 @@ describe('Kubernetes Events of BGP routing', () => {
     assert.ok(notices.some((text) => text.startsWith('Normal WaitingForConfig: ')));
   });
 
-  it('report once that a zone is down, by name, and once that it is back', () => {
-    const cluster = running();
+  it('report once that a zone is down, by name, and once that it is back', async () => {
+    const cluster = await running();
     const from = cluster.log.length;
     for (const { address } of zones3[1]!.neighbors) cluster.silentPeers.add(address);
-    cluster.rest();
-    cluster.pass(120_000);
+    await cluster.rest();
+    await cluster.pass(120_000);
     cluster.silentPeers.clear();
-    cluster.rest();
+    await cluster.rest();
     const notices = kubeEvents(cluster, from).map((text) => text.replace(/;.*/, ''));
     assert.deepEqual(notices, [
       'Warning SessionsDown: 2 of 4 sessions established',
@@ -48,21 +48,21 @@ describe('Kubernetes Events of BGP routing', () => {
     ]);
   });
 
-  it('name the owner of a network on the duplicate only', () => {
-    const cluster = running();
+  it('name the owner of a network on the duplicate only', async () => {
+    const cluster = await running();
     const from = cluster.log.length;
     cluster.routing(givenRouting('twin', { network: 'prod', createdMs: cluster.nowMs + 1 }));
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(kubeEvents(cluster, from), [
       'Warning DuplicateNetwork: network "prod" already belongs to CUDNBgpRouting "prod"',
     ]);
   });
 
-  it('report once that a deleted config waits for routings', () => {
-    const cluster = running();
+  it('report once that a deleted config waits for routings', async () => {
+    const cluster = await running();
     const from = cluster.log.length;
-    cluster.deleteConfig().rest();
-    cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1a').rest();
+    await cluster.deleteConfig().rest();
+    await cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1a').rest();
     assert.deepEqual(kubeEvents(cluster, from), [
       'Normal Deleting: delete 1 CUDNBgpRouting first: prod',
     ]);
@@ -70,11 +70,11 @@ describe('Kubernetes Events of BGP routing', () => {
 });
 
 describe('the metrics of BGP routing', () => {
-  it('count sessions by zone, routings by phase, and claims', () => {
-    const cluster = running();
+  it('count sessions by zone, routings by phase, and claims', async () => {
+    const cluster = await running();
     cluster.silentPeers.add('10.0.2.91');
     cluster.routing(givenRouting('twin', { network: 'prod', createdMs: cluster.nowMs + 1 }));
-    cluster.rest();
+    await cluster.rest();
     const texts = [...(cluster.service.metrics?.(cluster.state) ?? [])].map(
       ({ name, value, labels = {} }) => `${name} ${Object.values(labels).join()} ${value}`,
     );
@@ -105,8 +105,8 @@ describe('the metrics of BGP routing', () => {
 });
 
 describe('a decision of bgp', () => {
-  it('names the facts that caused it', () => {
-    const cluster = running();
+  it('names the facts that caused it', async () => {
+    const cluster = await running();
     cluster.routing(givenRouting('twin', { network: 'prod', createdMs: cluster.nowMs + 1 }));
     const sequence = cluster.log.at(-1)?.sequence;
     const { events } = cluster.service.decide(cluster.state);

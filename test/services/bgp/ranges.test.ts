@@ -10,7 +10,7 @@ const clusterNetworks = JSON.stringify({
 });
 
 /** A config that is Ready, and namespaces for the networks prod and other. */
-function field(allowedSubnets: readonly string[] = []): BgpSimulation {
+async function field(allowedSubnets: readonly string[] = []): Promise<BgpSimulation> {
   const made = BgpSimulation.withNodes('a');
   made.put('Network', 'cluster', { spec: clusterNetworks });
   const [node] = made.nodes.values();
@@ -21,7 +21,7 @@ function field(allowedSubnets: readonly string[] = []): BgpSimulation {
   });
   made.config(givenConfig({ zones: zones3.slice(0, 1), allowedSubnets }));
   made.namespace('app', 'prod');
-  made.namespace('app2', 'other').rest();
+  await made.namespace('app2', 'other').rest();
   return made;
 }
 
@@ -46,9 +46,9 @@ const refused: readonly (readonly [string, readonly string[], RegExp])[] = [
 
 describe('the subnet', () => {
   for (const [subnet, allowed, why] of refused)
-    it(`${subnet} is refused when ${allowed.join(' and ') || 'the default'} is allowed`, () => {
-      const f = field(allowed);
-      f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
+    it(`${subnet} is refused when ${allowed.join(' and ') || 'the default'} is allowed`, async () => {
+      const f = await field(allowed);
+      await f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
       assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
       assert.match(f.message('CUDNCreated', 'prod'), why);
       assert.deepEqual(advertised(f), []);
@@ -61,42 +61,44 @@ describe('the subnet', () => {
     ['8.8.8.0/24', ['8.0.0.0/8']],
     ['2001:db8:1::/64', everything],
   ] as const)
-    it(`${subnet} is accepted when ${allowed.join(' and ') || 'the default'} is allowed`, () => {
-      const f = field(allowed);
-      f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
+    it(`${subnet} is accepted when ${allowed.join(' and ') || 'the default'} is allowed`, async () => {
+      const f = await field(allowed);
+      await f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
       assert.equal(f.condition('CUDNCreated', 'prod'), 'True Created');
       assert.deepEqual(advertised(f), ['cluster-udn-prod']);
     });
 
-  it('of an advertised network is not bound by the default, but a new one is', () => {
-    const f = field(['8.0.0.0/8']);
-    f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
-    f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2 })).rest();
+  it('of an advertised network is not bound by the default, but a new one is', async () => {
+    const f = await field(['8.0.0.0/8']);
+    await f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
+    await f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2 })).rest();
     assert.equal(f.routingState().phase, 'Ready');
     f.routing(givenRouting('other', { subnets: ['8.8.9.0/24'] }));
-    f.routing(givenRouting('prod', { subnets: ['8.8.0.0/16'], generation: 2 })).rest();
+    await f.routing(givenRouting('prod', { subnets: ['8.8.0.0/16'], generation: 2 })).rest();
     for (const name of ['prod', 'other'])
       assert.match(f.message('CUDNCreated', name), /not within spec\.allowedSubnets/);
     assert.deepEqual(advertised(f), ['cluster-udn-prod']);
   });
 
-  it('of a running network is kept and reported when it is no longer allowed', () => {
-    const f = field(['8.0.0.0/8']);
-    f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
+  it('of a running network is kept and reported when it is no longer allowed', async () => {
+    const f = await field(['8.0.0.0/8']);
+    await f.routing(givenRouting('prod', { subnets: ['8.8.8.0/24'] })).rest();
     const allowedSubnets = ['10.0.0.0/8'];
-    f.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2, allowedSubnets })).rest();
+    await f
+      .config(givenConfig({ zones: zones3.slice(0, 1), generation: 2, allowedSubnets }))
+      .rest();
     assert.deepEqual(advertised(f), ['cluster-udn-prod']);
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
     assert.equal(f.routingState().phase, 'Degraded');
   });
 
-  it('of a valid routing is not blocked by older routings that cannot run', () => {
-    const f = field(everything);
+  it('of a valid routing is not blocked by older routings that cannot run', async () => {
+    const f = await field(everything);
     const old = { createdMs: NOW_MS - 1 };
     f.routing(givenRouting('greedy', { ...old, subnets: ['0.0.0.0/0'] }));
     f.routing(givenRouting('lone', { ...old, subnets: ['10.0.0.0/8'] }));
     f.routing(givenRouting('twin', { ...old, network: 'prod', subnets: ['127.0.0.0/8'] }));
-    f.routing(givenRouting()).rest();
+    await f.routing(givenRouting()).rest();
     assert.equal(f.routingState().phase, 'Ready');
   });
 });

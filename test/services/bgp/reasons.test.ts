@@ -13,19 +13,22 @@ const RA = 'cudn-bgp-route-advertisements';
 const THEIRS = '{"frrConfigurationSelector":{"matchLabels":{"x":"y"}},"networkSelectors":[]}';
 
 /** The cluster after a CUDNBgpConfig was created in it. */
-function configured(cluster: BgpSimulation, more: Partial<BgpConfig> = {}): BgpSimulation {
-  cluster.config(givenConfig({ zones: zones3.slice(0, 1), ...more })).rest();
+async function configured(
+  cluster: BgpSimulation,
+  more: Partial<BgpConfig> = {},
+): Promise<BgpSimulation> {
+  await cluster.config(givenConfig({ zones: zones3.slice(0, 1), ...more })).rest();
   return cluster;
 }
 
 /** A cluster whose config is Ready, after the CUDNBgpRouting prod was created in it. */
-function routed(
+async function routed(
   more: Partial<BgpRouting>,
-  prepare?: (cluster: BgpSimulation) => void,
-): BgpSimulation {
-  const cluster = BgpSimulation.ready('a').namespace('app', 'prod');
-  prepare?.(cluster);
-  cluster.routing(givenRouting('prod', more)).rest();
+  prepare?: (cluster: BgpSimulation) => unknown,
+): Promise<BgpSimulation> {
+  const cluster = (await BgpSimulation.ready('a')).namespace('app', 'prod');
+  await prepare?.(cluster);
+  await cluster.routing(givenRouting('prod', more)).rest();
   return cluster;
 }
 
@@ -51,11 +54,11 @@ describe('the condition', () => {
     wrong: string,
     failure: string,
     detail: RegExp,
-    made: () => BgpSimulation,
+    made: () => Promise<BgpSimulation>,
   ): void {
     const [type = '', reason = ''] = failure.split(' ');
-    it(`${type} is ${reason} when ${wrong}`, () => {
-      const cluster = made();
+    it(`${type} is ${reason} when ${wrong}`, async () => {
+      const cluster = await made();
       const routing = cluster.routings.has('prod') ? 'prod' : undefined;
       assert.equal(cluster.condition(type, routing), `False ${reason}`);
       assert.match(cluster.message(type, routing), detail);
@@ -95,9 +98,9 @@ describe('the condition', () => {
     routed({ network: 'Not_A_Label' }),
   );
   reports('subnets overlap', 'CUDNCreated CUDNFailed', /those of CUDNBgpRouting "wide"/, () =>
-    routed({ createdMs: NOW_MS + 1 }, (cluster) => {
+    routed({ createdMs: NOW_MS + 1 }, async (cluster) => {
       cluster.namespace('wide', 'wide');
-      cluster.routing(givenRouting('wide', { subnets: ['10.96.0.0/11'] })).rest();
+      await cluster.routing(givenRouting('wide', { subnets: ['10.96.0.0/11'] })).rest();
     }),
   );
   reports('the network is not labelled', 'CUDNCreated CUDNFailed', /without the label/, () =>

@@ -9,10 +9,10 @@ const CUDN = 'ClusterUserDefinedNetwork';
 const RA = 'cudn-bgp-route-advertisements';
 
 /** A config that is Ready, and a namespace for network prod. */
-function field(): BgpSimulation {
+async function field(): Promise<BgpSimulation> {
   const made = BgpSimulation.withNodes('a');
   made.config(givenConfig({ zones: zones3.slice(0, 1) }));
-  made.namespace('app1', 'prod').rest();
+  await made.namespace('app1', 'prod').rest();
   assert.equal(made.configState().phase, 'Ready');
   return made;
 }
@@ -21,9 +21,9 @@ const older = (name: string, network = 'prod', ms = 0) =>
   givenRouting(name, { network, createdMs: NOW_MS + ms });
 
 describe('a CUDNBgpRouting', () => {
-  it('creates its network and the shared RouteAdvertisements, and becomes Ready (rule B8)', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
+  it('creates its network and the shared RouteAdvertisements, and becomes Ready (rule B8)', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
     assert.equal(f.routingState().phase, 'Ready');
     assert.deepEqual(
       f.routingState().conditions.map((one) => `${one.type} ${one.status} ${one.reason}`),
@@ -60,14 +60,16 @@ describe('a CUDNBgpRouting', () => {
     assert.deepEqual(advertised(f), ['cluster-udn-prod']);
   });
 
-  it('needs a namespace with both labels that is not terminating (rule B8)', () => {
-    const f = field();
+  it('needs a namespace with both labels that is not terminating (rule B8)', async () => {
+    const f = await field();
     f.routing(older('stage', 'stage'));
     f.namespace('going', 'stage', { deleting: true });
-    f.observe({
-      kind: 'NamespaceObserved',
-      namespace: { ...givenNamespace('late', 'stage'), primary: false },
-    }).rest();
+    await f
+      .observe({
+        kind: 'NamespaceObserved',
+        namespace: { ...givenNamespace('late', 'stage'), primary: false },
+      })
+      .rest();
     assert.equal(f.routingState('stage').phase, 'Degraded');
     assert.equal(f.condition('CUDNCreated', 'stage'), 'False NamespaceNotReady');
     assert.match(
@@ -75,60 +77,60 @@ describe('a CUDNBgpRouting', () => {
       /primary-user-defined-network.*cluster-udn=stage/,
     );
     assert.deepEqual(f.names(CUDN), []);
-    f.namespace('app2', 'stage').rest();
+    await f.namespace('app2', 'stage').rest();
     assert.equal(f.routingState('stage').phase, 'Ready');
   });
 
-  it('keeps and repairs its network when its namespaces are deleted (rule B12)', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
-    f.observe({ kind: 'NamespaceDeleted', name: 'app1', uid: 'uid-app1' }).rest();
+  it('keeps and repairs its network when its namespaces are deleted (rule B12)', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
+    await f.observe({ kind: 'NamespaceDeleted', name: 'app1', uid: 'uid-app1' }).rest();
     assert.equal(f.condition('NamespacesPresent', 'prod'), 'False NamespaceNotReady');
     assert.equal(f.routingState().phase, 'Ready');
-    f.remove(CUDN, 'cluster-udn-prod').rest();
+    await f.remove(CUDN, 'cluster-udn-prod').rest();
     assert.deepEqual(f.names(CUDN), ['cluster-udn-prod']);
   });
 
-  it('is Pending until the config was Ready once, and then keeps its network (rule B12)', () => {
+  it('is Pending until the config was Ready once, and then keeps its network (rule B12)', async () => {
     const f = new BgpSimulation();
     f.serve();
     f.addNode('worker-a', 'a', false);
     f.namespace('app1', 'prod');
-    f.routing(givenRouting()).rest();
+    await f.routing(givenRouting()).rest();
     assert.equal(f.routingState().phase, 'Pending');
     assert.match(f.message('CUDNCreated', 'prod'), /CUDNBgpConfig "cluster" does not exist/);
-    f.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
+    await f.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
     assert.equal(f.condition('CUDNCreated', 'prod'), 'Unknown WaitingForConfig');
-    f.pod('worker-a', true).rest();
+    await f.pod('worker-a', true).rest();
     assert.equal(f.routingState().phase, 'Ready');
     const [{ conditions }, cudn] = [f.routingState(), f.object(CUDN, 'cluster-udn-prod')];
-    f.pod('worker-a', false).rest();
-    f.pass(59_000);
+    await f.pod('worker-a', false).rest();
+    await f.pass(59_000);
     assert.equal(f.routingState().phase, 'Ready', 'one restart of FRR is no outage');
-    f.pass(60_000);
+    await f.pass(60_000);
     assert.equal(f.configState().phase, 'Degraded');
     assert.equal(f.condition('SessionsEstablished', 'prod'), 'False NoSession');
     assert.deepEqual(f.routingState().conditions.slice(0, 3), conditions, 'all others stay');
     assert.equal(f.object(CUDN, 'cluster-udn-prod'), cudn);
     f.namespace('app2', 'second');
-    f.routing(givenRouting('second', { subnets: ['10.101.0.0/16'] })).rest();
+    await f.routing(givenRouting('second', { subnets: ['10.101.0.0/16'] })).rest();
     assert.equal(f.condition('CUDNCreated', 'second'), 'True Created', 'new ones are served');
   });
 
-  it('waits a minute for OVN-Kubernetes to report on the network (rule B11)', () => {
-    const f = field();
+  it('waits a minute for OVN-Kubernetes to report on the network (rule B11)', async () => {
+    const f = await field();
     f.ovnStopped = true;
-    f.routing(givenRouting()).rest();
+    await f.routing(givenRouting()).rest();
     assert.equal(f.routingState().phase, 'Configuring');
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False WaitingForNetwork');
-    f.pass(60_000);
+    await f.pass(60_000);
     assert.equal(f.routingState().phase, 'Ready', 'no report at all does not block for ever');
     assert.match(f.message('CUDNCreated', 'prod'), /has not reported on it/);
   });
 
-  it('reports what OVN-Kubernetes rejects for longer than ten seconds', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
+  it('reports what OVN-Kubernetes rejects for longer than ten seconds', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
     const failed = { status: 'False', reason: 'Frozen', observedGeneration: 0, sinceMs: 1 };
     const message = 'namespace app1: label is missing';
     f.put(CUDN, 'cluster-udn-prod', {
@@ -137,42 +139,44 @@ describe('a CUDNBgpRouting', () => {
     f.put('RouteAdvertisements', RA, {
       conditions: [{ ...failed, type: 'Accepted', message: 'no VRF' }],
     });
-    f.pass(1_000);
+    await f.pass(1_000);
     f.decide();
     assert.equal(f.routingState().phase, 'Ready', 'a short failure is not reported');
-    f.pass(10_000);
+    await f.pass(10_000);
     assert.equal(f.routingState().phase, 'Degraded');
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
     assert.match(f.message('CUDNCreated', 'prod'), /label is missing/);
     assert.equal(f.condition('RouteAdvertisementsCreated', 'prod'), 'False RAFailed');
   });
 
-  it('is not Ready when no neighbor has an address of its family (rule B16)', () => {
-    const f = field();
-    f.routing(givenRouting('prod', { subnets: ['fd01::/64'] })).rest();
+  it('is not Ready when no neighbor has an address of its family (rule B16)', async () => {
+    const f = await field();
+    await f.routing(givenRouting('prod', { subnets: ['fd01::/64'] })).rest();
     assert.equal(f.routingState().phase, 'Degraded');
     assert.equal(f.condition('RouteAdvertisementsCreated', 'prod'), 'False RAFailed');
     const missing = /fd01::\/64 is not advertised: no neighbor has an IPv6 address/;
     assert.match(f.message('RouteAdvertisementsCreated', 'prod'), missing);
     const dual = givenRouting('both', { subnets: ['10.101.0.0/16', 'fd02::/64'] });
-    f.namespace('app2', 'both').routing(dual).rest();
+    await f.namespace('app2', 'both').routing(dual).rest();
     assert.equal(f.routingState('both').phase, 'Ready');
     assert.match(
       f.message('RouteAdvertisementsCreated', 'both'),
       /accepted; fd02::\/64 is not adv/,
     );
-    f.config(givenConfig({ zones: [zone('a', '10.0.1.47', 'fd00::47')], generation: 2 })).rest();
+    await f
+      .config(givenConfig({ zones: [zone('a', '10.0.1.47', 'fd00::47')], generation: 2 }))
+      .rest();
     assert.equal(f.routingState().phase, 'Ready');
     assert.doesNotMatch(f.message('RouteAdvertisementsCreated', 'both'), /not advertised/);
   });
 
-  it('keeps the running network when its subnets are edited, and says what to do (rule B8)', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
+  it('keeps the running network when its subnets are edited, and says what to do (rule B8)', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
     const routing = f.routings.get('prod');
     assert.ok(routing);
     const before = f.object(CUDN, 'cluster-udn-prod');
-    f.routing({ ...routing, subnets: ['10.200.0.0/16'], generation: 2 }).rest();
+    await f.routing({ ...routing, subnets: ['10.200.0.0/16'], generation: 2 }).rest();
     assert.equal(f.object(CUDN, 'cluster-udn-prod'), before);
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
     assert.match(
@@ -182,111 +186,111 @@ describe('a CUDNBgpRouting', () => {
     assert.equal(f.routingState().phase, 'Degraded');
   });
 
-  it('neither uses nor deletes a network of another owner (rule B2)', () => {
-    const f = field();
+  it('neither uses nor deletes a network of another owner (rule B2)', async () => {
+    const f = await field();
     const spec = JSON.stringify({ network: { topology: 'Layer3' } });
     f.put(CUDN, 'cluster-udn-prod', { labels: { advertise: 'true' }, spec });
-    f.routing(givenRouting()).rest();
+    await f.routing(givenRouting()).rest();
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
-    f.deleteRouting('prod').rest();
+    await f.deleteRouting('prod').rest();
     assert.equal(f.routings.size, 0);
     assert.equal(f.object(CUDN, 'cluster-udn-prod')?.spec, spec);
   });
 });
 
 describe('a newer CUDNBgpRouting', () => {
-  it('gets the network when the network of the older one is deleted', () => {
-    const f = field();
+  it('gets the network when the network of the older one is deleted', async () => {
+    const f = await field();
     f.routing(older('first'));
-    f.routing(older('second', 'prod', 1_000)).rest();
+    await f.routing(older('second', 'prod', 1_000)).rest();
     const { uid } = f.object(CUDN, 'cluster-udn-prod') ?? {};
     const held = ['k8s.ovn.org/user-defined-network-protection'];
     f.put(CUDN, 'cluster-udn-prod', { finalizers: held });
-    f.deleteRouting('first').rest();
+    await f.deleteRouting('first').rest();
     assert.equal(f.object(CUDN, 'cluster-udn-prod')?.deleting, true);
     assert.equal(f.condition('CUDNCreated', 'second'), 'False DuplicateNetwork');
     assert.match(
       f.message('CUDNCreated', 'first'),
       /pods may still use it .*user-defined-network-protection/,
     );
-    f.remove(CUDN, 'cluster-udn-prod').rest();
+    await f.remove(CUDN, 'cluster-udn-prod').rest();
     assert.equal(f.routingState('second').phase, 'Ready');
     assert.ok(!f.routings.has('first'));
     assert.notEqual(f.object(CUDN, 'cluster-udn-prod')?.uid, uid);
     assert.ok(f.object('RouteAdvertisements', RA));
   });
 
-  it('is refused while its subnets overlap those of a running one', () => {
-    const f = field();
+  it('is refused while its subnets overlap those of a running one', async () => {
+    const f = await field();
     f.namespace('app2', 'wide');
-    f.routing(older('prod')).rest();
+    await f.routing(older('prod')).rest();
     f.routing(givenRouting('wide', { subnets: ['10.96.0.0/11', 'fd00:8::/64'], createdMs: 0 }));
-    f.rest();
+    await f.rest();
     assert.equal(f.routingState('prod').phase, 'Ready', 'a running one keeps its subnets');
     assert.equal(f.condition('CUDNCreated', 'wide'), 'False CUDNFailed');
     assert.match(f.message('CUDNCreated', 'wide'), /overlap those of CUDNBgpRouting "prod"/);
-    f.deleteRouting('prod').rest();
+    await f.deleteRouting('prod').rest();
     assert.equal(f.routingState('wide').phase, 'Ready');
   });
 });
 
 describe('a deleted CUDNBgpRouting', () => {
-  it('is withdrawn first, then loses its network, then its finalizer (rule B13)', () => {
-    const f = field();
+  it('is withdrawn first, then loses its network, then its finalizer (rule B13)', async () => {
+    const f = await field();
     f.namespace('app2', 'second');
     f.routing(givenRouting());
-    f.routing(givenRouting('second', { subnets: ['10.101.0.0/16'] })).rest();
+    await f.routing(givenRouting('second', { subnets: ['10.101.0.0/16'] })).rest();
     f.deleteRouting('prod');
     f.decide();
-    f.react();
+    await f.react();
     assert.deepEqual(advertised(f), ['cluster-udn-second']);
     assert.ok(f.object(CUDN, 'cluster-udn-prod'), 'it is still there');
     assert.ok(f.routings.has('prod'));
-    f.rest();
+    await f.rest();
     assert.deepEqual(f.names(CUDN), ['cluster-udn-second']);
     assert.ok(!f.routings.has('prod'));
     assert.ok(f.object('RouteAdvertisements', RA), 'it is gone');
     assert.equal(f.routingState('second').phase, 'Ready');
   });
 
-  it('and created again waits until the old network is gone (rule B13)', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
+  it('and created again waits until the old network is gone (rule B13)', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
     f.put(CUDN, 'cluster-udn-prod', { finalizers: ['pods'] });
-    f.deleteRouting('prod').rest();
+    await f.deleteRouting('prod').rest();
     f.dropRouting('prod');
-    f.routing(givenRouting('prod', { uid: 'uid-new' })).rest();
+    await f.routing(givenRouting('prod', { uid: 'uid-new' })).rest();
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False Terminating');
-    f.remove(CUDN, 'cluster-udn-prod').rest();
+    await f.remove(CUDN, 'cluster-udn-prod').rest();
     assert.equal(f.routingState().phase, 'Ready');
   });
 
-  it('leaves no network behind even without its finalizer', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
-    f.dropRouting('prod').rest();
+  it('leaves no network behind even without its finalizer', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
+    await f.dropRouting('prod').rest();
     assert.deepEqual([f.names(CUDN), f.names('RouteAdvertisements')], [[], []]);
   });
 
-  it('leaves no network behind when its network was renamed (rule B7)', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
+  it('leaves no network behind when its network was renamed (rule B7)', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
     const routing = f.routings.get('prod');
     assert.ok(routing);
     f.namespace('app2', 'stage');
-    f.routing({ ...routing, network: 'stage', generation: 2 }).rest();
+    await f.routing({ ...routing, network: 'stage', generation: 2 }).rest();
     assert.deepEqual(f.names(CUDN), ['cluster-udn-stage']);
   });
 });
 
 describe('objects of BGP routing', () => {
-  it('are created again when they are deleted by hand', () => {
-    const f = field();
-    f.routing(givenRouting()).rest();
+  it('are created again when they are deleted by hand', async () => {
+    const f = await field();
+    await f.routing(givenRouting()).rest();
     const before = f.log.length;
     f.remove('RouteAdvertisements', RA);
     f.remove('FRRConfiguration', 'cudn-bgp-us-east-1a');
-    f.remove(CUDN, 'cluster-udn-prod').rest();
+    await f.remove(CUDN, 'cluster-udn-prod').rest();
     assert.deepEqual(advertised(f), ['cluster-udn-prod']);
     const phases = f.log
       .slice(before)

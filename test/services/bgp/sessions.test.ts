@@ -10,49 +10,49 @@ const deaf = (cluster: BgpSimulation, addresses: readonly string[]): void => {
   for (const address of addresses) cluster.silentPeers.add(address);
 };
 
-const ready = (letters = 'abc'): BgpSimulation => {
+const ready = async (letters = 'abc'): Promise<BgpSimulation> => {
   const cluster = BgpSimulation.withNodes(letters);
-  cluster.config(givenConfig({ zones: zones3.slice(0, letters.length) })).rest();
+  await cluster.config(givenConfig({ zones: zones3.slice(0, letters.length) })).rest();
   return cluster;
 };
 
 describe('sessions', () => {
-  it('keep a new config Configuring, and Degraded after five minutes, until one is up', () => {
+  it('keep a new config Configuring, and Degraded after five minutes, until one is up', async () => {
     const cluster = BgpSimulation.withNodes('abc');
     deaf(cluster, peers(0, 3));
-    cluster.config(givenConfig()).rest();
+    await cluster.config(givenConfig()).rest();
     assert.equal(cluster.condition('FRRConfigurationApplied'), 'True Applied');
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
-    cluster.pass(299_000);
+    await cluster.pass(299_000);
     assert.equal(cluster.configState().phase, 'Configuring');
-    cluster.pass(1_000);
+    await cluster.pass(1_000);
     assert.equal(cluster.configState().phase, 'Degraded');
     cluster.silentPeers.delete('10.0.1.47');
-    cluster.rest();
-    cluster.rest();
+    await cluster.rest();
+    await cluster.rest();
     assert.equal(cluster.configState().wasReady, true);
   });
 
-  it('are listed by node and neighbor when they are down', () => {
-    const cluster = ready();
+  it('are listed by node and neighbor when they are down', async () => {
+    const cluster = await ready();
     deaf(cluster, ['10.0.1.47']);
-    cluster.rest();
+    await cluster.rest();
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
     assert.equal(
       cluster.message('SessionsEstablished'),
       '5 of 6 sessions established; worker-a to 10.0.1.47 is down',
     );
-    cluster.pass(600_000);
+    await cluster.pass(600_000);
     assert.equal(cluster.configState().phase, 'Ready');
   });
 
-  it('of a whole zone make the config Degraded after a minute', () => {
-    const cluster = ready();
+  it('of a whole zone make the config Degraded after a minute', async () => {
+    const cluster = await ready();
     deaf(cluster, peers(1, 2));
-    cluster.rest();
-    cluster.pass(59_000);
+    await cluster.rest();
+    await cluster.pass(59_000);
     assert.equal(cluster.configState().phase, 'Ready');
-    cluster.pass(1_000);
+    await cluster.pass(1_000);
     assert.equal(cluster.configState().phase, 'Degraded');
     assert.equal(cluster.condition('SessionsEstablished'), 'False ZoneDown');
     assert.match(
@@ -60,25 +60,25 @@ describe('sessions', () => {
       /^no session for a minute in us-east-1b; 4 of/,
     );
     cluster.silentPeers.clear();
-    cluster.rest();
+    await cluster.rest();
     assert.equal(cluster.configState().phase, 'Ready');
   });
 
-  it('keep the time since when they are down over a restart', () => {
-    const cluster = ready();
+  it('keep the time since when they are down over a restart', async () => {
+    const cluster = await ready();
     deaf(cluster, peers(1, 2));
-    cluster.rest();
-    cluster.pass(40_000);
+    await cluster.rest();
+    await cluster.pass(40_000);
     cluster.restart();
     assert.equal(cluster.decide(), 0, 'a restart writes nothing');
-    cluster.pass(20_000);
+    await cluster.pass(20_000);
     assert.equal(cluster.configState().phase, 'Degraded');
   });
 
-  it('are not reported again when a silent neighbor changes from Idle to Active', () => {
-    const cluster = ready('a');
+  it('are not reported again when a silent neighbor changes from Idle to Active', async () => {
+    const cluster = await ready('a');
     deaf(cluster, ['10.0.1.47']);
-    cluster.rest();
+    await cluster.rest();
     const session = { uid: 'uid-worker-a-10.0.1.47', node: 'worker-a', peer: '10.0.1.47', vrf: '' };
     const name = 'worker-a-10-0-1-47';
     cluster.observe({
@@ -88,9 +88,9 @@ describe('sessions', () => {
     assert.equal(cluster.decide(), 0);
   });
 
-  it('of a node without a ready FRR count as unknown', () => {
-    const cluster = ready();
-    cluster.pod('worker-b', false).rest();
+  it('of a node without a ready FRR count as unknown', async () => {
+    const cluster = await ready();
+    await cluster.pod('worker-b', false).rest();
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
     assert.match(
       cluster.message('SessionsEstablished'),
@@ -99,16 +99,16 @@ describe('sessions', () => {
     assert.match(cluster.message('FRRNamespaceReady'), /2 of 3 router nodes, but not on worker-b/);
   });
 
-  it('of a deleted node are not expected', () => {
-    const cluster = ready('ab');
-    cluster.addNode('worker-b2', 'b').rest();
+  it('of a deleted node are not expected', async () => {
+    const cluster = await ready('ab');
+    await cluster.addNode('worker-b2', 'b').rest();
     cluster.removeNode('worker-b');
     cluster.decide();
     assert.equal(cluster.message('SessionsEstablished'), '4 sessions established');
   });
 
-  it('without a status are ignored', () => {
-    const cluster = ready('a');
+  it('without a status are ignored', async () => {
+    const cluster = await ready('a');
     const session = { uid: 'u', node: 'worker-a', peer: '10.0.1.47', vrf: '', bfdStatus: '' };
     cluster.observe({
       kind: 'SessionObserved',

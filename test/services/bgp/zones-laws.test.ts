@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { Zone } from '../../../core/events/bgp.ts';
 import { BgpSimulation } from './field.ts';
 import { givenConfig, neighbor } from './givens.ts';
-import { every, seeded } from '../../../dev/every.ts';
+import { everyAsync, seeded } from '../../../dev/every.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 
@@ -34,42 +34,42 @@ function decisions(cluster: BgpSimulation): Map<string, string> {
   return new Map(found.map((one) => [one.name, JSON.stringify(one)]));
 }
 
-function withZones(zones: readonly Zone[]): BgpSimulation {
+async function withZones(zones: readonly Zone[]): Promise<BgpSimulation> {
   const cluster = BgpSimulation.withNodes('x');
-  cluster.config(givenConfig({ zones })).rest();
+  await cluster.config(givenConfig({ zones })).rest();
   return cluster;
 }
 
-function edit(cluster: BgpSimulation, zones: readonly Zone[]): void {
+async function edit(cluster: BgpSimulation, zones: readonly Zone[]): Promise<void> {
   const config = cluster.configs.get('cluster')!;
-  cluster.config({ ...config, zones, generation: config.generation + 1 }).rest();
+  await cluster.config({ ...config, zones, generation: config.generation + 1 }).rest();
 }
 
 describe('the zones of a CUDNBgpConfig', function () {
   this.timeout(60_000);
 
-  it('get the same FRRConfigurations in whatever order they are listed', () => {
-    every((choose) => {
+  it('get the same FRRConfigurations in whatever order they are listed', async () => {
+    await everyAsync(async (choose) => {
       const zones = all.filter(() => choose.one([true, false]));
       if (zones.length === 0) return;
-      const names = [...decisions(withZones(zones)).keys()].toSorted();
+      const names = [...decisions(await withZones(zones)).keys()].toSorted();
       assert.equal(new Set(names).size, zones.length, 'each has a name of its own');
       for (const name of names) assert.match(name, /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/);
       assert.ok(!names.includes('cudn-bgp-az-1'), 'the original operator numbers its objects so');
-      const other = decisions(withZones(shuffled(zones.length, zones)));
+      const other = decisions(await withZones(shuffled(zones.length, zones)));
       assert.deepEqual([...other.keys()].toSorted(), names);
     });
   });
 
-  it('can be added, removed and reordered without a change to the others', () => {
+  it('can be added, removed and reordered without a change to the others', async () => {
     for (let seed = 1; seed <= 40; seed++) {
       const draw = seeded(seed);
-      const cluster = withZones(shuffled(seed, all).slice(0, 3));
+      const cluster = await withZones(shuffled(seed, all).slice(0, 3));
       for (let step = 0; step < 8; step++) {
         const before = decisions(cluster);
         const specs = new Map([...before].map(([name, text]) => [specOf(text), name]));
         const next = shuffled(seed * 100 + step, all).slice(0, draw.one([1, 2, 3, 4]));
-        edit(cluster, next);
+        await edit(cluster, next);
         const now = decisions(cluster);
         for (const [name, text] of now) {
           const was = specs.get(specOf(text));

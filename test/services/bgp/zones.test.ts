@@ -25,57 +25,60 @@ const decisions = (cluster: BgpSimulation, letter: string): unknown =>
   cluster.state.objectsDecided.get(`FRRConfiguration/cudn-bgp-us-east-1${letter}`);
 
 /** A cluster whose network is advertised. */
-function running(letters = 'abc', zones = zones3.slice(0, letters.length)): BgpSimulation {
+async function running(
+  letters = 'abc',
+  zones = zones3.slice(0, letters.length),
+): Promise<BgpSimulation> {
   const cluster = BgpSimulation.withNodes(letters);
   cluster.config(givenConfig({ zones }));
   cluster.namespace('app1', 'prod');
-  cluster.routing(givenRouting()).rest();
+  await cluster.routing(givenRouting()).rest();
   assert.equal(cluster.configState().phase, 'Ready');
   assert.deepEqual(advertised(cluster), ['cluster-udn-prod']);
   return cluster;
 }
 
 describe('zones', () => {
-  it('lose an old FRRConfiguration only after all new ones are created', () => {
-    const cluster = running('ab', zones3.slice(0, 1));
+  it('lose an old FRRConfiguration only after all new ones are created', async () => {
+    const cluster = await running('ab', zones3.slice(0, 1));
     edit(cluster, zones3.slice(1, 2));
     cluster.decide();
     const wants = ['b', 'a'].map((one) => (decisions(cluster, one) as { desired: string }).desired);
     assert.deepEqual(wants, ['present', 'present']);
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1b']);
   });
 
-  it('lose their label before an edit, even if no copy of OVN-Kubernetes was reported yet', () => {
+  it('lose their label before an edit, even if no copy of OVN-Kubernetes was reported yet', async () => {
     const cluster = BgpSimulation.withNodes('a');
     cluster.ovnStopped = true;
     cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
     cluster.namespace('app1', 'prod');
-    cluster.routing(givenRouting()).rest();
+    await cluster.routing(givenRouting()).rest();
     const before = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec;
     edit(cluster, zones3.slice(0, 1), { localASN: 65_099 });
     cluster.decide();
     const { removedLabels, spec } = decisions(cluster, 'a') as Present;
     assert.deepEqual({ removedLabels, spec }, { removedLabels: [ADVERTISED], spec: before });
-    cluster.rest();
+    await cluster.rest();
     assert.match(cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec ?? '', /65099/);
   });
 
-  it('with the same zone label keep their own names', () => {
+  it('with the same zone label keep their own names', async () => {
     const sub = (number: string, address: string): Zone => ({
       nodeSelector: { [ZONE]: 'us-east-1a', subnet: number },
       neighbors: [neighbor(address)],
     });
     const cluster = BgpSimulation.withNodes('a');
-    cluster.config(givenConfig({ zones: [sub('1', '10.0.1.47')] })).rest();
+    await cluster.config(givenConfig({ zones: [sub('1', '10.0.1.47')] })).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1a']);
     edit(cluster, [sub('2', '10.0.4.1'), sub('1', '10.0.1.47')]);
-    cluster.rest();
+    await cluster.rest();
     const names = cluster.names('FRRConfiguration');
     assert.equal(names.length, 2);
     assert.ok(names.includes('cudn-bgp-us-east-1a'));
     edit(cluster, [sub('2', '10.0.4.1')]);
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(
       cluster.names('FRRConfiguration'),
       names.filter((name) => name.length > 19),
@@ -84,14 +87,13 @@ describe('zones', () => {
 });
 
 describe('a changed session parameter', () => {
-  it('is applied zone by zone, and the webhook denies nothing (rule B6)', () => {
-    const cluster = running();
-    cluster.written.length = 0;
+  it('is applied zone by zone, and the webhook denies nothing (rule B6)', async () => {
+    const cluster = await running();
     const seen: number[] = [];
     edit(cluster, zones3, { localASN: 65002 });
     for (let round = 0; round < 40; round++) {
       cluster.decide();
-      cluster.react();
+      await cluster.react();
       seen.push(unlabelled(cluster).length);
     }
     assert.ok(Math.max(...seen) === 1, `one at a time: ${seen.join(' ')}`);
@@ -110,38 +112,38 @@ describe('a changed session parameter', () => {
       .names('FRRConfiguration')
       .filter((name) => cluster.object('FRRConfiguration', name)?.labels[ADVERTISED] !== 'true');
 
-  it('waits up to a minute until the previous zone has a session again', () => {
-    const cluster = running('ab');
+  it('waits up to a minute until the previous zone has a session again', async () => {
+    const cluster = await running('ab');
     for (const { address } of zones3[0]!.neighbors) cluster.silentPeers.add(address);
     edit(cluster, zones3.slice(0, 2), { localASN: 65002 });
-    cluster.rest();
+    await cluster.rest();
     const asn = (letter: string): unknown =>
       (cluster.spec('FRRConfiguration', `cudn-bgp-us-east-1${letter}`) as FrrSpec).bgp?.routers?.[0]
         ?.asn;
     assert.deepEqual([asn('a'), asn('b')], [65002, 65001], 'b waits for a');
-    cluster.pass(60_000);
+    await cluster.pass(60_000);
     assert.deepEqual([asn('a'), asn('b')], [65002, 65002]);
     assert.deepEqual(cluster.denied, []);
   });
 
-  it('is not reverted when a session goes down before the first step is observed', () => {
-    const cluster = running('ab');
+  it('is not reverted when a session goes down before the first step is observed', async () => {
+    const cluster = await running('ab');
     const removed = (): unknown => (decisions(cluster, 'a') as Present).removedLabels;
     cluster.publisherStopped = true;
     edit(cluster, zones3.slice(0, 2), { localASN: 65002 });
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(removed(), [ADVERTISED]);
     for (const { address } of zones3[1]!.neighbors) cluster.silentPeers.add(address);
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(removed(), [ADVERTISED]);
   });
 
-  it('is applied completely despite restarts', () => {
-    const cluster = running();
+  it('is applied completely despite restarts', async () => {
+    const cluster = await running();
     edit(cluster, zones3, { livenessDetection: 'bfd' });
     for (let round = 0; round < 40; round++) {
       cluster.decide();
-      cluster.react();
+      await cluster.react();
       cluster.restart();
     }
     assert.deepEqual(cluster.denied, []);
@@ -149,25 +151,25 @@ describe('a changed session parameter', () => {
     assert.deepEqual(unlabelled(cluster), []);
   });
 
-  it('that adds a neighbor is applied at once and withdraws nothing', () => {
-    const cluster = running('a');
+  it('that adds a neighbor is applied at once and withdraws nothing', async () => {
+    const cluster = await running('a');
     edit(cluster, [zone('a', '10.0.1.47', '10.0.1.183', '10.0.1.9')]);
     cluster.decide();
     const decided = cluster.state.objectsDecided.get('FRRConfiguration/cudn-bgp-us-east-1a');
     assert.deepEqual(decided?.removedLabels, []);
     assert.match(decided?.spec ?? '', /10\.0\.1\.9/);
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(cluster.denied, []);
     assert.equal(cluster.configState().phase, 'Ready');
   });
 
-  it('together with another selector replaces the FRRConfiguration', () => {
-    const cluster = running('a', [{ nodeSelector: {}, neighbors: zones3[0]!.neighbors }]);
+  it('together with another selector replaces the FRRConfiguration', async () => {
+    const cluster = await running('a', [{ nodeSelector: {}, neighbors: zones3[0]!.neighbors }]);
     const [old = ''] = cluster.names('FRRConfiguration');
     edit(cluster, [{ nodeSelector: { [ZONE]: 'us-east-1a' }, neighbors: zones3[0]!.neighbors }], {
       localASN: 65009,
     });
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(cluster.denied, []);
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1a']);
     assert.notEqual(old, 'cudn-bgp-us-east-1a');
@@ -177,7 +179,7 @@ describe('a changed session parameter', () => {
 
 describe('objects of the original operator', () => {
   /** As the original left them: numbered names, its own BFD profile, no connect time. */
-  function taken(): BgpSimulation {
+  async function taken(): Promise<BgpSimulation> {
     const cluster = BgpSimulation.withNodes('abc');
     for (const [index, { nodeSelector, neighbors }] of zones3.entries()) {
       const all = neighbors.map(({ address, remoteASN }) => ({
@@ -229,19 +231,19 @@ describe('objects of the original operator', () => {
         advertisements: ['PodNetwork'],
       }),
     });
-    cluster.react();
+    await cluster.react();
     cluster.namespace('app1', 'prod');
     return cluster;
   }
 
-  it('are adopted in place, and nothing is ever withdrawn', () => {
-    const cluster = taken();
+  it('are adopted in place, and nothing is ever withdrawn', async () => {
+    const cluster = await taken();
     const uids = [...cluster.objects.values()].map(({ name, uid }) => `${name} ${uid}`);
     cluster.config(givenConfig({ livenessDetection: 'bfd' }));
     cluster.routing(givenRouting());
     for (let round = 0; round < 20; round++) {
       cluster.decide();
-      cluster.react();
+      await cluster.react();
       assert.deepEqual(advertised(cluster), ['cluster-udn-prod'], 'advertised all the time');
     }
     assert.deepEqual(cluster.denied, []);
@@ -266,18 +268,18 @@ describe('objects of the original operator', () => {
     assert.equal(cluster.configState().phase, 'Ready');
   });
 
-  it('keep their names as long as their zones exist', () => {
-    const cluster = taken();
-    cluster.config(givenConfig({ livenessDetection: 'bfd' })).rest();
+  it('keep their names as long as their zones exist', async () => {
+    const cluster = await taken();
+    await cluster.config(givenConfig({ livenessDetection: 'bfd' })).rest();
     cluster.addNode('worker-d', 'd');
     edit(cluster, [zone('d', '10.0.4.1'), zones3[2]!, zones3[0]!]);
-    cluster.rest();
+    await cluster.rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), [
       'cudn-bgp-az-1',
       'cudn-bgp-az-3',
       'cudn-bgp-us-east-1d',
     ]);
-    cluster.remove('FRRConfiguration', 'cudn-bgp-az-1').rest();
+    await cluster.remove('FRRConfiguration', 'cudn-bgp-az-1').rest();
     assert.ok(
       !cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a'),
       'restored under its name',
