@@ -160,3 +160,12 @@ export function planOf(seed: number, rounds: number, names = Object.keys(kinds))
   }
   return plan.slice(0, rounds);
 }
+
+/** The rounds that ROUNDS, SEED and KIND ask for; by default each kind once. */
+export function scheduleOf(env: NodeJS.ProcessEnv): { seed: number; plan: readonly string[] } {
+  const { ROUNDS = '', SEED = '', KIND = '' } = env;
+  const seed = Number(SEED || 1);
+  const names = Object.keys(kinds).filter((name) => name.startsWith(KIND));
+  if (names.length === 0) throw new Error(`KIND=${KIND}: no kind of fault begins with that`);
+  return { seed, plan: planOf(seed, Number(ROUNDS || names.length), names) };
+}

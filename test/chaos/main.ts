@@ -2,7 +2,7 @@
  * `make chaos`: ROUNDS= how many; SEED= another schedule; KIND= only kinds whose name starts with
  * this. Prints a line per round, then a table. Exit 1 after a violation.
  */
-import { kinds, planOf } from './kinds.ts';
+import { scheduleOf } from './kinds.ts';
 import { playRound, type Result } from './round.ts';
 import { Site } from './site.ts';
 import { lineOf, tableOf } from './table.ts';
@@ -10,10 +10,7 @@ import { lineOf, tableOf } from './table.ts';
 // Ctrl-C does not reach the servers, which have their own process groups.
 process.once('SIGINT', () => process.exit(130));
 
-const { ROUNDS = '', SEED = '', KIND = '' } = process.env;
-const seed = Number(SEED || 1);
-const names = Object.keys(kinds).filter((name) => name.startsWith(KIND));
-const plan = planOf(seed, Number(ROUNDS || names.length), names);
+const { seed, plan } = scheduleOf(process.env);
 const results: Result[] = [];
 let site: Site | undefined;
 for (const [index, kind] of plan.entries()) {

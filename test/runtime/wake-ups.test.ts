@@ -14,12 +14,13 @@ function timerAt(nowMs: number): { clock: SimulatedClock; timer: Timer; wokenMs:
 describe('the timer of a service', () => {
   it('can be set for the same time again after it fired early', async () => {
     const { clock, timer, wokenMs } = timerAt(0);
-    for (let count = 0; count < 3; count++) {
-      timer.set(1_000);
+    // The simulated clock ends every second sleep a millisecond early.
+    for (const atMs of [1_000, 2_000, 2_000]) {
+      timer.set(atMs);
       clock.moveTo(clock.nextMs);
       await new Promise(setImmediate);
     }
-    assert.equal(wokenMs.length, 3);
+    assert.deepEqual(wokenMs, [1_000, 1_999, 2_000]);
   });
 
   it('wakes the service once if an earlier time replaces a later one', async () => {
@@ -27,9 +28,8 @@ describe('the timer of a service', () => {
     timer.set(1_000);
     timer.set(2_000);
     timer.set(500);
-    clock.moveTo(5_000);
-    await new Promise(setImmediate);
-    assert.equal(wokenMs.length, 1);
+    await clock.advance(5_000, () => new Promise(setImmediate));
+    assert.deepEqual(wokenMs, [499]);
     assert.equal(clock.sleeping, 0);
   });
 });

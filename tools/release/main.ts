@@ -21,18 +21,12 @@ import { repository } from '../../dev/controlplane/go-module.ts';
 import { billOfMaterials } from './bill.ts';
 import { buildImage, containerEngine, saveImage } from './image.ts';
 import { buildProgram, bundleCommandLine } from './programs.ts';
-import { type Platform, platformOf, platforms } from './runtimes.ts';
+import type { Platform } from './runtimes.ts';
+import { settingsOf } from './settings.ts';
 
+const { wanted, withImage } = settingsOf(process.env);
 const target = join(repository, 'dist');
 const scratch = mkdtempSync(join(tmpdir(), 'sluice-dist-'));
-
-/** PLATFORMS='linux-x64 macos-arm64'; without it, all. */
-const wanted = (process.env['PLATFORMS'] || platforms.map(({ name }) => name).join(' '))
-  .split(/[\s,]+/)
-  .map(platformOf);
-
-/** IMAGE=off leaves the image out. */
-const withImage = process.env['IMAGE'] !== 'off';
 
 try {
   // Fails before the long part.

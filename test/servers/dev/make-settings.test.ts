@@ -2,11 +2,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
-import { finish } from './cli/process.ts';
-import { repository } from '../dev/controlplane/go-module.ts';
+import { finish } from '../../cli/process.ts';
+import { scheduleOf } from '../../chaos/kinds.ts';
+import { repository } from '../../../dev/controlplane/go-module.ts';
+import { emulatorOf } from '../../../dev/up-settings.ts';
+import { settingsOf } from '../../../tools/release/settings.ts';
 
 /** What is typed after `make`, and what must be printed then. */
-const quick: readonly (readonly [readonly string[], RegExp])[] = [
+const commands: readonly (readonly [readonly string[], RegExp])[] = [
   [['vectors', 'FILE=test/vectors/egressip.json'], /^\d+ passed, 0 failed/m],
   [['simulate', 'SEEDS=1'], /^1 seeds/m],
   [['simulate', 'SEED=1', 'KEEP=none'], /STEP +the world heals/],
@@ -14,20 +17,22 @@ const quick: readonly (readonly [readonly string[], RegExp])[] = [
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
   [['bench', 'PART=aws'], /^FIGURE.*\nAWS calls/m],
   [['fuzz', 'SEQUENCES=1'], /^1 sequences/m],
+  [['model', 'STATES=20'], /^20 distinct states/m],
+  [['idle', 'SECONDS=1'], /, 1 s at rest\nCOMPONENT/],
   [['image', 'BUILDER=echo'], /^build --tag sluice:\d/m],
   [['image', 'BUILDER=echo', 'NODE_IMAGE=x/node'], / --build-arg NODE_IMAGE=x\/node /],
 ];
 
-/** Settings of programs that take long: that they are read is all that is tested here. */
-const slow: Readonly<Record<string, string>> = {
-  STATES: 'test/simulator/model/main.ts',
-  ROUNDS: 'test/chaos/main.ts',
-  KIND: 'test/chaos/main.ts',
-  SECONDS: 'test/bench/rest.ts',
-  AWS_TOPOLOGY: 'dev/up-settings.ts',
-  AWS_PORT: 'dev/up-settings.ts',
-  PLATFORMS: 'tools/release/main.ts',
-  IMAGE: 'tools/release/main.ts',
+/** Settings of programs that take long: a value, what the program makes of it, and the result. */
+const parsed: Readonly<
+  Record<string, readonly [string, (env: NodeJS.ProcessEnv) => unknown, unknown]>
+> = {
+  ROUNDS: ['3', (env) => scheduleOf(env).plan.length, 3],
+  KIND: ['one server k', (env) => scheduleOf(env).plan, ['one server killed']],
+  AWS_TOPOLOGY: ['{"nodes":5}', (env) => emulatorOf(env).size, { nodes: 5 }],
+  AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
+  PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
+  IMAGE: ['off', (env) => settingsOf(env).withImage, false],
 };
 
 /** Tested on a real control plane: `test/servers/dev/up.test.ts` and `demo.test.ts`. */
@@ -36,18 +41,18 @@ const real = 'RUN BEFORE PROBES PROBE_PORT CRD MODE PLATFORM_TYPE AWS FRR OVN VE
 );
 
 describe('a setting on the command line of make', function () {
-  this.timeout(60_000);
+  this.timeout(600_000);
 
-  for (const [args, expected] of quick)
+  for (const [args, expected] of commands)
     it(`takes effect: make ${args.join(' ')}`, async () => {
       const { out, err } = await finish(spawn('make', args, { cwd: repository }));
       assert.match(out, expected, err);
     });
 
-  for (const [setting, program] of Object.entries(slow))
-    it(`is read by ${program}: ${setting}`, () => {
-      const reading = new RegExp(`(env.*|const \\{.*)\\b${setting}\\b`);
-      assert.match(readFileSync(program, 'utf8'), reading);
+  for (const [setting, [value, resultOf, expected]] of Object.entries(parsed))
+    it(`takes effect: ${setting}=${value}`, () => {
+      assert.deepEqual(resultOf({ [setting]: value }), expected);
+      assert.notDeepEqual(resultOf({}), expected);
     });
 
   it('has a test if the Makefile, the README or the docs name it', () => {
@@ -58,8 +63,8 @@ describe('a setting on the command line of make', function () {
         .filter((line) => /\bmake\b|^[a-z]+:.*##|^\| `[A-Z_]+=/.test(line))
         .flatMap((line) => line.match(/(?<![\w$({])(?!SLUICE_)[A-Z_]{3,}(?==)/g) ?? []),
     );
-    const typed = quick.flatMap(([args]) => args.map((arg) => arg.split('=')[0] ?? ''));
-    const tested = new Set([...typed, ...Object.keys(slow), ...real]);
+    const typed = commands.flatMap(([args]) => args.map((arg) => arg.split('=')[0] ?? ''));
+    const tested = new Set([...typed, ...Object.keys(parsed), ...real]);
     assert.ok(named.length > 10);
     assert.deepEqual(
       [...new Set(named)].filter((name) => !tested.has(name)),
