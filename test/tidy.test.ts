@@ -1,4 +1,4 @@
-/** The rules for source files: layers, sizes, names, words, packages. */
+/** The rules for source files that oxlint cannot check; `.oxlintrc.json` has the others. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -48,41 +48,6 @@ function importsOf(file: string, text: string): string[] {
   });
 }
 
-/**
- * Files like the first may import only what is like the second; the first row that fits counts.
- * SELF is the importer's own service.
- */
-const mayImport: readonly (readonly [file: RegExp, target: RegExp])[] = [
-  [/^core\//, /^core\//],
-  [/^adapters\//, /^((core|adapters)\/|proto\/gen\/|package\.json$|package:|node:)/],
-  [/^runtime\//, /^((core|adapters|runtime)\/|package:|node:)/],
-  [
-    /^simulation\//,
-    /^((core|runtime|adapters|simulation)\/|services\/[\w-]+\/(service|adapter)\.ts$|node:)/,
-  ],
-  [
-    /^services\/[\w-]+\/(main\.ts$|adapters\/)/,
-    /^((core|runtime|adapters|services\/SELF)\/|analysis\/[\w-]+\.ts$|node:)/,
-  ],
-  [/^services\//, /^(core|services\/SELF)\/(?!adapters\/)/],
-  // Of services, only the pure parts; of analysis, others use only the files at the top.
-  [/^analysis\//, /^((core|analysis)\/|services\/[\w-]+\/(?!(main|adapter)\.ts|adapters\/))/],
-  // The page runs in a browser, and knows the server only by what they tell each other.
-  [/^cli\/ui\/page\//, /^(core\/|cli\/(ui\/(page\/|wire\.ts$)|shared\/time\.ts$)|package:preact$)/],
-  [/^cli\/run\/component\.ts$/, /^(core\/|services\/[\w-]+\/main\.ts$)/],
-  [/^cli\//, /^((core|runtime|adapters|simulation|cli)\/|analysis\/[\w-]+\.ts$|node:)/],
-];
-
-const keepsLayers: Rule = (file, text) => {
-  const target = mayImport.find(([who]) => who.test(file))?.[1] ?? /./;
-  const allowed = new RegExp(target.source.replaceAll('SELF', file.split('/')[1] ?? ''));
-  const libraries = /^(cli\/(?!ui\/page).* package:(zod|tar-stream)|simulation.* package:rfc6902)$/;
-  const wrong = importsOf(file, text).filter(
-    (one) => !allowed.test(one) && !libraries.test(`${file} ${one}`),
-  );
-  return wrong.map((one) => `may not import ${one}`);
-};
-
 /** Files that import each other, directly or not; types count. */
 function cyclesIn(imports: ReadonlyMap<string, readonly string[]>): string[] {
   const reachable = (from: string): Set<string> => {
@@ -98,56 +63,18 @@ function cyclesIn(imports: ReadonlyMap<string, readonly string[]>): string[] {
   return [...imports.keys()].filter((file) => reachable(file).has(file));
 }
 
-/** Time, chance and I/O belong into adapters: core and services get them as inputs. */
-const impure = new RegExp(
-  '\\b(Date\\.now|new Date\\(\\)|performance\\.|Math\\.random|crypto\\.|process\\.|console\\.|' +
-    'set(Timeout|Interval|Immediate)|queueMicrotask|fetch\\()',
-);
-
 const isPureCode: Rule = (file, text) => {
   if (!isPure(file)) return [];
   const code = codeOf(text);
-  const catches = /(\}|\.)\s*catch\b/;
   return [
-    ...lines(code, impure, 'uses time, chance or I/O'),
+    ...lines(code, /\bnew Date\(\)/, 'uses time'),
     // JSON.parse has no other way to say that a text is not JSON.
-    ...(file === 'core/json.ts' ? [] : lines(code, catches, 'catches an error')),
+    ...(file === 'core/json.ts' ? [] : lines(code, /\}\s*catch\b/, 'catches an error')),
     ...(file.endsWith('/adapter.ts') ? [] : lines(code, /\bawait\b/, 'waits')),
   ];
 };
 
-/**
- * The length of each function, by indentation as the formatter leaves it: from the line that opens
- * it to the line that closes it with the same indent.
- */
-function functionsOf(text: string): { line: number; length: number }[] {
-  const all = codeOf(text).split('\n');
-  const indent = (line: string): number => line.search(/\S/);
-  const keyword = /^\s*(\} )?(if|for|while|switch|catch|else|do|try|return [^=]*$)\b/;
-  const heads = /(=>|\)|\)(: .+)) \{$|\bfunction\b.*\{$/;
-  return all.flatMap((line, start) => {
-    if (!heads.test(line) || keyword.test(line)) return [];
-    const end = all.findIndex(
-      (l, at) => at > start && /^\s*\}/.test(l) && indent(l) === indent(line),
-    );
-    // Parameters on lines of their own: the function begins where their parenthesis opens.
-    const begin = /^\s*\)/.test(line)
-      ? all.findLastIndex((l, at) => at < start && l !== '' && indent(l) === indent(line))
-      : start;
-    if (end < 0 || keyword.test(all[begin] ?? '')) return [];
-    return [{ line: begin + 1, length: end - begin + 1 }];
-  });
-}
-
-const isSmall: Rule = (file, text) => {
-  const size = text.trimEnd().split('\n').length;
-  const long = isSource(file) ? functionsOf(text).filter(({ length }) => length > 60) : [];
-  return [
-    ...(size > 400 ? [`has ${size} lines, more than 400`] : []),
-    ...lines(text, /.{101}/u, 'is wider than 100 columns'),
-    ...long.map(({ line, length }) => `${line}: a function of ${length} lines, more than 60`),
-  ];
-};
+const isNarrow: Rule = (_, text) => lines(text, /.{101}/u, 'is wider than 100 columns');
 
 /** A spread of a literal only saves lines: its properties belong where they are spread. */
 const hasNoLiteralSpread: Rule = (_, text) =>
@@ -232,16 +159,15 @@ describe('the project', function () {
   };
   const all = [...sources, ...tests];
   const texts = files.filter((file) => !/\.(png|svg|ico|binpb|tgz)$/.test(file));
-  follows('imports only from the layers below', keepsLayers, sources);
-  follows('keeps time, chance and I/O out of core and services', isPureCode, sources);
-  follows('has small files and functions', isSmall, all);
+  follows('neither reads the date, catches nor waits in pure code', isPureCode, sources);
+  follows('has no line wider than 100 columns', isNarrow, all);
   follows('spreads no literal to save lines', hasNoLiteralSpread, sources);
   follows('begins each file with a sentence', startsWithSentence, all);
   follows('gives each file a name that says what is in it', isNamed, all);
   follows('uses the words of the field', usesVocabulary, texts);
   follows('has no unfinished part, machine path or registry', leaksNothing, texts);
 
-  it('has no import cycle, types included', () => {
+  it('has no cycle through a dynamic import, which oxlint does not follow', () => {
     assert.deepEqual(cyclesIn(imports), []);
   });
 
@@ -301,42 +227,11 @@ describe('the project', function () {
 });
 
 describe('a rule for source files', () => {
-  const load = (path: string): string => `import { x } from '${path}';\n`;
   const refuses = (rule: Rule, file: string, text: string, why: RegExp): void => {
     const problems = rule(file, text);
     assert.equal(problems.length, 1, `${file}: ${problems.join('; ') || 'no problem'}`);
     assert.match(problems[0] ?? '', why);
   };
-
-  it('keeps the layers apart', () => {
-    const allowed: Readonly<Record<string, readonly string[]>> = {
-      'adapters/a.ts': ['zod', '../core/b.ts', './c.ts'],
-      'services/bgp/decide.ts': ['./state.ts', '../../core/fact.ts'],
-      'services/bgp/main.ts': ['../../adapters/nats.ts', '../../analysis/headroom.ts'],
-      'analysis/why/a.ts': ['../../services/bgp/decide.ts', '../plan.ts'],
-      'simulation/a.ts': ['../services/bgp/service.ts'],
-      'cli/why/a.ts': ['../../analysis/why.ts', '../../simulation/clock.ts'],
-      'cli/ui/page/a.tsx': ['preact', '../wire.ts', '../../../core/names.ts'],
-    };
-    const refused: Readonly<Record<string, readonly string[]>> = {
-      'core/a.ts': ['../adapters/b.ts', 'node:fs'],
-      'adapters/a.ts': ['../services/bgp/state.ts'],
-      'services/bgp/decide.ts': ['../assigner/state.ts', '../../analysis/plan.ts', 'nats'],
-      'services/bgp/main.ts': ['@scope/name/deep', '../../analysis/why/remedies.ts'],
-      'analysis/a.ts': ['../services/bgp/adapter.ts', '../adapters/b.ts', '../cli/b.ts', 'node:fs'],
-      'simulation/a.ts': ['../services/bgp/decide.ts'],
-      'cli/ui/page/a.tsx': ['../live.ts', '../../../analysis/why.ts', 'node:fs'],
-      'cli/a.ts': ['../services/bgp/service.ts', '../analysis/why/remedies.ts', 'commander'],
-    };
-    for (const [file, paths] of Object.entries(allowed))
-      assert.deepEqual(keepsLayers(file, paths.map(load).join('')), []);
-    for (const [file, paths] of Object.entries(refused))
-      for (const path of paths) refuses(keepsLayers, file, load(path), /may not import/);
-    const wrong = load('../adapters/b.ts');
-    refuses(keepsLayers, 'core/a.ts', wrong.replace(' x ', '\n x,\n'), /may not import adapters/);
-    refuses(keepsLayers, 'core/a.ts', wrong.replace('import', 'import type'), /may not import/);
-    assert.deepEqual(keepsLayers('core/a.ts', `// ${wrong}`), []);
-  });
 
   it('finds cycles, direct or not', () => {
     const imports = new Map([
@@ -349,24 +244,15 @@ describe('a rule for source files', () => {
   });
 
   it('finds time, errors and waits in pure code', () => {
-    refuses(isPureCode, 'core/a.ts', 'const now = Date.now();\n', /1: uses time/);
+    refuses(isPureCode, 'core/a.ts', 'const now = new Date();\n', /1: uses time/);
     refuses(isPureCode, 'services/bgp/a.ts', 'try {\n  x();\n} catch {\n}\n', /3: catches/);
     refuses(isPureCode, 'services/bgp/a.ts', 'await x();\n', /waits/);
     assert.deepEqual(isPureCode('services/bgp/main.ts', 'await x();\nprocess.exit(1);\n'), []);
-    assert.deepEqual(isPureCode('core/a.ts', '// Not Date.now().\n'), []);
+    assert.deepEqual(isPureCode('core/a.ts', '// Not new Date().\n'), []);
   });
 
-  it('measures files, lines and functions', () => {
-    const body = (count: number): string => '  x();\n'.repeat(count);
-    assert.deepEqual(isSmall('core/a.ts', `function f(): void {\n${body(58)}}\n`), []);
-    assert.deepEqual(isSmall('core/a.ts', `const table = {\n${'  a: 1,\n'.repeat(60)}};\n`), []);
-    refuses(isSmall, 'core/a.ts', `function f(): void {\n${body(59)}}\n`, /1: .* of 61 lines/);
-    refuses(isSmall, 'core/a.ts', `const f = (\n  a: A,\n): B => {\n${body(59)}};\n`, /of 63/);
-    refuses(isSmall, 'core/a.ts', 'x();\n'.repeat(401), /has 401 lines/);
-    refuses(isSmall, 'core/a.ts', `x('${'y'.repeat(96)}');\n`, /wider than 100/);
-  });
-
-  it('finds vague names, literals that are spread, and leaks', () => {
+  it('finds wide lines, vague names, literals that are spread, and leaks', () => {
+    refuses(isNarrow, 'core/a.ts', `x('${'y'.repeat(96)}');\n`, /wider than 100/);
     for (const file of [
       'core/utils.ts',
       'core/index.ts',
