@@ -14,7 +14,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test e2e check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test quick e2e check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
@@ -24,6 +24,9 @@ demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERB
 
 test: proto ## all checks and tests; the last line is `N passed, N failed`
 	@$(NODE) test/run.ts
+
+quick: proto ## the tests that need no servers, with fewer random runs; about a minute
+	@$(NODE) test/run.ts --quick
 
 e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
 	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl

@@ -1,4 +1,7 @@
-/** `make test`: the checks while the servers are built, then all tests; `N passed, N failed`. */
+/**
+ * `make test`: the checks while the servers are built, then all tests; `N passed, N failed`.
+ * `make check` and `make quick` run a part of that.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync, globSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -49,7 +52,7 @@ const checks: readonly Check[] = [
  * with real routers, so that both lanes last about as long. The demos wait even more.
  */
 const lanes: readonly RegExp[] = [
-  /^test\/(attack|chaos|chart|cluster|controlplane)\/(?!demo\.)/,
+  /^test\/(attack|chaos|chart|cluster|servers)\/(?!dev\/demo\.)/,
   /(?<!\/demo)\.test\.ts$/,
   /./,
 ];
@@ -60,14 +63,34 @@ const lanes: readonly RegExp[] = [
  */
 const isAlone = (file: string): boolean => /^test\/(real\/egress|e2e)\//.test(file);
 
+/** The tests of `make quick`: those at the top, and in the folders that mirror the source. */
+const quickTests = [
+  'test/*.test.ts',
+  'test/{adapters,analysis,cli,dev,publisher,runtime,services,simulation}/**/*.test.ts',
+];
+
+/** The number of runs of each random test in `make quick`, unless SEEDS is set. */
+const QUICK_SEEDS = '6';
+
 const summary = /^(\d+) passed, (\d+) failed$/;
 
 process.chdir(repository);
-const checksOnly = process.argv.includes('--checks-only');
 const files = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
-const total = checksOnly ? await runChecks() : await runAll();
+const total = await runRequested();
 console.log(`${total.passed} passed, ${total.failed} failed`);
 process.exit(total.failed === 0 ? 0 : 1);
+
+function runRequested(): Promise<Count> {
+  if (process.argv.includes('--checks-only')) return runChecks();
+  return process.argv.includes('--quick') ? runQuick() : runAll();
+}
+
+async function runQuick(): Promise<Count> {
+  process.env['SEEDS'] ??= QUICK_SEEDS;
+  const all = globSync(quickTests).sort();
+  const halves = [0, 1].map((half) => all.filter((_, index) => index % 2 === half));
+  return sum(await runTogether(halves));
+}
 
 async function runAll(): Promise<Count> {
   const building = findTools().then(
@@ -80,27 +103,35 @@ async function runAll(): Promise<Count> {
     console.log(`✗ the servers of the tests\n${broken}`);
     return { passed: checked.passed, failed: checked.failed + 1 };
   }
-  const tested = await runLanes();
+  return sum([checked, ...(await runLanes())]);
+}
+
+function sum(counts: readonly Count[]): Count {
   return {
-    passed: tested.reduce((sum, { passed }) => sum + passed, checked.passed),
-    failed: tested.reduce((sum, { failed }) => sum + failed, checked.failed),
+    passed: counts.reduce((all, { passed }) => all + passed, 0),
+    failed: counts.reduce((all, { failed }) => all + failed, 0),
   };
 }
 
-/** The first lane is shown as it goes, the others when they are done. */
 async function runLanes(): Promise<readonly Count[]> {
   const all = files.length > 0 ? files : globSync('test/**/*.test.ts').sort();
   const laneOf = (file: string): number => lanes.findIndex((lane) => lane.test(file));
-  const [shown = [], ...kept] = lanes
-    .map((_, lane) => all.filter((file) => !isAlone(file) && laneOf(file) === lane))
-    .filter((lane) => lane.length > 0);
+  const counts = await runTogether(
+    lanes.map((_, lane) => all.filter((file) => !isAlone(file) && laneOf(file) === lane)),
+  );
+  return [...counts, await runMocha(all.filter(isAlone), console.log)];
+}
+
+/** One mocha for each list of files. The first is shown as it goes, the others when all are done. */
+async function runTogether(lists: readonly (readonly string[])[]): Promise<readonly Count[]> {
+  const [shown = [], ...kept] = lists.filter((list) => list.length > 0);
   const lines: string[][] = kept.map(() => []);
   const counts = await Promise.all([
     runMocha(shown, console.log),
     ...kept.map((lane, index) => runMocha(lane, (line) => void lines[index]?.push(line))),
   ]);
   for (const line of lines.flat()) console.log(line);
-  return [...counts, await runMocha(all.filter(isAlone), console.log)];
+  return counts;
 }
 
 async function runChecks(): Promise<Count> {

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { type Aws, openAws } from '../dev/emulators/aws/open.ts';
-import { topology } from '../dev/emulators/aws/region.ts';
-import { run } from '../dev/controlplane/helm.ts';
-import { type BgpSystem, openBgpSystem } from '../dev/cluster/bgp-system.ts';
-import { repository } from '../dev/controlplane/go-module.ts';
-import { removeFolder, temporaryFolder } from '../dev/controlplane/leftovers.ts';
-import { findTools } from '../dev/controlplane/tools.ts';
-import { nameCluster, startSample } from '../dev/sample.ts';
+import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
+import { topology } from '../../dev/emulators/aws/region.ts';
+import { run } from '../../dev/controlplane/helm.ts';
+import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { nameCluster, startSample } from '../../dev/sample.ts';
 
 const folder = join(repository, 'examples');
 
