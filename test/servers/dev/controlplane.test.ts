@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
+import { toolSources, versionOf } from '../../../dev/controlplane/go-module.ts';
 import { isAlive } from '../../../dev/controlplane/lock.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
