@@ -28,7 +28,7 @@ try {
 async function demo(): Promise<number> {
   const needed = ['kube-apiserver', 'etcd', 'nats-server'];
   await findTools(keeps ? [...needed, 'kubectl'] : needed);
-  console.log('Sluice on a real API server. Each step says what happens, what Sluice decides, and');
+  console.log('Sluice on a real API server. Each step says what happens, what Sluice does, and');
   console.log(`how long it takes.${verbose ? '' : ' VERBOSE=1 prints the whole event log.'}`);
   // Where FRR is installed, this builds frr-k8s during the first parts. Part 3 waits for it.
   findGround().catch(() => {});

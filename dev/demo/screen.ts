@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { projectPath } from '../controlplane/services.ts';
 import { eventually } from '../controlplane/wait.ts';
+import { type LogLine, storyOf } from './story.ts';
 
 /** Whether to print all events of the log, and what starts. */
 export const verbose = (process.env['VERBOSE'] ?? '') !== '';
@@ -60,48 +61,35 @@ export type Step = (title: string, act: () => Promise<void>) => Promise<void>;
 
 /** Time to read, in milliseconds, and for the last events to arrive. */
 const readMs = 800;
-/** Decisions that are printed for a step; VERBOSE=1 prints all events. */
-const mostDecisions = 4;
-
-/** An event of `sluice tail -o json`. */
-interface LogLine {
-  readonly stream: string;
-  readonly object: string;
-  readonly summary: string;
-}
 
 export interface Tour {
   readonly step: Step;
   stop(): void;
 }
 
-/** Follows the log, and prints with each step what Sluice decided. */
+/** Follows the log, and prints with each step what Sluice did. */
 export function openTour(env: NodeJS.ProcessEnv): Tour {
-  let decisions: LogLine[] = [];
+  let events: LogLine[] = [];
   const tail = started(['tail', '--since', '1h', ...(verbose ? [] : ['-o', 'json'])], env, 'pipe');
+  let isFollowing = false;
   createInterface({ input: tail.stdout as NodeJS.ReadableStream }).on('line', (line) => {
+    isFollowing = true;
     if (verbose) return console.log(line);
-    const event: LogLine = JSON.parse(line);
-    if (['assigner', 'bgp', 'aws-sync'].includes(event.stream)) decisions.push(event);
+    events.push(JSON.parse(line) as LogLine);
   });
   const step: Step = async (title, act) => {
-    decisions = [];
+    // The log already has the nodes; a slow tail would show a step's events with the next one.
+    await until('sluice tail follows the log', async () => isFollowing);
+    events = [];
     console.log(`\n▸ ${title}`);
     const startedMs = performance.now();
     await act();
     const tookMs = performance.now() - startedMs;
     await sleep(readMs);
-    if (!verbose) printDecisions(decisions);
+    for (const line of storyOf(events)) note(`Sluice: ${line}`);
     console.log(`  Done in ${seconds(tookMs)}.`);
   };
   return { step, stop: () => void tail.kill('SIGTERM') };
-}
-
-function printDecisions(decisions: readonly LogLine[]): void {
-  for (const { object, summary } of decisions.slice(0, mostDecisions))
-    console.log(`  Sluice: ${object} ${summary}`);
-  const more = decisions.length - mostDecisions;
-  if (more > 0) console.log(`  … and ${more} more decisions`);
 }
 
 export const seconds = (ms: number): string =>

@@ -26,6 +26,23 @@ function assertIsShort(out: string): void {
   assert.ok(lines.length < 200, `${lines.length} lines`);
 }
 
+/** The parts about BGP and AWS show what was created, and how each step ended. */
+function assertTellsResults(out: string): void {
+  const steps = out.split('▸');
+  const expected: Readonly<Record<string, RegExp>> = {
+    'frr-k8s becomes ready': /cudn-bgp-zone-a created[^]*cudnbgpconfig\/cluster Ready/,
+    'a team creates': /cluster-udn-prod created[^]*cudnbgprouting\/prod Ready/,
+    'names Route Server': /and 5 more peers created[^]*cudnbgpconfig\/cluster Ready/,
+    'the config is deleted': /and 5 more peers deleted[^]*cudnbgpconfig\/cluster gone/,
+  };
+  for (const [title, story] of Object.entries(expected))
+    assert.match(steps.find((step) => step.includes(title)) ?? '', story);
+  for (const step of steps) {
+    const told = step.match(/^ {2}Sluice: .*/gm) ?? [];
+    assert.deepEqual(told, [...new Set(told)], 'no line is repeated');
+  }
+}
+
 describe('the demo without OVN and FRR', function () {
   this.timeout(600_000);
 
@@ -37,6 +54,7 @@ describe('the demo without OVN and FRR', function () {
     assert.match(out, /It runs until Ctrl-C/);
     assert.match(out, /^alias sluice='\S+node \S+sluice\.ts'$/m);
     assertIsShort(out);
+    assertTellsResults(out);
   });
 });
 
