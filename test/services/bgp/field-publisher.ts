@@ -1,5 +1,5 @@
 /** The publisher of a `BgpSimulation`: it reads the simulation's log and writes to its objects. */
-import { PublisherHarness } from '../../publisher/harness.ts';
+import { PublisherHarness } from '../publisher/harness.ts';
 import type { BgpSimulation } from './field.ts';
 import { answerOf } from './field-api.ts';
 
