@@ -66,11 +66,11 @@ const isAlone = (file: string): boolean => /^test\/(real\/egress|e2e)\//.test(fi
 /** The tests of `make quick`: those at the top, and in the folders that mirror the source. */
 const quickTests = [
   'test/*.test.ts',
-  'test/{adapters,analysis,cli,dev,publisher,runtime,services,simulation}/**/*.test.ts',
+  'test/{adapters,analysis,cli,dev,runtime,services,simulation}/**/*.test.ts',
 ];
 
-/** The number of runs of each random test in `make quick`, unless SEEDS is set. */
-const QUICK_SEEDS = '6';
+/** Long random and exhaustive runs are in folders of this name, which `make quick` leaves out. */
+const isLaw = (file: string): boolean => file.includes('/laws/');
 
 const summary = /^(\d+) passed, (\d+) failed$/;
 
@@ -86,8 +86,9 @@ function runRequested(): Promise<Count> {
 }
 
 async function runQuick(): Promise<Count> {
-  process.env['SEEDS'] ??= QUICK_SEEDS;
-  const all = globSync(quickTests).sort();
+  const all = globSync(quickTests)
+    .filter((file) => !isLaw(file))
+    .sort();
   const halves = [0, 1].map((half) => all.filter((_, index) => index % 2 === half));
   return sum(await runTogether(halves));
 }

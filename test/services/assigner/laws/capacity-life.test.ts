@@ -1,10 +1,10 @@
 /** The assigner on a random cloud: nodes and assignments fail, and it restarts. */
 import assert from 'node:assert/strict';
-import type { CloudPrivateIPConfig, Fact, Node } from '../../../core/events/fact.ts';
-import { seeded } from '../../../dev/every.ts';
-import { Bench, egressIP, on, nodeObserved } from './bench.ts';
-import { capacityOf, configObserved, cloudNode, isIPv6 } from './capacity-bench.ts';
-import { Observed, selects } from './ownership.ts';
+import type { CloudPrivateIPConfig, Fact, Node } from '../../../../core/events/fact.ts';
+import { seeded } from '../../../../dev/every.ts';
+import { Bench, egressIP, on, nodeObserved } from '../bench.ts';
+import { capacityOf, configObserved, cloudNode, isIPv6 } from '../capacity-bench.ts';
+import { Observed, selects } from '../ownership.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 300);
 const STEPS = 100;

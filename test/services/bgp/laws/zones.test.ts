@@ -1,9 +1,9 @@
 /** Zones in any number and order get the same FRRConfigurations, independent of each other. */
 import assert from 'node:assert/strict';
-import type { Zone } from '../../../core/events/bgp.ts';
-import { BgpSimulation } from './field.ts';
-import { givenConfig, neighbor } from './givens.ts';
-import { everyAsync, seeded } from '../../../dev/every.ts';
+import type { Zone } from '../../../../core/events/bgp.ts';
+import { BgpSimulation } from '../field.ts';
+import { givenConfig, neighbor } from '../givens.ts';
+import { everyAsync, seeded } from '../../../../dev/every.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 

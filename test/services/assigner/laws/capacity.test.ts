@@ -1,10 +1,10 @@
 /** The assigner on a cloud with limited capacity, compared with an exhaustive search. */
 import assert from 'node:assert/strict';
-import type { EgressIP, Fact, Node } from '../../../core/events/fact.ts';
-import { seeded } from '../../../dev/every.ts';
-import { Bench, egressIP, on, nodeObserved } from './bench.ts';
-import { type Capacity, capacityOf, cloudNode, isIPv6 } from './capacity-bench.ts';
-import { selects } from './ownership.ts';
+import type { EgressIP, Fact, Node } from '../../../../core/events/fact.ts';
+import { seeded } from '../../../../dev/every.ts';
+import { Bench, egressIP, on, nodeObserved } from '../bench.ts';
+import { type Capacity, capacityOf, cloudNode, isIPv6 } from '../capacity-bench.ts';
+import { selects } from '../ownership.ts';
 
 const WORLDS = Number(process.env['SEEDS'] ?? 1_500);
 

@@ -2,12 +2,12 @@
  * Random runs of the publisher on a cloud, checked by an independent model.
  */
 import assert from 'node:assert/strict';
-import type { Decision } from '../../../core/events/decision.ts';
-import { seeded } from '../../../dev/every.ts';
-import { ClusterModel } from './cluster-model.ts';
-import { PublisherHarness } from './harness.ts';
-import { nodeSeen } from './scene.ts';
-import { cloudStep, judge } from './cloud-judge.ts';
+import type { Decision } from '../../../../core/events/decision.ts';
+import { seeded } from '../../../../dev/every.ts';
+import { ClusterModel } from '../cluster-model.ts';
+import { PublisherHarness } from '../harness.ts';
+import { nodeSeen } from '../scene.ts';
+import { cloudStep, judge } from '../cloud-judge.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 150);
 const STEPS = 120;

@@ -1,10 +1,10 @@
 /** Random runs of aws-sync with an AWS that lags and fails, and that others change. */
 import assert from 'node:assert/strict';
-import { canonicalJson } from '../../../core/json.ts';
-import { defaultTimes } from '../../../services/aws-sync/actions.ts';
-import type { CloudOptions, Machine } from '../../../dev/emulators/aws/model.ts';
-import { seeded } from '../../../dev/every.ts';
-import { gone, node, OWNER, type Scene, scene, standing } from './cluster.ts';
+import { canonicalJson } from '../../../../core/json.ts';
+import { defaultTimes } from '../../../../services/aws-sync/actions.ts';
+import type { CloudOptions, Machine } from '../../../../dev/emulators/aws/model.ts';
+import { seeded } from '../../../../dev/every.ts';
+import { gone, node, OWNER, type Scene, scene, standing } from '../cluster.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 10);
 const STEPS = 25;

@@ -1,11 +1,11 @@
 /** Random runs of the publisher with BGP routing, checked at the end. */
 import assert from 'node:assert/strict';
-import { canonicalJson } from '../../../core/json.ts';
-import { seeded } from '../../../dev/every.ts';
-import { routingHarness } from './harness.ts';
-import type { Json } from './cluster-model.ts';
-import { answer } from './harness.ts';
-import { condition, config, configDecided, decided, frrSpec, LABELS } from './bgp-scene.ts';
+import { canonicalJson } from '../../../../core/json.ts';
+import { seeded } from '../../../../dev/every.ts';
+import { routingHarness } from '../harness.ts';
+import type { Json } from '../cluster-model.ts';
+import { answer } from '../harness.ts';
+import { condition, config, configDecided, decided, frrSpec, LABELS } from '../bgp-scene.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 60);
 const STEPS = 60;

@@ -1,15 +1,15 @@
 /** A law: headroom is the plan of losing each single node and zone, whatever happened before. */
 import assert from 'node:assert/strict';
-import { Headroom } from '../../analysis/headroom.ts';
-import { unassignedWithout } from '../../analysis/headroom/impact.ts';
-import { planOf } from '../../analysis/plan.ts';
-import { finish } from '../../analysis/plan/settle.ts';
-import { Snapshot } from '../../analysis/snapshot.ts';
-import type { Fact } from '../../core/events/fact.ts';
-import { seeded } from '../../dev/every.ts';
-import { Bench, egressIP, node, nodeObserved } from '../services/assigner/bench.ts';
-import { withCapacity } from '../services/assigner/capacity-bench.ts';
-import { Cluster, gone, randomChange, randomCluster, ZONE, zoneOf } from './plan-worlds.ts';
+import { Headroom } from '../../../analysis/headroom.ts';
+import { unassignedWithout } from '../../../analysis/headroom/impact.ts';
+import { planOf } from '../../../analysis/plan.ts';
+import { finish } from '../../../analysis/plan/settle.ts';
+import { Snapshot } from '../../../analysis/snapshot.ts';
+import type { Fact } from '../../../core/events/fact.ts';
+import { seeded } from '../../../dev/every.ts';
+import { Bench, egressIP, node, nodeObserved } from '../../services/assigner/bench.ts';
+import { withCapacity } from '../../services/assigner/capacity-bench.ts';
+import { Cluster, gone, randomChange, randomCluster, ZONE, zoneOf } from '../plan-worlds.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 120);
 const CHANGES = 6;

@@ -3,9 +3,9 @@
  * (`docs/guide/aws.md`).
  */
 import assert from 'node:assert/strict';
-import { defaultTimes } from '../../../services/aws-sync/actions.ts';
-import { Killed } from './bench.ts';
-import { gone, living, node, type Scene, scene, standing } from './cluster.ts';
+import { defaultTimes } from '../../../../services/aws-sync/actions.ts';
+import { Killed } from '../bench.ts';
+import { gone, living, node, type Scene, scene, standing } from '../cluster.ts';
 
 const MINUTE = 60_000;
 

@@ -1,25 +1,25 @@
 /** Events that a stolen login could write are ignored, or at least stop no service. */
 import assert from 'node:assert/strict';
-import { sources, whyIgnored } from '../../core/events/accept.ts';
+import { sources, whyIgnored } from '../../../core/events/accept.ts';
 import {
   type Event,
   type ServiceName,
   serviceNames,
   type TooLarge,
-} from '../../core/events/event.ts';
-import type { KubeRequest } from '../../core/ports.ts';
-import type { Service } from '../../core/service.ts';
-import { assigner } from '../../services/assigner/service.ts';
-import { awsSync } from '../../services/aws-sync/service.ts';
-import { bgp } from '../../services/bgp/service.ts';
-import { publisher } from '../../services/publisher/service.ts';
-import { BgpObjectTarget } from '../../services/publisher/targets/bgp-object/target.ts';
-import { absentFrom } from '../../services/publisher/targets/egressip/items.ts';
-import { egressIPRequests } from '../../services/publisher/targets/egressip/requests.ts';
-import { watcher } from '../../services/watcher/service.ts';
-import { oneOfEach, type Values } from '../adapters/protobuf-samples.ts';
-import { seeded } from '../../dev/every.ts';
-import { usualProbes } from './watcher/bench.ts';
+} from '../../../core/events/event.ts';
+import type { KubeRequest } from '../../../core/ports.ts';
+import type { Service } from '../../../core/service.ts';
+import { assigner } from '../../../services/assigner/service.ts';
+import { awsSync } from '../../../services/aws-sync/service.ts';
+import { bgp } from '../../../services/bgp/service.ts';
+import { publisher } from '../../../services/publisher/service.ts';
+import { BgpObjectTarget } from '../../../services/publisher/targets/bgp-object/target.ts';
+import { absentFrom } from '../../../services/publisher/targets/egressip/items.ts';
+import { egressIPRequests } from '../../../services/publisher/targets/egressip/requests.ts';
+import { watcher } from '../../../services/watcher/service.ts';
+import { oneOfEach, type Values } from '../../adapters/protobuf-samples.ts';
+import { seeded } from '../../../dev/every.ts';
+import { usualProbes } from '../watcher/bench.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 60);
 const NOW_MS = Date.UTC(2026, 0, 5, 10);

@@ -1,10 +1,10 @@
 /** Which of three CUDNBgpRoutings owns a network, in every small cluster and at any time. */
 import assert from 'node:assert/strict';
-import type { BgpRouting } from '../../../core/events/bgp.ts';
-import { BgpSimulation } from './field.ts';
-import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
-import { advertised } from './ovnk.ts';
-import { type Choose, everyAsync } from '../../../dev/every.ts';
+import type { BgpRouting } from '../../../../core/events/bgp.ts';
+import { BgpSimulation } from '../field.ts';
+import { givenConfig, givenRouting, NOW_MS, zones3 } from '../givens.ts';
+import { advertised } from '../ovnk.ts';
+import { type Choose, everyAsync } from '../../../../dev/every.ts';
 
 const CUDN = 'ClusterUserDefinedNetwork';
 const networks = ['x', 'y'];

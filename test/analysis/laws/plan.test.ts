@@ -1,9 +1,9 @@
 /** A law: the plan is what the assigner then decides when the change really happens. */
 import assert from 'node:assert/strict';
-import { type Plan, planOf } from '../../analysis/plan.ts';
-import { Snapshot } from '../../analysis/snapshot.ts';
-import { seeded } from '../../dev/every.ts';
-import { type Cluster, randomChange, randomCluster } from './plan-worlds.ts';
+import { type Plan, planOf } from '../../../analysis/plan.ts';
+import { Snapshot } from '../../../analysis/snapshot.ts';
+import { seeded } from '../../../dev/every.ts';
+import { type Cluster, randomChange, randomCluster } from '../plan-worlds.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 600);
 

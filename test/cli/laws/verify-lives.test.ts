@@ -1,9 +1,9 @@
 /** Random runs with crashes at any moment: every decision can be repeated. */
 import assert from 'node:assert/strict';
-import { seeded } from '../../dev/every.ts';
-import { Bench } from './verify-bench.ts';
-import { routedFacts } from './verify-routed.ts';
-import { beginning, randomLife } from './verify-steps.ts';
+import { seeded } from '../../../dev/every.ts';
+import { Bench } from '../verify-bench.ts';
+import { routedFacts } from '../verify-routed.ts';
+import { beginning, randomLife } from '../verify-steps.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 6);
 const FIRST = Number(process.env['FIRST'] ?? 1);

@@ -1,11 +1,11 @@
 /** Random runs of bgp in a cluster that is slow, edited by others and restarted. */
 import assert from 'node:assert/strict';
-import type { Zone } from '../../../core/events/bgp.ts';
-import { BgpSimulation } from './field.ts';
-import { givenConfig, givenRouting, neighbor, zones3 } from './givens.ts';
-import { advertised } from './ovnk.ts';
-import type { FrrSpec } from '../../../dev/emulators/frrk8s/objects.ts';
-import { seeded } from '../../../dev/every.ts';
+import type { Zone } from '../../../../core/events/bgp.ts';
+import { BgpSimulation } from '../field.ts';
+import { givenConfig, givenRouting, neighbor, zones3 } from '../givens.ts';
+import { advertised } from '../ovnk.ts';
+import type { FrrSpec } from '../../../../dev/emulators/frrk8s/objects.ts';
+import { seeded } from '../../../../dev/every.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 40);
 const STEPS = 60;

@@ -1,9 +1,9 @@
 /** The assigner in random clusters: probes fail, nodes are replaced, specs change, it restarts. */
 import assert from 'node:assert/strict';
-import type { EgressIP, Fact, Node } from '../../../core/events/fact.ts';
-import { seeded } from '../../../dev/every.ts';
-import { Bench, egressIP, node, on, nodeObserved } from './bench.ts';
-import { hostCidrs, isNear, Observed, selects } from './ownership.ts';
+import type { EgressIP, Fact, Node } from '../../../../core/events/fact.ts';
+import { seeded } from '../../../../dev/every.ts';
+import { Bench, egressIP, node, on, nodeObserved } from '../bench.ts';
+import { hostCidrs, isNear, Observed, selects } from '../ownership.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 400);
 const STEPS = 60;
