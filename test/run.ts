@@ -123,7 +123,7 @@ async function runLanes(): Promise<readonly Count[]> {
   return [...counts, await runMocha(all.filter(isAlone), console.log)];
 }
 
-/** One mocha for each list of files. The first is shown as it goes, the others when all are done. */
+/** One mocha for each list. The first is shown as it goes, the others when all are done. */
 async function runTogether(lists: readonly (readonly string[])[]): Promise<readonly Count[]> {
   const [shown = [], ...kept] = lists.filter((list) => list.length > 0);
   const lines: string[][] = kept.map(() => []);

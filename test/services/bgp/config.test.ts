@@ -33,7 +33,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.decide(), 0, 'nothing else is written');
   });
 
-  it('creates FRRConfigurations like the original operator, plus a label and connectTime', async () => {
+  it('creates FRRConfigurations like the original, plus a label and connectTime', async () => {
     const cluster = await BgpSimulation.ready('a');
     const found = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a');
     assert.deepEqual(found?.labels, { ...ours, [ADVERTISED]: 'true' });
@@ -150,7 +150,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
     assert.equal(cluster.configState().phase, 'Ready', 'it is repaired at once');
   });
 
-  it('is Configuring while FRR starts, and continues with the first node that runs it', async () => {
+  it('is Configuring while FRR starts, and continues when one node runs it', async () => {
     const cluster = new BgpSimulation();
     cluster.serve();
     for (const letter of 'abc') cluster.addNode(`worker-${letter}`, letter, false);

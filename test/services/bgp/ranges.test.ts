@@ -46,7 +46,7 @@ const refused: readonly (readonly [string, readonly string[], RegExp])[] = [
 
 describe('the subnet', () => {
   for (const [subnet, allowed, why] of refused)
-    it(`${subnet} is refused when ${allowed.join(' and ') || 'the default'} is allowed`, async () => {
+    it(`${subnet} is refused with ${allowed.join(' and ') || 'the default'} allowed`, async () => {
       const f = await field(allowed);
       await f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
       assert.equal(f.condition('CUDNCreated', 'prod'), 'False CUDNFailed');
@@ -61,7 +61,7 @@ describe('the subnet', () => {
     ['8.8.8.0/24', ['8.0.0.0/8']],
     ['2001:db8:1::/64', everything],
   ] as const)
-    it(`${subnet} is accepted when ${allowed.join(' and ') || 'the default'} is allowed`, async () => {
+    it(`${subnet} is accepted with ${allowed.join(' and ') || 'the default'} allowed`, async () => {
       const f = await field(allowed);
       await f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
       assert.equal(f.condition('CUDNCreated', 'prod'), 'True Created');

@@ -29,7 +29,7 @@ const metric = (cluster: BgpSimulation, name: string): number =>
     .reduce((sum, { value }) => sum + value, 0);
 
 describe('a typo in routerNodeSelector', () => {
-  it('is reported at once with the missing label, and closes the sessions after 10 minutes', async () => {
+  it('names the missing label at once, and closes the sessions after 10 minutes', async () => {
     const cluster = await running();
     await cluster.config(givenConfig(typo)).rest();
     assert.equal(status(cluster), '6 sessions, Degraded: False NoRouterNodes');
@@ -75,7 +75,7 @@ describe('a typo in routerNodeSelector', () => {
     assert.deepEqual([cluster.configs.size, cluster.names('FRRConfiguration')], [0, []]);
   });
 
-  it('closes no session in AWS either, where zones without a router node are no failure', async () => {
+  it('closes no session in AWS, where a zone without a router node is no failure', async () => {
     const cluster = BgpSimulation.withNodes('a');
     const groups = [awsEndpoints('a', '10.0.1.1'), awsEndpoints('b', '10.0.2.1')];
     cluster.config(givenConfig({ zones: [], aws: givenAws }));

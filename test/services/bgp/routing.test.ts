@@ -21,7 +21,7 @@ const older = (name: string, network = 'prod', ms = 0) =>
   givenRouting(name, { network, createdMs: NOW_MS + ms });
 
 describe('a CUDNBgpRouting', () => {
-  it('creates its network and the shared RouteAdvertisements, and becomes Ready (rule B8)', async () => {
+  it('creates its network and RouteAdvertisements, and becomes Ready (rule B8)', async () => {
     const f = await field();
     await f.routing(givenRouting()).rest();
     assert.equal(f.routingState().phase, 'Ready');
@@ -91,7 +91,7 @@ describe('a CUDNBgpRouting', () => {
     assert.deepEqual(f.names(CUDN), ['cluster-udn-prod']);
   });
 
-  it('is Pending until the config was Ready once, and then keeps its network (rule B12)', async () => {
+  it('is Pending until the config was Ready, then keeps its network (rule B12)', async () => {
     const f = new BgpSimulation();
     f.serve();
     f.addNode('worker-a', 'a', false);
@@ -170,7 +170,7 @@ describe('a CUDNBgpRouting', () => {
     assert.doesNotMatch(f.message('RouteAdvertisementsCreated', 'both'), /not advertised/);
   });
 
-  it('keeps the running network when its subnets are edited, and says what to do (rule B8)', async () => {
+  it('keeps its network when the subnets are edited, and says what to do (rule B8)', async () => {
     const f = await field();
     await f.routing(givenRouting()).rest();
     const routing = f.routings.get('prod');

@@ -17,7 +17,7 @@ const ready = async (letters = 'abc'): Promise<BgpSimulation> => {
 };
 
 describe('sessions', () => {
-  it('keep a new config Configuring, and Degraded after five minutes, until one is up', async () => {
+  it('keep a new config Configuring, after five minutes Degraded, until one is up', async () => {
     const cluster = BgpSimulation.withNodes('abc');
     deaf(cluster, peers(0, 3));
     await cluster.config(givenConfig()).rest();

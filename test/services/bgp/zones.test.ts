@@ -49,7 +49,7 @@ describe('zones', () => {
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1b']);
   });
 
-  it('lose their label before an edit, even if no copy of OVN-Kubernetes was reported yet', async () => {
+  it('lose their label before an edit, even if no copy of them was reported yet', async () => {
     const cluster = BgpSimulation.withNodes('a');
     cluster.ovnStopped = true;
     cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
