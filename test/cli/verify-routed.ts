@@ -33,7 +33,7 @@ async function act(simulation: BgpSimulation, { one, next }: Draw, step: number)
   const name = one(names);
   const zone = one(zones3);
   const address = zone.neighbors[0]?.address ?? '';
-  await one([
+  await one<() => unknown>([
     () => simulation.config(givenConfig({ uid: 'config', generation: step, zones: zones3 })),
     () => putRouting(simulation, name, step),
     () => simulation.routings.get(name)?.deleting === false && simulation.deleteRouting(name),

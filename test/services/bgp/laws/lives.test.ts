@@ -28,7 +28,7 @@ class Life {
 
   async step(): Promise<void> {
     const { draw, field: cluster } = this;
-    const changes = [
+    const changes: readonly (() => unknown)[] = [
       () => this.putConfig(),
       () => this.putRouting(draw.one(names)),
       () => this.deleteRouting(draw.one(names)),
