@@ -117,7 +117,8 @@ describe('the event log', () => {
     const addresses = Array.from({ length: 500 }, (_, index) => `fd00::${index.toString(16)}`);
     const empty = { items: [], conditions: [], annotations: {} };
     const more = { name: 'web', uid: '', createdMs: 0, ...empty };
-    const event = { kind: 'EgressIPObserved', egressIP: { ...more, addresses } } as const;
+    const egressIP = { ...more, addresses };
+    const event = { kind: 'EgressIPObserved', egressIP, specChanges: [] } as const;
     const newEvent = { event, causes: [], summary: 'é'.repeat(100_000) };
     await log.append('watcher', [newEvent], 0, forever);
     const { events } = await next(subscribe('watcher'));
