@@ -27,10 +27,13 @@ export class Driver {
   /** The events of all streams, in the order in which they were appended. */
   readonly events: StoredEvent[] = [];
   readonly #members: Member[] = [];
+  readonly #keepsLog: boolean;
   #wakeUps = 0;
 
-  constructor(nowMs: number) {
+  /** Without `keepsLog`, events are not encoded, which is faster, and `log` stays empty. */
+  constructor(nowMs: number, { keepsLog = true }: { readonly keepsLog?: boolean } = {}) {
     this.nowMs = nowMs;
+    this.#keepsLog = keepsLog;
   }
 
   /** Starts a service, which reads the log so far. */
@@ -46,10 +49,17 @@ export class Driver {
 
   /** Appends an event; each service that subscribes to the stream applies it. */
   append(stream: ServiceName, event: Event, more?: Partial<NewEvent>): StoredEvent {
-    const stored = this.log.add(stream, event, more);
+    const stored = this.#keepsLog
+      ? this.log.add(stream, event, more)
+      : this.#unencoded(stream, event, more);
     this.events.push(stored);
     for (const member of this.#members) member.receive(stored);
     return stored;
+  }
+
+  #unencoded(stream: ServiceName, event: Event, more?: Partial<NewEvent>): StoredEvent {
+    const sequence = this.events.length + 1;
+    return { stream, sequence, atMs: this.nowMs, causes: [], summary: '', ...more, event };
   }
 
   /** Lets the services decide in turn until none has anything to add. Returns their events. */

@@ -32,7 +32,7 @@ export class Watched {
   mayRepeat = false;
   actions: Action[] = [];
   readonly #settings: Settings;
-  readonly #driver = new Driver(0);
+  readonly #driver = new Driver(0, { keepsLog: false });
   readonly #watcher = this.#driver.start(watcher(noProbes), {
     onEvent: ({ event, summary }) => this.#write(event as Fact, summary),
     perform: (action) => void this.actions.push(action),
