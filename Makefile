@@ -25,7 +25,7 @@ demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERB
 test: proto ## all checks and tests; the last line is `N passed, N failed`
 	@$(NODE) test/run.ts
 
-quick: proto ## the tests that need no servers, without the long random runs; about a minute
+quick: proto ## the tests that need no servers, without the long random runs; one to two minutes
 	@$(NODE) test/run.ts --quick
 
 e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
