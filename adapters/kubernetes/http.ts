@@ -46,6 +46,9 @@ export class Reconnecting extends Error {
 /** How much of a watch is received while its reader pauses. */
 export const WATCH_BUFFER_BYTES = 1024 * 1024;
 
+/** More than the publisher has requests in flight: none waits here behind slow ones (ADR 50). */
+const CONNECTIONS = 1_100;
+
 /** HTTP/1.1 throughout: over one HTTP/2 connection the server was half as fast, and can stall. */
 const agentOf = (options: ClusterOptions, more: Agent.Options = {}): Agent =>
   new Agent({ connect: connectorOf(options), allowH2: false, keepAliveTimeout: 30_000, ...more });
@@ -57,8 +60,8 @@ export function openHttp(options: ClusterOptions): Http {
     return { origin, method, path: root + path, headers, body };
   };
   const mayWrite = options.mayWrite ?? (() => true);
-  // More than the publisher has requests in flight: none waits here behind slow ones (ADR 50).
-  const openCalls = (): Agent => agentOf(options, { connections: 1_100 });
+  const openCalls = (): Agent =>
+    agentOf(options, { connections: options.connections ?? CONNECTIONS });
   const openWatches = (): Agent => agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
   let [calls, watches] = [openCalls(), openWatches()];
   const alone = agentOf(options, { pipelining: 0 });

@@ -46,6 +46,8 @@ export interface ClusterOptions extends Partial<Timing> {
   readonly serverName?: string | undefined;
   /** Accepts any certificate, when the kubeconfig says so. */
   readonly insecure?: boolean | undefined;
+  /** How many calls are sent at once; further ones wait. */
+  readonly connections?: number | undefined;
   /** Called right before a request that changes something; default: always true. */
   readonly mayWrite?: (() => boolean) | undefined;
   /** Reports a problem that is being retried. */

@@ -91,8 +91,8 @@ describe('a request to the Kubernetes API', () => {
   });
 
   it('is never sent if it was cancelled while it waited for a connection', async () => {
-    const here = await setting();
-    const others = Array.from({ length: 256 }, () => here.cluster.request(patch, patient));
+    const here = await setting({ connections: 16 });
+    const others = Array.from({ length: 16 }, () => here.cluster.request(patch, patient));
     const control = new AbortController();
     const answer = here.cluster.request(patch, control.signal);
     const sent = [];

@@ -17,8 +17,7 @@ describe('a service without its lease', () => {
   let may = true;
   beforeEach(async () => {
     may = true;
-    // On a busy machine, 256 connections take longer than an answer may by default.
-    here = await setting({ mayWrite: () => may, answerMs: 30_000 });
+    here = await setting({ mayWrite: () => may, connections: 16 });
   });
   afterEach(() => here.stop());
 
@@ -35,16 +34,16 @@ describe('a service without its lease', () => {
   }
 
   it('sends no write that waited for a connection when the lease expired', async () => {
-    const all = Array.from({ length: 264 }, () => here.cluster.request(writes[1]!, patient));
+    const all = Array.from({ length: 24 }, () => here.cluster.request(writes[1]!, patient));
     const settled = Promise.allSettled(all);
     const sent = [];
-    for (let index = 0; index < 256; index++) sent.push(await here.api.next());
+    for (let index = 0; index < 16; index++) sent.push(await here.api.next());
     may = false;
     for (const exchange of sent) exchange.json(200, object('web', '2'));
     const results = await settled;
     const refused = results.filter(({ status }) => status === 'rejected');
     assert.equal(refused.length, 8);
-  }).timeout(30_000);
+  });
 
   it('does not repeat a write that was refused for its token', async () => {
     const tokens = ['old', 'new'];
