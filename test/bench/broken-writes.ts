@@ -10,7 +10,7 @@ import type { Row } from './row.ts';
 
 const BROKEN = 1_000;
 const MOVES = 7;
-/** Each of these waits until the webhook has let all others pass. */
+/** After each of these, all others must follow. */
 const SLOW_MOVES = 3;
 const ADDRESS = '10.0.9.1';
 const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
@@ -68,22 +68,20 @@ async function moveBehindSlowMs(system: System): Promise<number> {
     const node = system.nodeOf('healthy', ADDRESS);
     return range(BROKEN).every((at) => system.nodeOf(`broken-${at}`, addressOf(at)) === node);
   };
-  const settle = async (): Promise<void> => {
-    await system.until('all are on one node', areTogether, 180_000);
-    await system.untilIdle(3_000);
-  };
-  await settle();
-  await system.setReady('a2', true);
   const silent = createServer((socket) => socket.on('error', () => {}).resume());
   await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
+  const { port } = silent.address() as AddressInfo;
+  const gatherAndHold = async (): Promise<void> => {
+    await system.api.call('DELETE', `${webhooks}/silent`);
+    await system.until('all are on one node', areTogether, 180_000);
+    await system.post(webhooks, webhookAt('silent', port, 'Ignore'));
+    // Kubernetes Events follow the writes, and the API server takes a moment to use the webhook.
+    await system.untilIdle(3_000);
+  };
   try {
-    await system.post(
-      webhooks,
-      webhookAt('silent', (silent.address() as AddressInfo).port, 'Ignore'),
-    );
-    // The API server takes a moment to use a new webhook.
-    await sleep(2_000);
-    return await moveMs(system, SLOW_MOVES, settle);
+    await gatherAndHold();
+    await system.setReady('a2', true);
+    return await moveMs(system, SLOW_MOVES, gatherAndHold);
   } finally {
     silent.close();
   }
