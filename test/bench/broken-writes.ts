@@ -1,8 +1,7 @@
-/** How fast an EgressIP moves on a real API server while the writes of 1,000 others fail or hang. */
+/** How fast an EgressIP moves on a real API server while the writes of others fail or hang. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { median, range } from './measure.ts';
@@ -18,25 +17,17 @@ const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigu
 const addressOf = (index: number): string => `10.0.${10 + (index >> 8)}.${index & 255}`;
 
 export async function benchBrokenWrites(): Promise<readonly Row[]> {
+  return [
+    ...(await onSystem(besideFailing)),
+    { ...(await onSystem((system) => behindSlow(system, 100))), limit: 2_000 },
+    await onSystem((system) => behindSlow(system, BROKEN)),
+  ];
+}
+
+async function onSystem<Result>(measure: (system: System) => Promise<Result>): Promise<Result> {
   const system = await openSystem({ natsServers: 3 });
   try {
-    await system.pool('a', 'a1', 'a2');
-    await createHealthy(system);
-    const quietMs = await moveMs(system, MOVES, () => sleep(500));
-    await createBroken(system);
-    const failingMs = await moveMs(system, MOVES, () => sleep(500));
-    const slowMs = await moveBehindSlowMs(system);
-    const name = (what: string): string => `a move ${what}`;
-    return [
-      { name: name('on a real API server'), value: quietMs, unit: 'ms' },
-      {
-        name: name('while the writes of 1,000 others fail'),
-        value: failingMs,
-        unit: 'ms',
-        limit: 500,
-      },
-      { name: name('behind 1,000 writes that a webhook holds'), value: slowMs, unit: 'ms' },
-    ];
+    return await measure(system);
   } finally {
     await system.stop();
   }
@@ -47,26 +38,37 @@ async function createHealthy(system: System): Promise<void> {
   await system.untilAssigned('healthy', /./);
 }
 
-async function createBroken(system: System): Promise<void> {
-  await system.post(webhooks, webhookAt('unreachable', 1, 'Fail'));
-  for (const index of range(BROKEN))
+async function createBroken(system: System, count: number): Promise<void> {
+  for (const index of range(count))
     await system.egressIP(`broken-${index}`, [addressOf(index)], { pool: 'a' });
+}
+
+async function besideFailing(system: System): Promise<readonly Row[]> {
+  await system.pool('a', 'a1', 'a2');
+  await createHealthy(system);
+  const quietMs = await moveMs(system, MOVES, () => sleep(500));
+  await system.post(webhooks, webhookAt('unreachable', 1, 'Fail'));
+  await createBroken(system, BROKEN);
   // All of them have failed for some seconds once so many have a Warning.
   const hasFailed = (): boolean =>
     system.eventsOn(`broken-${BROKEN - 1}`, 'WriteFailed').length > 0;
   await system.until('the failures are reported', hasFailed, 180_000);
+  const value = await moveMs(system, MOVES, () => sleep(500));
+  return [
+    { name: 'a move on a real API server', value: quietMs, unit: 'ms' },
+    { name: 'a move while the writes of 1,000 others fail', value, unit: 'ms', limit: 500 },
+  ];
 }
 
 /** The healthy object is the youngest, so it is decided last. */
-async function moveBehindSlowMs(system: System): Promise<number> {
-  await system.api.call('DELETE', `${webhooks}/unreachable`);
-  await system.api.call('DELETE', `${egressIPs}/healthy`);
-  await system.setReady('a2', false);
-  await system.until('it is deleted', () => system.nodeOf('healthy', ADDRESS) === '');
+async function behindSlow(system: System, count: number): Promise<Row> {
+  await system.pool('a', 'a1');
+  await createBroken(system, count);
   await createHealthy(system);
+  await system.pool('a', 'a2');
   const areTogether = (): boolean => {
     const node = system.nodeOf('healthy', ADDRESS);
-    return range(BROKEN).every((at) => system.nodeOf(`broken-${at}`, addressOf(at)) === node);
+    return range(count).every((at) => system.nodeOf(`broken-${at}`, addressOf(at)) === node);
   };
   const silent = createServer((socket) => socket.on('error', () => {}).resume());
   await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
@@ -80,8 +82,8 @@ async function moveBehindSlowMs(system: System): Promise<number> {
   };
   try {
     await gatherAndHold();
-    await system.setReady('a2', true);
-    return await moveMs(system, SLOW_MOVES, gatherAndHold);
+    const value = await moveMs(system, SLOW_MOVES, gatherAndHold);
+    return { name: `a move behind ${count} writes that a webhook holds 3 s`, value, unit: 'ms' };
   } finally {
     silent.close();
   }

@@ -45,15 +45,17 @@ export const accepted = (): Checker => ({
 
 export const onlyNews = (): Checker => ({
   name: 'anytime-only-news',
-  onAppend: (state, { stored, bornMs }) => {
+  onAppend: (state, { stored, by, bornMs }) => {
     if (stored.stream === 'publisher') return;
     const { events } = state.log.stream(stored.stream);
     const last = events.findLast(
       (one: StoredEvent) => one.sequence < stored.sequence && subjectOf(one) === subjectOf(stored),
     );
     if (last === undefined || wasOther(state, stored, last)) return;
-    // After a restart the result of an intent is unknown: it may be announced again.
-    if (stored.event.kind.endsWith('Intended') && bornMs > saidMs(state, last)) return;
+    // After a restart or a takeover the result of an intent is unknown: it may be announced again.
+    const isNewRun = (): boolean =>
+      bornMs > saidMs(state, last) || by !== appendOf(state, last)?.by;
+    if (stored.event.kind.endsWith('Intended') && isNewRun()) return;
     if (isDeepStrictEqual(last.event, stored.event))
       state.fail(
         'anytime-only-news',
@@ -71,8 +73,10 @@ function wasOther(state: Simulation, { event }: StoredEvent, last: StoredEvent):
   return server.history.some(({ object, atMs }) => object.metadata.name === name && atMs > sinceMs);
 }
 
-const saidMs = ({ log }: Simulation, summary: StoredEvent): number =>
-  log.appends.findLast(({ stored }) => stored === summary)?.atMs ?? 0;
+const appendOf = ({ log }: Simulation, event: StoredEvent): Append | undefined =>
+  log.appends.findLast(({ stored }) => stored === event);
+
+const saidMs = (state: Simulation, event: StoredEvent): number => appendOf(state, event)?.atMs ?? 0;
 
 /** Of what the publisher writes; '' for anything else. */
 function nameOf(event: StoredEvent['event']): string {
