@@ -2,7 +2,7 @@
 import { serviceNames, type StoredEvent } from '../../core/events/event.ts';
 import { subjectOf } from '../../core/events/subject.ts';
 import { ask, streamInfo } from './api.ts';
-import type { Connection } from './connection.ts';
+import { type Connection, Unanswered } from './connection.ts';
 import { leaseStream } from './lease.ts';
 import { streamName } from './streams.ts';
 
@@ -27,6 +27,9 @@ export async function gatherLeaders(
   return moved;
 }
 
+/** One slow answer must not leave all other subjects for hours. A second purge does no harm. */
+const PURGE_ATTEMPTS = 5;
+
 /** Removes the event and all earlier ones of its subject; a later one stays. */
 export async function purge(
   connection: Connection,
@@ -34,7 +37,12 @@ export async function purge(
   { stream, sequence, event }: StoredEvent,
 ): Promise<void> {
   const what = { filter: subjectOf(prefix, stream, event), seq: sequence + 1 };
-  await ask(connection, `STREAM.PURGE.${streamName(prefix, stream)}`, what);
+  for (let attempt = 1; ; attempt++)
+    try {
+      return void (await ask(connection, `STREAM.PURGE.${streamName(prefix, stream)}`, what));
+    } catch (error) {
+      if (attempt === PURGE_ATTEMPTS || !(error instanceof Unanswered)) throw error;
+    }
 }
 
 /** The size of one copy of all streams. @throws without an answer. */

@@ -7,6 +7,7 @@ import { removeExpired } from '../../runtime/log-upkeep.ts';
 import { forever, gone } from '../adapters/nats-words.ts';
 import { assignable } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { ask } from '../../dev/controlplane/nats-by-hand.ts';
 import { nodeAt, sees } from './cluster.ts';
 import { appendTo, plain } from './long-log.ts';
 import { costOf, median, range } from './measure.ts';
@@ -14,7 +15,9 @@ import type { Row } from './row.ts';
 
 const NAMES = 180_000;
 const MONTHS = 12;
-const YEAR_MS = 365 * 24 * 3_600_000;
+const DAY_MS = 24 * 3_600_000;
+const YEAR_MS = 365 * DAY_MS;
+const NODES = 'sluice.watcher.node.*';
 const ROUNDS = 5;
 const LIMIT = 1.5;
 
@@ -26,7 +29,7 @@ export async function benchYear(): Promise<readonly Row[]> {
     await system.egressIP('web', ['10.0.9.1']);
     await system.untilAssigned('web', /worker/);
     const fresh = await restarts(system);
-    const left = await passYear(system.plane.natsUrl);
+    await passYear(system.plane.natsUrl);
     const compared = (await restarts(system)).flatMap(({ name, value, unit }, index): Row[] => {
       const times = value / (fresh[index]?.value ?? 0);
       return [
@@ -34,19 +37,25 @@ export async function benchYear(): Promise<readonly Row[]> {
         { name: `after a year: ${name}, fresh log = 1`, value: times, unit: '', limit: LIMIT },
       ];
     });
+    const left = await deletedNames(system.plane.natsUrl);
+    assert.equal(left, Math.floor((NAMES * KEPT_MS) / YEAR_MS), 'the last 31 days stay');
     return [{ name: 'after a year: deleted names on the log', value: left, unit: '' }, ...compared];
   } finally {
     await system.stop();
   }
 }
 
-/** Returns how many deleted names the expiry has left. It runs once a month here. */
-async function passYear(url: string): Promise<number> {
+/**
+ * The expiry removes one name at a time, which would take many minutes here. So one purge removes
+ * the oldest months, and the expiry runs for the last two days that are due.
+ */
+async function passYear(url: string): Promise<void> {
   const log = await openLog({ servers: [url], name: 'bench' });
-  const startMs = Date.now() - YEAR_MS;
-  const timeOf = (index: number): number => startMs + Math.round((index * YEAR_MS) / NAMES);
-  let left = NAMES;
+  const nowMs = Date.now();
+  const timeOf = (index: number): number => nowMs - YEAR_MS + Math.round((index * YEAR_MS) / NAMES);
+  const old = NAMES - Math.floor((NAMES * (KEPT_MS + 2 * DAY_MS)) / YEAR_MS);
   try {
+    const start = await log.endOf('watcher');
     for (let first = 0; first < NAMES; first += NAMES / MONTHS) {
       const events = range(NAMES / MONTHS).flatMap((index) => {
         const atMs = timeOf(first + index);
@@ -55,13 +64,20 @@ async function passYear(url: string): Promise<number> {
         return [plain(sees({ ...nodeAt(index), name })), gone(name)].map((e) => ({ ...e, atMs }));
       });
       await appendTo(log, 'watcher', events);
-      left -= await removeExpired(log, timeOf(first + NAMES / MONTHS), forever);
+      const seq = start + 2 * Math.min(old, first + NAMES / MONTHS) + 1;
+      await ask(url, '$JS.API.STREAM.PURGE.SLUICE_WATCHER', { filter: NODES, seq });
     }
+    await removeExpired(log, nowMs, forever);
   } finally {
     await log.close();
   }
-  assert.equal(left, Math.floor((NAMES * KEPT_MS) / YEAR_MS), 'the last 31 days stay');
-  return left;
+}
+
+async function deletedNames(url: string): Promise<number> {
+  type Info = { state: { subjects: Record<string, number> } };
+  const query = { subjects_filter: NODES };
+  const { state } = await ask<Info>(url, '$JS.API.STREAM.INFO.SLUICE_WATCHER', query);
+  return Object.keys(state.subjects).filter((subject) => subject.includes('.spot-')).length;
 }
 
 /** Medians. The components are stopped afterwards. */

@@ -1,7 +1,9 @@
 /** A log that has grown: objects that are long gone, and thousands of subjects. */
 import assert from 'node:assert/strict';
 import { openLog } from '../../../adapters/nats/connect.ts';
+import { type Connection, Unanswered } from '../../../adapters/nats/connection.ts';
 import type { NatsLog } from '../../../adapters/nats/log.ts';
+import { purge } from '../../../adapters/nats/upkeep.ts';
 import { readLatest, readToEnd } from '../../../cli/shared/read.ts';
 import { type Event, serviceNames } from '../../../core/events/event.ts';
 import { KEPT_MS } from '../../../core/events/expiry.ts';
@@ -74,6 +76,19 @@ describe('an old event log', function () {
     await aMonthLater();
     const left = (await subjects()).filter((subject) => subject.includes('egressip'));
     assert.deepEqual(left, ['assigner.egressip.newer', 'watcher.egressip.newer']);
+  });
+
+  it('asks again when a purge gets no answer, but not for ever', async () => {
+    const stored = { ...gone('a'), stream: 'watcher', sequence: 1, atMs: 0 } as const;
+    const purgeAfter = (silences: number) => {
+      const request = async () => {
+        if (silences-- > 0) throw new Unanswered('timeout');
+        return { data: Buffer.from('{}') };
+      };
+      return purge({ request } as unknown as Connection, 'sluice', stored);
+    };
+    await purgeAfter(2);
+    await assert.rejects(purgeAfter(Infinity), Unanswered);
   });
 
   it('keeps an object that is created again during its removal', async () => {
