@@ -49,11 +49,12 @@ const checks: readonly Check[] = [
 
 /**
  * Tests that start a control plane wait most of the time: the others run beside them, and those
- * with real routers, so that both lanes last about as long. The demos wait even more.
+ * with real routers, so that the lanes last about as long. Single parts on real servers and the
+ * demos wait even more.
  */
 const lanes: readonly RegExp[] = [
-  /^test\/(attack|chaos|chart|cluster|servers)\/(?!dev\/demo\.)/,
-  /(?<!\/demo)\.test\.ts$/,
+  /^test\/(attack|chaos|chart|cluster)\//,
+  /^test\/(?!servers\/)/,
   /./,
 ];
 

@@ -97,7 +97,7 @@ describe('the log reader', () => {
 
   it('lets the process end once the log is closed', async () => {
     const script = `
-      import { openLog } from '../../adapters/adapters/nats/connect.ts';
+      import { openLog } from './adapters/nats/connect.ts';
       const log = await openLog({ servers: ['${server.url}'], name: 'ending', prefix: 'dam' });
       const forever = new AbortController().signal;
       for await (const { pending } of log.subscribe(['watcher'], forever)) if (pending === 0) break;
