@@ -16,12 +16,11 @@ const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigu
 
 const addressOf = (index: number): string => `10.0.${10 + (index >> 8)}.${index & 255}`;
 
-export async function benchBrokenWrites(): Promise<readonly Row[]> {
-  return [
-    ...(await onSystem(besideFailing)),
-    { ...(await onSystem((system) => behindSlow(system, 100))), limit: 2_000 },
-    await onSystem((system) => behindSlow(system, BROKEN)),
-  ];
+export const benchBrokenWrites = (): Promise<readonly Row[]> => onSystem(besideFailing);
+
+export async function benchSlowWrites(count: number, limitMs?: number): Promise<readonly Row[]> {
+  const row = await onSystem((system) => behindSlow(system, count));
+  return [{ ...row, ...(limitMs !== undefined && { limit: limitMs }) }];
 }
 
 async function onSystem<Result>(measure: (system: System) => Promise<Result>): Promise<Result> {

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { clusterParts } from '../e2e/bench.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
-import { benchBrokenWrites } from './broken-writes.ts';
+import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchProbes } from './probes.ts';
@@ -22,7 +22,9 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   probes: benchProbes,
   watcher: benchWatcher,
   aws: benchAws,
-  writes: benchBrokenWrites,
+  'writes-failing': benchBrokenWrites,
+  'writes-slow-few': () => benchSlowWrites(100, 2_000),
+  'writes-slow-many': () => benchSlowWrites(1_000),
   ui: benchUi,
   status: benchStatus,
   year: benchYear,
