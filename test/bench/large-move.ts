@@ -2,12 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { count } from '../e2e/settings.ts';
 import { costOf, each, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 const ADDRESSES = 5_000;
 /** The API server alone varies by a tenth from one round to the next. */
-const ROUNDS = 9;
+const ROUNDS = count('ROUNDS', 9, 1, 99);
 
 const names = range(ADDRESSES).map((index) => `egress-${String(index).padStart(5, '0')}`);
 const pool = { pool: 'a' };
