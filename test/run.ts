@@ -75,9 +75,15 @@ const isLaw = (file: string): boolean => file.includes('/laws/');
 
 const summary = /^(\d+) passed, (\d+) failed$/;
 
+/** The start of each failure, repeated before the count: the end of a long log must name them. */
+const failures: string[] = [];
+const startOfFailure = /^(\d+\) |✗ mocha ended|the tests are over, but)/;
+const linesOfFailure = 8;
+
 process.chdir(repository);
 const files = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
 const total = await runRequested();
+if (failures.length > 0) console.log(['Failed:', ...failures].join('\n'));
 console.log(`${total.passed} passed, ${total.failed} failed`);
 process.exit(total.failed === 0 ? 0 : 1);
 
@@ -143,14 +149,21 @@ async function runChecks(): Promise<Count> {
     console.log(`${status === 0 ? '✓' : '✗'} ${check.name}`);
     if (status === 0) continue;
     failed += 1;
+    failures.push(check.name);
     console.log(output);
   }
   return { passed: checks.length - failed, failed };
 }
 
 /** Runs mocha and shows what it prints, but for its last line, which goes into ours. */
-async function runMocha(lane: readonly string[], print: (line: string) => void): Promise<Count> {
+async function runMocha(lane: readonly string[], show: (line: string) => void): Promise<Count> {
   if (lane.length === 0) return { passed: 0, failed: 0 };
+  let toRepeat = 0;
+  const print = (line: string): void => {
+    show(line);
+    if (startOfFailure.test(line)) toRepeat = linesOfFailure;
+    if (toRepeat-- > 0) failures.push(line.slice(0, 300));
+  };
   let count: Count | undefined;
   const { status } = await run('mocha', lane, (line) => {
     const [, passed, failed] = summary.exec(line) ?? [];
@@ -162,8 +175,9 @@ async function runMocha(lane: readonly string[], print: (line: string) => void):
     return { passed: 0, failed: 1 };
   }
   // Failures that no test stands for, such as an error after the last one.
-  if (status !== 0 && count.failed === 0) return { ...count, failed: 1 };
-  return count;
+  if (status === 0 || count.failed > 0) return count;
+  print(`✗ mocha ended (${status}) after its last test`);
+  return { ...count, failed: 1 };
 }
 
 function run(
