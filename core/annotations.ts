@@ -13,6 +13,9 @@ export const EGRESS_IPCONFIG = 'cloud.network.openshift.io/egress-ipconfig';
 /** On a Node: `true` moves its addresses away while it still works. */
 export const DRAIN = 'sluice.dev/drain';
 
+/** On a Node whose `egress-assignable` Sluice has removed: the value that the label had. */
+export const REMOVED_LABEL = 'sluice.dev/removed-egress-assignable';
+
 /** Everything that is read of a Node's annotations (rule E3). */
 export const nodeAnnotations: readonly string[] = [
   PRIMARY_IFADDR,
@@ -20,6 +23,7 @@ export const nodeAnnotations: readonly string[] = [
   HOST_CIDRS,
   EGRESS_IPCONFIG,
   DRAIN,
+  REMOVED_LABEL,
 ];
 
 /** The only annotation of an EgressIP that Sluice writes (rule E17). */

@@ -65,6 +65,7 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
   ['resource', new Set(['cudnbgpconfig', 'cudnbgprouting'])],
   ['desired', new Set(['present', 'absent', 'unmanaged'])],
   ['probing', new Set(['off', 'tcp', 'grpc'])],
+  ['beside', new Set(['assist', 'pools'])],
 ];
 
 /** A date cannot be later, in milliseconds since 1970. */

@@ -101,6 +101,12 @@ export interface InstallationPod {
 /** How the watcher probes: `off` means that every node counts as reachable. */
 export type Probing = 'off' | 'tcp' | 'grpc';
 
+/**
+ * Ways to work beside the controller of OVN-Kubernetes. `assist`: it assigns, and Sluice takes the
+ * label from failed nodes. `pools`: Sluice assigns, and it only gives the marks.
+ */
+export type Beside = 'assist' | 'pools';
+
 /** The fields of an EgressIP's spec that Sluice reads. */
 export type SpecField = 'egressIPs' | 'egressNodeSelector';
 
@@ -124,6 +130,8 @@ export type Fact =
       readonly platform: string;
       /** `status.infrastructureName` of `Infrastructure/cluster`, or ''. */
       readonly infrastructureName: string;
+      /** Absent = Sluice decides as the only controller. */
+      readonly beside?: Beside;
     }
   /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
   | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }

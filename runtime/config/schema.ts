@@ -61,8 +61,8 @@ export const environment = {
   ),
   takeOver: setting(
     'SLUICE_TAKE_OVER',
-    'When EgressIPs are written: not beside another controller (ask), always, or never.',
-    oneOf('ask', 'confirmed', 'never'),
+    'Whether Sluice replaces the built-in EgressIP controller, or works beside it (assist, pools).',
+    oneOf('ask', 'confirmed', 'never', 'assist', 'pools'),
     'ask',
   ),
   platformType: setting(

@@ -1,5 +1,5 @@
 /** The settings of the watcher, the same for a cluster and for a rehearsal. */
-import type { Probing } from '../../core/events/fact.ts';
+import type { Beside, Probing } from '../../core/events/fact.ts';
 import { readSelector, type Selector } from '../../core/selector.ts';
 import type { Config } from './config.ts';
 import { type ProbeSettings, tuningOf } from './probe-file.ts';
@@ -15,6 +15,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly drainOn: readonly string[];
   readonly slotMs: number;
   readonly platform: string | undefined;
+  readonly beside: Beside | undefined;
 }
 
 export const watcherSettingsOf = (config: Config): WatcherSettings => ({
@@ -26,4 +27,5 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
   platform: config.platformType === '' ? undefined : config.platformType,
+  beside: config.takeOver === 'assist' || config.takeOver === 'pools' ? config.takeOver : undefined,
 });

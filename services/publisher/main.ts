@@ -27,7 +27,8 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   const record = new CheckpointWriter(name, cluster, logger);
   const { takeOver, logRecord } = config;
   const leaves = config.mode === 'enforce' && takeOver === 'never';
-  const mode: Mode = leaves ? 'routing' : config.mode;
+  const assists = config.mode === 'enforce' && takeOver === 'assist';
+  const mode: Mode = leaves ? 'routing' : assists ? 'assist' : config.mode;
   const evidence = { paths: evidencePaths, objections: objectionsOf };
   const options = { mode, confirmed: takeOver === 'confirmed', record: logRecord };
   const firstWrite = new FirstWrite(options, cluster, evidence, logger);

@@ -1,5 +1,5 @@
 /** The settings, inputs and actions of the watcher. */
-import type { Probing } from '../../core/events/fact.ts';
+import type { Beside, Probing } from '../../core/events/fact.ts';
 import type { ProbeAnswer, ProbePath, ProbeRequest, WatchEvent } from '../../core/ports.ts';
 import type { Selector } from '../../core/selector.ts';
 
@@ -31,6 +31,7 @@ export interface Settings extends Tuning {
   readonly drainOn?: readonly string[] | undefined;
   /** The platform type, if it is configured and not read from the cluster. */
   readonly platform?: string | undefined;
+  readonly beside?: Beside | undefined;
   /** The collection of Sluice's own pods; absent = they are not reported. */
   readonly pods?: string | undefined;
 }

@@ -154,11 +154,18 @@ function platformChange(state: State): NewEvent | undefined {
   const reported = state.reportedPlatform();
   const infrastructureName = state.infrastructureName ?? reported?.infrastructureName ?? '';
   if (platform === undefined) return undefined;
-  if (platform === reported?.platform && infrastructureName === reported.infrastructureName)
-    return undefined;
+  const { beside } = state.settings;
+  const isReported =
+    platform === reported?.platform &&
+    infrastructureName === reported.infrastructureName &&
+    beside === reported.beside;
+  if (isReported) return undefined;
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
   const fact: Fact = { kind: 'PlatformObserved', platform, infrastructureName };
-  return emit(state, fact, `the platform${named} is ${platform}`);
+  const summary = `the platform${named} is ${platform}`;
+  return beside === undefined
+    ? emit(state, fact, summary)
+    : emit(state, { ...fact, beside }, `${summary}; beside the built-in controller: ${beside}`);
 }
 
 function installationChange(state: State): readonly NewEvent[] {

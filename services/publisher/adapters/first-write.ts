@@ -18,7 +18,7 @@ interface Evidence {
 
 interface FirstWriteOptions {
   /** Only `enforce` writes EgressIPs. */
-  readonly mode: 'enforce' | 'shadow' | 'routing';
+  readonly mode: 'enforce' | 'shadow' | 'routing' | 'assist';
   /** The user has confirmed that Sluice may write. */
   readonly confirmed: boolean;
   /** `namespace/name` of the ConfigMap that remembers the first write, or ''. */

@@ -7,9 +7,9 @@ import type { Target } from './target.ts';
 
 /**
  * `shadow` writes nothing and reports what it would have written; `routing` does so for egress IPs
- * alone, and writes what BGP routing needs.
+ * alone, and writes what BGP routing needs. `assist` also writes the label of nodes.
  */
-export type Mode = 'enforce' | 'shadow' | 'routing';
+export type Mode = 'enforce' | 'shadow' | 'routing' | 'assist';
 
 /** The longest wait of any target: for the next attempt, or for the end of a conflict. */
 const LONGEST_WAIT_MS = 60_000;

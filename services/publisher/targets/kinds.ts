@@ -38,4 +38,5 @@ export const kindOf = ({ kind }: Target): AnyTargetKind<State> => must(byName.ge
 
 /** Whether objects of this kind are compared, and not written. */
 export const isShadowed = ({ mode }: SharedState, kind: string): boolean =>
-  mode === 'shadow' || (mode === 'routing' && egressNames.has(kind));
+  mode === 'shadow' ||
+  (mode !== 'enforce' && egressNames.has(kind) && !(mode === 'assist' && kind === 'node'));
