@@ -56,7 +56,7 @@ export function apply(state: State, stored: StoredEvent): void {
     case 'CloudPrivateIPConfigDeleted':
       return observeCloudPrivateIPConfig(state, event.name, undefined, stored.atMs, cause);
     case 'PlatformObserved':
-      return observePlatform(state, event.platform, cause);
+      return observePlatform(state, event, cause);
     default:
       return undefined;
   }
@@ -242,10 +242,15 @@ function sync(state: State, probing: Probing, kinds: readonly string[]): void {
   for (const egressIP of state.egressIPs.values()) state.enqueue(egressIP, undefined);
 }
 
-function observePlatform(state: State, platform: string, cause: Cause): void {
+function observePlatform(
+  state: State,
+  { platform, beside }: Extract<Fact, { readonly kind: 'PlatformObserved' }>,
+  cause: Cause,
+): void {
   const cloud = isCloud(platform);
-  if (state.cloud === cloud) return;
+  if (state.cloud === cloud && state.beside === beside) return;
   state.cloud = cloud;
+  state.beside = beside;
   for (const node of state.nodes.values()) observeNode(state, node.name, node.observed, cause);
   for (const egressIP of state.egressIPs.values()) state.enqueue(egressIP, cause);
 }

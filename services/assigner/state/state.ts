@@ -1,6 +1,6 @@
 /** The state of the assigner: nodes, EgressIPs, who has which address, and the current cycle. */
 import type { Cause } from '../../../core/events/event.ts';
-import type { CloudPrivateIPConfig, Probing } from '../../../core/events/fact.ts';
+import type { Beside, CloudPrivateIPConfig, Probing } from '../../../core/events/fact.ts';
 import { MultiMap } from '../../../core/collections/multimap.ts';
 import { Timers } from '../../../core/collections/timers.ts';
 import type { Selector } from '../../../core/selector.ts';
@@ -38,6 +38,8 @@ export class State {
   probing: Probing | undefined = undefined;
   /** The cluster runs on a cloud: nodes have a limited capacity (rules C1 to C5). */
   cloud = false;
+  /** Undefined = Sluice decides as the only controller. */
+  beside: Beside | undefined = undefined;
   /** The watcher has listed all CloudPrivateIPConfigs. */
   cloudSynced = false;
   /** Canonical address → its CloudPrivateIPConfig. */
