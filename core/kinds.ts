@@ -1,7 +1,7 @@
 /** The Kubernetes objects that Sluice reads or writes: their paths, and their topics on the log. */
 import type { ManagedKind } from './events/bgp.ts';
 
-/** FRR runs in this namespace and reads its FRRConfigurations only from here. */
+/** Where OpenShift runs frr-k8s, which reads FRRConfigurations only from its own namespace. */
 export const FRR_NAMESPACE = 'openshift-frr-k8s';
 
 export interface Kind {
@@ -57,6 +57,12 @@ export const kinds = {
   FRRConfiguration: kind(FRR_K8S, 'frrconfigurations', 'frrconfiguration', FRR_NAMESPACE),
   BGPSessionState: kind(FRR_K8S, 'bgpsessionstates', 'bgpsession', FRR_NAMESPACE),
 } satisfies Readonly<Record<string, Kind>> & Readonly<Record<ManagedKind, Kind>>;
+
+/** The kind in a cluster whose frr-k8s runs in that namespace. */
+export const withFrrIn = (namespace: string, usual: Kind): Kind =>
+  usual.namespace === FRR_NAMESPACE
+    ? kind(usual.apiVersion, usual.plural, usual.topic, namespace)
+    : usual;
 
 /** What else the log has events about. */
 const otherTopics = [

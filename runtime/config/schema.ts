@@ -1,6 +1,7 @@
 /** Each setting, once. The type `Config`, the chart's schema and the manual are made from this. */
 import { z } from 'zod';
 import { oldProbeCount } from '../../adapters/old-names.ts';
+import { FRR_NAMESPACE } from '../../core/kinds.ts';
 import {
   cidrs,
   count,
@@ -195,6 +196,17 @@ export const environment = {
     'SLUICE_PROBE_SERVER_NAME',
     'The server name for TLS to the agents; needs SLUICE_PROBE_CA_FILE.',
     text('the name in the certificate'),
+  ),
+  frrNamespace: setting(
+    'SLUICE_FRR_NAMESPACE',
+    'The namespace in which frr-k8s runs and reads its FRRConfigurations.',
+    matching(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'the name of a namespace'),
+    FRR_NAMESPACE,
+  ),
+  clusterCidrs: setting(
+    'SLUICE_CLUSTER_CIDRS',
+    'Networks that no routed network may overlap, such as the pod network outside OpenShift.',
+    cidrs,
   ),
   awsPeersPerEndpoint: setting(
     'SLUICE_AWS_PEERS_PER_ENDPOINT',

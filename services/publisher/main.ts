@@ -39,7 +39,12 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   );
   const failures = new FailureLog();
   return {
-    service: publisher({ mode, quietMs: 500, held: () => firstWrite.held }),
+    service: publisher({
+      mode,
+      quietMs: 500,
+      frrNamespace: config.frrNamespace,
+      held: () => firstWrite.held,
+    }),
     adapters: {
       paceMs: 50,
       sources: publisherSources(cluster, clock),

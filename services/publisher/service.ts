@@ -12,18 +12,19 @@ export interface Settings {
   readonly mode: Mode;
   /** Events are recorded when nothing was written for this long: statuses come first. */
   readonly quietMs?: number;
+  readonly frrNamespace?: string;
   /** Why EgressIPs may not be written yet, or ''; read when the service starts, and for people. */
   readonly held?: () => string;
 }
 
 /** In shadow mode it performs no action: nothing is written to the cluster. */
 export function publisher(settings: Settings = { mode: 'enforce' }): Service<State, Input, Action> {
-  const { mode, quietMs = 0, held = () => '' } = settings;
+  const { mode, quietMs = 0, frrNamespace, held = () => '' } = settings;
   return {
     name: 'publisher',
     subscribes: ['watcher', 'assigner', 'bgp', 'aws-sync', 'publisher'],
     eager: true,
-    initialState: () => initialState(held() === '' ? mode : 'routing', quietMs),
+    initialState: () => initialState(held() === '' ? mode : 'routing', quietMs, frrNamespace),
     apply,
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),

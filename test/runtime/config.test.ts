@@ -44,6 +44,8 @@ describe('the settings', () => {
       probeCaFile: '',
       probeServerName: '',
       awsPeersPerEndpoint: 20,
+      frrNamespace: 'openshift-frr-k8s',
+      clusterCidrs: [],
       drainOn: [],
       noHostSubnetNodes: '',
       logLevel: 'info',

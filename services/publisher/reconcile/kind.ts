@@ -10,7 +10,7 @@ import type { RequestsDone, WriteRequests } from './actions.ts';
 export interface Kind<Own, State> {
   /** The `kind` of its objects. */
   readonly names: readonly string[];
-  initialState(): Own;
+  initialState(frrNamespace?: string): Own;
   /** Gets every event of the log. */
   apply(state: State, stored: StoredEvent): void;
   metrics?(state: State): Iterable<Metric>;

@@ -24,8 +24,11 @@ export type State = SharedState & All<ReturnType<Listed['initialState']>>;
 
 export const allKinds: readonly Kind<object, State>[] = [...egressKinds, ...routingKinds];
 
-export const initialState = (mode: Mode, quietMs: number): State =>
-  Object.assign(new SharedState(mode, quietMs), ...allKinds.map((kind) => kind.initialState()));
+export const initialState = (mode: Mode, quietMs: number, frrNamespace?: string): State =>
+  Object.assign(
+    new SharedState(mode, quietMs),
+    ...allKinds.map((kind) => kind.initialState(frrNamespace)),
+  );
 
 /** Of these kinds, those whose objects are written. */
 export const written = (some: readonly Kind<unknown, State>[]): readonly AnyTargetKind<State>[] =>

@@ -1,6 +1,5 @@
 /** The smallest request that makes an object of BGP routing as desired. */
 import { parseJson, property } from '../../../../core/json.ts';
-import { kinds } from '../../../../core/kinds.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
 import {
@@ -34,8 +33,8 @@ function requestOf(target: BgpObjectTarget, { verb, uid }: BgpObjectStep): KubeR
   return jsonPatch(path, operationsOf(target, uid));
 }
 
-function creation({ object, name, desired }: BgpObjectTarget): KubeRequest {
-  const { apiVersion, collection, namespace } = kinds[object];
+function creation({ object, name, api, desired }: BgpObjectTarget): KubeRequest {
+  const { apiVersion, collection, namespace } = api;
   const labels = desired?.decision.labels ?? {};
   const metadata = { name, ...(namespace !== '' && { namespace }), labels };
   const spec = parseJson(desired?.decision.spec ?? '');

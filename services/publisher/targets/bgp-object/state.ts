@@ -14,13 +14,20 @@ export class BgpObjects {
   /** By plural, as `KindObserved` says. */
   readonly served = new Map<string, boolean>();
   readonly counters = new BgpCounters();
+  /** From the publisher's own settings: no event can direct a write to another namespace. */
+  readonly #frrNamespace: string;
+
+  constructor(frrNamespace: string) {
+    this.#frrNamespace = frrNamespace;
+  }
 
   all(): Iterable<BgpObjectTarget> {
     return this.#byTitle.values();
   }
 
   of(kind: ManagedKind, name: string): BgpObjectTarget {
-    const target = this.#byTitle.get(`${kind}/${name}`) ?? new BgpObjectTarget(kind, name);
+    const target =
+      this.#byTitle.get(`${kind}/${name}`) ?? new BgpObjectTarget(kind, name, this.#frrNamespace);
     this.#byTitle.set(target.title, target);
     return target;
   }

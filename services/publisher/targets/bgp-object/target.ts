@@ -1,7 +1,7 @@
 /** An object of BGP routing as the publisher knows it: desired, observed and in flight. */
 import type { BgpDecision, ManagedKind, ManagedObject } from '../../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../../core/json.ts';
-import { kinds } from '../../../../core/kinds.ts';
+import { type Kind, kinds, withFrrIn } from '../../../../core/kinds.ts';
 import { objectPath } from '../../reconcile/requests.ts';
 import type { ConflictLimits } from '../../state/conflict.ts';
 import type { Retry } from '../../state/retry.ts';
@@ -33,6 +33,7 @@ export class BgpObjectTarget implements Target {
   readonly writeClass = 'routing';
   readonly object: ManagedKind;
   readonly name: string;
+  readonly api: Kind;
   readonly writes = new Writes<BgpObjectStep>(ROUTING_CONFLICT_LIMITS);
   /** As last observed, or accepted from us since. */
   observed: ManagedObject | undefined = undefined;
@@ -60,10 +61,11 @@ export class BgpObjectTarget implements Target {
   /** Shadow mode: the decision that was last reported. */
   shadowed = 0;
 
-  constructor(object: ManagedKind, name: string) {
+  constructor(object: ManagedKind, name: string, frrNamespace: string) {
     this.kind = object.toLowerCase();
     this.object = object;
     this.name = name;
+    this.api = withFrrIn(frrNamespace, kinds[object]);
   }
 
   /** `FRRConfiguration/az-a`. */
@@ -72,7 +74,7 @@ export class BgpObjectTarget implements Target {
   }
 
   get path(): string {
-    return objectPath(kinds[this.object].collection, this.name);
+    return objectPath(this.api.collection, this.name);
   }
 
   get isObserved(): boolean {
