@@ -32,6 +32,7 @@ export function serve(
   if (place.subresource !== '' && !(split && place.subresource === 'status'))
     return failure(404, 'the server could not find the requested resource');
   if (request.method === 'POST') return create(store, place, split, request.body, review);
+  if (request.method === 'GET' && place.name === '') return listing(store.list(collection));
   const object = store.get(place.collection, place.name);
   if (object === undefined) return failure(404, `${kindOf(place)} "${place.name}" not found`);
   if (request.method === 'GET') return success(200, object);
@@ -141,6 +142,13 @@ const refused = (why: unknown): KubeAnswer =>
 export const success = (status: number, object: KubeObject): KubeAnswer => ({
   status,
   body: object,
+  message: '',
+  retryAfterMs: 0,
+});
+
+const listing = (items: readonly KubeObject[]): KubeAnswer => ({
+  status: 200,
+  body: { items },
   message: '',
   retryAfterMs: 0,
 });

@@ -47,6 +47,9 @@ function operate(copy: object, operation: Operation): void {
     throw new PatchError(`testing value ${path} failed`);
   }
   const hasParent = typeof parent === 'object' && parent !== null;
-  if (!hasParent || applyPatch(copy, [operation])[0] !== null)
+  // The API server's library replaces a missing member of an object, too.
+  const isAddition = operation.op === 'replace' && value === undefined && isObject(parent);
+  const applied: Operation = isAddition ? { ...operation, op: 'add' } : operation;
+  if (!hasParent || applyPatch(copy, [applied])[0] !== null)
     throw new PatchError(`${operation.op} operation does not apply to ${path}`);
 }

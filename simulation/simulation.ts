@@ -11,6 +11,7 @@ import {
   StaleWriter,
 } from '../core/ports.ts';
 import { Activity } from './activity.ts';
+import { SimulatedBuiltIn } from './built-in/simulated.ts';
 import { SimulatedClock } from './clock.ts';
 import type { SimulatedCloud } from './cloud.ts';
 import { CloudController } from './cloud-controller.ts';
@@ -58,6 +59,8 @@ export class Simulation {
   readonly log: SimulatedLog;
   readonly cluster: SimulatedCluster;
   readonly prober: SimulatedProber;
+  /** The controller of OVN-Kubernetes. It runs only if it is started. */
+  readonly builtIn: SimulatedBuiltIn;
   readonly #services: readonly SimulatedService[];
   readonly #maxRounds: number;
   readonly #runs = new Map<ServiceName, ServiceRun>();
@@ -71,6 +74,7 @@ export class Simulation {
     this.log = new SimulatedLog(this.activity, this.clock);
     this.cluster = new SimulatedCluster(this.activity, this.clock, options.statusSubresource);
     this.prober = new SimulatedProber(this.activity);
+    this.builtIn = new SimulatedBuiltIn(this, { cloud: options.cloud !== undefined });
     this.#services = options.services;
     this.#cloud = options.cloud;
     for (const collection of options.cloud === undefined
@@ -103,8 +107,9 @@ export class Simulation {
     }
   }
 
-  /** Stops everything, also the cloud controller. */
+  /** Stops everything, also the other controllers. */
   async end(): Promise<void> {
+    await this.builtIn.stop();
     this.#controller?.stop.abort(new Error('the end'));
     await this.#controller?.ended;
     await this.stop();

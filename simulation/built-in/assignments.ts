@@ -1,0 +1,73 @@
+/** How the built-in controller brings EgressIPs in line with its memory. */
+import type { Item } from '../../core/events/fact.ts';
+import { EGRESSIPS } from '../../core/kinds.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import type { CloudAddresses } from './cloud.ts';
+import { addressesIn, itemsIn, markIn, type Memory } from './memory.ts';
+import { isAccepted, type Requests } from './requests.ts';
+
+const textOf = (items: readonly Item[]): string =>
+  items
+    .map(({ egressIP, node }) => `${egressIP} ${node}`)
+    .sort()
+    .join();
+
+export class Assignments {
+  /** The EgressIPs whose last write failed. */
+  readonly failed = new Set<string>();
+  readonly #memory: Memory;
+  readonly #requests: Requests;
+  readonly #cloud: CloudAddresses | undefined;
+
+  constructor(memory: Memory, requests: Requests, cloud: CloudAddresses | undefined) {
+    this.#memory = memory;
+    this.#requests = requests;
+    this.#cloud = cloud;
+  }
+
+  /** A status that differs from the memory is replaced. What the server stored is ignored. */
+  async reconcile(egressIP: KubeObject): Promise<void> {
+    const { name } = egressIP.metadata;
+    const memory = this.#memory;
+    this.failed.delete(name);
+    if (!memory.assign(egressIP)) await this.#requests.recordNoNode(egressIP);
+    const assigned = memory.itemsOf(name);
+    const items = assigned.filter((item) => this.#cloud?.isConfirmed(item) ?? true);
+    if (textOf(items) !== textOf(itemsIn(egressIP))) {
+      const mark = markIn(egressIP) === '' ? memory.markFor(name) : '';
+      const answer = await this.#requests.patchEgressIP(name, mark, items);
+      if (!isAccepted(answer)) return void this.failed.add(name);
+    }
+    if ((await this.#cloud?.request(name, assigned)) === false) this.failed.add(name);
+  }
+
+  /** The same with the object as the server has it now. */
+  async reread(name: string): Promise<void> {
+    const answer = await this.#requests.send('GET', `${EGRESSIPS}/${name}`);
+    if (isAccepted(answer)) await this.reconcile(answer.body as KubeObject);
+    else if (answer.status === 404) await this.forget(name);
+    else this.failed.add(name);
+  }
+
+  async forget(name: string): Promise<void> {
+    this.#memory.forget(name);
+    this.failed.delete(name);
+    if ((await this.#cloud?.request(name, [])) === false) this.failed.add(name);
+  }
+
+  /** Moves the addresses whose status names the node. False if the list failed. */
+  leave(node: string): Promise<boolean> {
+    return this.#reconcileAll((one) => itemsIn(one).some((item) => item.node === node));
+  }
+
+  /** A node has become usable: only incomplete EgressIPs are looked at. */
+  complete(): Promise<boolean> {
+    return this.#reconcileAll((one) => itemsIn(one).length !== addressesIn(one).length);
+  }
+
+  async #reconcileAll(isConcerned: (egressIP: KubeObject) => boolean): Promise<boolean> {
+    const listed = await this.#requests.listEgressIPs();
+    for (const egressIP of listed ?? []) if (isConcerned(egressIP)) await this.reconcile(egressIP);
+    return listed !== undefined;
+  }
+}

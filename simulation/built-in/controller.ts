@@ -1,0 +1,258 @@
+/**
+ * A stand-in for the egress IP controller in the cluster manager of OVN-Kubernetes, faults and all.
+ * It works with a real or a simulated API server. docs/dev/built-in-controller.md has its rules.
+ */
+import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../core/kinds.ts';
+import type {
+  Clock,
+  Cluster,
+  Collection,
+  KubeObject,
+  Prober,
+  ProbeRequest,
+  WatchEvent,
+} from '../../core/ports.ts';
+import { Notifier } from '../activity.ts';
+import { Assignments } from './assignments.ts';
+import { CloudAddresses, ownerIn } from './cloud.ts';
+import { markIn, Memory } from './memory.ts';
+import { EgressNode } from './nodes.ts';
+import { Requests } from './requests.ts';
+
+const ROUND_MS = 5_000;
+const LEASE_MS = 26_000;
+const RETRY_MS = 30_000;
+/** How long it tries to start, and how often. */
+const START_MS = 60_000;
+const START_GAP_MS = 500;
+
+export interface BuiltInPorts {
+  readonly cluster: Pick<Cluster, 'watch' | 'request'>;
+  readonly clock: Clock;
+  readonly prober: Prober;
+}
+
+export interface BuiltInSettings {
+  /** It requests each address with a CloudPrivateIPConfig. */
+  readonly cloud?: boolean;
+  /** By default gRPC on port 9107. With `off`, every node is reachable. */
+  readonly probing?: Pick<ProbeRequest, 'mode' | 'port'> | 'off';
+}
+
+/** One life of the process: it remembers nothing of an earlier one. */
+export class BuiltInController {
+  /** It has handled all that existed at its start. */
+  isReady = false;
+  readonly #ports: BuiltInPorts;
+  readonly #probing: NonNullable<BuiltInSettings['probing']>;
+  readonly #exit = new AbortController();
+  readonly #signal = this.#exit.signal;
+  readonly #requests: Requests;
+  readonly #memory: Memory;
+  readonly #cloud: CloudAddresses | undefined;
+  readonly #assignments: Assignments;
+  readonly #nodes = new Map<string, KubeObject>();
+  readonly #egressIPs = new Map<string, KubeObject>();
+  readonly #unlisted: Set<Collection>;
+  /** What has changed and is not handled yet. */
+  readonly #changedNodes = new Set<string>();
+  readonly #changedEgressIPs = new Set<string>();
+  readonly #deletedEgressIPs = new Set<string>();
+  readonly #changedInCloud = new Set<string>();
+  /** Nodes whose change could not be handled. */
+  readonly #failedNodes = new Set<string>();
+  readonly #due = new Set<'round' | 'retry'>();
+  readonly #news = new Notifier();
+
+  constructor(ports: BuiltInPorts, { cloud = false, probing }: BuiltInSettings = {}) {
+    this.#ports = ports;
+    this.#probing = probing ?? { mode: 'grpc', port: 9107 };
+    this.#requests = new Requests(ports, this.#signal);
+    this.#memory = new Memory(cloud);
+    this.#cloud = cloud ? new CloudAddresses(this.#requests) : undefined;
+    this.#assignments = new Assignments(this.#memory, this.#requests, this.#cloud);
+    this.#unlisted = new Set([NODES, EGRESSIPS, ...(cloud ? [CLOUD_PRIVATE_IP_CONFIGS] : [])]);
+  }
+
+  /** Runs until the signal aborts, and returns ''; or it exits, and returns why. */
+  async run(signal: AbortSignal): Promise<string> {
+    const stop = (): void => this.#exit.abort();
+    if (signal.aborted) return '';
+    signal.addEventListener('abort', stop);
+    const background = [...[...this.#unlisted].map((one) => this.#follow(one)), this.#lead()];
+    while (this.#unlisted.size > 0 && !signal.aborted) await this.#news.wait(signal);
+    const failure = await this.#start();
+    if (failure === '') {
+      this.isReady = true;
+      background.push(this.#tick('round', ROUND_MS), this.#tick('retry', RETRY_MS));
+      while (!signal.aborted) await (this.#next() ?? this.#news.wait(signal));
+    }
+    this.isReady = false;
+    stop();
+    signal.removeEventListener('abort', stop);
+    await Promise.all(background);
+    return signal.aborted ? '' : failure;
+  }
+
+  /** Nodes come before the marks are reserved, so a mark may be given twice. */
+  async #start(): Promise<string> {
+    const { clock } = this.#ports;
+    for (const egressIP of this.#egressIPs.values()) this.#memory.adopt(egressIP);
+    this.#deletedEgressIPs.clear();
+    for (const name of take(this.#changedNodes)) await this.#handleNodes([name]);
+    const endMs = clock.nowMs() + START_MS;
+    for (;;) {
+      const listed = await this.#requests.listEgressIPs();
+      const twice = listed && this.#memory.reserveMarks(listed);
+      if (listed !== undefined && twice === '') return this.#markAll(listed);
+      if (clock.nowMs() >= endMs || this.#signal.aborted)
+        return twice === undefined ? 'cannot list EgressIPs' : `mark ${twice} is given twice`;
+      await clock.sleep(START_GAP_MS, this.#signal);
+    }
+  }
+
+  async #markAll(egressIPs: readonly KubeObject[]): Promise<''> {
+    for (const { metadata } of egressIPs.filter((one) => markIn(one) === ''))
+      await this.#requests.patchEgressIP(metadata.name, this.#memory.markFor(metadata.name));
+    for (const name of take(this.#changedEgressIPs)) await this.#handleEgressIP(name);
+    return '';
+  }
+
+  /** One piece of work at a time: a label waits for a running round of probes. */
+  #next(): Promise<unknown> | undefined {
+    if (this.#changedNodes.size > 0) return this.#handleNodes(take(this.#changedNodes));
+    if (this.#due.delete('round')) return this.#probeAll();
+    if (this.#due.delete('retry')) return this.#retry();
+    const deleted = takeOne(this.#deletedEgressIPs);
+    if (deleted !== undefined) return this.#assignments.forget(deleted);
+    const changed = takeOne(this.#changedEgressIPs);
+    if (changed !== undefined) return this.#handleEgressIP(changed);
+    const owner = takeOne(this.#changedInCloud);
+    return owner === undefined ? undefined : this.#assignments.reread(owner);
+  }
+
+  async #handleEgressIP(name: string): Promise<void> {
+    const egressIP = this.#egressIPs.get(name);
+    if (egressIP !== undefined) await this.#assignments.reconcile(egressIP);
+  }
+
+  async #handleNodes(names: readonly string[]): Promise<void> {
+    const { nodes } = this.#memory;
+    await this.#changeNodes(names, async (name) => {
+      const object = this.#nodes.get(name);
+      const node = nodes.get(name) ?? new EgressNode(name);
+      if (object === undefined) {
+        nodes.delete(name);
+        return node.disconnect(this.#ports);
+      }
+      nodes.set(name, node);
+      node.read(object);
+      if (node.isProbed && node.reachable === undefined) await this.#probe(node);
+    });
+  }
+
+  async #probeAll(): Promise<void> {
+    const { nodes } = this.#memory;
+    await this.#changeNodes([...nodes.keys()], async (name) => {
+      const node = nodes.get(name);
+      if (node?.isProbed === true) await this.#probe(node);
+      else node?.disconnect(this.#ports);
+    });
+  }
+
+  async #probe(node: EgressNode): Promise<void> {
+    if (this.#probing === 'off') node.reachable = true;
+    else await node.probe(this.#ports, this.#probing, this.#signal);
+  }
+
+  /** Changes node after node, then acts on those that have become usable or unusable. */
+  async #changeNodes(
+    names: readonly string[],
+    change: (name: string) => Promise<void>,
+  ): Promise<void> {
+    const before = new Set(names.filter((name) => this.#isUsable(name)));
+    for (const name of names) await change(name);
+    for (const name of names) if (before.has(name) !== this.#isUsable(name)) await this.#act(name);
+  }
+
+  #isUsable(name: string): boolean {
+    return this.#memory.nodes.get(name)?.isUsable === true;
+  }
+
+  async #act(node: string): Promise<void> {
+    const assignments = this.#assignments;
+    const isDone = await (this.#isUsable(node) ? assignments.complete() : assignments.leave(node));
+    if (!isDone) this.#failedNodes.add(node);
+  }
+
+  async #retry(): Promise<void> {
+    for (const node of take(this.#failedNodes)) await this.#act(node);
+    for (const name of take(this.#assignments.failed)) await this.#assignments.reread(name);
+  }
+
+  async #tick(what: 'round' | 'retry', everyMs: number): Promise<void> {
+    while (!this.#signal.aborted) {
+      await this.#ports.clock.sleep(everyMs, this.#signal);
+      this.#due.add(what);
+      this.#news.notify();
+    }
+  }
+
+  async #lead(): Promise<void> {
+    while (!this.#signal.aborted) {
+      await this.#requests.renewLease();
+      await this.#ports.clock.sleep(LEASE_MS, this.#signal);
+    }
+  }
+
+  async #follow(collection: Collection): Promise<void> {
+    for await (const events of this.#ports.cluster.watch(collection, this.#signal)) {
+      for (const event of events) this.#observe(event);
+      this.#news.notify();
+    }
+  }
+
+  #observe(event: WatchEvent): void {
+    const { collection } = event;
+    if (event.kind === 'Upserted')
+      return this.#put(collection, event.object.metadata.name, event.object);
+    if (event.kind === 'Deleted') return this.#put(collection, event.name, undefined);
+    if (event.kind === 'NotServed') return undefined;
+    const listed = new Map(event.objects.map((object) => [object.metadata.name, object]));
+    for (const name of new Set([...this.#known(collection).keys(), ...listed.keys()]))
+      this.#put(collection, name, listed.get(name));
+    this.#unlisted.delete(collection);
+  }
+
+  #known(collection: Collection): Map<string, KubeObject> {
+    if (collection === NODES) return this.#nodes;
+    return collection === EGRESSIPS ? this.#egressIPs : (this.#cloud?.configs ?? new Map());
+  }
+
+  #put(collection: Collection, name: string, object: KubeObject | undefined): void {
+    const known = this.#known(collection);
+    const before = known.get(name);
+    if (object === undefined) known.delete(name);
+    else known.set(name, object);
+    if (collection === NODES) return void this.#changedNodes.add(name);
+    if (collection === EGRESSIPS) {
+      if (before !== undefined && before.metadata.uid !== object?.metadata.uid)
+        this.#deletedEgressIPs.add(name);
+      return void this.#changedEgressIPs.add(name);
+    }
+    const config = object ?? before;
+    if (config !== undefined && ownerIn(config) !== '') this.#changedInCloud.add(ownerIn(config));
+  }
+}
+
+function take(names: Set<string>): readonly string[] {
+  const all = [...names];
+  names.clear();
+  return all;
+}
+
+function takeOne(names: Set<string>): string | undefined {
+  const [first] = names;
+  if (first !== undefined) names.delete(first);
+  return first;
+}

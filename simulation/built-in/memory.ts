@@ -1,0 +1,115 @@
+/** The memory of the built-in controller: the node of each address, and the marks it gave. */
+import { type Address, canonicalAddress, parseAddress } from '../../core/address.ts';
+import { EGRESSIP_MARK } from '../../core/annotations.ts';
+import type { Item } from '../../core/events/fact.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import type { EgressNode } from './nodes.ts';
+
+const FIRST_MARK = 50_000;
+
+export const itemsIn = (egressIP: KubeObject): readonly Item[] =>
+  listOf(property(egressIP['status'], 'items')).map((item) => ({
+    node: textOf(property(item, 'node')),
+    egressIP: canonicalAddress(textOf(property(item, 'egressIP'))),
+  }));
+
+export const addressesIn = (egressIP: KubeObject): readonly Address[] =>
+  listOf(property(egressIP['spec'], 'egressIPs')).flatMap((one) => parseAddress(textOf(one)) ?? []);
+
+/** '' = it has none. */
+export const markIn = (egressIP: KubeObject): string =>
+  textOf(property(egressIP.metadata, 'annotations', EGRESSIP_MARK));
+
+export class Memory {
+  readonly nodes = new Map<string, EgressNode>();
+  readonly #cloud: boolean;
+  readonly #items = new Map<string, readonly Item[]>();
+  readonly #marks = new Map<string, string>();
+  #nextMark = FIRST_MARK;
+  #choices = 0;
+
+  constructor(cloud: boolean) {
+    this.#cloud = cloud;
+  }
+
+  itemsOf(name: string): readonly Item[] {
+    return this.#items.get(name) ?? [];
+  }
+
+  /** The EgressIP that has the address. */
+  ownerOf(address: string): string | undefined {
+    for (const [name, items] of this.#items)
+      if (items.some(({ egressIP }) => egressIP === address)) return name;
+    return undefined;
+  }
+
+  adopt(egressIP: KubeObject): void {
+    this.#items.set(egressIP.metadata.name, itemsIn(egressIP));
+  }
+
+  forget(name: string): void {
+    this.#items.delete(name);
+    this.#marks.delete(name);
+  }
+
+  /** Keeps what may stay, and finds nodes for the rest. False if an address has none. */
+  assign(egressIP: KubeObject): boolean {
+    const { name } = egressIP.metadata;
+    const addresses = addressesIn(egressIP);
+    const items = this.itemsOf(name).filter(
+      (item) =>
+        addresses.some(({ text }) => text === item.egressIP) &&
+        this.nodes.get(item.node)?.isUsable === true,
+    );
+    this.#items.set(name, items);
+    for (const address of addresses) {
+      const node = this.ownerOf(address.text) === undefined ? this.#choose(address, items) : '';
+      if (node !== '') items.push({ node, egressIP: address.text });
+    }
+    return items.length === addresses.length;
+  }
+
+  /** The least loaded node without an address of the same EgressIP, or ''. Ties vary. */
+  #choose(address: Address, own: readonly Item[]): string {
+    const loads = new Map<string, number>();
+    for (const items of this.#items.values())
+      for (const { node } of items) loads.set(node, (loads.get(node) ?? 0) + 1);
+    const loadOf = ({ name }: EgressNode): number => loads.get(name) ?? 0;
+    const fitting = [...this.nodes.values()].filter(
+      (node) =>
+        node.isUsable &&
+        node.hasNetworkOf(address, this.#cloud) &&
+        (!this.#cloud || loadOf(node) < node.capacityFor(address)) &&
+        own.every((item) => item.node !== node.name),
+    );
+    const least = Math.min(...fitting.map(loadOf));
+    const best = fitting.filter((node) => loadOf(node) === least);
+    return best[++this.#choices % best.length]?.name ?? '';
+  }
+
+  /** The same for each call. It avoids only the marks that were given or reserved so far. */
+  markFor(name: string): string {
+    const known = this.#marks.get(name);
+    if (known !== undefined) return known;
+    const taken = new Set(this.#marks.values());
+    while (taken.has(String(this.#nextMark))) this.#nextMark++;
+    const mark = String(this.#nextMark++);
+    this.#marks.set(name, mark);
+    return mark;
+  }
+
+  /** Reserves the marks on the objects. Returns one that two of them have, or ''. */
+  reserveMarks(egressIPs: readonly KubeObject[]): string {
+    this.#marks.clear();
+    const taken = new Set<string>();
+    for (const egressIP of egressIPs) {
+      const mark = markIn(egressIP);
+      if (mark === '') continue;
+      if (taken.has(mark)) return mark;
+      taken.add(mark);
+      this.#marks.set(egressIP.metadata.name, mark);
+    }
+    return '';
+  }
+}

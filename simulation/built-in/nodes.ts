@@ -1,0 +1,93 @@
+/** What the built-in controller knows of a node, and how it probes it. */
+import { type Address, contains } from '../../core/address.ts';
+import { EGRESS_ASSIGNABLE, type Labels } from '../../core/annotations.ts';
+import { cloudConfig } from '../../core/cloud-private-ip.ts';
+import { listOf, property } from '../../core/json.ts';
+import { textsOf } from '../../core/kube-object.ts';
+import {
+  hostCidrs,
+  managementAddresses,
+  primaryIfaddr,
+  secondaryNetwork,
+} from '../../core/node-annotations.ts';
+import type { Clock, KubeObject, Prober, ProbeRequest } from '../../core/ports.ts';
+
+/** A silent node delays the round by this. */
+const DEADLINE_MS = 1_000;
+
+export interface ProbePorts {
+  readonly clock: Clock;
+  readonly prober: Prober;
+}
+
+export class EgressNode {
+  readonly name: string;
+  #isLabelled = false;
+  #isReady = false;
+  #annotations: Labels = {};
+  /** Undefined = never probed. It outlasts the label. */
+  reachable: boolean | undefined = undefined;
+  /** The first failure on an open connection is forgiven. */
+  #isConnected = false;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  get isProbed(): boolean {
+    return this.#isLabelled && this.#isReady;
+  }
+
+  get isUsable(): boolean {
+    return this.isProbed && this.reachable === true;
+  }
+
+  read(object: KubeObject): void {
+    const conditions = listOf(property(object['status'], 'conditions'));
+    const ready = conditions.find((one) => property(one, 'type') === 'Ready');
+    this.#isLabelled = property(object.metadata, 'labels', EGRESS_ASSIGNABLE) !== undefined;
+    this.#isReady = property(ready, 'status') === 'True';
+    this.#annotations = textsOf(property(object.metadata, 'annotations'));
+  }
+
+  /** Whether the address is on one of its networks. */
+  hasNetworkOf(address: Address, cloud: boolean): boolean {
+    const annotations = this.#annotations;
+    if (cloud)
+      return cloudConfig(annotations).value?.cidrs.some((one) => contains(one, address)) === true;
+    const primary = primaryIfaddr(annotations).value;
+    if (primary === undefined) return false;
+    if (primary.cidrs.some((one) => contains(one, address))) return true;
+    return secondaryNetwork(hostCidrs(annotations).value ?? [], primary, address) !== undefined;
+  }
+
+  /** How many addresses of the family the cloud allows on it. */
+  capacityFor({ family }: Address): number {
+    const capacity = cloudConfig(this.#annotations).value?.capacity;
+    return Math.min(capacity?.ip ?? 0, (family === 4 ? capacity?.ipv4 : capacity?.ipv6) ?? 0);
+  }
+
+  disconnect({ prober }: ProbePorts): void {
+    if (this.#isConnected) prober.forget(this.name);
+    this.#isConnected = false;
+  }
+
+  async probe(
+    ports: ProbePorts,
+    how: Pick<ProbeRequest, 'mode' | 'port'>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { clock, prober } = ports;
+    const addresses = (managementAddresses(this.#annotations).value ?? []).map(({ text }) => text);
+    const endMs = clock.nowMs() + DEADLINE_MS;
+    const { result } = await prober.probe(
+      { ...how, node: this.name, path: 'agent', addresses, deadlineMs: DEADLINE_MS },
+      signal,
+    );
+    // A simulated prober reports silence at once.
+    if (result === 'silent') await clock.sleep(endMs - clock.nowMs(), signal);
+    this.reachable = result === 'answered' || this.#isConnected;
+    if (result === 'answered') this.#isConnected = true;
+    else this.disconnect(ports);
+  }
+}

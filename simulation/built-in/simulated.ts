@@ -1,0 +1,67 @@
+/** The built-in controller in a simulated cluster. */
+import { EGRESSIPS } from '../../core/kinds.ts';
+import type { Clock, KubeAnswer, KubeRequest, Prober } from '../../core/ports.ts';
+import { type Activity, round } from '../activity.ts';
+import { noAnswer } from '../api-server.ts';
+import type { Served, SimulatedCluster } from '../cluster.ts';
+import { BuiltInController, type BuiltInSettings } from './controller.ts';
+import { keepingStatus } from './policy.ts';
+
+interface Surroundings {
+  readonly activity: Activity;
+  readonly clock: Clock;
+  readonly cluster: SimulatedCluster;
+  readonly prober: Prober;
+}
+
+export class SimulatedBuiltIn {
+  /** All of its requests as it sent them, in order. */
+  readonly requests: Served[] = [];
+  /** The admission policy for node pools is installed. */
+  isNeutralised = false;
+  /** Why the process has ended by itself, or ''. */
+  exit = '';
+  readonly #around: Surroundings;
+  readonly #settings: BuiltInSettings;
+  #life: { readonly stop: AbortController; readonly ended: Promise<void> } | undefined;
+
+  constructor(around: Surroundings, settings: BuiltInSettings = {}) {
+    this.#around = around;
+    this.#settings = settings;
+  }
+
+  /** Does nothing if it runs. */
+  start(): void {
+    if (this.#life !== undefined) return;
+    const { cluster: simulated, clock, prober } = this.#around;
+    const cluster = { watch: simulated.watch.bind(simulated), request: this.#serve.bind(this) };
+    const stop = new AbortController();
+    const controller = new BuiltInController({ cluster, clock, prober }, this.#settings);
+    this.exit = '';
+    const ended = controller.run(stop.signal).then((why) => void (this.exit = why));
+    this.#life = { stop, ended };
+  }
+
+  async stop(): Promise<void> {
+    const life = this.#life;
+    this.#life = undefined;
+    life?.stop.abort();
+    await life?.ended;
+  }
+
+  async restart(): Promise<void> {
+    await this.stop();
+    this.start();
+  }
+
+  async #serve(request: KubeRequest, signal: AbortSignal): Promise<KubeAnswer> {
+    const { activity, cluster } = this.#around;
+    await activity.during(round);
+    if (signal.aborted) return noAnswer('cut off');
+    const answer = cluster.action(
+      this.isNeutralised ? keepingStatus(request, (name) => cluster.get(EGRESSIPS, name)) : request,
+    );
+    this.requests.push({ request, answer });
+    return answer;
+  }
+}
