@@ -1,5 +1,4 @@
 /** Objects of BGP routing: FRRConfigurations, networks, RouteAdvertisements, the Network. */
-import { FRR_NAMESPACE } from '../../../../core/kinds.ts';
 import { managedOf } from '../../../../core/kube-object.ts';
 import type { RequestsDone } from '../../reconcile/actions.ts';
 import type { Failed, TargetKind } from '../../reconcile/kind.ts';
@@ -21,7 +20,7 @@ type BgpObjectKind = TargetKind<OwnBgpObjectState, BgpObjectState, BgpObjectTarg
 
 export const bgpObjectKind: BgpObjectKind = {
   names: managedKinds.map((kind) => kind.toLowerCase()),
-  initialState: (frrNamespace = FRR_NAMESPACE) => ({ bgpObjects: new BgpObjects(frrNamespace) }),
+  initialState: (frrNamespace) => ({ bgpObjects: new BgpObjects(frrNamespace) }),
   apply: applyToBgpObjects,
   metrics: ({ bgpObjects }) => bgpObjects.counters.metrics(),
   targets: ({ bgpObjects }) => bgpObjects.all(),

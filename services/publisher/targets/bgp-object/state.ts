@@ -15,9 +15,9 @@ export class BgpObjects {
   readonly served = new Map<string, boolean>();
   readonly counters = new BgpCounters();
   /** From the publisher's own settings: no event can direct a write to another namespace. */
-  readonly #frrNamespace: string;
+  readonly #frrNamespace: string | undefined;
 
-  constructor(frrNamespace: string) {
+  constructor(frrNamespace?: string) {
     this.#frrNamespace = frrNamespace;
   }
 

@@ -1,7 +1,7 @@
 /** An object of BGP routing as the publisher knows it: desired, observed and in flight. */
 import type { BgpDecision, ManagedKind, ManagedObject } from '../../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../../core/json.ts';
-import { type Kind, kinds, withFrrIn } from '../../../../core/kinds.ts';
+import { FRR_NAMESPACE, type Kind, kinds, withFrrIn } from '../../../../core/kinds.ts';
 import { objectPath } from '../../reconcile/requests.ts';
 import type { ConflictLimits } from '../../state/conflict.ts';
 import type { Retry } from '../../state/retry.ts';
@@ -61,7 +61,7 @@ export class BgpObjectTarget implements Target {
   /** Shadow mode: the decision that was last reported. */
   shadowed = 0;
 
-  constructor(object: ManagedKind, name: string, frrNamespace: string) {
+  constructor(object: ManagedKind, name: string, frrNamespace: string = FRR_NAMESPACE) {
     this.kind = object.toLowerCase();
     this.object = object;
     this.name = name;
