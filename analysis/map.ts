@@ -3,7 +3,7 @@
  * log, and knows what has changed since somebody looked last.
  */
 import { type Labels, ZONE } from '../core/annotations.ts';
-import type { StoredEvent } from '../core/events/event.ts';
+import type { Event, StoredEvent } from '../core/events/event.ts';
 import type { InstallationPod } from '../core/events/fact.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { DrainReason } from '../core/node-annotations.ts';
@@ -12,6 +12,7 @@ import type { NodeCondition } from '../services/assigner/placement/node-conditio
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
 import { type Settings, State } from '../services/assigner/state/state.ts';
 import { AssignmentHistory } from './assignment-history.ts';
+import { labelReport, type LabelReport } from './why/assist.ts';
 import { stoppedText, stoppedWithout } from './installation.ts';
 import { GRACE_MS, isWritten, type Published, statusesOf, unwrittenReason } from './status.ts';
 import { explainState, stateOf } from './why/address-state.ts';
@@ -30,6 +31,8 @@ export interface MapNode {
   readonly drainReason: DrainReason;
   /** `every watcher`: why its loss would stop Sluice; absent = it would not. */
   readonly stopsSluice?: string;
+  /** Assist: what has become of its label; absent = nothing. */
+  readonly label?: LabelReport;
 }
 
 export interface MapAddress {
@@ -71,6 +74,8 @@ export class EgressMap {
   readonly #outcomes = new Map<string, Published>();
   /** When each EgressIP was decided last. */
   readonly #decidedMs = new Map<string, number>();
+  /** By stream and node: the last decision and outcome. */
+  readonly #onNodes = new Map<string, Event>();
   /** By node and complaint: since when. */
   readonly #downMs = new Map<string, number>();
   readonly #touchedNodes = new Set<string>();
@@ -118,6 +123,7 @@ export class EgressMap {
     if (kind === 'egressip') this.#touchedEgressIPs.add(name);
     if (kind === 'node' || kind === 'probe') this.#touchedNodes.add(name);
     if (stream === 'watcher') apply(this.#state, stored);
+    else if (kind === 'node') this.#onNodes.set(`${stream} ${name}`, event);
     // How nodes are probed, and on which platform they run, concerns each of them.
     if (kind === 'sync' || kind === 'platform')
       for (const node of this.#state.nodes.keys()) this.#touchedNodes.add(node);
@@ -165,7 +171,10 @@ export class EgressMap {
   #nodeOf(name: string): MapNode | undefined {
     const node = this.#state.nodes.get(name);
     if (node?.exists !== true) return undefined;
-    const described = describeNode(node, this.#downMs.get(`${node.condition} ${name}`) ?? 0);
+    const last = (stream: string): Event | undefined => this.#onNodes.get(`${stream} ${name}`);
+    const label = labelReport(node.observed, last('assigner'), last('publisher'));
+    const downMs = this.#downMs.get(`${node.condition} ${name}`) ?? 0;
+    const described = { ...describeNode(node, downMs), ...(label !== undefined && { label }) };
     const stopped = stoppedWithout(this.#state, this.#pods, (other) => other === name);
     return stopped.length === 0 ? described : { ...described, stopsSluice: stoppedText(stopped) };
   }
@@ -211,7 +220,7 @@ const hasNoNode = ({ node }: MapAddress): boolean => node === '';
 const describeNode = (node: NodeState, downMs: number): MapNode => ({
   name: node.name,
   zone: node.labels[ZONE] ?? '',
-  labels: node.labels,
+  labels: node.observed?.labels ?? {},
   condition: node.condition,
   probe: node.reachableBecause,
   downMs,

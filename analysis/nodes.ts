@@ -4,6 +4,7 @@ import { capacityLeft } from '../services/assigner/placement/capacity.ts';
 import { explainInfrastructure } from '../services/assigner/placement/eligibility.ts';
 import { conditionTexts } from '../services/assigner/placement/node-condition.ts';
 import type { NodeState } from '../services/assigner/state/entities.ts';
+import { labelOf, type LabelReport } from './why/assist.ts';
 import { configView } from './bgp.ts';
 import type { Snapshot } from './snapshot.ts';
 import { compareNames, isHostSilent } from './status.ts';
@@ -21,6 +22,8 @@ export interface NodeReport {
   readonly drainReason: DrainReason;
   /** Why it cannot host addresses: half a sentence, or ''. */
   readonly problem: string;
+  /** Assist: what has become of its label; absent = nothing. */
+  readonly label?: LabelReport;
   /** By address. */
   readonly addresses: readonly { readonly address: string; readonly egressIP: string }[];
   /** How many addresses it can have; undefined = any number. */
@@ -61,6 +64,7 @@ function reportOf(snapshot: Snapshot, node: NodeState, sessions: Sessions): Node
   const { name, ready, reachable, reachableBecause: probe, drainReason, assigned } = node;
   const selecting = [...assigner.groups].filter(({ selector }) => selector.matches(node.labels));
   const left = Math.max(capacityLeft(node, 4), capacityLeft(node, 6), 0);
+  const label = labelOf(snapshot, name);
   return {
     node: name,
     ready,
@@ -69,6 +73,7 @@ function reportOf(snapshot: Snapshot, node: NodeState, sessions: Sessions): Node
     probe,
     drainReason,
     problem: problemOf(node),
+    ...(label !== undefined && { label }),
     addresses: [...assigned]
       .map(([address, { name: egressIP }]) => ({ address, egressIP }))
       .sort((a, b) => compareNames(a.address, b.address)),

@@ -13,6 +13,8 @@ import { whyDown } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 import { addressesOf, describeState, explainState, stateOf } from './why/address-state.ts';
 
+export { type Chooser, chooserOf, type LabelReport, labelReports } from './why/assist.ts';
+
 export interface AddressStatus {
   /** The node that was decided, or ''. */
   readonly decided: string;

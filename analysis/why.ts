@@ -11,6 +11,7 @@ import {
   mayStay,
 } from '../services/assigner/placement/eligibility.ts';
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
+import { type Chooser, chooserOf, labelOf, type LabelReport } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
 import { type AddressStatus, addressStatuses, compareNames } from './status.ts';
 import {
@@ -72,7 +73,10 @@ export interface Explanation {
   readonly together: readonly Remedy[];
   /** The selector that was probably meant, where no node matches. */
   readonly correction: SelectorCorrection | undefined;
-  /** Why it is on its node; undefined = it has none, or should leave it. */
+  readonly chosenBy: Chooser;
+  /** Assist: what has become of the label of its node. */
+  readonly label: LabelReport | undefined;
+  /** Why Sluice has put it on its node; undefined = it has none, or should leave it. */
   readonly choice: Choice | undefined;
   /** The node that the assigner will choose next ('' = none); undefined = the address stays. */
   readonly soon: string | undefined;
@@ -94,7 +98,8 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
   const soon = nextNode(snapshot, name, address, state);
   const parsed =
     egressIP.group?.selector.problem === undefined ? egressIP.requested.get(address) : undefined;
-  const isStuck = parsed !== undefined && state.kind !== 'placed' && soon === undefined;
+  const hasNode = state.kind === 'placed' || isLeftOut(state);
+  const isStuck = parsed !== undefined && !hasNode && soon === undefined;
   const remedies = isStuck ? remediesFor(snapshot, egressIP, address) : [];
   const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacleOf(state));
   return {
@@ -109,10 +114,16 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     remedies,
     together: isStuck && remedies.length === 0 ? neededTogether(snapshot, egressIP, address) : [],
     correction: correctSelector(assigner, egressIP.observed?.nodeSelector),
-    choice: parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
+    chosenBy: chooserOf(assigner),
+    label: state.kind === 'placed' ? labelOf(snapshot, state.placement.node) : undefined,
+    choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
     soon,
   };
 }
+
+/** A node could host it already, so no change of a node would help. */
+export const isLeftOut = (state: AddressState): boolean =>
+  state.kind === 'refused' && state.refusal.reason === 'NotAssigned';
 
 function choiceAmong(
   { assigner }: Snapshot,

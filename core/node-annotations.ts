@@ -1,6 +1,14 @@
 /** Reads the annotations of a Node as the data plane does (rules E3, E4 and C4). */
 import { type Address, addressAt, type Cidr, contains, isTooWide, parseCidr } from './address.ts';
-import { DRAIN, HOST_CIDRS, type Labels, NODE_SUBNETS, PRIMARY_IFADDR } from './annotations.ts';
+import {
+  DRAIN,
+  EGRESS_ASSIGNABLE,
+  HOST_CIDRS,
+  type Labels,
+  NODE_SUBNETS,
+  PRIMARY_IFADDR,
+  REMOVED_LABEL,
+} from './annotations.ts';
 import { isObject, listOf, parseJson, property, textOf } from './json.ts';
 import { omittedCount } from './limits.ts';
 
@@ -151,4 +159,13 @@ export function drainReasonOf(
 export function describeDrain(why: DrainReason): string {
   if (why === CORDON) return 'cordoned';
   return why === 'annotation' ? 'annotated' : why;
+}
+
+/** The labels as the administrator has set them: with the one that Sluice has removed for now. */
+export function labelsWithRemoved(node: {
+  readonly labels: Labels;
+  readonly annotations: Labels;
+}): Labels {
+  const removed = node.annotations[REMOVED_LABEL];
+  return removed === undefined ? node.labels : { [EGRESS_ASSIGNABLE]: removed, ...node.labels };
 }

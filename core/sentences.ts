@@ -33,6 +33,9 @@ export function count(number: number, one: string, many = `${one}s`): string {
   return `${number} ${number === 1 ? one : many}`;
 }
 
+/** The EgressIP controller that is part of the platform. */
+export const BUILT_IN = 'OVN-Kubernetes';
+
 /** What happened to an address. The name of the EgressIP is shown beside it. */
 export const sentences = {
   adopted: (address: string, node: string) => `${address} adopted on ${node}`,
@@ -91,6 +94,8 @@ export function explainRefusal(
     }
     case 'NodesFull':
       return `every available node on its network is full${also}`;
+    case 'NotAssigned':
+      return `${BUILT_IN} has not assigned it, although a node could host it`;
     case 'NeedsAnotherNode': {
       const nodes = [alreadyOn(placed), unavailable].filter((text) => text !== '');
       return `the EgressIP needs another node (${nodes.join(', ')})`;

@@ -90,6 +90,7 @@ function* planned(
   few: number,
 ): Steps<readonly UnassignedAddress[]> {
   const small = new State(state.settings);
+  small.predict();
   small.advanceTime(state.nowMs);
   const deleted = [...lost].map(({ name, uid }) => ({ kind: 'NodeDeleted', name, uid }) as const);
   for (const [index, stored] of nearby(state, lost, few).entries()) {

@@ -85,9 +85,9 @@ function eventsOf(
   nodes: Iterable<NodeState>,
   egressIPs: Iterable<EgressIPState>,
 ): readonly StoredEvent[] {
-  const facts: Fact[] = [
-    { kind: 'PlatformObserved', platform: state.cloud ? 'AWS' : 'None', infrastructureName: '' },
-  ];
+  const { cloud, beside } = state;
+  const platform = { platform: cloud ? 'AWS' : 'None', infrastructureName: '' };
+  const facts: Fact[] = [{ kind: 'PlatformObserved', ...platform, ...(beside && { beside }) }];
   const decisions: Event[] = [];
   for (const node of nodes) facts.push(...factsOf(state, node));
   for (const { observed, decided } of egressIPs) {

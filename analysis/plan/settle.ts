@@ -38,6 +38,10 @@ const PER_STEP = 200;
 export function* settle(state: State): Steps<Settled> {
   const reasons = new Map<string, string>();
   const events = yield* decideAll(state, reasons);
+  if (state.follows) {
+    state.predict();
+    yield* decideAll(state, reasons);
+  }
   for (let round = 0; ; round++) {
     const facts = reactionOf(state);
     yield;

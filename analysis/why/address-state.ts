@@ -104,6 +104,7 @@ function detailOf(snapshot: Snapshot, egressIP: EgressIPState, refusal: Refusal)
     case 'DuplicateAddress':
     case 'InvalidAddress':
     case 'NoMatchingNode':
+    case 'NotAssigned':
       return '';
   }
 }

@@ -86,6 +86,7 @@ function places(
   address: string,
 ): boolean {
   const state = snapshot.assignerFrom(events);
+  state.predict();
   decideAll(state);
   return state.egressIPs.get(name)?.assignments.has(address) === true;
 }

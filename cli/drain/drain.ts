@@ -2,13 +2,13 @@
 import { type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { type DrainedAddress, DrainProgress, type DrainState } from '../../analysis/drain.ts';
 import { egressIPOf } from '../../analysis/plan.ts';
-import { DRAIN } from '../../core/annotations.ts';
+import { DRAIN, REMOVED_LABEL } from '../../core/annotations.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import { property } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import { didYouMean } from '../../core/names.ts';
 import type { KubeAnswer, WatchEvent } from '../../core/ports.ts';
-import { count, list, printable } from '../../core/sentences.ts';
+import { BUILT_IN, count, list, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { INTERRUPTED } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
@@ -33,7 +33,7 @@ export async function drain(
   const { node, undo, wait } = ask;
   const { out, signal } = terminal;
   const name = printable(node);
-  const before = await annotationOf(cluster, node, signal);
+  const before = await annotationOf(cluster, node, DRAIN, signal);
   if (undo) {
     if (before === undefined) out(`${name} is not drained by annotation. Nothing to undo.\n`);
     else {
@@ -85,6 +85,10 @@ async function waitFor(
   if (settled.signal.aborted) {
     const took = age(nowMs() - startMs);
     out(`${name} is drained: ${count(state.moved, 'address', 'addresses')} moved in ${took}.\n`);
+    // The node is drained, whether or not it can be read once more.
+    const record = await annotationOf(cluster, node, REMOVED_LABEL, signal).catch(() => undefined);
+    if (record !== undefined && state.moved > 0)
+      out(`Sluice has removed its label, and ${BUILT_IN} chose the new nodes.\n`);
     return exit.fine;
   }
   if (signal.aborted) throw new Failure(INTERRUPTED, `interrupted; ${name} is still being drained`);
@@ -123,6 +127,7 @@ const namesOf = (addresses: readonly DrainedAddress[]): string =>
 async function annotationOf(
   cluster: OpenCluster,
   node: string,
+  key: string,
   signal: AbortSignal,
 ): Promise<unknown> {
   const answer = await cluster.get(`${NODES}/${encodeURIComponent(node)}`, signal);
@@ -131,7 +136,7 @@ async function annotationOf(
     throw new Failure(exit.notFine, `there is no node "${node}".${didYouMean(node, names)}`);
   }
   requireSuccess(answer, `read node ${node}`);
-  return property(answer.body, 'metadata', 'annotations', DRAIN);
+  return property(answer.body, 'metadata', 'annotations', key);
 }
 
 /** `value` null removes the annotation. */

@@ -20,7 +20,7 @@ interface NodesAsk {
 
 /** Exit code 1 when one of the nodes has a problem. Throws Failure 1 for an unknown name. */
 export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): Promise<number> {
-  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
+  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp', 'publisher'] as const;
   const events = await readLatest(log, streams, terminal.signal);
   const snapshot = new Snapshot(ask.settings, events);
   const all = nodeReports(snapshot);

@@ -8,7 +8,7 @@ import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { type Changes, makeChanges } from './changes.ts';
 import { Draft } from './draft.ts';
 import { applyFile } from './file.ts';
-import { bgpText, changesBgp, recordOf, stopText, textOf } from './text.ts';
+import { ASSIST_TEXT, bgpText, changesBgp, recordOf, stopText, textOf } from './text.ts';
 
 export interface PlanAsk extends Changes {
   readonly files: readonly string[];
@@ -41,7 +41,9 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const bgp = changed.bgp || draft.hasBgpConfig ? planBgp(snapshot, draft, nowMs) : undefined;
   const stopped = stoppedBy(snapshot, facts);
   // Without Sluice, an address that should move stays on the lost node.
-  const isStranded = stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
+  const assists = snapshot.assigner.follows;
+  const isStranded =
+    !assists && stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
   const safe = isSafe(found) && !isStranded;
   if (output === 'json') {
     const own = stopped.length > 0 && { safe, stopsSluice: stopped };
@@ -51,8 +53,9 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
       2,
     );
   } else {
-    if (stopped.length > 0) terminal.out(stopText(stopped));
+    if (stopped.length > 0) terminal.out(stopText(stopped, assists));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
+    if (assists && found.addresses.some(({ to }) => to !== '')) terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
   }
   return safe && !wouldDegrade(bgp) ? exit.fine : UNSAFE;

@@ -2,7 +2,7 @@
 import type { BgpPlan, ObjectChange } from '../../analysis/bgp-plan.ts';
 import { stoppedText } from '../../analysis/installation.ts';
 import type { AddressChange, Plan } from '../../analysis/plan.ts';
-import { count, list, NONE, printable } from '../../core/sentences.ts';
+import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
 
 /** `12 addresses move, 1 has no node, 11 status writes.`, then a row for each address. */
@@ -17,9 +17,13 @@ export function textOf({ addresses, statusWrites, undecided }: Plan): string {
   return `${headLine(addresses, statusWrites)}\n${pending}${changes}`;
 }
 
-export const stopText = (components: readonly string[]): string =>
+export const stopText = (components: readonly string[], assists: boolean): string =>
   `This would also stop Sluice: it loses ${stoppedText(components)}. ` +
-  'No address moves until it runs again. Then:\n';
+  (assists
+    ? `${BUILT_IN} fails over without it, more slowly:\n`
+    : 'No address moves until it runs again. Then:\n');
+
+export const ASSIST_TEXT = `${BUILT_IN} chooses the nodes, and may choose others than these.\n`;
 
 function headLine(addresses: readonly AddressChange[], statusWrites: number): string {
   const countOf = (...whats: readonly AddressChange['what'][]): number =>

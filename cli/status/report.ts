@@ -3,7 +3,11 @@ import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
 import { decideAll, type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
+  type Chooser,
+  chooserOf,
   type EgressIPReport,
+  type LabelReport,
+  labelReports,
   statusOf,
   type StatusReport,
   unconfirmedOf,
@@ -28,6 +32,9 @@ export interface Report
   readonly components: readonly ComponentReport[];
   /** Sentences about components that do not work. */
   readonly warnings: readonly string[];
+  readonly chosenBy: Chooser;
+  /** Assist: nodes whose label is removed, or should be. */
+  readonly labels: readonly LabelReport[];
   /** Undefined until the watcher has listed the whole cluster. */
   readonly headroom: HeadroomReport | undefined;
   /** Undefined where BGP routing is not used. */
@@ -38,7 +45,7 @@ export interface Report
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'HEADROOM' | 'PROBER' | 'BGP';
+  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'ASSIST' | 'HEADROOM' | 'PROBER' | 'BGP';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine';
@@ -87,13 +94,15 @@ export class StatusReader {
     const egressIPs = unconfirmed === '' ? chosen : chosen.map((one) => doubted(one, unconfirmed));
     const isFiltered = chosen !== status.egressIPs;
     const bgp = isFiltered ? undefined : bgpReportOf(this.#snapshot);
+    const labels = labelReports(this.#snapshot);
     const assigner = this.#snapshot.takeAssigner();
     const backlog = { ...status, pendingDecisions: decideAll(assigner) };
     const components = all.map((now) => componentReport(now, this.#last, backlog, nowMs));
     const areRunning = components.every(({ state }) => state !== 'down' && state !== 'not ready');
     const endMs = performance.now() + HEADROOM_MS;
     const isLate = (): boolean => performance.now() >= endMs;
-    const areFine = egressIPs.every(({ addresses }) => addresses.every(({ fine }) => fine));
+    const parts = [...egressIPs.flatMap(({ addresses }) => addresses), ...labels];
+    const areFine = parts.every(({ fine }) => fine);
     return {
       events: this.#last.values().reduce((sum, { sequence }) => sum + sequence, 0),
       checkedMs,
@@ -105,6 +114,8 @@ export class StatusReader {
       egressIPs,
       hostsSilent,
       isolated,
+      chosenBy: chooserOf(assigner),
+      labels,
       headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate, assigner),
       bgp,
       isFiltered,

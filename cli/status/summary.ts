@@ -1,6 +1,6 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
 import type { AddressReport } from '../../analysis/status.ts';
-import { count, list, moment } from '../../core/sentences.ts';
+import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal } from '../shared/terminal.ts';
 import { hasSessionsDown, isReady, summaryOf } from './bgp.ts';
@@ -32,6 +32,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   const lines = [
     clusterLine(report, place),
     addressLine(addresses, unassigned, report.unconfirmed),
+    ...assistLines(report),
   ];
   if (isolated !== '') {
     const text = `appears isolated, its results are ignored: ${isolated}`;
@@ -51,8 +52,24 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   return lines;
 }
 
+/** Of more nodes, those with a problem come first, and the rest is counted. */
+const MOST_LABELS = 5;
+
+function assistLines({ chosenBy, labels }: Report): readonly SummaryLine[] {
+  const topic = 'ASSIST';
+  const sorted = labels.toSorted((a, b) => Number(a.fine) - Number(b.fine));
+  const lines = sorted
+    .slice(0, MOST_LABELS)
+    .map(({ text, fine }): SummaryLine => ({ topic, text, state: fine ? 'warning' : 'problem' }));
+  const more = labels.length - lines.length;
+  if (more > 0) lines.push({ topic, text: `and ${count(more, 'more node')}`, state: 'warning' });
+  const text = `${BUILT_IN} chooses the nodes; Sluice takes the label from dead and drained ones`;
+  return chosenBy === BUILT_IN ? [...lines, { topic, text, state: 'fine' }] : lines;
+}
+
 /** Why no loss is safe now, whatever room the nodes have, or ''. */
-function obstacleOf({ canMove }: Report, addresses: readonly AddressReport[]): string {
+function obstacleOf({ canMove, chosenBy }: Report, addresses: readonly AddressReport[]): string {
+  if (!canMove && chosenBy === BUILT_IN) return 'failover is slow until Sluice works again';
   if (!canMove) return 'no address can move until Sluice works again';
   const { length } = addresses.filter(({ nodeDown }) => nodeDown);
   return length === 0

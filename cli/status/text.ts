@@ -114,13 +114,15 @@ function cellsOf({ address, node, sinceMs, state }: AddressReport, nowMs: number
 /** The same for programs; unknown values are left out. */
 export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
-  const { headroom, bgp, fine } = report;
+  const { headroom, bgp, fine, chosenBy, labels } = report;
   return {
     fine,
     events,
     ...(probing !== undefined && { probing }),
     ...(isolated !== '' && { proberIsolated: isolated }),
     ...(hostsSilent.length > 0 && { hostsSilent }),
+    chosenBy,
+    ...(labels.length > 0 && { labels }),
     checked: timeOf(report.checkedMs),
     ...warningsField(report.warnings),
     components: components.map(({ lastMs, pending, ...component }) => ({

@@ -40,7 +40,7 @@ export async function whyNode(
   terminal: Terminal,
 ): Promise<number> {
   const { signal, nowMs } = terminal;
-  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
+  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp', 'publisher'] as const;
   const snapshot = new Snapshot(settings, await readLatest(log, streams, signal));
   const report = requireNode(nodeReports(snapshot), name);
   const { node, ready, reachable } = report;
@@ -80,6 +80,7 @@ function textOf(answer: Answer, terminal: Terminal): string {
   const nowMs = terminal.nowMs();
   const { columns: width } = terminal;
   const bgp = sessions.length === 0 ? '' : `BGP: ${sessionsText(answer)} sessions established.\n`;
+  const label = answer.label === undefined ? '' : `${printable(answer.label.text)}.\n`;
   const rows = addresses.map(({ egressIP, address }) => {
     const change = answer.ifLost.find((one) => one.address === address);
     return [egressIP, address, change?.to || 'no node'];
@@ -89,7 +90,7 @@ function textOf(answer: Answer, terminal: Terminal): string {
     return [`  ${moment(atMs, nowMs)}`, `${kind}/${name}`, summary];
   });
   return [
-    `${printable(headOf(answer, nowMs))}\n${bgp}`,
+    `${printable(headOf(answer, nowMs))}\n${label}${bgp}`,
     rows.length === 0 ? '' : table(['EGRESSIP', 'ADDRESS', 'IF THE NODE IS LOST'], rows),
     `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,
   ]

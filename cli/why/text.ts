@@ -1,9 +1,15 @@
 /** The answer of `sluice why` as text and as JSON. */
 import type { Assignment } from '../../analysis/assignment-history.ts';
 import { isWritten, unwrittenReason } from '../../analysis/status.ts';
-import type { Choice, Explanation, NodeView, Remedy } from '../../analysis/why.ts';
+import {
+  type Choice,
+  type Explanation,
+  isLeftOut,
+  type NodeView,
+  type Remedy,
+} from '../../analysis/why.ts';
 import { topicOf } from '../../core/events/subject.ts';
-import { count, moment, NONE, printable } from '../../core/sentences.ts';
+import { BUILT_IN, count, moment, NONE, printable } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
 import { isAbout, type Link, triggerOf, triggerText } from './causes.ts';
@@ -58,13 +64,15 @@ function headOf(answer: Answer, nowMs: number, withAge = true): string {
     return `${address} of ${egressIP} should be on ${node}, ${where}: ${unwritten}.`;
   }
   const doubt = status.nodeDown || answer.unconfirmed;
-  if (doubt) return `${address} of ${egressIP} was last seen on ${actual}, but ${doubt}.`;
+  const label = answer.label === undefined ? '' : ` ${answer.label.text}.`;
+  if (doubt) return `${address} of ${egressIP} was last seen on ${actual}, but ${doubt}.${label}`;
   const before = assignment?.previous ? `, before on ${assignment.previous}` : '';
   const trigger = before === '' ? undefined : triggerOf(causes, assignment?.previous ?? '');
   const event = trigger === undefined ? '' : `: ${triggerText(trigger)}`;
   const where = `${address} of ${egressIP} is on ${state.placement.node}${since}`;
   const choice = answer.choice === undefined ? '' : ` ${choiceText(answer.choice)}`;
-  return `${where}${before}${event}.${choice}`;
+  const chooser = answer.chosenBy === BUILT_IN ? ` ${BUILT_IN} chose this node.` : '';
+  return `${where}${before}${event}.${choice}${chooser}${label}`;
 }
 
 function choiceText({ node, others, reason }: Choice): string {
@@ -172,6 +180,7 @@ export function recordOf(answer: Answer, nowMs: number): object {
     }),
     state: description,
     because,
+    chosenBy: answer.chosenBy,
     ...(answer.choice !== undefined && { choice: answer.choice }),
     ...(soon !== undefined && { soon }),
     nodes: answer.nodes,
@@ -197,6 +206,7 @@ const MAX_NAMED = 3;
 function adviceText(explanation: Explanation): string {
   const { remedies, together, nodes, state, soon, correction } = explanation;
   if (state.kind === 'placed' || soon !== undefined) return '';
+  if (isLeftOut(state)) return `See the log of the cluster manager of ${BUILT_IN}.\n`;
   if (correction !== undefined) {
     const matches = correction.nodes === 1 ? 'matches' : 'match';
     const nodesText = `${count(correction.nodes, 'node')} ${matches}`;

@@ -65,6 +65,7 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
   ['resource', new Set(['cudnbgpconfig', 'cudnbgprouting'])],
   ['desired', new Set(['present', 'absent', 'unmanaged'])],
   ['probing', new Set(['off', 'tcp', 'grpc'])],
+  ['action', new Set(['remove', 'keep', 'restore'])],
   ['beside', new Set(['assist', 'pools'])],
 ];
 
@@ -80,7 +81,9 @@ export function whyIgnored(stored: Omit<StoredEvent, 'sequence'>, nowMs: number)
     return `${stream} may not write ${event.kind}`;
   // First, because `topicOf` looks up such a field.
   const wrong =
-    invalidField(event) ?? ('observed' in event ? invalidField(event.observed) : undefined);
+    invalidField(event) ??
+    ('observed' in event ? invalidField(event.observed) : undefined) ??
+    (event.kind === 'NodeDecided' ? invalidField(event.label ?? {}) : undefined);
   if (wrong !== undefined) return `${event.kind} has an invalid ${wrong}`;
   const { name } = topicOf(event);
   if (!isToken(name)) return `${event.kind} has an invalid name`;

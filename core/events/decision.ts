@@ -35,7 +35,9 @@ export type RefusalReason =
   | 'NoAvailableNode'
   | 'NoNetwork'
   | 'NodesFull'
-  | 'NeedsAnotherNode';
+  | 'NeedsAnotherNode'
+  /** Assist: a node could host it, but the built-in controller has given it none. */
+  | 'NotAssigned';
 
 export interface Refusal {
   /** Canonical text, or the text of the spec if that is not a valid address. */
@@ -63,6 +65,14 @@ export interface Cooldown {
 export interface CloudFailure {
   readonly address: string;
   readonly node: string;
+}
+
+/** Assist: what becomes of the label `egress-assignable` of a node. */
+export interface LabelDecision {
+  /** `keep`: the node is dead or drained, but an address needs its label. */
+  readonly action: 'remove' | 'keep' | 'restore';
+  /** Follows the name of the node: `is drained: annotated`. */
+  readonly because: string;
 }
 
 export type Decision = EgressDecision | BgpDecision | AwsDecision;
@@ -104,6 +114,8 @@ export type EgressDecision =
        * or none: if they are too large, or an earlier release decided.
        */
       readonly transitions?: readonly Transition[];
+      /** Assist: the built-in controller has chosen the nodes, and Sluice writes nothing. */
+      readonly followed?: true;
     }
   | {
       readonly kind: 'EgressIPForgotten';
@@ -119,4 +131,6 @@ export type EgressDecision =
       /** Invalid annotations, a sentence each. */
       readonly problems: readonly string[];
       readonly kubeEvents: readonly KubeEvent[];
+      /** Absent = the label is left alone. */
+      readonly label?: LabelDecision;
     };

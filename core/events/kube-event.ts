@@ -13,6 +13,10 @@ export type KubeEventReason =
   | 'InvalidEgressIP'
   | 'InvalidSelector'
   | 'InvalidNodeAnnotation'
+  /** On a Node, in assist. */
+  | 'LabelRemoved'
+  | 'LabelKept'
+  | 'LabelRestored'
   /** On an EgressIP: an annotation with one of our policies is invalid. */
   | 'InvalidAnnotation'
   | 'CloudAssignmentRetry'

@@ -4,7 +4,7 @@
 import type { AwsOutcome } from './aws.ts';
 import type { BgpOutcome } from './bgp.ts';
 import type { Item } from './fact.ts';
-import type { WriteFailure } from './write-failure.ts';
+import type { Failing, WriteFailure } from './write-failure.ts';
 
 export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome;
 
@@ -14,6 +14,15 @@ export type WrittenPart = 'status' | 'mark' | 'conditions' | 'events';
 /** Decodes `wrote` of `EgressIPPublished`, which all releases store in this form. */
 export const writtenParts = (wrote: string): readonly WrittenPart[] =>
   wrote === '' ? [] : (wrote.split('+') as WrittenPart[]);
+
+/** Assist: what became of the decision on the label of a node. */
+export interface LabelOutcome {
+  /** '' = nothing was written. */
+  readonly wrote: 'remove' | 'restore' | '';
+  readonly failing: Failing;
+  /** The field manager that has put the label back, or ''. */
+  readonly conflictingWriter: string;
+}
 
 /** Outcomes of the assigner's decisions. */
 export type EgressOutcome =
@@ -46,4 +55,7 @@ export type EgressOutcome =
       readonly uid: string;
       readonly recordedDecision: number;
       readonly failure: string;
+      readonly label?: LabelOutcome;
+      /** Shadow mode: the label would have been written. */
+      readonly shadow?: true;
     };

@@ -5,6 +5,7 @@ import type { EgressDecision, Refusal } from '../../core/events/decision.ts';
 import type { Cause, StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { compile } from '../../core/selector.ts';
+import { trackLabel } from './assist/labels.ts';
 import { ownerOf } from './placement/ownership.ts';
 import { failuresIn, observeCloudPrivateIPConfig } from './state/cloud.ts';
 import {
@@ -72,7 +73,8 @@ function observeEgressIP(state: State, seen: EgressIP, cause: Cause): void {
   if (egressIP.rebalancePerMinute > 0) state.rebalancers.add(egressIP);
   else state.rebalancers.delete(egressIP);
   const wasInvalid = egressIP.group?.selector.problem !== undefined;
-  state.joinGroup(egressIP, compile(seen.nodeSelector));
+  // The built-in controller knows only the default selector.
+  state.joinGroup(egressIP, compile(state.beside === 'assist' ? undefined : seen.nodeSelector));
   // An EgressIP with an invalid selector owns no address (`ownerOf`).
   if (wasInvalid !== (egressIP.group?.selector.problem !== undefined))
     for (const address of egressIP.requested.keys()) {
@@ -206,6 +208,7 @@ function changeNode(
   for (const egressIP of state.rebalancers)
     if (egressIP.group !== undefined && touched.has(egressIP.group)) state.enqueue(egressIP, cause);
   compareHostAddresses(state, node, before, cause);
+  trackLabel(state, node, cause);
   state.cycle.nodesToEmit.add(node);
 }
 
@@ -252,7 +255,10 @@ function observePlatform(
   state.cloud = cloud;
   state.beside = beside;
   for (const node of state.nodes.values()) observeNode(state, node.name, node.observed, cause);
-  for (const egressIP of state.egressIPs.values()) state.enqueue(egressIP, cause);
+  for (const egressIP of state.egressIPs.values()) {
+    if (egressIP.observed !== undefined) observeEgressIP(state, egressIP.observed, cause);
+    else state.enqueue(egressIP, cause);
+  }
 }
 
 /** Applies a decision of an earlier process. */
@@ -260,6 +266,9 @@ function restore(state: State, decision: EgressDecision): void {
   if (decision.kind === 'NodeDecided') {
     const node = state.node(decision.name);
     node.decidedProblems = decision.problems;
+    const { label, uid: decidedUid } = decision;
+    Object.assign(node.label, { decided: label, next: label, decidedUid });
+    trackLabel(state, node, undefined);
     // It may have been deleted since.
     state.cycle.nodesToEmit.add(node);
     return;

@@ -1,13 +1,10 @@
 /** Decides which node hosts which egress IP: check, place, rebalance, emit. */
 import type { NewEvent } from '../../core/events/event.ts';
 import { type Output, unfinished } from '../../core/service.ts';
-import {
-  emitDecision,
-  emitNodeDecisions,
-  emitRelease,
-  losesAddresses,
-  onlyChangesNodes,
-} from './emit/decision.ts';
+import { follow } from './assist/follow.ts';
+import { steerLabels } from './assist/labels.ts';
+import { emitDecision, emitRelease, losesAddresses, onlyChangesNodes } from './emit/decision.ts';
+import { emitNodeDecisions } from './emit/node-decision.ts';
 import { isDisplaced, place } from './placement/place.ts';
 import { rebalance } from './placement/rebalance.ts';
 import { hasUnassigned, release } from './placement/release.ts';
@@ -46,10 +43,11 @@ export function decide(state: State): Output<never> {
     return unfinished();
   }
   const { step } = cycle;
+  const labelsMs = step === undefined ? steerLabels(state) : Infinity;
   const events = step === undefined ? emitNodeDecisions(state) : steps[step](state);
   state.hasEmitted ||= events.length > 0;
   if (step !== undefined || cycle.nodesToEmit.size > 0) return unfinished(events);
-  return { events, actions: [], more: false, wakeAtMs: state.timers.nextMs };
+  return { events, actions: [], more: false, wakeAtMs: Math.min(state.timers.nextMs, labelsMs) };
 }
 
 /** Whether the watcher has listed the whole cluster, with all CloudPrivateIPConfigs on a cloud. */
@@ -57,14 +55,14 @@ export function isComplete({ probing, cloud, cloudSynced }: State): boolean {
   return probing !== undefined && (!cloud || cloudSynced);
 }
 
-function beginStep({ cycle, rebalancers }: State): void {
+function beginStep({ cycle, rebalancers, follows }: State): void {
   const { toCheck, toPlace, toRebalance, toEmit, toReconsider } = cycle;
   if (toCheck.size + toPlace.size + toEmit.size === 0) {
     for (const egressIP of toReconsider) toCheck.add(egressIP);
     toReconsider.clear();
   }
   if (toCheck.size > 0) {
-    for (const egressIP of rebalancers) toRebalance.add(egressIP);
+    if (!follows) for (const egressIP of rebalancers) toRebalance.add(egressIP);
     cycle.begin('check', toCheck);
   } else if (toPlace.size > 0) cycle.begin('place', toPlace);
   else if (toEmit.size > 0 && toRebalance.size > 0) cycle.begin('rebalance', toRebalance);
@@ -103,6 +101,7 @@ function forNext(
  */
 function check(state: State, egressIP: EgressIPState): void {
   const { cycle, cloud } = state;
+  if (state.follows && egressIP.observed !== undefined) return follow(state, egressIP);
   const hadAllNodes = egressIP.decided !== undefined && !hasUnassigned(egressIP);
   release(state, egressIP);
   if (cloud || cycle.remaining < MANY || !hadAllNodes || !isDisplaced(egressIP)) return;

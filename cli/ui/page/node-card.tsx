@@ -56,6 +56,11 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
             go={go}
           />
         ))}
+        {node.label !== undefined && (
+          <li class="rest" title={node.label.text}>
+            {labelText(node.label)}
+          </li>
+        )}
         {node.stopsSluice !== undefined && (
           <li class="rest" title={`It runs ${node.stopsSluice}`}>
             ▲ its loss stops Sluice
@@ -68,6 +73,12 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
     </li>
   );
 });
+
+function labelText({ action, written, fine }: NonNullable<MapNode['label']>): string {
+  if (!fine) return '▲ trouble with its label';
+  if (!written) return 'label not written yet';
+  return action === 'remove' ? 'label removed by Sluice' : 'keeps its label';
+}
 
 interface AddressProps {
   readonly one: Placed;

@@ -39,6 +39,7 @@ export function NodeDetails({ name, model, place, go }: Props) {
         {node.probe !== '' && `: ${node.probe}`}
         {node.drainReason !== '' && `, draining`}. It hosts {addresses.length || 'no'}{' '}
         {addresses.length === 1 ? 'address' : 'addresses'}.
+        {node.label !== undefined && ` ${node.label.text}.`}
       </p>
       <div class="advice">
         <h3>What if …</h3>

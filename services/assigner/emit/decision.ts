@@ -1,18 +1,13 @@
-/** Emits what changed: the decision on an EgressIP or a Node, with its reasons. */
+/** Emits what changed: the decision on an EgressIP, with its reasons. */
 import { EGRESSIP_MARK } from '../../../core/annotations.ts';
 import type { Decision, Placement, ProblemReason, Refusal } from '../../../core/events/decision.ts';
 import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
-import { byName } from '../../../core/names.ts';
 import { brief, sentences } from '../../../core/sentences.ts';
 import { summarize } from '../../../core/events/transitions.ts';
-import {
-  describeHostConflicts,
-  describeOtherRequesters,
-  describeTakenAddresses,
-} from '../placement/ownership.ts';
+import { describeHostConflicts, describeOtherRequesters } from '../placement/ownership.ts';
 import { observeUnanswered } from '../state/cloud.ts';
-import type { Decided, EgressIPState, NodeState } from '../state/entities.ts';
+import type { Decided, EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import {
   areFailuresReported,
@@ -35,7 +30,7 @@ const none: readonly never[] = [];
 export function emitDecision(state: State, egressIP: EgressIPState): NewEvent | undefined {
   if (egressIP.observed === undefined) return emitDeletion(state, egressIP);
   if (isUndecided(egressIP)) return undefined;
-  observeUnanswered(state, egressIP);
+  if (!state.follows) observeUnanswered(state, egressIP);
   const decision = decisionOn(state, egressIP, egressIP.observed.uid);
   const event = isKnown(egressIP, decision) ? undefined : eventOf(state, egressIP, decision);
   if (event !== undefined) {
@@ -64,12 +59,13 @@ function decisionOn(state: State, egressIP: EgressIPState, uid: string): Decided
     refusals: refusalsOf(state, egressIP),
     mark,
     markSerial: serial,
-    cloud: state.cloud,
+    cloud: state.cloud && !state.follows,
     cooldowns: cooldownsOf(state, egressIP),
     cloudFailures: failuresOf(egressIP),
     problems: problems.length === 0 ? none : problems.map(({ note }) => note),
     problemReasons: problems.length === 0 ? none : problems.map(({ reason }) => reason),
     kubeEvents: [],
+    ...(state.follows && { followed: true }),
   };
 }
 
@@ -79,6 +75,7 @@ function isKnown(egressIP: EgressIPState, decision: Decided): boolean {
     decided !== undefined &&
     decided.mark === decision.mark &&
     decided.cloud === decision.cloud &&
+    decided.followed === decision.followed &&
     same(decided.placements, decision.placements) &&
     same(decided.refusals, decision.refusals) &&
     same(decided.problems ?? none, decision.problems) &&
@@ -95,7 +92,8 @@ function eventOf(
   const failures = failureEvents(state, egressIP);
   const transitions = transitionsOf(egressIP, decision);
   const news = kubeEventsOf(egressIP, decision, transitions, pool);
-  const kubeEvents = summarize([...news, ...failures]);
+  // The controller that assigns also records the Events.
+  const kubeEvents = state.follows ? [] : summarize([...news, ...failures]);
   const cloudNews = [...failures.map(({ note }) => note), ...describeRecovered(egressIP)];
   return {
     event: { ...decision, kubeEvents, transitions: ifFitting(transitions) },
@@ -226,41 +224,4 @@ function forgottenEvent(
 ): NewEvent {
   const event: Decision = { kind: 'EgressIPForgotten', name, uid, mark, markSerial };
   return { event, causes, summary: sentences.deleted() };
-}
-
-/** Nodes that one call processes: some milliseconds at most. */
-const NODES = 1_000;
-
-/** Reports the next nodes with new problems, and forgets those that were deleted. */
-export function emitNodeDecisions(state: State): readonly NewEvent[] {
-  const { nodesToEmit } = state.cycle;
-  if (nodesToEmit.size === 0) return none;
-  const events: NewEvent[] = [];
-  for (const node of [...nodesToEmit].sort(byName).slice(0, NODES)) {
-    nodesToEmit.delete(node);
-    const problems = [...node.problems, ...describeTakenAddresses(state, node)];
-    if (!same(problems, node.decidedProblems)) {
-      events.push(nodeEvent(node, problems));
-      node.decidedProblems = problems;
-    }
-    if (isForgotten(node)) state.forgetNode(node);
-  }
-  return events;
-}
-
-/** Addresses that the cloud still has on a deleted node would take capacity if it came back. */
-const isForgotten = ({ exists, load, probed, cloudAddresses }: NodeState): boolean =>
-  !exists && load === 0 && probed === undefined && cloudAddresses.size === 0;
-
-function nodeEvent({ name, uid }: NodeState, problems: readonly string[]): NewEvent {
-  const note = problems.join('; ');
-  const event: Decision = {
-    kind: 'NodeDecided',
-    name,
-    uid,
-    problems,
-    kubeEvents:
-      problems.length === 0 ? [] : [{ reason: 'InvalidNodeAnnotation', type: 'Warning', note }],
-  };
-  return { event, causes: [], summary: note || 'all annotations are valid again' };
 }

@@ -1,6 +1,7 @@
 /** What happened to the addresses of an EgressIP, in words. */
 import { byName } from '../../../core/names.ts';
 import {
+  BUILT_IN,
   count,
   explainRefusal,
   list,
@@ -34,6 +35,7 @@ export function describeDecision(
     else if (egressIP.adopted?.get(address) === node) lines.push(sentences.adopted(address, node));
     else if (before.get(address) !== node) lines.push(sentences.placed(address, node));
   }
+  if (next.followed === true && lines.length > 0) lines[0] += ` (chosen by ${BUILT_IN})`;
   for (const [address, eviction] of egressIP.evictions)
     if (!egressIP.requested.has(address))
       lines.push(sentences.released(address, eviction.from, eviction.because));
@@ -44,6 +46,8 @@ export function describeDecision(
         sentences.refused(refusal.address, explainRefusal(refusal, pool, next.placements)),
       );
   lines.push(...describeProblems(egressIP.decided, next), ...cloudNews);
+  if (lines.length === 0 && egressIP.decided && egressIP.decided.followed !== next.followed)
+    lines.push(`${next.followed === true ? BUILT_IN : 'Sluice'} chooses the nodes from now on`);
   if (lines.length === 0) lines.push(sentences.mark(next.mark));
   return lines;
 }

@@ -97,7 +97,7 @@ function keepForNow(state: State, egressIP: EgressIPState, { text }: Address): b
   return true;
 }
 
-function refuse(
+export function refuse(
   egressIP: EgressIPState,
   address: string,
   reason: RefusalReason,
@@ -110,7 +110,7 @@ function refuse(
 }
 
 /** The first condition that no node meets. */
-function reasonFor(state: State, egressIP: EgressIPState, address: Address): RefusalReason {
+export function reasonFor(state: State, egressIP: EgressIPState, address: Address): RefusalReason {
   const group = egressIP.group;
   if (group?.selector.problem !== undefined) return 'InvalidSelector';
   if (group === undefined || group.matching === 0) return 'NoMatchingNode';

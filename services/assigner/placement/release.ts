@@ -44,7 +44,7 @@ export function hasUnassigned({ requested, assignments }: EgressIPState): boolea
 }
 
 /** The EgressIP no longer requests an address that had no node: another one may have it. */
-function dropRefusal(state: State, egressIP: EgressIPState, address: string): void {
+export function dropRefusal(state: State, egressIP: EgressIPState, address: string): void {
   egressIP.refusals.delete(address);
   state.releaseOwnership(egressIP, address);
 }
@@ -129,7 +129,11 @@ function assignIfEligible(
 }
 
 /** Why an address cannot stay on its node, or undefined. It may stay even as a host address. */
-function whyNotKept(state: State, egressIP: EgressIPState, text: string): string | undefined {
+export function whyNotKept(
+  state: State,
+  egressIP: EgressIPState,
+  text: string,
+): string | undefined {
   const assignment = egressIP.assignments.get(text);
   const address = egressIP.requested.get(text);
   if (assignment === undefined) return undefined;
@@ -169,7 +173,7 @@ function evictIfBetterNode(state: State, egressIP: EgressIPState, address: strin
   evict(state, egressIP, address, failure, true);
 }
 
-function evict(
+export function evict(
   state: State,
   egressIP: EgressIPState,
   address: string,

@@ -12,6 +12,7 @@ import {
   secondaryNetwork,
 } from '../../../core/node-annotations.ts';
 import type { Selector } from '../../../core/selector.ts';
+import { type LabelState, newLabelState } from '../assist/label-state.ts';
 import { conditionOf, type NodeCondition } from '../placement/node-condition.ts';
 import { policyOf } from './policy.ts';
 import { SparseMap, SparseSet } from './sparse.ts';
@@ -197,6 +198,7 @@ export class NodeState {
   readOnCloud = false;
   /** The problems in the last decision on the node. */
   decidedProblems: readonly string[] = [];
+  readonly label: LabelState = newLabelState();
   /** The pools that contain it, sorted by load. */
   readonly pools = new Set<NodePool>();
 

@@ -8,6 +8,7 @@ import {
   type HostCidr,
   hostCidrs,
   ignoredHostCidrs,
+  labelsWithRemoved,
   managementAddresses,
   type Parsed,
   primaryIfaddr,
@@ -29,7 +30,7 @@ export function readNode(
   nodeState.readOnCloud = cloud;
   nodeState.exists = node !== undefined;
   nodeState.excluded = excluded;
-  nodeState.labels = node?.labels ?? {};
+  nodeState.labels = node === undefined ? {} : labelsWithRemoved(node);
   nodeState.ready = node?.ready ?? false;
   nodeState.uid = node?.uid ?? '';
   const annotations = node?.annotations ?? {};

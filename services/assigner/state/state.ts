@@ -40,6 +40,10 @@ export class State {
   cloud = false;
   /** Undefined = Sluice decides as the only controller. */
   beside: Beside | undefined = undefined;
+  /** For plans: Sluice's rules stand in for those of the built-in controller. */
+  predicts = false;
+  /** Assist: nodes whose label is removed, or may have to be. */
+  readonly steered = new Set<NodeState>();
   /** The watcher has listed all CloudPrivateIPConfigs. */
   cloudSynced = false;
   /** Canonical address → its CloudPrivateIPConfig. */
@@ -57,6 +61,18 @@ export class State {
     this.settings = settings;
   }
 
+  /** Whether decisions repeat what the built-in controller has chosen. */
+  get follows(): boolean {
+    return this.beside === 'assist' && !this.predicts;
+  }
+
+  /** From now on, it decides as the built-in controller probably would. */
+  predict(): void {
+    if (this.follows)
+      for (const egressIP of this.egressIPs.values()) this.enqueue(egressIP, undefined);
+    this.predicts = true;
+  }
+
   node(name: string): NodeState {
     const known = this.nodes.get(name);
     if (known !== undefined) return known;
@@ -69,6 +85,7 @@ export class State {
   forgetNode(node: NodeState): void {
     this.nodes.delete(node.name);
     this.#ranks.remove(node);
+    this.steered.delete(node);
   }
 
   egressIP(name: string): EgressIPState {
@@ -80,6 +97,10 @@ export class State {
   /** Has the EgressIP checked in the next cycle, because of an event. */
   enqueue(egressIP: EgressIPState, cause: Cause | undefined): void {
     this.cycle.toCheck.add(egressIP);
+    this.addCause(egressIP, cause);
+  }
+
+  addCause(egressIP: EgressIPState, cause: Cause | undefined): void {
     // Four causes are enough for a reader.
     if (cause === undefined || egressIP.causes.length >= 4) return;
     const { stream, sequence } = cause;

@@ -1,7 +1,12 @@
 /** Which nodes are probed, and which of them are unreachable (rule E19). */
+import { EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { hashOf } from '../../../core/names.ts';
-import { managementAddresses, primaryIfaddr } from '../../../core/node-annotations.ts';
+import {
+  labelsWithRemoved,
+  managementAddresses,
+  primaryIfaddr,
+} from '../../../core/node-annotations.ts';
 import type { ProbePath } from '../../../core/ports.ts';
 import type { Action, Input, Settings } from '../actions.ts';
 import { judge, type Verdict } from './evidence.ts';
@@ -110,7 +115,9 @@ export class Probes {
   #addressesOf(node: Node): readonly string[] | undefined {
     if (this.settings.probing === 'off' || !node.ready) return undefined;
     if (this.settings.excluded?.matches(node.labels) === true) return undefined;
-    if (!this.selectors.matches(node.labels)) return undefined;
+    const labels = labelsWithRemoved(node);
+    const assists = this.settings.beside === 'assist';
+    if (!(assists ? EGRESS_ASSIGNABLE in labels : this.selectors.matches(labels))) return undefined;
     return managementAddresses(node.annotations).value?.map(({ text }) => text);
   }
 

@@ -80,11 +80,11 @@ function decideEgressIP(
   { sequence, atMs }: StoredEvent,
   decision: EgressIPDecided,
 ): void {
-  const { uid, placements, mark, cloud, refusals } = decision;
+  const { uid, placements, mark, cloud, refusals, followed = false } = decision;
   const egressIP = egressIPOf(state, decision.name);
   const items = placements.map(({ address, node }) => ({ egressIP: address, node }));
   const events = pendingEventsOf(egressIP, decision, items);
-  setDesired(state, egressIP, { sequence, atMs, uid, items, mark, cloud, refusals });
+  setDesired(state, egressIP, { sequence, atMs, uid, items, mark, cloud, refusals, followed });
   state.retryEarly(egressIP.writes.retry);
   state.enqueue(egressIP);
   if (egressIP.recordedDecision === sequence) return;

@@ -88,4 +88,5 @@ const texts: Readonly<Record<RefusalReason, (refusal: Refusal) => string>> = {
   NoNetwork: () => 'outside the networks of the available nodes',
   NodesFull: () => 'every available node on its network is full',
   NeedsAnotherNode: () => 'needs another node',
+  NotAssigned: () => 'not assigned by the built-in controller',
 };

@@ -24,6 +24,8 @@ export interface DesiredEgressIP {
   /** The cloud must have the addresses first; they enter the status as it confirms them. */
   readonly cloud: boolean;
   readonly refusals: readonly Refusal[];
+  /** It repeats the status that the built-in controller wrote, and asks for nothing. */
+  readonly followed?: boolean;
 }
 
 /** A write to the status, to the annotation with the packet mark, or to both. */
@@ -100,7 +102,8 @@ export class EgressIPTarget extends EventSubject implements Target {
 
   /** The decision, if it is on the object that is in the cluster now. */
   get current(): DesiredEgressIP | undefined {
-    return this.uid !== '' && this.desired?.uid === this.uid ? this.desired : undefined;
+    const { uid, desired } = this;
+    return uid !== '' && desired?.uid === uid && desired.followed !== true ? desired : undefined;
   }
 
   confirm(items: readonly Item[], marked: boolean): void {

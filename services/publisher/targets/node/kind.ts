@@ -1,52 +1,68 @@
-/** Nodes: how events about them change the state. Nothing is written to a Node itself. */
-import type { StoredEvent } from '../../../../core/events/event.ts';
-import { recordLater, recordPending } from '../../events/recorder.ts';
-import type { Kind } from '../../reconcile/kind.ts';
-import { counter } from '../../state/counters.ts';
-import { pendingEvent } from '../../state/event-subject.ts';
+/** Nodes: their Kubernetes Events, and in assist the label `egress-assignable`. */
+import { property } from '../../../../core/json.ts';
+import { textsOf } from '../../../../core/kube-object.ts';
+import type { KubeObject } from '../../../../core/ports.ts';
+import type { Metric } from '../../../../core/service.ts';
+import { recordPending } from '../../events/recorder.ts';
+import type { TargetKind } from '../../reconcile/kind.ts';
+import { counter, gauge } from '../../state/counters.ts';
+import { applyToNodes } from './apply.ts';
+import { compareNode, reportAccepted, reportFailed, reportUpToDate } from './outcome.ts';
 import { Nodes, type NodeState, type OwnNodeState } from './state.ts';
+import { labelStep, labelWrite, objectionTo } from './step.ts';
+import type { LabelStep, NodeTarget } from './target.ts';
 
-export const nodeKind: Kind<OwnNodeState, NodeState> = {
+export const nodeKind: TargetKind<OwnNodeState, NodeState, NodeTarget, LabelStep> = {
   names: ['node'],
   initialState: () => ({ nodes: new Nodes() }),
   apply: applyToNodes,
-  // Upstream's name (rule E18).
-  metrics: ({ nodes }) => [
+  metrics: nodeMetrics,
+  targets: ({ nodes }) => nodes.values(),
+  next(state, node) {
+    const step = labelStep(node);
+    if (step === undefined) reportUpToDate(state, node);
+    return step && { ...step, objection: objectionTo(state, node, step) };
+  },
+  begin: (_, node, step) => labelWrite(node, step),
+  finish(state, node, step, attempt) {
+    if (attempt.isAccepted) learn(state, node, attempt.done.stored);
+    if (!attempt.isNew) return;
+    if (attempt.isAccepted) reportAccepted(state, node, step, attempt);
+    else reportFailed(state, node, step, attempt);
+  },
+  found(state, node, stored) {
+    learn(state, node, stored);
+    state.enqueue(node);
+  },
+  compare: compareNode,
+};
+
+function learn(state: NodeState, node: NodeTarget, stored: KubeObject | undefined): void {
+  if (stored?.metadata.uid !== node.uid) return;
+  const map = (name: string) => textsOf(property(stored.metadata, name));
+  node.read(map('labels'), map('annotations'));
+  recordPending(state, node);
+}
+
+function nodeMetrics({ nodes }: NodeState): readonly Metric[] {
+  const count = (is: (node: NodeTarget) => boolean): number =>
+    nodes.values().filter(is).toArray().length;
+  return [
+    // Upstream's name (rule E18).
     counter(
       'ovnkube_clustermanager_egress_ips_node_unreachable_total',
       'How often a node became unreachable.',
       nodes.losses,
     ),
-  ],
-};
-
-function applyToNodes(state: NodeState, { event, sequence, atMs }: StoredEvent): void {
-  const { nodes } = state;
-  switch (event.kind) {
-    case 'NodeObserved': {
-      const node = nodes.of(event.node.name);
-      node.uid = event.node.uid;
-      return recordPending(state, node);
-    }
-    case 'NodeDeleted':
-      nodes.of(event.name).uid = '';
-      return void nodes.delete(event.name);
-    case 'ReachabilityObserved':
-      if (event.reachable) nodes.reachable.add(event.name);
-      else if (nodes.reachable.delete(event.name)) nodes.losses++;
-      return;
-    case 'ReachabilityForgotten':
-      return void nodes.reachable.delete(event.name);
-    case 'NodeDecided': {
-      const node = nodes.of(event.name);
-      if (node.recordedDecision === sequence) return;
-      const { uid } = event;
-      const events = event.kubeEvents.map(pendingEvent);
-      return recordLater(state, node, { decision: sequence, serial: '', atMs, uid, events });
-    }
-    case 'NodePublished':
-      return nodes.of(event.name).recall(event.recordedDecision);
-    default:
-      return undefined;
-  }
+    gauge(
+      'node_labels_removed',
+      'Assist: nodes whose label egress-assignable Sluice has removed.',
+      count(({ known }) => known.record !== undefined),
+    ),
+    gauge(
+      'node_label_conflicts',
+      'Assist: dead or drained nodes on which another tool has put that label back.',
+      count(({ desired, otherWriter }) => desired?.action === 'remove' && otherWriter !== ''),
+    ),
+  ];
 }

@@ -1,0 +1,71 @@
+/** Assist: who chooses the nodes, and what has become of the label of each dead or drained one. */
+import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
+import type { LabelDecision } from '../../core/events/decision.ts';
+import type { Event } from '../../core/events/event.ts';
+import type { Node } from '../../core/events/fact.ts';
+import { BUILT_IN } from '../../core/sentences.ts';
+import type { State } from '../../services/assigner/state/state.ts';
+import type { Snapshot } from '../snapshot.ts';
+
+export type Chooser = 'Sluice' | typeof BUILT_IN;
+
+/** Who chooses the nodes of addresses. */
+export const chooserOf = ({ beside }: State): Chooser =>
+  beside === 'assist' ? BUILT_IN : 'Sluice';
+
+export interface LabelReport {
+  readonly node: string;
+  readonly action: LabelDecision['action'];
+  /** The node is as decided. */
+  readonly written: boolean;
+  /** No write has failed, and no other tool puts the label back. */
+  readonly fine: boolean;
+  /** A sentence that begins with the name of the node. */
+  readonly text: string;
+}
+
+/** From the last events on a node; undefined = its label is as the administrator has set it. */
+export function labelReport(
+  node: Node | undefined,
+  decision: Event | undefined,
+  outcome: Event | undefined,
+): LabelReport | undefined {
+  if (node === undefined || decision?.kind !== 'NodeDecided') return undefined;
+  if (decision.label === undefined || decision.uid !== node.uid) return undefined;
+  const { action, because } = decision.label;
+  const written =
+    action === 'remove'
+      ? node.labels[EGRESS_ASSIGNABLE] === undefined
+      : node.annotations[REMOVED_LABEL] === undefined;
+  if (action === 'restore' && written) return undefined;
+  const trouble = troubleOf(outcome, action, written);
+  const done = action === 'remove' ? 'Sluice has removed its label' : 'it keeps its label';
+  const due = `it should ${action === 'remove' ? 'lose' : 'regain'} its label`;
+  const text = `${node.name} ${because}; ${written ? done : due}${trouble && `, but ${trouble}`}`;
+  return { node: node.name, action, written, fine: trouble === '', text };
+}
+
+function troubleOf(
+  outcome: Event | undefined,
+  action: LabelReport['action'],
+  written: boolean,
+): string {
+  if (outcome?.kind !== 'NodePublished') return '';
+  if (outcome.failure !== '' && !written) return `the write fails: ${outcome.failure}`;
+  const writer = outcome.label?.conflictingWriter ?? '';
+  return writer === '' || action !== 'remove' ? '' : `${writer} puts it back`;
+}
+
+export const labelOf = (snapshot: Snapshot, name: string): LabelReport | undefined =>
+  labelReport(
+    snapshot.assigner.nodes.get(name)?.observed,
+    snapshot.latest('assigner', 'node', name)?.event,
+    snapshot.latest('publisher', 'node', name)?.event,
+  );
+
+/** By name. */
+export const labelReports = (snapshot: Snapshot): readonly LabelReport[] =>
+  [...snapshot.assigner.steered]
+    .map(({ name }) => name)
+    .sort()
+    .flatMap((name) => labelOf(snapshot, name) ?? []);

@@ -1,0 +1,70 @@
+/** Assist: the built-in controller chooses the nodes, and the decisions repeat its statuses. */
+import { type Address, canonicalAddress } from '../../../core/address.ts';
+import { describeDrain } from '../../../core/node-annotations.ts';
+import { BUILT_IN } from '../../../core/sentences.ts';
+import { candidatesFor } from '../placement/candidates.ts';
+import { conflictOf, lastNodeOf, ownerOf } from '../placement/ownership.ts';
+import { reasonFor, refuse } from '../placement/place.ts';
+import { dropRefusal, evict, whyNotKept } from '../placement/release.ts';
+import type { EgressIPState } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
+
+export function follow(state: State, egressIP: EgressIPState): void {
+  const { assignments, requested, refusals } = egressIP;
+  const inStatus = nodesInStatus(egressIP);
+  if (egressIP.decided === undefined) egressIP.adopted = inStatus;
+  for (const [address, { node }] of [...assignments])
+    if (inStatus.get(address) !== node) leave(state, egressIP, address, node);
+  for (const [address, node] of inStatus) arrive(state, egressIP, address, node);
+  for (const address of refusals.keys())
+    if (!requested.has(address)) dropRefusal(state, egressIP, address);
+  for (const address of requested.values())
+    if (!assignments.has(address.text)) explainMissing(state, egressIP, address);
+  egressIP.awaitingProbe.clear();
+  egressIP.awaitingBetterNode.clear();
+  egressIP.cooldowns = [];
+  egressIP.cloudFailures = [];
+  if (egressIP.isWaiting) egressIP.group?.waiting.add(egressIP);
+  else egressIP.group?.waiting.delete(egressIP);
+  state.cycle.toEmit.add(egressIP);
+}
+
+/** Of two nodes with one address, the first counts. */
+function nodesInStatus({ observed, requested }: EgressIPState): ReadonlyMap<string, string> {
+  const nodes = new Map<string, string>();
+  for (const { egressIP, node } of observed?.items ?? []) {
+    const address = canonicalAddress(egressIP);
+    if (requested.has(address) && !nodes.has(address) && node !== '') nodes.set(address, node);
+  }
+  return nodes;
+}
+
+function leave(state: State, egressIP: EgressIPState, address: string, from: string): void {
+  const { drainReason, label } = state.node(from);
+  const drained = drainReason && `${from} is drained: ${describeDrain(drainReason)}`;
+  const because = whyNotKept(state, egressIP, address) ?? drained;
+  if (because !== '') state.addCause(egressIP, label.cause);
+  evict(state, egressIP, address, because || `${BUILT_IN} took it from there`);
+}
+
+/** An address that two statuses have stays with the EgressIP that had it first. */
+function arrive(state: State, egressIP: EgressIPState, address: string, node: string): void {
+  if (state.assigneeOf(address) !== undefined) return;
+  const previous = lastNodeOf(egressIP, address);
+  egressIP.refusals.delete(address);
+  state.assign(egressIP, address, node, previous === node ? '' : previous);
+  state.enqueueRequesters(address, egressIP.causes[0], egressIP);
+}
+
+/** The built-in controller gives no reasons, but its rules are nearly the same as Sluice's. */
+function explainMissing(state: State, egressIP: EgressIPState, address: Address): false {
+  const { text } = address;
+  const owner = state.assigneeOf(text) ?? ownerOf(state, text);
+  if (owner !== undefined && owner !== egressIP)
+    return refuse(egressIP, text, 'AddressInUse', { egressIP: owner.name });
+  const conflict = conflictOf(state, egressIP, text);
+  if (conflict !== undefined)
+    return refuse(egressIP, text, 'HostConflict', { node: conflict.name });
+  const hasNode = candidatesFor(state, egressIP, address, 1).length > 0;
+  return refuse(egressIP, text, hasNode ? 'NotAssigned' : reasonFor(state, egressIP, address));
+}

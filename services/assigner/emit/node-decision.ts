@@ -1,0 +1,74 @@
+/** Emits what changed about a Node: its problems, and in assist what becomes of its label. */
+import { EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
+import type { Decision, LabelDecision } from '../../../core/events/decision.ts';
+import type { NewEvent } from '../../../core/events/event.ts';
+import type { KubeEvent } from '../../../core/events/kube-event.ts';
+import { same } from '../../../core/json.ts';
+import { byName } from '../../../core/names.ts';
+import { hasLabelNews } from '../assist/labels.ts';
+import { describeTakenAddresses } from '../placement/ownership.ts';
+import type { NodeState } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
+
+const none: readonly never[] = [];
+
+/** Nodes that one call processes: some milliseconds at most. */
+const NODES = 1_000;
+
+/** Reports the next nodes with news, and forgets those that were deleted. */
+export function emitNodeDecisions(state: State): readonly NewEvent[] {
+  const { nodesToEmit } = state.cycle;
+  if (nodesToEmit.size === 0) return none;
+  const events: NewEvent[] = [];
+  for (const node of [...nodesToEmit].sort(byName).slice(0, NODES)) {
+    nodesToEmit.delete(node);
+    const { label } = node;
+    const problems = [...node.problems, ...describeTakenAddresses(state, node)];
+    if (!same(problems, node.decidedProblems) || hasLabelNews(node)) {
+      events.push(nodeEvent(node, problems));
+      node.decidedProblems = problems;
+      label.decided = label.next;
+      label.decidedUid = node.uid;
+    }
+    if (isForgotten(node)) state.forgetNode(node);
+  }
+  return events;
+}
+
+/** Addresses that the cloud still has on a deleted node would take capacity if it came back. */
+const isForgotten = ({ exists, load, probed, cloudAddresses }: NodeState): boolean =>
+  !exists && load === 0 && probed === undefined && cloudAddresses.size === 0;
+
+function nodeEvent(node: NodeState, problems: readonly string[]): NewEvent {
+  const { name, uid, label } = node;
+  const kubeEvents: KubeEvent[] = [];
+  const news: string[] = [];
+  if (!same(problems, node.decidedProblems)) {
+    const note = problems.join('; ');
+    if (note !== '') kubeEvents.push({ reason: 'InvalidNodeAnnotation', type: 'Warning', note });
+    news.push(note || 'all annotations are valid again');
+  }
+  const isSteered = hasLabelNews(node);
+  if (isSteered) {
+    const kubeEvent = label.next && labelEvent(label.next, label.decided);
+    if (kubeEvent !== undefined) kubeEvents.push(kubeEvent);
+    news.push(kubeEvent?.note ?? `its label ${EGRESS_ASSIGNABLE} is no longer steered`);
+  }
+  const decision: Decision = { kind: 'NodeDecided', name, uid, problems, kubeEvents };
+  return {
+    event: label.next === undefined ? decision : { ...decision, label: label.next },
+    causes: isSteered && label.cause !== undefined ? [label.cause] : [],
+    summary: news.join('; '),
+  };
+}
+
+function labelEvent(
+  { action, because }: LabelDecision,
+  before: LabelDecision | undefined,
+): KubeEvent | undefined {
+  const note = (verb: string): string => `${verb} the label ${EGRESS_ASSIGNABLE}: it ${because}`;
+  if (action === 'remove') return { reason: 'LabelRemoved', type: 'Warning', note: note('loses') };
+  if (action === 'keep') return { reason: 'LabelKept', type: 'Warning', note: note('needs') };
+  if (before?.action === 'keep') return undefined;
+  return { reason: 'LabelRestored', type: 'Normal', note: note('regains') };
+}

@@ -1,0 +1,56 @@
+/** The write that removes or restores the label `egress-assignable` of a node (ADR 51). */
+import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../../core/annotations.ts';
+import { property } from '../../../../core/json.ts';
+import type { KubeRequest } from '../../../../core/ports.ts';
+import type { WriteRequests } from '../../reconcile/actions.ts';
+import { jsonPatch, mergePatch, type Operation } from '../../reconcile/requests.ts';
+import type { NodeState } from './state.ts';
+import type { LabelStep, NodeTarget } from './target.ts';
+
+/** Without a decision nothing is written: after the loss of the log, the node may still be dead. */
+export function labelStep(target: NodeTarget): LabelStep | undefined {
+  const { uid, desired, known } = target;
+  if (uid === '' || desired?.uid !== uid) return undefined;
+  const { action, sequence: decision } = desired;
+  const verb = action === 'remove' ? 'remove' : 'restore';
+  const value = verb === 'remove' ? known.label : known.record;
+  if (value === undefined) return undefined;
+  // Only a removal counts as undone by another client.
+  const content = verb === 'remove' ? String(decision) : '';
+  return { uid, content, verb, value, decision };
+}
+
+/** The publisher's own rules. */
+export function objectionTo(state: NodeState, target: NodeTarget, { verb }: LabelStep): string {
+  if (verb === 'restore') return '';
+  if (state.mode !== 'assist') return 'labels are removed only with SLUICE_TAKE_OVER=assist';
+  const keepsLabel = (other: NodeTarget): boolean =>
+    other !== target && other.known.label !== undefined && other.writes.inFlight?.verb !== 'remove';
+  return state.nodes.values().some(keepsLabel) ? '' : 'no other node has the label';
+}
+
+const pointer = (map: string, key: string): string => `/metadata/${map}/${key.replace('/', '~1')}`;
+const LABEL = pointer('labels', EGRESS_ASSIGNABLE);
+const RECORD = pointer('annotations', REMOVED_LABEL);
+
+export const labelWrite = (target: NodeTarget, step: LabelStep): WriteRequests => ({
+  requests: [patchOf(target, step)],
+  overlaps: (fields) =>
+    property(fields, 'f:metadata', 'f:labels', `f:${EGRESS_ASSIGNABLE}`) !== undefined,
+});
+
+/** Label and record change in one patch, and only if they are still as known. */
+function patchOf(target: NodeTarget, { verb, uid, value }: LabelStep): KubeRequest {
+  const { path, known, hasLabels } = target;
+  const test = (at: string, is: string | null): Operation => ({ op: 'test', path: at, value: is });
+  const take = (from: string): Operation[] => [test(from, value), { op: 'remove', path: from }];
+  const put = (to: string): Operation => ({ op: 'add', path: to, value });
+  const patch = (...operations: readonly Operation[]): KubeRequest =>
+    jsonPatch(path, [test('/metadata/uid', uid), ...operations]);
+  if (verb === 'remove') return patch(...take(LABEL), put(RECORD));
+  if (known.label !== undefined) return patch(test(LABEL, known.label), ...take(RECORD));
+  if (hasLabels) return patch(test(LABEL, null), ...take(RECORD), put(LABEL));
+  // The API server drops an empty map, and a JSON patch cannot add to a missing one.
+  const [labels, annotations] = [{ [EGRESS_ASSIGNABLE]: value }, { [REMOVED_LABEL]: null }];
+  return mergePatch(path, { metadata: { uid, labels, annotations } });
+}

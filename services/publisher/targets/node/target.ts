@@ -1,0 +1,98 @@
+/** A Node as the publisher knows it: its label `egress-assignable`, and its Kubernetes Events. */
+import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../../../core/annotations.ts';
+import type { LabelDecision } from '../../../../core/events/decision.ts';
+import type { NewEvent } from '../../../../core/events/event.ts';
+import type { LabelOutcome, Outcome } from '../../../../core/events/outcome.ts';
+import { kinds, NODES } from '../../../../core/kinds.ts';
+import { becauseOf } from '../../reconcile/outcome.ts';
+import { objectPath } from '../../reconcile/requests.ts';
+import { EventSubject, type PendingEvent, type PendingEvents } from '../../state/event-subject.ts';
+import type { Retry } from '../../state/retry.ts';
+import { type Step, type Target, Writes } from '../../state/target.ts';
+
+/** The value of the label, and of the annotation that records its removal; undefined = absent. */
+export interface LabelAndRecord {
+  readonly label: string | undefined;
+  readonly record: string | undefined;
+}
+
+export interface LabelStep extends Step {
+  readonly verb: 'remove' | 'restore';
+  /** Of the label that is removed, or in the record. */
+  readonly value: string;
+  /** The sequence of the decision that is carried out. */
+  readonly decision: number;
+}
+
+interface DesiredLabel {
+  readonly sequence: number;
+  readonly uid: string;
+  readonly action: LabelDecision['action'];
+}
+
+const regarding = { apiVersion: kinds.Node.apiVersion, kind: 'Node', action: 'ReadNode' };
+const neither: LabelAndRecord = { label: undefined, record: undefined };
+
+/** Each time that a dead node has its label, it may get addresses: so it is not fought for long. */
+const CONFLICT_LIMITS = { most: 5, windowMs: 60_000 };
+
+export class NodeTarget extends EventSubject implements Target {
+  readonly kind = 'node';
+  readonly regarding = regarding;
+  readonly writeClass = 'move';
+  readonly writes = new Writes<LabelStep>(CONFLICT_LIMITS);
+  desired: DesiredLabel | undefined = undefined;
+  /** Last observed, or accepted from us since. */
+  known = neither;
+  hasLabels = false;
+  /** In the last fact. */
+  confirmed = neither;
+  /** The field manager that has put the label back since the decision, or ''. */
+  otherWriter = '';
+  /** Shadow mode: the decision that was last reported. */
+  shadowed = 0;
+
+  get path(): string {
+    return objectPath(NODES, this.name);
+  }
+
+  get isObserved(): boolean {
+    return this.uid === '' || this.writes.isShown(this.known, this.confirmed);
+  }
+
+  get retries(): readonly Retry[] {
+    return this.desired?.uid === this.uid ? [this.writes.retry] : [];
+  }
+
+  read(labels: Labels, annotations: Labels): void {
+    this.known = { label: labels[EGRESS_ASSIGNABLE], record: annotations[REMOVED_LABEL] };
+    this.hasLabels = Object.keys(labels).length > 0;
+  }
+
+  override isTrue({ kubeEvent: { reason } }: PendingEvent): boolean {
+    const { label, record } = this.known;
+    if (reason === 'LabelRemoved') return record !== undefined;
+    return reason !== 'LabelRestored' || (label !== undefined && record === undefined);
+  }
+
+  recorded({ decision }: PendingEvents, summary: string, shadow: boolean): NewEvent {
+    this.recordedDecision = Math.max(this.recordedDecision, decision);
+    return this.published('', decision, summary, shadow);
+  }
+
+  /** An outcome, with what still fails, if anything does: the latest one says all. */
+  published(
+    wrote: LabelOutcome['wrote'],
+    decision: number,
+    summary: string,
+    shadow = false,
+  ): NewEvent {
+    const { name, uid, recordedDecision, desired, otherWriter: conflictingWriter } = this;
+    const { failure, failing } = this.writes.retry;
+    const outcome: Outcome = { kind: 'NodePublished', name, uid, recordedDecision, failure };
+    const label = { wrote, failing, conflictingWriter };
+    const event =
+      desired === undefined ? outcome : { ...outcome, label, ...(shadow && { shadow }) };
+    return { event, causes: becauseOf('assigner', decision), summary };
+  }
+}

@@ -1,0 +1,112 @@
+/** What the commands and the map say in assist. */
+import assert from 'node:assert/strict';
+import { EgressMap } from '../../analysis/map.ts';
+import { history } from '../../cli/history/history.ts';
+import { targetOf } from '../../cli/history/target.ts';
+import { plan } from '../../cli/plan/plan.ts';
+import { status } from '../../cli/status/status.ts';
+import { why } from '../../cli/why/why.ts';
+import { NODES } from '../../core/kinds.ts';
+import { AssistScene } from '../services/assist-scene.ts';
+import { logOf, type Screen, screenAt } from './stage.ts';
+
+const settings = { excluded: undefined };
+
+describe('the command line in assist', function () {
+  this.timeout(60_000);
+  let scene: AssistScene;
+  afterEach(() => scene.end());
+
+  beforeEach(async () => {
+    scene = new AssistScene();
+    for (const node of ['a', 'b']) scene.node(node);
+    scene.placed('web', 1, 'a');
+    await scene.begin();
+  });
+
+  async function run(command: (log: ReturnType<typeof logOf>, screen: Screen) => Promise<number>) {
+    const screen = screenAt(scene.clock.nowMs());
+    return { code: await command(logOf(scene.events), screen), text: screen.text() };
+  }
+
+  const statusNow = (output: 'table' | 'json' = 'table') =>
+    run((log, screen) =>
+      status(log, { output, watch: false, headers: true, settings, place: 'here' }, screen),
+    );
+
+  const whyNow = (target: string) =>
+    run((log, screen) =>
+      why(log, { target, address: undefined, output: 'text', all: false, settings }, screen),
+    );
+
+  async function cut(node: string): Promise<void> {
+    scene.prober.setReachable(node, false);
+    await scene.advance(2_500);
+  }
+
+  it('says that OVN-Kubernetes chose the node, and why the label is gone', async () => {
+    await cut('a');
+    const removed = /a is unreachable \(.*\); Sluice has removed its label/;
+    const { code, text } = await statusNow();
+    assert.equal(code, 0, text);
+    assert.match(text, /ASSIST +OVN-Kubernetes chooses the nodes/);
+    assert.match(text, removed);
+    assert.equal(JSON.parse((await statusNow('json')).text).chosenBy, 'OVN-Kubernetes');
+    assert.match(
+      (await whyNow('web')).text,
+      /^10.0.1.1 of web is on b .*, before on a: a: .*unreachable\. OVN-Kubernetes chose this node/,
+    );
+    assert.match((await whyNow('node/a')).text, removed);
+    const past = (operand: string) => {
+      const ask = { target: targetOf(operand), sinceMs: undefined, atMs: undefined, settings };
+      return run((log, screen) => history(log, { ...ask, output: 'text' }, screen));
+    };
+    assert.match((await past('web')).text, /a → b: a is unreachable.*chosen by OVN-Kubernetes/);
+    assert.match((await past('node/a')).text, /loses the label .*[^]*publisher .* removed the/);
+    const { nodes, egressIPs } = new EgressMap(settings, scene.events).changes();
+    assert.match(nodes.find(({ name }) => name === 'a')?.label?.text ?? '', removed);
+    assert.equal(egressIPs[0]?.addresses[0]?.node, 'b');
+  });
+
+  it('is not fine while the label cannot be removed', async () => {
+    const denied = { status: 403, body: undefined, message: 'no rights', retryAfterMs: 0 };
+    scene.cluster.fault = ({ method, path }) =>
+      method === 'PATCH' && path.startsWith(NODES) ? denied : undefined;
+    await cut('a');
+    assert.match((await whyNow('web')).text, /was last seen on a, .*the write fails: no rights/);
+    await scene.advance(15_000);
+    const { code, text } = await statusNow();
+    assert.deepEqual([code, scene.nodesOf('web')], [1, 'b']);
+    assert.match(text, /it should lose its label, but the write fails: no rights/);
+  });
+
+  it('is not fine while a tool puts the label back', async () => {
+    await cut('a');
+    scene.label('a', true);
+    await scene.advance(1_000);
+    const { code, text } = await statusNow();
+    assert.equal(code, 1);
+    assert.match(text, /but somebody puts it back/);
+  });
+
+  it('does not call an address placed while the built-in controller is stopped', async () => {
+    await scene.builtIn.stop();
+    scene.egressIP('db', ['10.0.1.2']);
+    await cut('a');
+    const { code, text } = await statusNow();
+    assert.equal(code, 1);
+    assert.match(text, /db .* NotAssigned\n[^]*web .* a .* NodeDown/);
+    assert.match((await whyNow('db')).text, /OVN-Kubernetes has not assigned it[^]*See the log/);
+  });
+
+  it('plans with its own rules, and says that the nodes may be others', async () => {
+    const lose = (...nodes: string[]) => {
+      const changes = { lose: nodes, label: [], unlabel: [], delete: [], files: [] };
+      return run((log, screen) => plan(log, { ...changes, output: 'table', settings }, screen));
+    };
+    const one = await lose('node/a');
+    assert.equal(one.code, 0);
+    assert.match(one.text, /10.0.1.1 +web +a +b [^]*may choose others/);
+    assert.equal((await lose('node/a', 'node/b')).code, 2);
+  });
+});
