@@ -1,30 +1,37 @@
-/** The chart's hook after `helm uninstall`: removes what Helm leaves behind (ADR 44). */
+/** The chart's hook after an uninstall, or the end of `assist`: what Helm cannot undo (ADR 44). */
 import { parseArgs } from 'node:util';
 import { sleep } from '../../adapters/clock.ts';
 import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { exit } from '../shared/failure.ts';
 import { removeFinalizers } from './finalizers.ts';
+import { restoreLabels } from './labels.ts';
 
 const DEADLINE_MS = 60_000;
 const ROUNDS = 10;
 /** Also lets a last write of the publisher arrive, which the next round then finds. */
 const PAUSE_MS = 500;
+/** Until every API server knows that the publisher has lost its rights on nodes. */
+const REVOKED_MS = 2_000;
 
 interface Work {
   /** The pod that `helm test` leaves, as its path in the API. */
   readonly pod?: string;
   readonly finalizers?: boolean;
+  readonly labels?: boolean;
 }
 
 /** Returns what was found or has failed; nothing when all is clean. */
 async function round(
   cluster: OpenCluster,
-  { pod, finalizers }: Work,
+  { pod, finalizers, labels }: Work,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   try {
-    const lines = finalizers ? await removeFinalizers(cluster, signal) : [];
+    const lines = [
+      ...(labels ? await restoreLabels(cluster, signal) : []),
+      ...(finalizers ? await removeFinalizers(cluster, signal) : []),
+    ];
     if (pod === undefined) return lines;
     const { status, message } = await cluster.request(
       { method: 'DELETE', path: pod, contentType: 'application/json', body: {} },
@@ -41,6 +48,7 @@ async function round(
 
 async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
   const signal = AbortSignal.timeout(DEADLINE_MS);
+  if (work.labels) await sleep(REVOKED_MS, signal);
   for (let left = ROUNDS; left > 0 && !signal.aborted; left--) {
     const lines = await round(cluster, work, signal);
     if (lines.length === 0) return exit.fine;
@@ -52,7 +60,11 @@ async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
 }
 
 const work: Work = parseArgs({
-  options: { pod: { type: 'string' }, finalizers: { type: 'boolean' } },
+  options: {
+    pod: { type: 'string' },
+    finalizers: { type: 'boolean' },
+    labels: { type: 'boolean' },
+  },
 }).values;
 const cluster: OpenCluster = openCluster(await clusterOf({}));
 process.exitCode = await cleanUp(cluster, work);

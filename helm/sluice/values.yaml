@@ -19,8 +19,14 @@ config:
   SLUICE_MODE: enforce
   # -- `ask`: if Sluice finds another EgressIP controller or an old CRD before its first write,
   # EgressIPs stay in shadow mode (`docs/install/migration.md`). `confirmed`: it writes them anyway. `never`:
-  # it writes only objects of BGP routing.
+  # it writes only objects of BGP routing. `assist`: the built-in controller assigns, and Sluice makes its
+  # failover fast. `pools`: Sluice assigns while that controller runs (`docs/install/platforms.md`).
   SLUICE_TAKE_OVER: ask
+
+builtIn:
+  # -- User names of the EgressIP controller of OVN-Kubernetes, for the admission policies. Empty: the
+  # ServiceAccounts of upstream's chart and of OpenShift.
+  users: []
 
 # -- Probe settings that take effect without a restart: timeout, interval, grace, recoveries,
 # isolationShare (`docs/guide/failover.md`).
@@ -69,7 +75,7 @@ bgp:
     limits: { memory: 512Mi }
   # -- Additional environment variables, in the format of a container's `env`.
   env: []
-  # -- Creates the namespace openshift-frr-k8s if it is missing. It is never deleted.
+  # -- Creates the namespace of frr-k8s (`config.SLUICE_FRR_NAMESPACE`) if it is missing. It is never deleted.
   createFrrNamespace: true
 
 awsSync:
@@ -160,12 +166,12 @@ crds:
   managed: none
 
 markPolicy:
-  # -- Installs an admission policy: only the publisher and OVN-Kubernetes may set marks.
+  # -- Once Sluice assigns, installs an admission policy: only the publisher and OVN-Kubernetes may set marks.
   enabled: true
 
 statusPolicy:
-  # -- Installs an admission policy: only the publisher and OVN-Kubernetes may write the status of an
-  # EgressIP.
+  # -- Once Sluice assigns, installs an admission policy: only the publisher and OVN-Kubernetes may write
+  # the status of an EgressIP.
   enabled: true
 
 specPolicy:

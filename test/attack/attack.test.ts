@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { namespace } from '../chart/installed.ts';
 import { tokenOf } from '../chart/pods.ts';
-import { egressIPs, type Item } from '../../dev/cluster/objects.ts';
+import { egressIPs, type Item, nodes } from '../../dev/cluster/objects.ts';
 import { type ApiObject, openApi, pathOf } from '../../dev/controlplane/api.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { logins, steal } from './logins.ts';
 import { messagesOf } from './messages.ts';
+import { assistedNodes, harmfulToNodes, usualForNodes } from './node-writes.ts';
 import { families } from './objects.ts';
 import { openSite, type Site, victim } from './site.ts';
 import { forbidden, foreign, foreignNetwork, harmful, network, usual, write } from './writes.ts';
@@ -114,4 +116,34 @@ describe('the failover of a tenant takes less than 5 s', function () {
       assert.ok(!site.cluster.assignments('thief').includes(victim.address));
       site.count(`messages with the login ${login}`, messages.length, 0, tookMs);
     });
+
+  // Last, because the running publisher loses its rights.
+  describe('and in assist, the token of the publisher', () => {
+    it('moves only the label of a node into its record and back', async () => {
+      const { plane } = site.installed;
+      const { status, err } = await site.installed.upgrade({ 'config.SLUICE_TAKE_OVER': 'assist' });
+      assert.equal(status, 0, err);
+      for (const node of assistedNodes) await plane.api.apply(node);
+      const token = await tokenOf(plane.api, namespace, 'sluice-publisher');
+      const api = openApi({ server: plane.server, token, ca: () => plane.ca });
+      try {
+        await eventually('the policy applies', { withinMs: 60_000, everyMs: 100 }, async () => {
+          const cordon = { spec: { unschedulable: true } };
+          const answer = await api.call('PATCH', `${nodes}/plain?dryRun=All`, cordon, mergePatch);
+          return answer.status === 422;
+        });
+        for (const [what, [node, body]] of Object.entries(harmfulToNodes))
+          await assert.rejects(api.patch(`${nodes}/${node}`, body), /The publisher may /, what);
+        for (const [node, body] of Object.values(usualForNodes))
+          await api.patch(`${nodes}/${node}`, body);
+        for (const path of [`${nodes}/plain/status`, `${egressIPs}/${victim.name}`])
+          await assert.rejects(api.patch(path, { status: {} }), /: 403 /, path);
+        await assert.rejects(api.delete(`${nodes}/plain`), /: 403 /);
+        const claim = usual['a CloudPrivateIPConfig'];
+        assert.equal(claim && (await write(api, claim)).status, 403);
+      } finally {
+        api.close();
+      }
+    });
+  });
 });

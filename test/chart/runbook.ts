@@ -26,11 +26,18 @@ export async function shell({ plane }: Installed, commands: string): Promise<Ran
   return run('sh', ['-e', '-c', commands], { env: { KUBECONFIG: plane.kubeconfig, PATH } });
 }
 
-/** `helm uninstall`. There is no Job controller here, so this runs the hook and reports its end. */
-export async function uninstall(system: Installed, programs: string): Promise<void> {
+export const uninstall = (system: Installed, programs: string): Promise<void> =>
+  runHook(system, programs, 'uninstall', shell(system, commandsWith('helm uninstall')));
+
+/** There is no Job controller here, so this runs the hook of Helm and reports its end. */
+export async function runHook(
+  system: Installed,
+  programs: string,
+  name: string,
+  helm: Promise<Ran>,
+): Promise<void> {
   const { api } = system.plane;
-  const uninstalling = shell(system, commandsWith('helm uninstall'));
-  const job = `/apis/batch/v1/namespaces/${namespace}/jobs/sluice-uninstall`;
+  const job = `/apis/batch/v1/namespaces/${namespace}/jobs/sluice-${name}`;
   const pod = await eventually(
     'Helm starts the Job',
     { withinMs: 60_000, everyMs: 200 },
@@ -40,11 +47,11 @@ export async function uninstall(system: Installed, programs: string): Promise<vo
     },
   );
   const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
-  const hook = await runPod({ ...system.place, here }, 'uninstall', pod);
+  const hook = await runPod({ ...system.place, here }, name, pod);
   const now = new Date().toISOString();
   const conditions = ['SuccessCriteriaMet', 'Complete'].map((type) => ({ type, status: 'True' }));
   await api.patch(`${job}/status`, {
     status: { startTime: now, completionTime: now, succeeded: 1, conditions },
   });
-  for (const { status, out, err } of [hook, await uninstalling]) assert.equal(status, 0, out + err);
+  for (const { status, out, err } of [hook, await helm]) assert.equal(status, 0, out + err);
 }

@@ -25,6 +25,12 @@ import { type NatsPorts, natsPorts, newNats, podOf } from './pods.ts';
 
 const releases = ['d081064', '7d24fca'] as const;
 
+const admission = '/apis/admissionregistration.k8s.io/v1';
+const markPolicy = [
+  `${admission}/validatingadmissionpolicies/egressip-mark-annotation-validation`,
+  `${admission}/validatingadmissionpolicybindings/egressip-mark-annotation-validation-binding`,
+] as const;
+
 /** Servers restart in these tests, so a request may fail at first. */
 const until = <T>(what: string, look: () => Promise<T | false>): Promise<T> =>
   eventually(what, { withinMs: 60_000, everyMs: 200 }, () => look().catch(() => false as const));
@@ -56,6 +62,7 @@ describe('an upgrade of the chart', function () {
       rmSync(folder, { recursive: true });
     }
     await helm('uninstall', 'sluice', '--no-hooks', '--ignore-not-found');
+    for (const path of markPolicy) await system.plane.api.call('DELETE', path);
   });
 
   after(() => system?.stop());
@@ -137,6 +144,23 @@ describe('an upgrade of the chart', function () {
     await helm('rollback', 'sluice');
     assert.equal(await helm('get', 'manifest', 'sluice'), installed);
   });
+
+  for (const owner of ['sluice', 'ovn-kubernetes'])
+    it(`neither changes nor deletes the policy for marks, last applied by ${owner}`, async () => {
+      const { api } = system.plane;
+      await helm('install', 'sluice', chartOf('7d24fca'), '--create-namespace', ...asArgs({}));
+      const metadata = { annotations: { 'meta.helm.sh/release-name': owner } };
+      for (const path of markPolicy) await api.patch(path, { metadata });
+      await api.patch(markPolicy[0], { spec: { validations: [{ expression: 'true' }] } });
+      const found = async (): Promise<unknown[]> =>
+        (await Promise.all(markPolicy.map(api.get))).map((one) => [one.metadata.uid, one.spec]);
+      const before = await found();
+      await helm('upgrade', 'sluice', chart, '--reuse-values');
+      for (const path of markPolicy) await api.patch(path, { metadata });
+      await helm('upgrade', 'sluice', chart, '--reuse-values');
+      await helm('uninstall', 'sluice', '--no-hooks');
+      assert.deepEqual(await found(), before);
+    });
 
   for (const [commit, replicas] of [
     ['d081064', 1],

@@ -117,6 +117,7 @@ export function valuesSchema(): Schema {
         pullSecrets: list,
       }),
       config: config(),
+      builtIn: closed({ users: { type: 'array', items: matching('^[A-Za-z0-9:@._/-]+$') } }),
       probeSettings: probeSettings(),
       watcher: closed({ ...service, probeCaSecret: text }),
       assigner: closed(service),

@@ -30,6 +30,8 @@ spec:
               properties:
                 infrastructureName: { type: string, description: Tags in the cloud carry it. }
                 platform: { type: string, description: The older place of the same. }
+                controlPlaneTopology:
+                  type: string
                 platformStatus:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true

@@ -2,7 +2,8 @@
 # policy of the same name in the OVN-Kubernetes chart, which allows only the cluster manager to add a
 # mark. Here Sluice's publisher may also add a mark, and restore one that was removed. The cluster
 # manager keeps its permission, so handing back needs no change here.
-# Adapt the two user names if your namespaces or service accounts have other names.
+# The chart installs a copy named sluice-egressip-mark, and leaves the platform's policy alone.
+# Adapt the user names if your namespaces or service accounts have other names.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

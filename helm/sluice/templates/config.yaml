@@ -4,6 +4,9 @@ metadata:
   name: {{ include "sluice.fullname" . }}-config
   namespace: {{ .Release.Namespace }}
   labels: {{- include "sluice.labels" (dict "root" . "component" "config") | nindent 4 }}
+  annotations:
+    # For the next upgrade.
+    sluice.dev/way: {{ include "sluice.way" . }}
 data:
   {{- range $name, $value := .Values.config }}
   {{ $name }}: {{ $value | toString | quote }}

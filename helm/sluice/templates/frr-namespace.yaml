@@ -1,5 +1,5 @@
 {{- if and .Values.bgp.enabled .Values.bgp.createFrrNamespace }}
-{{- $found := lookup "v1" "Namespace" "" "openshift-frr-k8s" }}
+{{- $found := lookup "v1" "Namespace" "" (include "sluice.frrNamespace" .) }}
 {{- $owner := list
   (dig "metadata" "labels" "app.kubernetes.io/managed-by" "" $found)
   (dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" $found)
@@ -10,7 +10,7 @@
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: openshift-frr-k8s
+  name: {{ include "sluice.frrNamespace" . | quote }}
   annotations:
     helm.sh/resource-policy: keep
   labels:

@@ -3,23 +3,37 @@
 {{- $full := include "sluice.fullname" . }}
 {{- $labels := include "sluice.labels" (dict "root" . "component" "publisher") | fromYaml }}
 {{- $user := printf "system:serviceaccount:%s:%s-publisher" .Release.Namespace $full }}
-{{- $files := dict "egressip-mark" .Values.markPolicy "egressip-status" .Values.statusPolicy }}
+{{- $way := include "sluice.way" . }}
+{{- include "sluice.checkWay" . }}
+{{- $files := dict }}
+{{- /* Other writers are restricted only once Sluice assigns (ADR 53). */}}
+{{- if include "sluice.assigns" . }}
+{{- $files = dict "egressip-mark" .Values.markPolicy "egressip-status" .Values.statusPolicy }}
+{{- end }}
+{{- if eq $way "pools" }}
+{{- $_ := set $files "keeps-status" dict }}
+{{- end }}
 {{- if semverCompare ">=1.31-0" .Capabilities.KubeVersion.Version }}
 {{- $_ := set $files "egressip-spec" .Values.specPolicy }}
 {{- end }}
 {{- range $file, $values := $files }}
 {{- if dig "enabled" true ($values | default dict) }}
-{{- $text := $root.Files.Get (printf "policies/%s.yaml" $file) }}
+{{- $text := $root.Files.Get (printf "policies/%s.yaml" $file) | replace "egressip-mark-annotation-validation" "sluice-egressip-mark" }}
+{{- $text = regexReplaceAllLiteral "'[a-z:-]+:ovnkube-cluster-manager',\\s+'[a-z:-]+'" $text (include "sluice.builtInUsers" $root) }}
 {{- range $document := regexSplit "(?m)^---$" $text -1 }}
 {{- $object := $document | replace "system:serviceaccount:sluice:sluice-publisher" $user | fromYaml }}
 {{- $_ := set $object.metadata "labels" $labels }}
+{{- if eq $file "keeps-status" }}
+{{- $_ := set $object "apiVersion" (include "sluice.mutatingPolicyVersion" $root) }}
+{{- end }}
 ---
 {{ toYaml $object }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- if dig "enabled" true (.Values.publisherPolicy | default dict) }}
-{{- $text := .Files.Get "policies/publisher.yaml" | replace "system:serviceaccount:sluice:sluice-publisher" $user }}
+{{- $texts := list (.Files.Get "policies/publisher.yaml") (.Files.Get (printf "policies/publisher-%s.yaml" $way)) }}
+{{- $text := compact $texts | join "---\n" | replace "system:serviceaccount:sluice:sluice-publisher" $user }}
 {{- if semverCompare "<1.31-0" .Capabilities.KubeVersion.Version }}
 {{- /* Kubernetes 1.30 cannot compare IP addresses in expressions, so IPv6 addresses are not checked. */}}
 {{- $text = $text | replace "isIP(one) ? string(ip(one)) :" "" }}

@@ -1,5 +1,6 @@
 {{- $full := include "sluice.fullname" . }}
 {{- $names := dict "root" . "component" "publisher" }}
+{{- $takeOver := .Values.config.SLUICE_TAKE_OVER | default "ask" }}
 # Only the publisher writes to the cluster. It knows the names from the log, so it needs no list or watch.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -7,28 +8,30 @@ metadata:
   name: {{ $full }}-publisher
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 rules:
+  {{- if eq (include "sluice.way" .) "assist" }}
+  # policies/publisher-assist.yaml limits this to one label.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, patch]
+  {{- end }}
+  {{- if eq $takeOver "assist" }}
+  - apiGroups: [k8s.ovn.org]
+    resources: [egressips]
+    verbs: [get]
+  {{- else }}
   - apiGroups: [k8s.ovn.org]
     resources: [egressips]
     verbs: [get, patch]
   - apiGroups: [k8s.ovn.org]
     resources: [egressips/status]
     verbs: [patch]
+  {{- end }}
+  {{- if not (has $takeOver (list "assist" "pools")) }}
   - apiGroups: [cloud.network.openshift.io]
     resources: [cloudprivateipconfigs]
     verbs: [get, create, patch, delete]
-  # Before its first write it checks for another EgressIP controller, and the CRD.
-  - apiGroups: [apps]
-    resources: [deployments]
-    resourceNames: [ovnkube-control-plane]
-    verbs: [get]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    resourceNames: [ovn-kubernetes-master]
-    verbs: [get]
-  - apiGroups: [apiextensions.k8s.io]
-    resources: [customresourcedefinitions]
-    resourceNames: [egressips.k8s.ovn.org]
-    verbs: [get]
+  {{- end }}
+  {{- include "sluice.evidenceRules" . | nindent 2 }}
   {{- if .Values.bgp.enabled }}
   - apiGroups: [operator.openshift.io]
     resources: [networks]
@@ -129,7 +132,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $full }}-publisher
-  namespace: openshift-frr-k8s
+  namespace: {{ include "sluice.frrNamespace" . | quote }}
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 rules:
   - apiGroups: [frrk8s.metallb.io]
@@ -140,7 +143,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $full }}-publisher
-  namespace: openshift-frr-k8s
+  namespace: {{ include "sluice.frrNamespace" . | quote }}
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io

@@ -81,7 +81,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $full }}-watcher
-  namespace: openshift-frr-k8s
+  namespace: {{ include "sluice.frrNamespace" . | quote }}
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 rules:
   - apiGroups: [""]
@@ -95,7 +95,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $full }}-watcher
-  namespace: openshift-frr-k8s
+  namespace: {{ include "sluice.frrNamespace" . | quote }}
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io

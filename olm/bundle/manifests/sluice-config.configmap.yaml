@@ -3,6 +3,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: sluice-config
+  annotations:
+    sluice.dev/way: ask
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/instance: sluice

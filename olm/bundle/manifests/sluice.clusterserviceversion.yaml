@@ -1085,6 +1085,32 @@ spec:
               verbs:
                 - get
             - apiGroups:
+                - ""
+              resources:
+                - configmaps
+              resourceNames:
+                - ovnkube-config
+                - ovnkube-control-plane-config
+              verbs:
+                - get
+            - apiGroups:
+                - config.openshift.io
+              resources:
+                - infrastructures
+              resourceNames:
+                - cluster
+              verbs:
+                - get
+            - apiGroups:
+                - admissionregistration.k8s.io
+              resources:
+                - mutatingadmissionpolicies
+                - mutatingadmissionpolicybindings
+              resourceNames:
+                - sluice-keeps-status
+              verbs:
+                - get
+            - apiGroups:
                 - operator.openshift.io
               resources:
                 - networks

@@ -22,21 +22,10 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  - apiGroups: [apps]
-    resources: [deployments]
-    resourceNames: [ovnkube-control-plane]
-    verbs: [get]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    resourceNames: [ovn-kubernetes-master]
-    verbs: [get]
-  - apiGroups: [apiextensions.k8s.io]
-    resources: [customresourcedefinitions]
-    resourceNames: [egressips.k8s.ovn.org]
-    verbs: [get]
+  {{- include "sluice.evidenceRules" . | nindent 2 }}
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies]
-    resourceNames: [egressip-mark-annotation-validation]
+    resourceNames: [egressip-mark-annotation-validation, sluice-egressip-mark]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -52,7 +41,7 @@ subjects:
     name: {{ $full }}-check
     namespace: {{ .Release.Namespace }}
 ---
-# To find the release by its pods.
+# To find the release by its pods, and read its settings.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -62,6 +51,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ $full }}-config]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

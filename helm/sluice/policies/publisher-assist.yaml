@@ -1,0 +1,71 @@
+# For SLUICE_TAKE_OVER=assist. The publisher may move the value of the label egress-assignable into its own
+# annotation and back, and change nothing else of a Node. So it cannot label a node that had no label.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-node
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: ["*"]
+        operations: ["UPDATE"]
+        resources: ["nodes"]
+  matchConditions:
+    - name: publisher
+      expression: "request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'"
+  variables:
+    - name: labelKey
+      expression: "'k8s.ovn.org/egress-assignable'"
+    - name: recordKey
+      expression: "'sluice.dev/removed-egress-assignable'"
+    - name: labels
+      expression: "has(object.metadata.labels) ? object.metadata.labels : {}"
+    - name: oldLabels
+      expression: "has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}"
+    - name: annotations
+      expression: "has(object.metadata.annotations) ? object.metadata.annotations : {}"
+    - name: oldAnnotations
+      expression: "has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}"
+    # Lists of no value or one, because the empty value is the usual one.
+    - name: label
+      expression: "variables.labelKey in variables.labels ? [variables.labels[variables.labelKey]] : []"
+    - name: oldLabel
+      expression: "variables.labelKey in variables.oldLabels ? [variables.oldLabels[variables.labelKey]] : []"
+    - name: record
+      expression: >-
+        variables.recordKey in variables.annotations ? [variables.annotations[variables.recordKey]] : []
+    - name: oldRecord
+      expression: >-
+        variables.recordKey in variables.oldAnnotations ? [variables.oldAnnotations[variables.recordKey]] : []
+    - name: removes
+      expression: >-
+        variables.oldLabel.size() == 1 && variables.label.size() == 0 && variables.record == variables.oldLabel
+    - name: restores
+      expression: >-
+        variables.oldLabel.size() == 0 && variables.label == variables.oldRecord && variables.record.size() == 0
+    - name: forgets
+      expression: >-
+        variables.oldLabel.size() == 1 && variables.label == variables.oldLabel && variables.record.size() == 0
+    - name: repeats
+      expression: "variables.label == variables.oldLabel && variables.record == variables.oldRecord"
+  validations:
+    - expression: "variables.removes || variables.restores || variables.forgets || variables.repeats"
+      message: "The publisher may only remove the label egress-assignable with a record, and restore it from that."
+    - expression: >-
+        variables.labels.all(key, key == variables.labelKey
+        || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key]))
+        && variables.oldLabels.all(key, key == variables.labelKey || key in variables.labels)
+      message: "The publisher may not change other labels of a Node."
+    - expression: >-
+        variables.annotations.all(key, key == variables.recordKey
+        || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key]))
+        && variables.oldAnnotations.all(key, key == variables.recordKey || key in variables.annotations)
+      message: "The publisher may not change other annotations of a Node."
+    - expression: >-
+        object.?spec == oldObject.?spec
+        && object.metadata.?finalizers == oldObject.metadata.?finalizers
+        && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences
+        && object.metadata.?generateName == oldObject.metadata.?generateName
+      message: "The publisher may not change the spec, the finalizers or the owners of a Node."

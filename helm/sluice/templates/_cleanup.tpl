@@ -1,0 +1,129 @@
+{{/* A hook that runs cli/uninstall. Takes root, component, hook, and what to clean up: pod, finalizers, labels. */}}
+{{- define "sluice.cleanup" -}}
+{{- $work := . }}
+{{- with .root }}
+{{- $full := include "sluice.fullname" . }}
+{{- $name := printf "%s-%s" $full $work.component }}
+{{- $names := dict "root" . "component" $work.component }}
+{{- $hook := dict "helm.sh/hook" $work.hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $metadata := dict "name" $name "annotations" $hook "labels" (include "sluice.labels" $names | fromYaml) }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  namespace: {{ .Release.Namespace }}
+  {{- toYaml $metadata | nindent 2 }}
+{{- if $work.pod }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  namespace: {{ .Release.Namespace }}
+  {{- toYaml $metadata | nindent 2 }}
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [{{ $full }}-test]
+    verbs: [delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  namespace: {{ .Release.Namespace }}
+  {{- toYaml $metadata | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }
+{{- end }}
+{{- if or $work.finalizers $work.labels }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+rules:
+  {{- if $work.finalizers }}
+  - apiGroups: [networking.openshift.io]
+    resources: [cudnbgpconfigs, cudnbgproutings]
+    verbs: [list, patch]
+  {{- end }}
+  {{- if $work.labels }}
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list, patch]
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }
+{{- end }}
+{{- if .Values.networkPolicies.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  namespace: {{ .Release.Namespace }}
+  {{- toYaml $metadata | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  egress:
+    {{- include "sluice.apiEgress" . | nindent 4 }}
+{{- end }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  annotations: {{- merge (dict "helm.sh/hook-weight" "1") $hook | toYaml | nindent 4 }}
+spec:
+  # Enough to replace a pod that was sent to a dead node, and less than Helm waits.
+  activeDeadlineSeconds: 180
+  backoffLimit: 2
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      # Without `part-of`, by which the command line would take this pod for a release.
+      labels: {{- include "sluice.selector" $names | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      restartPolicy: Never
+      serviceAccountName: {{ $name }}
+      enableServiceLinks: false
+      securityContext: {{- include "sluice.podSecurity" . | nindent 8 }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- include "sluice.anyNode" . | nindent 6 }}
+      containers:
+        - name: uninstall
+          image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            - node
+            - /sluice/bin/uninstall.mjs
+            {{- if $work.pod }}
+            - --pod=/api/v1/namespaces/{{ .Release.Namespace }}/pods/{{ $full }}-test
+            {{- end }}
+            {{- if $work.finalizers }}
+            - --finalizers
+            {{- end }}
+            {{- if $work.labels }}
+            - --labels
+            {{- end }}
+          resources:
+            requests: { cpu: 10m, memory: 64Mi }
+            limits: { memory: 256Mi }
+          securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
+{{- end }}
+{{- end -}}

@@ -1,0 +1,118 @@
+{{/* How Sluice works with the built-in controller (docs/install/platforms.md). */}}
+
+{{/* `shadow`, or the value of SLUICE_TAKE_OVER. */}}
+{{- define "sluice.way" -}}
+{{- if eq (.Values.config.SLUICE_MODE | default "enforce") "shadow" -}}
+shadow
+{{- else -}}
+{{ .Values.config.SLUICE_TAKE_OVER | default "ask" }}
+{{- end -}}
+{{- end -}}
+
+{{/* The way of the installed release. Empty for charts up to 0.2.0, and if Helm sees none. */}}
+{{- define "sluice.installedWay" -}}
+{{- $name := printf "%s-config" (include "sluice.fullname" .) -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace $name | dig "metadata" "annotations" "sluice.dev/way" "" -}}
+{{- end -}}
+
+{{/* Whether Sluice assigns the addresses. With `ask`: if it has begun to, or Helm sees no other controller. */}}
+{{- define "sluice.assigns" -}}
+{{- $way := include "sluice.way" . -}}
+{{- if has $way (list "confirmed" "pools") -}}
+true
+{{- else if eq $way "ask" -}}
+{{- $name := printf "%s-log" (include "sluice.fullname" .) -}}
+{{- $record := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" dict -}}
+{{- /* The first release recorded only its checkpoints. */ -}}
+{{- $enforces := $record.enforces | default (contains "\"marks\"" ($record.log | default "") | toString) -}}
+{{- $other := false -}}
+{{- range list "ovn-kubernetes" "openshift-ovn-kubernetes" -}}
+{{- $other = or $other (lookup "apps/v1" "Deployment" . "ovnkube-control-plane") -}}
+{{- $other = or $other (lookup "coordination.k8s.io/v1" "Lease" . "ovn-kubernetes-master") -}}
+{{- end -}}
+{{- if or (eq $enforces "true") (not $other) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Whether the release leaves `assist`, or a node still lacks a label that Sluice has removed. */}}
+{{- define "sluice.leavesAssist" -}}
+{{- if and .Release.IsUpgrade (ne (include "sluice.way" .) "assist") -}}
+{{- $leaves := eq (include "sluice.installedWay" .) "assist" -}}
+{{- range (lookup "v1" "Node" "" "").items -}}
+{{- $leaves = or $leaves (hasKey (.metadata.annotations | default dict) "sluice.dev/removed-egress-assignable") -}}
+{{- end -}}
+{{- if $leaves }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The users of the built-in controller, for a list in a policy. */}}
+{{- define "sluice.builtInUsers" -}}
+{{- $usual := list
+  "system:serviceaccount:ovn-kubernetes:ovnkube-cluster-manager"
+  "system:serviceaccount:ovn-kubernetes:ovnkube-master"
+  "system:serviceaccount:openshift-ovn-kubernetes:ovn-kubernetes-control-plane" -}}
+'{{ (.Values.builtIn).users | default $usual | join "', '" }}'
+{{- end -}}
+
+{{- define "sluice.mutatingPolicyVersion" -}}
+{{- $group := "admissionregistration.k8s.io" -}}
+{{- $served := .Capabilities.APIVersions -}}
+{{- if $served.Has (printf "%s/v1/MutatingAdmissionPolicy" $group) -}}
+{{ $group }}/v1
+{{- else if $served.Has (printf "%s/v1beta1/MutatingAdmissionPolicy" $group) -}}
+{{ $group }}/v1beta1
+{{- else if and (not ($served.Has "v1/Node")) (semverCompare ">=1.36-0" .Capabilities.KubeVersion.Version) -}}
+{{- /* `helm template` knows no kinds. */ -}}
+{{ $group }}/v1
+{{- else -}}
+{{- fail "SLUICE_TAKE_OVER=pools needs MutatingAdmissionPolicy, which this cluster does not serve: it is in Kubernetes 1.36, and behind a feature gate in 1.34. Use assist. With `helm template`, give --kube-version or --api-versions." -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Fails for a way that cannot work on this platform. The publisher refuses it, too. */}}
+{{- define "sluice.checkWay" -}}
+{{- $way := include "sluice.way" . -}}
+{{- $status := dict -}}
+{{- if and (has $way (list "confirmed" "pools")) (.Capabilities.APIVersions.Has "config.openshift.io/v1/Infrastructure") -}}
+{{- $status = lookup "config.openshift.io/v1" "Infrastructure" "" "cluster" | dig "status" dict -}}
+{{- end -}}
+{{- $platform := .Values.config.SLUICE_PLATFORM_TYPE | default (dig "platformStatus" "type" "" $status) -}}
+{{- if and (eq $way "pools") (has $platform (list "AWS" "Azure" "GCP" "OpenStack")) -}}
+{{- fail (printf "SLUICE_TAKE_OVER=pools does not work on %s: both controllers would write CloudPrivateIPConfigs. Use assist." $platform) -}}
+{{- end -}}
+{{- if and (eq $way "confirmed") (eq (dig "controlPlaneTopology" "" $status) "External") -}}
+{{- fail "SLUICE_TAKE_OVER=confirmed does not work with a hosted control plane: the built-in controller cannot be switched off. Use assist." -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "sluice.frrNamespace" -}}
+{{ .Values.config.SLUICE_FRR_NAMESPACE | default "openshift-frr-k8s" }}
+{{- end -}}
+
+{{/* Rules of a ClusterRole: what shows whether Sluice may write (services/publisher/report/objections.ts). */}}
+{{- define "sluice.evidenceRules" -}}
+- apiGroups: [apps]
+  resources: [deployments]
+  resourceNames: [ovnkube-control-plane]
+  verbs: [get]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [ovn-kubernetes-master]
+  verbs: [get]
+- apiGroups: [apiextensions.k8s.io]
+  resources: [customresourcedefinitions]
+  resourceNames: [egressips.k8s.ovn.org]
+  verbs: [get]
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [ovnkube-config, ovnkube-control-plane-config]
+  verbs: [get]
+- apiGroups: [config.openshift.io]
+  resources: [infrastructures]
+  resourceNames: [cluster]
+  verbs: [get]
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
+  resourceNames: [sluice-keeps-status]
+  verbs: [get]
+{{- end -}}
