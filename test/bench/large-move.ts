@@ -32,9 +32,12 @@ export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
       await system.post(egressIPs, egressIPObject(name, [address], pool));
     });
     const moves: Move[] = [];
-    for (const _ of range(ROUNDS)) {
+    for (const round of range(ROUNDS)) {
       await gather(system, nodes);
-      moves.push({ ...(await loseNode(system)), apiServerMs: await timePatches(system) });
+      const move = { ...(await loseNode(system)), apiServerMs: await timePatches(system) };
+      moves.push(move);
+      const times = [move.firstMs, move.lastMs, move.apiServerMs].map(Math.round).join(', ');
+      progress(`round ${round + 1} of ${ROUNDS}: first, last, API server: ${times} ms`);
     }
     const median = (of: (move: Move) => number): number =>
       moves.map(of).toSorted((a, b) => a - b)[ROUNDS >> 1] ?? Infinity;
@@ -61,8 +64,13 @@ async function gather(system: System, nodes: number): Promise<void> {
   const isGathered = (): boolean => names.every((name) => hostOf(system, name) === 'worker-0');
   await system.until('all addresses are on worker-0', isGathered, 120_000);
   await each(others, (index) => system.label(`worker-${index}`, pool));
-  // Kubernetes Events are recorded after the writes.
+  progress('all addresses are on one node; their Kubernetes Events follow');
   await system.untilIdle(3_000);
+  progress(`at rest after ${system.events.history.length} Kubernetes Events`);
+}
+
+function progress(text: string): void {
+  console.error(`${Math.round(process.uptime())} s: ${text}`);
 }
 
 async function loseNode(system: System): Promise<Omit<Move, 'apiServerMs'>> {

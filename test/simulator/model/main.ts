@@ -1,9 +1,11 @@
 /** `make model`: STATES= number of states of the larger clusters. */
-import { bare, cloud, small } from './clusters.ts';
+import { bare, cloud, small, tiny } from './clusters.ts';
 import { exhaust, wander } from './explore.ts';
 
 const states = Number(process.env['STATES'] || 1_000_000);
-for (const cluster of [small(bare), small(cloud)]) {
+// All states of the small clusters take minutes, which a short run should not.
+const shrunk = states < 10_000 ? tiny : small;
+for (const cluster of [shrunk(bare), shrunk(cloud)]) {
   const explored = exhaust(cluster);
   console.log(`${cluster.name}: all ${explored.states} states, ${explored.steps} steps`);
 }
