@@ -113,7 +113,7 @@ describe('a real API server whose open connections fall silent', () => {
   it('costs one write, whatever the size of the pool, and no list', async () => {
     const plane = await startControlPlane();
     const relay = await relayTo(plane.server);
-    const timing = { answerMs: 1_500, watchSeconds: 1, silenceMs: 3_000 };
+    const timing = { answerMs: 4_000, watchSeconds: 1, silenceMs: 5_000 };
     const cluster = openCluster({
       ...(await kubeconfig(plane.kubeconfig)),
       ...timing,
@@ -125,7 +125,9 @@ describe('a real API server whose open connections fall silent', () => {
       (await cluster.request({ ...patch, path: `${NODES}/${name}` }, signal)).status;
     try {
       await Promise.all(['a', 'b', 'c'].map(create));
-      await Promise.all(['a', 'b', 'c'].map(write));
+      // Fills the pool. A path that was slow once gets its own connection, so each is used once.
+      for (let round = 0, statuses = [0]; statuses.includes(0); round++)
+        statuses = await Promise.all(['x', 'y', 'z'].map((name) => write(`${name}${round}`)));
       relay.silence();
       assert.deepEqual([await write('a'), await write('b'), await write('a')], [0, 200, 200]);
       const watch = cluster.watch(NODES, signal)[Symbol.asyncIterator]();

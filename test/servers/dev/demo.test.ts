@@ -1,22 +1,6 @@
-/** The demo without optional packages, and with FRR and OVN where they are installed. */
+/** The demo without optional packages. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { finish } from '../../cli/process.ts';
-import { findGround } from '../../../dev/labs/bgp/ground.ts';
-import { findEgressGround } from '../../../dev/labs/egress/ground.ts';
-import { repository } from '../../../dev/controlplane/go-module.ts';
-
-/** Runs the demo to its end, or until it waits for Ctrl-C; returns its output. */
-async function play(env: NodeJS.ProcessEnv): Promise<string> {
-  const all = { ...process.env, ...env };
-  const demo = spawn(process.execPath, ['dev/demo/main.ts'], { cwd: repository, env: all });
-  demo.stdout.on('data', (chunk) => {
-    if (String(chunk).includes('It runs until Ctrl-C')) demo.kill('SIGINT');
-  });
-  const { code, out, err } = await finish(demo);
-  assert.equal(code, 0, `${out.slice(-4_000)}\n${err.slice(-4_000)}`);
-  return out;
-}
+import { play } from './demo-play.ts';
 
 /** As the README promises: a few lines for each step. */
 function assertIsShort(out: string): void {
@@ -55,20 +39,5 @@ describe('the demo without OVN and FRR', function () {
     assert.match(out, /^alias sluice='\S+node \S+sluice\.ts'$/m);
     assertIsShort(out);
     assertTellsResults(out);
-  });
-});
-
-const [routers, ovn] = await Promise.all([findGround(), findEgressGround()]);
-
-describe('the demo', function () {
-  this.timeout(600_000);
-
-  it('uses real routers and packets where it can; VERBOSE=1 prints the whole log', async () => {
-    const out = await play({ VERBOSE: '1' });
-    if (typeof routers === 'string') assert.match(out, /The routers: simulated/);
-    else assert.match(out, /The routers: frr-k8s and FRR, [^]* show bgp summary/);
-    if (typeof ovn === 'string') assert.match(out, /Left out: /);
-    else assert.match(out, /The host now sees 172\.18\.0\.200\.[^]*after a gap of [\d.]+ m?s/);
-    assert.match(out, /^[\d:.]+ +publisher +egressip\/staging +wrote status/m);
   });
 });
