@@ -16,7 +16,7 @@ import { type CheckedService, DecisionCheck } from './verify/decisions.ts';
 import type { Encode, Finding } from './verify/finding.ts';
 import { type ListedKind, PublisherSnapshot } from './verify/publisher.ts';
 import { checkStatus, GRACE_MS, type StatusCheck } from './verify/status.ts';
-import { bgpWrites, egressIPWrites } from './verify/writes.ts';
+import { bgpWrites, egressIPWrites, labelWrites } from './verify/writes.ts';
 
 export { GRACE_MS };
 export type { CheckedService, Finding, ListedKind, StatusCheck };
@@ -27,7 +27,7 @@ export class LogCheck {
     DecisionCheck<unknown, unknown, unknown>,
     'begin' | 'add' | 'end' | 'findings' | 'result'
   >[];
-  readonly #writes = [egressIPWrites(), bgpWrites()];
+  readonly #writes = [egressIPWrites(), labelWrites(), bgpWrites()];
 
   constructor(settings: Settings, encode: Encode) {
     this.#decisions = [

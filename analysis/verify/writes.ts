@@ -129,6 +129,26 @@ function writeOf({ event }: StoredEvent): Write | undefined {
   };
 }
 
+/** Assist: writes of the label of a node. */
+export function labelWrites(): WriteCheck {
+  /** Node → sequence → whether the label should be removed; undefined = left alone. */
+  const decisions = new Map<string, Map<number, boolean | undefined>>();
+  return new WriteCheck({
+    service: 'assigner',
+    learn: ({ sequence, event }) => {
+      if (event.kind === 'NodeDecided')
+        remember(decisions, event.name, sequence, event.label && event.label.action === 'remove');
+    },
+    decisionOf: ({ causes }) => causes.find(({ stream }) => stream === 'assigner')?.sequence ?? 0,
+    problemOf: ({ event }, decision) => {
+      if (event.kind !== 'NodePublished' || !event.label?.wrote) return undefined;
+      const { wrote } = event.label;
+      const isDecided = decisions.get(event.name)?.get(decision) === (wrote === 'remove');
+      return isDecided ? '' : `${wrote}d the label`;
+    },
+  });
+}
+
 type Desired = Extract<BgpDecision, { kind: 'ObjectDecided' }>['desired'];
 
 /** Writes of the objects that bgp decides on. */

@@ -161,6 +161,33 @@ describe('assist', function () {
     assert.equal(scene.labels, 'a b');
   });
 
+  it('leaves failover to the built-in controller where the label returns at once', async () => {
+    await begin('a', 'b');
+    scene.cluster.onServed = ({ request }) => {
+      if (request.method === 'PATCH' && request.path.startsWith(NODES)) scene.label('a', true);
+    };
+    await cut('a');
+    await scene.advance(60_000);
+    assert.equal(scene.nodesOf('web'), 'b');
+    assert.ok(scene.writes.length < 10, `${scene.writes.length} writes`);
+    assert.ok(scene.reasons.includes('ConflictingWriter'));
+  });
+
+  it('has a removal without a decision found by `sluice verify`', async () => {
+    await begin('a', 'b');
+    await scene.stop();
+    const label = { wrote: 'remove', failing: '', conflictingWriter: '' } as const;
+    const outcome = { name: 'b', uid: '', recordedDecision: 0, failure: '', label };
+    const forged = {
+      event: { kind: 'NodePublished', ...outcome },
+      causes: [],
+      summary: '',
+    } as const;
+    const last = scene.log.events('publisher').length;
+    await scene.log.append('publisher', [forged], last, new AbortController().signal);
+    await assert.rejects(scene.verify(), /removed the label, but it names no decision/);
+  });
+
   it('drains a node, and takes it back while its addresses have no other', async () => {
     await begin('a', 'b');
     scene.drain('a');
