@@ -36,8 +36,16 @@ export const CLOUD_OWNER = 'k8s.ovn.org/egressip-owner-ref';
 export const REBALANCE = 'sluice.dev/rebalance';
 export const PREFER = 'sluice.dev/prefer';
 
+/** On an EgressIP: a label selector in the place of `spec.egressNodeSelector`. */
+export const EGRESS_NODE_SELECTOR = 'sluice.dev/egress-node-selector';
+
 /** Everything that is read of an EgressIP's annotations. */
-export const egressIPAnnotations: readonly string[] = [EGRESSIP_MARK, REBALANCE, PREFER];
+export const egressIPAnnotations: readonly string[] = [
+  EGRESSIP_MARK,
+  REBALANCE,
+  PREFER,
+  EGRESS_NODE_SELECTOR,
+];
 
 /** The label and the value that mark managed objects of BGP routing (rule B1). */
 export const MANAGED_BY = 'app.kubernetes.io/managed-by';

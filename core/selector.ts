@@ -1,6 +1,6 @@
 /** Kubernetes label selectors: which labels they match, and how they read (rule E7). */
-import { EGRESS_ASSIGNABLE, type Labels } from './annotations.ts';
-import type { LabelSelector, Requirement } from './events/fact.ts';
+import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR, type Labels } from './annotations.ts';
+import type { EgressIP, LabelSelector, Requirement } from './events/fact.ts';
 import { cut, omittedCount } from './limits.ts';
 
 /** A selector that is ready for matching. An invalid one matches nothing (rule E7). */
@@ -28,6 +28,10 @@ let byDefault: Selector | undefined;
 
 export const compile = (selector: LabelSelector | undefined): Selector =>
   selector === undefined ? (byDefault ??= prepare(defaultSelector)) : prepare(selector);
+
+/** The API server fills in the default, so such a field says nothing about what was meant. */
+export const isDefaultSelector = (selector: LabelSelector | undefined): boolean =>
+  compile(selector).text === compile(undefined).text;
 
 /** Longer texts are shortened. */
 const SHOWN = 200;
@@ -72,6 +76,20 @@ export function readSelector(text: string): Selector | undefined {
   const bad = { key: text, operator: 'In', values: [] };
   return compile(parseSelector(text) ?? { matchLabels: {}, matchExpressions: [bad] });
 }
+
+/** The operator of a requirement that stands for a text which is no selector. */
+const UNREADABLE = 'Unreadable';
+
+/** The selector in the annotation of an EgressIP. An empty text is invalid, like a wrong one. */
+export function selectorInAnnotation(text: string): LabelSelector {
+  const unreadable = { key: EGRESS_NODE_SELECTOR, operator: UNREADABLE, values: [text] };
+  const parsed = text === '' ? undefined : parseSelector(text);
+  return parsed ?? { matchLabels: {}, matchExpressions: [unreadable] };
+}
+
+/** The API server has a selector that it does not show, and that any write would erase. */
+export const isSelectorHidden = ({ selectorSource }: EgressIP): boolean =>
+  selectorSource === 'hidden' || selectorSource === 'unknown';
 
 /** Splits at commas outside of parentheses. */
 function partsOf(text: string): readonly string[] {
@@ -144,6 +162,8 @@ function problemOf({ key, operator, values }: Requirement): string | undefined {
     case 'Exists':
     case 'DoesNotExist':
       return values.length === 0 ? undefined : `${key}: operator ${operator} takes no values`;
+    case UNREADABLE:
+      return `${key}=${JSON.stringify(values[0] ?? '')} is not a label selector such as pool=dmz`;
     default:
       return (
         `${key}: unknown operator "${cut(operator, SHOWN)}"; ` +
@@ -162,6 +182,8 @@ function describe({ key, operator, values }: Requirement): string {
       return values.length === 1 ? `${key}=${values[0]}` : `${key} in (${values.join(',')})`;
     case 'NotIn':
       return values.length === 1 ? `${key}!=${values[0]}` : `${key} notin (${values.join(',')})`;
+    case UNREADABLE:
+      return JSON.stringify(values[0] ?? '');
     default:
       return `${key} ${operator} (${values.join(',')})`;
   }

@@ -5,6 +5,7 @@ import type { Node } from '../../core/events/fact.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../../core/json.ts';
 import type { DrainReason } from '../../core/node-annotations.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
+import { textsOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
 import { problemOf } from '../../simulation/admission.ts';
@@ -92,12 +93,15 @@ function applyEgressIP(
   const problem = problemOf(EGRESSIPS, bare);
   if (problem !== undefined) throw usage(`${place}: EgressIP ${name} is invalid: ${problem}`);
   const known = draft.knownEgressIP(name);
-  const given = egressIPOf(complete(bare, name, known?.uid));
+  const planned = complete(bare, name, known?.uid);
+  // Annotations that the file does not name stay, and one of them may be the selector.
+  const own = textsOf(property(planned.metadata, 'annotations'));
+  const metadata = { ...planned.metadata, annotations: { ...known?.annotations, ...own } };
+  const given = egressIPOf({ ...planned, metadata });
   draft.putEgressIP({
     ...given,
     createdMs: known?.createdMs ?? nowMs,
     items: known?.items ?? [],
-    annotations: { ...known?.annotations, ...given.annotations },
   });
 }
 

@@ -57,6 +57,11 @@ export interface EgressIP {
   readonly addresses: readonly string[];
   /** Absent means the default selector. */
   readonly nodeSelector?: LabelSelector | undefined;
+  /**
+   * Absent = the selector is that of the spec. `hidden`: it has left the spec with the CRD,
+   * and this is the last known one. `unknown`: it was hidden before Sluice saw it.
+   */
+  readonly selectorSource?: 'annotation' | 'hidden' | 'unknown';
   readonly items: readonly Item[];
   /** Only the annotations named in `core/annotations.ts`. */
   readonly annotations: Labels;

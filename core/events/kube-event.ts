@@ -12,6 +12,8 @@ export type KubeEventReason =
   | 'UnsupportedRequest'
   | 'InvalidEgressIP'
   | 'InvalidSelector'
+  /** The egressNodeSelector has vanished with the CRD. */
+  | 'SelectorHidden'
   | 'InvalidNodeAnnotation'
   /** On a Node, in assist. */
   | 'LabelRemoved'

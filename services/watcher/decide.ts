@@ -88,8 +88,8 @@ function checkAllNodes(state: State): void {
 
 function updateSelectors(state: State, name: string): void {
   if (!state.egressIPs.listed) return;
-  if (state.probes.selectors.update(name, state.egressIPs.objects.get(name)))
-    state.checkAllNodes = true;
+  const egressIP = state.egressIPs.recalled(name, state.reported.get(`egressip/${name}`));
+  if (state.probes.selectors.update(name, egressIP)) state.checkAllNodes = true;
 }
 
 /** Probes a node at once when an EgressIP selects it, and stops when none does any longer. */

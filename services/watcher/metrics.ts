@@ -1,4 +1,7 @@
 /** The metrics of the watcher: how many nodes it probes, and what it found. */
+import { EGRESSIP_MARK } from '../../core/annotations.ts';
+import type { EgressIP } from '../../core/events/fact.ts';
+import { isSelectorHidden } from '../../core/selector.ts';
 import type { Metric } from '../../core/service.ts';
 import type { State } from './state.ts';
 
@@ -18,4 +21,25 @@ export function* watcherMetrics(state: State): Generator<Metric> {
     '1 while most probes fail together: the prober appears isolated, its results are ignored.',
     Number(state.probes.isolation.isolated),
   );
+  const egressIPs = [...state.reported.values()].flatMap((fact) =>
+    fact.kind === 'EgressIPObserved' ? fact.egressIP : [],
+  );
+  yield gauge(
+    'egressip_duplicate_marks',
+    'Packet marks that more than one EgressIP has. The cluster manager cannot start with one.',
+    duplicateMarks(egressIPs),
+  );
+  yield gauge(
+    'egressip_selectors_hidden',
+    'EgressIPs whose egressNodeSelector has vanished with the CRD. Sluice does not write them.',
+    // With assist, no selector has an effect.
+    state.settings.beside === 'assist' ? 0 : egressIPs.filter(isSelectorHidden).length,
+  );
+}
+
+function duplicateMarks(egressIPs: readonly EgressIP[]): number {
+  const marks = egressIPs.flatMap(({ annotations }) => annotations[EGRESSIP_MARK] ?? []);
+  const byMark = Map.groupBy(marks, Number);
+  byMark.delete(Number.NaN);
+  return [...byMark.values()].filter(({ length }) => length > 1).length;
 }

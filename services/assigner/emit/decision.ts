@@ -8,6 +8,8 @@ import { summarize } from '../../../core/events/transitions.ts';
 import { describeHostConflicts, describeOtherRequesters } from '../placement/ownership.ts';
 import { observeUnanswered } from '../state/cloud.ts';
 import type { Decided, EgressIPState } from '../state/entities.ts';
+import { readMark } from '../state/marks.ts';
+import { describeHiddenSelector } from '../state/policy.ts';
 import type { State } from '../state/state.ts';
 import {
   areFailuresReported,
@@ -113,6 +115,10 @@ const withReason = (reason: ProblemReason, notes: readonly string[]): readonly P
 function problemsOf(state: State, egressIP: EgressIPState): readonly Problem[] {
   return [
     ...withReason('InvalidAnnotation', egressIP.problems),
+    ...withReason(
+      'SelectorHidden',
+      state.follows ? none : describeHiddenSelector(egressIP.observed),
+    ),
     ...withReason('UnsupportedRequest', describeOtherRequesters(state, egressIP)),
     ...withReason('EgressIPConflict', describeHostConflicts(state, egressIP)),
   ];
@@ -152,6 +158,9 @@ function markFor(
   state: State,
   { name, observed, decided }: EgressIPState,
 ): { readonly mark: number; readonly serial: number } {
+  // The cluster manager gives the marks: a decision only repeats the one on the object.
+  if (state.beside !== undefined)
+    return { mark: readMark(observed?.annotations[EGRESSIP_MARK] ?? '') ?? 0, serial: 0 };
   const known = state.marks.markOf(name);
   if (known !== undefined)
     return { mark: known, serial: decided?.mark === known ? decided.markSerial : 0 };

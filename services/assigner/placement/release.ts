@@ -15,6 +15,8 @@ const nothing: ReadonlyMap<string, string> = new Map<string, string>();
 export function release(state: State, egressIP: EgressIPState): void {
   if (egressIP.observed === undefined) return releaseAll(state, egressIP);
   if (egressIP.decided === undefined && egressIP.adopted === undefined) adopt(state, egressIP);
+  // Without its selector, no other node is known to be right.
+  if (egressIP.observed.selectorSource === 'unknown') return void state.cycle.toEmit.add(egressIP);
   forgetConfirmed(state, egressIP);
   for (const address of assignedAddresses(egressIP)) {
     const because = whyNotKept(state, egressIP, address);

@@ -1,7 +1,19 @@
 /** The annotations of EgressIPs and Nodes by which people set policies. Without them all is off. */
-import { DRAIN, type Labels, PREFER, REBALANCE } from '../../../core/annotations.ts';
+import {
+  DRAIN,
+  EGRESS_NODE_SELECTOR,
+  type Labels,
+  PREFER,
+  REBALANCE,
+} from '../../../core/annotations.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
-import { readSelector, type Selector } from '../../../core/selector.ts';
+import {
+  compile,
+  isSelectorHidden,
+  readSelector,
+  type Selector,
+  selectorInAnnotation,
+} from '../../../core/selector.ts';
 
 export interface Policy {
   /** Undefined = no preference; so is an invalid text. */
@@ -17,7 +29,35 @@ const SHOWN = 60;
 
 const noPolicy: Policy = { prefer: undefined, rebalancePerMinute: 0, problems: [] };
 
-export function policyOf({ annotations }: EgressIP): Policy {
+export function policyOf(egressIP: EgressIP): Policy {
+  // Without its selector, no address can be moved safely.
+  if (egressIP.selectorSource === 'unknown') return noPolicy;
+  const policy = policyIn(egressIP.annotations);
+  const overruled = describeOverruled(egressIP);
+  return overruled === '' ? policy : { ...policy, problems: [...policy.problems, overruled] };
+}
+
+/** The annotation with a selector, if the spec has another one; else ''. */
+function describeOverruled({ annotations, nodeSelector, selectorSource }: EgressIP): string {
+  const text = annotations[EGRESS_NODE_SELECTOR];
+  if (text === undefined || selectorSource !== undefined) return '';
+  if (compile(selectorInAnnotation(text)).text === compile(nodeSelector).text) return '';
+  return invalid(annotations, EGRESS_NODE_SELECTOR, 'either it or spec.egressNodeSelector');
+}
+
+export function describeHiddenSelector(egressIP: EgressIP | undefined): readonly string[] {
+  if (egressIP === undefined || !isSelectorHidden(egressIP)) return [];
+  const known = egressIP.selectorSource === 'hidden';
+  const what = known
+    ? `egressNodeSelector ${compile(egressIP.nodeSelector).description}`
+    : 'egressNodeSelector';
+  return [
+    `the ${what} has vanished with the CRD, so the status is not written; ` +
+      `restore the field, or set the annotation ${EGRESS_NODE_SELECTOR}`,
+  ];
+}
+
+function policyIn(annotations: Labels): Policy {
   if (annotations[PREFER] === undefined && annotations[REBALANCE] === undefined) return noPolicy;
   const prefer = readSelector(annotations[PREFER] ?? '');
   const rebalance = rebalanceOf(annotations[REBALANCE] ?? '');

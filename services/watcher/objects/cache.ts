@@ -44,12 +44,13 @@ export class ObjectCache<T extends ObservedObject> {
   }
 
   upsert(object: KubeObject): readonly string[] {
-    const projected = this.kind.project(object);
-    if (projected === undefined) {
+    const shown = this.kind.project(object);
+    if (shown === undefined) {
       this.objects.delete(object.metadata.name);
       return [object.metadata.name];
     }
-    const before = this.objects.get(projected.name);
+    const before = this.objects.get(shown.name);
+    const projected = this.kind.recall?.(before, shown) ?? shown;
     this.#noteEditor(object, before, projected);
     if (this.kind.written === true && before !== undefined && !same(before, projected))
       this.#changed.add(projected.name);
@@ -90,12 +91,21 @@ export class ObjectCache<T extends ObservedObject> {
     return [name];
   }
 
+  /** The object, completed with the last fact: after a restart, only the log remembers. */
+  recalled(name: string, reported: Fact | undefined): T | undefined {
+    const known = this.objects.get(name);
+    if (known === undefined || this.kind.recall === undefined) return known;
+    const now = this.kind.recall(this.kind.fromFact(reported), known);
+    this.objects.set(name, now);
+    return now;
+  }
+
   /** The fact that brings the log up to date; undefined = it is. */
   change(name: string, reported: Fact | undefined): Change | undefined {
     if (!this.listed) return undefined;
     const { kind } = this;
     const before = kind.fromFact(reported);
-    const now = this.objects.get(name);
+    const now = this.recalled(name, reported);
     const hasChanged = this.#changed.delete(name);
     const editor = this.#editors.get(name);
     this.#editors.delete(name);

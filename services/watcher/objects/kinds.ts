@@ -13,6 +13,7 @@ import type { CloudPrivateIPConfig, EgressIP, Fact, Node } from '../../../core/e
 import { FRR_PODS, kinds, NAMESPACES } from '../../../core/kinds.ts';
 import { managedOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
+import { recallSelector } from './node-selector.ts';
 import { cloudConfigOf, egressIPOf, nodeOf } from './project.ts';
 import { configOf, frrPodOf, namespaceOf, routingOf, sessionOf } from './project-bgp.ts';
 import {
@@ -48,6 +49,8 @@ export interface WatchedKind<T extends ObservedObject> {
   readonly announced?: boolean;
   /** The fields that Sluice needs; undefined = it does not need the object. */
   project(object: KubeObject): T | undefined;
+  /** Completes the object with what the cluster showed before, and hides now. */
+  recall?(before: T | undefined, now: T): T;
   toFact(object: T, reported?: Fact): Fact;
   toDeletion(name: string, uid: string): Fact;
   /** The object in a fact; undefined = the object does not exist. */
@@ -78,6 +81,7 @@ export const egressIPKind: WatchedKind<EgressIP> = {
   ...kinds.EgressIP,
   written: true,
   project: egressIPOf,
+  recall: recallSelector,
   toFact: (egressIP, reported) => {
     const changes = specChanges(egressIPKind.fromFact(reported), egressIP);
     return {

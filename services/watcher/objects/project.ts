@@ -20,6 +20,7 @@ import { conditionsOf, isDeleting, parseTimeMs, pick, textsOf } from '../../../c
 import { atMost, cut, MOST_LABELS, omitted, textOrOmission } from '../../../core/limits.ts';
 import { drainReasonOf } from '../../../core/node-annotations.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { chooseSelector } from './node-selector.ts';
 
 /** Set by Kubernetes when it no longer hears from the kubelet. */
 const UNREACHABLE = 'node.kubernetes.io/unreachable';
@@ -90,7 +91,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
     uid: object.metadata.uid,
     createdMs: parseTimeMs(property(object.metadata, 'creationTimestamp')),
     addresses: atMost(listOf(property(spec, 'egressIPs')), MOST.addresses, LENGTH.address),
-    nodeSelector: isObject(selector) ? selectorOf(selector) : undefined,
+    ...chooseSelector(object, isObject(selector) ? selectorOf(selector) : undefined, selectorOf),
     items: itemsOf(listOf(property(object['status'], 'items'))),
     annotations: mapValues(
       pick(property(object.metadata, 'annotations'), egressIPAnnotations),

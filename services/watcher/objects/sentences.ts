@@ -20,7 +20,7 @@ import type {
 import { same } from '../../../core/json.ts';
 import { cut } from '../../../core/limits.ts';
 import { type DrainReason, describeDrain } from '../../../core/node-annotations.ts';
-import { compile } from '../../../core/selector.ts';
+import { compile, isSelectorHidden } from '../../../core/selector.ts';
 import { count, list } from '../../../core/sentences.ts';
 
 /** Characters of an annotation. */
@@ -83,7 +83,9 @@ export const editedInEgressIP = (
   now: EgressIP,
 ): readonly (readonly string[])[] => [
   ...(same(before.addresses, now.addresses) ? [] : [['spec', 'egressIPs']]),
-  ...(same(before.nodeSelector, now.nodeSelector) ? [] : [['spec', 'egressNodeSelector']]),
+  ...(same(before.nodeSelector, now.nodeSelector) || now.selectorSource !== undefined
+    ? []
+    : [['spec', 'egressNodeSelector']]),
   ...setIn('annotations', before.annotations, now.annotations),
 ];
 
@@ -108,6 +110,8 @@ export function egressIPChange(before: EgressIP | undefined, now: EgressIP): str
       ? `spec.egressIPs is [${list(now.addresses)}]`
       : `egressNodeSelector is ${textOf(now.nodeSelector)}`,
   );
+  if (isSelectorHidden(before) !== isSelectorHidden(now))
+    changes.push(`egressNodeSelector is ${isSelectorHidden(now) ? '' : 'no longer '}hidden`);
   if (itemsOf(before) !== itemsOf(now)) changes.push(`status is ${itemsOf(now) || 'empty'}`);
   changes.push(...annotationChanges(before.annotations, now.annotations));
   changes.push(...conditionChanges(before.conditions ?? [], now.conditions ?? []).slice(0, 1));
@@ -143,7 +147,8 @@ function cloudState({ assigned, statusNode, message }: CloudPrivateIPConfig): st
 const textOf = (selector: LabelSelector | undefined): string => compile(selector).description;
 
 const specOf = (egressIP: EgressIP): string =>
-  `[${list(egressIP.addresses)}] on ${textOf(egressIP.nodeSelector)}`;
+  `[${list(egressIP.addresses)}] on ` +
+  (egressIP.selectorSource === 'unknown' ? 'a hidden selector' : textOf(egressIP.nodeSelector));
 
 const itemsOf = ({ items }: EgressIP): string =>
   list(

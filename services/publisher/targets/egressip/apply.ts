@@ -3,6 +3,7 @@ import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
 import type { StoredEvent } from '../../../../core/events/event.ts';
 import type { EgressIP } from '../../../../core/events/fact.ts';
 import { same } from '../../../../core/json.ts';
+import { isDefaultSelector, isSelectorHidden } from '../../../../core/selector.ts';
 import { recordLater, recordPending } from '../../events/recorder.ts';
 import { addTo } from '../../state/counters.ts';
 import { hasItem } from './items.ts';
@@ -15,6 +16,8 @@ export function applyToEgressIPs(state: EgressIPState, stored: StoredEvent): voi
   switch (event.kind) {
     case 'EgressIPObserved':
       return observeEgressIP(state, event.egressIP);
+    case 'PlatformObserved':
+      return observeMarking(state, event.beside === undefined);
     case 'EgressIPDeleted':
       return deleteEgressIP(state, egressIPOf(state, event.name));
     case 'EgressIPDecided':
@@ -43,6 +46,18 @@ export function observeCrd(state: EgressIPState, statusSubresource: boolean): vo
   for (const egressIP of state.egressIPs.values()) state.enqueue(egressIP);
 }
 
+function observeMarking(state: EgressIPState, writesMarks: boolean): void {
+  if (state.writesMarks === writesMarks) return;
+  state.writesMarks = writesMarks;
+  for (const egressIP of state.egressIPs.values()) state.enqueue(egressIP);
+}
+
+function selectorOf(observed: EgressIP): EgressIPTarget['selector'] {
+  if (isSelectorHidden(observed)) return 'hidden';
+  const isOwn = observed.selectorSource === undefined && !isDefaultSelector(observed.nodeSelector);
+  return isOwn ? 'stored' : 'none';
+}
+
 function observeEgressIP(state: EgressIPState, observed: EgressIP): void {
   const egressIP = egressIPOf(state, observed.name);
   const { writes } = egressIP;
@@ -52,6 +67,9 @@ function observeEgressIP(state: EgressIPState, observed: EgressIP): void {
     writes.content = '';
   }
   if (!same(egressIP.addresses, observed.addresses)) writes.retry.atMs = 0;
+  const selector = selectorOf(observed);
+  if (selector !== egressIP.selector && egressIP.selector !== 'none') writes.retry.atMs = 0;
+  egressIP.selector = selector;
   egressIP.addresses = observed.addresses;
   egressIP.confirm(observed.items, observed.annotations[EGRESSIP_MARK] !== undefined);
   setItems(state, egressIP, observed.items);

@@ -3,12 +3,12 @@ import { canonicalAddress } from '../../../../core/address.ts';
 import type { Item } from '../../../../core/events/fact.ts';
 import type { Comparison, Difference } from '../../reconcile/kind.ts';
 import { itemsText, wroteOf } from './outcome.ts';
-import type { EgressIPState } from './state.ts';
+import { type EgressIPState, missingMark } from './state.ts';
 import { itemsOf } from './step.ts';
 import type { EgressIPTarget } from './target.ts';
 
 export function compareEgressIP(state: EgressIPState, egressIP: EgressIPTarget): Comparison {
-  const { kind, name, current, marked } = egressIP;
+  const { kind, name, current } = egressIP;
   if (current === undefined) return { differences: [] };
   const items = itemsOf(state, egressIP, current);
   const addresses = [...egressIP.items, ...items].map((item) => canonicalAddress(item.egressIP));
@@ -19,7 +19,7 @@ export function compareEgressIP(state: EgressIPState, egressIP: EgressIPTarget):
     })
     .filter(({ cluster, sluice }) => cluster !== sluice);
   const writesStatus = differences.length > 0;
-  const mark = marked ? 0 : current.mark;
+  const mark = missingMark(state, egressIP);
   if (mark !== 0) differences.push({ kind, name, what: 'mark', cluster: '', sluice: String(mark) });
   const report = (): void => {
     const decision = current.sequence;

@@ -31,6 +31,8 @@ export function objectionToItems(
   target: EgressIPTarget,
   items: readonly Item[],
 ): string {
+  if (target.selector === 'hidden')
+    return `a write would erase the hidden egressNodeSelector of EgressIP ${target.name}`;
   const own = ownAddresses(target);
   for (const { egressIP, node } of items) {
     if (!own.has(egressIP)) return `${egressIP} is not in the spec of EgressIP ${target.name}`;

@@ -24,6 +24,9 @@ import { correctOrigins } from './transitions.ts';
 
 type EgressIPKind = TargetKind<OwnEgressIPState, EgressIPState, EgressIPTarget, EgressIPStep>;
 
+/** How the API server refuses a strict write if the CRD is another one by now. */
+const UNKNOWN_CONDITIONS = 'unknown field "status.conditions"';
+
 export const egressIPKind: EgressIPKind = {
   names: ['egressip'],
   initialState: () => ({
@@ -33,6 +36,7 @@ export const egressIPKind: EgressIPKind = {
     waitingFor: new Map(),
     statusSubresource: undefined,
     keepsConditions: false,
+    writesMarks: true,
     egressIPCounters: new EgressIPCounters(),
   }),
   apply: applyToEgressIPs,
@@ -52,6 +56,7 @@ export const egressIPKind: EgressIPKind = {
       if (attempt.isNew && step.mark !== 0) egressIP.markAttempts.retry.clear();
       if (attempt.isNew) reportAccepted(state, egressIP, step, attempt);
     } else {
+      if (done?.message.includes(UNKNOWN_CONDITIONS) === true) state.keepsConditions = false;
       if (done !== undefined) egressIP.markAttempts.failed(step, done.failing);
       reportFailed(state, egressIP, attempt);
     }

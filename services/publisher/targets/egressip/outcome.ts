@@ -88,7 +88,7 @@ function consequence({ markAttempts, desired, items }: EgressIPTarget, retry: Re
 export function reportUpToDate(state: EgressIPState, egressIP: EgressIPTarget): void {
   const { writes, markAttempts, marked, desired } = egressIP;
   const { retry } = writes;
-  if (!marked && desired?.mark !== 0) {
+  if (state.writesMarks && !marked && desired?.mark !== 0) {
     if (retry.failing !== '') markAttempts.retry.inherit(retry);
     return void retry.clear();
   }

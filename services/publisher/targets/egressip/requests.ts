@@ -23,13 +23,24 @@ export function egressIPWrite(
     ...(conditions !== undefined && { conditions: conditions.map(conditionBody) }),
   };
   const isIn = (stored: unknown): boolean => sameItems(itemsIn(stored), items);
+  const requests = egressIPRequests(egressIP.name, uid, status, mark, statusSubresource);
   return {
-    requests: egressIPRequests(egressIP.name, uid, status, mark, statusSubresource),
+    requests: egressIP.selector === 'stored' ? requests.map(keepingSelector) : requests,
     preconditions: preconditionsOf(state, egressIP, items),
     ...(writesStatus && { expected: { collection: EGRESSIPS, statusSubresource, isIn } }),
     overlaps,
   };
 }
+
+/**
+ * No fact may show yet that the CRD has lost the field, and then the patch would erase its value.
+ * Naming the field changes nothing, but makes the API server refuse the patch in that case.
+ */
+const keepingSelector = (request: KubeRequest): KubeRequest => ({
+  ...request,
+  path: `${request.path}&fieldValidation=Strict`,
+  body: { ...(request.body as object), spec: { egressNodeSelector: {} } },
+});
 
 /** An address is in one status at a time, and never outruns the cloud (rule C3). */
 function preconditionsOf(

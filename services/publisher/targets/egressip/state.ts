@@ -21,6 +21,8 @@ export interface OwnEgressIPState {
   statusSubresource: boolean | undefined;
   /** Whether the CRD of EgressIP has conditions. If not, the API server would drop them. */
   keepsConditions: boolean;
+  /** Beside the built-in controller, that one gives the marks. */
+  writesMarks: boolean;
   readonly egressIPCounters: EgressIPCounters;
 }
 
@@ -51,6 +53,10 @@ export function egressIPOf({ egressIPs }: EgressIPState, name: string): EgressIP
   egressIPs.set(name, egressIP);
   return egressIP;
 }
+
+/** The mark that the publisher still has to write; 0 = none. */
+export const missingMark = ({ writesMarks }: EgressIPState, egressIP: EgressIPTarget): number =>
+  writesMarks && !egressIP.marked ? (egressIP.desired?.mark ?? 0) : 0;
 
 /** Forgets an EgressIP that neither the cluster nor a decision has. */
 export function forgetEgressIP({ egressIPs }: EgressIPState, egressIP: EgressIPTarget): void {

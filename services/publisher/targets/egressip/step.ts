@@ -4,7 +4,7 @@ import { conditionsToWrite } from './conditions.ts';
 import { hasForeignAddress, objectionToItems } from './guard.ts';
 import { sameItems } from './items.ts';
 import { reportUpToDate } from './outcome.ts';
-import { type EgressIPState, forgetEgressIP } from './state.ts';
+import { type EgressIPState, forgetEgressIP, missingMark } from './state.ts';
 import type { DesiredEgressIP, EgressIPStep, EgressIPTarget } from './target.ts';
 
 export function egressIPStep(
@@ -17,17 +17,18 @@ export function egressIPStep(
     return undefined;
   }
   const { uid, marked, markAttempts } = egressIP;
+  const isHidden = egressIP.selector === 'hidden';
   const items = itemsOf(state, egressIP, desired);
   const writesStatus = !sameItems(items, egressIP.items);
   const writesMark =
-    !marked &&
-    desired.mark !== 0 &&
+    missingMark(state, egressIP) !== 0 &&
+    !isHidden &&
     (writesStatus
       ? markAttempts.goesWithStatus
       : !state.mustWait(egressIP, markAttempts.retry.atMs));
   const mark = writesMark ? desired.mark : 0;
   const conditions =
-    state.keepsConditions && (writesStatus || !writesMark)
+    state.keepsConditions && !isHidden && (writesStatus || !writesMark)
       ? conditionsToWrite(egressIP, desired, items, writesStatus)
       : undefined;
   if (!writesStatus && conditions === undefined) {

@@ -74,6 +74,8 @@ export class EgressIPTarget extends EventSubject implements Target {
   conditions: readonly ObservedCondition[] = [];
   /** `spec.egressIPs`. */
   addresses: readonly string[] = [];
+  /** `stored`: the spec has a selector of its own. `hidden`: a write would erase it. */
+  selector: 'none' | 'stored' | 'hidden' = 'none';
   /** The status and the mark in the last fact. */
   confirmedItems: readonly Item[] = [];
   confirmedMark = false;
