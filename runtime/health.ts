@@ -7,6 +7,8 @@ import type { AddressInfo } from 'node:net';
 export interface Check {
   readonly name: string;
   readonly ok: boolean;
+  /** Only a person can make it ok, so a rollout does not wait for it. */
+  readonly needsPerson?: boolean;
   /** In a word or two. */
   readonly state: string;
 }
@@ -38,7 +40,7 @@ const plain = 'text/plain; charset=utf-8';
 
 /**
  * /healthz is 200 while the event loop runs: waiting for NATS is no reason for a restart. /readyz
- * is 200 when all checks are ok, else 503, with a line for each check.
+ * is 200 when all checks are ok or need a person, else 503, with a line for each check.
  * @throws when the port is taken.
  */
 export async function openHealth(options: HealthOptions): Promise<Health> {
@@ -81,7 +83,7 @@ async function answer(
     if (path === '/healthz') return send(200, 'alive\n');
     if (path === '/readyz') {
       const checks = options.checks();
-      return send(checks.every(({ ok }) => ok) ? 200 : 503, linesOf(checks));
+      return send(isReady(checks) ? 200 : 503, linesOf(checks));
     }
     if (path !== '/metrics' || options.metrics === undefined) return send(404, 'not found\n');
     const { text, contentType } = await options.metrics();
@@ -91,8 +93,11 @@ async function answer(
   }
 }
 
+const isReady = (checks: readonly Check[]): boolean =>
+  checks.every(({ ok, needsPerson }) => ok || needsPerson === true);
+
 function linesOf(checks: readonly Check[]): string {
-  const verdict = checks.every(({ ok }) => ok) ? 'ready' : 'not ready';
+  const verdict = isReady(checks) ? 'ready' : 'not ready';
   const lines = checks.map(({ name, ok, state }) => `${ok ? '+' : '-'} ${name}: ${state}`);
   return [verdict, ...lines, ''].join('\n');
 }

@@ -3,14 +3,21 @@ import { openClock } from '../../adapters/clock.ts';
 import { CheckpointWriter } from './adapters/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
-import { FirstWrite } from './adapters/first-write.ts';
+import { type Evidence, FirstWrite } from './adapters/first-write.ts';
 import { serve } from '../../runtime/serve.ts';
 import { publisherPerform, publisherSources } from './adapter.ts';
 import type { Action } from './reconcile/actions.ts';
 import { FailureLog } from './report/failures.ts';
 import { evidencePaths, objectionsOf } from './report/objections.ts';
+import { poolsPaths, poolsRefusals, takeOverRefusals } from './report/refusals.ts';
 import { publisher } from './service.ts';
 import type { Mode } from './state/state.ts';
+
+/** In `pools` the other controller and its CRD are expected. */
+const evidenceOf = (way: string, platform: string): Evidence =>
+  way === 'pools'
+    ? { paths: poolsPaths, objections: () => [], refusals: (all) => poolsRefusals(all, platform) }
+    : { paths: evidencePaths, objections: objectionsOf, refusals: takeOverRefusals };
 
 await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => {
   const answers = async (within: AbortSignal): Promise<boolean> =>
@@ -29,8 +36,8 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   const leaves = config.mode === 'enforce' && takeOver === 'never';
   const assists = config.mode === 'enforce' && takeOver === 'assist';
   const mode: Mode = leaves ? 'routing' : assists ? 'assist' : config.mode;
-  const evidence = { paths: evidencePaths, objections: objectionsOf };
-  const options = { mode, confirmed: takeOver === 'confirmed', record: logRecord };
+  const evidence = evidenceOf(takeOver, config.platformType);
+  const options = { mode, way: takeOver, record: logRecord };
   const firstWrite = new FirstWrite(options, cluster, evidence, logger);
   const perform = publisherPerform(
     record.watching(trace?.watching(cluster) ?? cluster),
@@ -43,11 +50,11 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
       mode,
       quietMs: 500,
       frrNamespace: config.frrNamespace,
-      held: () => firstWrite.held,
+      hold: () => firstWrite.hold,
     }),
     adapters: {
       paceMs: 50,
-      sources: publisherSources(cluster, clock),
+      sources: (within) => [...publisherSources(cluster, clock)(within), firstWrite.watch(within)],
       perform: async (action: Action, within: AbortSignal) => {
         const done = await perform(action, within);
         if (done.kind !== 'RequestsDone') return done;
@@ -59,7 +66,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         return done;
       },
     },
-    begin: (within) => firstWrite.check(within, signal),
+    begin: (within) => firstWrite.check(within),
     checkLog: (log, within) => record.check(log, within),
     last: () => record.close(),
     checks: () => [kubernetesHealth.check(), ...firstWrite.checks()],

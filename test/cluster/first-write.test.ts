@@ -1,5 +1,9 @@
 /** Sluice beside ovnkube-cluster-manager: the publisher writes only after a confirmation. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathOf } from '../../dev/controlplane/api.ts';
+import { chart, objectsIn } from '../../dev/controlplane/helm.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
 import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
@@ -31,7 +35,7 @@ const manager = {
 };
 
 describe('the publisher beside a running ovnkube-cluster-manager', function () {
-  this.timeout(90_000);
+  this.timeout(150_000);
   let system: System;
   let publisher: Services | undefined;
 
@@ -62,14 +66,17 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
     let page = '';
     await eventually('the publisher has read the log', { withinMs: 30_000 }, async () => {
       page = await bodyOf(url);
-      return /caught up: (yes|waiting for your)/.test(page);
+      return /caught up: yes/.test(page);
     });
     return page;
   }
 
   it('writes nothing and gives the reason on /readyz', async () => {
     const reason = 'Deployment ovn-kubernetes/ovnkube-control-plane also assigns egress IPs';
-    assert.ok((await start()).includes(`waiting for your confirmation: ${reason}`));
+    const page = await start();
+    assert.ok(page.includes(`- other controllers: waiting for your confirmation: ${reason}`));
+    // Otherwise `helm install --wait` would not finish.
+    assert.match(page, /^ready\n/);
     await system.untilIdle();
     assert.equal(system.assignments('web'), '');
     const seen = system.egressIPs.history.map(({ type }) => type);
@@ -87,6 +94,44 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
     await system.setReady(lost, false);
     await system.untilAssigned('web', `${address} on ${lost === 'one' ? 'two' : 'one'}`);
     const url = `${publisher?.service('publisher').healthUrl}/readyz`;
-    assert.match(await bodyOf(url), /other controllers: Deployment ovn-kubernetes/);
+    assert.match(
+      await bodyOf(url),
+      /other controllers: writing, although Deployment ovn-kubernetes/,
+    );
+  });
+
+  const untilShown = (path: string, text: RegExp): Promise<unknown> =>
+    eventually(`${path} shows ${text}`, { withinMs: 60_000, everyMs: 100 }, async () =>
+      text.test(await bodyOf(`${publisher?.service('publisher').healthUrl}${path}`)),
+    );
+  const setReplicas = (replicas: number): Promise<unknown> =>
+    system.api.patch(pathOf(manager), { spec: { replicas } });
+
+  it('stops when an upgrade of the platform brings that controller back', async () => {
+    await setReplicas(0);
+    await start({ SLUICE_TAKE_OVER: 'confirmed' });
+    await system.untilIdle();
+    await setReplicas(1);
+    await untilShown('/metrics', /^sluice_egressip_writes_held{until="repair"} 1$/m);
+    await untilShown('/readyz', /caught up: yes[^]*writes no EgressIP: Deployment ovn-kubernetes/);
+    await system.egressIP('later', ['10.0.31.2'], { pool: 'a' });
+    await untilShown('/metrics', /^sluice_shadow_differences [1-9]/m);
+    assert.equal(system.assignments('later'), '');
+  });
+
+  it('goes on by itself when that controller is off again', async () => {
+    await setReplicas(0);
+    await untilShown('/readyz', /other controllers: none found/);
+    await system.untilAssigned('later', /^10\.0\.31\.2 on/);
+  });
+
+  it('in pools writes only while the policy keeps the status', async () => {
+    await setReplicas(1);
+    assert.match(await start({ SLUICE_TAKE_OVER: 'pools' }), /sluice-keeps-status is missing/);
+    const policy = readFileSync(join(chart, 'policies/keeps-status.yaml'), 'utf8');
+    for (const object of objectsIn(policy)) await system.api.apply(object);
+    assert.match(await start({ SLUICE_TAKE_OVER: 'pools' }), /\+ other controllers: the policy/);
+    await system.egressIP('pooled', ['10.0.31.3'], { pool: 'a' });
+    await system.untilAssigned('pooled', /^10\.0\.31\.3 on/);
   });
 });

@@ -1,37 +1,54 @@
-/** Before an installation first writes EgressIPs, it checks that no other controller does. */
+/** EgressIPs are written only while no other controller writes them, or a person accepts that. */
 import { sleep } from '../../../adapters/clock.ts';
-import { parseJson, property, textOf } from '../../../core/json.ts';
+import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
 import { FIELD_MANAGER } from '../../../core/kinds.ts';
-import type { Cluster, KubeAnswer, KubeRequest } from '../../../core/ports.ts';
-import { configMapPath } from './checkpoint.ts';
+import {
+  type Cluster,
+  type KubeAnswer,
+  type KubeRequest,
+  StaleWriter,
+} from '../../../core/ports.ts';
 import type { Check } from '../../../runtime/health.ts';
 import type { Logger } from '../../../runtime/logger.ts';
+import { isDoubt, isUnread } from '../report/objections.ts';
+import type { Hold } from '../service.ts';
+import type { Mode } from '../state/state.ts';
+import { configMapPath } from './checkpoint.ts';
 
-/** What is read before the first write, and the objections that follow from it. */
-interface Evidence {
+type Answers = ReadonlyMap<string, KubeAnswer>;
+
+/** What is read, and what follows from it. */
+export interface Evidence {
   readonly paths: readonly string[];
-  readonly objections: (
-    answers: ReadonlyMap<string, KubeAnswer>,
-    nowMs: number,
-  ) => readonly string[];
+  /** A person can accept these. */
+  readonly objections: (answers: Answers, nowMs: number) => readonly string[];
+  readonly refusals: (answers: Answers) => readonly string[];
 }
 
 interface FirstWriteOptions {
   /** Only `enforce` writes EgressIPs. */
-  readonly mode: 'enforce' | 'shadow' | 'routing' | 'assist';
-  /** The user has confirmed that Sluice may write. */
-  readonly confirmed: boolean;
+  readonly mode: Mode;
+  /** SLUICE_TAKE_OVER. */
+  readonly way: string;
   /** `namespace/name` of the ConfigMap that remembers the first write, or ''. */
   readonly record: string;
+  /** An operator may put the other controller or the old CRD back at any time. */
+  readonly everyMs?: number;
 }
 
+interface Found {
+  readonly objections: readonly string[];
+  readonly refusals: readonly string[];
+}
+
+type Changes = Readonly<Record<string, string | null>>;
+
 const RETRY_MS = 1_000;
-/** An operator may put the other controller or the old CRD back at any time. */
-const CHECK_MS = 60_000;
-/** The key in the ConfigMap. */
+const CHECK_MS = 10_000;
+/** The keys in the ConfigMap. */
 const ENFORCES = 'enforces';
-/** Set if there were objections when an installation that already wrote was upgraded. */
-const CONFIRMED = 'confirmed';
+/** The objections that were confirmed and still exist, the way, and whether writing has stopped. */
+const ACCEPTED = 'accepted';
 
 export class FirstWrite {
   readonly #options: FirstWriteOptions;
@@ -39,11 +56,16 @@ export class FirstWrite {
   readonly #cluster: Pick<Cluster, 'request'>;
   readonly #evidence: Evidence;
   readonly #logger: Logger;
-  #held = '';
-  /** Undefined until the first check after writing began. */
-  #objections: string | undefined = undefined;
-  #decided = false;
-  #isConfirmedByUpgrade = false;
+  #hold: Hold | undefined = undefined;
+  /** Undefined while nothing is watched. */
+  #found: Found | undefined = undefined;
+  /** Undefined before a takeover. */
+  #accepted: readonly string[] | undefined = undefined;
+  /** The value of ACCEPTED, saved or not. */
+  #recordedText = '';
+  /** What the ConfigMap lacks. Without one, this is the only record. */
+  #unsaved: Changes = {};
+  #isSaveDue = false;
 
   constructor(
     options: FirstWriteOptions,
@@ -58,73 +80,121 @@ export class FirstWrite {
     this.#logger = logger;
   }
 
-  /** Why EgressIPs are not written although the mode is `enforce`; '' = they are. */
-  get held(): string {
-    return this.#held;
+  /** Why EgressIPs are not written although the mode is `enforce`. */
+  get hold(): Hold | undefined {
+    return this.#hold;
   }
 
-  /** Objections that came up after writing began, for `/readyz`. */
+  /** For `/readyz` and `sluice status`. */
   checks(): readonly Check[] {
-    if (this.#objections === undefined) return [];
-    const confirmed = this.#options.confirmed || this.#isConfirmedByUpgrade;
-    const accepted = confirmed ? 'confirmed, although ' : '';
-    const ok = this.#objections === '';
-    const state = ok ? 'none found' : `${accepted}${this.#objections}`;
-    return [{ name: 'other controllers', ok: ok || confirmed, state }];
+    const name = 'other controllers';
+    if (this.#hold !== undefined)
+      return [{ name, ok: false, needsPerson: true, state: sentenceOf(this.#hold) }];
+    if (this.#found === undefined) return [];
+    const { objections } = this.#found;
+    if (this.#options.way === 'pools') return [{ name, ok: true, state: 'the policy exists' }];
+    if (objections.length === 0) return [{ name, ok: true, state: 'none found' }];
+    const ok = !this.#unaccepted(objections).some(isUnread);
+    return [{ name, ok, needsPerson: true, state: `writing, although ${objections.join('; ')}` }];
   }
 
-  /** Decides once in each process. `signal` ends the attempt, `stop` the process. */
-  async check(signal: AbortSignal, stop: AbortSignal): Promise<void> {
-    if (this.#decided) return;
-    const data = await this.#recorded(signal);
-    const isUpgraded = hasOldCheckpoint(data) && property(data, ENFORCES) === undefined;
-    const enforced = isUpgraded || property(data, ENFORCES) === 'true';
-    const { mode, confirmed } = this.#options;
-    const asks = mode === 'enforce' && !enforced && !confirmed;
-    const held = asks ? await this.#findObjections(signal) : '';
-    this.#isConfirmedByUpgrade = isUpgraded
-      ? (await this.#findObjections(signal)) !== ''
-      : enforced && property(data, CONFIRMED) === 'true';
+  /** Decides before each start of the service. */
+  async check(signal: AbortSignal): Promise<void> {
+    const { mode, way } = this.#options;
+    const writes = mode === 'enforce';
+    const [data, found] = await Promise.all([
+      this.#recorded(signal),
+      writes ? this.#find(signal) : undefined,
+    ]);
     if (signal.aborted) return;
-    this.#decided = true;
-    this.#held = held;
-    if (held !== '') {
-      const how = 'see docs/install/migration.md, then set SLUICE_TAKE_OVER to confirmed';
-      this.#logger.warn('EgressIPs are in shadow mode until you confirm', { because: held, how });
-      return;
+    const isOld = hasOldCheckpoint(data);
+    const enforced = data[ENFORCES] === 'true' || (isOld && data[ENFORCES] === undefined);
+    this.#found = found;
+    if (found === undefined || way === 'pools') {
+      // Another controller may take over now, so the next takeover looks again.
+      if (enforced) this.#remember({ [ENFORCES]: isOld ? 'false' : null, [ACCEPTED]: null });
+      this.#hold = found && this.#holdOf(found, false);
+    } else this.#takeOver(found, enforced, enforced ? textOf(data[ACCEPTED]) : '');
+    if (this.#hold !== undefined)
+      this.#logger.warn('EgressIPs are in shadow mode', { because: sentenceOf(this.#hold) });
+  }
+
+  /** A source without inputs. When writing must stop or may go on, it starts the service again. */
+  // oxlint-disable-next-line require-yield -- it only ends the service
+  async *watch(signal: AbortSignal): AsyncGenerator<never> {
+    try {
+      while (!signal.aborted) {
+        await this.#save(signal);
+        await sleep(this.#options.everyMs ?? CHECK_MS, signal);
+        if (this.#found !== undefined && this.#hold?.until !== 'confirmation')
+          await this.#lookAgain(signal);
+      }
+    } finally {
+      // A replica that no longer leads has nothing to report.
+      if (signal.aborted) this.#found = this.#hold = undefined;
     }
-    // In another mode another controller may take over, so the next change of mode looks again.
-    const enforces = mode === 'enforce';
-    const off = hasOldCheckpoint(data) ? 'false' : null;
-    const changes = {
-      [ENFORCES]: enforces ? 'true' : off,
-      [CONFIRMED]: enforces && this.#isConfirmedByUpgrade ? 'true' : null,
-    };
-    if (enforces !== enforced || isUpgraded) void this.#remember(changes, stop);
-    if (enforces) void this.#watch(stop);
   }
 
-  async #watch(stop: AbortSignal): Promise<void> {
-    while (!stop.aborted) {
-      const objections = await this.#findObjections(stop);
-      if (stop.aborted) return;
-      if (objections !== '' && objections !== this.#objections)
-        this.#logger.warn('another controller may interfere', { because: objections });
-      this.#objections = objections;
-      await sleep(CHECK_MS, stop);
-    }
+  async #lookAgain(signal: AbortSignal): Promise<void> {
+    const found = await this.#find(signal);
+    if (signal.aborted) return;
+    const wasHeld = this.#hold !== undefined;
+    this.#found = found;
+    this.#update(found, wasHeld);
+    if (wasHeld !== (this.#hold !== undefined))
+      throw new StaleWriter(this.#hold?.because ?? 'nothing objects to writing EgressIPs now');
   }
 
-  async #recorded(signal: AbortSignal): Promise<unknown> {
-    if (this.#path === '') return undefined;
-    const answer = await this.#read(this.#path, signal);
-    return property(answer.body, 'data');
+  /** A confirmation counts once. So does an upgrade from a release that recorded no objections. */
+  #takeOver(found: Found, enforced: boolean, recorded: string): void {
+    const { way } = this.#options;
+    const record = parseJson(recorded);
+    const confirms = way === 'confirmed' && property(record, 'way') !== way;
+    const acceptsAll = confirms || (enforced && record === undefined);
+    const mayBegin = found.refusals.length === 0 && (confirms || found.objections.length === 0);
+    const before = listOf(property(record, 'objections')).map(textOf);
+    const accepted = acceptsAll ? found.objections : before;
+    this.#accepted = enforced || mayBegin ? accepted : undefined;
+    this.#recordedText = recorded;
+    this.#update(found, property(record, 'held') === true);
   }
 
-  async #findObjections(signal: AbortSignal): Promise<string> {
-    const { paths, objections } = this.#evidence;
+  /** An accepted objection that ends is forgotten: if it comes back, it is a new one. */
+  #update(found: Found, wasHeld: boolean): void {
+    const { objections } = found;
+    if (!objections.some(isUnread))
+      this.#accepted = this.#accepted?.filter((one) => objections.includes(one));
+    this.#hold = this.#holdOf(found, wasHeld);
+    if (this.#accepted === undefined) return;
+    const held = this.#hold !== undefined;
+    const text = JSON.stringify({ way: this.#options.way, objections: this.#accepted, held });
+    if (text !== this.#recordedText) this.#remember({ [ENFORCES]: 'true', [ACCEPTED]: text });
+    this.#recordedText = text;
+  }
+
+  /** A doubt prolongs a hold, but stops no failover. */
+  #holdOf({ objections, refusals }: Found, isHeld: boolean): Hold | undefined {
+    if (refusals.length > 0) return { until: 'repair', because: refusals.join('; ') };
+    if (this.#accepted === undefined && objections.length > 0)
+      return { until: 'confirmation', because: objections.join('; ') };
+    const news = this.#unaccepted(objections).filter((one) => isHeld || !isDoubt(one));
+    return news.length === 0 ? undefined : { until: 'repair', because: news.join('; ') };
+  }
+
+  #unaccepted(objections: readonly string[]): readonly string[] {
+    return objections.filter((one) => this.#accepted?.includes(one) !== true);
+  }
+
+  async #recorded(signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
+    const answer = this.#path === '' ? undefined : await this.#read(this.#path, signal);
+    return Object.assign({}, property(answer?.body, 'data'), this.#unsaved);
+  }
+
+  async #find(signal: AbortSignal): Promise<Found> {
+    const { paths, objections, refusals } = this.#evidence;
     const read = async (path: string) => [path, await this.#read(path, signal)] as const;
-    return objections(new Map(await Promise.all(paths.map(read))), Date.now()).join('; ');
+    const answers = new Map(await Promise.all(paths.map(read)));
+    return { objections: objections(answers, Date.now()), refusals: refusals(answers) };
   }
 
   #read(path: string, signal: AbortSignal): Promise<KubeAnswer> {
@@ -143,17 +213,29 @@ export class FirstWrite {
     }
   }
 
+  #remember(changes: Changes): void {
+    this.#unsaved = changes;
+    this.#isSaveDue = this.#path !== '';
+  }
+
   /** Writing does not wait for it; but without it, the next start might not write. */
-  async #remember(data: Readonly<Record<string, string | null>>, stop: AbortSignal): Promise<void> {
-    if (this.#path === '') return;
+  async #save(signal: AbortSignal): Promise<void> {
+    if (!this.#isSaveDue) return;
     const path = `${this.#path}?${FIELD_MANAGER}`;
     const contentType = 'application/merge-patch+json';
-    const request = { method: 'PATCH', path, contentType, body: { data } } as const;
-    const answer = await this.#request(request, 'cannot remember the mode yet', stop);
-    if (answer.status === 200 || stop.aborted) return;
-    this.#logger.warn('cannot remember the mode', { because: answer.message });
+    const request = { method: 'PATCH', path, contentType, body: { data: this.#unsaved } } as const;
+    const answer = await this.#request(request, 'cannot remember the mode yet', signal);
+    if (signal.aborted) return;
+    this.#isSaveDue = false;
+    if (answer.status === 200) this.#unsaved = {};
+    else this.#logger.warn('cannot remember the mode', { because: answer.message });
   }
 }
+
+const sentenceOf = ({ until, because }: Hold): string =>
+  until === 'confirmation'
+    ? `waiting for your confirmation: ${because} (docs/install/platforms.md)`
+    : `writes no EgressIP: ${because} (docs/operate/alerts.md)`;
 
 /** The first release recorded no mode. It wrote its checkpoints, as `marks`, only in `enforce`. */
 const hasOldCheckpoint = (data: unknown): boolean =>

@@ -1,16 +1,26 @@
 /** Objections to the first write: another EgressIP controller, or a CRD that is too old. */
 import { listOf, property, textOf } from '../../../core/json.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
+import { isSwitchedOff } from './built-in-feature.ts';
+import { infrastructurePath } from './refusals.ts';
 
 /** Where OVN-Kubernetes runs: upstream and on OpenShift. */
 const NAMESPACES = ['ovn-kubernetes', 'openshift-ovn-kubernetes'];
 const MANAGER = 'ovnkube-control-plane';
+/** The shared configuration, and a copy for the control plane alone. */
+const CONFIG_MAPS = ['ovnkube-config', 'ovnkube-control-plane-config'];
 const LEASE = 'ovn-kubernetes-master';
 /**
  * A lease is given back when its holder is replaced and renewed every 26 s after that. After this
  * time the holder has not been replaced, but stopped.
  */
 const STOPPED_MS = 600_000;
+
+const UNREAD = 'not allowed to read';
+const ROLLING = 'is still being rolled out';
+
+const configMapOf = (namespace: string, name: string): string =>
+  `/api/v1/namespaces/${namespace}/configmaps/${name}`;
 
 /** The objects that are read, by name: the publisher needs no other rights to look. */
 export const evidence = {
@@ -19,14 +29,22 @@ export const evidence = {
     namespace,
     deployment: `/apis/apps/v1/namespaces/${namespace}/deployments/${MANAGER}`,
     lease: `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${LEASE}`,
+    configMaps: CONFIG_MAPS.map((name) => configMapOf(namespace, name)),
   })),
 } as const;
 
 /** All paths of the evidence. */
 export const evidencePaths: readonly string[] = [
   evidence.crd,
-  ...evidence.managers.flatMap(({ deployment, lease }) => [deployment, lease]),
+  infrastructurePath,
+  ...evidence.managers.flatMap((one) => [one.deployment, one.lease, ...one.configMaps]),
 ];
+
+export const isUnread = (objection: string): boolean => objection.startsWith(UNREAD);
+
+/** It does not show that another controller runs: a rollout may only replace one that is off. */
+export const isDoubt = (objection: string): boolean =>
+  isUnread(objection) || objection.endsWith(ROLLING);
 
 /**
  * One sentence for each objection. `answers` has the answer for each path, success or not.
@@ -37,40 +55,36 @@ export function objectionsOf(
   nowMs: number,
 ): readonly string[] {
   const forbidden = evidencePaths.filter((path) => answers.get(path)?.status === 403);
-  if (forbidden.length > 0) return [`not allowed to read ${forbidden.join(' and ')}`];
+  if (forbidden.length > 0) return [`${UNREAD} ${forbidden.join(' and ')}`];
   const found = (path: string): unknown => answers.get(path)?.body;
   const managers = evidence.managers.map(({ namespace, deployment, lease }) =>
     answers.get(deployment)?.status === 200
-      ? deploymentObjection(found(deployment), namespace)
+      ? deploymentObjection(found(deployment), namespace, answers)
       : leaseObjection(found(lease), namespace, nowMs),
   );
   return [...managers, crdObjection(answers.get(evidence.crd))].filter((one) => one !== '');
 }
 
-function deploymentObjection(deployment: unknown, namespace: string): string {
+function deploymentObjection(
+  deployment: unknown,
+  namespace: string,
+  answers: ReadonlyMap<string, KubeAnswer>,
+): string {
   const name = `Deployment ${namespace}/${MANAGER}`;
   const spec = property(deployment, 'spec');
   const status = property(deployment, 'status');
   const running = Number(property(status, 'replicas') ?? 0);
   if (property(spec, 'replicas') === 0 && running === 0) return '';
-  if (!isSwitchedOff(spec)) return `${name} also assigns egress IPs`;
+  const configMaps = (own: string): unknown => {
+    const answer = answers.get(configMapOf(namespace, own));
+    return answer?.status === 200 ? answer.body : undefined;
+  };
+  if (!isSwitchedOff(property(spec, 'template', 'spec'), configMaps))
+    return `${name} also assigns egress IPs`;
   const updated = Number(property(status, 'updatedReplicas') ?? 0);
   const generation = Number(property(deployment, 'metadata', 'generation') ?? 0);
   const seen = Number(property(status, 'observedGeneration') ?? 0);
-  return seen >= generation && updated === running ? '' : `${name} is still being rolled out`;
-}
-
-/** By the variable of upstream's script, or by the flag, as on OpenShift. */
-function isSwitchedOff(spec: unknown): boolean {
-  const pod = property(spec, 'template', 'spec');
-  return listOf(property(pod, 'containers')).some((container) => {
-    const variable = listOf(property(container, 'env')).find(
-      (one) => property(one, 'name') === 'OVN_EGRESSIP_ENABLE',
-    );
-    if (variable !== undefined) return textOf(property(variable, 'value')) !== 'true';
-    const words = [property(container, 'command'), property(container, 'args')].flatMap(listOf);
-    return words.some((word) => /--enable-egress-ip=false\b/.test(textOf(word)));
-  });
+  return seen >= generation && updated === running ? '' : `${name} ${ROLLING}`;
 }
 
 /** Where the cluster manager runs in another cluster, only its lease is here. */

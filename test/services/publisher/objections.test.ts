@@ -1,6 +1,5 @@
 /** What the publisher checks before its first write. */
 import assert from 'node:assert/strict';
-import { sleep } from '../../../adapters/clock.ts';
 import { type KubeAnswer, type KubeRequest, StaleWriter } from '../../../core/ports.ts';
 import { FirstWrite } from '../../../services/publisher/adapters/first-write.ts';
 import { type Logger, openLogger } from '../../../runtime/logger.ts';
@@ -9,6 +8,12 @@ import {
   evidencePaths,
   objectionsOf,
 } from '../../../services/publisher/report/objections.ts';
+import {
+  infrastructurePath,
+  poolsPaths,
+  poolsRefusals,
+  takeOverRefusals,
+} from '../../../services/publisher/report/refusals.ts';
 import { forever } from '../../adapters/nats-words.ts';
 
 const nowMs = Date.parse('2026-12-17T12:00:00Z');
@@ -45,6 +50,24 @@ const deployment = (container: object, { replicas = 2, ...rollout }: Rollout = {
 };
 const variable = (value: string): object => ({ env: [{ name: 'OVN_EGRESSIP_ENABLE', value }] });
 const script = (flag: string): object => ({ command: ['bash', '-c', `ovnkube ${flag} \\\n --x`] });
+/** As on OpenShift: the control plane reads a file of a ConfigMap. */
+const configured = (
+  flag: string,
+  file: string,
+  name = 'ovnkube-config',
+): Record<string, unknown> => {
+  const container = {
+    ...script(`--config-file=/run/ovnkube-config/ovnkube.conf ${flag}`),
+    volumeMounts: [{ name: 'config', mountPath: '/run/ovnkube-config/' }],
+  };
+  const pod = { containers: [container], volumes: [{ name: 'config', configMap: { name } }] };
+  const configMaps = `/api/v1/namespaces/${openshift.namespace}/configmaps`;
+  return {
+    [openshift.deployment]: { spec: { template: { spec: pod } } },
+    [`${configMaps}/ovnkube-config`]: { data: { 'ovnkube.conf': 'enable-egress-ip=true' } },
+    [`${configMaps}/${name}`]: { data: { 'ovnkube.conf': `[ovnkubernetesfeature]\n${file}\n` } },
+  };
+};
 const lease = (renewTime: string): unknown => ({ spec: { renewTime } });
 
 const objections = (found: Readonly<Record<string, unknown>>, status = 200): readonly string[] => {
@@ -74,6 +97,31 @@ const cases: Readonly<Record<string, readonly [Readonly<Record<string, unknown>>
   ],
   'one on OpenShift whose egress IPs are switched off': [
     { [openshift.deployment]: deployment(script('--enable-egress-ip=false')) },
+  ],
+  'one whose flag is off, while its file is on': [
+    configured('--enable-egress-ip=false', 'enable-egress-ip=true'),
+    /assigns/,
+  ],
+  'one whose file is off, while its flag is on': [
+    configured('--enable-egress-ip', 'enable-egress-ip = false'),
+    /assigns/,
+  ],
+  'one whose file has the setting without a value': [configured('', 'enable-egress-ip'), /assigns/],
+  'one whose flag is off, and whose file is silent': [
+    configured('--enable-egress-ip=false', '# enable-egress-ip=true\nenable-egress-qos=true'),
+  ],
+  'one with a file of its own that is off': [
+    configured('', 'enable-egress-ip=false', 'ovnkube-control-plane-config'),
+  ],
+  'one with a file that the publisher cannot read': [
+    configured('--enable-egress-ip=false', 'enable-egress-ip=false', 'other'),
+    /assigns/,
+  ],
+  'one whose variable comes from elsewhere': [
+    {
+      [upstream.deployment]: deployment({ env: [{ name: 'OVN_EGRESSIP_ENABLE', valueFrom: {} }] }),
+    },
+    /assigns/,
   ],
   'one whose old pods still run': [
     { [upstream.deployment]: deployment(variable('false'), { updated: 1 }) },
@@ -118,13 +166,41 @@ describe('before its first write, the publisher', () => {
   });
 });
 
+describe('the publisher refuses', () => {
+  const cluster = (status: object, paths: readonly string[] = []): Map<string, KubeAnswer> =>
+    new Map([
+      ...paths.map((path) => [path, answer(200, {})] as const),
+      [infrastructurePath, answer(200, { status })],
+    ]);
+
+  it('a takeover with a hosted control plane', () => {
+    assert.match(takeOverRefusals(cluster({ controlPlaneTopology: 'External' })).join(), /hosted/);
+    assert.deepEqual(takeOverRefusals(cluster({ controlPlaneTopology: 'HighlyAvailable' })), []);
+  });
+
+  it('pools on a cloud, and without the policy or its binding', () => {
+    const beta = poolsPaths.filter((path) => path.includes('/v1beta1/'));
+    const metal = { platformStatus: { type: 'BareMetal' } };
+    assert.deepEqual(poolsRefusals(cluster(metal, beta), ''), []);
+    assert.match(poolsRefusals(cluster(metal, beta), 'GCP').join(), /^on GCP both/);
+    assert.match(poolsRefusals(cluster({ platform: 'AWS' }, beta), '').join(), /^on AWS both/);
+    assert.deepEqual(poolsRefusals(cluster(metal, beta.slice(0, 1)), ''), [
+      'the MutatingAdmissionPolicyBinding sluice-keeps-status is missing',
+    ]);
+  });
+});
+
 describe('the first write of an installation', () => {
   const quiet = openLogger('publisher', 'silent');
+  const other = 'somebody else writes';
+  const rolling = 'Deployment a is still being rolled out';
+  const unread = 'not allowed to read /a';
 
-  /** A cluster with one ConfigMap, and an objection or none. */
-  function installation() {
+  /** A cluster with one ConfigMap, and objections or none. */
+  function installation(record = 'sluice/sluice-log') {
     const writes: KubeRequest[] = [];
-    const state = { data: {} as Record<string, unknown>, objection: '', failures: 0, fails: '' };
+    const data: Record<string, unknown> = {};
+    const state = { data, objection: '', refusal: '', failures: 0, fails: '' };
     const request = async (asked: KubeRequest): Promise<KubeAnswer> => {
       if (asked.method === state.fails && state.failures-- > 0) {
         if (state.fails === 'PATCH') throw new StaleWriter('another replica leads');
@@ -132,54 +208,79 @@ describe('the first write of an installation', () => {
       }
       if (asked.method === 'PATCH') {
         writes.push(asked);
-        Object.assign(state.data, (asked.body as { data: object }).data);
+        for (const [key, value] of Object.entries((asked.body as { data: object }).data))
+          if (value === null) delete data[key];
+          else data[key] = value;
       }
-      return asked.path.includes('/configmaps/') ? answer(200, { data: state.data }) : answer(404);
+      return asked.path.includes('/configmaps/') ? answer(200, { data }) : answer(404);
     };
-    const started: FirstWrite[] = [];
     const lines: string[] = [];
     const logger = { ...quiet, warn: (line: string) => lines.push(line) } as unknown as Logger;
-    const start = async (
-      mode: 'enforce' | 'shadow' = 'enforce',
-      confirmed = false,
-      stop = AbortSignal.abort(),
-    ) => {
-      const found = { paths: [], objections: () => [state.objection].filter(Boolean) };
-      const options = { mode, confirmed, record: 'sluice/sluice-log' };
-      const first = new FirstWrite(options, { request }, found, logger);
-      await first.check(forever, stop);
-      started.push(first);
-      return first.held;
+    let first: FirstWrite;
+    let onLook = (): void => undefined;
+    const found = {
+      paths: [],
+      objections: () => {
+        onLook();
+        return state.objection.split('; ').filter(Boolean);
+      },
+      refusals: () => [state.refusal].filter(Boolean),
     };
-    return { state, writes, lines, start, started };
+    /** Lets the service run for one look at the cluster, with the restart that this may cause. */
+    const run = async (): Promise<string> => {
+      const stop = new AbortController();
+      let looks = 0;
+      let hold = first.hold;
+      onLook = () => {
+        if (++looks < 2) return;
+        hold = first.hold;
+        stop.abort();
+      };
+      const watching = first.watch(stop.signal).next();
+      // Without a takeover it does not look again, and has nothing to save.
+      if (first.hold?.until === 'confirmation' || first.checks().length === 0)
+        setImmediate(() => stop.abort());
+      const error = await watching.catch((thrown: unknown) => thrown);
+      onLook = () => undefined;
+      await first.check(forever);
+      if (error instanceof StaleWriter) return `restart: ${first.hold?.because ?? 'writes'}`;
+      return hold?.because ?? '';
+    };
+    const start = async (way = 'ask', mode: 'enforce' | 'shadow' = 'enforce'): Promise<string> => {
+      first = new FirstWrite({ mode, way, record, everyMs: 1 }, { request }, found, logger);
+      await first.check(forever);
+      return run();
+    };
+    const meet = (objection: string): Promise<string> => {
+      state.objection = objection;
+      return run();
+    };
+    return { state, writes, lines, start, meet, checks: () => first.checks() };
   }
 
   it('waits for a confirmation, even after a restart', async () => {
-    const { state, writes, start } = installation();
-    state.objection = 'somebody else writes';
-    assert.equal(await start(), 'somebody else writes');
-    assert.equal(await start(), 'somebody else writes');
+    const { state, writes, start, checks } = installation();
+    state.objection = other;
+    assert.equal(await start(), other);
+    assert.equal(await start(), other);
     assert.deepEqual(writes, []);
-    assert.equal(await start('enforce', true), '');
+    assert.deepEqual([checks()[0]?.ok, checks()[0]?.needsPerson], [false, true]);
+    assert.equal(await start('confirmed'), '');
   });
 
-  it('is recorded, so that a restart needs no confirmation', async () => {
+  it('is recorded once, with what was confirmed', async () => {
     const { state, writes, start } = installation();
-    assert.equal(await start(), '');
+    state.objection = other;
+    assert.equal(await start('confirmed'), '');
+    assert.equal(await start('confirmed'), '');
     assert.equal(writes.length, 1);
-    state.objection = 'somebody else writes';
     assert.equal(await start(), '');
-    assert.equal(writes.length, 1);
   });
 
   it('is recorded later if recording fails at first', async () => {
-    const { state, writes, start } = installation();
-    Object.assign(state, { fails: 'PATCH', failures: 1 });
-    const stop = new AbortController();
-    assert.equal(await start('enforce', false, stop.signal), '');
-    for (let waits = 0; writes.length === 0 && waits < 50; waits++) await sleep(100, forever);
-    stop.abort();
-    state.objection = 'somebody else writes';
+    const { state, start } = installation();
+    Object.assign(state, { fails: 'PATCH', failures: 1, objection: other });
+    assert.equal(await start('confirmed'), '');
     assert.equal(await start(), '');
   });
 
@@ -190,34 +291,90 @@ describe('the first write of an installation', () => {
     assert.equal(lines.length, 1, lines.join());
   });
 
-  it('counts writes of the first release as a confirmation, also after a restart', async () => {
-    const { state, start, started } = installation();
-    state.objection = 'somebody else writes';
-    for (const log of ['{"marks":{}}', '{"checkpoints":{}}']) {
-      state.data['log'] = log;
-      const stop = new AbortController();
-      assert.equal(await start('enforce', false, stop.signal), '');
-      await new Promise(setImmediate);
-      stop.abort();
-      assert.equal(started.at(-1)?.checks()[0]?.ok, true);
-    }
+  for (const way of ['ask', 'confirmed'])
+    it(`stops at a new objection, also after a restart, until it has gone (${way})`, async () => {
+      const { start, meet } = installation();
+      await start(way);
+      assert.equal(await meet(other), `restart: ${other}`);
+      assert.equal(await start(way), other);
+      assert.equal(await meet(rolling), rolling);
+      assert.equal(await meet(''), 'restart: writes');
+    });
+
+  it('stops without a ConfigMap, too', async () => {
+    const { start, meet } = installation('');
+    await start('confirmed');
+    assert.equal(await meet(other), `restart: ${other}`);
   });
+
+  it('takes a confirmed objection that went and came back for a new one', async () => {
+    const { state, start, meet } = installation();
+    state.objection = other;
+    await start('confirmed');
+    assert.equal(await meet(`${other}; an old CRD`), 'restart: an old CRD');
+    assert.equal(await meet(''), 'restart: writes');
+    assert.equal(await meet(other), `restart: ${other}`);
+  });
+
+  it('does not stop for a rollout, or because it cannot look', async () => {
+    const { state, start, meet, checks } = installation();
+    state.objection = other;
+    await start('confirmed');
+    assert.equal(await meet(unread), '');
+    assert.equal(checks()[0]?.ok, false);
+    assert.equal(await meet(other), '');
+    assert.equal(await meet(rolling), '');
+  });
+
+  it('accepts a new confirmation after ask', async () => {
+    const { state, start } = installation();
+    await start('confirmed');
+    state.objection = other;
+    assert.equal(await start('ask'), other);
+    assert.equal(await start('confirmed'), '');
+  });
+
+  for (const way of ['confirmed', 'pools'])
+    it(`cannot be confirmed against a refusal (${way})`, async () => {
+      const { state, writes, start, meet } = installation();
+      state.refusal = 'impossible';
+      assert.equal(await start(way), 'impossible');
+      assert.deepEqual(writes, []);
+      state.refusal = '';
+      assert.equal(await meet(''), 'restart: writes');
+    });
+
+  for (const data of [{ log: '{"marks":{}}' }, { enforces: 'true' }])
+    it(`goes on after an upgrade from a release that recorded ${JSON.stringify(data)}`, async () => {
+      const { state, start, meet } = installation();
+      Object.assign(state.data, data);
+      state.objection = other;
+      assert.equal(await start(), '');
+      state.data['log'] = '{"checkpoints":{}}';
+      assert.equal(await start(), '');
+      assert.equal(await meet('an old CRD'), 'restart: an old CRD');
+    });
 
   it('counts neither writes of BGP objects alone, nor those before shadow mode', async () => {
     const { state, start } = installation();
-    state.objection = 'somebody else writes';
+    state.objection = other;
     state.data['log'] = '{"checkpoints":{}}';
-    assert.equal(await start(), 'somebody else writes');
+    assert.equal(await start(), other);
     state.data['log'] = '{"marks":{}}';
-    await start('shadow');
-    assert.equal(await start(), 'somebody else writes');
+    await start('ask', 'shadow');
+    assert.equal(await start(), other);
   });
 
-  it('needs a confirmation again after shadow mode', async () => {
-    const { state, start } = installation();
-    await start();
-    await start('shadow');
-    state.objection = 'somebody else writes';
-    assert.equal(await start(), 'somebody else writes');
+  it('needs a confirmation again after shadow mode or pools', async () => {
+    for (const [way, mode] of [
+      ['ask', 'shadow'],
+      ['pools', 'enforce'],
+    ] as const) {
+      const { state, start } = installation();
+      await start();
+      await start(way, mode);
+      state.objection = other;
+      assert.equal(await start(), other);
+    }
   });
 });
