@@ -133,8 +133,8 @@ const invisible = /[\p{Cf}\p{Zl}\p{Zp}\x7f-\x9f]/gu;
  * Plain JSON values as YAML text, two spaces deep, long lines unbroken. What a reader would not see
  * is escaped.
  */
-export function stringifyYaml(value: unknown): string {
-  const text = stringify(value, { lineWidth: 0 });
+export function stringifyYaml(value: unknown, version: '1.1' | '1.2' = '1.2'): string {
+  const text = stringify(value, { lineWidth: 0, version });
   if (text.search(invisible) < 0) return text;
   const quoted = { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' } as const;
   return stringify(value, { lineWidth: 0, ...quoted }).replace(invisible, (letter) =>

@@ -7,6 +7,7 @@ import { drain } from './drain/command.ts';
 import { history } from './history/command.ts';
 import { nodes } from './nodes/command.ts';
 import { plan } from './plan/command.ts';
+import { postRender } from './post-render/command.ts';
 import { runCommand } from './run/command.ts';
 import { completion } from './shared/completion.ts';
 import {
@@ -37,6 +38,7 @@ export function programOf(terminal: Terminal): ProgramSpec {
     verify(terminal),
     rehearse(terminal),
     check(terminal),
+    postRender(terminal),
     runCommand(terminal),
     versionCommand(terminal, version),
     supportBundleOf(terminal, version),

@@ -1,0 +1,58 @@
+/** The manifests of OVN-Kubernetes as a takeover needs them. Other objects keep their text. */
+import { parseYaml, stringifyYaml, YamlError } from '../../adapters/yaml.ts';
+import { listOf, property } from '../../core/json.ts';
+import { exit, Failure } from '../shared/failure.ts';
+
+const MANAGER = 'ovnkube-control-plane';
+const VARIABLE = 'OVN_EGRESSIP_ENABLE';
+const POLICY = 'egressip-mark-annotation-validation';
+const CONDITION = 'not-sluice';
+
+/** Throws Failure rather than let an upgrade start the other controller. */
+export function withoutBuiltIn(manifests: string, publisher: string): string {
+  let isOff = false;
+  const documents = manifests.split(/^---[ \t]*\r?\n/m).map((text) => {
+    const object = text.includes(MANAGER) || text.includes(POLICY) ? objectOf(text) : undefined;
+    const is = (kind: string, name: string): boolean =>
+      property(object, 'kind') === kind && property(object, 'metadata', 'name') === name;
+    if (is('Deployment', MANAGER)) isOff = switchOff(object);
+    else if (is('ValidatingAdmissionPolicy', POLICY)) exempt(object, publisher);
+    else return text;
+    return (/^(#.*\n)*/.exec(text)?.[0] ?? '') + stringifyYaml(object, '1.1');
+  });
+  if (isOff) return documents.join('---\n');
+  throw new Failure(
+    exit.usage,
+    `the manifests have no Deployment ${MANAGER} with the variable ${VARIABLE}`,
+    'A takeover needs the chart of OVN-Kubernetes with interconnect: docs/install/platforms.md',
+  );
+}
+
+/** Kubernetes reads YAML 1.1, in which `0644` is octal and `on` is no text. */
+function objectOf(text: string): unknown {
+  try {
+    return parseYaml(`%YAML 1.1\n---\n${text}`);
+  } catch (error) {
+    if (!(error instanceof YamlError)) throw error;
+    throw new Failure(exit.usage, `a manifest is not valid YAML (${error.message})`);
+  }
+}
+
+function switchOff(deployment: unknown): boolean {
+  const variables = listOf(property(deployment, 'spec', 'template', 'spec', 'containers'))
+    .flatMap((container) => listOf(property(container, 'env')))
+    .filter((variable) => property(variable, 'name') === VARIABLE);
+  for (const variable of variables)
+    Object.assign(variable as object, { value: 'false', valueFrom: undefined });
+  return variables.length > 0;
+}
+
+/** A condition works with any rules. The policies of Sluice still limit the publisher. */
+function exempt(policy: unknown, publisher: string): void {
+  const spec = property(policy, 'spec') ?? {};
+  const others = listOf(property(spec, 'matchConditions')).filter(
+    (condition) => property(condition, 'name') !== CONDITION,
+  );
+  const expression = `request.userInfo.username != ${JSON.stringify(publisher)}`;
+  Object.assign(spec, { matchConditions: [...others, { name: CONDITION, expression }] });
+}
