@@ -1,10 +1,20 @@
 /** What Sluice needs of a cluster, and who could be in its way. */
+import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../core/annotations.ts';
+import { isCloud } from '../core/cloud-private-ip.ts';
 import type { Event } from '../core/events/event.ts';
 import { listOf, property, textOf } from '../core/json.ts';
 import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
 import { evidence, evidencePaths, objectionsOf } from '../services/publisher/report/objections.ts';
+import {
+  infrastructurePath,
+  isHosted,
+  platformIn,
+  poolsPaths,
+  poolsRefusals,
+  takeOverRefusals,
+} from '../services/publisher/report/refusals.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -15,6 +25,31 @@ export interface Finding {
   readonly detail: string;
   /** What to do about it; '' when there is nothing to do. */
   readonly advice: string;
+  /** Before an installation: the command that installs Sluice. */
+  readonly command?: string;
+}
+
+/** The release that is installed, or would be. */
+export interface Setup {
+  /** The user of the publisher; '' before an installation. */
+  readonly publisher: string;
+  /** SLUICE_TAKE_OVER. */
+  readonly way: string;
+  readonly isShadow?: boolean;
+  /** SLUICE_PLATFORM_TYPE. */
+  readonly platform?: string;
+}
+
+export interface Platform {
+  readonly isOpenShift: boolean;
+  /** `AWS`, `BareMetal`; '' outside OpenShift. */
+  readonly type: string;
+  readonly isCloud: boolean;
+  readonly isHosted: boolean;
+  /** The EgressIP controller of OVN-Kubernetes. */
+  readonly builtIn: 'runs' | 'absent' | 'unknown';
+  /** Upstream with interconnect, where that controller can be switched off for good. */
+  readonly canTakeOver: boolean;
 }
 
 type Answers = ReadonlyMap<string, KubeAnswer>;
@@ -22,24 +57,78 @@ type Answers = ReadonlyMap<string, KubeAnswer>;
 const version = '/version';
 const nodes = '/api/v1/nodes?limit=500';
 const bgpApi = `/apis/${kinds.CUDNBgpConfig.apiVersion}`;
-const policy =
-  '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/' +
-  'egressip-mark-annotation-validation';
+const policies = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
+const platformPolicy = `${policies}/egressip-mark-annotation-validation`;
+const ownPolicy = `${policies}/sluice-egressip-mark`;
 
-export const checkedPaths: readonly string[] = [version, nodes, bgpApi, policy, ...evidencePaths];
+export const checkedPaths: readonly string[] = [
+  ...new Set([version, nodes, bgpApi, platformPolicy, ownPolicy, ...evidencePaths, ...poolsPaths]),
+];
 
-/** `publisher` is the user of the installed release, '' before an installation. */
 export const clusterFindings = (
   answers: Answers,
-  publisher: string,
+  setup: Setup,
   nowMs: number,
 ): readonly Finding[] => [
   kubernetes(answers.get(version)),
-  crd(answers),
-  otherController(answers, nowMs),
-  markPolicy(answers.get(policy), publisher),
+  platformFinding(answers, setup, nowMs),
+  crd(answers, setup),
+  otherController(answers, setup, nowMs),
+  markPolicy(answers, setup),
   egressNodes(answers.get(nodes)),
+  ...missingLabels(answers.get(nodes), setup),
 ];
+
+/** Whether Sluice replaces the built-in controller, now or after a confirmation. */
+const takesOver = ({ way }: Setup): boolean => way === 'ask' || way === 'confirmed';
+
+const failureIn = (answers: Answers, paths: readonly string[]): KubeAnswer | undefined =>
+  paths
+    .flatMap((path) => answers.get(path) ?? [])
+    .find(({ status }) => status !== 200 && status !== 404);
+
+const controllerPaths: readonly string[] = evidencePaths.filter((path) => path !== evidence.crd);
+
+const controllersIn = (answers: Answers, nowMs: number): readonly string[] =>
+  objectionsOf(new Map([...answers].filter(([path]) => path !== evidence.crd)), nowMs);
+
+export function platformOf(answers: Answers, nowMs: number): Platform {
+  const isOpenShift = answers.get(infrastructurePath)?.status === 200;
+  const type = platformIn(answers);
+  const found = controllersIn(answers, nowMs).length > 0 ? 'runs' : 'absent';
+  const hasManager = evidence.managers.some((one) => answers.get(one.deployment)?.status === 200);
+  return {
+    isOpenShift,
+    type,
+    isCloud: isCloud(type),
+    isHosted: isHosted(answers),
+    builtIn: failureIn(answers, controllerPaths) === undefined ? found : 'unknown',
+    canTakeOver: !isOpenShift && hasManager,
+  };
+}
+
+function platformText(platform: Platform): string {
+  const hosted = platform.isHosted ? ', with a hosted control plane' : '';
+  if (platform.isOpenShift) return `OpenShift on ${platform.type || 'None'}${hosted}`;
+  if (platform.canTakeOver) return 'upstream OVN-Kubernetes with interconnect';
+  return platform.builtIn === 'runs' ? 'upstream OVN-Kubernetes in central mode' : 'Kubernetes';
+}
+
+/** A way that the publisher refuses here is a problem. */
+function platformFinding(answers: Answers, setup: Setup, nowMs: number): Finding {
+  const check = 'platform';
+  const isPools = setup.way === 'pools' && setup.isShadow !== true;
+  const failed = failureIn(answers, isPools ? poolsPaths : [infrastructurePath]);
+  if (failed !== undefined) return unread(check, failed);
+  const name = platformText(platformOf(answers, nowMs));
+  const refusals = [
+    ...(isPools ? poolsRefusals(answers, setup.platform ?? '') : []),
+    ...(takesOver(setup) ? takeOverRefusals(answers) : []),
+  ];
+  if (refusals.length === 0) return ok(check, name);
+  const advice = 'run helm upgrade with a way that fits (docs/install/platforms.md)';
+  return problem(check, `${name}: ${refusals.join('; ')}`, advice);
+}
 
 export const ok = (check: string, detail: string): Finding => ({
   check,
@@ -66,13 +155,15 @@ function kubernetes(answer: KubeAnswer | undefined): Finding {
   return problem(check, name, 'upgrade to 1.30 or newer, which has ValidatingAdmissionPolicy');
 }
 
-function crd(answers: Answers): Finding {
+function crd(answers: Answers, setup: Setup): Finding {
   const check = 'CRD of EgressIP';
   const answer = answers.get(evidence.crd);
   const install = 'apply helm/sluice/crds/k8s.ovn.org_egressips.yaml (docs/install/migration.md)';
   if (answer?.status === 404) return problem(check, 'not installed', install);
   if (answer?.status !== 200) return unread(check, answer);
   const [objection] = objectionsOf(new Map([[evidence.crd, answer]]), 0);
+  if (objection !== undefined && !takesOver(setup))
+    return ok(check, `has no egressNodeSelector, which ${setup.way} does not need`);
   return objection === undefined
     ? ok(check, 'has egressNodeSelector')
     : problem(check, objection, install);
@@ -90,34 +181,53 @@ export function bgpFinding(answers: Answers): Finding {
   return problem(check, `not installed: ${list(missing)}`, 'apply the files in helm/sluice/crds');
 }
 
-function otherController(answers: Answers, nowMs: number): Finding {
+function otherController(answers: Answers, setup: Setup, nowMs: number): Finding {
   const check = 'other EgressIP controllers';
-  const others = new Map([...answers].filter(([path]) => path !== evidence.crd));
-  const failed = evidencePaths
-    .flatMap((path) => others.get(path) ?? [])
-    .find(({ status }) => status !== 200 && status !== 404);
+  const failed = failureIn(answers, controllerPaths);
   if (failed !== undefined) return unread(check, failed);
-  const found = objectionsOf(others, nowMs);
-  if (found.length === 0) return ok(check, 'none');
-  return problem(
-    check,
-    found.join('; '),
-    'switch it off before Sluice writes (docs/install/migration.md)',
-  );
+  const found = controllersIn(answers, nowMs).join('; ');
+  if (setup.way === 'assist' || setup.way === 'pools')
+    return found === ''
+      ? problem(check, `none, but ${setup.way} needs that of OVN-Kubernetes`, 'switch it on')
+      : ok(check, `that of OVN-Kubernetes, which ${setup.way} needs`);
+  if (found === '') return ok(check, 'none');
+  if (!takesOver(setup)) return ok(check, 'that of OVN-Kubernetes; Sluice writes no EgressIP');
+  const advice = 'switch it off before Sluice writes, or use assist (docs/install/platforms.md)';
+  return problem(check, found, advice);
 }
 
-/** Upstream's policy lets only OVN-Kubernetes write marks; the chart replaces it. */
-function markPolicy(answer: KubeAnswer | undefined, publisher: string): Finding {
+/** The platform's policy lets only OVN-Kubernetes write marks, and the chart never changes it. */
+function markPolicy(answers: Answers, setup: Setup): Finding {
   const check = 'admission policy for marks';
-  if (answer?.status === 404)
-    return publisher === ''
-      ? ok(check, 'none yet; the chart installs it')
+  const { publisher, way, isShadow } = setup;
+  if (way === 'assist' || way === 'never') return ok(check, 'not needed: Sluice writes no mark');
+  const failed = failureIn(answers, [platformPolicy, ownPolicy]);
+  if (failed !== undefined) return unread(check, failed);
+  const found = [platformPolicy, ownPolicy]
+    .flatMap((path) => answers.get(path) ?? [])
+    .filter(({ status }) => status === 200);
+  if (found.length === 0)
+    return publisher === '' || isShadow === true
+      ? ok(check, 'none yet; the chart installs one when Sluice assigns')
       : problem(check, 'missing: anybody can write marks', 'helm upgrade with markPolicy.enabled');
-  if (answer?.status !== 200) return unread(check, answer);
-  if (publisher === '') return ok(check, 'exists; the chart replaces it');
-  if (JSON.stringify(answer.body).includes(publisher)) return ok(check, `allows ${publisher}`);
-  const detail = `does not allow ${publisher} to write marks`;
-  return problem(check, detail, 'helm upgrade with markPolicy.enabled');
+  if (way === 'pools') return ok(check, 'exists; OVN-Kubernetes gives the marks');
+  const advice = 'let the publisher write marks (docs/install/migration.md)';
+  if (publisher === '')
+    return { check, state: 'warning', detail: 'exists, and may deny the publisher', advice };
+  if (found.every(({ body }) => JSON.stringify(body).includes(publisher)))
+    return ok(check, `allows ${publisher}`);
+  return problem(check, `does not allow ${publisher} to write marks`, advice);
+}
+
+/** After a rollback from assist, or an upgrade in which Helm could not see the cluster. */
+function missingLabels(answer: KubeAnswer | undefined, setup: Setup): readonly Finding[] {
+  if (setup.way === 'assist' && setup.isShadow !== true) return [];
+  const names = listOf(property(answer?.body, 'items'))
+    .filter((node) => property(node, 'metadata', 'annotations', REMOVED_LABEL) !== undefined)
+    .map((node) => textOf(property(node, 'metadata', 'name')));
+  if (names.length === 0) return [];
+  const detail = `assist has removed ${EGRESS_ASSIGNABLE} from ${list(names)}`;
+  return [problem('labels of nodes', detail, 'restore it (docs/install/platforms.md)')];
 }
 
 function egressNodes(answer: KubeAnswer | undefined): Finding {

@@ -9,16 +9,20 @@ import {
   clusterFindings,
   type Finding,
   ok,
+  platformOf,
+  unread,
 } from '../../analysis/check.ts';
-import { textOf } from '../../core/json.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import type { KubeAnswer } from '../../core/ports.ts';
 import { count } from '../../core/sentences.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { findRelease, type Release, userOf } from '../shared/release.ts';
+import { findRelease, labelOf, type Release, userOf } from '../shared/release.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
+import { installFinding, installPaths, wayFor } from './install.ts';
 import { logFindings } from './log.ts';
 import { rightsFinding } from './rights.ts';
 
@@ -80,16 +84,45 @@ async function inCluster(
   { nowMs, signal }: Terminal,
 ): Promise<readonly Finding[]> {
   const read = async (path: string) => [path, await cluster.get(path, signal)] as const;
-  const answers = new Map(await Promise.all(checkedPaths.map(read)));
+  const paths = 'missing' in release ? [...checkedPaths, ...installPaths] : checkedPaths;
+  const answers = new Map(await Promise.all(paths.map(read)));
   const silent = [...answers.values()].find(({ status }) => status === 0);
   if (silent !== undefined)
     throw new Failure(exit.unavailable, `the Kubernetes API does not answer: ${silent.message}`);
-  if ('missing' in release) return clusterFindings(answers, '', nowMs());
+  if ('missing' in release) {
+    const platform = platformOf(answers, nowMs());
+    const setup = { publisher: '', way: wayFor(platform) };
+    return [...clusterFindings(answers, setup, nowMs()), installFinding(platform, answers)];
+  }
+  const settings = await settingsOf(cluster, release, signal);
+  const setting = (name: string): string => textOf(property(settings?.body, 'data', name));
+  const setup = {
+    publisher: userOf(release, 'publisher'),
+    way: setting('SLUICE_TAKE_OVER') || 'ask',
+    isShadow: setting('SLUICE_MODE') === 'shadow',
+    platform: setting('SLUICE_PLATFORM_TYPE'),
+  };
   return [
-    ...clusterFindings(answers, userOf(release, 'publisher'), nowMs()),
+    ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
+    ...clusterFindings(answers, setup, nowMs()),
     ...(userOf(release, 'bgp') === '' ? [] : [bgpFinding(answers)]),
-    await rightsFinding(cluster, release, signal),
+    await rightsFinding(cluster, release, setup, setting('SLUICE_FRR_NAMESPACE'), signal),
   ];
+}
+
+/** The ConfigMap from which the components take their environment. */
+async function settingsOf(
+  cluster: OpenCluster,
+  { namespace, pods }: Release,
+  signal: AbortSignal,
+): Promise<KubeAnswer | undefined> {
+  const [name] = pods
+    .filter((pod) => ['publisher', 'watcher'].includes(labelOf(pod, 'component')))
+    .flatMap((pod) => listOf(property(pod, 'spec', 'containers')))
+    .flatMap((container) => listOf(property(container, 'envFrom')))
+    .map((source) => textOf(property(source, 'configMapRef', 'name')));
+  if (!name) return undefined;
+  return cluster.get(`/api/v1/namespaces/${namespace}/configmaps/${name}`, signal);
 }
 
 async function inRelease(
@@ -122,7 +155,11 @@ function textOfFindings(findings: readonly Finding[], { colours, columns }: Term
   ]);
   const colour = (row: number) =>
     colours && findings[row]?.state === 'problem' ? paint.red : undefined;
-  return `${table(undefined, rows, { width: columns, paint: colour })}${summaryOf(findings)}\n`;
+  // Outside the table, which would break the line.
+  const commands = findings.flatMap(({ command }) =>
+    command === undefined ? [] : [`\nInstall Sluice with:\n\n  ${command}\n`],
+  );
+  return `${table(undefined, rows, { width: columns, paint: colour })}${summaryOf(findings)}\n${commands.join('')}`;
 }
 
 function summaryOf(findings: readonly Finding[]): string {

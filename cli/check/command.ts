@@ -7,9 +7,10 @@ export const check = (terminal: Terminal): CommandSpec => ({
   name: 'check',
   summary: 'check what Sluice needs, before and after the installation',
   description:
-    'Checks the version of Kubernetes, the CRD of EgressIP, other EgressIP controllers, the ' +
+    'Checks Kubernetes, the platform, the CRD of EgressIP, other EgressIP controllers, the ' +
     'admission policy for marks, nodes, and if Sluice is installed its rights, event log, ' +
     'components, versions, clocks and health ports. Changes nothing. ' +
+    'Before an installation it prints the helm install that fits the cluster. ' +
     'Exit code 1 when a check finds a problem.',
   operands: [],
   options: [

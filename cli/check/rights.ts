@@ -1,22 +1,31 @@
 /** Asks the API server whether the watcher and the publisher may do their work. */
-import { type Finding, ok, problem, unread } from '../../analysis/check.ts';
+import { type Finding, ok, problem, type Setup, unread } from '../../analysis/check.ts';
 import { property } from '../../core/json.ts';
-import { type Kind, kinds } from '../../core/kinds.ts';
+import { FRR_NAMESPACE, type Kind, kinds } from '../../core/kinds.ts';
 import type { Cluster, KubeRequest } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
 import { type Release, userOf } from '../shared/release.ts';
 
 type Right = readonly [component: string, verb: string, kind: Kind, subresource?: string];
 
-/** The rights without which nothing works. */
-const egressRights: readonly Right[] = [
-  ['watcher', 'watch', kinds.Node],
-  ['watcher', 'watch', kinds.EgressIP],
+const statusRights: readonly Right[] = [
   ['publisher', 'patch', kinds.EgressIP],
   ['publisher', 'patch', kinds.EgressIP, 'status'],
-  ['publisher', 'create', kinds.CloudPrivateIPConfig],
+];
+
+/** The rights without which nothing works. */
+const egressRightsOf = (setup: Setup): readonly Right[] => [
+  ['watcher', 'watch', kinds.Node],
+  ['watcher', 'watch', kinds.EgressIP],
+  ...writesOf(setup),
   ['publisher', 'create', kinds.Event],
 ];
+
+function writesOf({ way, isShadow }: Setup): readonly Right[] {
+  if (way === 'assist') return isShadow === true ? [] : [['publisher', 'patch', kinds.Node]];
+  if (way === 'pools') return statusRights;
+  return [...statusRights, ['publisher', 'create', kinds.CloudPrivateIPConfig]];
+}
 
 const bgpRights: readonly Right[] = [
   ['watcher', 'watch', kinds.CUDNBgpRouting],
@@ -29,15 +38,18 @@ const bgpRights: readonly Right[] = [
 export async function rightsFinding(
   cluster: Cluster,
   release: Release,
+  setup: Setup,
+  frrNamespace: string,
   signal: AbortSignal,
 ): Promise<Finding> {
   const check = 'rights';
   const absent = ['watcher', 'publisher'].find((one) => userOf(release, one) === '');
   if (absent !== undefined)
     return { check, state: 'unknown', detail: `the ${absent} has no pod`, advice: '' };
+  const egressRights = egressRightsOf(setup);
   const rights = userOf(release, 'bgp') === '' ? egressRights : [...egressRights, ...bgpRights];
   const answers = await Promise.all(
-    rights.map((right) => cluster.request(reviewOf(release, right), signal)),
+    rights.map((right) => cluster.request(reviewOf(release, right, frrNamespace), signal)),
   );
   const failed = answers.find(({ status }) => status !== 201);
   if (failed !== undefined) return unread(check, failed);
@@ -51,8 +63,13 @@ export async function rightsFinding(
 }
 
 /** A SubjectAccessReview is a question: the API server stores nothing. */
-function reviewOf(release: Release, [component, verb, kind, subresource]: Right): KubeRequest {
-  const { apiVersion, plural: resource, namespace } = kind;
+function reviewOf(
+  release: Release,
+  [component, verb, kind, subresource]: Right,
+  frrNamespace: string,
+): KubeRequest {
+  const { apiVersion, plural: resource } = kind;
+  const namespace = (kind.namespace === FRR_NAMESPACE && frrNamespace) || kind.namespace;
   const group = apiVersion.split('/').at(-2) ?? '';
   const accounts = 'system:serviceaccounts';
   const spec = {

@@ -1,6 +1,13 @@
 /** `sluice check`: what it finds in a cluster, line by line. */
 import assert from 'node:assert/strict';
-import { bgpFinding, clusterFindings, probeFinding } from '../../analysis/check.ts';
+import {
+  bgpFinding,
+  clusterFindings,
+  platformOf,
+  probeFinding,
+  type Setup,
+} from '../../analysis/check.ts';
+import { installFinding } from '../../cli/check/install.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';
@@ -28,12 +35,99 @@ const good: readonly (readonly [string, KubeAnswer])[] = [
   [policy, answer(200, { expression: `user == '${publisher}'` })],
 ];
 
+type Answer = readonly [string, KubeAnswer];
+
 /** The states by check, after some answers are replaced. */
-const statesWith = (...others: readonly (readonly [string, KubeAnswer])[]): string => {
-  const found = clusterFindings(new Map([...good, ...others]), publisher, Date.now());
+const statesIn = (setup: Partial<Setup>, ...others: readonly Answer[]): string => {
+  const all = { publisher, way: 'ask', ...setup };
+  const found = clusterFindings(new Map([...good, ...others]), all, Date.now());
   const bad = found.filter(({ state }) => state !== 'ok');
   return bad.map(({ check, state }) => `${check}: ${state}`).join();
 };
+const statesWith = (...others: readonly Answer[]): string => statesIn({}, ...others);
+
+const builtIn: Answer = [manager, answer(200, { spec: { replicas: 2 } })];
+const openShift = (type: string, controlPlaneTopology = 'HighlyAvailable'): Answer => [
+  '/apis/config.openshift.io/v1/infrastructures/cluster',
+  answer(200, { status: { platformStatus: { type }, controlPlaneTopology } }),
+];
+const admission = '/apis/admissionregistration.k8s.io/v1';
+const keepsStatus = ['policies', 'policybindings'].map(
+  (kind): Answer => [`${admission}/mutatingadmission${kind}/sluice-keeps-status`, answer(200, {})],
+);
+
+describe('sluice check beside the built-in controller', () => {
+  const platform: readonly Answer[] = [
+    builtIn,
+    [crd, crdWith({})],
+    [policy, answer(200, { expression: 'ovnkube-cluster-manager' })],
+  ];
+
+  it('accepts its CRD and its policy, except for a takeover', () => {
+    for (const way of ['assist', 'pools', 'never'])
+      assert.equal(statesIn({ way }, ...platform, ...keepsStatus), '', way);
+    assert.equal(statesIn({ way: 'confirmed' }, ...platform).match(/problem/g)?.length, 3);
+  });
+
+  it('finds a way that cannot work', () => {
+    assert.equal(statesIn({ way: 'assist' }), 'other EgressIP controllers: problem');
+    assert.equal(statesIn({ way: 'pools' }, builtIn), 'platform: problem');
+    const aws = [builtIn, openShift('AWS'), ...keepsStatus];
+    assert.equal(statesIn({ way: 'pools' }, ...aws), 'platform: problem');
+    assert.equal(statesIn({ way: 'confirmed' }, openShift('AWS', 'External')), 'platform: problem');
+  });
+
+  it('finds a label that is still removed after assist', () => {
+    const annotations = {
+      ...node.metadata.annotations,
+      'sluice.dev/removed-egress-assignable': '',
+    };
+    const items = [{ metadata: { name: 'a', annotations } }];
+    const nodes: Answer = ['/api/v1/nodes?limit=500', answer(200, { items })];
+    assert.equal(statesIn({ way: 'assist' }, builtIn, nodes), '');
+    assert.equal(statesIn({ way: 'never' }, builtIn, nodes), 'labels of nodes: problem');
+  });
+});
+
+describe('sluice check before an installation', () => {
+  const frr = (...namespaces: readonly string[]): Answer => [
+    '/api/v1/pods?labelSelector=app%3Dfrr-k8s&limit=1',
+    answer(200, { items: namespaces.map((namespace) => ({ metadata: { namespace } })) }),
+  ];
+  const mutates: Answer = [
+    admission,
+    answer(200, { resources: [{ name: 'mutatingadmissionpolicies' }] }),
+  ];
+  const advice = (...found: readonly Answer[]): readonly (string | undefined)[] => {
+    const answers = new Map(found);
+    const { detail, command } = installFinding(platformOf(answers, Date.now()), answers);
+    return [detail.replace(/ \(docs.*/, ''), command?.replace(/.*=IMAGE ?/, '')];
+  };
+
+  it('chooses assist on OpenShift, and offers pools only outside clouds', () => {
+    const flags = '--set config.SLUICE_TAKE_OVER=assist --set runAsUser=null';
+    assert.deepEqual(advice(openShift('AWS', 'External'), mutates, frr()), ['assist fits', flags]);
+    assert.deepEqual(advice(openShift('BareMetal'), builtIn, mutates, frr('openshift-frr-k8s')), [
+      'assist fits; for node pools, choose pools',
+      `${flags} --set awsSync.enabled=false`,
+    ]);
+  });
+
+  it('finds the namespace of frr-k8s and the networks of upstream', () => {
+    const data = { net_cidr: '10.244.0.0/16/24,fd00:10::/48; reboot', svc_cidr: '10.96.0.0/16' };
+    const config = '/api/v1/namespaces/ovn-kubernetes/configmaps/ovn-config';
+    assert.deepEqual(advice(builtIn, frr('frr-k8s-system'), [config, answer(200, { data })]), [
+      'assist fits; for node pools, choose a takeover',
+      '--set config.SLUICE_TAKE_OVER=assist --set config.SLUICE_FRR_NAMESPACE=frr-k8s-system ' +
+        '--set-literal config.SLUICE_CLUSTER_CIDRS=10.244.0.0/16,fd00:10::/48,10.96.0.0/16',
+    ]);
+  });
+
+  it('lets Sluice assign where nothing else does, and does not guess', () => {
+    assert.equal(advice(frr())[1], '--set bgp.enabled=false');
+    assert.deepEqual(advice([manager, answer(403, {})]), ['cannot tell which way fits', undefined]);
+  });
+});
 
 describe('sluice check', () => {
   it('finds nothing in a cluster that has everything', () => {

@@ -1,0 +1,75 @@
+/** Before an installation: the `helm install` that fits the cluster. */
+import { type Finding, ok, type Platform } from '../../analysis/check.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import { FRR_NAMESPACE } from '../../core/kinds.ts';
+import type { KubeAnswer } from '../../core/ports.ts';
+
+type Answers = ReadonlyMap<string, KubeAnswer>;
+
+const frrPods = '/api/v1/pods?labelSelector=app%3Dfrr-k8s&limit=1';
+/** Upstream's chart keeps the pod and service networks here. */
+const ovnConfig = '/api/v1/namespaces/ovn-kubernetes/configmaps/ovn-config';
+const admission: readonly string[] = ['v1', 'v1beta1'].map(
+  (version) => `/apis/admissionregistration.k8s.io/${version}`,
+);
+
+export const installPaths: readonly string[] = [frrPods, ovnConfig, ...admission];
+
+const INSTALL =
+  'helm install sluice helm/sluice -n sluice --create-namespace --set image.repository=IMAGE';
+
+/** The way that changes least. The others need a decision. */
+export const wayFor = ({ builtIn, isHosted }: Platform): 'assist' | 'ask' =>
+  builtIn === 'runs' || isHosted ? 'assist' : 'ask';
+
+export function installFinding(platform: Platform, answers: Answers): Finding {
+  const check = 'installation';
+  if (platform.builtIn === 'unknown') {
+    const advice = 'ask a cluster administrator to run sluice check';
+    return { check, state: 'unknown', detail: 'cannot tell which way fits', advice };
+  }
+  const way = wayFor(platform);
+  const flags = [
+    ...(way === 'ask' ? [] : [`--set config.SLUICE_TAKE_OVER=${way}`]),
+    ...(platform.isOpenShift ? ['--set runAsUser=null'] : []),
+    ...routingFlags(platform, answers),
+  ];
+  const detail =
+    way === 'ask'
+      ? 'Sluice can assign the addresses, because no other controller does'
+      : `assist fits${alternativesOf(platform, answers)} (docs/install/platforms.md)`;
+  return { ...ok(check, detail), command: [INSTALL, ...flags].join(' ') };
+}
+
+function alternativesOf(platform: Platform, answers: Answers): string {
+  const mutates = admission
+    .flatMap((path) => listOf(property(answers.get(path)?.body, 'resources')))
+    .some((resource) => property(resource, 'name') === 'mutatingadmissionpolicies');
+  const ways = [
+    ...(mutates && !platform.isCloud ? ['pools'] : []),
+    ...(platform.canTakeOver ? ['a takeover'] : []),
+  ];
+  return ways.length === 0 ? '' : `; for node pools, choose ${ways.join(' or ')}`;
+}
+
+function routingFlags({ isOpenShift, type }: Platform, answers: Answers): readonly string[] {
+  const pods = answers.get(frrPods);
+  const [pod] = listOf(property(pods?.body, 'items'));
+  const namespace = textOf(property(pod, 'metadata', 'namespace'));
+  // OpenShift starts frr-k8s when Sluice asks for it.
+  if (!isOpenShift && pods?.status === 200 && namespace === '') return ['--set bgp.enabled=false'];
+  const isElsewhere = namespace !== '' && namespace !== FRR_NAMESPACE;
+  const networks = isOpenShift ? '' : networksOf(property(answers.get(ovnConfig)?.body, 'data'));
+  return [
+    ...(isElsewhere ? [`--set config.SLUICE_FRR_NAMESPACE=${namespace}`] : []),
+    ...(networks === '' ? [] : [`--set-literal config.SLUICE_CLUSTER_CIDRS=${networks}`]),
+    ...(isOpenShift && type !== 'AWS' ? ['--set awsSync.enabled=false'] : []),
+  ];
+}
+
+/** `10.244.0.0/16/24` also has the size of a node's subnet. Other text must not reach a shell. */
+const networksOf = (data: unknown): string =>
+  ['net_cidr', 'svc_cidr']
+    .flatMap((key) => textOf(property(data, key)).split(','))
+    .flatMap((text) => /^[\da-f.:]+\/\d+/i.exec(text.trim()) ?? [])
+    .join();
