@@ -55,6 +55,12 @@ const well: readonly Series[] = [
   of('publisher', 'sluice_write_seconds_bucket', '0+10x120', 'le="+Inf"'),
   of('publisher', 'sluice_conflicting_writes_total', '0x120'),
   of('publisher', 'sluice_shadow_differences', '0x120'),
+  of('publisher', 'sluice_node_labels_removed', '0x70 1x50'),
+  of('publisher', 'sluice_node_label_conflicts', '0x120'),
+  of('assigner', 'sluice_egressip_duplicate_marks', '0x120'),
+  of('assigner', 'sluice_egressip_selectors_hidden', '0x120'),
+  of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="repair"'),
+  of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="confirmation"'),
   of('bgp', 'sluice_bgp_sessions_desired', '4x120', 'zone="a"'),
   of('bgp', 'sluice_bgp_sessions_established', '4x120', 'zone="a"'),
   of('bgp', 'sluice_bgp_sessions_closing', '0x120', 'zone="a"'),
@@ -85,6 +91,14 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   ],
   SluiceNoHeadroom: [
     of('assigner', 'sluice_headroom_unassigned_addresses', '1x120', 'lost="node",selector="a=b"'),
+  ],
+  SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
+  SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
+  SluiceDuplicateMarks: [of('assigner', 'sluice_egressip_duplicate_marks', '1x120')],
+  SluiceSelectorsHidden: [of('assigner', 'sluice_egressip_selectors_hidden', '3x120')],
+  SluiceWritesStopped: [of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="repair"')],
+  SluiceAwaitsConfirmation: [
+    of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="confirmation"'),
   ],
   SluiceWritesFail: [of('publisher', 'sluice_writes_total', '0+10x120', 'result="failed"')],
   SluiceWritesRefused: [of('publisher', 'sluice_writes_total', '0+1x120', 'result="refused"')],
@@ -173,6 +187,14 @@ describe('the alerts', function () {
     const left = spec.groups[0].rules.map(({ alert }: Rule) => alert);
     assert.equal(left.length, rules.length - 1);
     assert.ok(!left.includes('SluiceComponentDown'));
+  });
+
+  it('expect differences where the built-in controller assigns for good', async () => {
+    const values = { 'prometheusRule.enabled': true, 'config.SLUICE_TAKE_OVER': 'never' };
+    const { spec } = (await helm.objects(values)).one('PrometheusRule', 'sluice');
+    const left = new Set(spec.groups[0].rules.map(({ alert }: Rule) => alert));
+    const gone = rules.map(({ alert }) => alert).filter((alert) => !left.has(alert));
+    assert.deepEqual(gone, ['SluiceShadowDiffers']);
   });
 
   it('fire for their problem only, and never in a healthy installation', async function () {

@@ -99,6 +99,46 @@
   description: >-
     The nodes that match {{ $labels.selector }} cannot take over the addresses of each other.
     Add a node.
+- alert: SluiceLabelRemoved
+  expr: max by (namespace) (sluice_node_labels_removed{SCOPE}) > 0
+  for: 1h
+  severity: info
+  summary: "Assist has kept nodes without their label for an hour ({{ $value }})"
+  description: They are dead or drained, and host no egress IPs. `sluice status` names them.
+- alert: SluiceLabelConflict
+  expr: max by (namespace) (sluice_node_label_conflicts{SCOPE}) > 0
+  for: 0m
+  severity: warning
+  summary: "Another tool keeps labelling dead or drained nodes ({{ $value }})"
+  description: Addresses may return to these nodes. Make that tool ignore the label egress-assignable.
+- alert: SluiceDuplicateMarks
+  expr: max by (namespace) (sluice_egressip_duplicate_marks{SCOPE}) > 0
+  for: 1m
+  severity: critical
+  summary: "Marks belong to more than one EgressIP ({{ $value }})"
+  description: >-
+    With its EgressIP controller on, the whole cluster manager of OVN-Kubernetes fails at its next
+    start. Create one of these EgressIPs again.
+- alert: SluiceSelectorsHidden
+  expr: max by (namespace) (sluice_egressip_selectors_hidden{SCOPE}) > 0
+  for: 1m
+  severity: critical
+  summary: "The CRD of EgressIP has lost egressNodeSelector ({{ $value }} objects)"
+  description: Their addresses stay in their pools, but do not fail over. Apply the CRD of Sluice again.
+- alert: SluiceWritesStopped
+  expr: max by (namespace) (sluice_egressip_writes_held{until="repair",SCOPE}) > 0
+  for: 1m
+  severity: critical
+  summary: Sluice writes no EgressIP, because another controller may
+  description: >-
+    It resumes by itself when the cause has gone. `sluice status` names it: usually an upgrade of
+    the platform has undone the takeover.
+- alert: SluiceAwaitsConfirmation
+  expr: max by (namespace) (sluice_egressip_writes_held{until="confirmation",SCOPE}) > 0
+  for: 1h
+  severity: warning
+  summary: Sluice writes no EgressIP until you choose a way
+  description: It has found another controller or an old CRD. Set SLUICE_TAKE_OVER.
 - alert: SluiceWritesFail
   expr: >-
     sum by (namespace) (increase(sluice_writes_total{result=~"failed|stale",SCOPE}[10m]))

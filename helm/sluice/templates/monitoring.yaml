@@ -24,6 +24,8 @@ spec:
 {{- $disabled := .Values.prometheusRule.disabled | default list }}
 {{- /* The chart does not know the size of your own NATS. */}}
 {{- if not .Values.nats.enabled }}{{ $disabled = append $disabled "SluiceLogAlmostFull" }}{{ end }}
+{{- /* In these ways the statuses are those of the built-in controller, for good. */}}
+{{- if has (include "sluice.way" .) (list "assist" "never") }}{{ $disabled = append $disabled "SluiceShadowDiffers" }}{{ end }}
 {{- $down := list }}
 {{- range $components }}
 {{- $down = append $down (printf "absent(up{namespace=%q,job=%q} == 1)" $root.Release.Namespace (printf "%s-%s" $full .)) }}
