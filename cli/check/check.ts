@@ -159,7 +159,8 @@ function textOfFindings(findings: readonly Finding[], { colours, columns }: Term
   const commands = findings.flatMap(({ command }) =>
     command === undefined ? [] : [`\nInstall Sluice with:\n\n  ${command}\n`],
   );
-  return `${table(undefined, rows, { width: columns, paint: colour })}${summaryOf(findings)}\n${commands.join('')}`;
+  const text = table(undefined, rows, { width: columns, paint: colour });
+  return `${text}${summaryOf(findings)}\n${commands.join('')}`;
 }
 
 function summaryOf(findings: readonly Finding[]): string {

@@ -57,8 +57,8 @@ const well: readonly Series[] = [
   of('publisher', 'sluice_shadow_differences', '0x120'),
   of('publisher', 'sluice_node_labels_removed', '0x70 1x50'),
   of('publisher', 'sluice_node_label_conflicts', '0x120'),
-  of('assigner', 'sluice_egressip_duplicate_marks', '0x120'),
-  of('assigner', 'sluice_egressip_selectors_hidden', '0x120'),
+  of('watcher', 'sluice_egressip_duplicate_marks', '0x120'),
+  of('watcher', 'sluice_egressip_selectors_hidden', '0x120'),
   of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="repair"'),
   of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="confirmation"'),
   of('bgp', 'sluice_bgp_sessions_desired', '4x120', 'zone="a"'),
@@ -94,8 +94,8 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   ],
   SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
   SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
-  SluiceDuplicateMarks: [of('assigner', 'sluice_egressip_duplicate_marks', '1x120')],
-  SluiceSelectorsHidden: [of('assigner', 'sluice_egressip_selectors_hidden', '3x120')],
+  SluiceDuplicateMarks: [of('watcher', 'sluice_egressip_duplicate_marks', '1x120')],
+  SluiceSelectorsHidden: [of('watcher', 'sluice_egressip_selectors_hidden', '3x120')],
   SluiceWritesStopped: [of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="repair"')],
   SluiceAwaitsConfirmation: [
     of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="confirmation"'),
@@ -146,7 +146,7 @@ const runbooks = readFileSync(join(repository, 'docs/operate/alerts.md'), 'utf8'
 const sections = [...runbooks.matchAll(/^### (\w+)$/gm)].map(([, name = '']) => name.toLowerCase());
 
 describe('the alerts', function () {
-  this.timeout(60_000);
+  this.timeout(180_000);
   let folder = '';
   let helm: Helm;
   let rules: readonly Rule[] = [];

@@ -10,7 +10,7 @@ import {
 } from '../../../core/ports.ts';
 import type { Check } from '../../../runtime/health.ts';
 import type { Logger } from '../../../runtime/logger.ts';
-import { isDoubt, isUnread } from '../report/objections.ts';
+import { isDoubt, isRollout, isUnread } from '../report/objections.ts';
 import type { Hold } from '../service.ts';
 import type { Mode } from '../state/state.ts';
 import { configMapPath } from './checkpoint.ts';
@@ -94,7 +94,7 @@ export class FirstWrite {
     const { objections } = this.#found;
     if (this.#options.way === 'pools') return [{ name, ok: true, state: 'the policy exists' }];
     if (objections.length === 0) return [{ name, ok: true, state: 'none found' }];
-    const ok = !this.#unaccepted(objections).some(isUnread);
+    const ok = this.#unaccepted(objections).every(isRollout);
     return [{ name, ok, needsPerson: true, state: `writing, although ${objections.join('; ')}` }];
   }
 

@@ -18,6 +18,7 @@ const STOPPED_MS = 600_000;
 
 const UNREAD = 'not allowed to read';
 const ROLLING = 'is still being rolled out';
+const OLD_CRD = 'the CRD of EgressIP has no egressNodeSelector: the API server drops that field';
 
 const configMapOf = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/configmaps/${name}`;
@@ -42,9 +43,12 @@ export const evidencePaths: readonly string[] = [
 
 export const isUnread = (objection: string): boolean => objection.startsWith(UNREAD);
 
-/** It does not show that another controller runs: a rollout may only replace one that is off. */
+/** A rollout may only replace a cluster manager that is off by another. */
+export const isRollout = (objection: string): boolean => objection.endsWith(ROLLING);
+
+/** It shows no second writer. With the old CRD, only EgressIPs without a selector are held. */
 export const isDoubt = (objection: string): boolean =>
-  isUnread(objection) || objection.endsWith(ROLLING);
+  isUnread(objection) || isRollout(objection) || objection === OLD_CRD;
 
 /**
  * One sentence for each objection. `answers` has the answer for each path, success or not.
@@ -97,7 +101,7 @@ function leaseObjection(lease: unknown, namespace: string, nowMs: number): strin
 /** Without the field the API server drops the selector of every EgressIP without an error. */
 function crdObjection(answer: KubeAnswer | undefined): string {
   if (answer?.status !== 200 || hasField(answer.body, 'spec', 'egressNodeSelector')) return '';
-  return 'the CRD of EgressIP has no egressNodeSelector: the API server drops that field';
+  return OLD_CRD;
 }
 
 /** Whether the status of an EgressIP can have conditions. If the CRD cannot be read, it cannot. */

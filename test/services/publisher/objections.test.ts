@@ -311,12 +311,12 @@ describe('the first write of an installation', () => {
     const { state, start, meet } = installation();
     state.objection = other;
     await start('confirmed');
-    assert.equal(await meet(`${other}; an old CRD`), 'restart: an old CRD');
+    assert.equal(await meet(`${other}; a third`), 'restart: a third');
     assert.equal(await meet(''), 'restart: writes');
     assert.equal(await meet(other), `restart: ${other}`);
   });
 
-  it('does not stop for a rollout, or because it cannot look', async () => {
+  it('does not stop for a rollout, an old CRD, or because it cannot look', async () => {
     const { state, start, meet, checks } = installation();
     state.objection = other;
     await start('confirmed');
@@ -324,6 +324,9 @@ describe('the first write of an installation', () => {
     assert.equal(checks()[0]?.ok, false);
     assert.equal(await meet(other), '');
     assert.equal(await meet(rolling), '');
+    assert.equal(checks()[0]?.ok, true);
+    assert.equal(await meet(objections({ [evidence.crd]: crd({}) }).join()), '');
+    assert.equal(checks()[0]?.ok, false);
   });
 
   it('accepts a new confirmation after ask', async () => {
@@ -345,14 +348,14 @@ describe('the first write of an installation', () => {
     });
 
   for (const data of [{ log: '{"marks":{}}' }, { enforces: 'true' }])
-    it(`goes on after an upgrade from a release that recorded ${JSON.stringify(data)}`, async () => {
+    it(`goes on after a release that recorded ${JSON.stringify(data)}`, async () => {
       const { state, start, meet } = installation();
       Object.assign(state.data, data);
       state.objection = other;
       assert.equal(await start(), '');
       state.data['log'] = '{"checkpoints":{}}';
       assert.equal(await start(), '');
-      assert.equal(await meet('an old CRD'), 'restart: an old CRD');
+      assert.equal(await meet('a third'), 'restart: a third');
     });
 
   it('counts neither writes of BGP objects alone, nor those before shadow mode', async () => {
