@@ -36,7 +36,7 @@ export function startWrite(
     state.enqueue(target, retry.atMs);
     return undefined;
   }
-  const own = retry.failing !== '' || step.isRetry === true ? 'retry' : target.writeClass;
+  const own = retry.failing !== '' || step.isRetry === true ? 'retry' : classOf(target);
   if (taken !== own && taken !== 'retry') {
     state.queue.add(own, target);
     return undefined;
@@ -49,6 +49,12 @@ export function startWrite(
   const readFirst = readsFirst ? getRequest(target.path) : undefined;
   return { kind: 'Write', target, class: taken, failed: retry.failed, readFirst, ...requests };
 }
+
+/** An object whose last write took this long is likely to be held by a webhook again. */
+const SLOW_BEFORE_MS = 1_000;
+
+const classOf = ({ writeClass, writes }: Target): WriteClass =>
+  writeClass === 'move' && writes.tookMs >= SLOW_BEFORE_MS ? 'slow' : writeClass;
 
 const isPatch = ({ requests }: WriteRequests): boolean => requests.at(-1)?.method === 'PATCH';
 
@@ -80,6 +86,7 @@ function accept(action: WriteAction, step: Step, done: RequestsDone): Accepted {
   const restores = !isSame && writes.restores(step);
   writes.content = step.content;
   writes.version = done.version;
+  writes.tookMs = done.tookMs;
   const isConflict = restores && writes.conflict.addRestoration(done.atMs, done.otherWriter);
   return { isAccepted: true, done, isNew: !isSame || hadTrouble, restores, isConflict };
 }

@@ -17,12 +17,16 @@ interface Limit {
   readonly isShared?: boolean;
   /** A slow one leaves its place to others. */
   readonly yields?: boolean;
+  /** It begins none while so many that yield are in flight, with or without a place. */
+  readonly ceiling?: number;
 }
 
 /** Enough to keep an API server busy, not to flood it. */
 const WRITES = 16;
 /** With those that have left their places. */
 const WRITES_WITH_SLOW = 1_024;
+/** About half of the requests that a default API server serves at once for ServiceAccounts. */
+const FAIR_SHARE = 128;
 
 /** In the order of their priority. */
 const limits: Readonly<Record<WorkClass, Limit>> = {
@@ -32,6 +36,8 @@ const limits: Readonly<Record<WorkClass, Limit>> = {
   /** The last write failed. Nothing else waits behind these, however many and slow they are. */
   retry: { most: 8 },
   move: { most: WRITES, isShared: true, yields: true },
+  /** Moves of objects whose last write was slow, the least slow first. They take no shared place. */
+  slow: { most: WRITES, yields: true, ceiling: FAIR_SHARE },
   /** First statuses: no traffic depends on them yet, and moves must not wait for them. */
   first: { most: 6, isShared: true, yields: true },
   cloud: { most: 12, yields: true },
@@ -65,6 +71,7 @@ export class WorkQueue {
   readonly #slow = new Set<Item>();
   /** Until then, each slow write also adds a place. */
   #widenedMs = 0;
+  #isSlowSorted = true;
   #wakeMs = Infinity;
   #nowMs = 0;
 
@@ -80,6 +87,7 @@ export class WorkQueue {
 
   /** Without a time, it is due now. A time replaces the one that the item had in this class. */
   add<C extends WorkClass>(name: C, item: Items[C], dueMs = 0): void {
+    if (name === 'slow') this.#isSlowSorted = false;
     if (dueMs === 0) this.#lanes[name].due.add(item);
     else this.#lanes[name].later.set(item, dueMs);
   }
@@ -110,6 +118,7 @@ export class WorkQueue {
     for (const name of classes) {
       const lane = this.#lanes[name];
       if (lane.due.size === 0 || !this.#hasPlace(lane) || !isOpen(name)) continue;
+      if (name === 'slow') this.#sortSlow();
       const [item] = lane.due;
       lane.due.delete(item as Item);
       return { class: name, item } as Work;
@@ -128,7 +137,9 @@ export class WorkQueue {
 
   /** The oldest write that has a place, if other writes wait for one. */
   get oldestInTheWay(): { readonly target: Target; readonly begunMs: number } | undefined {
-    if (!this.#all.some(({ yields, due }) => yields && due.size > 0)) return undefined;
+    const waits = ({ yields, due, ceiling = Infinity }: Lane): boolean =>
+      yields === true && due.size > 0 && this.#yielding < ceiling;
+    if (!this.#all.some(waits)) return undefined;
     let oldest: { readonly target: Target; readonly begunMs: number } | undefined;
     for (const { yields, inFlight } of this.#all) {
       const [first] = yields ? inFlight : [];
@@ -141,6 +152,7 @@ export class WorkQueue {
   /**
    * The writes that began by `begunMs` leave their places. Until `untilMs`, each slow write also
    * adds one: their number doubles with each call, so a write behind n slow ones waits log n calls.
+   * The first call makes room for `FAIR_SHARE` at once, as each costs a pause and a read.
    */
   vacate(begunMs: number, untilMs: number): void {
     for (const { yields, inFlight } of this.#all)
@@ -152,12 +164,29 @@ export class WorkQueue {
       }
   }
 
-  #hasPlace({ most, isShared, yields, inFlight }: Lane): boolean {
+  /** A healthy object may have been slow, too, while the server was busy with the others. */
+  #sortSlow(): void {
+    if (this.#isSlowSorted) return;
+    this.#isSlowSorted = true;
+    const { due } = this.#lanes.slow;
+    const sorted = ([...due] as Target[]).toSorted((a, b) => a.writes.tookMs - b.writes.tookMs);
+    due.clear();
+    for (const target of sorted) due.add(target);
+  }
+
+  /** How many writes of the classes that yield are in flight, with or without a place. */
+  get #yielding(): number {
+    const count = (sum: number, { yields, inFlight }: Lane): number =>
+      sum + (yields ? inFlight.size : 0);
+    return this.#all.reduce(count, this.#slow.size);
+  }
+
+  #hasPlace({ most, isShared, yields, ceiling = WRITES_WITH_SLOW, inFlight }: Lane): boolean {
     if (!yields) return inFlight.size < most;
-    const { writing } = this;
+    if (this.#yielding >= ceiling) return false;
     const slow = this.#slow.size;
-    if (slow + writing + this.#lanes.cloud.inFlight.size >= WRITES_WITH_SLOW) return false;
-    const added = this.#nowMs < this.#widenedMs ? slow : 0;
-    return inFlight.size < most + added && (!isShared || writing < WRITES + added);
+    const isWidened = slow > 0 && this.#nowMs < this.#widenedMs;
+    const added = isWidened ? Math.max(slow, FAIR_SHARE - WRITES - slow) : 0;
+    return inFlight.size < most + added && (!isShared || this.writing < WRITES + added);
   }
 }

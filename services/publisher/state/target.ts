@@ -12,7 +12,7 @@ export interface Target {
   /** On the API server. */
   readonly path: string;
   readonly writes: Writes<Step>;
-  /** In which class of the queue it waits, unless its last write failed. */
+  /** In which class of the queue it waits, unless its last write failed or was slow. */
   readonly writeClass: WriteClass;
   /** Whether facts show what the publisher wrote. */
   readonly isObserved: boolean;
@@ -20,7 +20,14 @@ export interface Target {
   readonly retries: readonly Retry[];
 }
 
-export type WriteClass = 'routing' | 'routingStatus' | 'retry' | 'move' | 'first' | 'cloud';
+export type WriteClass =
+  | 'routing'
+  | 'routingStatus'
+  | 'retry'
+  | 'move'
+  | 'slow'
+  | 'first'
+  | 'cloud';
 
 /** One write that brings an object closer to what is desired. */
 export interface Step {
@@ -75,6 +82,8 @@ export class Writes<S extends Step> {
   content = '';
   /** `metadata.resourceVersion` after that write, or ''. */
   version = '';
+  /** How long that write took. */
+  tookMs = 0;
   /** Something was written, or refused, since the start: what the log says of it is older. */
   lived = false;
   /** Shadow mode: how many places differ. */

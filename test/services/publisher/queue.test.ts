@@ -53,6 +53,27 @@ describe('the work queue of the publisher', () => {
       queue.vacate(0, 1);
       return length;
     });
-    assert.deepEqual(begun, [16, 32, 64, 128, 256, 512, 16, 0, 0]);
+    assert.deepEqual(begun, [16, 112, 144, 288, 464, 0, 0, 0, 0]);
+  });
+
+  it('gives objects that were slow 128 places, the least slow first, and none of the others', () => {
+    const queue = new WorkQueue();
+    for (const target of many(500).toReversed()) {
+      target.writes.tookMs = Number(target.name);
+      queue.add('slow', target);
+    }
+    const begun = Array.from({ length: 4 }, () => {
+      const names = beginAll(queue).map(({ item }) => item.name);
+      queue.vacate(0, 1);
+      return names;
+    });
+    assert.deepEqual(
+      begun.flat(),
+      many(128).map(({ name }) => name),
+    );
+    assert.equal(queue.oldestInTheWay, undefined, 'no check of the load would make room');
+    queue.advance(1);
+    for (const target of many(50)) queue.add('move', target);
+    assert.deepEqual(countsOf(beginAll(queue)), ['move 16']);
   });
 });

@@ -136,6 +136,24 @@ describe('a slow webhook on 1,000 EgressIPs that have never failed', function ()
       assert.ok(tookMs < 2_000, `moved after ${tookMs} ms`);
     });
 
+  it('does not delay a move once their writes are known to be slow, and they follow', async () => {
+    const server = new SlowServer();
+    const moveAll = (node: string): void => {
+      server.placeBroken(node);
+      server.place('healthy', [item('10.9.0.1', node)]);
+    };
+    const areOn = (node: string): boolean => server.hasOn(`broken-${MANY - 1}`, node);
+    server.latencyMs = (request) => (isAdmitted(request) ? 3_000 : 5);
+    moveAll('n1');
+    await server.pass(30_000);
+    assert.ok(areOn('n1'));
+    moveAll('n2');
+    const tookMs = await server.until(() => server.hasOn('healthy', 'n2'), 120_000);
+    assert.ok(tookMs < 50, `moved after ${tookMs} ms`);
+    await server.pass(30_000);
+    assert.ok(areOn('n2'));
+  });
+
   for (const cloud of [false, true])
     it(`delays the first ${cloud ? 'cloud request' : 'status'} by less than 2 s`, async () => {
       const server = new SlowServer();
