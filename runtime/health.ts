@@ -37,10 +37,12 @@ export interface Health {
 }
 
 const plain = 'text/plain; charset=utf-8';
+const json = 'application/json';
 
 /**
  * /healthz is 200 while the event loop runs: waiting for NATS is no reason for a restart. /readyz
  * is 200 when all checks are ok or need a person, else 503, with a line for each check.
+ * A client that accepts only JSON gets the checks as that.
  * @throws when the port is taken.
  */
 export async function openHealth(options: HealthOptions): Promise<Health> {
@@ -83,7 +85,10 @@ async function answer(
     if (path === '/healthz') return send(200, 'alive\n');
     if (path === '/readyz') {
       const checks = options.checks();
-      return send(isReady(checks) ? 200 : 503, linesOf(checks));
+      const status = isReady(checks) ? 200 : 503;
+      return request.headers.accept === json
+        ? send(status, JSON.stringify({ checks }), json)
+        : send(status, linesOf(checks));
     }
     if (path !== '/metrics' || options.metrics === undefined) return send(404, 'not found\n');
     const { text, contentType } = await options.metrics();

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { isSea } from 'node:sea';
 import { sleep } from '../../adapters/clock.ts';
+import type { Check } from '../../runtime/health.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { type Child, childOf, freePort } from './child.ts';
@@ -77,8 +78,10 @@ async function reportStart(
 async function problemsOf(name: string, port: number): Promise<readonly string[]> {
   try {
     const signal = AbortSignal.timeout(REPORT_MS);
-    const answer = await fetch(`http://127.0.0.1:${port}/readyz`, { signal });
-    const failed = (await answer.text()).match(/(?<=^- ).*/gm) ?? [];
+    const headers = { accept: 'application/json' };
+    const answer = await fetch(`http://127.0.0.1:${port}/readyz`, { signal, headers });
+    const { checks } = (await answer.json()) as { readonly checks: readonly Check[] };
+    const failed = checks.filter(({ ok }) => !ok).map((one) => `${one.name}: ${one.state}`);
     return answer.ok ? [] : [`${name} is not ready: ${failed.join('; ')}`];
   } catch {
     return [`${name} does not answer yet`];

@@ -28,6 +28,13 @@ describe('the health server', () => {
 
   afterEach(() => health.close());
 
+  it('has the checks as JSON for a client that asks for it', async () => {
+    checks = [{ name: 'nats', ok: false, state: 'two\n- lines' }];
+    const response = await ask('/readyz', { headers: { accept: 'application/json' } });
+    assert.equal(response.status, 503);
+    assert.deepEqual(await response.json(), { checks });
+  });
+
   it('is ready when all checks pass, and lists them', async () => {
     const response = await ask('/readyz?verbose');
     assert.equal(response.status, 200);
