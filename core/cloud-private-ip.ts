@@ -11,6 +11,9 @@ import { EGRESS_IPCONFIG, type Labels } from './annotations.ts';
 import { isObject, listOf, property } from './json.ts';
 import { invalidAnnotation, type Parsed, parseAnnotation } from './node-annotations.ts';
 
+/** The cloud controller removes it once the cloud has released the address. */
+export const CLOUD_FINALIZER = 'cloudprivateipconfig.cloud.network.openshift.io/finalizer';
+
 /** How many addresses a node can have in the cloud; Infinity = unlimited. */
 export interface Capacity {
   readonly ip: number;

@@ -1,4 +1,5 @@
 /** The cloud controller for a simulated cloud. It works with a real or a simulated API server. */
+import { CLOUD_FINALIZER } from '../core/cloud-private-ip.ts';
 import { type JsonObject, property, textOf } from '../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, NODES } from '../core/kinds.ts';
 import type {
@@ -9,9 +10,8 @@ import type {
   KubeRequest,
   WatchEvent,
 } from '../core/ports.ts';
-import type { SimulatedCloud } from './cloud.ts';
+import type { CloudBehavior, SimulatedCloud } from './cloud.ts';
 import {
-  CLOUD_FINALIZER,
   type CloudStatus,
   type CloudStep,
   finalizersOf,
@@ -83,9 +83,6 @@ export class CloudController {
       case 'AddFinalizer':
         await this.#writer.addFinalizer(object, signal);
         return true;
-      case 'RemoveFinalizer':
-        await this.#writer.removeFinalizer(object, signal);
-        return true;
       case 'Write':
         await this.#writer.report(object, step.status, signal);
         return true;
@@ -108,7 +105,7 @@ export class CloudController {
     const { name } = object.metadata;
     if (
       !hasStatus(object, step.pending) &&
-      !(await this.#writer.report(object, step.pending, signal))
+      !(await this.#writer.begin(object, step.pending, signal))
     )
       return true;
     await this.#ports.clock.sleep(this.#cloud.behavior.delayMs, signal);
@@ -127,8 +124,7 @@ export class CloudController {
     const desired = desiredStateOf(object);
     const before = this.#failed.get(name);
     const tries = before?.desired === desired ? before.tries + 1 : 1;
-    const { retryMs, maxAttempts: most } = this.#cloud.behavior;
-    const waitMs = tries >= most ? Number.POSITIVE_INFINITY : retryMs * 2 ** (tries - 1);
+    const waitMs = pauseMs(this.#cloud.behavior, tries, isBeingDeleted(object));
     const failed = { desired, tries, againMs: clock.nowMs() + waitMs };
     this.#failed.set(name, failed);
     if (Number.isFinite(waitMs))
@@ -142,10 +138,30 @@ export class CloudController {
   }
 }
 
+/**
+ * The real controller never gives up on a deletion: each status that it writes to such an object
+ * wakes it again, at once. Here that takes up to this long, so that simulated time passes.
+ */
+const DELETION_PAUSE_MS = 10_000;
+
+function pauseMs(
+  { retryMs, maxAttempts }: CloudBehavior,
+  tries: number,
+  isDeletion: boolean,
+): number {
+  const doubledMs = retryMs * 2 ** Math.min(tries - 1, 40);
+  if (isDeletion)
+    return Math.min(doubledMs, Math.max(retryMs, DELETION_PAUSE_MS)) || DELETION_PAUSE_MS;
+  return tries >= maxAttempts ? Number.POSITIVE_INFINITY : doubledMs;
+}
+
+const isBeingDeleted = ({ metadata }: KubeObject): boolean =>
+  property(metadata, 'deletionTimestamp') !== undefined;
+
 /** A failure counts only for the same desired state. */
 function desiredStateOf(object: KubeObject): string {
-  const isBeingDeleted = property(object.metadata, 'deletionTimestamp') !== undefined;
-  return `${object.metadata.uid} ${textOf(property(object['spec'], 'node'))} ${isBeingDeleted}`;
+  const node = textOf(property(object['spec'], 'node'));
+  return `${object.metadata.uid} ${node} ${isBeingDeleted(object)}`;
 }
 
 // The objects that the cloud controller knows.
@@ -216,6 +232,13 @@ class CloudWriter {
   report(object: KubeObject, status: CloudStatus, signal: AbortSignal): Promise<boolean> {
     const body = { status: statusObject(status, this.#ports.clock.nowMs()) };
     return this.#write(object, '/status', body, {}, signal);
+  }
+
+  /** Refused if the object has changed: no call to the cloud rests on an older version. */
+  begin(object: KubeObject, status: CloudStatus, signal: AbortSignal): Promise<boolean> {
+    const body = { status: statusObject(status, this.#ports.clock.nowMs()) };
+    const { resourceVersion } = object.metadata;
+    return this.#write(object, '/status', body, { resourceVersion }, signal);
   }
 
   addFinalizer(object: KubeObject, signal: AbortSignal): Promise<boolean> {

@@ -1,10 +1,8 @@
 /** Decides what the cloud controller does next with an object (rule C2). */
+import { CLOUD_FINALIZER } from '../core/cloud-private-ip.ts';
 import { type JsonObject, listOf, property, textOf } from '../core/json.ts';
 import type { KubeObject } from '../core/ports.ts';
 import type { CallKind } from './cloud.ts';
-
-/** The cloud controller removes it once the cloud has released the address. */
-export const CLOUD_FINALIZER = 'cloudprivateipconfig.cloud.network.openshift.io/finalizer';
 
 export interface CloudStatus {
   readonly node: string;
@@ -15,8 +13,8 @@ export interface CloudStatus {
 export type CloudStep =
   /** Nothing to do. */
   | { readonly kind: 'None' }
-  /** Add the finalizer, so that a deletion waits for the cloud; or remove it. */
-  | { readonly kind: 'AddFinalizer' | 'RemoveFinalizer' }
+  /** Add the finalizer, so that a deletion waits for the cloud. */
+  | { readonly kind: 'AddFinalizer' }
   /** Only write this status. */
   | { readonly kind: 'Write'; readonly status: CloudStatus }
   /** Write `pending`, call the cloud, then write `done` or the failure. */
@@ -85,8 +83,8 @@ export function nextStep(
 }
 
 function stepToDelete({ node }: ObservedStatus, hasFinalizer: boolean): CloudStep {
-  if (!hasFinalizer) return done;
-  if (node === '') return { kind: 'RemoveFinalizer' };
+  // Without a node the real controller finds nothing to do, and its finalizer stays.
+  if (!hasFinalizer || node === '') return done;
   return call('release', node, node, 'Deleting IP address', undefined);
 }
 

@@ -8,15 +8,16 @@ export interface CloudBehavior {
   readonly delayMs: number;
   /** How long the controller waits after the first failed call; the wait doubles each time. */
   readonly retryMs: number;
-  /** After this many failed calls the controller waits for the object to change. */
+  /** After this many failed calls the controller waits for a new node or a deletion. */
   readonly maxAttempts: number;
 }
 
+/** Those of the real controller: it gives up after five and a half minutes. */
 const defaultBehavior: CloudBehavior = {
   canMove: false,
   delayMs: 0,
-  retryMs: 1_000,
-  maxAttempts: 10,
+  retryMs: 5,
+  maxAttempts: 17,
 };
 
 export type CallKind = 'assign' | 'release' | 'move';

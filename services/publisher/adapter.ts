@@ -119,8 +119,15 @@ async function record(
 const noAnswer: KubeAnswer = { status: 0, body: undefined, message: '', retryAfterMs: 0 };
 
 async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal): Promise<Attempt> {
-  const { preconditions = [], requests, expected } = action;
-  for (const { path, holds } of preconditions) {
+  const { preconditions = [], requestsFor, target, expected } = action;
+  let { requests } = action;
+  const adapt = (current: unknown): boolean => {
+    const adapted = current === undefined ? requests : requestsFor?.(current);
+    requests = adapted ?? [];
+    return adapted !== undefined;
+  };
+  const own = requestsFor === undefined ? [] : [{ path: target.path, holds: adapt }];
+  for (const { path, holds } of [...preconditions, ...own]) {
     const answer = await cluster.request(getRequest(path), signal);
     const { status, body } = answer;
     if (status !== 200 && status !== 404)

@@ -1,8 +1,9 @@
 /** The cloud in a vector: what its controller would do is said there, step by step. */
 import { CLOUD_OWNER } from '../../core/annotations.ts';
+import { CLOUD_FINALIZER } from '../../core/cloud-private-ip.ts';
 import { listOf, property } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, INFRASTRUCTURES } from '../../core/kinds.ts';
-import { CLOUD_FINALIZER, finalizersOf } from '../../simulation/cloud-protocol.ts';
+import { finalizersOf } from '../../simulation/cloud-protocol.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Expectation, Vector } from './format.ts';
 

@@ -55,8 +55,10 @@ export function failureEvents(state: State, egressIP: EgressIPState): readonly K
 
 function explainFailure(state: State, address: string, node: string): string {
   const failure = state.failures.get(address);
-  if (failure?.unanswered === true)
-    return `the cloud has not confirmed it on ${node} for a minute; is its controller running?`;
+  if (failure?.unanswered === true) {
+    const hint = failure.why === '' ? 'is its controller running?' : `last error: ${failure.why}`;
+    return `the cloud has not confirmed it on ${node} for a minute; ${hint}`;
+  }
   const why = failure === undefined || failure.why === '' ? '' : ` (${failure.why})`;
   return `the cloud refuses it on ${node}${why}, and no other node can take it`;
 }

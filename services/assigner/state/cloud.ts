@@ -58,17 +58,27 @@ function observeFailure(
 ): void {
   if (config === undefined || config.deleting || isConfirmed(config))
     return void state.failures.delete(address);
-  const { node, message: why } = config;
+  const { node } = config;
   const unanswered = config.assigned !== 'False' || config.statusNode !== node;
   const before = state.failures.get(address);
   const known = before?.node === node ? before : undefined;
-  if (known?.unanswered === unanswered) return;
+  const why = errorOf(config, known);
+  if (known?.unanswered === unanswered) {
+    if (unanswered) state.failures.set(address, { ...known, why });
+    return;
+  }
   const sinceMs = known?.sinceMs ?? atMs;
   const failedMs = config.sinceMs > 0 ? Math.min(config.sinceMs, atMs) : atMs;
   const countsFromMs = unanswered ? sinceMs + UNANSWERED_MS : failedMs + FAILURE_GRACE_MS;
   const failure: Failure = { node, countsFromMs, why, sinceMs, unanswered };
   state.failures.set(address, failure);
   state.setTimer(failure.countsFromMs, address);
+}
+
+/** The last error of the cloud. It stays while the cloud controller tries again. */
+function errorOf({ assigned, message }: CloudPrivateIPConfig, known: Failure | undefined): string {
+  if (assigned === 'False') return message;
+  return assigned === 'Unknown' ? (known?.why ?? '') : '';
 }
 
 const isConfirmed = ({ assigned, node, statusNode }: CloudPrivateIPConfig): boolean =>

@@ -19,6 +19,11 @@ export interface WriteRequests {
   /** In order; the first that fails ends the action. */
   readonly requests: readonly KubeRequest[];
   readonly preconditions?: readonly Precondition[];
+  /**
+   * The object is read after the preconditions. If it exists, these are sent in place of
+   * `requests`; undefined = the facts are late.
+   */
+  readonly requestsFor?: (current: unknown) => readonly KubeRequest[] | undefined;
   /** Reads what exists under the name of an object to be created: no fact may show it yet. */
   readonly readExisting?: KubeRequest;
   /** For a status whose CRD may get or lose its subresource. */

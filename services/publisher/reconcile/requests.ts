@@ -36,10 +36,14 @@ export const jsonPatch = (path: string, operations: readonly Operation[]): KubeR
   body: operations,
 });
 
-/** The uid is a precondition: an object that replaced this one is left alone. */
-export const deleteRequest = (path: string, uid: string): KubeRequest => ({
+/** The uid is a precondition: an object that replaced this one is left alone. So is a version. */
+export const deleteRequest = (path: string, uid: string, resourceVersion = ''): KubeRequest => ({
   method: 'DELETE',
   path,
   contentType: 'application/json',
-  body: { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid } },
+  body: {
+    apiVersion: 'v1',
+    kind: 'DeleteOptions',
+    preconditions: { uid, ...(resourceVersion !== '' && { resourceVersion }) },
+  },
 });

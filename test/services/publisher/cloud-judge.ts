@@ -1,7 +1,7 @@
 /** A cloud controller in single steps, and a judge of what the publisher writes meanwhile. */
+import { CLOUD_FINALIZER } from '../../../core/cloud-private-ip.ts';
 import { listOf, property, textOf } from '../../../core/json.ts';
 import {
-  CLOUD_FINALIZER,
   type CloudStatus,
   finalizersOf,
   hasStatus,
@@ -26,19 +26,19 @@ export function cloudStep(
   if (object === undefined) return false;
   const report = (status: CloudStatus): void =>
     model.edit(CONFIGS, name, (one) => (one.status = statusObject(status, 0)));
+  const others = finalizersOf(object).filter((one) => one !== CLOUD_FINALIZER);
+  const setFinalizers = (finalizers: readonly string[]): void =>
+    model.edit(CONFIGS, name, ({ metadata }) => (metadata.finalizers = finalizers));
   const step = nextStep(object, cloud.canMove, (node) => cloud.nodes.has(node));
   if (step.kind === 'None') return false;
   if (step.kind === 'Write') report(step.status);
   else if (step.kind === 'Call') {
     const failed = { node: step.failedOn, assigned: 'False', message: 'quota' } as const;
-    const released = { node: '', assigned: 'True', message: '' } as const;
     if (!hasStatus(object, step.pending)) report(step.pending);
-    else report(cloud.fails ? failed : (step.done ?? released));
-  } else
-    model.edit(CONFIGS, name, ({ metadata }) => {
-      const others = finalizersOf(object).filter((one) => one !== CLOUD_FINALIZER);
-      metadata.finalizers = step.kind === 'AddFinalizer' ? [...others, CLOUD_FINALIZER] : others;
-    });
+    else if (cloud.fails) report(failed);
+    else if (step.done !== undefined) report(step.done);
+    else setFinalizers(others);
+  } else setFinalizers([...others, CLOUD_FINALIZER]);
   return true;
 }
 

@@ -1,6 +1,7 @@
 /** The simulated API server for the publisher; a test decides when the facts about it arrive. */
 import { CLOUD_OWNER, EGRESSIP_MARK } from '../../../core/annotations.ts';
 import { must } from '../../../core/assert.ts';
+import { CLOUD_FINALIZER } from '../../../core/cloud-private-ip.ts';
 import type { CloudPrivateIPConfig, EgressIP, Fact, Item } from '../../../core/events/fact.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS } from '../../../core/kinds.ts';
 import type { KubeAnswer, KubeObject, KubeRequest, WatchEvent } from '../../../core/ports.ts';
@@ -11,7 +12,6 @@ import {
 } from '../../../services/watcher/objects/kinds.ts';
 import { cloudConfigOf, egressIPOf } from '../../../services/watcher/objects/project.ts';
 import { placeOf, serve } from '../../../simulation/api-server.ts';
-import { CLOUD_FINALIZER } from '../../../simulation/cloud-protocol.ts';
 import { Store } from '../../../simulation/store.ts';
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are changed here, by tests

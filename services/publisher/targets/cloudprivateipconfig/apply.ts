@@ -11,9 +11,9 @@ export function applyToCloudConfigs(state: CloudState, stored: StoredEvent): voi
   const { cloudConfigs } = state;
   switch (event.kind) {
     case 'CloudPrivateIPConfigObserved':
-      return observeCloudConfig(state, event.config.name, event.config);
+      return observeCloudConfig(state, event.config.name, event.config, stored.atMs);
     case 'CloudPrivateIPConfigDeleted':
-      return observeCloudConfig(state, event.name, undefined);
+      return observeCloudConfig(state, event.name, undefined, stored.atMs);
     case 'CloudPrivateIPConfigPublished':
       return recallCloudConfig(state, stored, event);
     case 'EgressIPObserved':
@@ -62,11 +62,15 @@ function observeCloudConfig(
   state: CloudState,
   name: string,
   observed: CloudPrivateIPConfig | undefined,
+  atMs: number,
 ): void {
   const address = addressOfCloudName(name)?.text;
   if (address === undefined) return;
   const target = state.cloudConfigs.of(address);
   target.confirmed = observed;
+  target.changedMs = atMs;
+  if (observed?.assigned === 'True' && observed.statusNode === observed.node)
+    target.recreations = 0;
   if (target.observed !== undefined && target.observed.uid !== observed?.uid)
     target.writes.retry.clear();
   if (observed?.owner !== '') target.reportedTo = undefined;

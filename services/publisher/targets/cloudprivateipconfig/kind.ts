@@ -8,7 +8,7 @@ import { objectionToItems } from '../egressip/guard.ts';
 import { applyToCloudConfigs } from './apply.ts';
 import { reportAttempt, reportOwnerless } from './outcome.ts';
 import { CloudConfigs, type CloudState, enqueueEgressIPs, type OwnCloudState } from './state.ts';
-import { cloudPreconditions, cloudRequest, cloudStep } from './step.ts';
+import { askAgain, cloudStep, cloudWrite } from './step.ts';
 import type { CloudConfigTarget, CloudStep } from './target.ts';
 
 type CloudConfigKind = TargetKind<OwnCloudState, CloudState, CloudConfigTarget, CloudStep>;
@@ -20,7 +20,7 @@ export const cloudConfigKind: CloudConfigKind = {
   targets: ({ cloudConfigs }) => cloudConfigs.all(),
   next(state, target) {
     const { address: egressIP, requester, writes } = target;
-    const step = cloudStep(state, target);
+    const step = cloudStep(state, target) ?? askAgain(state, target);
     if (step === undefined) {
       if (!state.holders.has(egressIP)) writes.retry.clear();
       reportOwnerless(state, target);
@@ -31,10 +31,7 @@ export const cloudConfigKind: CloudConfigKind = {
     const { node } = step;
     return { ...step, objection: objectionToItems(state, requester, [{ egressIP, node }]) };
   },
-  begin: (_, target, step) => ({
-    requests: [cloudRequest(target, step)],
-    preconditions: cloudPreconditions(target, step),
-  }),
+  begin: (_, target, step) => cloudWrite(target, step),
   finish(state, target, step, attempt) {
     if (attempt.isAccepted) learn(state, target, step, attempt.done);
     if (attempt.isNew) reportAttempt(state, target, step, attempt);
@@ -68,10 +65,14 @@ export const cloudConfigKind: CloudConfigKind = {
 function learn(
   state: CloudState,
   target: CloudConfigTarget,
-  { verb, uid, node, owner }: CloudStep,
+  { verb, uid, node, owner, recreates, unblocks }: CloudStep,
   { atMs }: RequestsDone,
 ): void {
   const { observed } = target;
+  target.changedMs = atMs;
+  if (verb === 'move') target.recreations = 0;
+  if (recreates?.because === 'givenUp') target.recreations++;
+  if (unblocks === true) target.unblockedUid = uid;
   if (verb === 'delete') target.deletedUid = uid;
   else if (verb === 'create' && observed === undefined) expectFact(state, target, atMs);
   else if (verb === 'move' && observed?.uid === uid)

@@ -31,7 +31,7 @@ export function reportAttempt(
   step: CloudStep,
   attempt: Accepted | Failed,
 ): void {
-  const { observed, requester, address } = target;
+  const { requester, address } = target;
   const { isAccepted, done } = attempt;
   state.events.push(cloudPublished(target, step, isAccepted ? noFailure : attempt.retry.outcome));
   if (done === undefined) return;
@@ -42,23 +42,29 @@ export function reportAttempt(
     const note = `${what} could not be ${undone}, err: ${done.message}`;
     recordWarning(state, owner, reason, note, done.atMs);
   }
-  if (!isAccepted || !step.recreates || requester === undefined || observed === undefined) return;
+  if (!isAccepted || step.recreates === undefined || requester === undefined) return;
+  const { because, observed } = step.recreates;
+  const what =
+    because === 'nodeGone'
+      ? `previously failed on deleted node ${observed.statusNode}`
+      : `was given up by the cloud controller on node ${observed.statusNode || observed.node}`;
   const note =
-    `egress IP: ${address} previously failed on deleted node ${observed.statusNode} ` +
-    `(reason: ${observed.message}), will retry assignment`;
+    `egress IP: ${address} ${what} ` + `(reason: ${observed.message}), will retry assignment`;
   recordWarning(state, requester, 'CloudAssignmentRetry', note, done.atMs);
 }
 
 function cloudPublished(
   { name }: CloudConfigTarget,
-  { verb, node, owner, decision }: CloudStep,
+  { verb, node, owner, decision, recreates }: CloudStep,
   failed: WriteFailure,
 ): NewEvent {
   const { failure } = failed;
   const wrote = failure === '' ? verb : '';
+  const why =
+    recreates?.because === 'givenUp' ? ', to ask again: the cloud controller gave up' : '';
   const summary =
     failure === ''
-      ? `${words[verb].done} ${node} for ${owner}`
+      ? `${words[verb].done} ${node} for ${owner}${why}`
       : `could not ${words[verb].failed} it for ${owner}: ${failure}; ${AGAIN}`;
   const kind = 'CloudPrivateIPConfigPublished';
   return {

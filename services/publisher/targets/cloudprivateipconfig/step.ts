@@ -2,11 +2,14 @@
 import { CLOUD_OWNER } from '../../../../core/annotations.ts';
 import { must } from '../../../../core/assert.ts';
 import type { CloudPrivateIPConfig } from '../../../../core/events/fact.ts';
+import { property } from '../../../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, kinds } from '../../../../core/kinds.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
-import type { Precondition } from '../../reconcile/actions.ts';
+import type { Precondition, WriteRequests } from '../../reconcile/actions.ts';
 import { createRequest, deleteRequest, mergePatch } from '../../reconcile/requests.ts';
 import { absentFrom } from '../egressip/items.ts';
+import { deletionRequests } from './deletion.ts';
+import { givenUpAtMs, isUnchanged } from './given-up.ts';
 import type { CloudState } from './state.ts';
 import type { CloudConfigTarget, CloudStep } from './target.ts';
 
@@ -18,16 +21,39 @@ export function cloudStep(state: CloudState, target: CloudConfigTarget): CloudSt
   const { observed, requester, desiredNode: node } = target;
   if (state.holders.has(target.address)) return undefined;
   if (observed === undefined) return creation(target);
-  if (target.isDeleting || observed.owner === '') return undefined;
+  if (observed.owner === '') return undefined;
   const decision = requester?.desired?.sequence;
+  if (target.isDeleting)
+    return isBlocked(target, observed)
+      ? { ...deletion(observed, decision), unblocks: true }
+      : undefined;
   if (node === undefined)
-    return isOrphan(state, target, observed) ? deletion(observed, false, decision) : undefined;
-  if (failedOnGoneNode(state, observed)) return deletion(observed, true, decision);
+    return isOrphan(state, target, observed) ? deletion(observed, decision) : undefined;
+  if (failedOnGoneNode(state, observed))
+    return { ...deletion(observed, decision), recreates: { because: 'nodeGone', observed } };
   const owner = must(requester, `the EgressIP that requests ${target.address}`).name;
   if (observed.node === node && observed.owner === owner) return undefined;
   const { uid } = observed;
-  return { verb: 'move', node, owner, uid, content: '', recreates: false, decision };
+  return { verb: 'move', node, owner, uid, content: '', decision };
 }
+
+/** For an object that needs no other step. Before its time, it is enqueued for then. */
+export function askAgain(state: CloudState, target: CloudConfigTarget): CloudStep | undefined {
+  // The clock may have been put back.
+  target.changedMs = Math.min(target.changedMs, state.nowMs);
+  const { observed, requester, address } = target;
+  const atMs = givenUpAtMs(target);
+  if (observed === undefined || atMs === Infinity || state.holders.has(address)) return undefined;
+  if (atMs > state.nowMs) return void state.enqueue(target, atMs);
+  const step = deletion(observed, requester?.desired?.sequence);
+  return { ...step, recreates: { because: 'givenUp', observed } };
+}
+
+/** It was deleted while it was on no node: the cloud controller never removes its finalizer. */
+const isBlocked = (
+  { unblockedUid }: CloudConfigTarget,
+  { deleting, statusNode, uid }: CloudPrivateIPConfig,
+): boolean => deleting && statusNode === '' && uid !== unblockedUid;
 
 /** Not while one that we created may exist. */
 function creation(target: CloudConfigTarget): CloudStep | undefined {
@@ -35,14 +61,13 @@ function creation(target: CloudConfigTarget): CloudStep | undefined {
   if (node === undefined || requester === undefined || !isObserved) return undefined;
   const { name: owner, desired } = requester;
   const decision = desired?.sequence;
-  return { verb: 'create', node, owner, uid: '', content: '', recreates: false, decision };
+  return { verb: 'create', node, owner, uid: '', content: '', decision };
 }
 
 const deletion = (
   { uid, node, owner }: CloudPrivateIPConfig,
-  recreates: boolean,
   decision: number | undefined,
-): CloudStep => ({ verb: 'delete', node, owner, uid, content: '', recreates, decision });
+): CloudStep => ({ verb: 'delete', node, owner, uid, content: '', decision });
 
 /** Its owner does not exist, or was decided on and does not have the address. */
 function isOrphan(
@@ -68,7 +93,23 @@ const failedOnGoneNode = (
   statusNode !== '' &&
   !state.nodes.exists(statusNode);
 
-export function cloudRequest(
+export function cloudWrite(target: CloudConfigTarget, step: CloudStep): WriteRequests {
+  const { verb, uid, recreates } = step;
+  const requests = [cloudRequest(target, step)];
+  const preconditions = cloudPreconditions(target, step);
+  if (verb === 'create') return { requests, preconditions };
+  const owner = target.observed?.owner;
+  const requestsFor = (current: unknown): readonly KubeRequest[] | undefined => {
+    // The facts are late, and the status of the real owner was not checked.
+    if (property(current, 'metadata', 'annotations', CLOUD_OWNER) !== owner) return undefined;
+    if (verb === 'move') return requests;
+    const isLate = recreates?.because === 'givenUp' && !isUnchanged(recreates.observed, current);
+    return isLate ? undefined : deletionRequests(target.path, uid, current);
+  };
+  return { requests, preconditions, requestsFor };
+}
+
+function cloudRequest(
   { name, path }: CloudConfigTarget,
   { verb, node, owner, uid }: CloudStep,
 ): KubeRequest {
@@ -84,7 +125,7 @@ export function cloudRequest(
 }
 
 /** Neither the old owner nor the new one may have the address in its status. */
-export function cloudPreconditions(
+function cloudPreconditions(
   { address, observed }: CloudConfigTarget,
   { owner }: CloudStep,
 ): readonly Precondition[] {

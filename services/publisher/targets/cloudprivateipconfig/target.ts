@@ -20,8 +20,13 @@ export interface CloudStep extends Step {
   readonly verb: 'create' | 'move' | 'delete';
   readonly node: string;
   readonly owner: string;
-  /** It failed on a node that is gone, and is deleted to be created again. */
-  readonly recreates: boolean;
+  /** Why it is deleted to be created again, and the object at that time. */
+  readonly recreates?: {
+    readonly because: 'nodeGone' | 'givenUp';
+    readonly observed: CloudPrivateIPConfig;
+  };
+  /** It is being deleted already, and only the finalizer of the cloud controller is removed. */
+  readonly unblocks?: boolean;
   /** The sequence of the decision that it follows: there may be another when the answer comes. */
   readonly decision: number | undefined;
 }
@@ -41,6 +46,12 @@ export class CloudConfigTarget implements CloudAddress {
   requester: EgressIPTarget | undefined = undefined;
   /** The uid of an object that we deleted; late facts may still show it. */
   deletedUid = '';
+  /** The uid of an object that was being deleted, and from which we removed the finalizer. */
+  unblockedUid = '';
+  /** When the object last changed. */
+  changedMs = 0;
+  /** How often it was given up and deleted, since the cloud last confirmed it or it was moved. */
+  recreations = 0;
   /**
    * To which EgressIP it was reported that this object has no owner: the one that requests the
    * address, '' = none requests it, SOMEBODY = one before a restart; undefined = not reported.
