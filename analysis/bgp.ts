@@ -179,7 +179,7 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
 // What a person can do about a condition: one sentence for each reason.
 
 const sessionAdvice =
-  'Check address and ASN of the neighbors, then run on the node: kubectl -n openshift-frr-k8s ' +
+  'Check address and ASN of the neighbors, then run on the node: kubectl -n NAMESPACE ' +
   "exec POD -c frr -- vtysh -c 'show bgp summary'.";
 
 const routerAdvice =
@@ -191,7 +191,7 @@ const advice: Readonly<Record<string, string>> = {
   PatchFailed:
     'Check that Network.operator.openshift.io/cluster exists and that the publisher may patch it.',
   WaitingForFRR:
-    'Check the pods: kubectl -n openshift-frr-k8s get pods -l app=frr-k8s -o wide. ' +
+    'Check the pods: kubectl -n NAMESPACE get pods -l app=frr-k8s -o wide. ' +
     'At least one router node needs a ready one.',
   WaitingForNeighbors: 'See the condition AWSEndpointsDiscovered.',
   ReplacingSessions: 'Wait: it continues once OVN-Kubernetes has deleted its copies.',
@@ -228,10 +228,21 @@ const advice: Readonly<Record<string, string>> = {
   Deleting: 'Delete the pods that still use the network, if the message names any.',
 };
 
+/** Where it differs without a Network.operator. */
+const upstreamAdvice: Readonly<Record<string, string>> = {
+  PatchFailed: 'Enable route advertisements in OVN-Kubernetes, and install their CRD.',
+  WaitingForFRR: `${advice['WaitingForFRR']} If frr-k8s runs elsewhere, set SLUICE_FRR_NAMESPACE.`,
+};
+
 /** '' where there is nothing to do. `missing` are the labels of routers that no node has. */
-export function adviceOn(condition: Condition, missing = ''): string {
+export function adviceOn(
+  condition: Condition,
+  missing: string,
+  { frrNamespace, isUpstream }: Pick<State, 'frrNamespace' | 'isUpstream'>,
+): string {
   const { status, reason } = condition;
   const good = isProblemWhenTrue(condition) ? 'False' : 'True';
   if (status === good || !Object.hasOwn(advice, reason)) return '';
-  return (advice[reason] ?? '').replace('LABEL', missing);
+  const sentence = (isUpstream ? upstreamAdvice[reason] : undefined) ?? advice[reason] ?? '';
+  return sentence.replace('NAMESPACE ', `${frrNamespace} `).replace('LABEL', missing);
 }

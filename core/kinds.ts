@@ -66,7 +66,7 @@ export const withFrrIn = (namespace: string, usual: Kind): Kind =>
 
 /** What else the log has events about. */
 const otherTopics = [
-  ...(['probe', 'prober', 'sync', 'kind', 'installation'] as const),
+  ...(['probe', 'prober', 'sync', 'kind', 'installation', 'clusternetworks'] as const),
   ...(['neighbors', 'routeservers', 'routeserverpeers', 'peer'] as const),
   ...(['interface', 'sourcedestcheck'] as const),
 ] as const;
@@ -122,6 +122,7 @@ export const CONFIGS = kinds.CUDNBgpConfig.collection;
 export const ROUTINGS = kinds.CUDNBgpRouting.collection;
 export const FRR_CONFIGURATIONS = kinds.FRRConfiguration.collection;
 export const SESSIONS = kinds.BGPSessionState.collection;
+export const SERVICE_CIDRS = '/apis/networking.k8s.io/v1/servicecidrs';
 
 /** Ends the path of every write: Kubernetes then shows Sluice as the manager of the fields. */
 export const FIELD_MANAGER = 'fieldManager=sluice';

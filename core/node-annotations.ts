@@ -70,6 +70,13 @@ export function primaryIfaddr(annotations: Labels): Parsed<PrimaryIfaddr> {
  * `k8s.ovn.org/node-subnets`, key `default`: the management address of each subnet (network + 2).
  */
 export function managementAddresses(annotations: Labels): Parsed<readonly Address[]> {
+  const read = nodeSubnets(annotations);
+  if (read.problem !== undefined) return read;
+  return { value: read.value.map((cidr) => addressAt(cidr, 2n)) };
+}
+
+/** The subnets of the node's pods in the default network. */
+export function nodeSubnets(annotations: Labels): Parsed<readonly Cidr[]> {
   const read = parseAnnotation(annotations, NODE_SUBNETS);
   if (read.problem !== undefined) return read;
   const subnets = property(read.value, 'default');
@@ -80,7 +87,7 @@ export function managementAddresses(annotations: Labels): Parsed<readonly Addres
   const good = cidrs.filter((cidr) => cidr !== undefined);
   if (good.length < cidrs.length)
     return invalidAnnotation(NODE_SUBNETS, 'contains an invalid CIDR');
-  return { value: good.map((cidr) => addressAt(cidr, 2n)) };
+  return { value: good };
 }
 
 export interface HostCidr {

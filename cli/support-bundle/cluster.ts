@@ -2,17 +2,18 @@
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
-import { kinds } from '../../core/kinds.ts';
+import { kinds, withFrrIn } from '../../core/kinds.ts';
 import { clusterOf } from '../shared/cluster.ts';
+import { frrNamespaceOf } from '../shared/frr-namespace.ts';
 import { findRelease } from '../shared/release.ts';
 import { redact, redactText } from './redact.ts';
 import type { Piece } from './support-bundle.ts';
 
 /** What Sluice reads and writes, without the namespaces of tenants. Never add Secrets. */
-const objectsOf: readonly (readonly [file: string, path: string])[] = [
+const objectsOf = (frrNamespace: string): readonly (readonly [file: string, path: string])[] => [
   ...Object.values(kinds)
     .filter((kind) => kind !== kinds.Namespace && kind !== kinds.Pod)
-    .map(({ plural, collection }) => [plural, collection] as const),
+    .map((kind) => [kind.plural, withFrrIn(frrNamespace, kind).collection] as const),
   ['frrnodestates', '/apis/frrk8s.metallb.io/v1beta1/frrnodestates'],
 ];
 
@@ -60,9 +61,10 @@ export async function clusterPieces(
   });
   const within = (kind: string, group: string): Piece =>
     objects(`${namespace}-${kind}`, `/${group}/namespaces/${namespace}/${kind}`);
+  const frrNamespace = await frrNamespaceOf(cluster, namespace, signal);
   return [
     objects('version', '/version'),
-    ...objectsOf.map(([file, path]) => objects(file, path)),
+    ...objectsOf(frrNamespace).map(([file, path]) => objects(file, path)),
     ...own.map(([kind, group]) => within(kind, group)),
     ...(await podPieces(cluster, namespace, signal)),
   ];

@@ -48,8 +48,9 @@ export async function whyBgp(
   const decided = snapshot.latest('bgp', kind, name);
   const causes =
     decided && (await causesOf(log, decided, snapshot, MAX_CAUSES + 1, terminal.signal));
-  if (output === 'json') writeJson(terminal, { kind, ...view, advice: adviceFor(view) }, 2);
-  else terminal.out(textOf(target, view, causes ?? [], terminal));
+  const advice = adviceFor(view, snapshot);
+  if (output === 'json') writeJson(terminal, { kind, ...view, advice }, 2);
+  else terminal.out(textOf(target, view, advice, causes ?? [], terminal));
   return view.phase === 'Ready' ? exit.fine : exit.notFine;
 }
 
@@ -73,6 +74,7 @@ function routingNamed(snapshot: Snapshot, name: string): RoutingView {
 function textOf(
   { kind, name }: BgpTarget,
   view: ConfigView | RoutingView,
+  advice: readonly string[],
   causes: readonly Link[],
   terminal: Terminal,
 ): string {
@@ -81,7 +83,6 @@ function textOf(
   const about = 'network' in view ? networkLine(view) : configText(view, terminal);
   const message = mainCondition(view)?.message;
   const because = message ? `: ${printable(message)}` : '';
-  const advice = adviceFor(view);
   return [
     `${kind}/${name} is ${phaseText(view)}${since}${because}.\n${about}`,
     conditionTable(view.conditions),
@@ -101,9 +102,9 @@ function networkLine({ name, network, cudn, subnets, namespaces, owner }: Routin
 }
 
 /** What a person can do: a sentence each. */
-function adviceFor(view: ConfigView | RoutingView): readonly string[] {
+function adviceFor(view: ConfigView | RoutingView, { bgp }: Snapshot): readonly string[] {
   const missingLabels = 'missingLabels' in view ? view.missingLabels : '';
-  const advice = view.conditions.map((one) => adviceOn(one, missingLabels));
+  const advice = view.conditions.map((one) => adviceOn(one, missingLabels, bgp));
   return [...new Set(advice)].filter((sentence) => sentence !== '');
 }
 

@@ -32,6 +32,7 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
   SessionObserved: 'watcher',
   SessionDeleted: 'watcher',
   KindObserved: 'watcher',
+  ClusterNetworksObserved: 'watcher',
   EgressIPDecided: 'assigner',
   EgressIPForgotten: 'assigner',
   NodeDecided: 'assigner',

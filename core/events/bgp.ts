@@ -135,6 +135,15 @@ export type BgpFact =
   | { readonly kind: 'NamespaceDeleted'; readonly name: string; readonly uid: string }
   | { readonly kind: 'SessionObserved'; readonly session: Session }
   | { readonly kind: 'SessionDeleted'; readonly name: string; readonly uid: string }
+  /** Only where the cluster has no Network.operator, or the settings are not the usual ones. */
+  | {
+      readonly kind: 'ClusterNetworksObserved';
+      readonly frrNamespace: string;
+      /** The networks of the ServiceCIDRs; none where Network.operator names them. */
+      readonly services: readonly string[];
+      /** `SLUICE_CLUSTER_CIDRS`. */
+      readonly reserved: readonly string[];
+    }
   /**
    * A collection was listed, and all its objects are on the log before this event; or the server
    * does not serve it yet. `plural` as in `kinds.ts`: `frrconfigurations`, `bgpsessionstates`,

@@ -99,6 +99,8 @@ function bgpTopicOf(event: BgpEvent): Topic {
       return { kind: 'bgpsession', name: event.session.name };
     case 'SessionDeleted':
       return { kind: 'bgpsession', name: event.name };
+    case 'ClusterNetworksObserved':
+      return { kind: 'clusternetworks', name: 'cluster' };
     case 'KindObserved':
       return { kind: 'kind', name: event.plural };
     default:

@@ -7,6 +7,7 @@ import { type ControlPlane, startControlPlane } from '../controlplane/controlpla
 import { applyPlatformCrds, type PlatformKind } from '../controlplane/crd.ts';
 import { type Services, type ServicesOptions, startServices } from '../controlplane/services.ts';
 import { type FrrDouble, type FrrOptions, openFrr } from '../emulators/frrk8s/daemon.ts';
+import { FRR_NAMESPACE, within } from '../emulators/frrk8s/objects.ts';
 import { openWebhook, type WebhookDouble } from '../emulators/frrk8s/webhook.ts';
 import { openOvnk, type OvnkDouble } from '../emulators/ovnk/ovnk.ts';
 import { collections, networkOperator, node, type Plural, plurals, zones } from './bgp-objects.ts';
@@ -47,11 +48,15 @@ export class BgpSystem {
   frr!: FrrDouble;
   ovnk!: OvnkDouble;
   webhook: WebhookDouble | undefined;
+  readonly #frrNamespace: string;
 
-  constructor(plane: ControlPlane) {
+  constructor(plane: ControlPlane, frrNamespace: string = FRR_NAMESPACE) {
+    this.#frrNamespace = frrNamespace;
     this.plane = plane;
     this.api = plane.api;
-    this.watched = new Map(plurals.map((one) => [one, new Watched(plane, collections[one])]));
+    this.watched = new Map(
+      plurals.map((one) => [one, new Watched(plane, within(frrNamespace, collections[one]))]),
+    );
   }
 
   async startDoubles(
@@ -101,7 +106,8 @@ export class BgpSystem {
     return names.filter((name) => !name.startsWith('ovnk-generated-')).sort();
   }
 
-  path = (plural: Plural, name: string): string => `${collections[plural]}/${name}`;
+  path = (plural: Plural, name: string): string =>
+    `${within(this.#frrNamespace, collections[plural])}/${name}`;
 
   async create(object: ApiObject): Promise<ApiAnswer['body']> {
     return await this.api.apply(object);

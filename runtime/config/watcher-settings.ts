@@ -16,6 +16,8 @@ interface WatcherSettings extends ProbeSettings {
   readonly slotMs: number;
   readonly platform: string | undefined;
   readonly beside: Beside | undefined;
+  readonly frrNamespace: string;
+  readonly clusterCidrs: readonly string[];
 }
 
 export const watcherSettingsOf = (config: Config): WatcherSettings => ({
@@ -26,6 +28,8 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   excluded: readSelector(config.noHostSubnetNodes),
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
+  frrNamespace: config.frrNamespace,
+  clusterCidrs: config.clusterCidrs.map(({ address, bits }) => `${address.text}/${bits}`),
   platform: config.platformType === '' ? undefined : config.platformType,
   beside: config.takeOver === 'assist' || config.takeOver === 'pools' ? config.takeOver : undefined,
 });

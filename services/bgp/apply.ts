@@ -6,6 +6,7 @@ import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { canonicalJson } from '../../core/json.ts';
 import type { TopicKind } from '../../core/kinds.ts';
+import { nodeSubnets } from '../../core/node-annotations.ts';
 import { isCopy, keyOf, type State } from './state.ts';
 
 export const ignores: readonly TopicKind[] = ['egressip'];
@@ -42,10 +43,11 @@ function applyOwn(state: State, event: Event): void {
 function applyFact(state: State, event: Event): boolean {
   switch (event.kind) {
     case 'NodeObserved':
-      return observeNode(state, event.node);
+      return [observePodSubnets(state, event.node), observeNode(state, event.node)].includes(true);
     case 'NodeDeleted':
       state.formerLabels.delete(event.name);
       state.addresses.delete(event.name);
+      state.podSubnets.delete(event.name);
       return state.nodes.delete(event.name);
     case 'FrrPodObserved':
       state.pods.set(event.pod.name, event.pod);
@@ -75,6 +77,9 @@ function applyFact(state: State, event: Event): boolean {
 
 function applyRouting(state: State, event: Event): boolean {
   switch (event.kind) {
+    case 'ClusterNetworksObserved':
+      state.clusterNetworks = event;
+      return true;
     case 'BgpConfigObserved':
       return observeResource(state.configs, event.config);
     case 'BgpConfigDeleted':
@@ -121,7 +126,15 @@ function observeObject(state: State, observed: ManagedObject): boolean {
   return true;
 }
 
-/** Only labels and addresses of a node matter to bgp. */
+function observePodSubnets(state: State, { name, annotations }: Node): boolean {
+  const cidrs = nodeSubnets(annotations).value ?? [];
+  const subnets = cidrs.map(({ address, bits }) => `${address.text}/${bits}`);
+  const hasChanged = (state.podSubnets.get(name) ?? []).join() !== subnets.join();
+  state.podSubnets.set(name, subnets);
+  return hasChanged && state.isUpstream;
+}
+
+/** Of the rest of a node, only labels and addresses matter to bgp. */
 function observeNode(state: State, { name, labels, internalIPs }: Node): boolean {
   const hasMoved = state.addresses.get(name)?.join() !== internalIPs.join();
   state.addresses.set(name, internalIPs);

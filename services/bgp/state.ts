@@ -4,6 +4,7 @@ import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
 import type {
   BgpConfig,
   BgpDecision,
+  BgpFact,
   BgpRouting,
   FrrPod,
   ManagedKind,
@@ -12,7 +13,7 @@ import type {
   UdnNamespace,
 } from '../../core/events/bgp.ts';
 import type { Cause } from '../../core/events/event.ts';
-import { kinds } from '../../core/kinds.ts';
+import { FRR_NAMESPACE, kinds } from '../../core/kinds.ts';
 import { GENERATED } from '../../core/kube-object.ts';
 import { MultiMap } from '../../core/collections/multimap.ts';
 import { byName } from '../../core/names.ts';
@@ -24,6 +25,8 @@ export type ConfigDecided = Decision<'BgpConfigDecided'>;
 export type RoutingDecided = Decision<'BgpRoutingDecided'>;
 export type ObjectDecided = Decision<'ObjectDecided'>;
 export type AwsDecided = Extract<AwsDecision, { kind: 'AwsDecided' }>;
+
+type ClusterNetworks = Extract<BgpFact, { kind: 'ClusterNetworksObserved' }>;
 
 export const keyOf = (object: ManagedKind, name: string): string => `${object}/${name}`;
 
@@ -45,6 +48,10 @@ export class State {
   readonly nodes = new Map<string, Labels>();
   /** Node → its internal addresses. */
   readonly addresses = new Map<string, readonly string[]>();
+  /** Node → the subnets of its pods. */
+  readonly podSubnets = new Map<string, readonly string[]>();
+  /** Undefined = not reported: OpenShift with the usual settings, or not yet. */
+  clusterNetworks: ClusterNetworks | undefined;
   /** Node → its labels before the last change, and the time of the cycle after it. */
   readonly formerLabels = new Map<string, { readonly labels: Labels; untilMs: number }>();
   /** Collection → whether the API server serves it, as far as the watcher has reported. */
@@ -77,6 +84,15 @@ export class State {
   objectsOf(kind: ManagedKind): readonly ManagedObject[] {
     if (!this.isServed(kinds[kind].plural)) return [];
     return [...this.objects.values()].filter(({ object }) => object === kind).toSorted(byName);
+  }
+
+  get frrNamespace(): string {
+    return this.clusterNetworks?.frrNamespace ?? FRR_NAMESPACE;
+  }
+
+  /** Upstream OVN-Kubernetes: no Network.operator, and the watcher has said what stands for it. */
+  get isUpstream(): boolean {
+    return !this.isServed('networks') && this.clusterNetworks !== undefined;
   }
 
   isServed(plural: Plural): boolean {
@@ -196,4 +212,6 @@ export interface Limits {
     readonly 4: readonly ReservedRange[];
     readonly 6: readonly ReservedRange[];
   };
+  /** The subnets of the nodes' pods, sorted, where nothing names the whole pod network. */
+  readonly podSubnets: Limits['addresses'];
 }

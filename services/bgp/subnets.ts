@@ -65,6 +65,10 @@ export function limitsOf(state: State, advertised: Limits['exempt']): Limits {
       all.flatMap((text) => reservedAddressOf(text, `node ${node}`)),
     ),
   ];
+  const { services = [], reserved = [] } = state.clusterNetworks ?? {};
+  const podSubnets = [...(state.isUpstream ? state.podSubnets : [])].flatMap(([node, all]) =>
+    all.flatMap((text) => reservedRangeOf(text, `pods of node ${node}`)),
+  );
   return {
     allowed: texts.flatMap((text) => rangeOf(text) ?? []),
     exempt: given.length > 0 ? new Map() : advertised,
@@ -77,8 +81,11 @@ export function limitsOf(state: State, advertised: Limits['exempt']): Limits {
       ...listOf(property(network, 'serviceNetwork')).flatMap((text) =>
         reservedRangeOf(textOf(text), 'services of the cluster'),
       ),
+      ...services.flatMap((text) => reservedRangeOf(text, 'services of the cluster')),
+      ...reserved.flatMap((text) => reservedRangeOf(text, 'in SLUICE_CLUSTER_CIDRS')),
     ],
     addresses: { 4: ofFamily(addresses, 4), 6: ofFamily(addresses, 6) },
+    podSubnets: { 4: ofFamily(podSubnets, 4), 6: ofFamily(podSubnets, 6) },
   };
 }
 
@@ -90,12 +97,12 @@ const ofFamily = (
     .filter((one) => one.family === family)
     .toSorted((a, b) => (a.low < b.low ? -1 : a.low > b.low ? 1 : 0));
 
-/** The lowest reserved address in the range. */
-function addressIn(
+/** The lowest that overlaps the range; they do not overlap each other. */
+function firstIn(
   sorted: readonly ReservedRange[],
   { low, high }: Range,
 ): ReservedRange | undefined {
-  const found = sorted[firstNot(sorted, (one) => one.low < low)];
+  const found = sorted[firstNot(sorted, (one) => one.high < low)];
   return found !== undefined && found.low <= high ? found : undefined;
 }
 
@@ -116,7 +123,7 @@ function notAllowed(limits: Limits, routing: BgpRouting): ConditionResult | unde
 }
 
 function problemOf(
-  { allowed, exempt, text, networks, addresses }: Limits,
+  { allowed, exempt, text, networks, addresses, podSubnets }: Limits,
   range: Range,
   subnet: string,
   network: string,
@@ -128,7 +135,8 @@ function problemOf(
   if (!isInside && !exempt.get(network)?.includes(subnet))
     return `${subnet} is not within spec.allowedSubnets of the CUDNBgpConfig (${text})`;
   const other =
-    addressIn(addresses[family], range) ??
-    networks.find((one) => one.family === family && one.low <= high && low <= one.high);
+    firstIn(addresses[family], range) ??
+    networks.find((one) => one.family === family && one.low <= high && low <= one.high) ??
+    firstIn(podSubnets[family], range);
   return other && `${subnet} overlaps ${other.text}`;
 }

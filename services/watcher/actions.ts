@@ -32,6 +32,10 @@ export interface Settings extends Tuning {
   /** The platform type, if it is configured and not read from the cluster. */
   readonly platform?: string | undefined;
   readonly beside?: Beside | undefined;
+  /** Absent = that of OpenShift. */
+  readonly frrNamespace?: string | undefined;
+  /** Networks that no routed network may overlap. */
+  readonly clusterCidrs?: readonly string[] | undefined;
   /** The collection of Sluice's own pods; absent = they are not reported. */
   readonly pods?: string | undefined;
 }

@@ -1,23 +1,25 @@
 /** Connects the watcher to Kubernetes and to the health ports of the nodes. */
-import { INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { INFRASTRUCTURES, NODES, OPERATOR_NETWORKS, SERVICE_CIDRS } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
-import { egressIPKinds, resourceKinds, routingKinds } from './objects/kinds.ts';
+import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';
 
 /** Yields each change of the settings, first the current ones if they differ from the start. */
 type Tunings = (signal: AbortSignal) => AsyncIterable<Tuning>;
 
+/** `optional` = the client for what the watcher can do without. */
 export function watcherSources(
   cluster: Cluster,
   clock: Clock,
   settings: Settings,
   tunings?: Tunings,
+  optional: Cluster = cluster,
 ): (signal: AbortSignal) => readonly AsyncIterable<readonly Input[]>[] {
   return (signal) => {
     const collections = [...egressIPKinds.map(({ collection }) => collection), INFRASTRUCTURES];
     const watches = [
       ...collections.map((collection) => cluster.watch(collection, signal)),
-      ...routingWatches(cluster, clock, signal),
+      ...routingWatches({ cluster, optional, clock }, settings, signal),
     ];
     if (settings.probing === 'off') return watches;
     const tuned = tunings === undefined ? [] : [tune(tunings(signal))];
@@ -64,29 +66,50 @@ async function hasNode(
 
 type Watch = AsyncIterable<readonly WatchEvent[]>;
 
+interface Ports {
+  readonly cluster: Cluster;
+  readonly optional: Cluster;
+  readonly clock: Clock;
+}
+
 /** A starting API server serves all kinds after this time at the latest. */
 const STARTUP_MS = 30_000;
 
 /**
  * Watches the custom resources of BGP routing, and all other kinds that it needs only once one of
  * these is served. A cluster without BGP routing costs nothing but a list now and then.
+ * ServiceCIDRs are watched only where no Network.operator names the service networks.
  */
-function routingWatches(cluster: Cluster, clock: Clock, signal: AbortSignal): readonly Watch[] {
-  const { promise, resolve } = Promise.withResolvers<void>();
+function routingWatches(
+  { cluster, optional, clock }: Ports,
+  { frrNamespace }: Settings,
+  signal: AbortSignal,
+): readonly Watch[] {
+  const used = Promise.withResolvers<void>();
+  const noOperator = Promise.withResolvers<void>();
   const watch = (collection: string): Watch =>
     withRepeatedAbsence(cluster.watch(collection, signal), clock, signal);
+  const watchRouting = (collection: string): Watch =>
+    collection === OPERATOR_NETWORKS
+      ? openOnFirst('NotServed', watch(collection), noOperator.resolve)
+      : watch(collection);
+  const watchServices = (): Watch => watchOptional(optional, SERVICE_CIDRS, clock, signal);
   return [
-    ...resourceKinds.map(({ collection }) => openOnFirstList(watch(collection), resolve)),
-    ...routingKinds.map(({ collection }) => watchAfter(promise, () => watch(collection), signal)),
+    ...resourceKinds.map((one) => openOnFirst('Replaced', watch(one.collection), used.resolve)),
+    ...routingKindsWith(frrNamespace).map(({ collection }) =>
+      watchAfter(used.promise, () => watchRouting(collection), signal),
+    ),
+    watchAfter(noOperator.promise, watchServices, signal),
   ];
 }
 
-async function* openOnFirstList(
+async function* openOnFirst(
+  awaited: WatchEvent['kind'],
   watch: Watch,
   open: () => void,
 ): AsyncGenerator<readonly WatchEvent[]> {
   for await (const events of watch) {
-    if (events.some(({ kind }) => kind === 'Replaced')) open();
+    if (events.some(({ kind }) => kind === awaited)) open();
     yield events;
   }
 }
@@ -122,8 +145,8 @@ async function* withRepeatedAbsence(
   }
 }
 
-/** Sluice's own pods. If no list comes, as without the permission, they count as unknown. */
-export async function* watchPods(
+/** If no list comes, as without the permission, the kind counts as not served. */
+export async function* watchOptional(
   cluster: Pick<Cluster, 'watch'>,
   collection: string,
   clock: Clock,

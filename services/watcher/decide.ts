@@ -2,10 +2,12 @@
 import type { NewEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { same } from '../../core/json.ts';
+import { OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { list } from '../../core/sentences.ts';
 import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
 import { servedChange } from './objects/cache.ts';
+import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import type { Reported } from './probes/node.ts';
 import type { State } from './state.ts';
 
@@ -40,6 +42,8 @@ function topicChange(state: State, kind: string, name: string): NewEvent | undef
       return reachabilityChange(state, name);
     case 'platform':
       return platformChange(state);
+    case 'clusternetworks':
+      return clusterNetworksChange(state);
     case 'kind':
       return kindChange(state, name);
     case 'node':
@@ -172,6 +176,14 @@ function installationChange(state: State): readonly NewEvent[] {
   if (!state.egressIPs.listed) return [];
   const change = state.installation.change(state.reported.get('installation/cluster'));
   return change === undefined ? [] : [emit(state, change.event, change.summary)];
+}
+
+function clusterNetworksChange(state: State): NewEvent | undefined {
+  const { caches, clusterNetworks, settings, reported } = state;
+  const operator = caches.find(({ kind }) => kind.collection === OPERATOR_NETWORKS);
+  const change =
+    operator && clusterNetworks.change(settings, operator, reported.get(CLUSTER_NETWORKS));
+  return change && emit(state, change.event, change.summary);
 }
 
 function kindChange(state: State, plural: string): NewEvent | undefined {

@@ -7,7 +7,7 @@ import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
-import { watcherPerform, watcherSources, watchPods } from './adapter.ts';
+import { watcherPerform, watcherSources, watchOptional } from './adapter.ts';
 import { podsOfRelease } from './objects/installation.ts';
 import { watcher } from './service.ts';
 
@@ -31,14 +31,15 @@ await serve('watcher', async ({ config, logger, signal }) => {
     probeSettings(path, tuning, clock, reportFailure, within);
   // A client of its own, whose problems leave the watcher ready.
   const podCluster = await clusterOf(config, reportFailure);
-  const sources = watcherSources(cluster, clock, settings, path === '' ? undefined : tunings);
+  const tuned = path === '' ? undefined : tunings;
+  const sources = watcherSources(cluster, clock, settings, tuned, podCluster);
   return {
     service: watcher(settings),
     adapters: {
       paceMs: 15,
       sources: (within) => [
         ...sources(within),
-        ...(pods === undefined ? [] : [watchPods(podCluster, pods, clock, within)]),
+        ...(pods === undefined ? [] : [watchOptional(podCluster, pods, clock, within)]),
       ],
       perform: watcherPerform(prober, cluster),
     },

@@ -1,8 +1,9 @@
 /** How watch events, probe results and new settings change the state. */
-import { INFRASTRUCTURES } from '../../core/kinds.ts';
+import { INFRASTRUCTURES, OPERATOR_NETWORKS, SERVICE_CIDRS } from '../../core/kinds.ts';
 import type { WatchEvent } from '../../core/ports.ts';
 import type { Input } from './actions.ts';
 import type { ObjectCache } from './objects/cache.ts';
+import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import type { ObservedObject } from './objects/kinds.ts';
 import { infrastructureNameAfter, platformAfter } from './objects/platform.ts';
 import type { State } from './state.ts';
@@ -37,6 +38,9 @@ function observeWatch(state: State, event: WatchEvent): void {
       state.platform = platformAfter(event, platform, reported?.platform);
     state.dirty.add('platform/cluster');
   }
+  state.clusterNetworks.observe(event);
+  if (event.collection === SERVICE_CIDRS || event.collection === OPERATOR_NETWORKS)
+    state.dirty.add(CLUSTER_NETWORKS);
   for (const cache of state.caches) {
     if (cache.kind.collection !== event.collection) continue;
     for (const name of changedNames(state, cache, event))

@@ -4,13 +4,15 @@ import type { Fact, Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { ObjectCache } from './objects/cache.ts';
+import { ClusterNetworks } from './objects/cluster-networks.ts';
 import { Installation } from './objects/installation.ts';
 import {
-  bgpKinds,
   cloudConfigKind,
   egressIPKind,
   nodeKindWith,
   type ObservedObject,
+  resourceKinds,
+  routingKindsWith,
   type WatchedKind,
 } from './objects/kinds.ts';
 import { Probes } from './probes/probes.ts';
@@ -26,6 +28,7 @@ export class State {
   settings: Settings;
   readonly probes: Probes;
   readonly installation: Installation;
+  readonly clusterNetworks = new ClusterNetworks();
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);
   readonly cloudConfigs = new ObjectCache(cloudConfigKind);
@@ -54,6 +57,7 @@ export class State {
   constructor(settings: Settings) {
     this.settings = settings;
     this.nodes = new ObjectCache(nodeKindWith(settings.drainOn ?? []));
+    const bgpKinds = [...resourceKinds, ...routingKindsWith(settings.frrNamespace)];
     const bgp = bgpKinds.map((kind) => new ObjectCache(kind as WatchedKind<ObservedObject>));
     this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp];
     this.probes = new Probes(settings);

@@ -218,6 +218,11 @@ function egress(values: Values) {
     InstallationObserved: {
       pods: [{ name: 'nats-0', component: 'nats', node: 'a', ready: true, hostsAddresses: true }],
     },
+    ClusterNetworksObserved: {
+      frrNamespace: 'frr-k8s-system',
+      services: ['10.96.0.0/16'],
+      reserved: ['10.244.0.0/16'],
+    },
   };
 }
 

@@ -28,6 +28,7 @@ const seen: readonly (readonly [group: string, resource: string, place?: Place])
   ['cloud.network.openshift.io', 'cloudprivateipconfigs'],
   ['config.openshift.io', 'infrastructures'],
   ['operator.openshift.io', 'networks'],
+  ['networking.k8s.io', 'servicecidrs'],
   ['networking.openshift.io', 'cudnbgpconfigs'],
   ['networking.openshift.io', 'cudnbgproutings'],
   ['frrk8s.metallb.io', 'frrconfigurations', frr],

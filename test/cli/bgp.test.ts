@@ -167,9 +167,21 @@ describe('sluice why cudnbgprouting/NAME', () => {
     assert.doesNotMatch(text, /CUDNBgpRouting/, 'nobody asked for routings');
   });
 
+  const openShift = { frrNamespace: 'openshift-frr-k8s', isUpstream: false };
+
+  it('gives advice that fits the namespace of frr-k8s and the platform', () => {
+    const advice = (reason: string, cluster: typeof openShift): string =>
+      adviceOn({ type: 'Any', status: 'False', reason, message: '' }, '', cluster);
+    const upstream = { frrNamespace: 'frr', isUpstream: true };
+    assert.match(advice('WaitingForFRR', upstream), /-n frr get pods.*set SLUICE_FRR_NAMESPACE\.$/);
+    assert.match(advice('SessionsDown', upstream), /-n frr exec/);
+    assert.match(advice('PatchFailed', upstream), /^Enable route advertisements/);
+    assert.match(advice('PatchFailed', openShift), /^Check that Network\.operator/);
+  });
+
   it('gives advice on problems with AWS, also on conditions that are bad when True', () => {
     const advice = (type: string, status: 'True' | 'False', reason: string): string =>
-      adviceOn({ type, status, reason, message: '' });
+      adviceOn({ type, status, reason, message: '' }, '', openShift);
     assert.match(advice('NodeInventoryComplete', 'False', 'NodesIncomplete'), /providerID/);
     assert.match(advice('CleanupBlocked', 'True', 'AWSReconcileFailed'), /IAM role/);
     assert.equal(advice('ZonesCovered', 'True', 'Covered'), '');

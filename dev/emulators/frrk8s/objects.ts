@@ -8,6 +8,10 @@ export const frrConfigurations = `/apis/${group}/namespaces/${FRR_NAMESPACE}/frr
 export const sessionStates = `/apis/${group}/namespaces/${FRR_NAMESPACE}/bgpsessionstates`;
 export const frrPods = `/api/v1/namespaces/${FRR_NAMESPACE}/pods`;
 
+/** One of these paths where frr-k8s runs in another namespace. */
+export const within = (namespace: string, path: string): string =>
+  path.replace(`/${FRR_NAMESPACE}/`, `/${namespace}/`);
+
 export type Labels = Readonly<Record<string, string>>;
 
 export interface NodeSelector {
@@ -105,7 +109,11 @@ export interface FrrConfiguration {
 export const frrConfiguration = (
   name: string,
   spec: FrrSpec,
-  metadata: { readonly labels?: Labels; readonly annotations?: Labels } = {},
+  metadata: {
+    readonly labels?: Labels;
+    readonly annotations?: Labels;
+    readonly namespace?: string;
+  } = {},
 ): FrrConfiguration => ({
   apiVersion: group,
   kind: 'FRRConfiguration',

@@ -9,7 +9,7 @@ import {
 } from '../../../core/kinds.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
-import type { FrrConfiguration } from '../frrk8s/objects.ts';
+import { FRR_NAMESPACE, type FrrConfiguration, within } from '../frrk8s/objects.ts';
 import type { Namespace, Network, Node, RouteAdvertisements } from './objects.ts';
 import { reconcile } from './reconcile.ts';
 
@@ -25,13 +25,16 @@ const RETRY_MS = 300;
 const all = <T extends KubeObject>({ objects }: Watched<T>): T[] => [...objects.values()];
 
 /** Runs until `stop`; kinds may be served later. Nodes need the label `kubernetes.io/hostname`. */
-export function openOvnk(plane: ControlPlane): OvnkDouble {
+export function openOvnk(plane: ControlPlane, frrNamespace: string = FRR_NAMESPACE): OvnkDouble {
   const stopped = new AbortController();
   const namespaces = new Watched<Namespace>(plane, NAMESPACES);
   const nodes = new Watched<Node>(plane, NODES);
   const networks = new Watched<Network>(plane, CUDNS);
   const advertisements = new Watched<RouteAdvertisements>(plane, ADVERTISEMENTS);
-  const configs = new Watched<FrrConfiguration & KubeObject>(plane, FRR_CONFIGURATIONS);
+  const configs = new Watched<FrrConfiguration & KubeObject>(
+    plane,
+    within(frrNamespace, FRR_CONFIGURATIONS),
+  );
   const watches = [namespaces, nodes, networks, advertisements, configs];
   // Without them every network would seem to have no namespace.
   const listed = Promise.all([namespaces.start(), nodes.start()]);
@@ -40,7 +43,7 @@ export function openOvnk(plane: ControlPlane): OvnkDouble {
   const update = async (): Promise<boolean> => {
     const cluster = {
       ...{ namespaces: all(namespaces), nodes: all(nodes), networks: all(networks) },
-      ...{ advertisements: all(advertisements), configs: all(configs) },
+      ...{ advertisements: all(advertisements), configs: all(configs), frrNamespace },
     };
     const requests = reconcile(cluster, Date.now());
     let isDone = true;

@@ -6,7 +6,13 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS } from '../../../core/kinds.ts';
-import { type FrrConfiguration, frrConfiguration, type FrrSpec } from '../frrk8s/objects.ts';
+import {
+  FRR_NAMESPACE,
+  type FrrConfiguration,
+  frrConfiguration,
+  type FrrSpec,
+  within,
+} from '../frrk8s/objects.ts';
 import {
   ADVERTISED_BY,
   type Condition,
@@ -26,6 +32,8 @@ export interface Cluster {
   readonly nodes: readonly Node[];
   readonly advertisements: readonly RouteAdvertisements[];
   readonly configs: readonly FrrConfiguration[];
+  /** By default that of OpenShift. */
+  readonly frrNamespace?: string;
   /** Deleted networks that are in use: they keep their finalizer. */
   readonly inUse?: ReadonlySet<string>;
 }
@@ -93,7 +101,7 @@ function* writeStatus(
 
 /** Creates, updates and deletes the copies of one RouteAdvertisements; returns why it failed. */
 function* writeCopies(
-  { configs }: Cluster,
+  { configs, frrNamespace = FRR_NAMESPACE }: Cluster,
   { metadata: { name: owner } }: RouteAdvertisements,
   wanted: ReadonlyMap<string, FrrSpec>,
 ): Writes<string> {
@@ -106,9 +114,9 @@ function* writeCopies(
     const before = own.find((copy) => keyOf(copy) === key);
     if (before !== undefined && isDeepStrictEqual(before.spec, spec)) continue;
     const { status, message } = yield before === undefined
-      ? creationOf(owner, key, spec)
+      ? creationOf(owner, key, spec, frrNamespace)
       : {
-          ...{ method: 'PATCH', path: `${FRR_CONFIGURATIONS}/${before.metadata.name}` },
+          ...{ method: 'PATCH', path: pathOf(before) },
           contentType: 'application/json-patch+json',
           body: [{ op: 'replace', path: '/spec', value: spec }],
         };
@@ -119,18 +127,23 @@ function* writeCopies(
 }
 
 /** The real names end at random; these are the same each time, so that none is created twice. */
-function creationOf(owner: string, key: string, spec: FrrSpec): KubeRequest {
+function creationOf(owner: string, key: string, spec: FrrSpec, namespace: string): KubeRequest {
   const name = `${GENERATED}${createHash('sha256').update(key).digest('hex').slice(0, 8)}`;
   const body = frrConfiguration(name, spec, {
+    namespace,
     labels: { [ADVERTISED_BY]: owner },
     annotations: { [ADVERTISED_BY]: key },
   });
-  return { method: 'POST', path: FRR_CONFIGURATIONS, contentType: 'application/json', body };
+  const path = within(namespace, FRR_CONFIGURATIONS);
+  return { method: 'POST', path, contentType: 'application/json', body };
 }
 
 const isCopy = ({ metadata }: FrrConfiguration): boolean => metadata.name.startsWith(GENERATED);
 
-const deletionOf = ({ metadata }: FrrConfiguration): KubeRequest => ({
-  ...{ method: 'DELETE', path: `${FRR_CONFIGURATIONS}/${metadata.name}`, contentType: '' },
+const pathOf = ({ metadata }: FrrConfiguration): string =>
+  `${within(metadata.namespace ?? FRR_NAMESPACE, FRR_CONFIGURATIONS)}/${metadata.name}`;
+
+const deletionOf = (config: FrrConfiguration): KubeRequest => ({
+  ...{ method: 'DELETE', path: pathOf(config), contentType: '' },
   body: undefined,
 });

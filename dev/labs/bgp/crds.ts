@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseYaml } from '../../../adapters/yaml.ts';
 import type { Api, ApiObject } from '../../controlplane/api.ts';
 import { eventually } from '../../controlplane/wait.ts';
-import { frrNamespace } from '../../emulators/frrk8s/objects.ts';
+import { FRR_NAMESPACE, frrNamespace } from '../../emulators/frrk8s/objects.ts';
 
 /**
  * `released` as v0.0.21 has them: its AS numbers are of format int32 with a maximum beyond, for
@@ -37,9 +37,14 @@ function mended(value: unknown): unknown {
 /**
  * Applies them, and the namespace that they live in; resolves when FRRConfigurations are served.
  */
-export async function applyFrrCrds(api: Api, source: string, shape: FrrCrdShape): Promise<void> {
+export async function applyFrrCrds(
+  api: Api,
+  source: string,
+  shape: FrrCrdShape,
+  namespace: string = FRR_NAMESPACE,
+): Promise<void> {
   for (const crd of frrCrds(source, shape)) await api.apply(crd);
-  await api.apply(frrNamespace);
+  await api.apply({ ...frrNamespace, metadata: { name: namespace } });
   for (const plural of ['frrconfigurations', 'bgpsessionstates', 'frrnodestates'])
     await eventually(`${plural} are served`, { withinMs: 20_000 }, async () => {
       return (await api.call('GET', `${served}/${plural}`)).status === 200;

@@ -2,7 +2,6 @@
 import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Child, newChild } from '../../controlplane/child.ts';
-import { FRR_NAMESPACE } from '../../emulators/frrk8s/objects.ts';
 import type { Box } from '../box.ts';
 import { systemPath } from '../namespaces.ts';
 import type { Ground } from './ground.ts';
@@ -26,14 +25,14 @@ export const frrK8sPrograms = (ground: Ground): string[] => [
 /** Starts them in a node's box; `pollMs` is how often sessions are looked at. */
 export async function startFrrK8s(
   box: Box,
-  options: { readonly kubeconfig: string; readonly pollMs: number },
+  options: { readonly kubeconfig: string; readonly pollMs: number; readonly namespace: string },
 ): Promise<FrrK8s> {
   copyFileSync(options.kubeconfig, join(box.folder, 'reloader', 'kubeconfig'));
   const pidFile = join(box.folder, 'reloader', 'reloader.pid');
   const reloader = program(box, 'network', ['bash', '/run/programs/frr-reloader.sh'], async () =>
     existsSync(pidFile),
   );
-  const daemon = [`--node-name=${box.name}`, `--namespace=${FRR_NAMESPACE}`];
+  const daemon = [`--node-name=${box.name}`, `--namespace=${options.namespace}`];
   const controller = program(box, 'files', [
     '/run/programs/frr-k8s-controller',
     ...daemon,

@@ -1,6 +1,7 @@
 /** Real BGP: nodes with frr-k8s and FRR, each with its upstreams, around a real API server. */
 import { join } from 'node:path';
 import { type ControlPlane, startControlPlane } from '../../controlplane/controlplane.ts';
+import { FRR_NAMESPACE } from '../../emulators/frrk8s/objects.ts';
 import { applyFrrCrds, type FrrCrdShape } from './crds.ts';
 import type { Ground } from './ground.ts';
 import { type NodeSpec, type RouterNode, startRouterNode } from './router-node.ts';
@@ -46,6 +47,8 @@ export interface RigOptions {
   readonly crd?: FrrCrdShape;
   /** How often sessions are looked at; default 1,000. */
   readonly pollMs?: number;
+  /** Of frr-k8s; by default that of OpenShift. */
+  readonly namespace?: string;
 }
 
 export interface Rig {
@@ -62,9 +65,9 @@ export interface Rig {
 
 /** Starts everything, in about 5 s: 3 of them are the control plane's. No session is up yet. */
 export async function startRig(ground: Ground, options: RigOptions = {}): Promise<Rig> {
-  const specs = options.nodes ?? twoZones;
+  const { nodes: specs = twoZones, namespace = FRR_NAMESPACE, pollMs = 1_000 } = options;
   const plane = options.plane ?? (await startControlPlane({ nats: false, crd: 'none' }));
-  const sessions = new Sessions(plane);
+  const sessions = new Sessions(plane, namespace);
   const nodes: RouterNode[] = [];
   const upstreams: Upstream[] = [];
   const stop = async (): Promise<void> => {
@@ -73,11 +76,11 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
     if (options.plane === undefined) await plane.stop();
   };
   try {
-    await applyFrrCrds(plane.api, ground.source, options.crd ?? 'mended');
+    await applyFrrCrds(plane.api, ground.source, options.crd ?? 'mended', namespace);
     await sessions.start();
     await Promise.all(
       specs.map(async (spec) => {
-        const node = await startRouterNode(ground, plane, spec, options.pollMs ?? 1_000);
+        const node = await startRouterNode(ground, plane, spec, { pollMs, namespace });
         const own = spec.upstreams.map((up) => upstreamOf(ground, plane, node, up));
         nodes.push(node);
         upstreams.push(...own);

@@ -1,7 +1,7 @@
 /** A node of the cluster that speaks BGP: its Node and Pod objects, its FRR and its frr-k8s. */
 import { join } from 'node:path';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
-import { FRR_NAMESPACE, frrPods } from '../../emulators/frrk8s/objects.ts';
+import { frrPods, within } from '../../emulators/frrk8s/objects.ts';
 import type { Box } from '../box.ts';
 import { startFrrBox } from './frr-box.ts';
 import { type FrrK8s, frrK8sPrograms, podName, startFrrK8s } from './frrk8s.ts';
@@ -36,14 +36,14 @@ export async function startRouterNode(
   ground: Ground,
   plane: ControlPlane,
   spec: NodeSpec,
-  pollMs: number,
+  { pollMs, namespace }: { readonly pollMs: number; readonly namespace: string },
 ): Promise<RouterNode> {
   const folder = join(plane.folder, 'boxes', spec.name);
   const programs = frrK8sPrograms(ground);
-  await applyNode(plane, spec);
+  await applyNode(plane, spec, namespace);
   const box = await startFrrBox(ground, { name: spec.name, folder, bgpd: '-p 0', programs });
   await newBridge(box, spec.address);
-  const frrK8s = await startFrrK8s(box, { kubeconfig: plane.kubeconfig, pollMs });
+  const frrK8s = await startFrrK8s(box, { kubeconfig: plane.kubeconfig, pollMs, namespace });
   return {
     ...spec,
     box,
@@ -54,7 +54,7 @@ export async function startRouterNode(
     killFrr: async () => {
       await box.run('files', 'sh', '-c', 'kill -KILL $(pidof zebra bfdd bgpd)');
     },
-    setPodReady: (isReady) => setPodReady(plane, spec.name, isReady),
+    setPodReady: (isReady) => setPodReady(plane, namespace, spec.name, isReady),
     stop: async () => {
       const { status, controller, reloader } = frrK8s;
       await Promise.all([status, controller, reloader].map((child) => child.kill()));
@@ -64,7 +64,7 @@ export async function startRouterNode(
 }
 
 /** The Node, and the Pod of frr-k8s on it, as the DaemonSet would have made it. */
-async function applyNode(plane: ControlPlane, spec: NodeSpec): Promise<void> {
+async function applyNode(plane: ControlPlane, spec: NodeSpec, namespace: string): Promise<void> {
   const { name } = spec;
   const { api } = plane;
   const hostname = { 'kubernetes.io/hostname': name };
@@ -76,17 +76,22 @@ async function applyNode(plane: ControlPlane, spec: NodeSpec): Promise<void> {
   await api.apply({
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name: podName(name), namespace: FRR_NAMESPACE, labels },
+    metadata: { name: podName(name), namespace, labels },
     spec: {
       nodeName: name,
       automountServiceAccountToken: false,
       containers: [{ name: 'controller', image: 'frr-k8s' }],
     },
   });
-  await setPodReady(plane, name, true);
+  await setPodReady(plane, namespace, name, true);
 }
 
-async function setPodReady(plane: ControlPlane, node: string, isReady: boolean): Promise<void> {
-  const path = `${frrPods}/${podName(node)}/status`;
+async function setPodReady(
+  plane: ControlPlane,
+  namespace: string,
+  node: string,
+  isReady: boolean,
+): Promise<void> {
+  const path = `${within(namespace, frrPods)}/${podName(node)}/status`;
   await plane.api.patch(path, { status: { phase: 'Running', ...ready(isReady) } });
 }

@@ -1,7 +1,7 @@
 /** The BGPSessionStates of a cluster, as the real exporter of frr-k8s writes them. */
 import { type KubeObject, untilChanged, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
-import { sessionStates } from '../../emulators/frrk8s/objects.ts';
+import { FRR_NAMESPACE, sessionStates, within } from '../../emulators/frrk8s/objects.ts';
 
 /** A new object has no `status` at first. */
 export interface BGPSessionState extends KubeObject {
@@ -14,8 +14,8 @@ export interface BGPSessionState extends KubeObject {
 }
 
 export class Sessions extends Watched<BGPSessionState> {
-  constructor(plane: ControlPlane) {
-    super(plane, sessionStates);
+  constructor(plane: ControlPlane, namespace: string = FRR_NAMESPACE) {
+    super(plane, within(namespace, sessionStates));
   }
 
   /**

@@ -23,7 +23,11 @@ const path = `/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurati
  * Starts the webhook and registers it; resolves when it serves. It needs no FRR, but it removes
  * FRRNodeStates of nodes without a Pod of frr-k8s.
  */
-export async function startWebhook(ground: Ground, plane: ControlPlane): Promise<Webhook> {
+export async function startWebhook(
+  ground: Ground,
+  plane: ControlPlane,
+  namespace: string = FRR_NAMESPACE,
+): Promise<Webhook> {
   const folder = join(plane.folder, 'webhook');
   // The only place where it looks for its certificate; `--cert-dir` is for its rotation.
   const certificates = join(folder, 'k8s-webhook-server', 'serving-certs');
@@ -38,7 +42,7 @@ export async function startWebhook(ground: Ground, plane: ControlPlane): Promise
       '--pdeathsig',
       'KILL',
       ground.statuscleaner,
-      `--namespace=${FRR_NAMESPACE}`,
+      `--namespace=${namespace}`,
       '--disable-cert-rotation',
       `--webhook-port=${port}`,
     ],

@@ -32,6 +32,9 @@ rules:
   - apiGroups: [operator.openshift.io]
     resources: [networks]
     verbs: [get, list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [servicecidrs]
+    verbs: [get, list, watch]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

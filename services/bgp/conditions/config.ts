@@ -73,7 +73,7 @@ export function configConclusion(
   const checked = isReported ? zones : zones.filter(({ nodes }) => nodes.length === 0);
   const { down, long } = downZones(checked, pendingTimes);
   const routers = routerNodes(state, config, groups);
-  const readiness = readinessCondition(routers, ready);
+  const readiness = readinessCondition(routers, ready, state.frrNamespace);
   const frr = planFrrConfigurations(state, config, groups, {
     mayCreate: readiness.condition.status === 'True' || wasReady,
     isBusy: down.length > long.length,

@@ -238,10 +238,11 @@ export function routerNodes(
 export function readinessCondition(
   routers: readonly string[],
   ready: ReadonlySet<string>,
+  namespace: string,
 ): ConditionResult {
   if (routers.length === 0)
     return ready.size === 0
-      ? inProgress(READINESS, 'WaitingForFRR', 'no pod of frr-k8s is ready in openshift-frr-k8s')
+      ? inProgress(READINESS, 'WaitingForFRR', `no pod of frr-k8s is ready in ${namespace}`)
       : succeeded(READINESS, 'Ready', 'FRR is ready, but no node is selected as a router');
   const without = routers.filter((node) => !ready.has(node));
   const nodes = routers.length === 1 ? 'the router node' : `${routers.length} router nodes`;

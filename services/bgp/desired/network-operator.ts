@@ -38,6 +38,7 @@ export function planNetwork(state: State): DesiredObject | undefined {
 }
 
 export function networkCondition(state: State): ConditionResult {
+  if (state.isUpstream) return upstreamCondition(state);
   const observed = state.object('Network', NAME);
   if (observed === undefined)
     return state.isServed('networks')
@@ -47,6 +48,12 @@ export function networkCondition(state: State): ConditionResult {
     return inProgress(TYPE, 'Patching', 'FRR and route advertisements are being switched on');
   return succeeded(TYPE, 'Patched', 'FRR and route advertisements are switched on');
 }
+
+/** There is nothing to patch: the administrator switches the feature on (rule B4). */
+const upstreamCondition = (state: State): ConditionResult =>
+  state.isServed('routeadvertisements')
+    ? succeeded(TYPE, 'Patched', 'there is no Network.operator, and RouteAdvertisements are served')
+    : inProgress(TYPE, FAILED, notServed('RouteAdvertisements'));
 
 /** The fields stay as they are and are no longer restored. */
 export function releaseNetworkOperator(state: State): DesiredObject | undefined {

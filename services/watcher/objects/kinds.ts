@@ -10,7 +10,7 @@ import type {
   UdnNamespace,
 } from '../../../core/events/bgp.ts';
 import type { CloudPrivateIPConfig, EgressIP, Fact, Node } from '../../../core/events/fact.ts';
-import { FRR_PODS, kinds, NAMESPACES } from '../../../core/kinds.ts';
+import { FRR_NAMESPACE, type Kind, kinds, NAMESPACES, withFrrIn } from '../../../core/kinds.ts';
 import { managedOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
 import { recallSelector } from './node-selector.ts';
@@ -159,7 +159,6 @@ function managedKind(
 
 const podKind: WatchedKind<FrrPod> = {
   ...kinds.Pod,
-  collection: `${FRR_PODS}?labelSelector=app%3Dfrr-k8s`,
   plural: 'frrpods',
   announced: true,
   project: frrPodOf,
@@ -194,14 +193,26 @@ const sessionKind: WatchedKind<Session> = {
 export const resourceKinds = [configKind, routingKind] as const;
 
 /** Watched only in a cluster with BGP routing. */
-export const routingKinds = [
-  managedKind('Network', (name) => name === 'cluster'),
-  managedKind('FRRConfiguration'),
-  managedKind('ClusterUserDefinedNetwork'),
-  managedKind('RouteAdvertisements'),
-  podKind,
-  namespaceKind,
-  sessionKind,
-] as const;
+export function routingKindsWith(frrNamespace: string = FRR_NAMESPACE): RoutingKinds {
+  const pathOf = (kind: Kind): Collection => withFrrIn(frrNamespace, kind).collection;
+  return [
+    managedKind('Network', (name) => name === 'cluster'),
+    { ...managedKind('FRRConfiguration'), collection: pathOf(kinds.FRRConfiguration) },
+    managedKind('ClusterUserDefinedNetwork'),
+    managedKind('RouteAdvertisements'),
+    { ...podKind, collection: `${pathOf(kinds.Pod)}?labelSelector=app%3Dfrr-k8s` },
+    namespaceKind,
+    { ...sessionKind, collection: pathOf(kinds.BGPSessionState) },
+  ];
+}
+
+type RoutingKinds = readonly (
+  | WatchedKind<ManagedObject>
+  | WatchedKind<FrrPod>
+  | WatchedKind<UdnNamespace>
+  | WatchedKind<Session>
+)[];
+
+export const routingKinds: RoutingKinds = routingKindsWith();
 
 export const bgpKinds = [...resourceKinds, ...routingKinds] as const;

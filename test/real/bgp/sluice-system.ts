@@ -4,10 +4,15 @@ import { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import type { ApiObject } from '../../../dev/controlplane/api.ts';
 import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
-import { frrConfiguration, frrConfigurations } from '../../../dev/emulators/frrk8s/objects.ts';
+import {
+  FRR_NAMESPACE,
+  frrConfiguration,
+  frrConfigurations,
+  within,
+} from '../../../dev/emulators/frrk8s/objects.ts';
 import { openOvnk } from '../../../dev/emulators/ovnk/ovnk.ts';
 import type { Ground } from '../../../dev/labs/bgp/ground.ts';
-import { localAsn, remoteAsn, type Rig, startRig } from '../../../dev/labs/bgp/rig.ts';
+import { localAsn, remoteAsn, type Rig, startRig, twoZones } from '../../../dev/labs/bgp/rig.ts';
 import { startWebhook, type Webhook } from '../../../dev/labs/bgp/webhook.ts';
 
 export interface SluiceOnFrr {
@@ -51,28 +56,45 @@ export function configOf(zones: Zones = neighborsOf, bgp: object = {}): ApiObjec
   };
 }
 
+/** A cluster without OpenShift's kinds; it has only the first zone. */
+interface WithoutOpenShift {
+  readonly frrNamespace: string;
+  readonly clusterCidrs: string;
+}
+
 /** Starts all of it, in about 10 s; resolves when every service has caught up. */
-export async function openSluiceOnFrr(ground: Ground): Promise<SluiceOnFrr> {
-  const platform = ['clusteruserdefinednetworks', 'infrastructures', 'networks'] as const;
-  const plane = await startControlPlane({ platform: [...platform, 'routeadvertisements'] });
-  const system = new BgpSystem(plane);
+export async function openSluiceOnFrr(
+  ground: Ground,
+  upstream?: WithoutOpenShift,
+): Promise<SluiceOnFrr> {
+  const namespace = upstream?.frrNamespace ?? FRR_NAMESPACE;
+  const openShift = upstream ? [] : (['infrastructures', 'networks'] as const);
+  const platform = ['clusteruserdefinednetworks', 'routeadvertisements', ...openShift] as const;
+  const plane = await startControlPlane({ platform });
+  const system = new BgpSystem(plane, namespace);
   const started: { stop(): Promise<void> }[] = [];
   const stop = async (): Promise<void> => {
     // The services first: they would repair what the others remove.
-    await system.services.stop();
+    await system.services?.stop();
     for (const part of started.toReversed()) await part.stop();
     await system.stop();
   };
   try {
-    const rig = await startRig(ground, { plane });
+    const nodes = upstream ? twoZones.slice(0, 1) : twoZones;
+    const rig = await startRig(ground, { plane, nodes, namespace });
     started.push(rig);
-    await plane.api.apply(networkOperator);
-    const webhook = await startWebhook(ground, plane);
+    if (!upstream) await plane.api.apply(networkOperator);
+    const webhook = await startWebhook(ground, plane, namespace);
     started.push(webhook);
-    await knowsNodes(system);
-    await Promise.all([...system.watched.values()].map((one) => one.start()));
-    system.ovnk = openOvnk(plane);
-    await system.startServices();
+    await knowsNodes(system, namespace);
+    const served = [...system.watched].filter(([plural]) => !upstream || plural !== 'networks');
+    await Promise.all(served.map(([, one]) => one.start()));
+    system.ovnk = openOvnk(plane, namespace);
+    const env = upstream && {
+      SLUICE_FRR_NAMESPACE: namespace,
+      SLUICE_CLUSTER_CIDRS: upstream.clusterCidrs,
+    };
+    await system.startServices(env && { env });
     return { system, rig, webhook, stop };
   } catch (error) {
     await stop();
@@ -81,12 +103,11 @@ export async function openSluiceOnFrr(ground: Ground): Promise<SluiceOnFrr> {
 }
 
 /** The webhook accepts everything until its cache contains the nodes. */
-async function knowsNodes({ api }: BgpSystem): Promise<void> {
-  const faulty = frrConfiguration('faulty', {
-    bgp: { routers: [{ asn: localAsn, neighbors: [{ address: '10.0.1.47' }] }] },
-  });
+async function knowsNodes({ api }: BgpSystem, namespace: string): Promise<void> {
+  const routers = [{ asn: localAsn, neighbors: [{ address: '10.0.1.47' }] }];
+  const faulty = frrConfiguration('faulty', { bgp: { routers } }, { namespace });
   await eventually('the webhook knows the nodes', { withinMs: 30_000, everyMs: 50 }, async () => {
-    const path = `${frrConfigurations}?dryRun=All`;
+    const path = `${within(namespace, frrConfigurations)}?dryRun=All`;
     return (await api.call('POST', path, faulty)).status === 403;
   });
 }

@@ -44,6 +44,55 @@ const refused: readonly (readonly [string, readonly string[], RegExp])[] = [
   ['0.0.0.0/0', everything, /overlaps/],
 ];
 
+describe('without a Network.operator', () => {
+  const networks = {
+    kind: 'ClusterNetworksObserved',
+    frrNamespace: 'frr-k8s-system',
+    services: ['10.96.0.0/16'],
+    reserved: ['10.245.0.0/16'],
+  } as const;
+
+  function upstream(subnet: string, unserved: readonly string[] = []): BgpSimulation {
+    const made = BgpSimulation.withNodes('a', ['networks', ...unserved]);
+    const [node] = made.nodes.values();
+    assert.ok(node);
+    const annotations = { 'k8s.ovn.org/node-subnets': '{"default":["10.244.1.0/24"]}' };
+    made.observe({ kind: 'NodeObserved', node: { ...node, annotations } });
+    made.config(givenConfig({ zones: zones3.slice(0, 1) })).namespace('app', 'prod');
+    return made.routing(givenRouting('prod', { subnets: [subnet] }));
+  }
+
+  it('a network is advertised once the networks of the cluster are known', async () => {
+    const f = upstream('10.100.0.0/16');
+    await f.rest();
+    assert.deepEqual(advertised(f), []);
+    await f.observe(networks).rest();
+    assert.equal(f.condition('NetworkOperatorPatched'), 'True Patched');
+    assert.equal(f.desired.has('Network/cluster'), false);
+    assert.notDeepEqual(advertised(f), []);
+  });
+
+  it('the config waits for RouteAdvertisements to be served', async () => {
+    const f = upstream('10.100.0.0/16', ['routeadvertisements']);
+    await f.observe(networks).rest();
+    assert.equal(f.condition('NetworkOperatorPatched'), 'False PatchFailed');
+    assert.match(f.message('NetworkOperatorPatched'), /does not serve routeadvertisements/);
+  });
+
+  for (const [subnet, other] of [
+    ['10.96.4.0/24', '10.96.0.0/16 (services of the cluster)'],
+    ['10.245.4.0/24', '10.245.0.0/16 (in SLUICE_CLUSTER_CIDRS)'],
+    ['10.244.0.0/16', '10.244.1.0/24 (pods of node worker-a)'],
+    ['10.244.1.128/25', '10.244.1.0/24 (pods of node worker-a)'],
+  ] as const)
+    it(`${subnet} is refused`, async () => {
+      const f = upstream(subnet);
+      await f.observe(networks).rest();
+      assert.equal(f.message('CUDNCreated', 'prod'), `${subnet} overlaps ${other}`);
+      assert.deepEqual(advertised(f), []);
+    });
+});
+
 describe('the subnet', () => {
   for (const [subnet, allowed, why] of refused)
     it(`${subnet} is refused with ${allowed.join(' and ') || 'the default'} allowed`, async () => {

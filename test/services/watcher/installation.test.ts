@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { InstallationPod } from '../../../core/events/fact.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
-import { watchPods } from '../../../services/watcher/adapter.ts';
+import { watchOptional } from '../../../services/watcher/adapter.ts';
 import { podsOfRelease } from '../../../services/watcher/objects/installation.ts';
 import { round } from '../../../simulation/activity.ts';
 import { SimulatedClock } from '../../../simulation/clock.ts';
@@ -115,7 +115,7 @@ describe("the watcher and Sluice's own pods", () => {
       await allowed.promise;
       yield [two];
     }
-    const events = watchPods({ watch }, PODS, clock, new AbortController().signal);
+    const events = watchOptional({ watch }, PODS, clock, new AbortController().signal);
     const first = events.next();
     await round();
     clock.moveTo(clock.nowMs() + 30_000);
