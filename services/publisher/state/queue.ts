@@ -36,7 +36,7 @@ const limits: Readonly<Record<WorkClass, Limit>> = {
   /** The last write failed. Nothing else waits behind these, however many and slow they are. */
   retry: { most: 8 },
   move: { most: WRITES, isShared: true, yields: true },
-  /** Moves of objects whose last write was slow, the least slow first. They take no shared place. */
+  /** Moves of objects whose last write was slow, the least slow first, in places of their own. */
   slow: { most: WRITES, yields: true, ceiling: FAIR_SHARE },
   /** First statuses: no traffic depends on them yet, and moves must not wait for them. */
   first: { most: 6, isShared: true, yields: true },

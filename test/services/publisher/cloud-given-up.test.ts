@@ -79,7 +79,10 @@ describe('the deletion of a CloudPrivateIPConfig', () => {
     it(`${what} between the read and the write`, async () => {
       const scene = await requested(before);
       await scene.sleep(4 * MINUTE - 2_000);
-      scene.model.fault = () => void scene.model.setCloudConfig(ADDRESS, meanwhile);
+      scene.model.fault = () => {
+        scene.model.setCloudConfig(ADDRESS, meanwhile);
+        return undefined;
+      };
       assert.equal((await writesIn(scene, 3_000)).length, 1);
       const { finalizers, deletionTimestamp } = scene.model.get(CONFIGS, ADDRESS).metadata;
       assert.deepEqual([finalizers, deletionTimestamp], [[CLOUD_FINALIZER], undefined]);

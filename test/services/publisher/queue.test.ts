@@ -56,7 +56,7 @@ describe('the work queue of the publisher', () => {
     assert.deepEqual(begun, [16, 112, 144, 288, 464, 0, 0, 0, 0]);
   });
 
-  it('gives objects that were slow 128 places, the least slow first, and none of the others', () => {
+  it('gives objects that were slow 128 places of their own, the least slow first', () => {
     const queue = new WorkQueue();
     for (const target of many(500).toReversed()) {
       target.writes.tookMs = Number(target.name);

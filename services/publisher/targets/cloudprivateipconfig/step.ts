@@ -44,7 +44,10 @@ export function askAgain(state: CloudState, target: CloudConfigTarget): CloudSte
   const { observed, requester, address } = target;
   const atMs = givenUpAtMs(target);
   if (observed === undefined || atMs === Infinity || state.holders.has(address)) return undefined;
-  if (atMs > state.nowMs) return void state.enqueue(target, atMs);
+  if (atMs > state.nowMs) {
+    state.enqueue(target, atMs);
+    return undefined;
+  }
   const step = deletion(observed, requester?.desired?.sequence);
   return { ...step, recreates: { because: 'givenUp', observed } };
 }
