@@ -1247,3 +1247,11 @@ spec:
                 - get
                 - list
                 - watch
+            - apiGroups:
+                - networking.k8s.io
+              resources:
+                - servicecidrs
+              verbs:
+                - get
+                - list
+                - watch
