@@ -105,7 +105,8 @@ function decideEgressIP(
   setDesired(state, egressIP, { sequence, atMs, uid, items, mark, cloud, refusals, followed });
   state.retryEarly(egressIP.writes.retry);
   state.enqueue(egressIP);
-  if (egressIP.recordedDecision === sequence) return;
+  // The controller that assigns also records the Events.
+  if (followed || egressIP.recordedDecision === sequence) return;
   recordLater(state, egressIP, { decision: sequence, serial: '', atMs, uid, events });
   if (events.length > 0 || decision.kubeEvents.length === 0) return;
   // The log must have it, too: after a restart these events would look true.
