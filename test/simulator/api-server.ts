@@ -9,6 +9,7 @@ import {
 } from '../../core/kinds.ts';
 import type { Clock, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
 import { failure, type Review, serve } from '../../simulation/api-server.ts';
+import { keepingStatus } from '../../simulation/built-in/policy.ts';
 import { Store } from '../../simulation/store.ts';
 import { MARK } from './objects.ts';
 
@@ -56,6 +57,8 @@ export class ApiServer {
   #by = 'user';
   /** The admission webhook. */
   review: Review = () => undefined;
+  /** The writers whose statuses the policy for pools discards. */
+  isNeutralised: (by: string) => boolean = () => false;
   /** Called for each change. */
   onChange: (change: Change) => void = () => undefined;
 
@@ -113,7 +116,10 @@ export class ApiServer {
     const denied = deniedMark(request, this.#store.get(EGRESSIPS, nameIn(request)));
     if (denied !== undefined) return denied;
     this.#by = by;
-    return serve(this.#store, this.statusSubresource, request, this.review);
+    const admitted = this.isNeutralised(by)
+      ? keepingStatus(request, (name) => this.get(EGRESSIPS, name))
+      : request;
+    return serve(this.#store, this.statusSubresource, admitted, this.review);
   }
 
   /** Writes the object as given, status included. */

@@ -4,7 +4,7 @@
  * occurred.
  */
 import type { Failed, Tally } from './counters.ts';
-import { planOf } from './plan.ts';
+import { FIRST_BESIDE_SEED, planOf } from './plan.ts';
 import { shrink, sizeOf } from './shrink.ts';
 import { simulate } from './simulate.ts';
 import { simulateMany } from './threads.ts';
@@ -38,7 +38,8 @@ async function many(): Promise<boolean> {
     console.log(`${tally.fired.get(kind) ?? 0}\t${kind}`);
   console.log(tally.summary());
   console.log(`all traces ${tally.digest()}`);
-  const missing = tally.missing();
+  // Those seeds have neither a cloud nor BGP; beside.test.ts says what must occur in them.
+  const missing = Number(FROM) >= FIRST_BESIDE_SEED ? [] : tally.missing();
   if (missing.length > 0) console.log(`never happened: ${missing.join(', ')}`);
   await report(tally);
   return tally.failed.length === 0 && missing.length === 0;

@@ -4,6 +4,8 @@ import type { Draw } from './draw.ts';
 
 export const ASSIGNABLE = 'k8s.ovn.org/egress-assignable';
 export const MARK = 'k8s.ovn.org/egressip-mark';
+export const SELECTOR = 'sluice.dev/egress-node-selector';
+export const RECORD = 'sluice.dev/removed-egress-assignable';
 export const OWNER = 'k8s.ovn.org/egressip-owner-ref';
 export const zones = ['red', 'blue'];
 export const nodeNames = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -113,6 +115,16 @@ export function selectorOf(selecting: Selecting): JsonObject | undefined {
       return { matchLabels: { zone: selecting } };
   }
 }
+
+/** The same selectors as annotations. Every node has a zone. */
+export const selectorTexts: Readonly<Record<Selecting, string | undefined>> = {
+  default: undefined,
+  all: 'zone',
+  red: 'zone=red',
+  blue: 'zone=blue',
+  none: 'zone=green',
+  broken: 'zone in red',
+};
 
 export function egressIPSpec(wanted: readonly string[], selecting: Selecting): JsonObject {
   const egressNodeSelector = selectorOf(selecting);

@@ -1,4 +1,5 @@
 /** The plan of one seed: the cluster, the faults, and the steps of users. */
+import type { Beside } from '../../core/events/fact.ts';
 import { draw, type Draw } from './draw.ts';
 import {
   type TimedFault,
@@ -27,6 +28,8 @@ export interface Shape {
   readonly pageSize: number;
   /** By BGP: not at all, with neighbours that are named, or with those that AWS offers. */
   readonly routing: 'none' | 'named' | 'aws';
+  /** Absent = the built-in controller does not run. */
+  readonly beside?: Beside;
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */
@@ -45,12 +48,22 @@ export interface Plan {
   readonly chaosMs: number;
 }
 
+/** From this seed on the built-in controller runs: even ones use assist, odd ones pools. */
+export const FIRST_BESIDE_SEED = 1_000_000;
+
+/** On bare metal, with the platform's CRD, which has no status subresource. */
+const besideOf = (seed: number): Partial<Shape> =>
+  seed < FIRST_BESIDE_SEED
+    ? {}
+    : { beside: seed % 2 === 0 ? 'assist' : 'pools', cloud: false, statusSubresource: false };
+
 /** `keep` = which of the shares and steps remain, counted through; all without it. */
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
-  const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'] };
+  const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
   const routing = draw(seed, 'routing');
-  if (routing.chance(0.4)) shape.routing = shape.cloud ? 'aws' : 'named';
+  if (routing.chance(0.4) && shape.beside === undefined)
+    shape.routing = shape.cloud ? 'aws' : 'named';
   if (shape.routing === 'aws') shape.movesInPlace = false;
   const chaosMs = random.between(4, 20) * 60_000;
   const usualShares = sharesOf(random);
@@ -109,8 +122,11 @@ function sharesOf(draw: Draw): readonly Share[] {
     .map((rate) => ({ rate, share: rates[rate] * (0.1 + 0.9 * draw.next()) }));
 }
 
-function stepsOf(draw: Draw, { cloud }: { cloud: boolean }, chaosMs: number): readonly Step[] {
-  const kinds = draw.some(timedFaults).filter((kind) => cloud || !kind.startsWith('cloud'));
+function stepsOf(draw: Draw, { cloud, beside }: Shape, chaosMs: number): readonly Step[] {
+  const kinds = draw
+    .some(timedFaults)
+    .filter((kind) => cloud || !kind.startsWith('cloud'))
+    .filter((kind) => beside === undefined || kind !== 'status subresource changes');
   const blowsMost = kinds.length === 0 ? 0 : draw.one([0, 4, 10, 20]);
   const steps: Step[] = [];
   for (let count = draw.between(4, 30); count > 0; count--)

@@ -63,10 +63,11 @@ const rows: readonly Row[] = [
     service: assigner({ excluded: undefined }),
     paceMs: 15,
   })),
-  row('publisher', ({ cluster, clock, logger }) => {
+  row('publisher', ({ cluster, clock, logger, shape }) => {
+    const mode = shape.beside === 'assist' ? 'assist' : 'enforce';
     const record = new CheckpointWriter(RECORD, cluster, logger);
     return {
-      service: dated(publisher({ mode: 'enforce', quietMs: 500 })),
+      service: dated(publisher({ mode, quietMs: 500 })),
       paceMs: 50,
       sources: publisherSources(cluster, clock),
       perform: busyPerform(record.watching(cluster), clock),
@@ -93,7 +94,7 @@ export const rowsOf = ({ routing }: Shape): readonly Row[] =>
 export const servicesOf = (shape: Shape): readonly ServiceName[] =>
   rowsOf(shape).map(({ name }) => name);
 
-function settingsOf({ probing, cloud }: Shape): Settings {
+function settingsOf({ probing, cloud, beside }: Shape): Settings {
   return {
     probing,
     port: 9107,
@@ -105,6 +106,7 @@ function settingsOf({ probing, cloud }: Shape): Settings {
     isolationShare: 50,
     excluded: undefined,
     slotMs: 200,
+    ...(beside !== undefined && { beside }),
     ...(cloud ? {} : { platform: 'None' }),
   };
 }

@@ -14,6 +14,7 @@ import { SimulatedCloud } from '../../simulation/cloud.ts';
 import type { Answer } from '../../dev/emulators/aws/serve.ts';
 import { clusterOf } from './api-port.ts';
 import { ApiServer, type Change } from './api-server.ts';
+import { BuiltIn } from './built-in.ts';
 import type { Checker } from './checker.ts';
 import { type Draw, draw } from './draw.ts';
 import { strike } from './fault-effects.ts';
@@ -146,6 +147,7 @@ export class Simulation {
     if (this.plan.shape.cloud) this.#beginCloud();
     this.external?.begin(this.plan.shape.routing === 'aws');
     fill();
+    if (this.plan.shape.beside !== undefined) new BuiltIn(this).begin();
     this.processes.start();
   }
 

@@ -1,6 +1,6 @@
 /** Reads the objects of the cluster for the checks, without code of the services. */
 import type { Collection, KubeObject } from '../../core/ports.ts';
-import { ASSIGNABLE, MARK, OWNER } from './objects.ts';
+import { ASSIGNABLE, MARK, OWNER, RECORD, SELECTOR } from './objects.ts';
 
 type Json = Record<string, unknown>;
 
@@ -30,6 +30,8 @@ export interface SeenNode {
   readonly labels: Readonly<Record<string, string>>;
   readonly ready: boolean;
   readonly drained: boolean;
+  /** Sluice has noted that it removed the label. */
+  readonly hasRecord: boolean;
   readonly capacity: number;
   /** `10.0.0` of each network that it can host. */
   readonly networks: readonly string[];
@@ -50,13 +52,17 @@ export function readEgressIP(object: KubeObject): SeenEgressIP {
   const wanted = list(at(spec, 'egressIPs')).map(text);
   const selector = at(spec, 'egressNodeSelector');
   const annotations = at(object.metadata, 'annotations') as Json | undefined;
+  const annotated = annotations?.[SELECTOR];
   return {
     name,
     uid,
     wanted: [...new Set(wanted)].filter((one) => /^\d+(\.\d+){3}$/.test(one)),
     items: list(at(object['status'], 'items')) as readonly Item[],
     mark: text(annotations?.[MARK]),
-    matches: (labels) => selects(selector, labels),
+    matches: (labels) =>
+      annotated === undefined
+        ? selects(selector, labels)
+        : ['zone', `zone=${labels['zone']}`].includes(text(annotated)),
   };
 }
 
@@ -90,6 +96,7 @@ export function readNode(object: KubeObject, cloud: boolean): SeenNode {
     labels: (at(object.metadata, 'labels') ?? {}) as Record<string, string>,
     ready: conditions.some((one) => at(one, 'type') === 'Ready' && at(one, 'status') === 'True'),
     drained: annotations['sluice.dev/drain'] === 'true',
+    hasRecord: annotations[RECORD] !== undefined,
     capacity: cloud ? Number(at(config[0], 'capacity', 'ip') ?? Infinity) : Infinity,
     networks: hosts.length === 0 ? [] : networks.map(prefix),
   };

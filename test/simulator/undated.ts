@@ -49,7 +49,7 @@ function* undatedIn(state: State): Generator<string> {
 function isLate(state: State, egressIP: EgressIPTarget): boolean {
   const desired = egressIP.current;
   if (desired === undefined) return false;
-  const lacksMark = !egressIP.marked && desired.mark !== 0;
+  const lacksMark = state.writesMarks && !egressIP.marked && desired.mark !== 0;
   return lacksMark || !sameItems(itemsOf(state, egressIP, desired), egressIP.items);
 }
 

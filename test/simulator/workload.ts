@@ -2,6 +2,7 @@
 import { isObject, type JsonObject, property } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { mergePatch } from '../../simulation/patch.ts';
 import type { ApiServer } from './api-server.ts';
 import type { Draw } from './draw.ts';
 import {
@@ -11,8 +12,11 @@ import {
   nodeObject,
   nodeTraits,
   type NodeTraits,
+  type Selecting,
   selectings,
+  SELECTOR,
   selectorOf,
+  selectorTexts,
   wantedAddresses,
 } from './objects.ts';
 import type { Shape } from './plan.ts';
@@ -54,7 +58,9 @@ const acts: Readonly<Record<WorkloadStep, (land: Land, draw: Draw) => string>> =
   'addresses changed': (land, draw) =>
     changeSpec(land, draw, () => ({ egressIPs: wantedAddresses(draw) })),
   'selector changed': (land, draw) =>
-    changeSpec(land, draw, () => ({ egressNodeSelector: selectorOf(draw.one(selectings)) })),
+    land.shape.beside === 'pools'
+      ? annotate(land, oneOf(land.server.list(EGRESSIPS), draw), draw.one(selectings))
+      : changeSpec(land, draw, () => ({ egressNodeSelector: selectorOf(draw.one(selectings)) })),
   'egress IP deleted': (land, draw) => remove(land, EGRESSIPS, draw),
   'egress IP replaced': (land, draw) => {
     const name = remove(land, EGRESSIPS, draw);
@@ -119,12 +125,26 @@ export function settle(land: Land, draw: Draw): void {
 const oneOf = (objects: readonly KubeObject[], draw: Draw): KubeObject | undefined =>
   objects.length === 0 ? undefined : draw.one(objects);
 
-function applyEgressIP({ server }: Land, name: string, draw: Draw): string {
+function applyEgressIP(land: Land, name: string, draw: Draw): string {
+  const { server, shape } = land;
   const wanted = wantedAddresses(draw);
   const selecting = draw.one(selectings);
   const known = server.get(EGRESSIPS, name);
-  server.set(EGRESSIPS, name, { ...known, spec: egressIPSpec(wanted, selecting) });
+  const isAnnotated = shape.beside === 'pools';
+  const object = { ...known, spec: egressIPSpec(wanted, isAnnotated ? 'default' : selecting) };
+  server.set(EGRESSIPS, name, isAnnotated ? annotated(object, selecting) : object);
   return `${name} ${wanted.join()} on ${selecting}`;
+}
+
+function annotate({ server }: Land, known: KubeObject | undefined, selecting: Selecting): string {
+  if (known === undefined) return '';
+  server.set(EGRESSIPS, known.metadata.name, annotated(known, selecting));
+  return `${known.metadata.name} on ${selecting}`;
+}
+
+function annotated(object: JsonObject, selecting: Selecting): JsonObject {
+  const annotations = { [SELECTOR]: selectorTexts[selecting] ?? null };
+  return mergePatch(object, { metadata: { annotations } }) as JsonObject;
 }
 
 function changeSpec({ server }: Land, draw: Draw, change: () => JsonObject): string {

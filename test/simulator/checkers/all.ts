@@ -1,5 +1,6 @@
 /** All checks, created anew for each simulation. */
 import type { Checker } from '../checker.ts';
+import { labelsAsIntended, lastLabelStays, leavesBuiltIn } from './beside.ts';
 import { cloudFirst, cloudManners, withinCapacity } from './cloud.ts';
 import {
   addressOnce,
@@ -53,6 +54,9 @@ export const allCheckers = (): readonly Checker[] => [
   claims(),
   finalizer(),
   routed(),
+  leavesBuiltIn(),
+  lastLabelStays(),
+  labelsAsIntended(),
   watchValidators(),
   sometimesChecker(),
 ];

@@ -150,6 +150,8 @@ export const markForLife = (): Checker => ({
   name: 'anytime-mark-for-life',
   onChange: (state, { collection, type, by, before, object }) => {
     if (collection !== EGRESSIPS || type === 'DELETED' || !isService(by)) return;
+    // There the marks are the cluster manager's: see `leavesBuiltIn`.
+    if (state.shape.beside !== undefined) return;
     const own = readEgressIP(object);
     const had = before === undefined ? '' : readEgressIP(before).mark;
     if (had !== '' && own.mark !== had)

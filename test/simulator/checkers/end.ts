@@ -20,6 +20,8 @@ export const assigned = (): Checker => ({
 });
 
 function checkAssigned(state: Simulation): readonly string[] {
+  // The built-in controller assigns, by its own rules.
+  if (state.shape.beside === 'assist') return [];
   const nodes = state.server.list(NODES).map((one) => readNode(one, state.shape.cloud));
   const egressIPs = state.server.list(EGRESSIPS).map(readEgressIP);
   const holders = new Map<string, string[]>();
@@ -154,7 +156,8 @@ function checkDecided(state: Simulation): readonly string[] {
     const wanted = decided.get(name);
     const has = textOf(items.map(({ egressIP, node }) => [egressIP, node]));
     if (wanted?.uid !== uid) return [`${name} was not decided on`];
-    if (mark === '') return [`${name} has no mark`];
+    // The built-in controller gives its marks, and may miss an object that was replaced.
+    if (mark === '' && state.shape.beside === undefined) return [`${name} has no mark`];
     return wanted.homes === has ? [] : [`${name} has ${has}, decided was ${wanted.homes}`];
   });
   const leaked = [...decided.keys()].filter((name) => !objects.some((one) => one.name === name));

@@ -1,10 +1,11 @@
 /** At any time: the services write only their own fields and objects. */
 import { isDeepStrictEqual } from 'node:util';
 import type { StoredEvent } from '../../../core/events/event.ts';
-import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS } from '../../../core/kinds.ts';
+import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS, NODES } from '../../../core/kinds.ts';
 import { routingCollections } from '../../../simulation/kinds.ts';
+import { mergePatch } from '../../../simulation/patch.ts';
 import type { Checker } from '../checker.ts';
-import { MARK } from '../objects.ts';
+import { ASSIGNABLE, MARK, RECORD } from '../objects.ts';
 import { RECORDS, type Simulation } from '../simulation.ts';
 import { readClaim } from '../truth.ts';
 import { isService } from './egressips.ts';
@@ -20,11 +21,18 @@ export const onlyOurs = (): Checker => ({
         state.fail('anytime-only-ours', what);
       return;
     }
-    if (collection !== EGRESSIPS || type !== 'MODIFIED' || before === undefined)
+    const own = state.shape.beside === 'assist' ? NODES : EGRESSIPS;
+    if (collection !== own || type !== 'MODIFIED' || before === undefined)
       return state.fail('anytime-only-ours', `${what}: ${type}`);
-    if (!isDeepStrictEqual(theirs(before), theirs(object))) state.fail('anytime-only-ours', what);
+    const rest = own === NODES ? withoutLabel : theirs;
+    if (!isDeepStrictEqual(rest(before), rest(object))) state.fail('anytime-only-ours', what);
   },
 });
+
+function withoutLabel(node: object): unknown {
+  const [labels, annotations] = [{ [ASSIGNABLE]: null }, { [RECORD]: null }];
+  return mergePatch(node, { metadata: { resourceVersion: null, labels, annotations } });
+}
 
 /** The object without what is ours. */
 function theirs(object: object): unknown {

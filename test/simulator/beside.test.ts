@@ -1,0 +1,29 @@
+/** The services under faults, beside the built-in controller: with assist, and with pools. */
+import assert from 'node:assert/strict';
+import { FIRST_BESIDE_SEED } from './plan.ts';
+import { simulateMany } from './threads.ts';
+
+/** `make simulate FROM=1000000` runs more of them. */
+const SEEDS = 24;
+
+describe('the services beside the built-in controller, under simulated faults', function () {
+  this.timeout(600_000);
+
+  it('pass all checks, reach the desired state and then write nothing', async () => {
+    const { failed, fired } = await simulateMany(FIRST_BESIDE_SEED, SEEDS);
+    const traces = failed.map(
+      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
+    );
+    assert.deepEqual(traces, []);
+    const expected = [
+      'a label was removed',
+      'a label was restored',
+      'Sluice wrote a status beside the built-in controller',
+      'the built-in controller started again',
+    ];
+    assert.deepEqual(
+      expected.filter((what) => !fired.has(`sometimes ${what}`)),
+      [],
+    );
+  });
+});
