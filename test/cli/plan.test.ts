@@ -133,6 +133,16 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
     assert.match(ran.text, /prod-web +worker-3 +worker-5 +worker-3 does not match tier=staging/);
   });
 
+  it('reads a selector from the annotation, which stays if a later file omits it', async () => {
+    const bare = egressIPYaml('prod-web', '203.0.113.101', '').replace(/ +egressNodeSel.*\n/, '');
+    const annotation = 'annotations: { sluice.dev/egress-node-selector: tier=staging }';
+    const annotated = bare.replace('name: prod-web', `name: prod-web, ${annotation}`);
+    for (const text of [annotated, `${annotated}---${bare}`]) {
+      const ran = await withFile(text, (file) => run(scene(), { files: [file] }));
+      assert.match(ran.text, /prod-web +worker-3 +worker-5 +worker-3 does not match tier=staging/);
+    }
+  });
+
   it('keeps the fields of a node that a file does not contain', async () => {
     const text =
       'apiVersion: v1\nkind: Node\nmetadata: { name: worker-5, labels: { tier: lab } }\n';
