@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { clusterParts } from '../e2e/bench.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
+import { benchBeside } from './beside.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
@@ -31,6 +32,8 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),
   egress: benchEgress,
+  'beside-assist': () => benchBeside('assist'),
+  'beside-pools': () => benchBeside('pools'),
   ...clusterParts,
 };
 

@@ -1,0 +1,139 @@
+/** A stand-in for OpenShift's network operator: it applies its objects by force, again and again. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { property } from '../../core/json.ts';
+import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
+import { type Api, type ApiObject, pathOf } from '../controlplane/api.ts';
+import { chartCrds } from '../controlplane/crd.ts';
+import { chart, objectsIn } from '../controlplane/helm.ts';
+
+const namespace = BUILT_IN_NAMESPACE;
+const rbac = 'rbac.authorization.k8s.io';
+
+/** The CRD of EgressIP as the chart has it. */
+export function sluiceCrd(): ApiObject {
+  const crd = chartCrds('plain').find(({ spec }) => spec.names.plural === 'egressips');
+  if (crd === undefined) throw new Error('the chart has no CRD of EgressIP');
+  return crd;
+}
+
+/** The same as the platform has it: without egressNodeSelector and conditions. */
+export function platformCrd(): ApiObject {
+  const crd = sluiceCrd();
+  const [version] = property(crd, 'spec', 'versions') as readonly unknown[];
+  const fieldsOf = (part: string): object =>
+    property(version, 'schema', 'openAPIV3Schema', 'properties', part, 'properties') as object;
+  Reflect.deleteProperty(fieldsOf('spec'), 'egressNodeSelector');
+  Reflect.deleteProperty(fieldsOf('status'), 'conditions');
+  return { ...crd, metadata: { name: crd.metadata.name } };
+}
+
+/** Only the cluster manager may add a mark. */
+const markPolicy = (): readonly ApiObject[] =>
+  objectsIn(
+    readFileSync(join(chart, 'policies/egressip-mark.yaml'), 'utf8').replace(/.*:sluice:.*\n/, ''),
+  );
+
+const identity: readonly ApiObject[] = [
+  { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
+  { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: BUILT_IN_ACCOUNT, namespace } },
+  {
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRole',
+    metadata: { name: BUILT_IN_ACCOUNT },
+    rules: [
+      { apiGroups: [''], resources: ['nodes'], verbs: ['list', 'watch'] },
+      {
+        apiGroups: ['k8s.ovn.org'],
+        resources: ['egressips'],
+        verbs: ['get', 'list', 'watch', 'patch'],
+      },
+      { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] },
+      { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create', 'patch'] },
+    ],
+  },
+  {
+    apiVersion: `${rbac}/v1`,
+    kind: 'ClusterRoleBinding',
+    metadata: { name: BUILT_IN_ACCOUNT },
+    roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: BUILT_IN_ACCOUNT },
+    subjects: [{ kind: 'ServiceAccount', name: BUILT_IN_ACCOUNT, namespace }],
+  },
+];
+
+const config: ApiObject = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'ovnkube-config', namespace },
+  data: { 'ovnkube.conf': '[ovnkubernetesfeature]\nenable-egress-ip=true\n' },
+};
+
+/** No kubelet runs it. */
+function deployment(release: number): ApiObject {
+  const labels = { app: 'ovnkube-control-plane' };
+  const container = {
+    name: 'ovnkube-cluster-manager',
+    image: `ovn-kubernetes:${release}`,
+    command: ['ovnkube', '--config-file=/run/ovnkube-config/ovnkube.conf'],
+    volumeMounts: [{ name: 'config', mountPath: '/run/ovnkube-config/' }],
+  };
+  const volumes = [{ name: 'config', configMap: { name: config.metadata.name } }];
+  const pod = { serviceAccountName: BUILT_IN_ACCOUNT, containers: [container], volumes };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: labels.app, namespace },
+    spec: {
+      replicas: 2,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: pod },
+    },
+  };
+}
+
+export class NetworkOperator {
+  readonly #api: Api;
+  readonly #stop = new AbortController();
+  readonly #unchanging = [...identity, platformCrd(), ...markPolicy(), config];
+  #release = 1;
+  #running: Promise<void> | undefined;
+
+  constructor(api: Api) {
+    this.#api = api;
+  }
+
+  get objects(): readonly ApiObject[] {
+    return [...this.#unchanging, deployment(this.#release)];
+  }
+
+  /** Undoes each edit of its objects, and creates those that are missing. */
+  async reconcile(): Promise<void> {
+    for (const object of this.objects) {
+      const path = `${pathOf(object)}?fieldManager=cluster-network-operator&force=true`;
+      const type = 'application/apply-patch+yaml';
+      const { status, body } = await this.#api.call('PATCH', path, object, type);
+      if (status >= 300) throw new Error(`${path}: ${status} ${body?.message}`);
+    }
+  }
+
+  /** A new release of the platform. The caller restarts the cluster manager. */
+  upgrade(): Promise<void> {
+    this.#release++;
+    return this.reconcile();
+  }
+
+  /** The real one does so every three minutes. `stop` throws what has failed. */
+  keepReconciling(everyMs: number): void {
+    const { signal } = this.#stop;
+    this.#running = (async () => {
+      while (await sleep(everyMs, true, { signal }).catch(() => false)) await this.reconcile();
+    })();
+    this.#running.catch(() => undefined);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await this.#running;
+  }
+}

@@ -1,0 +1,118 @@
+/** The life of an installation with `assist`, beside the built-in controller and its operator. */
+import assert from 'node:assert/strict';
+import { DRAIN, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
+import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { runHook, uninstall } from '../chart/runbook.ts';
+import { assignable, PUBLISHER, Site } from './beside-site.ts';
+import {
+  assertFailover,
+  assertNoMove,
+  assertNoWrite,
+  assertPlatformWhole,
+  patientProbes,
+  upgradePlatform,
+} from './beside-steps.ts';
+
+const workers = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+
+describe('Sluice that assists the built-in controller', function () {
+  this.timeout(240_000);
+  this.bail(true);
+  let site: Site;
+
+  before(async () => {
+    site = await Site.open({
+      way: 'assist',
+      nodes: { ...Object.fromEntries(workers.map((name) => [name, assignable])), plain: {} },
+      builtInProbes: false,
+      values: patientProbes,
+    });
+    site.operator.keepReconciling(10_000);
+    for (let n = 1; n <= 6; n++) await site.request(`e${n}`, [`10.0.1.${n}`]);
+    await site.request('pair', ['10.0.2.1', '10.0.2.2']);
+    await site.untilPlaced();
+  });
+  after(() => site?.stop());
+
+  /** Until only these workers lack their label, each with a record. */
+  const untilUnlabelled = (...expected: readonly string[]): Promise<void> =>
+    site.until(`only [${expected.join()}] lack the label`, () =>
+      workers.every((name) => {
+        const { labels, annotations } = site.nodes.objects.get(name)?.metadata ?? {};
+        const [label, record] = [labels?.[EGRESS_ASSIGNABLE], annotations?.[REMOVED_LABEL]];
+        const [present, absent] = expected.includes(name) ? [record, label] : [label, record];
+        return present === '' && absent === undefined;
+      }),
+    );
+
+  const drain = (node: string, value: string | null): Promise<unknown> =>
+    site.api.patch(`${nodes}/${node}`, { metadata: { annotations: { [DRAIN]: value } } });
+
+  it('is installed without a move, and then neither controller writes', async () => {
+    await assertNoMove(site, () => site.install());
+    await assertNoWrite(site);
+  });
+
+  it('has the addresses of a dead node moved', async () => {
+    await assertFailover(site, 'n1');
+    await untilUnlabelled('n1');
+  });
+
+  it('keeps a dead node unlabelled over a restart of either controller', async () => {
+    const { length } = site.nodes.history;
+    await assertNoMove(site, async () => {
+      await site.restartSluice();
+      await site.manager.restart();
+    });
+    assert.equal(site.nodes.history.length, length);
+  });
+
+  it('gives the label back when the node answers, which moves nothing', async () => {
+    site.port('n1').revive();
+    await assertNoMove(site, () => untilUnlabelled());
+  });
+
+  it('survives an upgrade of the platform, and then two dead nodes', async () => {
+    await assertNoMove(site, () => upgradePlatform(site));
+    await assertFailover(site, 'n2', 'n3');
+    await untilUnlabelled('n2', 'n3');
+    await assertNoWrite(site);
+    for (const node of ['n2', 'n3']) site.port(node).revive();
+    await untilUnlabelled();
+  });
+
+  it('hands back with every label in place', async () => {
+    await drain('n4', 'true');
+    await site.untilPlaced('n4');
+    await assertNoMove(site, async () => {
+      await site.stopSluice();
+      const helm = site.chart.upgrade(site.valuesOf('never'));
+      await runHook(site.chart, site.programs, 'restore-labels', helm);
+    });
+    await untilUnlabelled();
+  });
+
+  it('is uninstalled with every label in place, and the platform goes on', async () => {
+    await site.install();
+    await untilUnlabelled('n4');
+    await site.operator.stop();
+    await assertNoMove(site, async () => {
+      await site.stopSluice();
+      await uninstall(site.chart, site.programs);
+    });
+    await untilUnlabelled();
+    await assertPlatformWhole(site);
+    assert.notDeepEqual(site.addressesOn('n5'), []);
+    await site.setReady('n5', false);
+    await site.untilPlaced('n5');
+  });
+
+  it('has written no EgressIP, touched no other node, and was never refused', () => {
+    const own = site.writes.filter(({ user }) => user === PUBLISHER);
+    const isWrong = (path: string): boolean =>
+      path.startsWith(egressIPs) || path.startsWith(`${nodes}/plain`);
+    const wrong = own.filter(({ path, status }) => isWrong(path) || [403, 422].includes(status));
+    assert.deepEqual(wrong, []);
+    assert.ok(own.some(({ path }) => path.startsWith(`${nodes}/n1`)));
+  });
+});
