@@ -88,7 +88,7 @@ export class Simulation {
     const { cloud, statusSubresource, movesInPlace, pageSize } = plan.shape;
     this.server = new ApiServer(clock, cloud, statusSubresource);
     this.log = new LogServer(this.scheduler);
-    this.cloud = new SimulatedCloud({ canMove: movesInPlace, maxAttempts: 1_000, retryMs: 500 });
+    this.cloud = new SimulatedCloud({ canMove: movesInPlace, retryMs: 500 });
     const { server, faults, network } = this;
     if (plan.shape.routing !== 'none') {
       const random = draw(plan.seed, 'field');
