@@ -1,6 +1,7 @@
 /** One watch: from a known version until it ends, for whatever reason. */
 import { StringDecoder } from 'node:string_decoder';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { managerOf } from '../../core/kube-object.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import type { Collection, KubeAnswer, KubeObject, WatchEvent } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
@@ -289,13 +290,19 @@ const editorsOf = (value: unknown): readonly unknown[] =>
 
 /**
  * Undefined when it has no name, uid or version. `managedFields` are deleted: they can be larger
- * than all the rest, and no reader of lists needs them.
+ * than all the rest, and readers of lists need them only as the trace of a hidden selector.
  */
 export function kubeObject(value: unknown): KubeObject | undefined {
   const metadata = property(value, 'metadata');
   for (const key of ['name', 'uid', 'resourceVersion']) {
     if (textOf(property(metadata, key)) === '') return undefined;
   }
-  delete (metadata as Record<string, unknown>)['managedFields'];
+  if (!hidesSelector(value)) delete (metadata as Record<string, unknown>)['managedFields'];
   return value as KubeObject;
 }
+
+/** A client has written `egressNodeSelector`, but the CRD no longer has that field (ADR 52). */
+const hidesSelector = (value: unknown): boolean =>
+  property(value, 'spec', 'egressIPs') !== undefined &&
+  property(value, 'spec', 'egressNodeSelector') === undefined &&
+  managerOf(value as KubeObject, ['spec', 'egressNodeSelector']) !== '';

@@ -1,11 +1,10 @@
 /** The platform's operator puts its own CRD back, which hides each egressNodeSelector. */
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import { assignable, egressIPObject, egressIPs, markKey } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
-import { chart, objectsIn } from '../../dev/controlplane/helm.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { platformCrd, sluiceCrd } from '../../dev/emulators/network-operator.ts';
@@ -19,15 +18,8 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
   let system: System;
 
   before(async () => {
-    const policy = objectsIn(readFileSync(join(chart, 'policies/keeps-status.yaml'), 'utf8'));
-    system = await openSystem({
-      names: ['watcher', 'assigner', 'publisher'],
-      // After a takeover, the old CRD would soon stop all writes, and hide what is tested here.
-      env: { SLUICE_TAKE_OVER: 'pools' },
-      before: async ({ api }) => {
-        for (const object of policy) await api.apply(object);
-      },
-    });
+    const env = { SLUICE_TAKE_OVER: 'confirmed' };
+    system = await openSystem({ names: ['watcher', 'assigner', 'publisher'], env });
     await system.pool('dmz', 'd1', 'd2', 'd3', 'd4');
     await system.node('lan', { labels: { [assignable]: '' } });
     await system.egressIP('web', [address], { pool: 'dmz' });
@@ -119,7 +111,7 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
   it('is counted apart from marks that were given twice', async () => {
     await untilGauge('duplicate_marks', 0);
     for (const name of ['one', 'two']) {
-      const metadata = { name, annotations: { [markKey]: '50000' } };
+      const metadata = { name, annotations: { [markKey]: '54000' } };
       await system.post(egressIPs, { ...egressIPObject(name, []), metadata });
     }
     await untilGauge('duplicate_marks', 1);

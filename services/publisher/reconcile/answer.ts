@@ -50,6 +50,8 @@ const nextField =
  */
 export function stableWords(message: string): string {
   const words = message
+    // The refusal of a strict patch quotes the whole object before the reason.
+    .replace(/^.*: (?=strict decoding error: )/s, '')
     .replace(/,?\s*\(?\b(?:request|audit|trace)[- _]?id\)?[:=]?\s*"?[\w-]+"?\)?/gi, '')
     .replace(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)/g, '(time)')
     .replace(/\b(?:\d{1,3}\.){3}\d{1,3}:\d+->/g, '')

@@ -13,6 +13,12 @@ describe('the message of a refused write', () => {
     assert.match(refusal(asn, port, list), /must be an integer, at most 7/);
   });
 
+  it('leaves out the object that a strict patch would have made', () => {
+    const reason = 'strict decoding error: unknown field "spec.egressNodeSelector"';
+    const object = JSON.stringify(JSON.stringify({ managedFields: 'x'.repeat(2_000) }));
+    assert.equal(stableWords(`"" is invalid: patch: Invalid value: ${object}: ${reason}`), reason);
+  });
+
   it('contains no time, request id or client port', () => {
     const words = 'dial tcp 10.0.0.1:34567->10.0.0.2:443: refused at 2026-01-05T10:00:00Z';
     assert.equal(stableWords(words), 'dial tcp 10.0.0.2:443: refused at (time)');
