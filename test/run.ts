@@ -4,6 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { existsSync, globSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { repository } from '../dev/controlplane/go-module.ts';
 import { projectPath } from '../dev/controlplane/services.ts';
@@ -81,6 +82,8 @@ const startOfFailure = /^(\d+\) |✗ mocha ended|the tests are over, but)/;
 const linesOfFailure = 8;
 
 process.chdir(repository);
+// The tests start hundreds of processes, which spend half of their start compiling the same files.
+process.env['NODE_COMPILE_CACHE'] ??= join(repository, 'node_modules', '.cache', 'node');
 const files = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
 const total = await runRequested();
 if (failures.length > 0) console.log(['Failed:', ...failures].join('\n'));
