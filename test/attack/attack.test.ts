@@ -117,10 +117,11 @@ describe('the failover of a tenant takes less than 5 s', function () {
       site.count(`messages with the login ${login}`, messages.length, 0, tookMs);
     });
 
-  // Last, because the running publisher loses its rights.
+  // Last, because it stops the publisher, which would restore the labels of these nodes.
   describe('and in assist, the token of the publisher', () => {
     it('moves only the label of a node into its record and back', async () => {
       const { plane } = site.installed;
+      await site.installed.components.get('publisher')?.child.stop();
       const { status, err } = await site.installed.upgrade({ 'config.SLUICE_TAKE_OVER': 'assist' });
       assert.equal(status, 0, err);
       for (const node of assistedNodes) await plane.api.apply(node);
