@@ -82,7 +82,7 @@ async function problemsOf(name: string, port: number): Promise<readonly string[]
     const answer = await fetch(`http://127.0.0.1:${port}/readyz`, { signal, headers });
     const { checks } = (await answer.json()) as { readonly checks: readonly Check[] };
     const failed = checks.filter(({ ok }) => !ok).map((one) => `${one.name}: ${one.state}`);
-    return answer.ok ? [] : [`${name} is not ready: ${failed.join('; ')}`];
+    return failed.length === 0 ? [] : [`${name} is not ready: ${failed.join('; ')}`];
   } catch {
     return [`${name} does not answer yet`];
   }
