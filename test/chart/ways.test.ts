@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
 import { egressIPObject, egressIPs, markKey, nodes } from '../../dev/cluster/objects.ts';
 import { type Api, openApi, pathOf } from '../../dev/controlplane/api.ts';
-import { asArgs, chart, objectsIn, type Values } from '../../dev/controlplane/helm.ts';
+import { asArgs, chart, objectsIn, run, type Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
@@ -77,6 +77,16 @@ describe('the chart beside the built-in controller', function () {
     const { labels, annotations } = (await api.get(`${nodes}/${node}`)).metadata;
     return [labels?.[EGRESS_ASSIGNABLE], annotations?.[REMOVED_LABEL]];
   }
+
+  it('is told by `sluice check` how to install', async () => {
+    const renewTime = new Date().toISOString().replace('Z', '000Z');
+    await api.apply({ ...lease, spec: { renewTime } });
+    const args = [join(programs, 'bin/sluice.mjs'), 'check'];
+    const env = { KUBECONFIG: system.plane.kubeconfig };
+    const { out, err } = await run(process.execPath, args, { env });
+    assert.match(out, /^ok +other EgressIP controllers +that of OVN-Kubernetes/m, err);
+    assert.match(out, /^ {2}helm install sluice .* --set config\.SLUICE_TAKE_OVER=assist /m);
+  });
 
   it('installs beside its policy, and restricts no other writer before a takeover', async () => {
     await upgrade({});
@@ -172,6 +182,14 @@ describe('the chart beside the built-in controller', function () {
     );
     assert.equal(out.match(/net:manager/g)?.length, 3);
     assert.doesNotMatch(out, /ovnkube-cluster-manager/);
+  });
+
+  it('gives rights in the namespace of frr-k8s, wherever that is', async () => {
+    const { all } = await system.helm.objects({ 'config.SLUICE_FRR_NAMESPACE': 'frr' });
+    const there = all.filter(({ metadata }) => (metadata.namespace ?? metadata.name) === 'frr');
+    const kinds = there.map(({ kind }) => kind).sort();
+    assert.deepEqual(kinds, ['Namespace', 'Role', 'Role', 'RoleBinding', 'RoleBinding']);
+    assert.doesNotMatch(JSON.stringify(all), /openshift-frr-k8s/);
   });
 
   it('restores the labels when it leaves assist', async () => {

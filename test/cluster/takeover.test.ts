@@ -1,7 +1,16 @@
 /** Sluice starts in a cluster where another controller has assigned egress IPs. */
 import assert from 'node:assert/strict';
+import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import type { CrdShape } from '../../dev/controlplane/crd.ts';
-import { egressIPObject, egressIPs, type Item, markKey, nodes } from '../../dev/cluster/objects.ts';
+import { ClusterManager } from '../../dev/emulators/cluster-manager.ts';
+import {
+  assignable,
+  egressIPObject,
+  egressIPs,
+  type Item,
+  markKey,
+  nodes,
+} from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 
 /** An EgressIP of the other controller. */
@@ -135,3 +144,78 @@ for (const crd of shapes) {
     });
   });
 }
+
+describe('a takeover from the built-in controller, and the way back', function () {
+  this.timeout(120_000);
+  this.bail(true);
+  let system: System;
+  let builtIn: ClusterManager;
+  let sluice: Services | undefined;
+  const labels = { [assignable]: '' };
+
+  before(async () => {
+    system = await openSystem({ names: [] });
+    builtIn = new ClusterManager(system.plane.kubeconfig, { probing: 'off' });
+    await system.node('lan-1', { labels });
+    await system.node('lan-2');
+    await system.pool('dmz', 'dmz-1');
+  });
+  after(async () => {
+    await builtIn?.stop();
+    await sluice?.stop();
+    await system?.stop();
+  });
+
+  async function runSluice(env: Readonly<Record<string, string>>): Promise<void> {
+    await sluice?.stop();
+    const { folder, kubeconfig, natsUrl } = system.plane;
+    const names = ['watcher', 'assigner', 'publisher'] as const;
+    sluice = await startServices({ folder, kubeconfig, natsUrl, names, env });
+    await sluice.ready(30_000);
+  }
+
+  /** Each node that the address of an EgressIP was ever on. */
+  const nodesOf = (name: string): readonly string[] => {
+    const own = system.egressIPs.history.filter(({ object }) => object.metadata.name === name);
+    const all = own.map(({ object }) => object.status?.items?.[0]?.node ?? '');
+    return [...new Set(all.slice(all.findIndex(Boolean)))];
+  };
+
+  it('moves no address, and then serves pools', async () => {
+    await runSluice({ SLUICE_MODE: 'shadow' });
+    await system.egressIP('old', ['10.0.6.30']);
+    await system.untilIdle();
+    // Sluice has chosen lan-1. The built-in controller adopts another choice at its start.
+    await system.label('lan-2', labels);
+    await system.api.patch(`${egressIPs}/old`, { status: { items: [item('10.0.6.30', 'lan-2')] } });
+    await builtIn.restart();
+    await runSluice({ SLUICE_MODE: 'shadow', SLUICE_TAKE_OVER: 'assist' });
+    await system.untilIdle();
+    await builtIn.stop();
+    await runSluice({ SLUICE_TAKE_OVER: 'confirmed' });
+    await system.egressIP('pooled', ['10.0.6.31'], { pool: 'dmz' });
+    await system.untilAssigned('pooled', '10.0.6.31 on dmz-1');
+    await system.untilIdle();
+    assert.deepEqual(nodesOf('old'), ['lan-2']);
+  });
+
+  it('hands back without a move or a duplicate mark, as the manual says', async () => {
+    await system.label('dmz-1', labels);
+    await runSluice({ SLUICE_MODE: 'shadow' });
+    await builtIn.restart();
+    await system.egressIP('later', ['10.0.6.32']);
+    await system.untilAssigned('later', /on /);
+    await system.untilIdle();
+    assert.deepEqual([nodesOf('old'), nodesOf('pooled')], [['lan-2'], ['dmz-1']]);
+    const marks = [...system.egressIPs.objects.values()].flatMap(
+      ({ metadata }) => metadata.annotations?.[markKey] ?? [],
+    );
+    assert.equal(new Set(marks).size, 3);
+  });
+
+  it('leaves a controller that fails over, and ignores the pools', async () => {
+    await system.setReady('dmz-1', false);
+    await system.untilAssigned('pooled', /on lan-/);
+    system.assertAddressesUnique();
+  });
+});
