@@ -1,4 +1,4 @@
-/** A stand-in for OpenShift's network operator: it applies its objects by force, again and again. */
+/** A stand-in for OpenShift's network operator: it keeps applying its objects by force. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -49,7 +49,7 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
     await untilGauge('selectors_hidden', 0);
   }
 
-  it('is reported, and no write erases it, also after a restart and the loss of a node', async () => {
+  it('is reported, and no write erases it, also after a restart and a node loss', async () => {
     await hideField(true);
     await system.untilEvent('web', 'SelectorHidden', /pool=dmz has vanished with the CRD/);
     await system.services.restart();

@@ -18,7 +18,7 @@ import type { Values } from '../../dev/controlplane/helm.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { ClusterManager } from '../../dev/emulators/cluster-manager.ts';
+import { ClusterManager } from '../../dev/emulators/built-in-controller.ts';
 import { HealthAgent } from '../../dev/emulators/health-agent.ts';
 import { NetworkOperator } from '../../dev/emulators/network-operator.ts';
 import { NodePort } from '../../dev/emulators/node-port.ts';
