@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import type { CrdShape } from '../../dev/controlplane/crd.ts';
-import { ClusterManager } from '../../dev/emulators/cluster-manager.ts';
+import { ClusterManager } from '../../dev/emulators/built-in-controller.ts';
 import {
   assignable,
   egressIPObject,
