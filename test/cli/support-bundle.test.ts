@@ -70,13 +70,16 @@ describe('a support bundle', () => {
     await assert.rejects(supportBundle([piece('a', 'b')], ask, screenAt(0)), /EEXIST/);
   });
 
-  it('reads no Secret', async () => {
+  it('reads no Secret, and the objects of frr-k8s in the namespace of the settings', async () => {
     const api = await ApiserverDouble.start();
     const cluster = openCluster({ server: api.url });
     const listing = clusterPieces(cluster, 'sluice', new AbortController().signal);
+    const settings = { metadata: { name: 'sluice-config' }, data: { SLUICE_FRR_NAMESPACE: 'frr' } };
+    (await api.next()).list('1', [settings]);
     (await api.next()).list('1', [{ metadata: { name: 'sluice-watcher-1' } }]);
     const pieces = await listing;
     assert.ok(pieces.every(({ about }) => !about.includes('secrets')));
+    assert.ok(pieces.some(({ about }) => about.endsWith('/namespaces/frr/frrconfigurations')));
     assert.ok(pieces.some(({ about }) => about.endsWith('/sluice-watcher-1:8080/proxy/metrics')));
     await cluster.close();
     await api.stop();
