@@ -13,8 +13,8 @@ export interface Ran {
 }
 
 export function start(args: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
-  const { PATH } = process.env;
-  return spawn(process.execPath, [program, ...args], { env: { PATH, ...env } });
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  return spawn(process.execPath, [program, ...args], { env: { PATH, NODE_COMPILE_CACHE, ...env } });
 }
 
 export async function finish(child: ChildProcess): Promise<Ran> {
