@@ -85,6 +85,21 @@ describe('assist', function () {
     await scene.verify();
   });
 
+  it('takes no label when nodes that were all unreachable answer one after the other', async () => {
+    const nodes = ['a', 'b', 'c'];
+    for (const node of nodes) scene.node(node);
+    for (const node of nodes) scene.prober.setReachable(node, false);
+    await scene.begin();
+    for (const node of nodes) {
+      scene.prober.setReachable(node, true);
+      await scene.advance(1_000);
+    }
+    await scene.advance(5_000);
+    assert.deepEqual([scene.labels, scene.writes], ['a b c', []]);
+    assert.ok(scene.reasons.includes('LabelKept'));
+    await scene.verify();
+  });
+
   it('leaves the label of the only node on the network of an address', async () => {
     scene.node('a', { labels: labelled, networks: ['192.0.2.1/24'] });
     scene.egressIP('dmz', ['192.0.2.100']);

@@ -19,6 +19,9 @@ import { OtherNodes } from './other-nodes.ts';
  */
 const TOGETHER_MS = 1_000;
 
+/** When all nodes were unreachable and one answers again, the others get this long to answer. */
+const RECOVERY_MS = 3_000;
+
 const hasLabel = ({ observed }: NodeState): boolean =>
   observed?.labels[EGRESS_ASSIGNABLE] !== undefined;
 
@@ -63,16 +66,21 @@ export function steerLabels(state: State): number {
   for (const node of [...drained.sort((a, b) => isOff(b) - isOff(a)), ...rest]) {
     const { label } = node;
     const next = decisionOn(state, node, others);
-    const untilMs = label.sinceMs + TOGETHER_MS;
     const isNewRemoval = next?.action === 'remove' && !isOff(node) && hasLabel(node);
-    if (isNewRemoval && others.hasSuspects && untilMs > state.nowMs)
-      wakeAtMs = Math.min(wakeAtMs, untilMs);
+    const untilMs = isNewRemoval ? earliestRemovalMs(label, others) : 0;
+    if (untilMs > state.nowMs) wakeAtMs = Math.min(wakeAtMs, untilMs);
     else label.next = next;
     if (hasLabelNews(node)) state.cycle.nodesToEmit.add(node);
     if (!isOpen(next) && !hasRecord(node) && (label.trouble === '' || !hasLabel(node)))
       state.steered.delete(node);
   }
   return wakeAtMs;
+}
+
+function earliestRemovalMs({ trouble, sinceMs }: LabelState, others: OtherNodes): number {
+  const { hasSuspects, goodSinceMs } = others;
+  if (trouble === 'unreachable' && goodSinceMs > sinceMs) return goodSinceMs + RECOVERY_MS;
+  return hasSuspects ? sinceMs + TOGETHER_MS : 0;
 }
 
 /** It works, and has no reason to lose its addresses but the drain. */

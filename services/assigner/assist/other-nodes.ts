@@ -15,6 +15,8 @@ interface Displaced {
 export class OtherNodes {
   /** A labelled node did not answer its last probe, and may be declared unreachable soon. */
   readonly hasSuspects: boolean;
+  /** Since when some labelled node has been without trouble; 0 = none is, or it never had any. */
+  readonly goodSinceMs: number;
   readonly #state: State;
   readonly #hasLabel: (node: NodeState) => boolean;
   /** Labelled nodes that work, and keep their label. */
@@ -30,6 +32,8 @@ export class OtherNodes {
     this.#state = state;
     this.#hasLabel = hasLabel;
     this.#good = labelled.filter(({ usable, draining }) => usable && !draining);
+    const [oldest = 0] = this.#good.map(({ label }) => label.sinceMs).sort((a, b) => a - b);
+    this.goodSinceMs = oldest;
     this.hasSuspects = labelled.some(({ condition }) => condition === 'not answering');
   }
 
