@@ -6,15 +6,9 @@ import { observe } from './observe.ts';
 import type { Action, Input } from './reconcile/actions.ts';
 import { publisherMetrics } from './report/metrics.ts';
 import { gauge } from './state/counters.ts';
+import type { Hold } from './report/refusals.ts';
 import type { Mode } from './state/state.ts';
 import { initialState, type State } from './targets/kinds.ts';
-
-/** Why EgressIPs are not written in the mode `enforce`. */
-export interface Hold {
-  /** `repair`: writing resumes by itself when the cause has gone. */
-  readonly until: 'confirmation' | 'repair';
-  readonly because: string;
-}
 
 export interface Settings {
   readonly mode: Mode;

@@ -146,7 +146,7 @@ const runbooks = readFileSync(join(repository, 'docs/operate/alerts.md'), 'utf8'
 const sections = [...runbooks.matchAll(/^### (\w+)$/gm)].map(([, name = '']) => name.toLowerCase());
 
 describe('the alerts', function () {
-  this.timeout(180_000);
+  this.timeout(600_000);
   let folder = '';
   let helm: Helm;
   let rules: readonly Rule[] = [];

@@ -11,7 +11,7 @@ import {
 import type { Check } from '../../../runtime/health.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 import { isDoubt, isRollout, isUnread } from '../report/objections.ts';
-import type { Hold } from '../service.ts';
+import type { Hold } from '../report/refusals.ts';
 import type { Mode } from '../state/state.ts';
 import { configMapPath } from './checkpoint.ts';
 

@@ -4,6 +4,13 @@ import { property, textOf } from '../../../core/json.ts';
 import { INFRASTRUCTURES } from '../../../core/kinds.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 
+/** Why EgressIPs are not written in the mode `enforce`. */
+export interface Hold {
+  /** `repair`: writing resumes by itself when the cause has gone. */
+  readonly until: 'confirmation' | 'repair';
+  readonly because: string;
+}
+
 type Answers = ReadonlyMap<string, KubeAnswer>;
 
 const POLICY = 'sluice-keeps-status';
