@@ -26,7 +26,9 @@ async function one(seed: number): Promise<boolean> {
 
 async function many(): Promise<boolean> {
   const seeds = Number(SEEDS || 2_000);
-  const tally = await simulateMany(Number(FROM || 1), seeds, ({ failed }, all) => {
+  const first = Number(FROM || 1);
+  console.log(`seeds ${first} to ${first + seeds - 1}`);
+  const tally = await simulateMany(first, seeds, ({ failed }, all) => {
     for (const one of failed) console.log(`seed ${one.seed} FAILED ${one.checker}`);
     if (all.seeds % 100 !== 0 || all.seeds === seeds) return;
     const hours = Math.round(all.virtualMs / 3_600_000);

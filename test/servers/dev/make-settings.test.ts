@@ -11,7 +11,7 @@ import { settingsOf } from '../../../tools/release/settings.ts';
 /** What is typed after `make`, and what must be printed then. */
 const commands: readonly (readonly [readonly string[], RegExp])[] = [
   [['vectors', 'FILE=test/vectors/egressip.json'], /^\d+ passed, 0 failed/m],
-  [['simulate', 'SEEDS=1'], /^1 seeds/m],
+  [['simulate', 'FROM=2', 'SEEDS=1'], /^seeds 2 to 2$[^]*^1 seeds/m],
   [['simulate', 'SEED=1', 'KEEP=none'], /STEP +the world heals/],
   [['sieve', 'SCENARIO=addresses of', 'PLAN=none'], /wrote status/],
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
