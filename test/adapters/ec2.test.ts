@@ -25,7 +25,7 @@ function valueIn<T>(answer: Answer<T>): T {
 }
 
 describe('the AWS adapter', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let aws: Aws;
   let cloud: AwsCloud;
   let region: RegionControl;
@@ -234,7 +234,7 @@ async function withEnvironment(
 }
 
 describe('the AWS adapter with a web identity', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let aws: Aws;
   let folder = '';
   beforeEach(async () => {

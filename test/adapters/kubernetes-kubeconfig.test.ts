@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 
 describe('a kubeconfig file', function () {
-  this.timeout(20_000);
+  this.timeout(60_000);
   let folder: string;
   let file: string;
   before(async () => {

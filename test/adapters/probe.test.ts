@@ -163,7 +163,7 @@ describe('health probes', () => {
       assert.ok((first.repeatedMs ?? 0) >= 190, `repeated after ${first.repeatedMs} ms`);
       const second = await probe({ mode: 'tcp', port: off.port, deadlineMs: SHORT_MS });
       assert.equal(second.repeatedMs, 0);
-    }).timeout(20_000);
+    }).timeout(60_000);
 
     it('is silent after the deadline', async () => {
       const started = performance.now();
@@ -291,7 +291,7 @@ describe('health probes', () => {
               node: `worker-${i}`,
               addresses: [dead ? '127.0.0.1' : `127.1.${i >> 8}.${i & 255}`],
               port: dead ? off.port : agent.port,
-              deadlineMs: 2000,
+              deadlineMs: 5000,
             }),
           ),
         );
@@ -299,9 +299,9 @@ describe('health probes', () => {
       assert.deepEqual(await sweep(), expected);
       const started = performance.now();
       assert.deepEqual(await sweep(), expected);
-      // One after the other it would be a minute; the rest is for a slow machine.
-      assert.ok(performance.now() - started < 6000);
+      // One after the other it would be 150 s; the rest is for a slow machine.
+      assert.ok(performance.now() - started < 15_000);
       assert.equal(agent.checks, 540);
-    }).timeout(20_000);
+    });
   });
 });

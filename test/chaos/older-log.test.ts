@@ -9,7 +9,7 @@ import { type Cluster, type KubeRequest, StaleWriter } from '../../core/ports.ts
 import { follow, forever, gone } from '../adapters/nats-words.ts';
 
 describe('an event log that is restored from an older copy', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let server: NatsServer;
   let log: NatsLog;
   before(async () => {

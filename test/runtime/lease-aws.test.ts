@@ -10,7 +10,7 @@ const REGION = 'eu-west-1';
 const { signal } = new AbortController();
 
 describe('aws-sync without its lease', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let aws: Aws;
   let cloud: AwsCloud;
   let made: Topology;

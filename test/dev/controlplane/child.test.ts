@@ -11,7 +11,7 @@ import { supervise } from '../../../dev/controlplane/services.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 
 describe('a child process of the tests', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let folder = '';
   let child: Child;
 

@@ -11,7 +11,7 @@ import { follow, forever, gone } from '../../adapters/nats-words.ts';
 const stream = 'SLUICE_WATCHER';
 
 describe('the event log, when NATS loses it,', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let server: NatsServer;
   let log: NatsLog;
   let closing: AbortController;

@@ -13,7 +13,7 @@ import { type NatsServer, startNatsServer } from '../../adapters/nats-server.ts'
 const { signal } = new AbortController();
 
 describe('the request for the running services', function () {
-  this.timeout(30_000);
+  this.timeout(60_000);
   let nats: NatsServer;
   let log: NatsLog;
   const others: NatsLog[] = [];

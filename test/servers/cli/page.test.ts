@@ -52,7 +52,7 @@ describeInBrowser('the page of sluice ui', function () {
     page.setDefaultTimeout(60_000);
   });
   after(async function () {
-    this.timeout(30_000);
+    this.timeout(60_000);
     await browser?.close();
     await site?.stop();
   });

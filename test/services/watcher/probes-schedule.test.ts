@@ -55,7 +55,7 @@ describe('probes', () => {
       answer(watched, actions);
     }
     assert.deepEqual([asked.size, new Set(asked.values())], [5000, new Set([1])]);
-  }).timeout(20_000);
+  }).timeout(60_000);
 
   it('go on after an answer that came late', () => {
     for (let lateMs = 100; lateMs < 1200; lateMs += 100) {

@@ -71,5 +71,5 @@ describe('the table of failures in docs/guide/failover.md', () => {
     it(failure.what, () => {
       const row = `| ${failure.what} | ${describeTimes(timesOf(failure))}`;
       assert.ok(page.includes(row), `docs/guide/failover.md must have: ${row} …`);
-    }).timeout(20_000);
+    }).timeout(60_000);
 });

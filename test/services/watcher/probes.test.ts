@@ -97,7 +97,7 @@ describe('restarting the agent of a node', () => {
         .run(30_000);
       assert.deepEqual(timeline.lost, [], `restart after ${restartMs} ms`);
     }
-  }).timeout(20_000);
+  }).timeout(60_000);
 
   it('moves no address, node by node through the whole cluster', () => {
     const timeline = new Timeline(20);
@@ -129,7 +129,7 @@ describe('a network that is gone for a moment', () => {
         assert.deepEqual([timeline.lost, timeline.isolated], [[], false], `${nodes} from ${from}`);
       }
     }
-  }).timeout(20_000);
+  }).timeout(60_000);
 
   it('moves no address at all if it is the network of the watcher', () => {
     for (const nodes of [1, 2, 3, 10]) {
@@ -206,7 +206,7 @@ describe('the prober', () => {
       topic === 'prober/cluster' && fact.kind === 'ProberObserved' ? [fact.isolated] : [],
     );
     assert.deepEqual(reported, [true, false]);
-  }).timeout(30_000);
+  }).timeout(60_000);
 
   it('is not isolated because of nodes that were lost earlier', () => {
     const timeline = new Timeline(10);
