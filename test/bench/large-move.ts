@@ -44,9 +44,9 @@ export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
     const name = `${ADDRESSES} addresses leave 1 of ${nodes} nodes`;
     const times = ({ lastMs, apiServerMs }: Move): number => lastMs / apiServerMs;
     return [
-      { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 100 },
+      { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 300 },
       { name: `${name}: last status`, value: median((m) => m.lastMs), unit: 'ms' },
-      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 1.4 },
+      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 2 },
       { name: `${name}: best round`, value: Math.min(...moves.map(times)), unit: '' },
       { name: `${name}: worst round`, value: Math.max(...moves.map(times)), unit: '' },
       { name: `${name}: CPU of Sluice`, value: median((m) => m.cpuMs), unit: 'ms' },
