@@ -6,7 +6,7 @@ import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
 import { NONE } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { type Readable, readLatest } from '../shared/read.ts';
+import { type Readable, readAboutNodes } from '../shared/read.ts';
 import { type Rows, tableOf } from '../shared/rows.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 
@@ -20,8 +20,7 @@ interface NodesAsk {
 
 /** Exit code 1 when one of the nodes has a problem. Throws Failure 1 for an unknown name. */
 export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): Promise<number> {
-  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp', 'publisher'] as const;
-  const events = await readLatest(log, streams, terminal.signal);
+  const events = await readAboutNodes(log, terminal.signal);
   const snapshot = new Snapshot(ask.settings, events);
   const all = nodeReports(snapshot);
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);

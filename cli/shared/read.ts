@@ -48,11 +48,18 @@ export async function readLatest(
   log: Readable,
   streams: readonly ServiceName[],
   signal: AbortSignal,
+  filter?: string,
 ): Promise<readonly Read[]> {
   const events: Read[] = [];
-  for await (const read of readToEnd(log, { streams, from: 'last-per-subject' }, signal))
-    events.push(read);
+  const last = { streams, from: 'last-per-subject', ...(filter && { filter }) } as const;
+  for await (const read of readToEnd(log, last, signal)) events.push(read);
   return events;
+}
+
+/** What describes nodes. Of the publisher, that is not its thousands of events on EgressIPs. */
+export async function readAboutNodes(log: Readable, signal: AbortSignal): Promise<readonly Read[]> {
+  const events = await readLatest(log, ['watcher', 'assigner', 'aws-sync', 'bgp'], signal);
+  return [...events, ...(await readLatest(log, ['publisher'], signal, 'node.*'))];
 }
 
 /** Whether there is a log, known within two seconds; also true when `signal` aborts before. */

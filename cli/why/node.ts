@@ -10,7 +10,7 @@ import { count, list, moment, printable } from '../../core/sentences.ts';
 import { isFine, loadText, requireNode, sessionsText } from '../nodes/nodes.ts';
 import { exit } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
-import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
+import { type Readable, readAboutNodes, readToEnd } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
@@ -40,8 +40,7 @@ export async function whyNode(
   terminal: Terminal,
 ): Promise<number> {
   const { signal, nowMs } = terminal;
-  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp', 'publisher'] as const;
-  const snapshot = new Snapshot(settings, await readLatest(log, streams, signal));
+  const snapshot = new Snapshot(settings, await readAboutNodes(log, signal));
   const report = requireNode(nodeReports(snapshot), name);
   const { node, ready, reachable } = report;
   const histories = await nodeHistoryOf(log, [{ node, ready, reachable, matches: true }], signal);
