@@ -80,6 +80,9 @@ function remember<T>(decisions: Map<string, Map<number, T>>, key: string, at: nu
   if (known.size > MAX_DECISIONS) known.delete(oldest);
 }
 
+const assignerCauseOf = ({ causes }: StoredEvent): number =>
+  causes.find(({ stream }) => stream === 'assigner')?.sequence ?? 0;
+
 /** Writes of EgressIPs and CloudPrivateIPConfigs. */
 export function egressIPWrites(): WriteCheck {
   /** EgressIP → sequence → `ADDRESS on NODE`. */
@@ -92,7 +95,7 @@ export function egressIPWrites(): WriteCheck {
       const places = placements.map(({ address, node }) => `${address} on ${node}`);
       remember(decisions, event.name, sequence, new Set(places));
     },
-    decisionOf: ({ causes }) => causes.find(({ stream }) => stream === 'assigner')?.sequence ?? 0,
+    decisionOf: assignerCauseOf,
     problemOf: (outcome, decision) => {
       const write = writeOf(outcome);
       if (write === undefined) return undefined;
@@ -139,7 +142,7 @@ export function labelWrites(): WriteCheck {
       if (event.kind === 'NodeDecided')
         remember(decisions, event.name, sequence, event.label && event.label.action === 'remove');
     },
-    decisionOf: ({ causes }) => causes.find(({ stream }) => stream === 'assigner')?.sequence ?? 0,
+    decisionOf: assignerCauseOf,
     problemOf: ({ event }, decision) => {
       if (event.kind !== 'NodePublished' || !event.label?.wrote) return undefined;
       const { wrote } = event.label;

@@ -1,7 +1,7 @@
 /** Asks the API server whether the watcher and the publisher may do their work. */
 import { type Finding, ok, problem, type Setup, unread } from '../../analysis/check.ts';
 import { property } from '../../core/json.ts';
-import { FRR_NAMESPACE, type Kind, kinds } from '../../core/kinds.ts';
+import { FRR_NAMESPACE, type Kind, kinds, withFrrIn } from '../../core/kinds.ts';
 import type { Cluster, KubeRequest } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
 import { type Release, userOf } from '../shared/release.ts';
@@ -68,8 +68,11 @@ function reviewOf(
   [component, verb, kind, subresource]: Right,
   frrNamespace: string,
 ): KubeRequest {
-  const { apiVersion, plural: resource } = kind;
-  const namespace = (kind.namespace === FRR_NAMESPACE && frrNamespace) || kind.namespace;
+  const {
+    apiVersion,
+    plural: resource,
+    namespace,
+  } = withFrrIn(frrNamespace || FRR_NAMESPACE, kind);
   const group = apiVersion.split('/').at(-2) ?? '';
   const accounts = 'system:serviceaccounts';
   const spec = {

@@ -28,7 +28,7 @@ export function withoutBuiltIn(manifests: string, publisher: string): string {
   );
 }
 
-/** Kubernetes reads YAML 1.1, in which `0644` is octal and `on` is no text. */
+/** Kubernetes reads YAML 1.1, in which `0644` is octal and `on` is a boolean. */
 function objectOf(text: string): unknown {
   try {
     return parseYaml(`%YAML 1.1\n---\n${text}`);

@@ -48,8 +48,7 @@ export function reportAttempt(
     because === 'nodeGone'
       ? `previously failed on deleted node ${observed.statusNode}`
       : `was given up by the cloud controller on node ${observed.statusNode || observed.node}`;
-  const note =
-    `egress IP: ${address} ${what} ` + `(reason: ${observed.message}), will retry assignment`;
+  const note = `egress IP: ${address} ${what} (reason: ${observed.message}), will retry assignment`;
   recordWarning(state, requester, 'CloudAssignmentRetry', note, done.atMs);
 }
 
