@@ -24,6 +24,8 @@ export interface Node {
    * Why its addresses should leave it, or ''; absent = not checked (`core/node-annotations.ts`).
    */
   readonly drainReason?: DrainReason;
+  /** `spec.unschedulable`, whether or not a cordon drains the node. */
+  readonly cordoned?: true;
 }
 
 /** One entry of `status.items`, verbatim. */

@@ -214,6 +214,10 @@ export class NodeState {
     return this.drainReason !== '';
   }
 
+  get cordoned(): boolean {
+    return this.observed?.cordoned === true;
+  }
+
   get reachable(): boolean | undefined {
     return this.probingOff ? true : this.probed;
   }

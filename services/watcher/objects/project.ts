@@ -52,6 +52,7 @@ export function nodeOf(object: KubeObject, drainOn: readonly string[] = []): Nod
     providerID: cut(textOf(property(object['spec'], 'providerID')), LENGTH.text),
     internalIPs: internalIPsOf(property(object['status'], 'addresses')),
     drainReason: drainReasonOf(annotations, object['spec'], drainOn),
+    ...(property(object['spec'], 'unschedulable') === true && { cordoned: true }),
   };
 }
 

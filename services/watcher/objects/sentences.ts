@@ -33,14 +33,24 @@ export function nodeChange(before: Node | undefined, now: Node): string {
     ...(before.ready === now.ready ? [] : [now.ready ? 'is ready' : 'is not ready']),
     ...labelChanges(before.labels, now.labels),
     ...annotationChanges(before.annotations, now.annotations),
+    ...cordonChange(before, now),
     ...drainChange(before.drainReason ?? '', now.drainReason ?? ''),
   ];
   return changes.join(', ') || 'changed';
 }
 
-function stateOf({ ready, drainReason = '' }: Node): string {
-  const state = ready ? 'ready' : 'not ready';
+function stateOf({ ready, cordoned, drainReason = '' }: Node): string {
+  const cordon = cordoned === true && drainReason !== 'cordon' ? ', cordoned' : '';
+  const state = `${ready ? 'ready' : 'not ready'}${cordon}`;
   return drainReason === '' ? state : `${state}, drained: ${describeDrain(drainReason)}`;
+}
+
+/** A cordon that drains the node is described as a drain. */
+function cordonChange(before: Node, now: Node): string[] {
+  if (before.cordoned === now.cordoned) return [];
+  const [was, is] = [before.drainReason === 'cordon', now.drainReason === 'cordon'];
+  if (was !== is) return [];
+  return [now.cordoned === true ? 'is cordoned' : 'is no longer cordoned'];
 }
 
 /** A drain by annotation is described as a change of the annotation. */

@@ -29,13 +29,14 @@ function watching(drainOn: readonly string[]): Watched {
 }
 
 describe('the watcher', () => {
-  it('ignores cordons and taints that are not in the settings', () => {
+  it('reports a cordon, but no drain that is not in the settings', () => {
     const bench = watching([]);
     bench.observe(put(NODES, nodeWith({ unschedulable: true, taints: [taint(OUT)] })));
-    assert.deepEqual(bench.sentences, []);
+    bench.observe(put(NODES, nodeWith({})));
+    assert.deepEqual(bench.sentences, ['node/a is cordoned', 'node/a is no longer cordoned']);
     const other = watching(['example.com/other']);
     other.observe(put(NODES, nodeWith({ unschedulable: true, taints: [taint(OUT)] })));
-    assert.deepEqual(other.sentences, []);
+    assert.deepEqual(other.sentences, ['node/a is cordoned']);
   });
 
   it('reports that a node is drained, why, and when it no longer is', () => {
@@ -62,7 +63,7 @@ describe('the watcher', () => {
     bench.observe(put(NODES, nodeWith({ unschedulable: true }, annotations)));
     bench.observe(put(NODES, nodeWith({ unschedulable: true })));
     assert.deepEqual(bench.sentences, [
-      'node/a sluice.dev/drain is true',
+      'node/a sluice.dev/drain is true, is cordoned',
       'node/a sluice.dev/drain removed, is drained: cordoned',
     ]);
   });
@@ -72,9 +73,9 @@ describe('the watcher', () => {
     const cordoned = nodeWith({ unschedulable: true });
     bench.observe(put(NODES, cordoned));
     bench.restart({ ...noProbes, drainOn: ['cordon'] }).observe(listed(NODES, [cordoned]));
-    assert.deepEqual(bench.sentences, ['node/a is drained: cordoned']);
+    assert.deepEqual(bench.sentences, ['node/a is cordoned', 'node/a is drained: cordoned']);
     bench.restart({ ...noProbes, drainOn: ['cordon'] }).observe(listed(NODES, [cordoned]));
-    assert.equal(bench.sentences.length, 1, 'a known fact is not repeated');
+    assert.equal(bench.sentences.length, 2, 'a known fact is not repeated');
   });
 
   it('reports a new node that is already drained', () => {
