@@ -14,6 +14,14 @@ async function next(batches: AsyncIterator<EventBatch>): Promise<EventBatch> {
   return value;
 }
 
+/** All that the stream has: it may come in any number of batches. */
+async function caughtUp(batches: AsyncIterator<EventBatch>): Promise<EventBatch> {
+  const batch = await next(batches);
+  if (batch.pending === 0) return batch;
+  const rest = await caughtUp(batches);
+  return { ...rest, events: [...batch.events, ...rest.events] };
+}
+
 describe('the event log', () => {
   let server: NatsServer;
   let log: NatsLog;
@@ -43,7 +51,7 @@ describe('the event log', () => {
     };
     const before = Date.now();
     assert.deepEqual(await log.append('assigner', [newEvent as NewEvent], 0, forever), [1]);
-    const { stream, events, pending } = await next(subscribe('assigner'));
+    const { stream, events, pending } = await caughtUp(subscribe('assigner'));
     const atMs = events[0]?.atMs ?? 0;
     assert.deepEqual({ stream, pending }, { stream: 'assigner', pending: 0 });
     assert.deepEqual(events, [{ stream: 'assigner', sequence: 1, atMs, ...newEvent }]);
@@ -70,8 +78,9 @@ describe('the event log', () => {
     await log.append('assigner', [nodeDecided('c')], 0, forever);
     const received: Record<string, number[]> = {};
     const batches = subscribe('watcher', 'assigner', 'publisher');
-    while (Object.keys(received).length < 3) {
-      const { stream, events } = await next(batches);
+    for (const read = new Set<string>(); read.size < 3; ) {
+      const { stream, events, pending } = await next(batches);
+      if (pending === 0) read.add(stream);
       received[stream] = [...(received[stream] ?? []), ...events.map(({ sequence }) => sequence)];
     }
     assert.deepEqual(received, { watcher: [1, 2], assigner: [1], publisher: [] });
@@ -108,7 +117,7 @@ describe('the event log', () => {
   it('accepts names with dots and of 253 characters', async () => {
     const long = `${'a'.repeat(63)}.${'b'.repeat(63)}.${'c'.repeat(63)}.${'d'.repeat(61)}`;
     await log.append('watcher', [gone(long), gone('a.b'), gone('fd00::1')], 0, forever);
-    const { events } = await next(subscribe('watcher'));
+    const { events } = await caughtUp(subscribe('watcher'));
     const names = events.map(({ event }) => 'name' in event && event.name);
     assert.deepEqual(names, [long, 'a.b', 'fd00::1']);
   });
@@ -121,7 +130,7 @@ describe('the event log', () => {
     const event = { kind: 'EgressIPObserved', egressIP, specChanges: [] } as const;
     const newEvent = { event, causes: [], summary: 'é'.repeat(100_000) };
     await log.append('watcher', [newEvent], 0, forever);
-    const { events } = await next(subscribe('watcher'));
+    const { events } = await caughtUp(subscribe('watcher'));
     assert.deepEqual([events[0]?.event, events[0]?.summary], [event, newEvent.summary]);
     const [summary] = (await headersAt(server.url, 'SLUICE_WATCHER', 1)).filter((line) =>
       line.startsWith('Summary: '),
@@ -138,7 +147,7 @@ describe('the event log', () => {
       nodeDecided('c'),
     ];
     assert.deepEqual(await log.append('assigner', newEvents, 0, forever), [1, 2, 3]);
-    const { events } = await next(subscribe('assigner'));
+    const { events } = await caughtUp(subscribe('assigner'));
     assert.deepEqual(
       events.map((one) => one.event.kind),
       ['NodeDecided', 'TooLarge', 'NodeDecided'],
@@ -149,13 +158,13 @@ describe('the event log', () => {
   it('skips and counts events that it cannot decode', async () => {
     await log.append('watcher', [gone('a')], 0, forever);
     await ask(server.url, 'sluice.watcher.node.b', 'this is no envelope');
-    const { events, pending } = await next(subscribe('watcher'));
+    const { events, pending } = await caughtUp(subscribe('watcher'));
     assert.deepEqual([events.length, pending, log.unreadable()], [1, 0, 1]);
   });
 
   it('skips and counts events that a component may not write', async () => {
     await log.append('assigner', [gone('a')], 0, forever);
-    const { events } = await next(subscribe('assigner'));
+    const { events } = await caughtUp(subscribe('assigner'));
     assert.deepEqual([events.length, log.unreadable()], [0, 1]);
   });
 });
