@@ -6,7 +6,13 @@ import { listOf, property, textOf } from '../core/json.ts';
 import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
-import { evidence, evidencePaths, objectionsOf } from '../services/publisher/report/objections.ts';
+import {
+  evidence,
+  evidencePaths,
+  type Objection,
+  objectionsOf,
+  objectionsText,
+} from '../services/publisher/report/objections.ts';
 import {
   infrastructurePath,
   isHosted,
@@ -89,7 +95,7 @@ const failureIn = (answers: Answers, paths: readonly string[]): KubeAnswer | und
 
 const controllerPaths: readonly string[] = evidencePaths.filter((path) => path !== evidence.crd);
 
-const controllersIn = (answers: Answers, nowMs: number): readonly string[] =>
+const controllersIn = (answers: Answers, nowMs: number): readonly Objection[] =>
   objectionsOf(new Map([...answers].filter(([path]) => path !== evidence.crd)), nowMs);
 
 export function platformOf(answers: Answers, nowMs: number): Platform {
@@ -166,7 +172,7 @@ function crd(answers: Answers, setup: Setup): Finding {
     return ok(check, `has no egressNodeSelector, which ${setup.way} does not need`);
   return objection === undefined
     ? ok(check, 'has egressNodeSelector')
-    : problem(check, objection, install);
+    : problem(check, objection.text, install);
 }
 
 /** Only Sluice's own CRDs: those of frr-k8s appear after the first CUDNBgpConfig. */
@@ -185,15 +191,33 @@ function otherController(answers: Answers, setup: Setup, nowMs: number): Finding
   const check = 'other EgressIP controllers';
   const failed = failureIn(answers, controllerPaths);
   if (failed !== undefined) return unread(check, failed);
-  const found = controllersIn(answers, nowMs).join('; ');
-  if (setup.way === 'assist' || setup.way === 'pools')
-    return found === ''
-      ? problem(check, `none, but ${setup.way} needs that of OVN-Kubernetes`, 'switch it on')
-      : ok(check, `that of OVN-Kubernetes, which ${setup.way} needs`);
+  const controllers = controllersIn(answers, nowMs);
+  if (setup.way === 'assist' || setup.way === 'pools') {
+    const needed = `that of OVN-Kubernetes, which ${setup.way} needs`;
+    const on = controllers.filter(({ kind }) => kind !== 'rollout');
+    if (on.length === 0)
+      return problem(check, `none, but ${setup.way} needs that of OVN-Kubernetes`, 'switch it on');
+    if (on.some((one) => isAlive(one, answers, nowMs))) return ok(check, needed);
+    return problem(check, `${needed}, does not run`, 'look at the pods of ovnkube-control-plane');
+  }
+  const found = objectionsText(controllers);
   if (found === '') return ok(check, 'none');
   if (!takesOver(setup)) return ok(check, 'that of OVN-Kubernetes; Sluice writes no EgressIP');
   const advice = 'switch it off before Sluice writes, or use assist (docs/install/platforms.md)';
   return problem(check, found, advice);
+}
+
+/** It has a ready pod, and its lease, if there is one, has not lapsed. */
+function isAlive({ about }: Objection, answers: Answers, nowMs: number): boolean {
+  const manager = evidence.managers.find(({ namespace }) => namespace === about);
+  const [deployment, lease] = [manager?.deployment, manager?.lease]
+    .map((path) => answers.get(path ?? ''))
+    .map((answer) => (answer?.status === 200 ? answer.body : undefined));
+  if (deployment !== undefined && !(Number(property(deployment, 'status', 'readyReplicas')) > 0))
+    return false;
+  const renewedMs = Date.parse(textOf(property(lease, 'spec', 'renewTime')));
+  const lastsMs = 1_000 * Number(property(lease, 'spec', 'leaseDurationSeconds'));
+  return !(nowMs - renewedMs > lastsMs);
 }
 
 /** The platform's policy lets only OVN-Kubernetes write marks, and the chart never changes it. */

@@ -46,7 +46,10 @@ const statesIn = (setup: Partial<Setup>, ...others: readonly Answer[]): string =
 };
 const statesWith = (...others: readonly Answer[]): string => statesIn({}, ...others);
 
-const builtIn: Answer = [manager, answer(200, { spec: { replicas: 2 } })];
+const builtIn: Answer = [
+  manager,
+  answer(200, { spec: { replicas: 2 }, status: { readyReplicas: 1 } }),
+];
 const openShift = (type: string, controlPlaneTopology = 'HighlyAvailable'): Answer => [
   '/apis/config.openshift.io/v1/infrastructures/cluster',
   answer(200, { status: { platformStatus: { type }, controlPlaneTopology } }),
@@ -75,6 +78,21 @@ describe('sluice check beside the built-in controller', () => {
     const aws = [builtIn, openShift('AWS'), ...keepsStatus];
     assert.equal(statesIn({ way: 'pools' }, ...aws), 'platform: problem');
     assert.equal(statesIn({ way: 'confirmed' }, openShift('AWS', 'External')), 'platform: problem');
+  });
+
+  it('fails if that controller has no ready pod, or has let its lease lapse', () => {
+    const dead: Answer = [manager, answer(200, { spec: { replicas: 2 }, status: { replicas: 2 } })];
+    const lease = (ageMs: number): Answer => [
+      '/apis/coordination.k8s.io/v1/namespaces/ovn-kubernetes/leases/ovn-kubernetes-master',
+      answer(200, {
+        spec: { renewTime: new Date(Date.now() - ageMs).toISOString(), leaseDurationSeconds: 137 },
+      }),
+    ];
+    const failed = 'other EgressIP controllers: problem';
+    assert.equal(statesIn({ way: 'assist' }, dead), failed);
+    assert.equal(statesIn({ way: 'assist' }, builtIn, lease(200_000)), failed);
+    assert.equal(statesIn({ way: 'assist' }, lease(200_000)), failed);
+    assert.equal(statesIn({ way: 'assist' }, builtIn, lease(20_000)), '');
   });
 
   it('finds a label that is still removed after assist', () => {

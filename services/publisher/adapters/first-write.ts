@@ -10,7 +10,7 @@ import {
 } from '../../../core/ports.ts';
 import type { Check } from '../../../runtime/health.ts';
 import type { Logger } from '../../../runtime/logger.ts';
-import { isDoubt, isRollout, isUnread } from '../report/objections.ts';
+import { isDoubt, type Objection, objectionsText } from '../report/objections.ts';
 import type { Hold } from '../report/refusals.ts';
 import type { Mode } from '../state/state.ts';
 import { configMapPath } from './checkpoint.ts';
@@ -21,7 +21,7 @@ type Answers = ReadonlyMap<string, KubeAnswer>;
 export interface Evidence {
   readonly paths: readonly string[];
   /** A person can accept these. */
-  readonly objections: (answers: Answers, nowMs: number) => readonly string[];
+  readonly objections: (answers: Answers, nowMs: number) => readonly Objection[];
   readonly refusals: (answers: Answers) => readonly string[];
 }
 
@@ -37,7 +37,7 @@ interface FirstWriteOptions {
 }
 
 interface Found {
-  readonly objections: readonly string[];
+  readonly objections: readonly Objection[];
   readonly refusals: readonly string[];
 }
 
@@ -59,7 +59,7 @@ export class FirstWrite {
   #hold: Hold | undefined = undefined;
   /** Undefined while nothing is watched. */
   #found: Found | undefined = undefined;
-  /** Undefined before a takeover. */
+  /** The keys of objections; undefined before a takeover. */
   #accepted: readonly string[] | undefined = undefined;
   /** The value of ACCEPTED, saved or not. */
   #recordedText = '';
@@ -94,8 +94,9 @@ export class FirstWrite {
     const { objections } = this.#found;
     if (this.#options.way === 'pools') return [{ name, ok: true, state: 'the policy exists' }];
     if (objections.length === 0) return [{ name, ok: true, state: 'none found' }];
-    const ok = this.#unaccepted(objections).every(isRollout);
-    return [{ name, ok, needsPerson: true, state: `writing, although ${objections.join('; ')}` }];
+    const ok = this.#unaccepted(objections).every(({ kind }) => kind === 'rollout');
+    const state = `writing, although ${objectionsText(objections)}`;
+    return [{ name, ok, needsPerson: true, state }];
   }
 
   /** Decides before each start of the service. */
@@ -153,7 +154,7 @@ export class FirstWrite {
     const acceptsAll = confirms || (enforced && record === undefined);
     const mayBegin = found.refusals.length === 0 && (confirms || found.objections.length === 0);
     const before = listOf(property(record, 'objections')).map(textOf);
-    const accepted = acceptsAll ? found.objections : before;
+    const accepted = acceptsAll ? found.objections.map(keyOf) : before;
     this.#accepted = enforced || mayBegin ? accepted : undefined;
     this.#recordedText = recorded;
     this.#update(found, property(record, 'held') === true);
@@ -162,8 +163,8 @@ export class FirstWrite {
   /** An accepted objection that ends is forgotten: if it comes back, it is a new one. */
   #update(found: Found, wasHeld: boolean): void {
     const { objections } = found;
-    if (!objections.some(isUnread))
-      this.#accepted = this.#accepted?.filter((one) => objections.includes(one));
+    if (!objections.some(({ kind }) => kind === 'unread'))
+      this.#accepted = this.#accepted?.filter((one) => objections.map(keyOf).includes(one));
     this.#hold = this.#holdOf(found, wasHeld);
     if (this.#accepted === undefined) return;
     const held = this.#hold !== undefined;
@@ -176,13 +177,13 @@ export class FirstWrite {
   #holdOf({ objections, refusals }: Found, isHeld: boolean): Hold | undefined {
     if (refusals.length > 0) return { until: 'repair', because: refusals.join('; ') };
     if (this.#accepted === undefined && objections.length > 0)
-      return { until: 'confirmation', because: objections.join('; ') };
+      return { until: 'confirmation', because: objectionsText(objections) };
     const news = this.#unaccepted(objections).filter((one) => isHeld || !isDoubt(one));
-    return news.length === 0 ? undefined : { until: 'repair', because: news.join('; ') };
+    return news.length === 0 ? undefined : { until: 'repair', because: objectionsText(news) };
   }
 
-  #unaccepted(objections: readonly string[]): readonly string[] {
-    return objections.filter((one) => this.#accepted?.includes(one) !== true);
+  #unaccepted(objections: readonly Objection[]): readonly Objection[] {
+    return objections.filter((one) => this.#accepted?.includes(keyOf(one)) !== true);
   }
 
   async #recorded(signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
@@ -231,6 +232,8 @@ export class FirstWrite {
     else this.#logger.warn('cannot remember the mode', { because: answer.message });
   }
 }
+
+const keyOf = ({ kind, about }: Objection): string => `${kind}/${about}`;
 
 const sentenceOf = ({ until, because }: Hold): string =>
   until === 'confirmation'

@@ -16,9 +16,13 @@ const LEASE = 'ovn-kubernetes-master';
  */
 const STOPPED_MS = 600_000;
 
-const UNREAD = 'not allowed to read';
-const ROLLING = 'is still being rolled out';
-const OLD_CRD = 'the CRD of EgressIP has no egressNodeSelector: the API server drops that field';
+export interface Objection {
+  /** Stored with `about` when a person confirms it: neither may be renamed. */
+  readonly kind: 'controller' | 'lease' | 'rollout' | 'old-crd' | 'unread';
+  /** The namespace of the other controller, or ''. */
+  readonly about: string;
+  readonly text: string;
+}
 
 const configMapOf = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/configmaps/${name}`;
@@ -41,67 +45,72 @@ export const evidencePaths: readonly string[] = [
   ...evidence.managers.flatMap((one) => [one.deployment, one.lease, ...one.configMaps]),
 ];
 
-export const isUnread = (objection: string): boolean => objection.startsWith(UNREAD);
+/**
+ * It shows no second writer. A rollout may only replace a cluster manager that is off by another.
+ * With the old CRD, only EgressIPs without a selector are held.
+ */
+export const isDoubt = ({ kind }: Objection): boolean => kind !== 'controller' && kind !== 'lease';
 
-/** A rollout may only replace a cluster manager that is off by another. */
-export const isRollout = (objection: string): boolean => objection.endsWith(ROLLING);
-
-/** It shows no second writer. With the old CRD, only EgressIPs without a selector are held. */
-export const isDoubt = (objection: string): boolean =>
-  isUnread(objection) || isRollout(objection) || objection === OLD_CRD;
+export const objectionsText = (objections: readonly Objection[]): string =>
+  objections.map(({ text }) => text).join('; ');
 
 /**
- * One sentence for each objection. `answers` has the answer for each path, success or not.
+ * `answers` has the answer for each path, success or not.
  * An old status is not evidence: a controller that has nothing to do writes nothing for weeks.
  */
 export function objectionsOf(
   answers: ReadonlyMap<string, KubeAnswer>,
   nowMs: number,
-): readonly string[] {
+): readonly Objection[] {
   const forbidden = evidencePaths.filter((path) => answers.get(path)?.status === 403);
-  if (forbidden.length > 0) return [`${UNREAD} ${forbidden.join(' and ')}`];
+  if (forbidden.length > 0)
+    return [{ kind: 'unread', about: '', text: `not allowed to read ${forbidden.join(' and ')}` }];
   const found = (path: string): unknown => answers.get(path)?.body;
   const managers = evidence.managers.map(({ namespace, deployment, lease }) =>
     answers.get(deployment)?.status === 200
       ? deploymentObjection(found(deployment), namespace, answers)
       : leaseObjection(found(lease), namespace, nowMs),
   );
-  return [...managers, crdObjection(answers.get(evidence.crd))].filter((one) => one !== '');
+  return [...managers, crdObjection(answers.get(evidence.crd))].filter((one) => one !== undefined);
 }
 
 function deploymentObjection(
   deployment: unknown,
-  namespace: string,
+  about: string,
   answers: ReadonlyMap<string, KubeAnswer>,
-): string {
-  const name = `Deployment ${namespace}/${MANAGER}`;
+): Objection | undefined {
+  const name = `Deployment ${about}/${MANAGER}`;
   const spec = property(deployment, 'spec');
   const status = property(deployment, 'status');
   const running = Number(property(status, 'replicas') ?? 0);
-  if (property(spec, 'replicas') === 0 && running === 0) return '';
+  if (property(spec, 'replicas') === 0 && running === 0) return undefined;
   const configMaps = (own: string): unknown => {
-    const answer = answers.get(configMapOf(namespace, own));
+    const answer = answers.get(configMapOf(about, own));
     return answer?.status === 200 ? answer.body : undefined;
   };
   if (!isSwitchedOff(property(spec, 'template', 'spec'), configMaps))
-    return `${name} also assigns egress IPs`;
+    return { kind: 'controller', about, text: `${name} also assigns egress IPs` };
   const updated = Number(property(status, 'updatedReplicas') ?? 0);
   const generation = Number(property(deployment, 'metadata', 'generation') ?? 0);
   const seen = Number(property(status, 'observedGeneration') ?? 0);
-  return seen >= generation && updated === running ? '' : `${name} ${ROLLING}`;
+  if (seen >= generation && updated === running) return undefined;
+  return { kind: 'rollout', about, text: `${name} is still being rolled out` };
 }
 
 /** Where the cluster manager runs in another cluster, only its lease is here. */
-function leaseObjection(lease: unknown, namespace: string, nowMs: number): string {
+function leaseObjection(lease: unknown, about: string, nowMs: number): Objection | undefined {
   const renewedMs = Date.parse(textOf(property(lease, 'spec', 'renewTime')));
-  if (Number.isNaN(renewedMs) || nowMs - renewedMs > STOPPED_MS) return '';
-  return `a cluster manager of OVN-Kubernetes holds the Lease ${namespace}/${LEASE}`;
+  if (Number.isNaN(renewedMs) || nowMs - renewedMs > STOPPED_MS) return undefined;
+  const text = `a cluster manager of OVN-Kubernetes holds the Lease ${about}/${LEASE}`;
+  return { kind: 'lease', about, text };
 }
 
 /** Without the field the API server drops the selector of every EgressIP without an error. */
-function crdObjection(answer: KubeAnswer | undefined): string {
-  if (answer?.status !== 200 || hasField(answer.body, 'spec', 'egressNodeSelector')) return '';
-  return OLD_CRD;
+function crdObjection(answer: KubeAnswer | undefined): Objection | undefined {
+  if (answer?.status !== 200 || hasField(answer.body, 'spec', 'egressNodeSelector'))
+    return undefined;
+  const text = 'the CRD of EgressIP has no egressNodeSelector: the API server drops that field';
+  return { kind: 'old-crd', about: '', text };
 }
 
 /** Whether the status of an EgressIP can have conditions. If the CRD cannot be read, it cannot. */

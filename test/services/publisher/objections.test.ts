@@ -6,6 +6,7 @@ import { type Logger, openLogger } from '../../../runtime/logger.ts';
 import {
   evidence,
   evidencePaths,
+  type Objection,
   objectionsOf,
 } from '../../../services/publisher/report/objections.ts';
 import {
@@ -74,7 +75,7 @@ const objections = (found: Readonly<Record<string, unknown>>, status = 200): rea
   const answers = evidencePaths.map((path) => {
     return [path, path in found ? answer(status, found[path]) : answer(404)] as const;
   });
-  return objectionsOf(new Map(answers), nowMs);
+  return objectionsOf(new Map(answers), nowMs).map(({ text }) => text);
 };
 
 /** What the cluster has, and the objection against writing, if any. */
@@ -160,6 +161,14 @@ describe('before its first write, the publisher', () => {
       if (objection !== undefined) assert.match(all[0] ?? '', objection);
     });
 
+  it('tells an old CRD by its kind', () => {
+    const found = objectionsOf(new Map([[evidence.crd, answer(200, crd({}))]]), nowMs);
+    assert.deepEqual(
+      found.map(({ kind }) => kind),
+      ['old-crd'],
+    );
+  });
+
   it('objects if it may not read the evidence', () => {
     const [first = ''] = objections({ [upstream.deployment]: undefined }, 403);
     assert.match(first, /^not allowed to read \/apis\/apps/);
@@ -195,6 +204,19 @@ describe('the first write of an installation', () => {
   const other = 'somebody else writes';
   const rolling = 'Deployment a is still being rolled out';
   const unread = 'not allowed to read /a';
+  const oldCrd = 'the CRD is old';
+  const reworded = 'another writer is at work';
+  const known: Record<string, Omit<Objection, 'text'>> = {
+    [other]: { kind: 'controller', about: 'a' },
+    [reworded]: { kind: 'controller', about: 'a' },
+    [rolling]: { kind: 'rollout', about: 'a' },
+    [unread]: { kind: 'unread', about: '' },
+    [oldCrd]: { kind: 'old-crd', about: '' },
+  };
+  const objectionOf = (text: string): Objection => ({
+    ...(known[text] ?? { kind: 'controller', about: 'b' }),
+    text,
+  });
 
   /** A cluster with one ConfigMap, and objections or none. */
   function installation(record = 'sluice/sluice-log') {
@@ -222,7 +244,7 @@ describe('the first write of an installation', () => {
       paths: [],
       objections: () => {
         onLook();
-        return state.objection.split('; ').filter(Boolean);
+        return state.objection.split('; ').filter(Boolean).map(objectionOf);
       },
       refusals: () => [state.refusal].filter(Boolean),
     };
@@ -277,6 +299,15 @@ describe('the first write of an installation', () => {
     assert.equal(await start(), '');
   });
 
+  it('keeps a confirmation when a later release words the objection differently', async () => {
+    const { state, start } = installation();
+    state.objection = other;
+    await start('confirmed');
+    assert.match(String(state.data['accepted']), /"objections":\["controller\/a"\]/);
+    state.objection = reworded;
+    assert.equal(await start('confirmed'), '');
+  });
+
   it('is recorded later if recording fails at first', async () => {
     const { state, start } = installation();
     Object.assign(state, { fails: 'PATCH', failures: 1, objection: other });
@@ -325,7 +356,7 @@ describe('the first write of an installation', () => {
     assert.equal(await meet(other), '');
     assert.equal(await meet(rolling), '');
     assert.equal(checks()[0]?.ok, true);
-    assert.equal(await meet(objections({ [evidence.crd]: crd({}) }).join()), '');
+    assert.equal(await meet(oldCrd), '');
     assert.equal(checks()[0]?.ok, false);
   });
 
