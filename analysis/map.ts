@@ -11,10 +11,10 @@ import { apply } from '../services/assigner/apply.ts';
 import type { NodeCondition } from '../services/assigner/placement/node-condition.ts';
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
 import { type Settings, State } from '../services/assigner/state/state.ts';
+import { GRACE_MS, isWritten, type Published, statusesOf, unwrittenReason } from './account.ts';
 import { AssignmentHistory } from './assignment-history.ts';
 import { labelReport, type LabelReport } from './why/assist.ts';
 import { stoppedText, stoppedWithout } from './installation.ts';
-import { GRACE_MS, isWritten, type Published, statusesOf, unwrittenReason } from './status.ts';
 import { explainState, stateOf } from './why/address-state.ts';
 
 export interface MapNode {
@@ -29,6 +29,10 @@ export interface MapNode {
   readonly downMs: number;
   /** Why its addresses should leave it, or ''. */
   readonly drainReason: DrainReason;
+  /** Absent = it has no cordon. */
+  readonly cordoned?: true;
+  /** What is wrong with its annotations; absent = nothing. */
+  readonly problems?: readonly string[];
   /** `every watcher`: why its loss would stop Sluice; absent = it would not. */
   readonly stopsSluice?: string;
   /** Assist: what has become of its label; absent = nothing. */
@@ -47,6 +51,8 @@ export interface MapAddress {
   readonly sinceMs: number;
   /** Why it has no node, or why the status is not as decided: half a sentence, or ''. */
   readonly reason: string;
+  /** Absent = Sluice writes this status. */
+  readonly shadow?: true;
   /** From then on the address counts as trouble; 0 = all is well. */
   readonly troubleMs: number;
 }
@@ -190,7 +196,8 @@ export class EgressMap {
     );
     const addresses = [...statuses].map(([address, status]): MapAddress => {
       const assignment = this.#history.of(name, address);
-      const unwritten = isWritten(status) ? '' : unwrittenReason(status, this.#state.nowMs);
+      // The text stays on the page, so it must not name a time that passes.
+      const unwritten = isWritten(status) ? '' : unwrittenReason(status, Infinity);
       const isWaiting = unwritten !== '' && !status.shadow && status.failure === '';
       return {
         address,
@@ -199,6 +206,7 @@ export class EgressMap {
         previous: assignment?.previous ?? '',
         sinceMs: assignment?.stored.atMs ?? 0,
         reason: status.decided === '' ? this.#whyNowhere(egressIP, address) : unwritten,
+        ...(status.shadow && { shadow: true }),
         troubleMs:
           status.decided === '' || (unwritten !== '' && status.failure !== '')
             ? (assignment?.stored.atMs ?? 1)
@@ -225,6 +233,8 @@ const describeNode = (node: NodeState, downMs: number): MapNode => ({
   probe: node.reachableBecause,
   downMs,
   drainReason: node.drainReason,
+  ...(node.observed?.cordoned === true && { cordoned: true }),
+  ...(node.problems.length > 0 && { problems: node.problems }),
 });
 
 /** Reads the touched objects again, and keeps those that differ in `known`. */

@@ -3,7 +3,8 @@ import type { DrainReason } from '../core/node-annotations.ts';
 import { capacityLeft } from '../services/assigner/placement/capacity.ts';
 import { explainInfrastructure } from '../services/assigner/placement/eligibility.ts';
 import { conditionTexts } from '../services/assigner/placement/node-condition.ts';
-import type { NodeState } from '../services/assigner/state/entities.ts';
+import { NodeState } from '../services/assigner/state/entities.ts';
+import { type HostedAddress, hostedByNode, isolationOf } from './account.ts';
 import { labelOf, type LabelReport } from './why/assist.ts';
 import { configView } from './bgp.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -12,20 +13,24 @@ import { compareNames, isHostSilent } from './status.ts';
 export interface NodeReport {
   readonly node: string;
   readonly ready: boolean;
-  /** Undefined = not probed. */
+  /** Undefined = not probed, or `isUnknown`. */
   readonly reachable: boolean | undefined;
+  /** Results of probes are ignored, so it may be silent; absent = they count. */
+  readonly isUnknown?: true;
   /** Its own address has never answered, only the agent: a failure takes longer to detect. */
   readonly hostSilent: boolean;
   /** What the last probe found, or ''. */
   readonly probe: string;
   /** Why its addresses should leave it, or ''. */
   readonly drainReason: DrainReason;
+  /** Absent = it has no cordon. */
+  readonly cordoned?: true;
   /** Why it cannot host addresses: half a sentence, or ''. */
   readonly problem: string;
   /** Assist: what has become of its label; absent = nothing. */
   readonly label?: LabelReport;
   /** By address. */
-  readonly addresses: readonly { readonly address: string; readonly egressIP: string }[];
+  readonly addresses: readonly HostedAddress[];
   /** How many addresses it can have; undefined = any number. */
   readonly capacity: number | undefined;
   /** How many EgressIPs select it. */
@@ -36,10 +41,40 @@ export interface NodeReport {
 /** By name: those that an EgressIP selects, that have an address, or that are BGP routers. */
 export function nodeReports(snapshot: Snapshot): readonly NodeReport[] {
   const sessions = sessionsByNode(snapshot);
-  return [...snapshot.assigner.nodes.values()]
-    .filter(({ exists, excluded, load }) => (exists && !excluded) || load > 0)
-    .map((node) => reportOf(snapshot, node, sessions.get(node.name) ?? []))
+  const { nodes } = snapshot.assigner;
+  const hosted = hostedByNode(snapshot.assigner);
+  const gone = [...hosted.keys()].filter((name) => !nodes.has(name));
+  return [...nodes.values(), ...gone.map((name) => new NodeState(name))]
+    .filter(({ name, exists, excluded }) => (exists && !excluded) || hosted.has(name))
+    .map((node) =>
+      reportOf(snapshot, node, hosted.get(node.name) ?? [], sessions.get(node.name) ?? []),
+    )
     .filter((one) => one.egressIPs + one.addresses.length + one.sessions.length > 0)
+    .sort((a, b) => compareNames(a.node, b.node));
+}
+
+/** A node that is about to go down, and still has addresses. */
+export interface Maintenance {
+  readonly node: string;
+  /** A cordon alone moves no address; a drain that is still listed here has not finished. */
+  readonly state: 'cordoned' | 'drained';
+  readonly addresses: number;
+}
+
+export function maintenanceOf({ assigner }: Snapshot): readonly Maintenance[] {
+  const nodes = [...assigner.nodes.values()].filter(
+    ({ drainReason, observed }) => drainReason !== '' || observed?.cordoned === true,
+  );
+  const hosted = nodes.length === 0 ? undefined : hostedByNode(assigner);
+  return nodes
+    .map(
+      ({ name, drainReason }): Maintenance => ({
+        node: name,
+        state: drainReason === '' ? 'cordoned' : 'drained',
+        addresses: hosted?.get(name)?.length ?? 0,
+      }),
+    )
+    .filter(({ addresses }) => addresses > 0)
     .sort((a, b) => compareNames(a.node, b.node));
 }
 
@@ -59,24 +94,30 @@ function sessionsByNode(snapshot: Snapshot): ReadonlyMap<string, Sessions> {
   );
 }
 
-function reportOf(snapshot: Snapshot, node: NodeState, sessions: Sessions): NodeReport {
+function reportOf(
+  snapshot: Snapshot,
+  node: NodeState,
+  hosted: readonly HostedAddress[],
+  sessions: Sessions,
+): NodeReport {
   const { assigner } = snapshot;
   const { name, ready, reachable, reachableBecause: probe, drainReason, assigned } = node;
   const selecting = [...assigner.groups].filter(({ selector }) => selector.matches(node.labels));
   const left = Math.max(capacityLeft(node, 4), capacityLeft(node, 6), 0);
   const label = labelOf(snapshot, name);
+  const isUnknown = reachable === true && !node.probingOff && isolationOf(snapshot) !== '';
   return {
     node: name,
     ready,
-    reachable,
+    reachable: isUnknown ? undefined : reachable,
+    ...(isUnknown && { isUnknown }),
     hostSilent: isHostSilent(snapshot, name),
     probe,
     drainReason,
+    ...(node.observed?.cordoned === true && { cordoned: true }),
     problem: problemOf(node),
     ...(label !== undefined && { label }),
-    addresses: [...assigned]
-      .map(([address, { name: egressIP }]) => ({ address, egressIP }))
-      .sort((a, b) => compareNames(a.address, b.address)),
+    addresses: hosted.toSorted((a, b) => compareNames(a.address, b.address)),
     capacity: left === Infinity ? undefined : assigned.size + left,
     egressIPs: selecting.reduce((sum, { egressIPs }) => sum + egressIPs.size, 0),
     sessions,

@@ -63,6 +63,10 @@ export class Timeline {
       case 'ReachabilityForgotten':
         this.#complain(event.name, 'unreachable', false);
         break;
+      case 'ProberObserved':
+        // How many nodes are down is not known, but the time must be marked.
+        this.#count('nodesDown', 'prober/cluster', event.isolated ? 1 : 0);
+        break;
       case 'SessionObserved': {
         const { name, bgpStatus } = event.session;
         // '' = created a moment ago.

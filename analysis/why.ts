@@ -13,7 +13,8 @@ import {
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
 import { type Chooser, chooserOf, labelOf, type LabelReport } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
-import { type AddressStatus, addressStatuses, compareNames } from './status.ts';
+import { type AddressStatus, addressStatuses } from './account.ts';
+import { compareNames } from './status.ts';
 import {
   addressesOf,
   type AddressState,

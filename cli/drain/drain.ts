@@ -1,6 +1,5 @@
 /** `sluice drain`: annotates a node, and waits until its addresses are on other nodes. */
 import { type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
-import { type DrainedAddress, DrainProgress, type DrainState } from '../../analysis/drain.ts';
 import { egressIPOf } from '../../analysis/plan.ts';
 import { DRAIN, REMOVED_LABEL } from '../../core/annotations.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
@@ -13,6 +12,7 @@ import { exit, Failure } from '../shared/failure.ts';
 import { INTERRUPTED } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
+import { type DrainedAddress, DrainProgress, type DrainState } from './progress.ts';
 
 interface DrainAsk {
   readonly node: string;
@@ -64,7 +64,7 @@ async function waitFor(
   const startMs = nowMs();
   const timeout = AbortSignal.timeout(timeoutMs);
   const egressIPs = new Map<string, EgressIP>();
-  let state: DrainState = { left: [], moving: [], moved: 0 };
+  let state: DrainState = { left: [], moving: [], moved: 0, to: [] };
   let shown = '';
   const settled = new AbortController();
   let timer: NodeJS.Timeout | undefined;
@@ -89,6 +89,9 @@ async function waitFor(
     const record = await annotationOf(cluster, node, REMOVED_LABEL, signal).catch(() => undefined);
     if (record !== undefined && state.moved > 0)
       out(`Sluice has removed its label, and ${BUILT_IN} chose the new nodes.\n`);
+    const cordoned = await cordonedOf(cluster, state.to, signal);
+    if (cordoned.length > 0)
+      out(`Addresses went to a cordoned node: ${printable(list(cordoned))}. Drain it, too.\n`);
     return exit.fine;
   }
   if (signal.aborted) throw new Failure(INTERRUPTED, `interrupted; ${name} is still being drained`);
@@ -100,6 +103,22 @@ async function waitFor(
     exit.notFine,
     `${name} is not drained after ${age(timeoutMs)}; ${what}. See: ${why}`,
   );
+}
+
+/** More nodes than this are not read. */
+const MOST_TARGETS = 50;
+
+async function cordonedOf(
+  cluster: OpenCluster,
+  nodes: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const answers = await Promise.all(
+    nodes
+      .slice(0, MOST_TARGETS)
+      .map((node) => cluster.get(`${NODES}/${encodeURIComponent(node)}`, signal)),
+  );
+  return nodes.filter((_, at) => property(answers[at]?.body, 'spec', 'unschedulable') === true);
 }
 
 function follow(egressIPs: Map<string, EgressIP>, event: WatchEvent): void {

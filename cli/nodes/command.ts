@@ -16,7 +16,8 @@ export const nodes = (terminal: Terminal): CommandSpec => ({
     'Shows the nodes that an EgressIP selects, that have an address, or that are BGP routers: ' +
     'whether they are ready, answer their probes, and are drained, how many addresses they have, ' +
     'and how many BGP sessions are established. Problems come first. Exit code 1 when a node ' +
-    'cannot host addresses, a session is down, or the log may be out of date.',
+    'cannot host addresses, a status is not as decided, a session is down, or the log may be ' +
+    'out of date.',
   operands: [['[name...]', 'only these nodes']],
   options: [
     { flags: '--problems', description: 'only nodes with a problem' },

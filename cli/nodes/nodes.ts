@@ -1,10 +1,10 @@
 /** `sluice nodes`: which egress nodes work, and what each of them hosts. */
+import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
-import { unconfirmedOf } from '../../analysis/status.ts';
 import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
-import { NONE } from '../../core/sentences.ts';
+import { list, NONE } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readAboutNodes } from '../shared/read.ts';
 import { type Rows, tableOf } from '../shared/rows.ts';
@@ -35,6 +35,7 @@ export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): P
 /** A node that looks fine on an outdated log may be dead. */
 const doubted = (node: NodeReport, reason: string): NodeReport => ({
   ...node,
+  ...(node.reachable === true && { reachable: undefined, isUnknown: true }),
   problem: node.problem || `unconfirmed: ${reason}`,
 });
 
@@ -52,8 +53,22 @@ export function requireNode(all: readonly NodeReport[], name: string): NodeRepor
   );
 }
 
-export const isFine = ({ problem, sessions }: NodeReport): boolean =>
-  problem === '' && sessions.every(({ established }) => established);
+export const isFine = ({ problem, addresses, sessions }: NodeReport): boolean =>
+  problem === '' &&
+  addresses.every(({ unwritten }) => unwritten === undefined) &&
+  sessions.every(({ established }) => established);
+
+/** `the status still has 203.0.113.1 here`, or '' where all is as decided. */
+export function unwrittenText({ addresses }: NodeReport): string {
+  const [leaving, arriving] = ['leaving', 'arriving'].map((way) =>
+    list(addresses.filter(({ unwritten }) => unwritten === way).map(({ address }) => address)),
+  );
+  const parts = [
+    leaving && `the status still has ${leaving} here`,
+    arriving && `the status does not have ${arriving} here yet`,
+  ];
+  return parts.filter((part) => part !== '').join('; ');
+}
 
 function textOf(nodes: readonly NodeReport[], rows: Rows, terminal: Terminal): string {
   if (nodes.length === 0) return 'No node is selected by an EgressIP.\n';
@@ -64,19 +79,20 @@ function textOf(nodes: readonly NodeReport[], rows: Rows, terminal: Terminal): s
 }
 
 function cellsOf(node: NodeReport): readonly string[] {
-  const { drainReason, problem } = node;
+  const { drainReason, cordoned, problem } = node;
   return [
     node.node,
     node.ready ? 'yes' : 'no',
     reachableText(node),
-    drainReason === '' ? NONE : describeDrain(drainReason),
+    drainReason !== '' ? describeDrain(drainReason) : cordoned ? 'no, only cordoned' : NONE,
     loadText(node),
     sessionsText(node) || NONE,
-    problem || NONE,
+    [problem, unwrittenText(node)].filter((part) => part !== '').join('; ') || NONE,
   ];
 }
 
-function reachableText({ ready, reachable, hostSilent }: NodeReport): string {
+function reachableText({ ready, reachable, hostSilent, isUnknown }: NodeReport): string {
+  if (isUnknown && ready) return 'unknown';
   // A node that is not ready is not probed, and the last answer of its probe is old.
   if (reachable === undefined || !ready) return NONE;
   if (!reachable) return 'no';

@@ -1,7 +1,9 @@
 /** `sluice plan`: what a change would do, by the real rules and without any write. */
+import { strandedBy } from '../../analysis/account.ts';
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
 import { canPlan, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import { list, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
@@ -44,9 +46,13 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const assists = snapshot.assigner.follows;
   const isStranded =
     !assists && stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
-  const safe = isSafe(found) && !isStranded;
+  const unwritten = strandedBy(snapshot, facts);
+  const safe = isSafe(found) && !isStranded && unwritten.length === 0;
   if (output === 'json') {
-    const own = stopped.length > 0 && { safe, stopsSluice: stopped };
+    const own = {
+      ...(stopped.length > 0 && { safe, stopsSluice: stopped }),
+      ...(unwritten.length > 0 && { safe, unwritten }),
+    };
     writeJson(
       terminal,
       { ...recordOf(found), ...own, ...(bgp !== undefined && { routing: bgp }) },
@@ -54,11 +60,18 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     );
   } else {
     if (stopped.length > 0) terminal.out(stopText(stopped, assists));
+    if (unwritten.length > 0) terminal.out(unwrittenText(unwritten));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     if (assists && found.addresses.some(({ to }) => to !== '')) terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
   }
   return safe && !wouldDegrade(bgp) ? exit.fine : UNSAFE;
+}
+
+function unwrittenText(addresses: ReturnType<typeof strandedBy>): string {
+  const names = list(addresses.map(({ address, egressIP }) => `${address} (${egressIP})`));
+  const text = `Not safe: the status still has ${names} there, although Sluice has decided`;
+  return `${printable(`${text} otherwise. See: sluice why ${addresses[0]?.egressIP}`)}\n`;
 }
 
 function planBgp(snapshot: Snapshot, { facts }: Draft, nowMs: number): BgpPlan {

@@ -1,10 +1,11 @@
 /** Which components run now, and what an answer is worth if one does not. */
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { CopyStatus, ServiceNow } from '../../adapters/nats/services.ts';
+import { ISOLATED, isolationIn } from '../../analysis/account.ts';
 import type { ServiceName } from '../../core/events/event.ts';
 import { moment, printable } from '../../core/sentences.ts';
 import { Failure } from './failure.ts';
-import { type Readable, readToEnd } from './read.ts';
+import { type Readable, readLatest, readToEnd } from './read.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A log that also knows which components run. */
@@ -59,6 +60,30 @@ export async function componentsNow(
   const unleased = hasRun ? 'no answer' : 'never started';
   const all = relevant.map((service) => componentOf(service, checkedMs, unleased));
   return judged(all, checkedMs);
+}
+
+/** `isolation` = why results of probes are ignored, or ''. */
+export function withIsolation(components: Components, isolation: string): Components {
+  if (isolation === '') return components;
+  const { warnings, unconfirmed } = components;
+  return {
+    ...components,
+    warnings: [...warnings, `${ISOLATED}, its results are ignored: ${isolation}`],
+    unconfirmed: unconfirmed || ISOLATED,
+    canMove: false,
+  };
+}
+
+/** Prints what an answer from the log may be wrong about; the returned terminal knows it, too. */
+export async function warned(log: Answering, terminal: Terminal): Promise<Terminal> {
+  const { err, nowMs, signal } = terminal;
+  const components = await componentsNow(log, nowMs, signal);
+  // Without a watcher there may be no log, and everything is unconfirmed already.
+  const isWatched = components.unconfirmed === '';
+  const [prober] = isWatched ? await readLatest(log, ['watcher'], signal, 'prober.cluster') : [];
+  const { warnings, unconfirmed } = withIsolation(components, isolationIn(prober?.event));
+  err(warningLines(warnings));
+  return { ...terminal, warnings, unconfirmed };
 }
 
 /** Neither a component nor its lease could be reached. */
@@ -176,10 +201,9 @@ export const warningLines = (warnings: readonly string[]): string =>
   warnings.map((warning) => `WARNING  ${printable(warning)}\n`).join('');
 
 /** Prints the warnings on stderr as soon as the components have answered. */
-export async function warnOf(log: Answering, { err, nowMs, signal }: Terminal): Promise<void> {
+export async function warnOf(log: Answering, terminal: Terminal): Promise<void> {
   try {
-    const { warnings } = await componentsNow(log, nowMs, signal);
-    err(warningLines(warnings));
+    await warned(log, terminal);
   } catch {
     // The command has ended, or reports itself that NATS does not answer.
   }

@@ -7,7 +7,7 @@ import type { LogOptions } from '../../adapters/nats/options.ts';
 import { compile, parseSelector } from '../../core/selector.ts';
 import { list } from '../../core/sentences.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
-import { componentsNow, warningLines } from './components.ts';
+import { warned, warningLines } from './components.ts';
 import { exit, Failure } from './failure.ts';
 import { checkFiles, logOptionsOf } from './login.ts';
 import type { Terminal } from './terminal.ts';
@@ -153,11 +153,7 @@ export async function withCurrentLog<T>(
   terminal: Terminal,
   use: (log: NatsLog, terminal: Terminal) => Promise<T>,
 ): Promise<T> {
-  return withLog(options, terminal, async (log) => {
-    const { warnings, unconfirmed } = await componentsNow(log, terminal.nowMs, terminal.signal);
-    terminal.err(warningLines(warnings));
-    return use(log, { ...terminal, warnings, unconfirmed });
-  });
+  return withLog(options, terminal, async (log) => use(log, await warned(log, terminal)));
 }
 
 /** The same for checks that scripts rely on: while a component is down, they do not exit with 0. */
@@ -166,10 +162,10 @@ export const checkCurrentLog = (
   terminal: Terminal,
   check: (log: NatsLog, terminal: Terminal) => Promise<number>,
 ): Promise<number> =>
-  withCurrentLog(options, terminal, async (log, to) => {
-    const code = await check(log, to);
-    return code === exit.fine && (to.warnings ?? []).length > 0 ? exit.outdated : code;
-  });
+  withCurrentLog(options, terminal, async (log, to) => checked(await check(log, to), to));
+
+export const checked = (code: number, { warnings = [] }: Terminal): number =>
+  code === exit.fine && warnings.length > 0 ? exit.outdated : code;
 
 /** One server that accepts connections is enough. */
 async function reachAny(servers: readonly string[]): Promise<void> {

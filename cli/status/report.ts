@@ -1,6 +1,8 @@
 /** Everything that `sluice status` shows: from the log, and from the components themselves. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
+import { isolationOf } from '../../analysis/account.ts';
 import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
+import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
 import { decideAll, type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
   type Chooser,
@@ -10,12 +12,11 @@ import {
   labelReports,
   statusOf,
   type StatusReport,
-  unconfirmedOf,
 } from '../../analysis/status.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment } from '../../core/sentences.ts';
-import type { ComponentNow, Components } from '../shared/components.ts';
+import { type ComponentNow, type Components, withIsolation } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type BgpReport, bgpReportOf, isReady } from './bgp.ts';
 import { SinceReader } from './since.ts';
@@ -35,6 +36,7 @@ export interface Report
   readonly chosenBy: Chooser;
   /** Assist: nodes whose label is removed, or should be. */
   readonly labels: readonly LabelReport[];
+  readonly maintenance: readonly Maintenance[];
   /** Undefined until the watcher has listed the whole cluster. */
   readonly headroom: HeadroomReport | undefined;
   /** Undefined where BGP routing is not used. */
@@ -45,7 +47,7 @@ export interface Report
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'ASSIST' | 'HEADROOM' | 'PROBER' | 'BGP';
+  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'ASSIST' | 'NODES' | 'HEADROOM' | 'PROBER' | 'BGP';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine';
@@ -86,8 +88,8 @@ export class StatusReader {
 
   /** Throws Failure 1 when the filter names an object that does not exist. */
   report(asked: Components, nowMs: number): Report {
-    const { all, checkedMs, warnings } = asked;
-    const unconfirmed = asked.unconfirmed || unconfirmedOf(this.#snapshot);
+    const known = withIsolation(asked, isolationOf(this.#snapshot));
+    const { all, checkedMs, warnings, unconfirmed, canMove } = known;
     const status = statusOf(this.#snapshot, nowMs);
     const { hostsSilent, isolated, probing } = status;
     const chosen = filtered(status.egressIPs, this.#filter, this.#snapshot);
@@ -95,6 +97,7 @@ export class StatusReader {
     const isFiltered = chosen !== status.egressIPs;
     const bgp = isFiltered ? undefined : bgpReportOf(this.#snapshot);
     const labels = labelReports(this.#snapshot);
+    const maintenance = maintenanceOf(this.#snapshot);
     const assigner = this.#snapshot.takeAssigner();
     const backlog = { ...status, pendingDecisions: decideAll(assigner) };
     const components = all.map((now) => componentReport(now, this.#last, backlog, nowMs));
@@ -102,7 +105,7 @@ export class StatusReader {
     const endMs = performance.now() + HEADROOM_MS;
     const isLate = (): boolean => performance.now() >= endMs;
     const parts = [...egressIPs.flatMap(({ addresses }) => addresses), ...labels];
-    const areFine = parts.every(({ fine }) => fine);
+    const areFine = parts.every(({ fine }) => fine) && (isFiltered || status.pendingWrites === 0);
     return {
       events: this.#last.values().reduce((sum, { sequence }) => sum + sequence, 0),
       checkedMs,
@@ -110,12 +113,13 @@ export class StatusReader {
       components,
       warnings,
       unconfirmed,
-      canMove: asked.canMove && isolated === '' && !components.some(isStuckMover),
+      canMove: canMove && !components.some(isStuckMover),
       egressIPs,
       hostsSilent,
       isolated,
       chosenBy: chooserOf(assigner),
       labels,
+      maintenance,
       headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate, assigner),
       bgp,
       isFiltered,

@@ -43,6 +43,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     lines.push({ topic: 'PROBER', text, state: 'warning' });
   }
   if (isFiltered) return lines;
+  lines.push(...maintenanceLines(report));
   if (headroom !== undefined && addresses.length > 0)
     lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)));
   if (bgp !== undefined) {
@@ -50,6 +51,20 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     lines.push({ topic: 'BGP', text: summaryOf(bgp, nowMs), state });
   }
   return lines;
+}
+
+const remedies = {
+  cordoned: 'a cordon moves no address; use sluice drain NODE, or SLUICE_DRAIN_ON=cordon',
+  drained: 'see sluice why node/NAME',
+} as const;
+
+function maintenanceLines({ maintenance }: Report): readonly SummaryLine[] {
+  return [...Map.groupBy(maintenance, ({ state }) => state)].map(([state, nodes]) => {
+    const names = list(nodes.map(({ node }) => node));
+    const left = nodes.reduce((sum, { addresses }) => sum + addresses, 0);
+    const text = `${state}, but still with ${count(left, 'address', 'addresses')}: ${names}`;
+    return { topic: 'NODES', text: `${text} (${remedies[state]})`, state: 'warning' };
+  });
 }
 
 /** Of more nodes, those with a problem come first, and the rest is counted. */
@@ -68,13 +83,16 @@ function assistLines({ chosenBy, labels }: Report): readonly SummaryLine[] {
 }
 
 /** Why no loss is safe now, whatever room the nodes have, or ''. */
-function obstacleOf({ canMove, chosenBy }: Report, addresses: readonly AddressReport[]): string {
+function obstacleOf(
+  { canMove, chosenBy, maintenance }: Report,
+  addresses: readonly AddressReport[],
+): string {
   if (!canMove && chosenBy === BUILT_IN) return 'failover is slow until Sluice works again';
   if (!canMove) return 'no address can move until Sluice works again';
   const { length } = addresses.filter(({ nodeDown }) => nodeDown);
-  return length === 0
-    ? ''
-    : `${count(length, 'address is', 'addresses are')} on a node that is down`;
+  if (length > 0) return `${count(length, 'address is', 'addresses are')} on a node that is down`;
+  const stuck = maintenance.filter(({ state }) => state === 'drained').map(({ node }) => node);
+  return stuck.length === 0 ? '' : `the drain of ${list(stuck)} has not finished`;
 }
 
 function clusterLine({ components, checkedMs, probing }: Report, place: string): SummaryLine {
@@ -118,5 +136,5 @@ function addressLine(
   ];
   const isFine = addresses.every(({ fine }) => fine);
   const text = parts.filter((part) => part !== '').join(', ');
-  return { topic, text, state: !isFine ? 'problem' : pending > 0 ? 'warning' : 'fine' };
+  return { topic, text, state: isFine ? 'fine' : 'problem' };
 }

@@ -114,7 +114,7 @@ function cellsOf({ address, node, sinceMs, state }: AddressReport, nowMs: number
 /** The same for programs; unknown values are left out. */
 export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
-  const { headroom, bgp, fine, chosenBy, labels } = report;
+  const { headroom, bgp, fine, chosenBy, labels, maintenance } = report;
   return {
     fine,
     events,
@@ -123,6 +123,7 @@ export function recordOf(report: Report): object {
     ...(hostsSilent.length > 0 && { hostsSilent }),
     chosenBy,
     ...(labels.length > 0 && { labels }),
+    ...(maintenance.length > 0 && { maintenance }),
     checked: timeOf(report.checkedMs),
     ...warningsField(report.warnings),
     components: components.map(({ lastMs, pending, ...component }) => ({

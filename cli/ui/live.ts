@@ -5,7 +5,7 @@ import { sleep } from '../../adapters/clock.ts';
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { StaleWriter } from '../../core/ports.ts';
-import { type Answering, componentsNow } from '../shared/components.ts';
+import { type Answering, componentsNow, withIsolation } from '../shared/components.ts';
 import { readToEnd } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
@@ -89,15 +89,15 @@ export class Live {
     for await (const read of readToEnd(this.#log, history, signal)) reads.push(read);
     this.#copy = new LogCopy();
     this.#copy.load(reads);
-    await this.#ask();
     this.#readCopy();
+    await this.#ask();
+    this.#tell(this.all);
   }
 
   #readCopy(): void {
     this.#timeline = new Timeline();
     for (const read of this.#copy.events) this.#timeline.add(read);
     this.#view = new View(this.settings, this.#copy.events);
-    for (const listener of this.#listeners) listener(this.all);
   }
 
   /** Follows the log from its end until the signal aborts. */
@@ -123,7 +123,10 @@ export class Live {
     const { length } = this.#copy.events;
     if (!this.#copy.add(read)) return;
     // The copy has dropped old events: nothing else may keep them.
-    if (this.#copy.events.length < length) return this.#readCopy();
+    if (this.#copy.events.length < length) {
+      this.#readCopy();
+      return this.#tell(this.all);
+    }
     this.#timeline.add(read);
     this.#view.add(read);
     this.#timer ??= setTimeout(() => {
@@ -145,29 +148,24 @@ export class Live {
       await this.#ask();
       if (JSON.stringify(this.#components) === before) continue;
       const nothing = { nodes: [], egressIPs: [], goneNodes: [], goneEgressIPs: [] };
-      const components = this.#components;
-      this.#tell({ atMs: this.nowMs, complete: false, live: true, ...nothing, components });
+      const { isolation: isolated } = this.#view;
+      const state = { components: this.#components, ...(isolated !== '' && { isolated }) };
+      this.#tell({ atMs: this.nowMs, complete: false, live: true, ...nothing, ...state });
     }
   }
 
   async #ask(): Promise<void> {
     try {
       const { nowMs, signal } = this.#terminal;
-      const { all, warnings, unconfirmed } = await componentsNow(this.#log, nowMs, signal);
+      const components = await componentsNow(this.#log, nowMs, signal);
+      const { all, warnings, unconfirmed } = withIsolation(components, this.#view.isolation);
       this.#unconfirmed = unconfirmed;
       const states = all.map(({ component, state, detail }) => ({ component, state, detail }));
-      const prober = this.#copy.events.findLast(
-        ({ event }) => event.kind === 'ProberObserved',
-      )?.event;
-      const isolated =
-        prober?.kind === 'ProberObserved' && prober.isolated
-          ? [`the prober appears isolated, its results are ignored: ${prober.because}`]
-          : [];
-      this.#components = { all: states, warnings: [...warnings, ...isolated] };
+      this.#components = { all: states, warnings, ...(unconfirmed !== '' && { unconfirmed }) };
     } catch {
       this.#unconfirmed = 'NATS does not answer';
       const warnings = ['NATS does not answer: the map shows what was known before'];
-      this.#components = { ...this.#components, warnings };
+      this.#components = { ...this.#components, warnings, unconfirmed: this.#unconfirmed };
     }
   }
 }

@@ -1,4 +1,5 @@
 /** The cluster at one time, as the page shows it, and what changes from there. */
+import { isolationOf } from '../../analysis/account.ts';
 import { EgressMap } from '../../analysis/map.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
@@ -11,6 +12,7 @@ export class View {
   #routing: BgpReport | null = null;
   /** An event has come that may change the routing. */
   #isRoutingOld = true;
+  #isolation = '';
 
   /** `events` in the order of time. */
   constructor(settings: Settings, events: readonly StoredEvent[]) {
@@ -25,6 +27,11 @@ export class View {
     this.#isRoutingOld ||= !/^(EgressIP|Reachability|CloudPrivateIP)/.test(stored.event.kind);
   }
 
+  /** Why results of probes are ignored, or ''. */
+  get isolation(): string {
+    return isolationOf(this.#snapshot);
+  }
+
   /** What has changed since the last call, or undefined. */
   changes(atMs: number, live: boolean): Update | undefined {
     const changes = this.#map.changes();
@@ -32,13 +39,26 @@ export class View {
     this.#isRoutingOld = false;
     const isRerouted = JSON.stringify(routing) !== JSON.stringify(this.#routing);
     this.#routing = routing;
-    const isEmpty = !isRerouted && Object.values(changes).every(({ length }) => length === 0);
+    const isSame = !isRerouted && this.isolation === this.#isolation;
+    this.#isolation = this.isolation;
+    const isEmpty = isSame && Object.values(changes).every(({ length }) => length === 0);
     if (isEmpty) return undefined;
-    return { atMs, complete: false, live, ...changes, ...(isRerouted && { routing }) };
+    return {
+      atMs,
+      complete: false,
+      live,
+      ...changes,
+      ...(isRerouted && { routing }),
+      ...this.#doubt,
+    };
   }
 
   /** Everything, as of the last call of `changes`. */
   all(atMs: number, live: boolean): Update {
-    return { atMs, complete: true, live, ...this.#map.all, routing: this.#routing };
+    return { atMs, complete: true, live, ...this.#map.all, routing: this.#routing, ...this.#doubt };
+  }
+
+  get #doubt(): Pick<Update, 'isolated'> {
+    return this.isolation === '' ? {} : { isolated: this.isolation };
   }
 }

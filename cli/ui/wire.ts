@@ -13,6 +13,8 @@ export interface Update extends MapChanges {
   readonly live: boolean;
   /** BGP routing, null where it is not used; absent = unchanged. */
   readonly routing?: BgpReport | null;
+  /** Why results of probes are ignored; absent = they count. */
+  readonly isolated?: string;
   /** Absent = unchanged, or in the past. */
   readonly components?: ComponentsUpdate;
 }
@@ -25,6 +27,8 @@ export interface ComponentsUpdate {
   }[];
   /** What may be wrong with the map: one sentence each. */
   readonly warnings: readonly string[];
+  /** Why a node may have died without a fact on the log; absent = the map is current. */
+  readonly unconfirmed?: string;
 }
 
 /** A part of the timeline: the most of each trouble, and how many addresses moved. */

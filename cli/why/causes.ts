@@ -51,8 +51,17 @@ export function triggerOf(links: readonly Link[], previous: string): StoredEvent
   const direct = links
     .slice(1, end < 0 ? undefined : end)
     .flatMap(({ stored }) => (stored?.stream === 'watcher' ? stored : []));
-  return direct.findLast((fact) => isAbout(fact, previous)) ?? direct.findLast(changesSpec);
+  const about = direct.filter((fact) => isAbout(fact, previous) && !isSideEffect(fact));
+  return about.find(takesDown) ?? about.at(-1) ?? direct.findLast(changesSpec);
 }
+
+/** Probes end because the node is not ready, gone, or not selected. */
+const isSideEffect = ({ event }: StoredEvent): boolean => event.kind === 'ReachabilityForgotten';
+
+const takesDown = ({ event }: StoredEvent): boolean =>
+  event.kind === 'NodeDeleted' ||
+  (event.kind === 'NodeObserved' && !event.node.ready) ||
+  (event.kind === 'ReachabilityObserved' && !event.reachable);
 
 /** Whether the event is about this node or its probes. */
 export function isAbout({ event }: StoredEvent, node: string): boolean {

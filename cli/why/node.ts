@@ -1,5 +1,5 @@
 /** `sluice why node/NAME`: whether it can host addresses, what it has, and what happened to it. */
-import { unconfirmedOf } from '../../analysis/status.ts';
+import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
@@ -7,7 +7,7 @@ import { type StoredEvent } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
 import { count, list, moment, printable } from '../../core/sentences.ts';
-import { isFine, loadText, requireNode, sessionsText } from '../nodes/nodes.ts';
+import { isFine, loadText, requireNode, sessionsText, unwrittenText } from '../nodes/nodes.ts';
 import { exit } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readAboutNodes, readToEnd } from '../shared/read.ts';
@@ -80,21 +80,34 @@ function textOf(answer: Answer, terminal: Terminal): string {
   const { columns: width } = terminal;
   const bgp = sessions.length === 0 ? '' : `BGP: ${sessionsText(answer)} sessions established.\n`;
   const label = answer.label === undefined ? '' : `${printable(answer.label.text)}.\n`;
-  const rows = addresses.map(({ egressIP, address }) => {
+  const rows = addresses.map(({ egressIP, address, unwritten }) => {
     const change = answer.ifLost.find((one) => one.address === address);
-    return [egressIP, address, change?.to || 'no node'];
+    return [egressIP, address, unwritten === 'leaving' ? 'lost with it' : change?.to || 'no node'];
   });
   const past = events.map(({ atMs, event, summary }) => {
     const { kind, name } = topicOf(event);
     return [`  ${moment(atMs, nowMs)}`, `${kind}/${name}`, summary];
   });
   return [
-    `${printable(headOf(answer, nowMs))}\n${label}${bgp}`,
+    `${printable(headOf(answer, nowMs))}\n${notesOf(answer)}${label}${bgp}`,
     rows.length === 0 ? '' : table(['EGRESSIP', 'ADDRESS', 'IF THE NODE IS LOST'], rows),
     `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,
   ]
     .filter((part) => part !== '')
     .join('\n');
+}
+
+function notesOf(answer: Answer): string {
+  const { node, addresses, cordoned, drainReason } = answer;
+  const open = addresses.find(({ unwritten }) => unwritten !== undefined);
+  const notes = [
+    open && `Not as decided: ${unwrittenText(answer)}. See: sluice why ${open.egressIP}`,
+    cordoned &&
+      drainReason === '' &&
+      'It is cordoned, which moves no address. To move them: ' +
+        `sluice drain ${node} --wait, or set SLUICE_DRAIN_ON=cordon.`,
+  ];
+  return notes.map((note) => (note ? `${printable(note)}\n` : '')).join('');
 }
 
 /** `worker-1 cannot host addresses since 10:14:20 (12s): it is not ready. It still has 2.` */

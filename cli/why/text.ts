@@ -1,6 +1,6 @@
 /** The answer of `sluice why` as text and as JSON. */
 import type { Assignment } from '../../analysis/assignment-history.ts';
-import { isWritten, unwrittenReason } from '../../analysis/status.ts';
+import { isWritten, unwrittenReason } from '../../analysis/account.ts';
 import {
   type Choice,
   type Explanation,
@@ -28,11 +28,11 @@ export interface Answer extends Explanation {
 const MAX_ROWS = 30;
 
 export function textOf(answer: Answer, all: boolean, nowMs: number): string {
-  const { nodes, causes, nodeHistory } = answer;
+  const { nodes, causes } = answer;
   const isGrouped = nodes.length > MAX_ROWS && !all;
   const parts = [
     `${printable(headOf(answer, nowMs))}\n`,
-    nodes.length === 0 ? '' : isGrouped ? groupTable(nodes) : nodeTable(nodes, nodeHistory, nowMs),
+    nodes.length === 0 ? '' : isGrouped ? groupTable(nodes) : nodeTable(answer, nowMs),
     [nextText(answer), adviceText(answer)].filter((line) => line !== '').join(''),
     causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,
   ];
@@ -99,20 +99,18 @@ function nextText({ soon }: Answer): string {
 
 const heads = ['NODE', 'SELECTOR', 'READY', 'REACHABLE', 'NETWORK', 'ALSO HAS', 'VERDICT'];
 
-function nodeTable(
-  nodes: readonly NodeView[],
-  history: ReadonlyMap<string, NodeHistory>,
-  nowMs: number,
-): string {
+function nodeTable({ nodes, nodeHistory, unconfirmed }: Answer, nowMs: number): string {
+  const yes = unconfirmed ? 'unknown' : 'yes';
   return table(
     heads,
-    nodes.map((view) => nodeRow(view, history.get(view.node) ?? {}, nowMs)),
+    nodes.map((view) => nodeRow(view, nodeHistory.get(view.node) ?? {}, yes, nowMs)),
   );
 }
 
 function nodeRow(
   view: NodeView,
   { notReadyMs, unreachableMs }: NodeHistory,
+  answering: string,
   nowMs: number,
 ): string[] {
   const { node, matches, ready, reachable, network, otherAddress, verdict } = view;
@@ -122,7 +120,7 @@ function nodeRow(
     node,
     matches ? 'yes' : 'no',
     ready ? 'yes' : no(notReadyMs),
-    reachable === undefined ? NONE : reachable ? 'yes' : no(unreachableMs),
+    reachable === undefined ? NONE : reachable ? answering : no(unreachableMs),
     network || NONE,
     otherAddress || NONE,
     verdict,

@@ -1,7 +1,7 @@
 /** `sluice why`: explains where each address of an EgressIP is, and the state of BGP routing. */
 import { type Assignment, AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/status.ts';
+import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/account.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
 import { token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
@@ -38,7 +38,7 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     const statuses = addressStatuses(snapshot, egressIP);
     const isBad = (address: string): boolean => {
       const status = statuses.get(address);
-      return status === undefined || !isFine(status, terminal.nowMs());
+      return status === undefined || !isFine(status);
     };
     areFine &&= !addresses.some(isBad);
     const isLong = addresses.length > MAX_ADDRESSES && !ask.all;

@@ -92,7 +92,8 @@ worker-2  yes    yes        cordoned  1          –    –
     const { text } = await list(
       new Scene()
         .see(platform, synced(), seen({ ...cloudy, annotations }))
-        .see(egressIP('web', ['203.0.113.100'], where(dmz))),
+        .see(egressIP('web', ['203.0.113.100'], where(dmz)))
+        .publish(),
     );
     assert.match(text, /^worker-1 +yes +yes +– +1 of 14 +– +–$/m);
   });

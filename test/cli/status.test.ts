@@ -246,6 +246,8 @@ prod-web  203.0.113.100  worker-1  72s    Placed
     const other = { egressIP: '203.0.113.200', node: 'worker-9' };
     const foreign = egressIP('staging', ['203.0.113.200'], where(staging), [other]);
     const shadowed = fine().see(foreign).say('publisher', shadow, 'would write').wait(60_000);
+    assert.equal((await run(shadowed)).code, 1, 'there is no worker-9');
+    shadowed.see(seen(node('worker-9', 9)));
     const { code, text } = await run(shadowed, { rows: 'all' });
     assert.match(text, /^ADDRESSES +1 of 2 on their nodes, 1 would be elsewhere \(shadow mode\)$/m);
     assert.match(text, /^staging .* worker-5 .* Shadow: still on worker-9$/m);
@@ -370,7 +372,9 @@ prod-web  203.0.113.100  worker-1  72s    Placed
 
   it('watches: shows the report again when something changes, until Ctrl-C', async () => {
     const before = scene();
-    const after = scene().see(seen(node('worker-5', 5, staging)), probe('worker-5', true));
+    const after = scene()
+      .see(seen(node('worker-5', 5, staging)), probe('worker-5', true))
+      .publish();
     const news = after.events.slice(before.events.length);
     const stop = new AbortController();
     const changed = Promise.withResolvers<void>();

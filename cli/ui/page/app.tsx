@@ -43,7 +43,7 @@ function useCurrent(model: Model): Model {
 
 export function App() {
   const [place, go] = usePlace();
-  const { model: last, connected } = useCluster(place, () => go({ atMs: undefined, speed: 0 }));
+  const { model: last, silentMs } = useCluster(place, () => go({ atMs: undefined, speed: 0 }));
   const model = useCurrent(last);
   const planned = isPlan(place);
   const { atMs } = place;
@@ -67,7 +67,7 @@ export function App() {
   }, []);
   return (
     <div class={planned ? 'page planning' : 'page'}>
-      <Headline model={model} connected={connected} place={place} go={go} />
+      <Headline model={model} silentMs={silentMs} place={place} go={go} />
       {planned && <PlanBanner plan={plan} place={place} go={go} />}
       <main id="map">
         <Troubles model={shown} planned={planned} go={go} />

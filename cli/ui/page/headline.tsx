@@ -1,42 +1,23 @@
 /** The first line: whether all is well, and which time is shown. */
-import { compareNames, keyOf, type Model, troublesIn } from './data/model.ts';
+import { compareNames, keyOf, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
+import { verdictOf } from './data/verdict.ts';
 import { useEffect, useState } from './preact.ts';
 import { useNow } from './now.ts';
-import { clockOf, count, dayOf, grouped } from './words.ts';
+import { clockOf, dayOf } from './words.ts';
 
 interface Props {
   readonly model: Model;
-  readonly connected: boolean;
+  /** Since when the server has been silent; undefined = it answers. */
+  readonly silentMs: number | undefined;
   readonly place: Place;
   readonly go: Go;
 }
 
-interface Verdict {
-  readonly isWell: boolean;
-  readonly sentence: string;
-}
-
-function verdictOf(model: Model, isCurrent: boolean): Verdict {
-  const { all, nowhere, late, nodes, sessions, components } = troublesIn(model);
-  if (model.atMs === 0) return { isWell: true, sentence: 'Reading the event log' };
-  const parts = [
-    nowhere.length > 0 && `${count(nowhere.length, 'address', 'addresses')} without a node`,
-    late.length > 0 && `${count(late.length, 'address', 'addresses')} not written yet`,
-    nodes.length > 0 && `${count(nodes.length, 'node')} down`,
-    sessions.length > 0 && `${count(sessions.length, 'BGP session')} down`,
-    components.length > 0 && `${count(components.length, 'component')} of Sluice not running`,
-  ].filter((part) => part !== false);
-  if (parts.length > 0) return { isWell: false, sentence: parts.join(', ') };
-  if (!isCurrent) return { isWell: false, sentence: 'The state of the addresses is unconfirmed' };
-  if (all === 0) return { isWell: true, sentence: 'No egress addresses yet' };
-  return { isWell: true, sentence: `All ${grouped(all)} addresses are on their nodes` };
-}
-
-export function Headline({ model, connected, place, go }: Props) {
+export function Headline({ model, silentMs, place, go }: Props) {
   const { warnings } = model.components;
-  const isCurrent = place.atMs !== undefined || (connected && warnings.length === 0);
-  const { isWell, sentence } = verdictOf(model, isCurrent);
+  const isPast = place.atMs !== undefined;
+  const { isWell, sentence } = verdictOf(model, isPast ? undefined : silentMs);
   useEffect(() => {
     document.title = `${isWell ? '' : '▲ '}${sentence} · Sluice`;
   }, [sentence]);
@@ -52,11 +33,11 @@ export function Headline({ model, connected, place, go }: Props) {
         </h1>
       </div>
       <Search model={model} go={go} />
-      <Clock model={model} place={place} go={go} />
-      {!connected && (
+      <Clock model={model} silentMs={silentMs} place={place} go={go} />
+      {silentMs !== undefined && (
         <p class="warning">The server does not answer. The page shows what was known before.</p>
       )}
-      {place.atMs === undefined && warnings.map((one) => <p class="warning">{one}</p>)}
+      {!isPast && warnings.map((one) => <p class="warning">{one}</p>)}
     </header>
   );
 }
@@ -67,17 +48,18 @@ function focusTimeline(event: Event): void {
   document.querySelector<HTMLElement>('#timeline input')?.focus();
 }
 
-function Clock({ model, place, go }: Pick<Props, 'model' | 'place' | 'go'>) {
+function Clock({ model, silentMs, place, go }: Props) {
   const nowMs = useNow(1_000);
   const isLive = place.atMs === undefined;
-  const shownMs = isLive ? nowMs : model.atMs || (place.atMs ?? 0);
+  const isCurrent = silentMs === undefined && model.components.unconfirmed === undefined;
+  const shownMs = isLive ? (silentMs ?? nowMs) : model.atMs || (place.atMs ?? 0);
   return (
     <div class="clock">
       <time dateTime={new Date(shownMs).toISOString()}>
         <span class="day">{dayOf(shownMs)}</span> {clockOf(shownMs)} <abbr>UTC</abbr>
       </time>
       {isLive ? (
-        <span class="live">Live</span>
+        <span class={isCurrent ? 'live' : 'live past'}>{isCurrent ? 'Live' : 'Not live'}</span>
       ) : (
         <button type="button" class="live past" onClick={() => go({ atMs: undefined, speed: 0 })}>
           Past · back to live

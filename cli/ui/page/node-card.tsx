@@ -33,7 +33,8 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
   const { name, condition, drainReason } = node;
   const on = `node/${name}`;
   const isBad = isDown(node);
-  const state = drainReason !== '' && !isBad ? 'draining' : (states[condition] ?? condition);
+  const leaves = drainReason !== '' ? 'draining' : node.cordoned && 'cordoned';
+  const state = (!isBad && leaves) || (states[condition] ?? condition);
   const kind = lost ? 'lost' : isBad ? 'bad' : addresses.length === 0 ? 'free' : '';
   return (
     <li class={`node ${kind}`}>
@@ -56,6 +57,11 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
             go={go}
           />
         ))}
+        {node.problems !== undefined && (
+          <li class="rest" title={node.problems.join('; ')}>
+            ▲ invalid annotation
+          </li>
+        )}
         {node.label !== undefined && (
           <li class="rest" title={node.label.text}>
             {labelText(node.label)}

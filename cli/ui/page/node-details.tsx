@@ -19,7 +19,9 @@ interface HistoryRow extends CauseRow {
 
 export function NodeDetails({ name, model, place, go }: Props) {
   const node = model.nodes.get(name);
-  const addresses = model.addresses.get(name) ?? [];
+  const addresses = [...model.addresses.values()]
+    .flat()
+    .filter((one) => one.node === name || one.statusNode === name);
   const at = place.atMs === undefined ? [] : ([['at', Math.round(place.atMs)]] as const);
   const { answer = [] } = useAnswer<readonly HistoryRow[]>(
     'history',
@@ -37,8 +39,10 @@ export function NodeDetails({ name, model, place, go }: Props) {
       <p class="answer">
         {node.condition}
         {node.probe !== '' && `: ${node.probe}`}
-        {node.drainReason !== '' && `, draining`}. It hosts {addresses.length || 'no'}{' '}
+        {node.drainReason !== '' && `, draining`}
+        {node.cordoned && ', cordoned'}. It hosts {addresses.length || 'no'}{' '}
         {addresses.length === 1 ? 'address' : 'addresses'}.
+        {node.problems !== undefined && ` ${node.problems.join('; ')}.`}
         {node.label !== undefined && ` ${node.label.text}.`}
       </p>
       <div class="advice">

@@ -3,11 +3,12 @@ import type { Span, TimelineAnswer } from '../wire.ts';
 import { useAnswer, useLast } from './data/cluster.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
-import { pure, useState } from './preact.ts';
+import { pure, useEffect, useState } from './preact.ts';
 import { useNow } from './now.ts';
 import { clockOf, dayOf } from './words.ts';
 
 const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
 
 const lengths: readonly (readonly [name: string, ms: number])[] = [
   ['5 min', 5 * MINUTE_MS],
@@ -32,7 +33,9 @@ interface Props {
 
 export function Timeline({ model, place, go }: Props) {
   const { atMs, speed } = place;
-  const [lengthMs, setLength] = useState(60 * MINUTE_MS);
+  const [chosenMs, setLength] = useState<number | undefined>(undefined);
+  const [fittingMs, setFitting] = useState<number | undefined>(undefined);
+  const lengthMs = chosenMs ?? fittingMs ?? HOUR_MS;
   // The band moves on in steps, so that the handle does not run away from the pointer.
   const stepMs = lengthMs / STEPS;
   const nowMs = Math.ceil(useNow(Math.min(stepMs, 10_000)) / stepMs) * stepMs;
@@ -44,6 +47,12 @@ export function Timeline({ model, place, go }: Props) {
     ['from', Math.round(fromMs)],
     ['to', Math.round(toMs)],
   ]);
+  // A young log would be a sliver of an hour.
+  useEffect(() => {
+    if (answer === undefined || fittingMs !== undefined) return;
+    const [, ms = HOUR_MS] = lengths.find(([, own]) => own > nowMs - answer.firstMs) ?? [];
+    setFitting(Math.min(ms, HOUR_MS));
+  }, [answer]);
   const choose = (step: number): void => {
     const ms = fromMs + step * stepMs;
     go(ms > nowMs - stepMs / 2 ? { atMs: undefined, speed: 0 } : { atMs: ms, speed: 0 });

@@ -2,7 +2,7 @@
  * Distinguishes an isolated prober from unreachable nodes: if most nodes fail together although
  * they are Ready in Kubernetes, the fault is probably in the network of the prober.
  */
-import { count } from '../../../core/sentences.ts';
+import { count, list } from '../../../core/sentences.ts';
 import type { Settings } from '../actions.ts';
 import type { ProbedNode } from './node.ts';
 
@@ -16,7 +16,8 @@ export class Isolation {
 
   /** Returns whether the prober has just stopped being isolated. */
   update(nodes: Iterable<ProbedNode>, nowMs: number, settings: Settings): boolean {
-    const { failing, probed, unknown } = countNodes(nodes, nowMs, settings);
+    const { silent, probed, unknown } = countNodes(nodes, nowMs, settings);
+    const failing = silent.length;
     const areMostFailing = failing * 100 > settings.isolationShare * probed;
     // It does not end because nodes are deleted and few are left, but when enough of them answer.
     const isIsolated = areMostFailing && (this.isolated || failing >= MIN_NODES);
@@ -25,14 +26,15 @@ export class Isolation {
     if (this.isolated && unknown) return false;
     this.isolated = isIsolated;
     this.because = isIsolated
-      ? `${failing} of ${count(probed, 'probed node')} stopped answering together`
+      ? `${failing} of ${count(probed, 'probed node')} stopped answering together: ` +
+        list(silent.toSorted())
       : `${probed - failing} of ${count(probed, 'probed node')} answer`;
     return !isIsolated;
   }
 }
 
 interface NodeCounts {
-  readonly failing: number;
+  readonly silent: readonly string[];
   readonly probed: number;
   /** At least one node has not been probed since the watcher started. */
   readonly unknown: boolean;
@@ -44,7 +46,7 @@ function countNodes(
   nowMs: number,
   { intervalMs, deadlineMs }: Settings,
 ): NodeCounts {
-  let failing = 0;
+  const silent: string[] = [];
   let probed = 0;
   let unknown = false;
   for (const node of nodes) {
@@ -53,7 +55,7 @@ function countNodes(
     if (isUnreachable && nowMs - node.unreachableMs > intervalMs + deadlineMs) continue;
     probed++;
     if (isUnreachable || node.failingMs !== undefined || node.doubtMs(nowMs) !== undefined)
-      failing++;
+      silent.push(node.name);
   }
-  return { failing, probed, unknown };
+  return { silent, probed, unknown };
 }

@@ -99,7 +99,9 @@ describeInBrowser('the page of sluice ui', function () {
     await other.route('**/api/live*', () => {});
     await other.clock.fastForward(10_000);
     await other.getByText('The server does not answer').waitFor();
-    assert.match((await other.locator('h1').textContent()) ?? '', /unconfirmed/);
+    assert.match((await other.locator('h1').textContent()) ?? '', /No data since \d\d:/);
+    assert.match(await other.title(), /^▲ No data since/);
+    await other.getByText('Not live').waitFor();
     await other.close();
   });
 

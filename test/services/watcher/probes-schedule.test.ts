@@ -167,7 +167,7 @@ describe('a prober that reaches no node when Sluice takes over', () => {
     assert.deepEqual(watched.log.get('prober/cluster'), {
       kind: 'ProberObserved',
       isolated: true,
-      because: '4 of 4 probed nodes stopped answering together',
+      because: '4 of 4 probed nodes stopped answering together: a, b, c and 1 more',
     });
     for (let slot = 0; slot < 40; slot++) watched.tick();
     answerTogether(watched, true);

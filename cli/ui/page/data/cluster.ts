@@ -13,12 +13,13 @@ const AGAIN_MS = 300;
 
 interface Shown {
   readonly model: Model;
-  readonly connected: boolean;
+  /** Since when the server has been silent; undefined = it answers. */
+  readonly silentMs: number | undefined;
 }
 
 export function useCluster({ atMs, speed }: Place, onPresent: () => void): Shown {
   const [model, setModel] = useState(nothing);
-  const [connected, setConnected] = useState(true);
+  const [silentMs, onSilence] = useState<number | undefined>(undefined);
   const last = useRef(nothing);
   const land = useRef(() => {});
   const onUpdate = (update: Update): void => {
@@ -34,26 +35,26 @@ export function useCluster({ atMs, speed }: Place, onPresent: () => void): Shown
   }, [model]);
   useEffect(() => {
     const isStill = atMs !== undefined && speed === 0;
-    if (isStill) return askOnce(atMs, onUpdate, setConnected);
+    if (isStill) return askOnce(atMs, onUpdate, onSilence);
     const from = atMs === undefined ? undefined : { atMs, speed };
-    return follow(from, { onUpdate, onConnection: setConnected, onPresent });
+    return follow(from, { onUpdate, onSilence, onPresent });
   }, [atMs, speed]);
-  return { model, connected };
+  return { model, silentMs };
 }
 
 function askOnce(
   atMs: number,
   onUpdate: (update: Update) => void,
-  onConnection: (connected: boolean) => void,
+  onSilence: (sinceMs: number | undefined) => void,
 ): () => void {
   const stop = new AbortController();
   const timer = setTimeout(() => {
     ask<Update>('map', [['at', Math.round(atMs)]], stop.signal).then(
       (update) => {
-        onConnection(true);
+        onSilence(undefined);
         onUpdate(update);
       },
-      () => stop.signal.aborted || onConnection(false),
+      () => stop.signal.aborted || onSilence(Date.now()),
     );
   }, PATIENCE_MS);
   return () => {

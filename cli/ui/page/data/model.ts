@@ -24,6 +24,8 @@ export interface Model {
   /** By node; '' = without one. Unchanged lists stay the same objects. */
   readonly addresses: ReadonlyMap<string, readonly Placed[]>;
   readonly routing: BgpReport | null;
+  /** Why results of probes are ignored, or ''. */
+  readonly isolated: string;
   readonly components: ComponentsUpdate;
 }
 
@@ -34,6 +36,7 @@ export const nothing: Model = {
   egressIPs: new Map(),
   addresses: new Map(),
   routing: null,
+  isolated: '',
   components: { all: [], warnings: [] },
 };
 
@@ -49,6 +52,7 @@ export function updated(model: Model, update: Update): Model {
     nodes: changed(before.nodes, nodes, goneNodes),
     ...withEgressIPs(before, update.egressIPs, update.goneEgressIPs),
     routing: update.routing === undefined ? before.routing : update.routing,
+    isolated: update.isolated ?? '',
     components: update.components ?? before.components,
   };
 }

@@ -3,42 +3,47 @@ import type { Update } from '../../wire.ts';
 
 export interface Following {
   readonly onUpdate: (update: Update) => void;
-  /** `false`: the server does not answer. */
-  readonly onConnection: (connected: boolean) => void;
+  /** Since when the server has been silent; undefined = it answers again. */
+  readonly onSilence: (sinceMs: number | undefined) => void;
   /** The past was played to its end. */
   readonly onPresent: () => void;
 }
 
 const RETRY_MS = 3_000;
 /** The server sends a heartbeat every 3 s. */
-const SILENCE_MS = 10_000;
+const SILENCE_MS = 8_000;
 const ANSWER_MS = 60_000;
 
 /** Follows the present, or plays the past from `fromMs`. Call the result to stop. */
 export function follow(
   from: { readonly atMs: number; readonly speed: number } | undefined,
-  { onUpdate, onConnection, onPresent }: Following,
+  { onUpdate, onSilence, onPresent }: Following,
 ): () => void {
   const query = from === undefined ? '' : `&from=${Math.round(from.atMs)}&speed=${from.speed}`;
   let source: EventSource;
   let timer = 0;
+  let lastMs = Date.now();
   const expectMore = (): void => {
     clearTimeout(timer);
     timer = window.setTimeout(() => {
-      onConnection(false);
+      onSilence(lastMs);
       source.close();
       open();
     }, SILENCE_MS);
   };
+  const received = (): void => {
+    lastMs = Date.now();
+    onSilence(undefined);
+    expectMore();
+  };
   const open = (): void => {
     source = new EventSource(`/api/live?heartbeat${query}`);
     expectMore();
-    source.addEventListener('heartbeat', expectMore);
-    source.addEventListener('message', expectMore);
-    source.onopen = () => onConnection(true);
+    source.addEventListener('heartbeat', received);
+    source.addEventListener('message', received);
     source.onmessage = ({ data }) => onUpdate(JSON.parse(String(data)) as Update);
     source.onerror = () => {
-      onConnection(false);
+      onSilence(lastMs);
       // The browser tries again by itself, but not after an answer with an error.
       if (source.readyState !== EventSource.CLOSED) return;
       clearTimeout(timer);

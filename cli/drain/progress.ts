@@ -1,6 +1,6 @@
 /** How far a drain has come: which addresses are still on the node, or on their way to another. */
-import { canonicalAddress } from '../core/address.ts';
-import type { EgressIP } from '../core/events/fact.ts';
+import { canonicalAddress } from '../../core/address.ts';
+import type { EgressIP } from '../../core/events/fact.ts';
 
 export interface DrainedAddress {
   readonly egressIP: string;
@@ -13,6 +13,8 @@ export interface DrainState {
   /** They have left it, and are on no other node yet: in a cloud that takes a while. */
   readonly moving: readonly DrainedAddress[];
   readonly moved: number;
+  /** The nodes that have the moved ones. */
+  readonly to: readonly string[];
 }
 
 export class DrainProgress {
@@ -43,6 +45,9 @@ export class DrainProgress {
       left: left.map(([, address]) => address),
       moving: moving.map(([, address]) => address),
       moved: seen.length - left.length - moving.length,
+      to: [...new Set(seen.flatMap(([key]) => nodes.get(key) || []))].filter(
+        (node) => node !== this.#node,
+      ),
     };
   }
 }

@@ -1,0 +1,169 @@
+/**
+ * The account of what is true, for all commands and the page (ADR 55). An address is decided for
+ * a node, and written when the status has it there. Both are unknown while probes are ignored.
+ */
+import { canonicalAddress, parseAddress } from '../core/address.ts';
+import { must } from '../core/assert.ts';
+import type { Event } from '../core/events/event.ts';
+import type { Outcome } from '../core/events/outcome.ts';
+import { RETRY_MS } from '../core/events/write-failure.ts';
+import { moment } from '../core/sentences.ts';
+import type { EgressIPState } from '../services/assigner/state/entities.ts';
+import type { State } from '../services/assigner/state/state.ts';
+import { whyDown } from './installation.ts';
+import type { Snapshot } from './snapshot.ts';
+import { addressesOf } from './why/address-state.ts';
+
+export interface AddressStatus {
+  /** The node that was decided, or ''. */
+  readonly decided: string;
+  /** The node that the status has, or ''. */
+  readonly actual: string;
+  /** `worker-1 is unreachable`, of the node that the status has, or ''. */
+  readonly nodeDown: string;
+  /** Sluice is in shadow mode and does not write this status. */
+  readonly shadow: boolean;
+  /** Why the last write failed, or ''. */
+  readonly failure: string;
+  /** When it is tried again, in milliseconds since 1970. */
+  readonly retryAtMs: number;
+  readonly decidedMs: number;
+}
+
+/** A write may take this long before the page lists it as trouble. */
+export const GRACE_MS = 10_000;
+
+export type Published = Extract<Outcome, { kind: 'EgressIPPublished' }>;
+
+export function outcomeOf(snapshot: Snapshot, name: string): Published | undefined {
+  const event = snapshot.latest('publisher', 'egressip', name)?.event;
+  return event?.kind === 'EgressIPPublished' ? event : undefined;
+}
+
+/** By address, for everything that an existing EgressIP lists. */
+export function addressStatuses(
+  snapshot: Snapshot,
+  name: string,
+): ReadonlyMap<string, AddressStatus> {
+  const egressIP = must(snapshot.assigner.egressIPs.get(name), `EgressIP ${name}`);
+  const decidedMs = snapshot.latest('assigner', 'egressip', name)?.atMs ?? 0;
+  return statusesOf(snapshot.assigner, egressIP, outcomeOf(snapshot, name), decidedMs);
+}
+
+/** The same from its last decision, of `decidedMs`, and the last outcome. */
+export function statusesOf(
+  assigner: State,
+  egressIP: EgressIPState,
+  outcome: Published | undefined,
+  decidedMs: number,
+): ReadonlyMap<string, AddressStatus> {
+  const placements = egressIP.decided?.placements ?? [];
+  const decided = new Map(placements.map(({ address, node }) => [address, node]));
+  const actual = nodesInStatus(egressIP);
+  const common = {
+    shadow: outcome?.shadow === true,
+    failure: outcome?.failure ?? '',
+    retryAtMs: outcome?.retryAtMs ?? 0,
+    decidedMs,
+  };
+  return new Map(
+    addressesOf(egressIP).map((address) => {
+      const nodes = { decided: decided.get(address) ?? '', actual: actual.get(address) ?? '' };
+      const down = whyDown(assigner, nodes.actual);
+      return [address, { ...nodes, nodeDown: down && `${nodes.actual} ${down}`, ...common }];
+    }),
+  );
+}
+
+const nodesInStatus = ({ observed }: EgressIPState): ReadonlyMap<string, string> =>
+  new Map(observed?.items.map(({ egressIP, node }) => [parseAddress(egressIP)?.text ?? '', node]));
+
+export const isWritten = ({ decided, actual }: AddressStatus): boolean => decided === actual;
+
+/**
+ * Whether the cluster has the address where it belongs, on a node that is not down. In shadow mode
+ * another controller chooses that node.
+ */
+export const isFine = (status: AddressStatus): boolean =>
+  status.decided !== '' &&
+  status.actual !== '' &&
+  status.nodeDown === '' &&
+  (isWritten(status) || status.shadow);
+
+/** `denied by policy freeze; next attempt at 10:14:20`. */
+export function unwrittenReason(status: AddressStatus, nowMs: number): string {
+  const { shadow, failure, retryAtMs } = status;
+  if (shadow) return 'Sluice is in shadow mode and writes nothing';
+  if (failure === '') return 'the status is not written yet';
+  // Only the first failure is on the log, not each later attempt.
+  const next =
+    retryAtMs > nowMs
+      ? `next attempt at ${moment(retryAtMs, nowMs)}`
+      : `tried again every ${RETRY_MS / 1_000} s`;
+  return `${failure}; ${next}`;
+}
+
+/** Whether the status as a whole is as the last decision says. */
+export function isPublished(egressIP: EgressIPState): boolean {
+  const placements = egressIP.decided?.placements ?? [];
+  const nodes = nodesInStatus(egressIP);
+  return (
+    (egressIP.observed?.items.length ?? 0) === placements.length &&
+    placements.every(({ address, node }) => nodes.get(address) === node)
+  );
+}
+
+export interface HostedAddress {
+  readonly address: string;
+  readonly egressIP: string;
+  /** Absent = written. `arriving`: only decided for the node; `leaving`: only in the status. */
+  readonly unwritten?: 'arriving' | 'leaving';
+}
+
+/** By node. An address counts on its old node until the status no longer has it there. */
+export function hostedByNode({ egressIPs }: State): ReadonlyMap<string, readonly HostedAddress[]> {
+  const byNode = new Map<string, HostedAddress[]>();
+  const add = (node: string, hosted: HostedAddress): void => {
+    const own = byNode.get(node);
+    if (own === undefined) byNode.set(node, [hosted]);
+    else own.push(hosted);
+  };
+  for (const { name: egressIP, observed, assignments } of egressIPs.values()) {
+    const written = new Set<string>();
+    for (const { egressIP: text, node } of observed?.items ?? []) {
+      const address = canonicalAddress(text);
+      if (assignments.get(address)?.node === node) written.add(address);
+      else add(node, { address, egressIP, unwritten: 'leaving' });
+    }
+    for (const [address, { node }] of assignments)
+      add(node, { address, egressIP, ...(!written.has(address) && { unwritten: 'arriving' }) });
+  }
+  return byNode;
+}
+
+/** The addresses that only the status has on the nodes that these changes take away. */
+export function strandedBy(
+  { assigner }: Snapshot,
+  changes: readonly Event[],
+): readonly (HostedAddress & { readonly node: string })[] {
+  const lost = changes.flatMap((fact) => (fact.kind === 'NodeDeleted' ? [fact.name] : []));
+  const hosted = lost.length === 0 ? undefined : hostedByNode(assigner);
+  return lost.flatMap((node) =>
+    (hosted?.get(node) ?? [])
+      .filter(({ unwritten }) => unwritten === 'leaving')
+      .map((one) => ({ ...one, node })),
+  );
+}
+
+/** Why results of probes are ignored, or ''. `event` is the last one about the prober. */
+export const isolationIn = (event: Event | undefined): string =>
+  event?.kind === 'ProberObserved' && event.isolated ? event.because : '';
+
+export const isolationOf = (snapshot: Snapshot): string =>
+  isolationIn(snapshot.latest('watcher', 'prober', 'cluster')?.event);
+
+export const ISOLATED = 'the prober appears isolated';
+
+/** Why the log may call a dead node alive although the watcher runs, or ''. */
+export const unconfirmedOf = (snapshot: Snapshot): string =>
+  isolationOf(snapshot) === '' ? '' : ISOLATED;
