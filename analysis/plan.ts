@@ -23,7 +23,8 @@ export interface AddressChange {
   readonly to: string;
   /**
    * `moves`, `placed` (it had no node), `released` (no longer listed), `unassigned` (it loses its
-   * node and finds no other), `refused` (newly listed, and there is no node for it).
+   * node and finds no other, or it replaces a working address and finds none), `refused` (newly
+   * listed, and there is no node for it).
    */
   readonly what: 'moves' | 'placed' | 'released' | 'unassigned' | 'refused';
   /** Half a sentence, or ''. */
@@ -92,18 +93,21 @@ const none: Assignments = new Map();
 
 const assignmentsOf = (state: State): ReadonlyMap<string, Assignments> =>
   new Map(
-    [...state.egressIPs.values()].map(({ name, requested, assignments }) => {
-      const addresses = new Set([...requested.keys(), ...assignments.keys()]);
+    [...state.egressIPs.values()].map(({ name, requested, invalid, assignments }) => {
+      const addresses = new Set([...requested.keys(), ...invalid, ...assignments.keys()]);
       const entries = [...addresses].map((address) => {
         const node = assignments.get(address)?.node ?? '';
-        return [address, { node, listed: requested.has(address) }] as const;
+        return [
+          address,
+          { node, listed: requested.has(address) || invalid.includes(address) },
+        ] as const;
       });
       return [name, new Map(entries)];
     }),
   );
 
 function changesOf(egressIP: string, before: Assignments, after: Assignments): readonly Change[] {
-  return [...new Set([...after.keys(), ...before.keys()])].flatMap((address) => {
+  const changes = [...new Set([...after.keys(), ...before.keys()])].flatMap((address) => {
     const from = before.get(address)?.node ?? '';
     const to = after.get(address)?.node ?? '';
     const isListed = after.get(address)?.listed === true;
@@ -111,6 +115,11 @@ function changesOf(egressIP: string, before: Assignments, after: Assignments): r
     const what = whatHappens(from, to, isListed, isNew);
     return what === undefined ? [] : [{ address, egressIP, from, to, what }];
   });
+  const countOf = (what: Change['what']): number =>
+    changes.filter((one) => one.what === what).length;
+  // A mistyped address takes a working one away.
+  if (countOf('released') <= countOf('placed')) return changes;
+  return changes.map((one) => (one.what === 'refused' ? { ...one, what: 'unassigned' } : one));
 }
 
 function whatHappens(

@@ -98,11 +98,11 @@ const rehearse = (terminal: Terminal): CommandSpec => ({
   description:
     'Runs watcher, assigner and publisher in this process with a simulated cluster, as a file ' +
     'describes it. It needs no server, and has no BGP.',
-  operands: [['<file>', 'the file to run']],
-  options: [],
+  operands: [['<file>', 'the file to run, or a folder of files']],
+  options: [{ flags: '-R, --recursive', description: 'also the folders in a folder' }],
   examples: [['sluice rehearse story.yaml', 'exit code 1 when an expectation fails']],
-  run: async ([file = '']) => {
+  run: async ([file = ''], options) => {
     const { rehearseFile } = await import('./rehearse/file.ts');
-    return rehearseFile(file, terminal);
+    return rehearseFile(file, terminal, options['recursive'] === true);
   },
 });

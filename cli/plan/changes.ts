@@ -13,13 +13,14 @@ export interface Changes {
   readonly delete: readonly string[];
 }
 
-/** Nodes are lost last. Throws Failure 64. */
+/** Nodes are lost last. Throws Failure 64. `isChecked`: another draft has taken these changes. */
 export function makeChanges(
   draft: Draft,
   { lose, label, unlabel, delete: deleted }: Changes,
+  isChecked = false,
 ): void {
   for (const [name, labels] of byNode('--label', label)) setLabels(draft, name, labels);
-  for (const [name, keys] of byNode('--unlabel', unlabel)) dropLabels(draft, name, keys);
+  for (const [name, keys] of byNode('--unlabel', unlabel)) dropLabels(draft, name, keys, isChecked);
   for (const object of deleted) remove(draft, object);
   for (const target of lose) loseNodes(draft, target);
 }
@@ -56,10 +57,10 @@ function setLabels(draft: Draft, name: string, words: readonly string[]): void {
   draft.putNode({ ...node, labels });
 }
 
-function dropLabels(draft: Draft, name: string, keys: readonly string[]): void {
+function dropLabels(draft: Draft, name: string, keys: readonly string[], isChecked: boolean): void {
   const node = draft.node(name);
   const missing = keys.find((key) => !Object.hasOwn(node.labels, key));
-  if (missing !== undefined) throw usage(`node ${name} has no label "${missing}"`);
+  if (missing !== undefined && !isChecked) throw usage(`node ${name} has no label "${missing}"`);
   const labels: Labels = Object.fromEntries(
     Object.entries(node.labels).filter(([key]) => !keys.includes(key)),
   );

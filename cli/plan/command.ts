@@ -14,8 +14,8 @@ export const plan = (terminal: Terminal): CommandSpec => ({
   description:
     'Computes from the live event log which addresses a change would move, where to and why. ' +
     'Nothing is written. Exit code 2 when an address would lose its node, so that a script can ' +
-    'stop there. Options can be repeated and combined. A file can contain Nodes, EgressIPs, ' +
-    'CUDNBgpConfigs and CUDNBgpRoutings. For BGP objects it lists what would be created, ' +
+    'stop there. Options can be repeated and combined. Files are read as by kubectl apply; ' +
+    'kinds that Sluice does not use are skipped. For BGP objects it lists what would be created, ' +
     'changed or deleted first.',
   operands: [],
   options: [
@@ -24,8 +24,9 @@ export const plan = (terminal: Terminal): CommandSpec => ({
     { flags: '--unlabel <words...>', description: 'NODE KEY: the node loses the label' },
     {
       flags: '-f, --file <file...>',
-      description: 'apply the objects of a YAML file, or - for stdin',
+      description: 'apply the objects of a file or folder, or - for stdin',
     },
+    { flags: '-R, --recursive', description: 'with -f: also the folders in a folder' },
     {
       flags: '--delete <what...>',
       description: 'egressip/, node/, cudnbgprouting/ or cudnbgpconfig/NAME',
@@ -48,12 +49,15 @@ export const plan = (terminal: Terminal): CommandSpec => ({
   ],
   run: async (_, options) => {
     const { plan: run, requireChange } = await import('./plan.ts');
+    const { liveReader } = await import('./live.ts');
     const ask = {
       lose: words(options, 'lose'),
       label: words(options, 'label'),
       unlabel: words(options, 'unlabel'),
       delete: words(options, 'delete'),
       files: words(options, 'file'),
+      recursive: options['recursive'] === true,
+      readLive: liveReader(options, terminal.signal),
       output: options['output'] === 'json' ? 'json' : 'table',
       settings: settingsOf(options),
     } as const;

@@ -1,19 +1,27 @@
 /** `sluice plan`: what a change would do, by the real rules and without any write. */
+import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
 import { canPlan, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { list, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { type Input, readInputs } from '../shared/files/input.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { applyObjects, knownOf } from './apply.ts';
 import { type Changes, makeChanges } from './changes.ts';
+import { type Doubt, doubtOf, type Outcome } from './doubt.ts';
 import { Draft } from './draft.ts';
-import { applyFile } from './file.ts';
+import { type Files, parseFiles } from './file.ts';
+import type { ReadLive } from './live.ts';
 import { ASSIST_TEXT, bgpText, changesBgp, recordOf, stopText, textOf } from './text.ts';
 
 export interface PlanAsk extends Changes {
   readonly files: readonly string[];
+  /** Also the folders in a folder. */
+  readonly recursive?: boolean;
+  readonly readLive?: ReadLive;
   readonly output: 'table' | 'json';
   readonly settings: Settings;
 }
@@ -27,18 +35,17 @@ const UNSAFE = 2;
  * 64 when there is no change or an object does not exist, 69 when the log is incomplete.
  */
 export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Promise<number> {
-  const { files, output } = ask;
+  const { output } = ask;
   requireChange(ask);
+  const files = await filesOf(ask);
   const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
   const events = await readLatest(log, streams, terminal.signal);
   const snapshot = new Snapshot(ask.settings, events);
   // A plan for a part of the cluster could call a dangerous change safe.
   if (!canPlan(snapshot)) throw incomplete('the watcher has not listed the whole cluster yet');
-  const draft = new Draft(snapshot);
-  for (const file of files) await applyFile(draft, file, terminal.nowMs());
-  makeChanges(draft, ask);
-  const { changed, facts } = draft;
   const nowMs = terminal.nowMs();
+  const { draft, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
+  const { changed, facts } = draft;
   const found = planOf(snapshot, facts, nowMs);
   const bgp = changed.bgp || draft.hasBgpConfig ? planBgp(snapshot, draft, nowMs) : undefined;
   const stopped = stoppedBy(snapshot, facts);
@@ -47,11 +54,16 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const isStranded =
     !assists && stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
   const unwritten = strandedBy(snapshot, facts);
-  const safe = isSafe(found) && !isStranded && unwritten.length === 0;
+  const doubt = doubtAbout({ ...found, cutOff: bgp?.cutOff ?? [] });
+  const notes = doubt === undefined ? files.notes : [...files.notes, doubt.sentence];
+  for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
+  const safe = isSafe(found) && !isStranded && unwritten.length === 0 && doubt?.isUnsafe !== true;
   if (output === 'json') {
     const own = {
-      ...(stopped.length > 0 && { safe, stopsSluice: stopped }),
-      ...(unwritten.length > 0 && { safe, unwritten }),
+      safe,
+      ...(stopped.length > 0 && { stopsSluice: stopped }),
+      ...(unwritten.length > 0 && { unwritten }),
+      ...(notes.length > 0 && { notes }),
     };
     writeJson(
       terminal,
@@ -72,6 +84,35 @@ function unwrittenText(addresses: ReturnType<typeof strandedBy>): string {
   const names = list(addresses.map(({ address, egressIP }) => `${address} (${egressIP})`));
   const text = `Not safe: the status still has ${names} there, although Sluice has decided`;
   return `${printable(`${text} otherwise. See: sluice why ${addresses[0]?.egressIP}`)}\n`;
+}
+
+async function filesOf({ files, recursive }: PlanAsk): Promise<Files> {
+  const inputs: Input[] = [];
+  // kubectl takes `-f a,b`, too.
+  for (const path of files.flatMap((one) => (existsSync(one) ? [one] : one.split(','))))
+    inputs.push(...(await readInputs(path, recursive)));
+  return parseFiles(inputs);
+}
+
+async function draftOf(
+  snapshot: Snapshot,
+  { objects }: Files,
+  ask: PlanAsk,
+  nowMs: number,
+): Promise<{ draft: Draft; doubtAbout: (found: Outcome) => Doubt | undefined }> {
+  const draft = new Draft(snapshot);
+  const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
+  const live = (existing.length > 0 && (await ask.readLive?.(existing))) || new Map();
+  const assumed = applyObjects(draft, objects, { nowMs, live });
+  makeChanges(draft, ask);
+  const doubtAbout = (found: Outcome): Doubt | undefined => {
+    if (assumed.length === 0) return undefined;
+    const worst = new Draft(snapshot);
+    applyObjects(worst, objects, { nowMs, live, worst: true });
+    makeChanges(worst, ask, true);
+    return doubtOf(snapshot, found, worst, assumed, nowMs);
+  };
+  return { draft, doubtAbout };
 }
 
 function planBgp(snapshot: Snapshot, { facts }: Draft, nowMs: number): BgpPlan {

@@ -31,7 +31,7 @@ export function withoutBuiltIn(manifests: string, publisher: string): string {
 /** Kubernetes reads YAML 1.1, in which `0644` is octal and `on` is a boolean. */
 function objectOf(text: string): unknown {
   try {
-    return parseYaml(`%YAML 1.1\n---\n${text}`);
+    return parseYaml(text, { rules: 'kubectl' });
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
     throw new Failure(exit.usage, `a manifest is not valid YAML (${error.message})`);

@@ -3,17 +3,10 @@ import { z } from 'zod';
 import type { JsonObject } from '../../core/json.ts';
 import { problemOf } from '../../simulation/admission.ts';
 import { nameForm } from '../../simulation/api-server.ts';
-import { mapping, mustBe, recordOf, text } from './forms.ts';
+import { mapping, mustBe, recordOf } from './forms.ts';
 import type { Names } from './names.ts';
 import type { Place } from './place.ts';
 import type { Reference, ScriptAction } from './script.ts';
-
-const kinds: ReadonlyMap<string, Reference['kind']> = new Map([
-  ['Node', 'node'],
-  ['EgressIP', 'egressip'],
-  ['CloudPrivateIPConfig', 'cloudprivateipconfig'],
-  ['Infrastructure', 'infrastructure'],
-]);
 
 /** The API server does not take a number or a flag for a text. */
 const quoted = z.string(mustBe('a text in quotes'));
@@ -34,29 +27,22 @@ export const labelSelector: z.ZodType<JsonObject> = mapping({
   ).nullish(),
 });
 
-/** The fields that would be misread silently. `problemOf` checks the required ones. */
+/** Beyond what the reader checks: a status, which is taken as the cluster's own. */
 const manifest = open({
-  kind: text,
-  metadata: open({
-    name: text,
-    labels: texts.nullish(),
-    annotations: texts.nullish(),
-  }),
-  spec: open({ egressNodeSelector: labelSelector.nullish() }).nullish(),
+  metadata: open({ labels: texts.nullish(), annotations: texts.nullish() }),
   status: open({ conditions: list(open({ status: quoted.optional() })).nullish() }).nullish(),
 });
 
-/** An object, or a List as `kubectl get nodes,egressips -o yaml` prints it. */
+/** An object, or a list as `kubectl get nodes,egressips -o yaml` prints it. */
 export function readObjects(place: Place, names: Names): readonly ScriptAction[] {
-  const { kind } = place.read(open({ kind: text }));
-  if (kind === 'List') {
-    const items = place.get('items');
-    return items.value === null ? [] : items.items().flatMap((item) => readObjects(item, names));
-  }
-  const known =
-    kinds.get(kind) ?? place.fail(`unsupported kind "${kind}"; supported: Node, EgressIP`);
-  const object = place.read(manifest);
-  return [applyAction(names.define(known, object.metadata.name), object, place)];
+  return place.objects(names.reader).map(([{ kind, name }, inside]) => {
+    const { status, ...rest } = inside.read(manifest);
+    // Sluice writes conditions and no items for an EgressIP that never had a node.
+    const items = kind === 'EgressIP' && { items: status?.['items'] ?? [] };
+    const object = status ? { ...rest, status: { ...status, ...items } } : rest;
+    const on = names.define(kind.toLowerCase() as Lowercase<typeof kind>, name);
+    return applyAction(on, object, inside);
+  });
 }
 
 export function applyAction(on: Reference, object: JsonObject, place: Place): ScriptAction {

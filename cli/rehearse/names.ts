@@ -1,6 +1,7 @@
 /** The objects that a rehearsal has defined so far, to find mistyped names. */
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { ObjectReader } from '../shared/files/objects.ts';
 import * as form from './forms.ts';
 import type { Place } from './place.ts';
 import type { Reference } from './script.ts';
@@ -17,6 +18,10 @@ export function reference(kind: Reference['kind'], name: string): Reference {
 }
 
 export class Names {
+  readonly reader = new ObjectReader(
+    ['Node', 'EgressIP', 'CloudPrivateIPConfig', 'Infrastructure'],
+    true,
+  );
   readonly #known = {
     node: new Set<string>(),
     egressip: new Set<string>(),

@@ -1,5 +1,6 @@
 /** Reads a rehearsal: YAML documents, each an object or a step (docs/guide/rehearsal.md). */
-import { parseYamlDocuments, YamlError } from '../../adapters/yaml.ts';
+import { parseYamlDocuments } from '../../adapters/yaml.ts';
+import type { Input } from '../shared/files/input.ts';
 import { actionReaders } from './actions.ts';
 import * as form from './forms.ts';
 import { readObjects } from './manifests.ts';
@@ -11,9 +12,12 @@ import { readSettings } from './settings.ts';
 /** Steps that only define objects. Before the first other step, they exist when Sluice starts. */
 const describing = ['nodes', 'egressips', 'apply'];
 
-/** @throws ScriptError with line and column of the first error. */
-export function parseScript(text: string): Script {
-  const places = documentsOf(text).map((document) => new Place(document));
+/** @throws ScriptError or YamlError with line and column of the first error. */
+export function parseScript(given: string | readonly Input[], name = 'rehearsal'): Script {
+  const inputs = typeof given === 'string' ? [{ file: name, text: given }] : given;
+  const places = inputs
+    .flatMap(({ file, text }) => parseYamlDocuments(text, { file, rules: 'mixed' }))
+    .map((document) => new Place(document));
   if (places.length === 0) throw new ScriptError('the file is empty', { line: 1, column: 1 });
   const names = new Names();
   const first = places[0];
@@ -42,16 +46,9 @@ export function parseScript(text: string): Script {
     steps.push(step);
   }
   flush();
-  return { ...settings, found, steps };
-}
-
-function documentsOf(text: string): ReturnType<typeof parseYamlDocuments> {
-  try {
-    return parseYamlDocuments(text);
-  } catch (error) {
-    if (error instanceof YamlError) throw new ScriptError(error.message, error.position);
-    throw error;
-  }
+  if (found.length + steps.length === 0 && first?.has('settings') !== true)
+    first?.fail('there is no Node, no EgressIP and no step');
+  return { ...settings, found, steps, notes: names.reader.notes };
 }
 
 function readStep(place: Place, names: Names): Step {

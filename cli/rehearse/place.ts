@@ -4,6 +4,7 @@ import { rehearsalKeys } from '../../adapters/old-names.ts';
 import type { Path, Position, YamlDocument } from '../../adapters/yaml.ts';
 import { must } from '../../core/assert.ts';
 import { isObject } from '../../core/json.ts';
+import type { KindName, Manifest, ObjectReader } from '../shared/files/objects.ts';
 import { listOf, mapping, recordOf } from './forms.ts';
 
 /** An error in the file: `story.yaml:14:7: node "worker-9" is not …`. */
@@ -77,6 +78,15 @@ export class Place {
     const message = `${z.core.toDotPath(place.#path) || whole} ${issue.message}`;
     if (issue.code !== 'unrecognized_keys') return place.fail(message);
     return place.get(issue.keys[0] ?? '').failKey(message);
+  }
+
+  /** The Kubernetes objects here, each with its place. */
+  objects<Kind extends KindName>(
+    reader: ObjectReader<Kind>,
+  ): readonly (readonly [Manifest<Kind>, Place])[] {
+    return reader
+      .read(this.#document, this.#path, this.value)
+      .map((one) => [one, new Place(this.#document, one.path, one.object)]);
   }
 
   /** The entries of a mapping with any keys, in order. */

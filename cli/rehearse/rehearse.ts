@@ -1,7 +1,11 @@
 /** Runs a rehearsal: watcher, assigner and publisher in one process with a simulated cluster. */
+import { placeText, YamlError } from '../../adapters/yaml.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS } from '../../core/kinds.ts';
+import { printable } from '../../core/sentences.ts';
 import { placeOf } from '../../simulation/api-server.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import type { Input } from '../shared/files/input.ts';
+import { withDump } from './dump.ts';
 import { examine } from './expect.ts';
 import { Guard } from './guard.ts';
 import { parseScript } from './parse.ts';
@@ -12,24 +16,29 @@ import { Stage } from './stage.ts';
 
 export interface Options {
   readonly print: (line: string) => void;
+  readonly warn?: (note: string) => void;
   /** The name of the file, for error messages. */
   readonly file?: string;
 }
 
 /**
- * Runs the text of a rehearsal and prints what happens.
+ * Runs the text or the files of a rehearsal and prints what happens.
  * @throws Failure 64 when the file is invalid or an action is impossible:
  *   `rehearse: story.yaml:14:7: node "worker-9" is not defined above; …`.
  */
-export async function rehearse(text: string, options: Options): Promise<Result> {
+export async function rehearse(
+  given: string | readonly Input[],
+  options: Options,
+): Promise<Result> {
   const file = options.file ?? 'rehearsal';
   try {
-    const script = parseScript(text);
-    return await play(script, new Report(options.print, file));
+    const script = parseScript(given, file);
+    for (const note of script.notes) options.warn?.(note);
+    return await play(withDump(script), new Report(options.print, file));
   } catch (error) {
-    if (!(error instanceof ScriptError)) throw error;
-    const { line, column } = error.position;
-    throw new Failure(exit.usage, `rehearse: ${file}:${line}:${column}: ${error.message}`);
+    if (!(error instanceof ScriptError || error instanceof YamlError)) throw error;
+    const message = `rehearse: ${placeText(error.position, file)}: ${error.message}`;
+    throw new Failure(exit.usage, printable(message));
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Prints a rehearsal: the events as in the tail, the actions, and the result of each expectation.
  */
-import type { Position } from '../../adapters/yaml.ts';
+import { placeText, type Position } from '../../adapters/yaml.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { tailLine, timeOfDay } from '../../core/sentences.ts';
 import type { Finding } from './expect.ts';
@@ -44,7 +44,7 @@ export class Report {
       return;
     }
     this.#failed++;
-    const place = `${this.#file}:${position.line}:${position.column}`;
+    const place = placeText(position, this.#file);
     this.#print(`FAILED  ${what}; ${instead}   (${place})`);
   }
 

@@ -77,4 +77,6 @@ export interface Script {
   /** The objects that exist when Sluice starts. */
   readonly found: readonly ScriptAction[];
   readonly steps: readonly Step[];
+  /** About the files, a sentence each. */
+  readonly notes: readonly string[];
 }

@@ -9,7 +9,14 @@ const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
 
-const units: Readonly<Record<string, number>> = { ms: 1, s: second, m: minute, h: hour, d: day };
+const units: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: second,
+  m: minute,
+  h: hour,
+  d: day,
+  y: 365 * day,
+};
 
 /** Like `HumanDuration` of apimachinery: two units where one would be too coarse. */
 export function age(ms: number): string {
@@ -31,45 +38,76 @@ function pair(ms: number, big: number, bigName: string, small: number, smallName
 
 /** `90s`, `1h30m` or `2d` in milliseconds; undefined for anything else. */
 export function parseDuration(text: string): number | undefined {
-  if (!/^(\d+(\.\d+)?(ms|[smhd]))+$/.test(text)) return undefined;
+  if (!/^(\d+(\.\d+)?(ms|[smhdy]))+$/.test(text)) return undefined;
   let sum = 0;
-  for (const [, number, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|[smhd])/g))
+  for (const [, number, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|[smhdy])/g))
     sum += Number(number) * (units[unit ?? ''] ?? 0);
   return sum;
 }
 
 /**
  * A duration before `nowMs`, a time of day as the commands print it (`07:03:31`, today or
- * yesterday), or a time in the format of RFC 3339, in milliseconds since 1970. Undefined for
- * anything else.
+ * yesterday), or what `parseTime` takes, in milliseconds since 1970. Undefined for anything else.
  */
 export function parseSince(text: string, nowMs: number): number | undefined {
-  if (/^\d{2}:\d{2}(:\d{2}(\.\d+)?)?$/.test(text)) {
-    const atMs = parseSince(`${new Date(nowMs).toISOString().slice(0, 10)}T${text}Z`, nowMs);
-    return atMs === undefined || atMs <= nowMs + SKEW_MS ? atMs : atMs - day;
+  if (/^\d{1,2}:\d{2}/.test(text)) {
+    const atMs = parseTime(`${new Date(nowMs + day).toISOString().slice(0, 10)} ${text}`);
+    return atMs && atMs - Math.ceil((atMs - nowMs - SKEW_MS) / day) * day;
+  }
+  // A line of a Kubernetes log starts with `I1129 10:14:00.123456`.
+  const [, month, date, time] = /^[IWEF](\d\d)(\d\d) (.*)$/.exec(text) ?? [];
+  if (time !== undefined) {
+    const year = new Date(nowMs).getUTCFullYear();
+    const times = [year, year - 1].map((one) => parseTime(`${one}-${month}-${date} ${time}`));
+    return times.find((atMs) => atMs !== undefined && atMs <= nowMs + day);
   }
   const durationMs = parseDuration(text);
   return durationMs === undefined ? parseTime(text) : Math.max(0, nowMs - durationMs);
 }
 
-/** A date or a time in the format of RFC 3339, in milliseconds since 1970; without a zone, UTC. */
-export function parseTime(text: string): number | undefined {
-  if (!/^\d{4}-\d{2}-\d{2}([T ]\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}:?\d{2})?)?$/.test(text))
-    return undefined;
-  const zoned = /(Z|[+-]\d{2}:?\d{2})$/.test(text)
-    ? text
-    : `${text}${text.includes(':') ? 'Z' : ''}`;
-  const ms = Date.parse(zoned.replace(' ', 'T'));
-  return Number.isNaN(ms) ? undefined : ms;
+const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
+const zoneForm = / ?(?:Z|UTC|GMT|([+-]\d\d):?(\d\d)(?: [-+\w]+)?)/.source;
+const clockForm = /(\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?/.source;
+const timeForm = new RegExp(`^(\\d{4}-\\d\\d-\\d\\d)(?:[T ]${clockForm}(?:${zoneForm})?)?$`, 'i');
+
+/**
+ * A date or a time in milliseconds since 1970; without a zone, UTC. It takes RFC 3339 and what Go,
+ * `kubectl describe` and Helm print, but no day that does not exist.
+ */
+export function parseTime(given: string): number | undefined {
+  const dateOf = (year: string, month: string, date: string): string =>
+    `${year}-${String(months.indexOf(month) + 1).padStart(2, '0')}-${date.padStart(2, '0')}`;
+  const text = given
+    .trim()
+    .replace(/ m=[+-][\d.]+$/, '')
+    .replace(/^\w{3}, (\d\d?) (\w{3}) (\d{4})/, (_, date, month, year) => dateOf(year, month, date))
+    .replace(
+      /^\w{3} (\w{3}) +(\d\d?) (.+) (\d{4})$/,
+      (_, month, date, time, year) => `${dateOf(year, month, date)} ${time}`,
+    );
+  const [, date, hours = '0', minutes = '00', seconds = '00', part = '', ...zone] =
+    timeForm.exec(text) ?? [];
+  const local = `${date}T${hours.padStart(2, '0')}:${minutes}:${seconds}`;
+  const ms = Date.parse(`${local}${part}${zone[0] ?? '+00'}:${zone[1] ?? '00'}`);
+  if (date === undefined || Number.isNaN(ms)) return undefined;
+  return new Date(`${date}T00:00:00Z`).toISOString().startsWith(date) ? ms : undefined;
 }
 
 /** The option `--since` or `--at`; undefined where it is not given. Throws Failure 64. */
 export function sinceOf(text: unknown, nowMs: number, option = '--since'): number | undefined {
   if (typeof text !== 'string') return undefined;
-  const sinceMs = parseSince(text, nowMs);
-  if (sinceMs !== undefined) return sinceMs;
-  const forms = '90s, 1h30m, 2d, 10:14, 2026-11-29 or 2026-11-29T10:14:00Z';
-  throw new Failure(exit.usage, `invalid time "${text}" for ${option}. Use ${forms}`);
+  const sinceMs = parseSince(text.trim(), nowMs);
+  if (sinceMs === undefined) {
+    const forms = '90s, 1h30m, 2d, 10:14, 2026-11-29 or 2026-11-29T10:14:00Z';
+    throw new Failure(exit.usage, `invalid time "${text}" for ${option}. Use ${forms}`);
+  }
+  if (sinceMs <= nowMs + SKEW_MS) return sinceMs;
+  const now = `${new Date(nowMs).toISOString().slice(0, 19)}Z`;
+  throw new Failure(
+    exit.usage,
+    `${option} ${text} is in the future: it is ${now} now`,
+    'Times are UTC unless they have a zone, such as +02:00',
+  );
 }
 
 /** An option such as `--timeout 90s`. Throws Failure 64. */

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { Draft } from '../../cli/plan/draft.ts';
-import { applyText } from '../../cli/plan/file.ts';
+import { applyObjects } from '../../cli/plan/apply.ts';
+import { parseFiles } from '../../cli/plan/file.ts';
 import { plan, type PlanAsk } from '../../cli/plan/plan.ts';
 import { bgpText } from '../../cli/plan/text.ts';
 import { Failure } from '../../cli/shared/failure.ts';
@@ -43,17 +44,19 @@ function planned(field: BgpSimulation, text: string): string {
   const { nowMs } = field;
   const snapshot = snapshotOf(field);
   const draft = new Draft(snapshot);
-  applyText(draft, text, 'file.yaml', nowMs);
+  applyObjects(draft, parseFiles([{ file: 'file.yaml', text }]).objects, { nowMs });
   return bgpText(bgpPlanOf(snapshot, draft.facts, nowMs));
 }
 
 const routingYaml = (name: string, subnet: string): string => `
+apiVersion: networking.openshift.io/v1alpha1
 kind: CUDNBgpRouting
 metadata: { name: ${name} }
 spec: { network: { name: ${name}, subnets: [${subnet}] } }
 `;
 
 const configYaml = (zones: string): string => `
+apiVersion: networking.openshift.io/v1alpha1
 kind: CUDNBgpConfig
 metadata: { name: cluster }
 spec:
@@ -188,9 +191,9 @@ describe('sluice plan and BGP routing', () => {
     const cluster = await field();
     const of = (word: string) => run(cluster, { delete: [word] });
     await assert.rejects(of('cudnbgprouting/prad'), /no CUDNBgpRouting "prad".*"prod"/);
-    const bad = 'kind: CUDNBgpRouting\nmetadata: { name: x }\nspec: {}\n';
-    assert.throws(() => planned(cluster, bad), /file\.yaml:1:1: .*spec\.network\.name: Required/);
-    assert.throws(() => planned(cluster, 'kind: Pod\nmetadata: { name: x }\n'), Failure);
+    const bad = routingYaml('x', '10.200.0.0/16').replace('name: x, ', '');
+    assert.throws(() => planned(cluster, bad), /file\.yaml:5:9: .*spec\.network\.name: Required/);
+    assert.throws(() => planned(cluster, bad.replace('v1alpha1', 'v2')), Failure);
   });
 
   it('fails until the watcher has listed the whole cluster', () => {

@@ -49,6 +49,9 @@ async function withFile<T>(text: string, use: (file: string) => Promise<T>): Pro
   }
 }
 
+const nodeYaml = (labels: string): string =>
+  `apiVersion: v1\nkind: Node\nmetadata: { name: worker-5, labels: ${labels} }\n`;
+
 const egressIPYaml = (name: string, address: string, of: string): string => `
 apiVersion: k8s.ovn.org/v1
 kind: EgressIP
@@ -133,24 +136,63 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
     assert.match(ran.text, /prod-web +worker-3 +worker-5 +worker-3 does not match tier=staging/);
   });
 
-  it('reads a selector from the annotation, which stays if a later file omits it', async () => {
+  it('reads a selector from the annotation, which goes if a later file omits it', async () => {
     const bare = egressIPYaml('prod-web', '203.0.113.101', '').replace(/ +egressNodeSel.*\n/, '');
     const annotation = 'annotations: { sluice.dev/egress-node-selector: tier=staging }';
     const annotated = bare.replace('name: prod-web', `name: prod-web, ${annotation}`);
-    for (const text of [annotated, `${annotated}---${bare}`]) {
-      const ran = await withFile(text, (file) => run(scene(), { files: [file] }));
-      assert.match(ran.text, /prod-web +worker-3 +worker-5 +worker-3 does not match tier=staging/);
-    }
+    const ran = await withFile(annotated, (file) => run(scene(), { files: [file] }));
+    assert.match(ran.text, /prod-web +worker-3 +worker-5 +worker-3 does not match tier=staging/);
+    const both = await withFile(`${annotated}---${bare}`, (file) =>
+      run(scene(), { files: [file] }),
+    );
+    assert.match(both.text, /no node matches k8s.ovn.org\/egress-assignable/);
   });
 
-  it('keeps the fields of a node that a file does not contain', async () => {
-    const text =
-      'apiVersion: v1\nkind: Node\nmetadata: { name: worker-5, labels: { tier: lab } }\n';
+  it('changes the labels of a node, but not its status', async () => {
+    const text = nodeYaml('{ tier: lab }');
     const ran = await withFile(text, (file) => run(scene(), { files: [file] }));
     assert.match(ran.text, /staging +worker-5 +– +no node matches tier=staging/);
-    const ready = 'kind: Node\nmetadata: { name: worker-5 }\nstatus: { conditions: [] }\n';
-    const ill = await withFile(ready, (file) => run(scene(), { files: [file] }));
-    assert.match(ill.text, /worker-5 is not ready; no other node matches tier=staging$/m);
+    const ready = `${nodeYaml('{ tier: staging }')}status: { conditions: [] }\n`;
+    const same = await withFile(ready, (file) => run(scene(), { files: [file] }));
+    assert.match(same.text, /^Nothing moves, 0 status writes/);
+  });
+
+  it('is not safe if an omitted label may go, unless the cluster shows that it stays', async () => {
+    const planned = (applied: object | undefined, uid = node('worker-5', 5).uid) => {
+      const known = node('worker-5', 5, tier('staging'));
+      const last = JSON.stringify({ metadata: { labels: applied } });
+      const annotations = {
+        ...known.annotations,
+        'kubectl.kubernetes.io/last-applied-configuration': last,
+      };
+      const live = { metadata: { uid, labels: known.labels, annotations } };
+      const readLive = async () => new Map(applied && [['Node/worker-5', live]]);
+      return withFile(nodeYaml('{ rack: a }'), (file) =>
+        run(scene(), { files: [file], readLive, output: 'json' }),
+      );
+    };
+    for (const unknown of [await planned(undefined), await planned({}, 'of-another-cluster')]) {
+      assert.equal(unknown.code, 2);
+      assert.match(unknown.text, /"safe": false/);
+      assert.match(unknown.text, /worker-5 keeps the label tier.*102 of staging is no node/);
+    }
+    assert.equal((await planned({})).code, 0);
+    const removed = await planned(tier('staging'));
+    assert.equal(removed.code, 2);
+    assert.match(removed.text, /no node matches tier=staging/);
+  });
+
+  it('is not safe if a working address is replaced by one that gets no node', async () => {
+    for (const [address, code, row] of [
+      ['203.0.113.102/32', 2, /^203.0.113.102\/32 +staging +– +– +\S/m],
+      ['203.0.13.102', 2, /^203.0.13.102 +staging +– +– +\S/m],
+      ['203.0.113.112', 0, /^203.0.113.112 +staging +– +worker-5/m],
+    ] as const) {
+      const text = egressIPYaml('staging', address, 'staging');
+      const ran = await withFile(text, (file) => run(scene(), { files: [file] }));
+      assert.match(ran.text, row);
+      assert.equal(ran.code, code, address);
+    }
   });
 
   it('deletes EgressIPs: their addresses are released, which does not make it fail', async () => {
@@ -229,23 +271,6 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
     it(`exits with 64 for ${what}`, async () => {
       await assert.rejects(run(scene(), ask), { exitCode: 64, message });
     });
-
-  it('names the line of an error in a file', async () => {
-    const cases: readonly (readonly [string, RegExp])[] = [
-      ['kind: Pod\nmetadata: { name: x }\n', /yaml:1:1: unsupported kind "Pod"/],
-      ['kind: Node\n', /yaml:1:1: the object needs a metadata.name/],
-      ['kind: [\n', /yaml:\d+:\d+: /],
-      [
-        'kind: EgressIP\nmetadata: { name: x }\n',
-        /yaml:1:1: EgressIP x is invalid: spec: Required/,
-      ],
-      ['kind: List\nitems:\n- kind: Node\n', /yaml:3:3: the object needs/],
-    ];
-    for (const [text, message] of cases)
-      await withFile(text, (file) =>
-        assert.rejects(run(scene(), { files: [file] }), { exitCode: 64, message }),
-      );
-  });
 
   it('fails until the watcher has listed the whole cluster', async () => {
     const half = new Scene().see(seen(node('worker-1', 1)));

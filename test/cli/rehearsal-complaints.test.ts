@@ -45,15 +45,11 @@ describe('sluice rehearse', () => {
       'restart: asigner',
       '6:10: unknown component "asigner"; did you mean "assigner"?',
     ],
-    [
-      'an object of another kind',
-      'kind: Pod',
-      '6:1: unsupported kind "Pod"; supported: Node, EgressIP',
-    ],
+    ['a mistyped kind', 'kind: EgressIp', '6:1: unknown kind "EgressIp"; did you mean "EgressIP"?'],
     [
       'what the API server would refuse',
       'apply: { kind: EgressIP, metadata: { name: x }, spec: { egressIPs: [1.2.3.4] } }',
-      '6:8: egressip x is invalid: spec.namespaceSelector: Required value',
+      '6:49: EgressIP x is invalid: spec.namespaceSelector: Required value',
     ],
     [
       'an address without prefix',
@@ -90,7 +86,7 @@ describe('sluice rehearse', () => {
     ],
     [
       'a condition that YAML reads as a flag',
-      'apply: { kind: Node, metadata: { name: n }, status: { conditions: [{ status: True }] } }',
+      'apply: { kind: Node, metadata: { name: a }, status: { conditions: [{ status: True }] } }',
       '6:78: apply.status.conditions[0].status must be a text in quotes, got true',
     ],
     [

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Failure } from '../../cli/shared/failure.ts';
 import { logOptionsOf } from '../../cli/shared/login.ts';
 import { table } from '../../cli/shared/table.ts';
-import { age, parseDuration, parseSince } from '../../cli/shared/time.ts';
+import { age, parseDuration, parseSince, sinceOf } from '../../cli/shared/time.ts';
 import { parseFilter, passes, streamsOf, subjectFilter } from '../../cli/tail/filter.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
@@ -70,6 +70,31 @@ describe('a duration', () => {
     assert.equal(since('07:03'), '2026-11-30T07:03:00.000Z');
     for (const text of ['yesterday', '2026-13-01', '25:14'])
       assert.equal(parseSince(text, nowMs), undefined, text);
+  });
+
+  it('can be pasted from kubectl, Helm and the logs of Kubernetes', () => {
+    const nowMs = Date.parse('2026-11-29T12:00:00Z');
+    for (const text of [
+      '7:03',
+      '09:03+02:00',
+      '2026-11-29 07:03:00 +0000 UTC',
+      '2026-11-29 08:03:00.000000000 +0100 CET m=+0.012',
+      'Sun, 29 Nov 2026 02:03:00 -0500',
+      'Sun Nov 29 07:03:00 2026',
+      'Sun Nov 29 07:03:00 UTC 2026',
+      'I1129 07:03:00.000000',
+      '4h57m',
+    ])
+      assert.equal(sinceOf(text, nowMs), Date.parse('2026-11-29T07:03:00Z'), text);
+    assert.equal(sinceOf('2y5d', nowMs), nowMs - 735 * 86_400_000);
+  });
+
+  it('is refused if it does not exist, has a zone without an offset, or is in the future', () => {
+    const nowMs = Date.parse('2026-12-05T12:00:00Z');
+    for (const text of ['2026-11-31', '2026-02-29 10:00', '7:60', '2026-11-29 10:14 CST'])
+      assert.throws(() => sinceOf(text, nowMs), { exitCode: 64, message: /^invalid time/ }, text);
+    const message = /is in the future: it is 2026-12-05T12:00:00Z now\. Times are UTC/;
+    assert.throws(() => sinceOf('2026-12-05 13:55', nowMs), { exitCode: 64, message });
   });
 
   it('includes the date of another day', () => {

@@ -45,7 +45,12 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
   const rendered = (await helm.objects(values)).withoutHooks;
   const { appVersion } = parseYaml(readChart('Chart.yaml')) as { appVersion: string };
   const owned = crds.map((name) => readChart(`crds/networking.openshift.io_${name}.yaml`));
-  const csv = clusterServiceVersion(rendered, appVersion, owned.map(parseYaml), examples());
+  const csv = clusterServiceVersion(
+    rendered,
+    appVersion,
+    owned.map((text) => parseYaml(text)),
+    examples(),
+  );
   // OLM creates only accounts with permissions.
   const granted = accountsOf(rendered).filter(
     ({ own, everywhere }) => own.length + everywhere.length,

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { Draft } from '../../../cli/plan/draft.ts';
-import { applyText } from '../../../cli/plan/file.ts';
+import { applyObjects } from '../../../cli/plan/apply.ts';
+import { parseFiles } from '../../../cli/plan/file.ts';
 import type { Decision } from '../../../core/events/decision.ts';
 import type { DrainReason } from '../../../core/node-annotations.ts';
 import { Bench, egressIP, node, on, nodeObserved } from './bench.ts';
@@ -47,7 +48,8 @@ describe('a draining node', () => {
       const snapshot = new Snapshot({ excluded: undefined });
       snapshot.add({ ...at, event });
       const draft = new Draft(snapshot);
-      applyText(draft, file, 'node.yaml', 0);
+      const text = `{apiVersion: v1, ${file.slice(1)}`;
+      applyObjects(draft, parseFiles([{ file: 'node.yaml', text }]).objects, { nowMs: 0 });
       return draft.knownNode('a')?.drainReason;
     };
     const labels = '{kind: Node, metadata: {name: a, labels: {zone: b}}}';

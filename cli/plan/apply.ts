@@ -1,0 +1,179 @@
+/** Applies objects to a draft, as `kubectl apply` would. */
+import { configOf, egressIPOf, nodeOf, routingOf } from '../../analysis/plan.ts';
+import type { Node } from '../../core/events/fact.ts';
+import { isObject, type JsonObject, property } from '../../core/json.ts';
+import { textsOf } from '../../core/kube-object.ts';
+import type { DrainReason } from '../../core/node-annotations.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import { defaultSelector, isDefaultSelector } from '../../core/selector.ts';
+import type { Draft } from './draft.ts';
+import type { Planned } from './file.ts';
+import { keyOf } from './live.ts';
+import { applyTo, type Existing, existingOf } from './merge.ts';
+
+export interface Applying {
+  /** New objects are created at this time. */
+  readonly nowMs: number;
+  /** The objects as the cluster has them, by `Kind/name`. */
+  readonly live?: ReadonlyMap<string, JsonObject>;
+  /**
+   * For objects that only the log shows, the less likely result: omitted labels and annotations go,
+   * and the default selector stays beside new `matchLabels`.
+   */
+  readonly worst?: boolean;
+}
+
+/** What the log has about an object. */
+export function knownOf(
+  draft: Draft,
+  { kind, name }: Planned,
+): { readonly uid: string } | undefined {
+  if (kind === 'Node') return draft.knownNode(name);
+  if (kind === 'EgressIP') return draft.knownEgressIP(name);
+  if (kind === 'CUDNBgpConfig') return draft.knownConfig(name);
+  return kind === 'CUDNBgpRouting' ? draft.knownRouting(name) : undefined;
+}
+
+/** Returns what had to be assumed, half a sentence each. */
+export function applyObjects(
+  draft: Draft,
+  objects: readonly Planned[],
+  { nowMs, live, worst = false }: Applying,
+): readonly string[] {
+  const results = new Map<string, Existing>();
+  const assumed: string[] = [];
+  for (const one of objects) {
+    const known = knownOf(draft, one);
+    const read = live?.get(keyOf(one));
+    let before = results.get(keyOf(one));
+    // The kubeconfig may name another cluster than that of the log.
+    if (read !== undefined && property(read, 'metadata', 'uid') === known?.uid)
+      before ??= existingOf(read);
+    if (before === undefined && known !== undefined) {
+      before = guessed(known, one, worst);
+      assumed.push(...assumptionsOf(known, one));
+    }
+    const after = applyTo(before, before === undefined ? asCreated(one.object) : one.object);
+    results.set(keyOf(one), after);
+    const uid = known?.uid ?? `planned-${one.name}`;
+    const metadata = {
+      ...objectOf(after.live['metadata']),
+      name: one.name,
+      uid,
+      resourceVersion: '',
+    };
+    put(draft, one.kind, { ...after.live, metadata }, nowMs);
+  }
+  return assumed;
+}
+
+const objectOf = (value: unknown): JsonObject => (isObject(value) ? value : {});
+
+/** In a new object, a label without a value is empty. */
+function asCreated(object: JsonObject): JsonObject {
+  const metadata = objectOf(object['metadata']);
+  const labels = Object.entries(objectOf(metadata['labels'])).map(([key, text]) => [
+    key,
+    text ?? '',
+  ]);
+  return { ...object, metadata: { ...metadata, labels: Object.fromEntries(labels) } };
+}
+
+/** The log has labels and annotations; the spec of the file is taken as the whole. */
+function guessed(known: object, one: Planned, worst: boolean): Existing {
+  const metadata = {
+    labels: property(known, 'labels'),
+    annotations: property(known, 'annotations'),
+  };
+  const keepsDefault = worst && extendsDefault(known, one);
+  const live = { metadata, ...(keepsDefault && { spec: { egressNodeSelector: defaultSelector } }) };
+  return { live, applied: worst ? { metadata: setByPeople(known) } : {} };
+}
+
+/** The other annotations come from controllers. */
+function setByPeople(known: object): JsonObject {
+  const all = Object.entries(textsOf(property(known, 'annotations')));
+  const annotations = Object.fromEntries(all.filter(([key]) => key.startsWith('sluice.dev/')));
+  return { labels: property(known, 'labels'), annotations };
+}
+
+/** The server wrote the default selector, so kubectl does not remove it. */
+function extendsDefault(known: object, { kind, object }: Planned): boolean {
+  const selector = property(object, 'spec', 'egressNodeSelector');
+  if (kind !== 'EgressIP' || !isObject(selector) || 'matchExpressions' in selector) return false;
+  const { nodeSelector, selectorSource } = known as ReturnType<typeof egressIPOf>;
+  return selectorSource === 'annotation' || isDefaultSelector(nodeSelector);
+}
+
+function assumptionsOf(known: object, one: Planned): readonly string[] {
+  const object = `${one.kind.toLowerCase()}/${one.name}`;
+  const kept = ['label', 'annotation'].flatMap((what) => {
+    const given = objectOf(property(one.object, 'metadata', `${what}s`));
+    return Object.keys(textsOf(setByPeople(known)[`${what}s`]))
+      .filter((key) => !Object.hasOwn(given, key))
+      .map((key) => `${object} keeps the ${what} ${key}`);
+  });
+  return extendsDefault(known, one) ? [`${object} loses the default selector`, ...kept] : kept;
+}
+
+function put(draft: Draft, kind: Planned['kind'], object: KubeObject, nowMs: number): void {
+  const { name } = object.metadata;
+  if (kind === 'Node') return draft.putNode(nodeAfter(draft.knownNode(name), object));
+  if (kind === 'EgressIP') {
+    const { createdMs = nowMs, items = [] } = draft.knownEgressIP(name) ?? {};
+    // Who wrote a field says nothing about it once the file has removed it.
+    const metadata = { ...object.metadata, managedFields: [] };
+    return draft.putEgressIP({ ...egressIPOf({ ...object, metadata }), createdMs, items });
+  }
+  if (kind === 'CUDNBgpConfig')
+    draft.putConfig({ ...configOf(object), ...keptFields(draft.knownConfig(name), name, nowMs) });
+  if (kind === 'CUDNBgpRouting')
+    draft.putRouting({
+      ...routingOf(object),
+      ...keptFields(draft.knownRouting(name), name, nowMs),
+    });
+}
+
+/** A new node is Ready unless its status says otherwise. */
+function nodeAfter(known: Node | undefined, object: KubeObject): Node {
+  const isReady = known?.ready ?? true;
+  const conditions = (known === undefined
+    ? property(object['status'], 'conditions')
+    : undefined) ?? [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
+  const given = nodeOf({ ...object, status: { ...objectOf(object['status']), conditions } });
+  if (known === undefined) return given;
+  const { labels, annotations, ready } = given;
+  // Without the object from the cluster, the log knows more about the rest.
+  const rest = object['status'] === undefined ? known : given;
+  return {
+    ...rest,
+    labels,
+    annotations,
+    ready,
+    drainReason: given.drainReason || observedDrain(known),
+  };
+}
+
+/** Whether a cordon or a taint drains a node is a setting of the watcher, unknown here. */
+const observedDrain = ({ drainReason = '' }: Node): DrainReason =>
+  drainReason === 'annotation' ? '' : drainReason;
+
+/** Fields of a BGP resource that a file does not contain. */
+interface Known {
+  readonly uid: string;
+  readonly createdMs: number;
+  readonly generation: number;
+}
+
+/** Everything but the spec stays as it is. */
+function keptFields<T extends Known>(known: T | undefined, name: string, nowMs: number) {
+  const initial = {
+    uid: `planned-${name}`,
+    createdMs: nowMs,
+    generation: 0,
+    finalizers: [],
+    status: { phase: '', observedGeneration: 0, conditions: [], aws: '' },
+  };
+  const { uid, createdMs, generation, finalizers, status } = { ...initial, ...known };
+  return { uid, createdMs, generation: generation + 1, finalizers, status, deleting: false };
+}

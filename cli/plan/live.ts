@@ -1,0 +1,47 @@
+/** Reads the objects that a file changes: only the cluster knows what was applied before. */
+import type { Options } from '../../adapters/command-line.ts';
+import { isObject, type JsonObject } from '../../core/json.ts';
+import { kinds } from '../../core/kinds.ts';
+import { Failure } from '../shared/failure.ts';
+import type { Planned } from './file.ts';
+
+/** Those of the objects that can be read, by `Kind/name`. */
+export type ReadLive = (wanted: readonly Planned[]) => Promise<ReadonlyMap<string, JsonObject>>;
+
+export const keyOf = ({ kind, name }: Pick<Planned, 'kind' | 'name'>): string => `${kind}/${name}`;
+
+/** For more objects of a kind, one list is faster. */
+const MOST_SINGLE = 50;
+
+export const liveReader =
+  (options: Options, signal: AbortSignal): ReadLive =>
+  async (wanted) => {
+    const { clusterOf } = await import('../shared/cluster.ts');
+    const { openCluster } = await import('../../adapters/kubernetes/cluster.ts');
+    const found = new Map<string, JsonObject>();
+    const config = await clusterOf(options).catch((error: unknown) => {
+      if (error instanceof Failure && !options['kubeconfig'] && !options['context']) return;
+      throw error;
+    });
+    if (config === undefined) return found;
+    const cluster = openCluster(config);
+    const read = async ([kind, objects]: [Planned['kind'], Planned[]]): Promise<void> => {
+      const { collection } = kinds[kind];
+      if (objects.length > MOST_SINGLE) {
+        for (const one of await cluster.list(collection, signal).catch(() => []))
+          found.set(keyOf({ kind, name: one.metadata.name }), one);
+        return;
+      }
+      const get = async (one: Planned): Promise<void> => {
+        const { status, body } = await cluster.get(`${collection}/${one.name}`, signal);
+        if (status === 200 && isObject(body)) found.set(keyOf(one), body);
+      };
+      await Promise.all(objects.map(get));
+    };
+    try {
+      await Promise.all([...Map.groupBy(wanted, ({ kind }) => kind)].map(read));
+      return found;
+    } finally {
+      await cluster.close();
+    }
+  };

@@ -1,0 +1,69 @@
+/** Files and folders that people name on the command line; `-` is the standard input. */
+import { createReadStream } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { decodeText } from '../../../adapters/yaml/encoding.ts';
+import { exit, Failure } from '../failure.ts';
+
+const MOST_MIB = 256;
+
+/** The text of a file. */
+export interface Input {
+  readonly file: string;
+  readonly text: string;
+}
+
+/**
+ * As for `kubectl -f`: of a folder, the files that end in .yaml, .yml or .json, by name. Throws
+ * Failure 64.
+ */
+export async function readInputs(path: string, recursive = false): Promise<readonly Input[]> {
+  if (/^https?:\/\//.test(path))
+    throw new Failure(exit.usage, `${path} is not a file`, 'Download it, or pipe it and name -');
+  const isFolder = path !== '-' && (await stat(path).catch(unreadable(path))).isDirectory();
+  const files = isFolder ? await filesIn(path, recursive) : [path];
+  if (files.length === 0)
+    throw new Failure(exit.usage, `the folder ${path} has no .yaml, .yml or .json file`);
+  const inputs: Input[] = [];
+  for (const file of files) inputs.push({ file, text: await readInput(file) });
+  return inputs;
+}
+
+async function filesIn(folder: string, recursive: boolean): Promise<readonly string[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch(unreadable(folder));
+  const files: string[] = [];
+  for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) files.push(...(recursive ? await filesIn(path, true) : []));
+    else if (/\.(yaml|yml|json)$/.test(path)) files.push(path);
+  }
+  return files;
+}
+
+/** Throws Failure 64 when it cannot be read, is too large, or is no text. */
+export async function readInput(file: string): Promise<string> {
+  return bytesOf(file).then(decodeText).catch(unreadable(file));
+}
+
+async function bytesOf(file: string): Promise<Buffer> {
+  const refuseAbove = (bytes: number): void => {
+    if (bytes > MOST_MIB * 2 ** 20) throw new Error(`it is larger than ${MOST_MIB} MiB`);
+  };
+  if (file !== '-') refuseAbove((await stat(file)).size);
+  const stream = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 2 ** 20 });
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    refuseAbove(size);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+const unreadable =
+  (file: string) =>
+  (error: unknown): never => {
+    const why = error instanceof Error ? error.message : String(error);
+    throw new Failure(exit.usage, `cannot read ${file} (${why})`);
+  };

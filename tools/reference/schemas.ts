@@ -1,0 +1,26 @@
+/** The schemas of the chart's CRDs without their descriptions, for commands that read files. */
+import { chartCrds } from '../../dev/controlplane/crd.ts';
+import { isObject, property } from '../../core/json.ts';
+
+export const SCHEMAS = 'cli/shared/files/schemas.json';
+
+/** The schema of `spec` by kind. */
+export function specSchemas(): Readonly<Record<string, unknown>> {
+  const entries = chartCrds('plain').map(({ spec }) => [
+    property(spec.names, 'kind'),
+    bare(property(spec.versions[0], 'schema', 'openAPIV3Schema', 'properties', 'spec')),
+  ]);
+  return Object.fromEntries(entries);
+}
+
+function bare(schema: unknown): unknown {
+  if (!isObject(schema)) return schema;
+  const kept = Object.entries(schema).filter(([key]) => !/^(description|format|x-)/.test(key));
+  return Object.fromEntries(kept.map(([key, value]) => [key, inside(key, value)]));
+}
+
+function inside(key: string, value: unknown): unknown {
+  if (key === 'items' || key === 'additionalProperties') return bare(value);
+  if (key !== 'properties' || !isObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, bare(one)]));
+}
