@@ -1,5 +1,5 @@
 /** HTTP to the Kubernetes API: connections for calls are shared, a watch has one to itself. */
-import { Agent, buildConnector, type Dispatcher, WebSocket } from 'undici';
+import { Agent, buildConnector, type Dispatcher, ProxyAgent, WebSocket } from 'undici';
 import { textOf } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import { type ClusterOptions, timingOf } from './options.ts';
@@ -50,26 +50,36 @@ export const WATCH_BUFFER_BYTES = 1024 * 1024;
 const CONNECTIONS = 1_100;
 
 /** HTTP/1.1 throughout: over one HTTP/2 connection the server was half as fast, and can stall. */
-const agentOf = (options: ClusterOptions, more: Agent.Options = {}): Agent =>
-  new Agent({ connect: connectorOf(options), allowH2: false, keepAliveTimeout: 30_000, ...more });
+function agentOf(options: ClusterOptions, more: Agent.Options = {}): Dispatcher {
+  const usual = { allowH2: false, keepAliveTimeout: 30_000, ...more };
+  if (options.proxy === undefined) return new Agent({ connect: connectorOf(options), ...usual });
+  const connectTimeout = timingOf(options).answerMs;
+  return new ProxyAgent({
+    ...usual,
+    uri: options.proxy,
+    requestTls: connectOf(options),
+    connectTimeout,
+  });
+}
 
 export function openHttp(options: ClusterOptions): Http {
   const { origin, pathname } = new URL(options.server);
   const root = pathname.replace(/\/$/, '');
   const addressed = ({ method, path, headers, body }: HttpRequest): Dispatcher.DispatchOptions => {
-    return { origin, method, path: root + path, headers, body };
+    return { origin, method, path: root + path, headers: { ...headers, ...options.headers }, body };
   };
   const mayWrite = options.mayWrite ?? (() => true);
-  const openCalls = (): Agent =>
+  const openCalls = (): Dispatcher =>
     agentOf(options, { connections: options.connections ?? CONNECTIONS });
-  const openWatches = (): Agent => agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
+  const openWatches = (): Dispatcher => agentOf(options, { bodyTimeout: 0, headersTimeout: 0 });
   let [calls, watches] = [openCalls(), openWatches()];
   const alone = agentOf(options, { pipelining: 0 });
-  const retired = new Set<Agent>();
+  let isClosed = false;
+  const retired = new Set<Dispatcher>();
   return {
     callAlone: (request, signal) => call(alone, addressed(request), mayWrite, signal),
     reconnect: () => {
-      if (alone.destroyed) return;
+      if (isClosed) return;
       const old = calls;
       retired.add(old);
       old.close(() => retired.delete(old));
@@ -84,6 +94,7 @@ export function openHttp(options: ClusterOptions): Http {
       return { status, retryAfter: textOf(headers['retry-after']), text: await body.text() };
     },
     close: async () => {
+      isClosed = true;
       await Promise.all([calls, watches, alone, ...retired].map((agent) => agent.destroy()));
     },
   };
@@ -91,7 +102,7 @@ export function openHttp(options: ClusterOptions): Http {
 
 /** Collects the answer itself: `Agent.request` would create a stream for each of thousands. */
 function call(
-  agent: Agent,
+  agent: Dispatcher,
   request: Dispatcher.DispatchOptions,
   mayWrite: () => boolean,
   signal: AbortSignal,
@@ -169,12 +180,23 @@ export function openSocket(
 ): { readonly socket: WebSocket; readonly release: () => void } {
   const url = new URL(options.server);
   url.protocol = url.protocol.replace('http', 'ws');
-  const dispatcher = agentOf(options);
+  const agent = agentOf(options);
+  // A WebSocket would join the values of a header with commas.
+  const dispatcher = agent.compose(
+    (dispatch) => (request, handler) =>
+      dispatch(
+        {
+          ...request,
+          headers: { ...(request.headers as Record<string, string>), ...options.headers },
+        },
+        handler,
+      ),
+  );
   const headers = authorization === undefined ? {} : { authorization };
   const address = `${url.href.replace(/\/$/, '')}${path}`;
   const socket = new WebSocket(address, { protocols, dispatcher, headers });
   socket.binaryType = 'arraybuffer';
-  return { socket, release: () => void dispatcher.destroy() };
+  return { socket, release: () => void agent.destroy() };
 }
 
 /** The path may have parameters already. */

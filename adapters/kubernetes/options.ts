@@ -46,6 +46,10 @@ export interface ClusterOptions extends Partial<Timing> {
   readonly serverName?: string | undefined;
   /** Accepts any certificate, when the kubeconfig says so. */
   readonly insecure?: boolean | undefined;
+  /** Sent with every request, each value on a line of its own: the headers of impersonation. */
+  readonly headers?: Readonly<Record<string, string[]>> | undefined;
+  /** `http://`, `https://` or `socks5://`. */
+  readonly proxy?: string | undefined;
   /** How many calls are sent at once; further ones wait. */
   readonly connections?: number | undefined;
   /** Called right before a request that changes something; default: always true. */

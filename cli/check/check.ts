@@ -18,7 +18,7 @@ import { count } from '../../core/sentences.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { findRelease, labelOf, type Release, userOf } from '../shared/release.ts';
+import { findRelease, labelOf, refusal, type Release, userOf } from '../shared/release.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
@@ -29,7 +29,7 @@ import { rightsFinding } from './rights.ts';
 /** Components need a moment after an installation. */
 const AGAIN_MS = 2_000;
 
-/** Exit code 1 when there is a problem. Throws Failure when the cluster does not answer. */
+/** Exit code 1 when there is a problem. Throws Failure without an answer, or without a login. */
 export async function check(options: Options, terminal: Terminal): Promise<number> {
   const untilMs = terminal.nowMs() + durationOf('--wait', options['wait']);
   const config = await clusterOf(options);
@@ -89,6 +89,15 @@ async function inCluster(
   const silent = [...answers.values()].find(({ status }) => status === 0);
   if (silent !== undefined)
     throw new Failure(exit.unavailable, `the Kubernetes API does not answer: ${silent.message}`);
+  const refused = [...answers.values()].find(({ status }) => status === 401);
+  if (refused !== undefined) throw refusal(refused, '');
+  // Without the right to act as another user, nothing can be read.
+  const forbidden = [...answers.values()].every(({ status }) => status === 403);
+  if (forbidden)
+    throw new Failure(
+      exit.unavailable,
+      `the Kubernetes API refuses every request: ${[...answers.values()][0]?.message}`,
+    );
   if ('missing' in release) {
     const platform = platformOf(answers, nowMs());
     const setup = { publisher: '', way: wayFor(platform) };

@@ -86,7 +86,11 @@ function guessed(known: object, one: Planned, worst: boolean): Existing {
     annotations: property(known, 'annotations'),
   };
   const keepsDefault = worst && extendsDefault(known, one);
-  const live = { metadata, ...(keepsDefault && { spec: { egressNodeSelector: defaultSelector } }) };
+  const spec = {
+    ...(keepsDefault && { egressNodeSelector: defaultSelector }),
+    ...(property(known, 'cordoned') === true && { unschedulable: true }),
+  };
+  const live = { metadata, spec };
   return { live, applied: worst ? { metadata: setByPeople(known) } : {} };
 }
 
@@ -142,16 +146,11 @@ function nodeAfter(known: Node | undefined, object: KubeObject): Node {
     : undefined) ?? [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
   const given = nodeOf({ ...object, status: { ...objectOf(object['status']), conditions } });
   if (known === undefined) return given;
-  const { labels, annotations, ready } = given;
-  // Without the object from the cluster, the log knows more about the rest.
-  const rest = object['status'] === undefined ? known : given;
-  return {
-    ...rest,
-    labels,
-    annotations,
-    ready,
-    drainReason: given.drainReason || observedDrain(known),
-  };
+  const drainReason = given.drainReason || observedDrain(known);
+  if (object['status'] !== undefined) return { ...given, drainReason };
+  // Without the object from the cluster.
+  const { internalIPs, providerID } = known;
+  return { ...given, drainReason, internalIPs, providerID };
 }
 
 /** Whether a cordon or a taint drains a node is a setting of the watcher, unknown here. */

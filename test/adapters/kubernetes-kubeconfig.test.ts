@@ -5,6 +5,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
+import { pluginLogin } from '../../adapters/kubernetes/kubeconfig/plugin.ts';
+import { proxyOf } from '../../adapters/kubernetes/kubeconfig/proxy.ts';
 
 describe('a kubeconfig file', function () {
   this.timeout(60_000);
@@ -121,9 +123,66 @@ describe('a kubeconfig file', function () {
     assert.equal((await kubeconfig(file)).ca, 'CA');
   });
 
-  it('is rejected without a cluster or with a proxy', async () => {
-    await written({ 'proxy-url': 'http://proxy:3128' }, { token: 'abc' });
-    await assert.rejects(kubeconfig(file), /a proxy \(http:\/\/proxy:3128\) is not supported/);
+  it('finds a plugin and a token beside the file, and prefers a token to a plugin', async () => {
+    const script = `#!/bin/sh\necho '{"status":{"token":"beside"}}'\n`;
+    await writeFile(join(folder, 'login.sh'), script, { mode: 0o755 });
+    await writeFile(join(folder, 'token'), 'in-file\n');
+    const exec = { command: './login.sh' };
+    for (const [user, token] of [
+      [{ exec }, 'beside'],
+      [{ exec, token: 'abc' }, 'abc'],
+      [{ tokenFile: 'token', token: 'abc' }, 'in-file'],
+    ] as const) {
+      await written({}, user);
+      assert.equal(await (await kubeconfig(file)).authorization?.(false), `Bearer ${token}`);
+    }
+  });
+
+  it('does not wait for a program that the plugin leaves running', async () => {
+    const script = `sleep 3 >/dev/null & echo '{"status":{"token":"early"}}'`;
+    const login = pluginLogin(
+      { name: 'u', exec: { command: 'sh', args: ['-c', script] } },
+      {},
+      2_500,
+    );
+    assert.equal((await login(false)).headers['Authorization'], 'Bearer early');
+  });
+
+  it('has the proxy that kubectl would pick', () => {
+    const HTTPS_PROXY = 'proxy:3128';
+    for (const [server, NO_PROXY, isDirect] of [
+      ['https://api.example.com:6443', '', false],
+      ['https://api.example.com:6443', 'a.b, Example.com', true],
+      ['https://api.example.com:6443', 'example.com:443,ample.com', false],
+      ['https://example.com', '.example.com', false],
+      ['https://api.example.com', '*.example.com:443', true],
+      ['https://10.1.2.3', '10.0.0.0/8', true],
+      ['https://[fd00::1]:6443', '10.0.0.0/8,[fd00::1]:6443', true],
+      ['https://10.1.2.3', '*', true],
+      ['https://127.0.0.1', '', true],
+      ['http://api.example.com', '', true],
+    ] as const) {
+      const env = { HTTPS_PROXY, NO_PROXY };
+      assert.equal(
+        proxyOf(server, undefined, env),
+        isDirect ? undefined : 'http://proxy:3128/',
+        `${server} ${NO_PROXY}`,
+      );
+      assert.equal(proxyOf(server, 'socks5://own:1080', env), 'socks5://own:1080');
+    }
+  });
+
+  it('is rejected where kubectl rejects it', async () => {
+    const both = { 'certificate-authority-data': base64('CA'), 'insecure-skip-tls-verify': true };
+    for (const [cluster, user, message] of [
+      [{ 'proxy-url': 'ftp://proxy' }, {}, /the URL of the proxy must begin with/],
+      [both, {}, /are both given/],
+      [{}, { 'as-groups': ['viewers'] }, /without as/],
+      [{}, { as: 'viewer', 'as-groups': 'viewers' }, /as-groups of user u must be/],
+    ] as const) {
+      await written(cluster, user);
+      await assert.rejects(kubeconfig(file), message);
+    }
     await assert.rejects(kubeconfig(file, 'nowhere'), /has no cluster/);
     await assert.rejects(kubeconfig(join(folder, 'absent')), /ENOENT/);
   });

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openCluster } from '../../../adapters/kubernetes/cluster.ts';
-import { execPlugin } from '../../../adapters/kubernetes/exec-plugin.ts';
+import { pluginLogin } from '../../../adapters/kubernetes/kubeconfig/plugin.ts';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import { timingOf } from '../../../adapters/kubernetes/options.ts';
 import { NODES } from '../../../core/kinds.ts';
@@ -79,7 +79,7 @@ describe('a silent Kubernetes API', () => {
       authorization: () => new Promise(() => {}),
     });
     assert.equal((await cluster.get('/readyz', signal)).message, 'no answer within 50 ms');
-    const plugin = execPlugin({ command: 'sleep', args: ['60'] }, {}, 50);
+    const plugin = pluginLogin({ name: 'u', exec: { command: 'sleep', args: ['60'] } }, {}, 50);
     await assert.rejects(plugin(false), /sleep returned no credential within 0.05 s/);
   });
 });

@@ -1,8 +1,9 @@
 /** Forwarding a port through a real API server while nodes or pods are silent. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer as createProxy } from 'node:http';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
@@ -65,6 +66,36 @@ describe('a forwarded port', function () {
     const stream = await forward(['powerless', 'frozen', 'crashed', 'deleted', 'well'], 600_000);
     assert.equal(String(await once(stream, 'data')), 'INFO');
     stream.destroy();
+  });
+
+  it('goes through the proxy of the kubeconfig, as the user that it names', async () => {
+    const tunnels: string[] = [];
+    const proxy = createProxy().on('connect', ({ url, headers }, near: Duplex) => {
+      tunnels.push(`${url} ${headers['proxy-authorization']}`);
+      const far = connect(Number(new URL(plane.server).port), '127.0.0.1');
+      closers.push(() => far.destroy());
+      for (const socket of [near, far]) socket.on('error', () => {});
+      near.write('HTTP/1.1 200 OK\r\n\r\n');
+      near.pipe(far).pipe(near);
+    });
+    closers.push(() => proxy.close());
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://eve:secret@127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const as = async (groups: string): Promise<Duplex> => {
+      const file = join(plane.folder, 'behind-a-proxy');
+      const text = readFileSync(plane.kubeconfig, 'utf8')
+        .replace(/^( +)server: /m, `$1proxy-url: ${url}\n$&`)
+        .replace(/^( +)token: /m, `$1as: viewer\n$1as-groups: [${groups}]\n$&`);
+      writeFileSync(file, text);
+      const ports = [{ namespace, pod: 'well', port: 4222 }];
+      return forwardPort(await kubeconfig(file), ports, new AbortController().signal);
+    };
+    const stream = await as('a, system:masters');
+    assert.equal(String(await once(stream, 'data')), 'INFO');
+    stream.destroy();
+    assert.deepEqual(tunnels, [`${new URL(plane.server).host} Basic ${btoa('eve:secret')}`]);
+    await assert.rejects(as('a'), /forbidden: User "viewer"/);
+    assert.equal(tunnels.length, 3);
   });
 
   it('names each pod when all are silent, and passes on a refusal', async () => {
