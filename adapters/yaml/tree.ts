@@ -172,7 +172,7 @@ function parse(given: string, source: Source, start: number, work: { left: numbe
       const offset = Math.min(error.mark?.position ?? 0, text.length);
       work.left -= text.length;
       if (error.reason !== 'deficient indentation' || offset === text.length || work.left < 0)
-        throw new YamlError(causeOf(error.reason, offset === text.length), positionOf(offset));
+        throw new YamlError(causeOf(error.reason, text, offset), positionOf(offset));
       const line = text.lastIndexOf('\n', offset - 1) + 1;
       inserted.push(line);
       text = text.slice(0, line) + INDENT + text.slice(line);
@@ -180,7 +180,11 @@ function parse(given: string, source: Source, start: number, work: { left: numbe
   }
 }
 
-function causeOf(reason: string, isAtEnd: boolean): string {
+function causeOf(reason: string, text: string, offset: number): string {
+  const isAtEnd = offset === text.length;
+  const around = text.slice(Math.max(0, offset - 200), offset + 200);
+  if (around.includes('\u00a0')) return `${reason}; a no-break space is near this place`;
+  if (text.startsWith('```', offset)) return 'this is a fence of Markdown; remove it';
   if (reason.includes('maxDepth')) return `values are nested more than ${MOST.depth} deep`;
   if (reason.startsWith('null byte'))
     return 'this is not text, or UTF-16 without a byte order mark';

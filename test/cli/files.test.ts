@@ -83,6 +83,8 @@ describe('the objects of a file', () => {
       selecting('{}').replace('/v1', '/v2'),
       /^f:1:1: .* is k8s.ovn.org\/v1, not/,
     ],
+    ['a kind in wide letters', 'apiVersion: v1\nkind: Ｎｏｄｅ', /^f:2:1: .* is not a kind/],
+    ['a no-break space', 'a:\u00a0b\nc: d', /^f:\d:\d: .*no-break space/],
     ['no name', 'apiVersion: v1\nkind: NodeList\nitems:\n- spec: {}', /^f:4:3: .* metadata.name/],
     ['a flag for a text', labelled('{ fast: yes }'), /^f:5:13: .*in quotes, got true/],
     ['an invalid label', labelled('{ a: b c }'), /^f:5:13: .*"b c" does not match/],

@@ -82,7 +82,7 @@ describe('like kubectl', function () {
     return new Map(entries);
   }
 
-  it('plan -f predicts what kubectl apply causes, for random edits in random spellings', async () => {
+  it('plan -f predicts what apply causes, for random edits in random spellings', async () => {
     const seen = { refused: 0, changed: 0, unsafe: 0 };
     let before = new Map<string, string>();
     for (const [round, edit] of randomEdits(SEED, ROUNDS).entries()) {
@@ -92,7 +92,12 @@ describe('like kubectl', function () {
       const path = edit.asFolder ? folder : join(folder, edit.name);
       const prediction = await predicted(path);
       const complaint = await apply(path);
-      const story = `SEED=${SEED}, round ${round}:\n${edit.text}\n${complaint}${JSON.stringify(prediction)}`;
+      const story = [
+        `SEED=${SEED}, round ${round}`,
+        edit.text,
+        complaint,
+        JSON.stringify(prediction),
+      ].join('\n');
       assert.equal(prediction === undefined, complaint !== '', story);
       const expected = new Map(before);
       for (const { egressIP, address, to } of prediction?.addresses ?? [])

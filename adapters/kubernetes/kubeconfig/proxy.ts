@@ -1,4 +1,4 @@
-/** The proxy that kubectl would use: `proxy-url`, or else by the rules of Go for the environment. */
+/** The proxy that kubectl would use: `proxy-url`, or else that of the environment. */
 import { contains, parseAddress, parseCidr } from '../../../core/address.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;

@@ -83,6 +83,7 @@ export class ObjectReader<Kind extends KindName> {
     }
     const kind = this.#kindOf(given, apiVersion, fail);
     if (kind === undefined) {
+      if (!/^[a-z][-a-z\d]*$/i.test(given)) fail(`"${cut(given, 60)}" is not a kind`, 'kind');
       this.#skipped.push(cut(given, 60));
       return [];
     }
