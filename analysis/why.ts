@@ -154,6 +154,8 @@ function obstacleOf(state: AddressState): string {
   if (state.kind !== 'refused') return '';
   const { reason, egressIP, node } = state.refusal;
   if (reason === 'AddressInUse') return `EgressIP ${egressIP} has the address`;
+  if (state.refusal.role !== undefined) return 'no host can have the address';
+  if (state.refusal.heldUntilMs !== undefined) return `the address belonged to ${node}`;
   return reason === 'HostConflict' ? `the address belongs to ${node}` : '';
 }
 

@@ -8,6 +8,10 @@ export const EGRESS_ASSIGNABLE = 'k8s.ovn.org/egress-assignable';
 export const PRIMARY_IFADDR = 'k8s.ovn.org/node-primary-ifaddr';
 export const NODE_SUBNETS = 'k8s.ovn.org/node-subnets';
 export const HOST_CIDRS = 'k8s.ovn.org/host-cidrs';
+export const GATEWAY_CONFIG = 'k8s.ovn.org/l3-gateway-config';
+export const JOIN_IFADDRS = 'k8s.ovn.org/node-gateway-router-lrp-ifaddrs';
+export const TRANSIT_IFADDR = 'k8s.ovn.org/node-transit-switch-port-ifaddr';
+export const MASQUERADE_SUBNET = 'k8s.ovn.org/node-masquerade-subnet';
 export const EGRESS_IPCONFIG = 'cloud.network.openshift.io/egress-ipconfig';
 
 /** On a Node: `true` moves its addresses away while it still works. */
@@ -24,6 +28,10 @@ export const nodeAnnotations: readonly string[] = [
   EGRESS_IPCONFIG,
   DRAIN,
   REMOVED_LABEL,
+  GATEWAY_CONFIG,
+  JOIN_IFADDRS,
+  TRANSIT_IFADDR,
+  MASQUERADE_SUBNET,
 ];
 
 /** The only annotation of an EgressIP that Sluice writes (rule E17). */

@@ -1,8 +1,17 @@
 /** Reads the annotations of a Node as the data plane does (rules E3, E4 and C4). */
-import { type Address, addressAt, type Cidr, contains, isTooWide, parseCidr } from './address.ts';
+import {
+  type Address,
+  addressAt,
+  type Cidr,
+  contains,
+  isTooWide,
+  parseAddress,
+  parseCidr,
+} from './address.ts';
 import {
   DRAIN,
   EGRESS_ASSIGNABLE,
+  GATEWAY_CONFIG,
   HOST_CIDRS,
   type Labels,
   NODE_SUBNETS,
@@ -135,6 +144,17 @@ export function secondaryNetwork(
     if (best === undefined || cidr.bits > best.bits) best = cidr;
   }
   return best?.network;
+}
+
+/** `k8s.ovn.org/l3-gateway-config`: the routers of the node. What cannot be read is left out. */
+export function nextHops(annotations: Labels): readonly Address[] {
+  const { value } = parseAnnotation(annotations, GATEWAY_CONFIG);
+  return Object.values(isObject(value) ? value : {})
+    .flatMap((network) => [
+      ...listOf(property(network, 'next-hops')),
+      property(network, 'next-hop'),
+    ])
+    .flatMap((text) => parseAddress(textOf(text)) ?? []);
 }
 
 /** Why a node is draining: its addresses should leave it while it works. '' = it is not. */

@@ -1,5 +1,6 @@
 /** Sentences for people, the same in `sluice tail` and `why`, in Kubernetes Events and in logs. */
 import { parseCidr } from './address.ts';
+import { GATEWAY_CONFIG } from './annotations.ts';
 import type { Placement, Refusal } from './events/decision.ts';
 import type { StoredEvent } from './events/event.ts';
 import { topicOf } from './events/subject.ts';
@@ -83,7 +84,7 @@ export function explainRefusal(
     case 'AddressInUse':
       return `it belongs to EgressIP ${refusal.egressIP}${refusal.node && ` on ${refusal.node}`}`;
     case 'HostConflict':
-      return `it is a host address of ${refusal.node}`;
+      return `it ${describeTaken(refusal)}`;
     case 'NoMatchingNode':
       return `no node matches ${selector}`;
     case 'NoAvailableNode':
@@ -101,6 +102,19 @@ export function explainRefusal(
       return `the EgressIP needs another node (${nodes.join(', ')})`;
     }
   }
+}
+
+/** Follows an address that is refused with HostConflict. */
+export function describeTaken({
+  node,
+  role,
+  heldUntilMs,
+}: Pick<Refusal, 'node' | 'role' | 'heldUntilMs'>): string {
+  if (role === 'gateway') return `is the gateway of ${node} (${GATEWAY_CONFIG})`;
+  if (role !== undefined) return `is the ${role} address of a subnet of ${node}`;
+  return heldUntilMs === undefined
+    ? `is a host address of ${node}`
+    : `was a host address of ${node} a moment ago, and may be moving to another node`;
 }
 
 const noOther = (selector: string): string =>

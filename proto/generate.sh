@@ -9,6 +9,6 @@ pbjs -t static-module -w esm --dependency protobufjs/minimal.js -p proto --null-
   -o proto/gen/events.js proto/sluice/v1/envelope.proto
 # Protobuf requires egress_ip, which becomes egressIp. The rest of the code uses egressIP.
 sed -E -i.old 's/egressIp/egressIP/g; s/PrivateIpConfig/PrivateIPConfig/g; s/(local|remote)Asn/\1ASN/g; s/providerId/providerID/g
-  s/internalIps/internalIPs/g; s/routeServerIds/routeServerIDs/g' proto/gen/events.js
+  s/ternalIps/ternalIPs/g; s/routeServerIds/routeServerIDs/g' proto/gen/events.js
 rm proto/gen/events.js.old
 pbts -o proto/gen/events.d.ts proto/gen/events.js

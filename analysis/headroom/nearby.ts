@@ -54,6 +54,10 @@ function nodesNear(
   for (const egressIP of competitors)
     for (const address of egressIP.requested.keys()) {
       for (const node of state.hostAddresses.of(address)) nodes.add(node);
+      for (const node of state.reservedAddresses.of(address)) {
+        nodes.add(node);
+        if (!lost.has(node)) break;
+      }
       const node = state.nodes.get(egressIP.assignments.get(address)?.node ?? '');
       if (node !== undefined) nodes.add(node);
       if (node === undefined || lost.has(node)) toPlace.push({ egressIP, address });

@@ -94,7 +94,7 @@ function detailOf(snapshot: Snapshot, egressIP: EgressIPState, refusal: Refusal)
     case 'AddressInUse':
       return refusal.egressIP;
     case 'HostConflict':
-      return refusal.node;
+      return refusal.role ?? refusal.node;
     case 'NoAvailableNode':
     case 'NoNetwork':
     case 'NodesFull':

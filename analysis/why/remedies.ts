@@ -8,6 +8,7 @@ import { byName } from '../../core/names.ts';
 import { compile, defaultSelector } from '../../core/selector.ts';
 import { eligibilityOf } from '../../services/assigner/placement/eligibility.ts';
 import { conflictOf, ownerOf } from '../../services/assigner/placement/ownership.ts';
+import { reservationOf } from '../../services/assigner/placement/taken.ts';
 import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import { competitorsOf } from '../headroom/nearby.ts';
@@ -105,8 +106,11 @@ function nearby(
   const nodes = new Set<string>();
   for (const competitor of competitors) {
     for (const { node } of competitor.assignments.values()) nodes.add(node);
-    for (const address of competitor.requested.keys())
+    for (const address of competitor.requested.keys()) {
       for (const node of assigner.hostAddresses.of(address)) nodes.add(node.name);
+      const reservation = reservationOf(assigner, address);
+      if (reservation !== undefined) nodes.add(reservation.node);
+    }
     for (const name of awaitedBy(assigner, competitor)) nodes.add(name);
   }
   const events = ['sync', 'platform', 'prober'].map((kind) =>
@@ -158,6 +162,9 @@ export function attemptsFor(
   egressIP: EgressIPState,
   address: string,
 ): readonly Attempt[] {
+  const { role, heldUntilMs } = egressIP.refusals.get(address) ?? {};
+  // Only another address, or time, helps.
+  if (role !== undefined || heldUntilMs !== undefined) return [];
   const nodes = [...snapshot.assigner.nodes.values()].sort(byName);
   if ((egressIP.group?.awaited ?? 0) > 0) return firstProbes(snapshot, egressIP, address, nodes);
   const onNodes = nodes.flatMap((node) => nodeAttempt(snapshot, egressIP, address, node));
@@ -244,7 +251,11 @@ function endOfConflict(
   const cidrs = listOf(parseJson(node.annotations[HOST_CIDRS] ?? ''));
   const others = cidrs.filter((cidr) => parseCidr(textOf(cidr))?.address.text !== address);
   const annotations = { ...node.annotations, [HOST_CIDRS]: JSON.stringify(others) };
-  const facts = [supposed({ kind: 'NodeObserved', node: { ...node, annotations } })];
+  const without = (texts: readonly string[] = []): readonly string[] =>
+    texts.filter((text) => parseAddress(text)?.text !== address);
+  const [internalIPs, externalIPs] = [without(node.internalIPs), without(node.externalIPs)];
+  const changed = { ...node, annotations, internalIPs, externalIPs };
+  const facts = [supposed({ kind: 'NodeObserved', node: changed })];
   const change = `no longer has ${address} as a host address`;
   return [{ kind: 'conflict', name: node.name, change, facts, wide: true }];
 }

@@ -9,7 +9,7 @@ import {
   type Remedy,
 } from '../../analysis/why.ts';
 import { topicOf } from '../../core/events/subject.ts';
-import { BUILT_IN, count, moment, NONE, printable } from '../../core/sentences.ts';
+import { BUILT_IN, count, moment, NONE, printable, timeOfDay } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
 import { isAbout, type Link, triggerOf, triggerText } from './causes.ts';
@@ -75,8 +75,9 @@ function headOf(answer: Answer, nowMs: number, withAge = true): string {
   return `${where}${before}${event}.${choice}${chooser}${label}`;
 }
 
-function choiceText({ node, others, reason }: Choice): string {
-  const all = `Of the ${others + 1} nodes that can host it,`;
+function choiceText({ node, others, cordoned = 0, reason }: Choice): string {
+  const which = cordoned === 0 ? '' : ' and have no cordon';
+  const all = `Of the ${others + 1 - cordoned} nodes that can host it${which},`;
   switch (reason) {
     case 'only':
       return 'No other node can host it.';
@@ -84,6 +85,8 @@ function choiceText({ node, others, reason }: Choice): string {
       return `${all} only ${node} has a secondary network for it.`;
     case 'preferred':
       return `${all} the EgressIP prefers ${node}.`;
+    case 'uncordoned':
+      return 'Every other node that can host it is cordoned.';
     case 'fewest':
       return `${all} none has fewer addresses.`;
     case 'stays':
@@ -205,6 +208,10 @@ function adviceText(explanation: Explanation): string {
   const { remedies, together, nodes, state, soon, correction } = explanation;
   if (state.kind === 'placed' || soon !== undefined) return '';
   if (isLeftOut(state)) return `See the log of the cluster manager of ${BUILT_IN}.\n`;
+  const { role, heldUntilMs } = state.kind === 'refused' ? state.refusal : {};
+  if (role !== undefined) return 'No host can have this address: correct spec.egressIPs.\n';
+  if (heldUntilMs !== undefined)
+    return `It is free at ${timeOfDay(heldUntilMs).slice(0, 8)}, unless a node lists it again.\n`;
   if (correction !== undefined) {
     const matches = correction.nodes === 1 ? 'matches' : 'match';
     const nodesText = `${count(correction.nodes, 'node')} ${matches}`;

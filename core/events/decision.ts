@@ -39,6 +39,9 @@ export type RefusalReason =
   /** Assist: a node could host it, but the built-in controller has given it none. */
   | 'NotAssigned';
 
+/** An address that no host of a network can have. */
+export type AddressRole = 'gateway' | 'network' | 'broadcast';
+
 export interface Refusal {
   /** Canonical text, or the text of the spec if that is not a valid address. */
   readonly address: string;
@@ -49,6 +52,10 @@ export interface Refusal {
   readonly egressIP: string;
   /** The node that hosted it last, or ''. */
   readonly previous: string;
+  /** HostConflict: it is not the node's own address, but this in one of its networks. */
+  readonly role?: AddressRole;
+  /** HostConflict: the node no longer has it, and it is free at this time. */
+  readonly heldUntilMs?: number;
 }
 
 /** The kind of a problem, which is the reason of its Event. */

@@ -20,6 +20,8 @@ export interface Node {
   readonly providerID: string;
   /** Every address of type InternalIP in the order of the status, verbatim. */
   readonly internalIPs: readonly string[];
+  /** The same for the type ExternalIP. */
+  readonly externalIPs?: readonly string[];
   /**
    * Why its addresses should leave it, or ''; absent = not checked (`core/node-annotations.ts`).
    */

@@ -7,6 +7,7 @@ import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { compile } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
 import { ownerOf } from './placement/ownership.ts';
+import { holdLost } from './placement/taken.ts';
 import { failuresIn, observeCloudPrivateIPConfig } from './state/cloud.ts';
 import {
   type Decided,
@@ -25,11 +26,11 @@ export function apply(state: State, stored: StoredEvent): void {
   state.advanceTime(stored.atMs);
   switch (event.kind) {
     case 'NodeObserved':
-      return observeNode(state, event.node.name, event.node, cause);
+      return observeNode(state, event.node.name, event.node, cause, stored.atMs);
     case 'NodeDeleted':
       // A start reads a month of deleted names, which need no state.
       if (!state.nodes.has(event.name)) return undefined;
-      return observeNode(state, event.name, undefined, cause);
+      return observeNode(state, event.name, undefined, cause, stored.atMs);
     case 'ReachabilityObserved':
       return observeProbe(state, event.name, event, cause);
     case 'ReachabilityForgotten':
@@ -168,9 +169,21 @@ function forget(state: State, egressIP: EgressIPState, cause: Cause): void {
   state.marks.release(egressIP.name);
 }
 
-function observeNode(state: State, name: string, node: Node | undefined, cause: Cause): void {
+/** Without `atMs` the node is only read again. */
+function observeNode(
+  state: State,
+  name: string,
+  node: Node | undefined,
+  cause: Cause,
+  atMs?: number,
+): void {
   const excluded = node !== undefined && state.settings.excluded?.matches(node.labels) === true;
-  changeNode(state, name, cause, (nodeState) => readNode(nodeState, node, excluded, state.cloud));
+  changeNode(state, name, cause, (nodeState) => {
+    const { hostAddresses, reserved } = nodeState;
+    readNode(nodeState, node, excluded, state.cloud);
+    if (atMs !== undefined) holdLost(state, nodeState, hostAddresses, atMs);
+    if (reserved !== nodeState.reserved) compareReserved(state, nodeState, reserved, cause);
+  });
 }
 
 /** `result` = undefined: the node is no longer probed. */
@@ -228,6 +241,21 @@ function compareHostAddresses(
   for (const address of after) {
     if (before.includes(address)) continue;
     state.hostAddresses.add(address, node);
+    state.enqueueRequesters(address, cause);
+  }
+}
+
+/** The same for `reservedAddresses`. */
+function compareReserved(
+  state: State,
+  node: NodeState,
+  before: NodeState['reserved'],
+  cause: Cause,
+): void {
+  for (const address of new Set([...before.keys(), ...node.reserved.keys()])) {
+    if (before.get(address) === node.reserved.get(address)) continue;
+    if (node.reserved.has(address)) state.reservedAddresses.add(address, node);
+    else state.reservedAddresses.delete(address, node);
     state.enqueueRequesters(address, cause);
   }
 }

@@ -30,6 +30,7 @@ const MANY = 200;
 
 export function decide(state: State): Output<never> {
   if (!isComplete(state)) return { events: [], actions: [], more: false, wakeAtMs: Infinity };
+  state.hasDecided = true;
   const [uncounted] = state.groups.toCount;
   if (uncounted !== undefined) {
     state.recount(uncounted);

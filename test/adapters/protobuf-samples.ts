@@ -167,7 +167,10 @@ function egress(values: Values) {
   });
   return {
     NodeObserved: {
-      node: of(`${WHO} labels= ready? annotations= providerID internalIPs* drainReason`),
+      node: {
+        ...of(`${WHO} labels= ready? annotations= providerID internalIPs* drainReason`),
+        externalIPs: later(values.text),
+      },
     },
     NodeDeleted: of(WHO),
     EgressIPObserved: {

@@ -6,6 +6,7 @@ import { same } from '../../../core/json.ts';
 import { brief, sentences } from '../../../core/sentences.ts';
 import { summarize } from '../../../core/events/transitions.ts';
 import { describeHostConflicts, describeOtherRequesters } from '../placement/ownership.ts';
+import { describeReserved } from '../placement/taken.ts';
 import { observeUnanswered } from '../state/cloud.ts';
 import type { Decided, EgressIPState } from '../state/entities.ts';
 import { readMark } from '../state/marks.ts';
@@ -121,6 +122,7 @@ function problemsOf(state: State, egressIP: EgressIPState): readonly Problem[] {
     ),
     ...withReason('UnsupportedRequest', describeOtherRequesters(state, egressIP)),
     ...withReason('EgressIPConflict', describeHostConflicts(state, egressIP)),
+    ...withReason('EgressIPConflict', describeReserved(state, egressIP)),
   ];
 }
 

@@ -3,7 +3,13 @@ import { must } from '../../../core/assert.ts';
 import type { Placement, Refusal, Transition } from '../../../core/events/decision.ts';
 import type { KubeEvent, KubeEventReason } from '../../../core/events/kube-event.ts';
 import { omittedCount } from '../../../core/limits.ts';
-import { brief, explainRefusal, list, type PoolDescription } from '../../../core/sentences.ts';
+import {
+  brief,
+  describeTaken,
+  explainRefusal,
+  list,
+  type PoolDescription,
+} from '../../../core/sentences.ts';
 import { transitionEvent } from '../../../core/events/transitions.ts';
 import type { Decided, EgressIPState } from '../state/entities.ts';
 
@@ -47,16 +53,17 @@ function addressEvents(egressIP: EgressIPState, next: Decided): readonly KubeEve
         old.address === refusal.address &&
         old.reason === refusal.reason &&
         // The node of the owner may change often, and is reported on the owner.
-        (old.node === refusal.node || refusal.reason === 'AddressInUse') &&
+        (old.node === refusal.node ||
+          refusal.reason === 'AddressInUse' ||
+          refusal.role !== undefined) &&
+        old.role === refusal.role &&
         old.egressIP === refusal.egressIP,
     );
   return next.refusals.filter(isNew).flatMap((refusal) => addressEvent(egressIP, refusal));
 }
 
-function addressEvent(
-  state: EgressIPState,
-  { address, reason, node, egressIP }: Refusal,
-): KubeEvent[] {
+function addressEvent(state: EgressIPState, refusal: Refusal): KubeEvent[] {
+  const { address, reason, node, egressIP, role } = refusal;
   switch (reason) {
     case 'DuplicateAddress':
       return [
@@ -83,6 +90,10 @@ function addressEvent(
         ),
       ];
     case 'HostConflict':
+      if (role !== undefined)
+        return [
+          warning('EgressIPConflict', `${address} is not assigned: it ${describeTaken(refusal)}`),
+        ];
       return [
         warning(
           'EgressIPConflict',

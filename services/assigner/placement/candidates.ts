@@ -21,7 +21,9 @@ export interface Candidate {
 }
 
 /** A draining node is worse than any other, but better than none. */
-const DRAINING = 4;
+const DRAINING = 8;
+/** A cordoned node is likely to restart soon, and the address would move again. */
+const CORDONED = 4;
 /** Secondary host networks are preferred to the OVN network (rule E4). */
 const OVN_NETWORK = 2;
 const NOT_PREFERRED = 1;
@@ -100,8 +102,8 @@ function collect(state: State, search: Search): void {
     if (!fits(node, address) || !mayChoose(state, egressIP, address, node)) return true;
     found.push(candidateOf(egressIP, node, network.kind));
     search.seen?.add(node);
-    // Without a preference the first nodes of a pool are the best, but for draining ones.
-    return node.draining || ++count < most || prefer !== undefined;
+    // Without a preference the first nodes of a pool are the best, but for those that leave.
+    return node.draining || node.cordoned || ++count < most || prefer !== undefined;
   });
 }
 
@@ -125,6 +127,7 @@ export function candidateOf(
   const preferred = prefer === undefined || prefer.matches(node.labels);
   const penalty =
     (node.draining ? DRAINING : 0) +
+    (node.cordoned ? CORDONED : 0) +
     (network === 'ovn' ? OVN_NETWORK : 0) +
     (preferred ? 0 : NOT_PREFERRED);
   return { node, network, preferred, penalty };

@@ -4,6 +4,7 @@
  */
 import { HOST_CIDRS } from '../../../core/annotations.ts';
 import { byName } from '../../../core/names.ts';
+import { hostCidrs } from '../../../core/node-annotations.ts';
 import { list } from '../../../core/sentences.ts';
 import { bySeniority, type EgressIPState, type NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
@@ -118,5 +119,9 @@ export function describeTakenAddresses(state: State, node: NodeState): readonly 
   if (taken.length === 0) return none;
   const owners = new Set(taken.map((address) => state.assigneeOf(address)?.name ?? ''));
   const names = list([...owners].toSorted());
-  return [`${HOST_CIDRS} lists ${list(taken)}, which belongs to EgressIP ${names}`];
+  const hosts = hostCidrs(node.observed?.annotations ?? {}).value ?? [];
+  const isAnnotated = hosts.some(({ cidr }) => taken.includes(cidr.address.text));
+  return [
+    `${isAnnotated ? HOST_CIDRS : 'the node'} lists ${list(taken)}, which belongs to EgressIP ${names}`,
+  ];
 }

@@ -7,7 +7,8 @@ import { assignNew, clearAwaitingBetterNode } from './assign.ts';
 import { candidatesForEach, nodesWithNetwork } from './candidates.ts';
 import { makeRoom } from './exchange.ts';
 import { match } from './match.ts';
-import { conflictOf, lastNodeOf, ownerOf } from './ownership.ts';
+import { lastNodeOf, ownerOf } from './ownership.ts';
+import { takenBy } from './taken.ts';
 
 export function place(state: State, egressIP: EgressIPState): void {
   egressIP.awaitingProbe.clear();
@@ -39,9 +40,9 @@ function mayBePlaced(state: State, egressIP: EgressIPState, { text }: Address): 
   if (owner !== undefined && owner !== egressIP)
     return refuse(egressIP, text, 'AddressInUse', { egressIP: owner.name });
   // An owner keeps its address although a node lists it as its own since then.
-  const conflict = state.owners.has(text) ? undefined : conflictOf(state, egressIP, text);
-  if (conflict !== undefined)
-    return refuse(egressIP, text, 'HostConflict', { node: conflict.name });
+  const taken = state.owners.has(text) ? undefined : takenBy(state, egressIP, text);
+  if (taken?.heldUntilMs !== undefined) state.setTimer(taken.heldUntilMs, text);
+  if (taken !== undefined) return refuse(egressIP, text, 'HostConflict', taken);
   // For the sake of balance a new address waits for the first probes, which take a second or so.
   if (egressIP.evictions.has(text) || (egressIP.group?.awaited ?? 0) === 0) return true;
   egressIP.awaitingProbe.add(text);
@@ -101,7 +102,7 @@ export function refuse(
   egressIP: EgressIPState,
   address: string,
   reason: RefusalReason,
-  by: { readonly node?: string; readonly egressIP?: string } = {},
+  by: Partial<Pick<Refusal, 'node' | 'egressIP' | 'role' | 'heldUntilMs'>> = {},
 ): false {
   const previous = lastNodeOf(egressIP, address);
   const refusal: Refusal = { address, reason, node: '', egressIP: '', ...by, previous };

@@ -34,7 +34,7 @@ function betterNode(
   if (assignment === undefined || egressIP.justAssigned.has(address.text)) return undefined;
   const from = state.node(assignment.node);
   const [best] = candidatesFor(state, egressIP, address, 1);
-  if (best === undefined || best.node.draining) return undefined;
+  if (best === undefined || best.node.draining || best.node.cordoned) return undefined;
   const { name, load } = best.node;
   if (load + 2 > from.load) return undefined;
   if (best.network === 'ovn' && from.networkOf(address)?.kind === 'secondary') return undefined;

@@ -2,7 +2,13 @@
 import { type Address, contains, parseAddress } from '../../../core/address.ts';
 import type { Labels } from '../../../core/annotations.ts';
 import { type Capacity, unlimited } from '../../../core/cloud-private-ip.ts';
-import type { CloudFailure, Cooldown, Decision, Refusal } from '../../../core/events/decision.ts';
+import type {
+  AddressRole,
+  CloudFailure,
+  Cooldown,
+  Decision,
+  Refusal,
+} from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { EgressIP, Node } from '../../../core/events/fact.ts';
 import {
@@ -188,6 +194,8 @@ export class NodeState {
   problems: readonly string[] = [];
   networks: readonly Network[] = [];
   hostAddresses: readonly string[] = [];
+  /** Addresses of its networks that no host can have. */
+  reserved: ReadonlyMap<string, AddressRole> = nothing;
   capacity: Capacity = unlimited;
   /** Addresses that the cloud has, assigns or releases here, with their family. */
   readonly cloudAddresses = new SparseMap<4 | 6>();

@@ -1,7 +1,10 @@
 /** Reads a Node and its annotations (rule E3). */
+import { type Address, addressAt, type Cidr, parseAddress } from '../../../core/address.ts';
 import { HOST_CIDRS, type Labels, nodeAnnotations } from '../../../core/annotations.ts';
 import { cloudConfig, type CloudConfig, unlimited } from '../../../core/cloud-private-ip.ts';
+import type { AddressRole } from '../../../core/events/decision.ts';
 import type { Node } from '../../../core/events/fact.ts';
+import { same } from '../../../core/json.ts';
 import { MOST_LABELS } from '../../../core/limits.ts';
 import {
   drainReasonOf,
@@ -10,6 +13,7 @@ import {
   ignoredHostCidrs,
   labelsWithRemoved,
   managementAddresses,
+  nextHops,
   type Parsed,
   primaryIfaddr,
   type PrimaryIfaddr,
@@ -48,6 +52,8 @@ function areAnnotationsRead(
   if (observed === undefined || node === undefined) return false;
   if (excluded !== isExcluded || readOnCloud !== cloud) return false;
   if (hasTooManyLabels(observed) !== hasTooManyLabels(node)) return false;
+  if (!same(observed.internalIPs, node.internalIPs)) return false;
+  if (!same(observed.externalIPs, node.externalIPs)) return false;
   return nodeAnnotations.every((key) => observed.annotations[key] === node.annotations[key]);
 }
 
@@ -73,7 +79,12 @@ function readAnnotations(node: NodeState, annotations: Labels, cloud: boolean): 
   node.infrastructure =
     node.infrastructureProblem === '' ? infrastructureOf(primary, hosts, config) : undefined;
   node.networks = node.infrastructure === undefined ? [] : networksOf(node.infrastructure);
-  node.hostAddresses = node.excluded ? [] : addressesOf(primary, hosts);
+  // The primary ones count even if host-cidrs is invalid.
+  const cidrs = [...(primary.value?.cidrs ?? []), ...(hosts.value ?? []).map(({ cidr }) => cidr)];
+  const own = node.excluded ? [] : cidrs.map(({ address }) => address);
+  const listed = statusAddressesOf(node.observed, cloud && own.length > 0);
+  node.hostAddresses = [...new Set([...own, ...listed].map(({ text }) => text))];
+  node.reserved = reservedOf([...cidrs, ...(config?.value?.cidrs ?? [])], nextHops(annotations));
 }
 
 function infrastructureOf(
@@ -87,13 +98,27 @@ function infrastructureOf(
   return { primary: primary.value, hosts: hosts.value };
 }
 
-/** The node's own addresses. The primary ones count even if host-cidrs is invalid. */
-function addressesOf(
-  primary: Parsed<PrimaryIfaddr>,
-  hosts: Parsed<readonly HostCidr[]>,
-): readonly string[] {
-  const cidrs = [...(primary.value?.cidrs ?? []), ...(hosts.value ?? []).map(({ cidr }) => cidr)];
-  return [...new Set(cidrs.map(({ address }) => address.text))];
+/** A cloud lists egress IPs after the node's own address, and for minutes after they have left. */
+function statusAddressesOf(node: Node | undefined, mayListEgressIPs: boolean): readonly Address[] {
+  const parse = (texts: readonly string[] = []): readonly Address[] =>
+    texts.flatMap((text) => parseAddress(text) ?? []);
+  const internal = parse(node?.internalIPs).filter(
+    ({ family }, at, all) =>
+      !mayListEgressIPs || at === all.findIndex((one) => one.family === family),
+  );
+  return [...internal, ...parse(node?.externalIPs)];
+}
+
+/** A /31 has two hosts and nothing else (RFC 3021). */
+function reservedOf(cidrs: readonly Cidr[], gateways: readonly Address[]): NodeState['reserved'] {
+  const reserved = new Map<string, AddressRole>();
+  for (const cidr of cidrs) {
+    if (cidr.address.family !== 4 || cidr.bits > 30) continue;
+    reserved.set(addressAt(cidr, 0n).text, 'network');
+    reserved.set(addressAt(cidr, BigInt(2 ** (32 - cidr.bits) - 1)).text, 'broadcast');
+  }
+  for (const { text } of gateways) reserved.set(text, 'gateway');
+  return reserved;
 }
 
 /** Invalid annotations. A missing one may still come. */

@@ -32,6 +32,10 @@ export class State {
   readonly oldest = new Map<string, EgressIPState | undefined>();
   /** Address → the nodes that have it as their own. */
   readonly hostAddresses = new MultiMap<NodeState>();
+  /** Address → the nodes in whose networks no host can have it. */
+  readonly reservedAddresses = new MultiMap<NodeState>();
+  /** Address → the node that had it as its own a moment ago; the oldest comes first. */
+  readonly formerHosts = new Map<string, { readonly node: string; readonly heldUntilMs: number }>();
   readonly #ranks = new Ranks<NodeState>();
   readonly groups = new SelectorGroups();
   /** Undefined until the watcher has listed the whole cluster. */
@@ -56,6 +60,8 @@ export class State {
   readonly cycle = new Cycle();
   /** This process has emitted an event: from then on its stream contains only what it knows. */
   hasEmitted = false;
+  /** This process has begun to decide: later facts are changes. */
+  hasDecided = false;
 
   constructor(settings: Settings) {
     this.settings = settings;

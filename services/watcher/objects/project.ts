@@ -50,15 +50,18 @@ export function nodeOf(object: KubeObject, drainOn: readonly string[] = []): Nod
     ready: isReady(property(object['status'], 'conditions')) && !isUnreachable(object['spec']),
     annotations,
     providerID: cut(textOf(property(object['spec'], 'providerID')), LENGTH.text),
-    internalIPs: internalIPsOf(property(object['status'], 'addresses')),
+    internalIPs: addressesOf(object['status'], 'InternalIP'),
+    externalIPs: addressesOf(object['status'], 'ExternalIP'),
     drainReason: drainReasonOf(annotations, object['spec'], drainOn),
     ...(property(object['spec'], 'unschedulable') === true && { cordoned: true }),
   };
 }
 
-function internalIPsOf(addresses: unknown): readonly string[] {
-  const internal = listOf(addresses).filter((one) => property(one, 'type') === 'InternalIP');
-  const texts = internal.map((one) => textOf(property(one, 'address')));
+function addressesOf(status: unknown, type: string): readonly string[] {
+  const all = listOf(property(status, 'addresses'));
+  const texts = all
+    .filter((one) => property(one, 'type') === type)
+    .map((one) => textOf(property(one, 'address')));
   return atMost(texts, MOST.hostAddresses, LENGTH.address);
 }
 

@@ -38,7 +38,7 @@ describe('the primary address of a node', () => {
     assert.deepEqual(bench.refusals('x'), { '10.0.0.1': 'HostConflict' });
   });
 
-  it('can be an egress IP after the node is deleted', () => {
+  it('can be an egress IP a minute after the node is deleted', () => {
     const bench = new Bench();
     bench.observe([
       nodeObserved(node('a', 1)),
@@ -46,6 +46,8 @@ describe('the primary address of a node', () => {
       egressIP('x', ['10.0.0.1'], { nodeSelector: any }),
     ]);
     bench.observe([{ kind: 'NodeDeleted', name: 'a', uid: 'uid-a' }]);
+    assert.deepEqual(bench.placements('x'), {});
+    bench.advance(60_000);
     assert.deepEqual(bench.placements('x'), { '10.0.0.1': 'b' });
   });
 });

@@ -51,6 +51,7 @@ const sorts: readonly Sort[] = [
         annotations,
         providerID: '',
         internalIPs: [],
+        externalIPs: [],
         drainReason: '' as const,
       };
       return { kind: 'NodeObserved', node };

@@ -4,7 +4,7 @@ import { egressIPConditionTypes, isEgressIPCondition } from '../../../../core/co
 import type { Condition, ObservedCondition } from '../../../../core/events/bgp.ts';
 import type { Refusal, RefusalReason } from '../../../../core/events/decision.ts';
 import type { Item } from '../../../../core/events/fact.ts';
-import { count, list, printable } from '../../../../core/sentences.ts';
+import { count, describeTaken, list, printable } from '../../../../core/sentences.ts';
 import { type TimedCondition, timedCondition } from '../../reconcile/conditions.ts';
 import type { DesiredEgressIP, EgressIPTarget } from './target.ts';
 
@@ -82,7 +82,7 @@ const texts: Readonly<Record<RefusalReason, (refusal: Refusal) => string>> = {
   InvalidAddress: () => 'not a valid IP address',
   InvalidSelector: () => 'the egressNodeSelector is invalid',
   AddressInUse: ({ egressIP }) => `belongs to EgressIP ${egressIP}`,
-  HostConflict: ({ node }) => `is a host address of ${node}`,
+  HostConflict: describeTaken,
   NoMatchingNode: () => 'no node matches the egressNodeSelector',
   NoAvailableNode: () => 'no matching node is available',
   NoNetwork: () => 'outside the networks of the available nodes',
