@@ -112,7 +112,11 @@ function zonesOf(state: State): readonly ZoneSessions[] | undefined {
   const config = state.configs.get('cluster');
   if (config === undefined) return [];
   const groups = configSpecProblem(config) === undefined ? groupsOf(state, config) : undefined;
-  return groups && sessionsOf(state, groups, readyNodes(state));
+  const zones = groups && sessionsOf(state, groups, readyNodes(state));
+  return zones?.map((zone) => ({
+    ...zone,
+    sessions: zone.sessions.filter(({ former }) => !former),
+  }));
 }
 
 /** The state of bgp after it has decided everything that follows from these changes. */

@@ -194,7 +194,8 @@ const advice: Readonly<Record<string, string>> = {
     'Check the pods: kubectl -n NAMESPACE get pods -l app=frr-k8s -o wide. ' +
     'At least one router node needs a ready one.',
   WaitingForNeighbors: 'See the condition AWSEndpointsDiscovered.',
-  ReplacingSessions: 'Wait: it continues once OVN-Kubernetes has deleted its copies.',
+  ReplacingSessions:
+    'Wait: each zone follows when the one before has a session, or after a minute.',
   ApplyFailed: 'Correct what the message names. Sluice retries by itself.',
   NoRouterNodes: routerAdvice,
   NoRouterNode: routerAdvice,
@@ -217,6 +218,8 @@ const advice: Readonly<Record<string, string>> = {
   NodesIncomplete: 'Check address, zone and providerID of the nodes that the message names.',
   ZonesUncovered:
     'Add Route Server endpoints in the subnets of these nodes, or remove their router label.',
+  SubnetOverlap:
+    'Move its pods to a new CUDNBgpRouting with a free subnet, or move the other network.',
   DuplicateNetwork: 'Delete one of the two, or use another network name.',
   NamespaceNotReady:
     'Create a namespace with both labels; primary-user-defined-network can only be set when the ' +

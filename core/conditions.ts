@@ -14,6 +14,9 @@ export const phases: readonly Phase[] = ['Ready', 'Configuring', 'Pending', 'Deg
 export const worstPhase = (some: readonly Phase[]): Phase =>
   phases.findLast((phase) => some.includes(phase)) ?? 'Pending';
 
+/** Only a routing is ever Pending: a CUDNBgpConfig waits for no other object (rule B14). */
+export const configPhase = (phase: Phase): Phase => (phase === 'Pending' ? 'Configuring' : phase);
+
 /** A refused write needs a person. All other failures pass, and the last good state still works. */
 export const phaseOfFailure = (failing: Failing): Phase =>
   failing === 'denied' || failing === 'invalid' ? 'Degraded' : 'Ready';

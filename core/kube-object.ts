@@ -101,7 +101,25 @@ function clusterNetworks(spec: unknown): object {
   return {
     ...(clusterNetwork !== undefined && { clusterNetwork }),
     ...(serviceNetwork !== undefined && { serviceNetwork }),
+    ...internalSubnets(property(spec, 'defaultNetwork', 'ovnKubernetesConfig')),
   };
+}
+
+/** The internal networks of OVN-Kubernetes that are set, by their use. */
+function internalSubnets(ovn: unknown): object {
+  const both = (parent: unknown, key: string): readonly unknown[] =>
+    ['ipv4', 'ipv6'].map((family) => property(parent, family, key));
+  const older = ['v4InternalSubnet', 'v6InternalSubnet'].map((key) => property(ovn, key));
+  const hybrid = listOf(property(ovn, 'hybridOverlayConfig', 'hybridClusterNetwork'));
+  const set = Object.entries({
+    join: [...older, ...both(ovn, 'internalJoinSubnet')],
+    transit: both(ovn, 'internalTransitSwitchSubnet'),
+    masquerade: both(property(ovn, 'gatewayConfig'), 'internalMasqueradeSubnet'),
+    hybrid: hybrid.map((one) => property(one, 'cidr')),
+  })
+    .map(([use, all]) => [use, all.map(textOf).filter((text) => text !== '')] as const)
+    .filter(([, texts]) => texts.length > 0);
+  return set.length === 0 ? {} : { internalSubnets: Object.fromEntries(set) };
 }
 
 /** The two fields that Sluice sets (rule B4), if they exist. */

@@ -8,6 +8,7 @@ import { canonicalJson } from '../../core/json.ts';
 import type { TopicKind } from '../../core/kinds.ts';
 import { nodeSubnets } from '../../core/node-annotations.ts';
 import { isCopy, keyOf, type State } from './state.ts';
+import { nodeNetworksOf } from './taken-subnets.ts';
 
 export const ignores: readonly TopicKind[] = ['egressip'];
 
@@ -43,11 +44,14 @@ function applyOwn(state: State, event: Event): void {
 function applyFact(state: State, event: Event): boolean {
   switch (event.kind) {
     case 'NodeObserved':
-      return [observePodSubnets(state, event.node), observeNode(state, event.node)].includes(true);
+      return [observePodSubnets, observeNetworks, observeNode]
+        .map((observe) => observe(state, event.node))
+        .includes(true);
     case 'NodeDeleted':
       state.formerLabels.delete(event.name);
       state.addresses.delete(event.name);
       state.podSubnets.delete(event.name);
+      state.nodeNetworks.delete(event.name);
       return state.nodes.delete(event.name);
     case 'FrrPodObserved':
       state.pods.set(event.pod.name, event.pod);
@@ -132,6 +136,13 @@ function observePodSubnets(state: State, { name, annotations }: Node): boolean {
   const hasChanged = (state.podSubnets.get(name) ?? []).join() !== subnets.join();
   state.podSubnets.set(name, subnets);
   return hasChanged && state.isUpstream;
+}
+
+function observeNetworks({ nodeNetworks }: State, { name, annotations }: Node): boolean {
+  const networks = nodeNetworksOf(annotations);
+  const hasChanged = (nodeNetworks.get(name) ?? []).join() !== networks.join();
+  nodeNetworks.set(name, networks);
+  return hasChanged;
 }
 
 /** Of the rest of a node, only labels and addresses matter to bgp. */

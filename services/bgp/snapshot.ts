@@ -14,7 +14,11 @@ const object = 'ClusterUserDefinedNetwork';
 
 export function takeSnapshot(state: State): Snapshot {
   const routings = [...state.routings.values()].toSorted(bySeniority);
-  const limits = limitsOf(state, advertisedSubnetsOf(state));
+  const limits = limitsOf(
+    state,
+    subnetsOfOurs(state, isAdvertised),
+    subnetsOfOurs(state, ({ deleting }) => !deleting),
+  );
   const owners = networkOwnersOf(state, limits);
   const namespaces = namespacesOf(state);
   const canRun = (routing: BgpRouting): boolean =>
@@ -76,12 +80,14 @@ function asRunning(state: State, routing: BgpRouting): BgpRouting {
   return isSame ? routing : { ...routing, subnets };
 }
 
-/** Network → its subnets, if it exists and has our label. */
-function advertisedSubnetsOf(state: State): Limits['exempt'] {
+const isAdvertised = ({ labels }: ManagedObject): boolean => labels[ADVERTISED] === 'true';
+
+/** Network → its subnets, if it exists and counts. */
+function subnetsOfOurs(state: State, counts: (ours: ManagedObject) => boolean): Limits['exempt'] {
   const subnets = new Map<string, readonly string[]>();
   for (const routing of state.routings.values()) {
     const { ours } = ownershipOf(state, object, cudnOf(routing));
-    if (ours?.labels[ADVERTISED] === 'true') subnets.set(routing.network, subnetsOf(ours));
+    if (ours !== undefined && counts(ours)) subnets.set(routing.network, subnetsOf(ours));
   }
   return subnets;
 }

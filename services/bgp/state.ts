@@ -19,6 +19,7 @@ import { MultiMap } from '../../core/collections/multimap.ts';
 import { byName } from '../../core/names.ts';
 import type { Plural } from './kinds.ts';
 import type { Range } from './overlap.ts';
+import type { NodeNetworks } from './taken-subnets.ts';
 
 type Decision<K extends BgpDecision['kind']> = Extract<BgpDecision, { kind: K }>;
 export type ConfigDecided = Decision<'BgpConfigDecided'>;
@@ -50,6 +51,7 @@ export class State {
   readonly addresses = new Map<string, readonly string[]>();
   /** Node → the subnets of its pods. */
   readonly podSubnets = new Map<string, readonly string[]>();
+  readonly nodeNetworks = new Map<string, NodeNetworks>();
   /** Undefined = not reported: OpenShift with the usual settings, or not yet. */
   clusterNetworks: ClusterNetworks | undefined;
   /** Node → its labels before the last change, and the time of the cycle after it. */
@@ -214,4 +216,10 @@ export interface Limits {
   };
   /** The subnets of the nodes' pods, sorted, where nothing names the whole pod network. */
   readonly podSubnets: Limits['addresses'];
+  /** Global IPv6 subnets of the usual size are allowed, too. */
+  readonly allowsGlobal: boolean;
+  /** The networks of `taken-subnets.ts`, sorted, without those that lie in another one. */
+  readonly taken: Limits['addresses'];
+  /** Network → the subnets with which it exists: if they are taken, that is only a warning. */
+  readonly running: Limits['exempt'];
 }

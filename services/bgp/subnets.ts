@@ -1,6 +1,6 @@
 /**
- * The subnets that a network may have: private ranges, or those that the CUDNBgpConfig allows,
- * without addresses that the cluster or its neighbors use (`docs/guide/bgp.md`).
+ * The subnets that a network may have: private and global IPv6 ones, or those that the
+ * CUDNBgpConfig allows, without what the cluster or its neighbors use (`docs/guide/bgp.md`).
  */
 import { parseAddress } from '../../core/address.ts';
 import { type BgpRouting, failureReasons } from '../../core/events/bgp.ts';
@@ -11,6 +11,7 @@ import { routingSpecProblem } from './conditions/spec.ts';
 import { groupsOf } from './desired/zones.ts';
 import { firstNot, type Range, rangeOf, rangesOf } from './overlap.ts';
 import type { Limits, ReservedRange, State } from './state.ts';
+import { takenSubnetsOf } from './taken-subnets.ts';
 
 /** RFC 1918, the shared space of RFC 6598, and unique local addresses of IPv6. */
 const privateRanges = [
@@ -20,6 +21,10 @@ const privateRanges = [
   '100.64.0.0/10',
   'fc00::/7',
 ];
+
+/** In 2000::/3, and no larger than the /48 of a site. */
+const isGlobalSite = ({ family, low, high }: Range): boolean =>
+  family === 6 && low >> 125n === 1n && high - low < 1n << 80n;
 
 /** Not allowed, whatever the CUDNBgpConfig says. */
 const neverAllowed: readonly (readonly [range: string, what: string])[] = [
@@ -31,9 +36,6 @@ const neverAllowed: readonly (readonly [range: string, what: string])[] = [
   ['::/127', 'loopback'],
   ['fe80::/10', 'link-local'],
   ['ff00::/8', 'multicast'],
-  ...['100.64.0.0/15', '100.88.0.0/16', 'fd97::/64', 'fd98::/64', 'fd99::/64'].map(
-    (range) => [range, 'used inside OVN-Kubernetes'] as const,
-  ),
 ];
 
 const reservedRangeOf = (text: string, what: string): readonly ReservedRange[] => {
@@ -50,7 +52,11 @@ const reservedAddressOf = (text: string, what: string): readonly ReservedRange[]
 
 const always = neverAllowed.flatMap(([range, what]) => reservedRangeOf(range, what));
 
-export function limitsOf(state: State, advertised: Limits['exempt']): Limits {
+export function limitsOf(
+  state: State,
+  advertised: Limits['exempt'],
+  running: Limits['running'],
+): Limits {
   const config = state.configs.get('cluster');
   const given = config?.allowedSubnets ?? [];
   const texts = given.length > 0 ? given : privateRanges;
@@ -69,10 +75,14 @@ export function limitsOf(state: State, advertised: Limits['exempt']): Limits {
   const podSubnets = [...(state.isUpstream ? state.podSubnets : [])].flatMap(([node, all]) =>
     all.flatMap((text) => reservedRangeOf(text, `pods of node ${node}`)),
   );
+  const taken = takenSubnetsOf(state).flatMap(([text, what]) => reservedRangeOf(text, what));
   return {
+    allowsGlobal: given.length === 0,
+    taken: { 4: outermost(taken, 4), 6: outermost(taken, 6) },
+    running,
     allowed: texts.flatMap((text) => rangeOf(text) ?? []),
     exempt: given.length > 0 ? new Map() : advertised,
-    text: list(texts, 10),
+    text: given.length > 0 ? list(given, 10) : `${list(texts, 10)}, global IPv6 of /48 or smaller`,
     networks: [
       ...always,
       ...pods.flatMap((one) =>
@@ -96,6 +106,18 @@ const ofFamily = (
   all
     .filter((one) => one.family === family)
     .toSorted((a, b) => (a.low < b.low ? -1 : a.low > b.low ? 1 : 0));
+
+/** Sorted. Two subnets overlap only if one contains the other. */
+function outermost(
+  all: readonly ReservedRange[],
+  family: Range['family'],
+): readonly ReservedRange[] {
+  const largestFirst = all.toSorted((a, b) => Number(b.high - a.high));
+  const found: ReservedRange[] = [];
+  for (const one of ofFamily(largestFirst, family))
+    if (one.low > (found.at(-1)?.high ?? -1n)) found.push(one);
+  return found;
+}
 
 /** The lowest that overlaps the range; they do not overlap each other. */
 function firstIn(
@@ -123,7 +145,7 @@ function notAllowed(limits: Limits, routing: BgpRouting): ConditionResult | unde
 }
 
 function problemOf(
-  { allowed, exempt, text, networks, addresses, podSubnets }: Limits,
+  { allowed, exempt, text, networks, addresses, podSubnets, allowsGlobal, taken, running }: Limits,
   range: Range,
   subnet: string,
   network: string,
@@ -132,11 +154,26 @@ function problemOf(
   const isInside = allowed.some(
     (one) => one.family === family && one.low <= low && high <= one.high,
   );
-  if (!isInside && !exempt.get(network)?.includes(subnet))
+  if (!isInside && !(allowsGlobal && isGlobalSite(range)) && !exempt.get(network)?.includes(subnet))
     return `${subnet} is not within spec.allowedSubnets of the CUDNBgpConfig (${text})`;
   const other =
     firstIn(addresses[family], range) ??
     networks.find((one) => one.family === family && one.low <= high && low <= one.high) ??
-    firstIn(podSubnets[family], range);
+    firstIn(podSubnets[family], range) ??
+    (running.get(network)?.includes(subnet) ? undefined : firstIn(taken[family], range));
   return other && `${subnet} overlaps ${other.text}`;
+}
+
+/** A network that exists keeps a taken subnet, because its pods depend on it. */
+export function overlapWarnings(
+  { taken }: Limits,
+  routing: BgpRouting,
+): readonly ConditionResult[] {
+  const texts = rangesOf(routing).flatMap((range, at) => {
+    const other = range && firstIn(taken[range.family], range);
+    return other === undefined ? [] : [`${routing.subnets[at]} overlaps ${other.text}`];
+  });
+  if (texts.length === 0) return [];
+  const message = `${list(texts)}; the network exists, so it is kept`;
+  return [{ ...failed('SubnetsExclusive', 'SubnetOverlap', message), phase: 'Ready' }];
 }

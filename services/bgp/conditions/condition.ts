@@ -1,4 +1,5 @@
 /** What conditions are made of, and how long a problem lasts before it shows. */
+import { configPhase } from '../../../core/conditions.ts';
 import type {
   BgpConfig,
   Condition,
@@ -102,6 +103,13 @@ export class PendingTimes {
     return isOver;
   }
 
+  /** Whether a wait has begun earlier, and is not over. */
+  lasts(on: string, ms: number): boolean {
+    return (
+      this.#previous.has(on) && this.#state.nowMs - this.sinceMs(on) < ms && !this.isOver(on, ms)
+    );
+  }
+
   sinceMs(on: string): number {
     return this.#previous.get(on) ?? this.#state.nowMs;
   }
@@ -122,7 +130,7 @@ export function awsDecisionOn(state: State, { name, uid }: BgpConfig): AwsDecide
 /** It counts while the config has resources in AWS. Until aws-sync has decided, it is pending. */
 export function awsPhase({ aws, generation }: BgpConfig, decision: AwsDecided | undefined): Phase {
   if (aws === undefined && decision?.released !== false) return 'Ready';
-  return decision?.generation === generation ? decision.phase : 'Configuring';
+  return decision?.generation === generation ? configPhase(decision.phase) : 'Configuring';
 }
 
 // What OVN-Kubernetes reports about an object of ours.

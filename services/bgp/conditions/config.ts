@@ -22,8 +22,10 @@ import {
 } from './condition.ts';
 import { type Blocked, blockedBy } from './routing.ts';
 import {
+  changedZones,
   downZones,
   establishedIn,
+  noteChanged,
   readinessCondition,
   readyNodes,
   routerNodes,
@@ -72,15 +74,19 @@ export function configConclusion(
   // Without reports, only a zone without nodes is known to have no session.
   const checked = isReported ? zones : zones.filter(({ nodes }) => nodes.length === 0);
   const { down, long } = downZones(checked, pendingTimes);
+  const changed = isReported ? [] : changedZones(zones, pendingTimes);
   const routers = routerNodes(state, config, groups);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
   const frr = planFrrConfigurations(state, config, groups, {
     mayCreate: readiness.condition.status === 'True' || wasReady,
-    isBusy: down.length > long.length,
+    busy: [...down.filter((title) => !long.includes(title)), ...changed],
+    hasSession: establishedIn(zones) > 0,
     problem,
     isEdited: previous !== undefined && previous.generation !== config.generation,
     kept,
   });
+  if (!isReported && frr.changing !== undefined && !changed.includes(frr.changing))
+    noteChanged(frr.changing, pendingTimes);
   const network = planNetwork(state);
   const applied = [networkCondition(state), readiness, frr.result].map((result) =>
     debounce(state, 'cudnbgpconfig/cluster', config.generation, previous, result),
@@ -137,7 +143,7 @@ function deletionOf(
   return {
     ...conclusion,
     results: blocked === undefined ? results : [...results, deletionBlocked(blocked)],
-    phase: isNeeded ? worstPhase([conclusion.phase, 'Pending']) : 'Configuring',
+    phase: isNeeded ? worstPhase([conclusion.phase, 'Configuring']) : 'Configuring',
     finalizer: blocked !== undefined,
     desired: isNeeded ? conclusion.desired : deleteFrrConfigurations(state),
   };

@@ -27,7 +27,7 @@ import {
 import { notServed } from '../kinds.ts';
 import { cudnOf } from '../network-owners.ts';
 import type { AwsDecided, Snapshot, State } from '../state.ts';
-import { specProblemOf } from '../subnets.ts';
+import { overlapWarnings, specProblemOf } from '../subnets.ts';
 import {
   type Conclusion,
   type ConditionResult,
@@ -93,6 +93,7 @@ function conditionsOf(
     withFamilies(snapshot, routing, advertised),
     namespacesCondition(snapshot, routing),
     ...(snapshot.isIsolated ? [isolated] : []),
+    ...overlapWarnings(snapshot.limits, routing),
   ];
 }
 

@@ -3,6 +3,7 @@ import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig, Neighbor, Session } from '../../../core/events/bgp.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { type KeptZone, keptOf } from '../desired/kept-zones.ts';
+import { runningByGroup } from '../desired/rollout.ts';
 import { type Group, missingLabels, nodesOf } from '../desired/zones.ts';
 import type { State } from '../state.ts';
 import {
@@ -31,6 +32,8 @@ export interface SessionState {
   /** As FRR reports it, or ''. */
   readonly bgp: string;
   readonly bfd: string;
+  /** The spec no longer has it, but it is up until its zone is changed. */
+  readonly former?: true;
 }
 
 export interface ZoneSessions {
@@ -61,19 +64,27 @@ export function sessionsOf(
     if (better) reported.set(pair, session);
   }
   const isExpected = needsRouters(state, groups);
+  const running = runningByGroup(state, groups);
+  const lineOf = (node: string, { address, remoteASN }: Neighbor): SessionState => {
+    const session = reported.get(pairOf(node, canonicalAddress(address)));
+    const { bgpStatus: bgp = '', bfdStatus: bfd = '' } = session ?? {};
+    return { node, address, remoteASN, state: stateOf(session, ready.has(node)), bgp, bfd };
+  };
   return groups.map((group) => {
     const own = nodesOf(state, group);
     const last = [...kept.values()].filter((one) => one.group === group);
     const nodes = own.length > 0 ? own : last.flatMap((one) => one.nodes);
     const missing =
       own.length === 0 && (isExpected || last.length > 0) ? missingLabels(state, group) : '';
-    const sessions = nodes.flatMap((node) =>
-      group.neighbors.map(({ address, remoteASN }): SessionState => {
-        const session = reported.get(pairOf(node, canonicalAddress(address)));
-        const { bgpStatus: bgp = '', bfdStatus: bfd = '' } = session ?? {};
-        return { node, address, remoteASN, state: stateOf(session, ready.has(node)), bgp, bfd };
-      }),
+    const sessions = nodes.flatMap((node) => group.neighbors.map((one) => lineOf(node, one)));
+    const listed = new Set(
+      sessions.map(({ node, address }) => pairOf(node, canonicalAddress(address))),
     );
+    for (const one of own.length === 0 ? [] : (running.get(group) ?? [])) {
+      const pair = pairOf(one.node, one.address);
+      if (!listed.has(pair)) sessions.push({ ...lineOf(one.node, one), former: true });
+      listed.add(pair);
+    }
     const { title } = group;
     if (nodes.length > 0 || !isExpected)
       return { title, nodes, sessions, missing, kept: last.length > 0 };
@@ -117,6 +128,17 @@ export function downZones(
 ): { readonly down: readonly string[]; readonly long: readonly string[] } {
   const down = zones.filter(isDown).map(({ title }) => title);
   return { down, long: down.filter((title) => pendingTimes.isOver(`zone/${title}`, ZONE_DOWN_MS)) };
+}
+
+/** Where frr-k8s reports no session, each changed zone gets the whole minute to come up. */
+export const changedZones = (
+  zones: readonly ZoneSessions[],
+  times: PendingTimes,
+): readonly string[] =>
+  zones.map(({ title }) => title).filter((title) => times.lasts(`changed/${title}`, ZONE_DOWN_MS));
+
+export function noteChanged(title: string, times: PendingTimes): void {
+  times.isOver(`changed/${title}`, ZONE_DOWN_MS);
 }
 
 export interface Routers {

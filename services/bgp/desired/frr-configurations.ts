@@ -32,6 +32,14 @@ import {
   ROUTE_ADVERTISEMENTS_NAME,
   unmanaged,
 } from './object.ts';
+import {
+  closesSessions,
+  nextOf,
+  runningOf,
+  sharesNode,
+  type Step,
+  successorOf,
+} from './rollout.ts';
 import { type Group, isPositional, type Named, namesOf } from './zones.ts';
 
 const TYPE = 'FRRConfigurationApplied';
@@ -44,8 +52,10 @@ const MAX_NAMED = 10;
 interface Circumstances {
   /** Before FRR runs somewhere nothing is created, but existing objects are kept. */
   readonly mayCreate: boolean;
-  /** The sessions of a changed zone are not up again. */
-  readonly isBusy: boolean;
+  /** The zones whose sessions are not up again, and still have time. */
+  readonly busy: readonly string[];
+  /** Some zone has an established session. */
+  readonly hasSession: boolean;
   /** What is wrong with the spec. */
   readonly problem: string | undefined;
   /** The spec has changed since the last decision. */
@@ -57,13 +67,15 @@ interface Circumstances {
 interface FrrPlan {
   readonly desired: readonly DesiredObject[];
   readonly result: ConditionResult;
+  /** The zone whose turn it is. */
+  readonly changing?: string | undefined;
 }
 
 export function planFrrConfigurations(
   state: State,
   config: BgpConfig,
   groups: readonly Group[] | undefined,
-  { mayCreate, isBusy, problem, isEdited, kept }: Circumstances,
+  { mayCreate, busy, hasSession, problem, isEdited, kept }: Circumstances,
 ): FrrPlan {
   if (!state.isServed('frrconfigurations'))
     return { desired: [], result: inProgress(TYPE, FAILED, notServed(object)) };
@@ -85,16 +97,35 @@ export function planFrrConfigurations(
   const zoneObjects = zoneObjectsOf(state, config, groups, existing);
   const isKept = ({ name }: Named): boolean => kept.has(name);
   const free = zoneObjects.filter((one) => !isKept(one));
+  const unused = unusedOf(
+    state,
+    zoneObjects,
+    existing.filter((one) => !isKept(one)),
+  );
+  const closings = unused.flatMap((one) => deletionStep(state, config, one, groups));
+  const creating = free.filter((one) => isCreating(one)).map(({ group }) => group.title);
+  const next = nextOf(
+    [...free.flatMap((one) => updateStep(state, one)), ...closings],
+    [...busy, ...creating],
+  );
+  // A zone that is gone may carry all traffic until a new one is up.
+  const isNeeded = (one: Named): boolean =>
+    !hasSession &&
+    busy.length > 0 &&
+    !isDeleted(state, one) &&
+    !successorOf(state, one, groups) &&
+    runningOf(state, one.spec).length > 0;
+  const isHeld = ({ name }: Named): boolean =>
+    closings.some((step) => step.name === name && step !== next && !step.isStarted);
+  const held = unused.filter((one) => isHeld(one) || isNeeded(one));
   const desired = [
-    ...updatesOf(state, free, isBusy),
+    ...free.flatMap((one) => updateOf(state, one, one.name === next?.name)),
     ...[...kept.values()].map(keep),
-    ...deletionsOf(
-      state,
-      zoneObjects,
-      existing.filter((one) => !isKept(one)),
-    ),
+    ...unused
+      .filter((one) => !held.includes(one))
+      .map(({ name }) => deletion(state, name, 'no zone uses it')),
   ];
-  return { desired, result: conditionOf(free, [...kept.keys()]) };
+  return { desired, result: conditionOf(free, [...kept.keys()], held), changing: next?.zone };
 }
 
 /** The FRRConfiguration of a zone. */
@@ -105,12 +136,15 @@ interface ZoneObject {
   readonly spec: string;
   readonly observed: ManagedObject | undefined;
   /**
-   * `incompatible`: frr-k8s refuses the new spec while copies of the old one exist; `blocked`: it
-   * cannot be created yet; `foreign`: an object of that name is not ours.
+   * `incompatible`: frr-k8s refuses the new spec while copies of the old one exist; `closing`: it
+   * keeps none of the sessions; `blocked`: it cannot be created yet; `foreign`: an object of that
+   * name is not ours.
    */
-  readonly state: 'applied' | 'pending' | 'incompatible' | 'blocked' | 'foreign';
+  readonly state: 'applied' | 'pending' | 'incompatible' | 'closing' | 'blocked' | 'foreign';
   /** Why it is blocked or foreign. */
   readonly text: string;
+  /** The old object that must be deleted first. */
+  readonly blocker?: string;
 }
 
 /** `existing` are our objects as observed, and those that are decided but not created yet. */
@@ -145,12 +179,13 @@ function zoneObjectOf(
   if (ours !== undefined) {
     if (areIncompatible(ours.spec, spec)) return { ...zone, state: 'incompatible' };
     const isApplied = isAsDesired({ labels: frrLabels, removedLabels: [], spec }, ours);
-    return { ...zone, state: isApplied ? 'applied' : 'pending' };
+    if (isApplied) return { ...zone, state: 'applied' };
+    return { ...zone, state: closesSessions(state, ours.spec, group) ? 'closing' : 'pending' };
   }
-  const other = old.find((one) => areIncompatible(one.spec, spec));
+  const other = old.find((one) => areIncompatible(one.spec, spec) && sharesNode(state, one, group));
   if (other !== undefined) {
     const text = `${name} is created once ${other.name} is deleted`;
-    return { ...zone, state: 'blocked', text };
+    return { ...zone, state: 'blocked', text, blocker: other.name };
   }
   const previous = decidedOn(state, object, name);
   const isReplaced = previous?.desired === 'present' && areIncompatible(previous.spec, spec);
@@ -159,26 +194,50 @@ function zoneObjectOf(
   return { ...zone, state: 'blocked', text };
 }
 
-/** Of the incompatible objects one is changed at a time, and none while a zone is not up again. */
-function updatesOf(
+/** Nothing keeps it from being created, so reports on its sessions are about an older object. */
+const isCreating = ({ observed, blocker }: ZoneObject): boolean =>
+  observed === undefined && blocker === undefined;
+
+function updateStep(state: State, one: ZoneObject): readonly Step[] {
+  const step = { name: one.name, zone: one.group.title };
+  if (one.state === 'incompatible') return [{ ...step, isStarted: isStarted(state, one) }];
+  return one.state === 'closing' ? [{ ...step, isStarted: isDecided(state, one) }] : [];
+}
+
+/** An old object interrupts its zone, unless the new one continues some of its sessions. */
+function deletionStep(
   state: State,
-  zoneObjects: readonly ZoneObject[],
-  isBusy: boolean,
-): readonly DesiredObject[] {
-  const incompatible = zoneObjects.filter((one) => one.state === 'incompatible');
-  const started = incompatible.find((one) => isStarted(state, one));
-  const next = started ?? (isBusy ? undefined : incompatible[0]);
-  return zoneObjects.flatMap((one) => {
-    if (one.state === 'blocked') return [];
-    return [one.state === 'incompatible' ? staged(state, one, one === next) : direct(one)];
-  });
+  config: BgpConfig,
+  old: Named,
+  groups: readonly Group[],
+): readonly Step[] {
+  const { name, spec } = old;
+  const group = state.object(object, name)?.deleting === false && successorOf(state, old, groups);
+  if (!group) return [];
+  const restarts = areIncompatible(spec, frrSpecOf(config, group, ''));
+  if (!restarts && !closesSessions(state, spec, group)) return [];
+  return [{ name, zone: group.title, isStarted: isDeleted(state, old) }];
+}
+
+const isDecided = (state: State, { name, spec }: Named): boolean =>
+  decidedOn(state, object, name)?.spec === spec;
+
+const isDeleted = (state: State, { name }: Named): boolean =>
+  decidedOn(state, object, name)?.desired === 'absent';
+
+function updateOf(state: State, one: ZoneObject, isNext: boolean): readonly DesiredObject[] {
+  if (one.state === 'blocked') return [];
+  if (one.state === 'incompatible') return [staged(state, one, isNext)];
+  const mustWait = one.state === 'closing' && !isNext && !isDecided(state, one);
+  return [mustWait ? staged(state, one, false) : direct(one)];
 }
 
 /** A decision counts before it is observed, or a session that goes down would revert it. */
 function isStarted(state: State, { name, observed }: ZoneObject): boolean {
   const previous = decidedOn(state, object, name);
-  const isDecided = previous?.desired === 'present' && previous.removedLabels.includes(ADVERTISED);
-  return isDecided || observed?.labels[ADVERTISED] !== 'true';
+  const isWithdrawn =
+    previous?.desired === 'present' && previous.removedLabels.includes(ADVERTISED);
+  return isWithdrawn || observed?.labels[ADVERTISED] !== 'true';
 }
 
 function about({ name, observed }: ZoneObject, because: string) {
@@ -241,24 +300,22 @@ function keepRunning(state: State): readonly DesiredObject[] {
   });
 }
 
-/** Old objects are deleted when all new ones are applied, or when they block a new one. */
-function deletionsOf(
+/** Old objects can be deleted when all new ones are applied, or when they block a new one. */
+function unusedOf(
   state: State,
   zoneObjects: readonly ZoneObject[],
   existing: readonly Named[],
-): readonly DesiredObject[] {
+): readonly Named[] {
   const used = new Set(zoneObjects.map(({ name }) => name));
   const areAllApplied = zoneObjects.every((one) => one.state === 'applied');
-  const blocked = zoneObjects.filter((one) => one.state === 'blocked');
   return existing
     .filter(({ name }) => !used.has(name))
     .filter(
-      ({ name, spec }) =>
+      ({ name }) =>
         areAllApplied ||
         state.object(object, name) === undefined ||
-        blocked.some((one) => areIncompatible(one.spec, spec)),
-    )
-    .map(({ name }) => deletion(state, name, 'no zone uses it'));
+        zoneObjects.some(({ blocker }) => blocker === name),
+    );
 }
 
 function deletion(state: State, name: string, because: string): DesiredObject {
@@ -277,7 +334,11 @@ function keep({ observed: { name, uid }, group, spec }: KeptZone): DesiredObject
   return present({ object, name, uid, ...owner, because }, { labels: frrLabels, spec });
 }
 
-function conditionOf(zoneObjects: readonly ZoneObject[], kept: readonly string[]): ConditionResult {
+function conditionOf(
+  zoneObjects: readonly ZoneObject[],
+  kept: readonly string[],
+  held: readonly Named[],
+): ConditionResult {
   const inState = (state: ZoneObject['state']): readonly ZoneObject[] =>
     zoneObjects.filter((one) => one.state === state);
   const foreign = inState('foreign').map(({ text }) => text);
@@ -292,6 +353,8 @@ function conditionOf(zoneObjects: readonly ZoneObject[], kept: readonly string[]
       ({ name }) =>
         `${name} is updated, one zone at a time, once OVN-Kubernetes has deleted its copies`,
     ),
+    ...inState('closing').map(({ name }) => `${name} is updated, one zone at a time`),
+    ...held.map(({ name }) => `${name} is deleted, one zone at a time`),
   ];
   if (replaced.length > 0) return inProgress(TYPE, 'ReplacingSessions', replaced.join('; '));
   const pending = inState('pending').map(({ name }) => name);

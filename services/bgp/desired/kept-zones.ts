@@ -71,7 +71,7 @@ export function stillKept(
   return { kept, untilMs };
 }
 
-function selectorOf(spec: string): Selector {
+export function selectorOf(spec: string): Selector {
   const selector = property(parseJson(spec), 'nodeSelector');
   const labels = property(selector, 'matchLabels');
   const [expression] = listOf(property(selector, 'matchExpressions'));

@@ -22,6 +22,24 @@ export function kubeEventsOf(
   deleting: boolean,
 ): readonly KubeEvent[] {
   if (deleting) return deletionEvents(previous, now);
+  return [...transitionEvents(previous, now), ...overlapEvents(previous, now)];
+}
+
+/** This condition exists only while it is False, and leaves the phase as it is. */
+function overlapEvents(
+  previous: ResourceStatus | undefined,
+  now: ResourceStatus,
+): readonly KubeEvent[] {
+  const isOverlap = ({ type }: Condition): boolean => type === 'SubnetsExclusive';
+  const overlap = now.conditions.find(isOverlap);
+  if (overlap === undefined || previous?.conditions.some(isOverlap) === true) return [];
+  return [{ reason: overlap.reason, type: 'Warning', note: overlap.message }];
+}
+
+function transitionEvents(
+  previous: ResourceStatus | undefined,
+  now: ResourceStatus,
+): readonly KubeEvent[] {
   if (previous?.phase !== now.phase) {
     const problem = mainProblemOf(now);
     const type = now.phase === 'Degraded' ? 'Warning' : 'Normal';

@@ -85,6 +85,7 @@ describe('a node that lists a foreign address in host-cidrs', () => {
       nodeObserved(node('spare', 3, { labels: {} })),
     ]);
     bench.observe([greedy(), tenant]);
+    bench.advance(60_000);
     bench.observe([greedy('10.0.0.100/24'), nodeObserved({ ...good, ready: false })]);
     assert.deepEqual(bench.refusals('tenant'), { '10.0.0.100': 'NoAvailableNode' });
     bench.observe([nodeObserved(good)]);

@@ -23,7 +23,7 @@ describe('a CUDNBgpConfig that is deleted', () => {
     assert.equal(cluster.configState().finalizer, true);
     assert.equal(cluster.condition('DeletionBlocked'), 'True RoutingCRsExist');
     assert.match(cluster.message('DeletionBlocked'), /: prod, second$/);
-    assert.equal(cluster.configState().phase, 'Pending', 'kubectl get does not say Ready');
+    assert.equal(cluster.configState().phase, 'Configuring', 'kubectl get does not say Ready');
     assert.equal(cluster.names('FRRConfiguration').length, 3);
   });
 

@@ -30,7 +30,10 @@ const everything = ['0.0.0.0/0', '::/0'];
 const refused: readonly (readonly [string, readonly string[], RegExp])[] = [
   ['8.8.8.0/24', [], /not within spec\.allowedSubnets .*10\.0\.0\.0\/8/],
   ['0.0.0.0/0', [], /not within spec\.allowedSubnets/],
-  ['2001:db8::/64', [], /not within spec\.allowedSubnets/],
+  ['2001:db8::/64', [], /overlaps 2001:db8::10, the address of node worker-a/],
+  ['2001:db8:2::/47', [], /not within spec\.allowedSubnets .*global IPv6 of \/48 or smaller/],
+  ['64:ff9b::/96', [], /not within spec\.allowedSubnets/],
+  ['2001:db8:1::/64', ['10.0.0.0/8'], /not within spec\.allowedSubnets/],
   ['192.168.0.0/24', ['10.0.0.0/8'], /not within spec\.allowedSubnets .*\(10\.0\.0\.0\/8\)/],
   ['10.0.1.47/32', [], /overlaps 10\.0\.1\.47, the address of a BGP neighbor/],
   ['10.0.1.0/28', [], /overlaps 10\.0\.1\.10, the address of node worker-a/],
@@ -107,6 +110,8 @@ describe('the subnet', () => {
     ['10.100.0.0/16', []],
     ['192.168.7.0/24', []],
     ['fd00:1::/64', []],
+    ['2001:db8:1::/48', []],
+    ['2001:db8:1::/64', []],
     ['8.8.8.0/24', ['8.0.0.0/8']],
     ['2001:db8:1::/64', everything],
   ] as const)

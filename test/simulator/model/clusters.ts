@@ -8,6 +8,7 @@ export interface NodeChoice {
   readonly secondary: boolean;
   /** How many addresses fit; only on a cloud. */
   readonly capacity: number;
+  readonly cordoned?: true;
 }
 
 export interface EgressIPChoice {
@@ -50,7 +51,7 @@ export const bare: ModelCluster = {
   nodeChoices: [
     undefined,
     nodeOf('p'),
-    nodeOf('q'),
+    { ...nodeOf('q'), cordoned: true },
     nodeOf('p', false),
     nodeOf('p', true, true),
     nodeOf('q', true, true),
@@ -126,7 +127,7 @@ export function nodeFact(
 }
 
 function nodeOn(name: string, host: number, choice: NodeChoice): Node {
-  const { zone, ready, secondary, capacity } = choice;
+  const { zone, ready, secondary, capacity, cordoned } = choice;
   const hosts = [`10.0.0.${host}/24`, ...(secondary ? [`10.1.0.${host}/24`] : [])];
   const interfaces = [{ ifaddr: { ipv4: '10.0.0.0/24' }, capacity: { ip: capacity } }];
   return {
@@ -134,6 +135,7 @@ function nodeOn(name: string, host: number, choice: NodeChoice): Node {
     uid: `uid-${name}`,
     labels: { zone },
     ready,
+    ...(cordoned && { cordoned }),
     providerID: '',
     internalIPs: [],
     annotations: {

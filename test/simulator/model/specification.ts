@@ -73,7 +73,8 @@ export function judge(
   return (
     wrong(snapshot, before, after) ??
     moved(snapshot, before, after) ??
-    short(snapshot, before, after)
+    short(snapshot, before, after) ??
+    onCordon(snapshot, before, after)
   );
 }
 
@@ -94,6 +95,20 @@ function wrong(snapshot: Snapshot, before: Assignments, after: Assignments): str
   for (const [key, node] of after)
     if (before.get(key) !== node && (loads.get(node) ?? 0) > snapshot.service(node))
       return `${key} comes to ${node}, which has no room`;
+  return undefined;
+}
+
+/** An address comes to a cordoned node only if no other one is free for it. */
+function onCordon(snapshot: Snapshot, before: Assignments, after: Assignments): string | undefined {
+  for (const [key, node] of after) {
+    if (before.get(key) === node || snapshot.node(node)?.cordoned !== true) continue;
+    const seat = addressOf(key);
+    const used = [...after].filter(([one]) => addressOf(one).owner === seat.owner);
+    const better = snapshot.cluster.nodes
+      .filter((name) => snapshot.mayHost(seat, name) && snapshot.node(name)?.cordoned !== true)
+      .find((name) => used.every(([, other]) => other !== name));
+    if (better !== undefined) return `${key} comes to the cordoned ${node}, not to ${better}`;
+  }
   return undefined;
 }
 

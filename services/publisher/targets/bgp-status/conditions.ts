@@ -1,7 +1,12 @@
 /**
  * The status of a resource, derived from what all services concluded: a pure function of the log.
  */
-import { isProblemWhenTrue, phaseOfFailure, worstPhase } from '../../../../core/conditions.ts';
+import {
+  configPhase,
+  isProblemWhenTrue,
+  phaseOfFailure,
+  worstPhase,
+} from '../../../../core/conditions.ts';
 import {
   type Condition,
   failureReasons,
@@ -40,7 +45,11 @@ export function desiredStatus(
         all.set(condition.type, timed(condition, generation, atMs, known));
   for (const { atMs, phase: _, ...condition } of failures)
     all.set(condition.type, timed(condition, bgp.generation, atMs, known));
-  const phase = worstPhase([...conclusions, ...failures].map((one) => one.phase));
+  const phase = worstPhase([
+    bgp.phase,
+    configPhase(current?.phase ?? 'Ready'),
+    ...failures.map((one) => one.phase),
+  ]);
   const ready = readyCondition(phase, [...all.values()]);
   all.set(ready.type, timed(ready, bgp.generation, bgp.atMs, known));
   return {

@@ -1,0 +1,86 @@
+/** Which sessions the existing FRRConfigurations carry, and whose turn it is to close them (rule B6). */
+import { canonicalAddress } from '../../../core/address.ts';
+import { ZONE } from '../../../core/annotations.ts';
+import type { Neighbor } from '../../../core/events/bgp.ts';
+import type { State } from '../state.ts';
+import { neighborsOf } from './frr-spec.ts';
+import { selectorOf } from './kept-zones.ts';
+import { ownFrrConfigurations } from './object.ts';
+import { type Group, matches, type Named, namesOf, nodesOf } from './zones.ts';
+
+export interface Peering extends Neighbor {
+  readonly node: string;
+}
+
+/** The sessions of a spec that are established; all of them where frr-k8s does not report. */
+export function runningOf(state: State, spec: string): readonly Peering[] {
+  const selector = selectorOf(spec);
+  const neighbors = neighborsOf(spec).map(([address, { asn }]) => ({
+    address: canonicalAddress(address),
+    remoteASN: Number(asn) || 0,
+  }));
+  if (!state.isServed('bgpsessionstates'))
+    return nodesOf(state, selector).flatMap((node) => neighbors.map((one) => ({ node, ...one })));
+  const running: Peering[] = [];
+  for (const { node, peer, vrf, bgpStatus } of state.sessions.values()) {
+    if (vrf !== '' || bgpStatus !== 'Established') continue;
+    const neighbor = neighbors.find(({ address }) => address === peer);
+    const labels = state.nodes.get(node);
+    if (neighbor && labels && matches(selector, node, labels)) running.push({ node, ...neighbor });
+  }
+  return running.sort((a, b) => (`${a.node} ${a.address}` < `${b.node} ${b.address}` ? -1 : 1));
+}
+
+/** Whether the spec has established sessions, and the group keeps none of them. */
+export function closesSessions(state: State, spec: string, group: Group): boolean {
+  const nodes = new Set(nodesOf(state, group));
+  const peers = new Set(group.neighbors.map(({ address }) => canonicalAddress(address)));
+  const running = nodes.size === 0 ? [] : runningOf(state, spec);
+  return (
+    running.length > 0 &&
+    !running.some(({ node, address }) => nodes.has(node) && peers.has(address))
+  );
+}
+
+export function sharesNode(state: State, { spec }: Named, group: Group): boolean {
+  const selector = selectorOf(spec);
+  return nodesOf(state, group).some((node) => matches(selector, node, state.nodes.get(node) ?? {}));
+}
+
+/** The group that replaces an object whose name none of them uses; undefined = its zone is gone. */
+export const successorOf = (
+  state: State,
+  old: Named,
+  groups: readonly Group[],
+): Group | undefined =>
+  groups.find((group) => sharesNode(state, old, group)) ??
+  groups.find(({ zone }) => zone !== '' && zone === selectorOf(old.spec).matchLabels[ZONE]);
+
+/** The established sessions of the objects that serve each group now, whatever its spec says. */
+export function runningByGroup(
+  state: State,
+  groups: readonly Group[],
+): ReadonlyMap<Group, readonly Peering[]> {
+  const running = new Map<Group, readonly Peering[]>();
+  if (!state.isServed('bgpsessionstates')) return running;
+  const own = ownFrrConfigurations(state);
+  const named = new Map([...namesOf(groups, own)].map(([group, name]) => [name, group]));
+  for (const one of own) {
+    const group = named.get(one.name) ?? successorOf(state, one, groups);
+    if (group !== undefined)
+      running.set(group, [...(running.get(group) ?? []), ...runningOf(state, one.spec)]);
+  }
+  return running;
+}
+
+/** A change or deletion of an object that interrupts a zone. */
+export interface Step {
+  readonly name: string;
+  readonly zone: string;
+  readonly isStarted: boolean;
+}
+
+/** The step that is under way, or else the first for which no other zone is still coming up. */
+export const nextOf = (steps: readonly Step[], busy: readonly string[]): Step | undefined =>
+  steps.find(({ isStarted }) => isStarted) ??
+  steps.find(({ zone }) => busy.every((other) => other === zone));

@@ -1,0 +1,106 @@
+/** Whatever an edit of the CUDNBgpConfig changes, it interrupts one zone at a time (rule B6). */
+import assert from 'node:assert/strict';
+import type { BgpConfig } from '../../../../core/events/bgp.ts';
+import { everyAsync } from '../../../../dev/every.ts';
+import { BgpSimulation } from '../field.ts';
+import { givenConfig, givenRouting, neighbor, zones3 } from '../givens.ts';
+import { allSessions } from '../ovnk.ts';
+
+const letters = ['a', 'b', 'c'];
+const newPeers = letters.map((_, at) => `10.0.${at + 1}.250`);
+
+interface Edit {
+  readonly asn?: boolean;
+  readonly neighbors?: boolean;
+  readonly nodes?: boolean;
+  /** The selectors name racks, so the objects get other names. */
+  readonly names?: boolean;
+}
+
+const edited = ({ asn, neighbors, nodes, names }: Edit): BgpConfig =>
+  givenConfig({
+    generation: 2,
+    localASN: asn ? 65_002 : 65_001,
+    routerNodeSelector: nodes ? { spare: 'true' } : { bgp_router: 'true' },
+    zones: zones3
+      .map((zone, at) => ({
+        nodeSelector: { ...zone.nodeSelector, ...(names && { rack: '1' }) },
+        neighbors: neighbors ? [neighbor(newPeers[at] ?? '')] : zone.neighbors,
+      }))
+      .map((zone, at) =>
+        names && !nodes ? { ...zone, nodeSelector: { rack: `${letters[at]}` } } : zone,
+      ),
+  });
+
+async function running(unserved: readonly string[] = []): Promise<BgpSimulation> {
+  const f = BgpSimulation.withNodes('abc', unserved);
+  for (const letter of letters) {
+    const spare = `spare-${letter}`;
+    f.label(`worker-${letter}`, 'rack', letter).addNode(spare, letter);
+    f.label(spare, 'bgp_router').label(spare, 'spare', 'true').label(spare, 'rack', '1');
+  }
+  await f.config(givenConfig()).namespace('app', 'prod').routing(givenRouting()).rest();
+  for (const peer of newPeers) f.silentPeers.add(peer);
+  return f;
+}
+
+/** The zones in which a node has a session that its neighbor answers. */
+function upIn(f: BgpSimulation): string {
+  const up = allSessions(f).filter(({ peer }) => !f.silentPeers.has(peer));
+  return letters.filter((letter) => up.some(({ node }) => node.endsWith(`-${letter}`))).join('');
+}
+
+const edits = (check: (edit: Edit) => Promise<void>): Promise<unknown> =>
+  everyAsync((choose) => {
+    const flag = (): boolean => choose.one([false, true]);
+    return check({ asn: flag(), nodes: flag(), names: flag(), neighbors: true });
+  });
+
+describe('an edit with new neighbors', () => {
+  for (const unserved of [[], ['bgpsessionstates']])
+    it(`that are silent takes a minute for each zone${unserved.length > 0 ? ', without reports' : ''}`, async () => {
+      await edits(async (edit) => {
+        const f = await running(unserved);
+        await f.config(edited(edit)).rest();
+        for (const left of ['bc', 'c']) {
+          assert.equal(upIn(f).length, left.length, JSON.stringify(edit));
+          await f.restart().rest();
+          await f.pass(59_000);
+          assert.equal(upIn(f).length, left.length, JSON.stringify(edit));
+          assert.equal(f.routingState().phase, 'Ready', 'the old sessions carry it');
+          await f.pass(1_000);
+        }
+        assert.equal(upIn(f), '');
+        assert.deepEqual(f.denied, []);
+      });
+    });
+
+  it('goes on to the next zone as soon as one has a session', async () => {
+    await edits(async (edit) => {
+      const f = await running();
+      await f.config(edited(edit)).rest();
+      for (let step = 0; step < letters.length; step++) {
+        const down = letters.filter((letter) => !upIn(f).includes(letter));
+        assert.equal(down.length, 1, JSON.stringify(edit));
+        f.silentPeers.delete(newPeers[letters.indexOf(down[0] ?? '')] ?? '');
+        await f.rest();
+      }
+      assert.deepEqual(
+        allSessions(f)
+          .map(({ peer }) => peer)
+          .toSorted(),
+        newPeers,
+      );
+      assert.equal(f.configState().phase, 'Ready');
+    });
+  });
+
+  it('is taken back at once in the zone that it has reached', async () => {
+    await edits(async (edit) => {
+      const f = await running();
+      await f.config(edited(edit)).rest();
+      await f.config(givenConfig({ generation: 3 })).rest();
+      assert.equal(upIn(f), 'abc', JSON.stringify(edit));
+    });
+  });
+});
