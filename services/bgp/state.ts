@@ -19,7 +19,6 @@ import { MultiMap } from '../../core/collections/multimap.ts';
 import { byName } from '../../core/names.ts';
 import type { Plural } from './kinds.ts';
 import type { Range } from './overlap.ts';
-import type { NodeNetworks } from './taken-subnets.ts';
 
 type Decision<K extends BgpDecision['kind']> = Extract<BgpDecision, { kind: K }>;
 export type ConfigDecided = Decision<'BgpConfigDecided'>;
@@ -28,6 +27,10 @@ export type ObjectDecided = Decision<'ObjectDecided'>;
 export type AwsDecided = Extract<AwsDecision, { kind: 'AwsDecided' }>;
 
 type ClusterNetworks = Extract<BgpFact, { kind: 'ClusterNetworksObserved' }>;
+
+/** The networks that a node shows, with what each is used for; `host`: it has an address there. */
+export type NodeNetworks = readonly (readonly [use: NetworkUse, network: string])[];
+export type NetworkUse = 'host' | 'join' | 'transit' | 'masquerade';
 
 export const keyOf = (object: ManagedKind, name: string): string => `${object}/${name}`;
 

@@ -13,7 +13,7 @@ import { textsOf } from '../../core/kube-object.ts';
 import { hostCidrs, parseAnnotation, primaryIfaddr } from '../../core/node-annotations.ts';
 import { compile, type Selector } from '../../core/selector.ts';
 import { CUDN_PREFIX, decidedOn, isOurs } from './desired/object.ts';
-import type { State } from './state.ts';
+import type { NetworkUse, NodeNetworks, State } from './state.ts';
 
 /** What each internal network is, unless the cluster shows another one of that family. */
 const defaults = {
@@ -26,11 +26,6 @@ const defaults = {
 /** The join subnets of user defined networks: no setting of the cluster moves them. */
 const udnJoin = ['100.65.0.0/16', 'fd99::/64'];
 
-/** What a network is used for; `host`: nodes have addresses in it. */
-type Use = 'host' | keyof typeof defaults;
-
-export type NodeNetworks = readonly (readonly [use: Use, network: string])[];
-
 export function nodeNetworksOf(annotations: Labels): NodeNetworks {
   const read = (key: string, ...path: string[]): readonly Cidr[] => {
     const { value } = parseAnnotation(annotations, key);
@@ -38,7 +33,7 @@ export function nodeNetworksOf(annotations: Labels): NodeNetworks {
       (family) => parseCidr(textOf(property(value, ...path, family))) ?? [],
     );
   };
-  const usedFor = (use: Use, cidrs: readonly Cidr[]): NodeNetworks =>
+  const usedFor = (use: NetworkUse, cidrs: readonly Cidr[]): NodeNetworks =>
     [...new Set(cidrs.map(({ network }) => network))].map((network) => [use, network]);
   return [
     ...usedFor('host', [

@@ -178,6 +178,41 @@ next attempt at 10:15:05.`,
     assert.equal(code, 0);
   });
 
+  it('says that the other nodes are cordoned', async () => {
+    const cordoned = seen(node('worker-1', 1, production, { cordoned: true }));
+    const scene = new Scene().see(synced(), cordoned, seen(node('worker-2', 2, production)));
+    scene.see(egressIP('web', [IP], where(production))).publish();
+    assert.match(
+      (await run(scene, 'web')).text,
+      /is on worker-2 .* Every other node that can host it is cordoned\./,
+    );
+    scene.see(seen(node('worker-3', 3, production)));
+    assert.match(
+      (await run(scene, 'web')).text,
+      /Of the 2 nodes that can host it and have no cordon, none has fewer/,
+    );
+  });
+
+  it('says what to do about a taken address', async () => {
+    const plain = node('worker-1', 1, production);
+    const annotations = {
+      ...plain.annotations,
+      'k8s.ovn.org/l3-gateway-config': JSON.stringify({ default: { 'next-hop': IP } }),
+    };
+    const scene = new Scene().see(synced(), seen({ ...plain, annotations }));
+    const textOf = async (): Promise<string> => (await run(scene, 'web')).text;
+    scene.see(egressIP('web', [IP], where(production)));
+    assert.match(
+      await textOf(),
+      /it is the gateway of worker-1 \(k8s.ovn.org\/l3-gateway-config\)/,
+    );
+    assert.match(await textOf(), /^No host can have this address: correct spec.egressIPs.$/m);
+    scene.see(seen({ ...plain, internalIPs: [IP] }));
+    assert.match(await textOf(), /placed if: worker-1 no longer has \S+ as a host address/);
+    scene.see(seen(plain));
+    assert.match(await textOf(), /^It is free at \d\d:\d\d:\d\d, unless a node lists it again.$/m);
+  });
+
   it('says that an address stays on a drained node, as no other can take it', async () => {
     const annotations = { ...node('worker-1', 1).annotations, 'sluice.dev/drain': 'true' };
     const alone = new Scene()

@@ -94,7 +94,8 @@ spec:
                   x-kubernetes-list-type: atomic
                   description: >-
                     Ranges that the subnets of CUDNBgpRoutings must be in. Default: 10.0.0.0/8,
-                    172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10 and fc00::/7. Addresses of
+                    172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7, and global IPv6 subnets
+                    of /48 or smaller. Addresses of
                     neighbors, nodes, pods and services, and loopback, link-local and multicast
                     addresses, are never allowed.
                   items:
@@ -257,7 +258,7 @@ spec:
                     - Ready
                     - Degraded
                   description: >-
-                    Summary of the conditions. Pending: waits for another object. Configuring: in
+                    Summary of the conditions. Pending: only for routings. Configuring: in
                     progress. Ready: works. Degraded: there is a problem; see the conditions.
                 observedGeneration:
                   type: integer

@@ -121,7 +121,6 @@ export function describeTakenAddresses(state: State, node: NodeState): readonly 
   const names = list([...owners].toSorted());
   const hosts = hostCidrs(node.observed?.annotations ?? {}).value ?? [];
   const isAnnotated = hosts.some(({ cidr }) => taken.includes(cidr.address.text));
-  return [
-    `${isAnnotated ? HOST_CIDRS : 'the node'} lists ${list(taken)}, which belongs to EgressIP ${names}`,
-  ];
+  const where = isAnnotated ? HOST_CIDRS : 'the node';
+  return [`${where} lists ${list(taken)}, which belongs to EgressIP ${names}`];
 }

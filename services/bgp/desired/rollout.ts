@@ -1,4 +1,4 @@
-/** Which sessions the existing FRRConfigurations carry, and whose turn it is to close them (rule B6). */
+/** The sessions of the existing FRRConfigurations, and whose turn it is to close them (rule B6). */
 import { canonicalAddress } from '../../../core/address.ts';
 import { ZONE } from '../../../core/annotations.ts';
 import type { Neighbor } from '../../../core/events/bgp.ts';

@@ -58,7 +58,7 @@ const edits = (check: (edit: Edit) => Promise<void>): Promise<unknown> =>
 
 describe('an edit with new neighbors', () => {
   for (const unserved of [[], ['bgpsessionstates']])
-    it(`that are silent takes a minute for each zone${unserved.length > 0 ? ', without reports' : ''}`, async () => {
+    it(`that are silent takes a minute a zone, without ${unserved[0] ?? 'answers'}`, async () => {
       await edits(async (edit) => {
         const f = await running(unserved);
         await f.config(edited(edit)).rest();
