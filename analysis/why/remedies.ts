@@ -89,6 +89,12 @@ function places(
   const state = snapshot.assignerFrom(events);
   state.predict();
   decideAll(state);
+  // An address that a node has lost is free a little later.
+  const heldUntilMs = state.egressIPs.get(name)?.refusals.get(address)?.heldUntilMs;
+  if (heldUntilMs !== undefined) {
+    state.advanceTime(heldUntilMs);
+    decideAll(state);
+  }
   return state.egressIPs.get(name)?.assignments.has(address) === true;
 }
 

@@ -129,7 +129,7 @@ describe('what would place an egress IP', () => {
     assert.equal(explanation.because, 'it is a host address of worker-2');
     assert.equal(verdicts(explanation)[0], 'worker-1: the address belongs to worker-2');
     assert.deepEqual(changes(explanation), [`worker-2 no longer has ${IP} as a host address`]);
-    assert.equal(homeAfter(scene, [seen(plain)]), 'worker-1');
+    assert.equal(homeAfter(scene.see(seen(plain)).wait(60_000), []), 'worker-1');
   });
 
   it('is the release by the EgressIP that holds the address', () => {

@@ -41,9 +41,8 @@ export function describeReserved(state: State, { assignments }: EgressIPState): 
   return notes.toSorted().slice(0, MOST_NAMED);
 }
 
-/** The wait is part of the refusal, so that a restart does not end it. A plan looks beyond it. */
+/** The wait is part of the refusal, so that a restart does not end it. */
 function holdOf(state: State, { refusals }: EgressIPState, address: string): Taken | undefined {
-  if (state.predicts) return undefined;
   const former = state.formerHosts.get(address);
   if (former !== undefined && former.heldUntilMs > state.nowMs) return former;
   const refusal = refusals.get(address);
