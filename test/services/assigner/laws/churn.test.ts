@@ -131,6 +131,9 @@ function settle(bench: Bench, truth: Observed, draw: Draw, seed: string): void {
   for (const fact of answers) truth.learn(fact);
   bench.observe(answers);
   truth.ownership.check(bench, seed);
+  // What a node has just lost is not free yet.
+  bench.advance(60_000);
+  truth.ownership.check(bench, seed);
   judgeAtRest(bench, truth, seed);
 }
 
