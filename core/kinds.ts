@@ -64,11 +64,15 @@ export const withFrrIn = (namespace: string, usual: Kind): Kind =>
     ? kind(usual.apiVersion, usual.plural, usual.topic, namespace)
     : usual;
 
+/** Which pods the EgressIPs select. No decision depends on these. */
+export const selectionTopics = ['namespacelabels', 'namespacelist', 'selection'] as const;
+
 /** What else the log has events about. */
 const otherTopics = [
   ...(['probe', 'prober', 'sync', 'kind', 'installation', 'clusternetworks'] as const),
   ...(['neighbors', 'routeservers', 'routeserverpeers', 'peer'] as const),
   ...(['interface', 'sourcedestcheck'] as const),
+  ...selectionTopics,
 ] as const;
 
 export type TopicKind =
@@ -93,6 +97,7 @@ export const topicKinds: ReadonlyMap<string, TopicKind> = new Map([
 /** Some events about an object are on topics of another kind. */
 const related: Partial<Record<TopicKind, readonly TopicKind[]>> = {
   node: ['probe', 'interface', 'sourcedestcheck'],
+  namespace: ['namespacelabels'],
   // The peers that AWS lists for an endpoint, and what aws-sync does with each of them.
   peer: ['routeserverpeers'],
   sourcedestcheck: ['interface'],

@@ -4,6 +4,9 @@ import type { LabelSelector, Requirement } from '../../core/events/fact.ts';
 import { nearest } from '../../core/names.ts';
 import { compile } from '../../core/selector.ts';
 import type { State } from '../../services/assigner/state/state.ts';
+import { requirementsOf } from '../../services/watcher/selection/selectors.ts';
+
+export { requirementsOf };
 
 export interface SelectorCorrection {
   /** The selector as it was probably meant. */
@@ -34,14 +37,6 @@ export function correctSelector(
   }
   return undefined;
 }
-
-/** The whole selector as `matchExpressions`. */
-export const requirementsOf = (selector: LabelSelector): readonly Requirement[] => [
-  ...Object.entries(selector.matchLabels).map(
-    ([key, value]): Requirement => ({ key, operator: 'In', values: [value] }),
-  ),
-  ...selector.matchExpressions,
-];
 
 /** The same with another key where no node has this one, else with other values. */
 function similarTo(

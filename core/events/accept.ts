@@ -33,6 +33,11 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
   SessionDeleted: 'watcher',
   KindObserved: 'watcher',
   ClusterNetworksObserved: 'watcher',
+  NamespaceLabelsObserved: 'watcher',
+  NamespaceLabelsDeleted: 'watcher',
+  NamespaceListObserved: 'watcher',
+  SelectionObserved: 'watcher',
+  SelectionForgotten: 'watcher',
   EgressIPDecided: 'assigner',
   EgressIPForgotten: 'assigner',
   NodeDecided: 'assigner',
@@ -55,6 +60,7 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
   NodePublished: 'publisher',
   ObjectPublished: 'publisher',
   ResourcePublished: 'publisher',
+  SelectionPublished: 'publisher',
 };
 
 /** Fields by which the code looks something up in a table, with their values. */

@@ -45,6 +45,7 @@ const leftovers: ReadonlySet<Event['kind']> = new Set([
   'EgressIPPublished',
   'CloudPrivateIPConfigPublished',
   'ResourcePublished',
+  'SelectionPublished',
   'InterfaceIntended',
   'InterfaceChanged',
 ]);

@@ -6,6 +6,7 @@ import type { Labels } from '../annotations.ts';
 import type { DrainReason } from '../node-annotations.ts';
 import type { AwsFact } from './aws.ts';
 import type { BgpFact, ObservedCondition } from './bgp.ts';
+import type { SelectionFact } from './selection.ts';
 
 /** A Node as far as Sluice needs it (rule E3). */
 export interface Node {
@@ -66,6 +67,10 @@ export interface EgressIP {
    * and this is the last known one. `unknown`: it was hidden before Sluice saw it.
    */
   readonly selectorSource?: 'annotation' | 'hidden' | 'unknown';
+  /** Absent = unknown, because an earlier release wrote the fact. Empty = every namespace. */
+  readonly namespaceSelector?: LabelSelector | undefined;
+  /** Absent = every pod of these namespaces. */
+  readonly podSelector?: LabelSelector | undefined;
   readonly items: readonly Item[];
   /** Only the annotations named in `core/annotations.ts`. */
   readonly annotations: Labels;
@@ -122,6 +127,7 @@ export type SpecField = 'egressIPs' | 'egressNodeSelector';
 export type Fact =
   | BgpFact
   | AwsFact
+  | SelectionFact
   | { readonly kind: 'NodeObserved'; readonly node: Node }
   | { readonly kind: 'NodeDeleted'; readonly name: string; readonly uid: string }
   | {

@@ -12,6 +12,8 @@ export type KubeEventReason =
   | 'UnsupportedRequest'
   | 'InvalidEgressIP'
   | 'InvalidSelector'
+  | 'NoMatchingNamespace'
+  | 'OverlappingSelectors'
   /** The egressNodeSelector has vanished with the CRD. */
   | 'SelectorHidden'
   | 'InvalidNodeAnnotation'

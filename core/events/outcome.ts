@@ -4,9 +4,10 @@
 import type { AwsOutcome } from './aws.ts';
 import type { BgpOutcome } from './bgp.ts';
 import type { Item } from './fact.ts';
+import type { SelectionOutcome } from './selection.ts';
 import type { Failing, WriteFailure } from './write-failure.ts';
 
-export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome;
+export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome | SelectionOutcome;
 
 /** What a write of an EgressIP consists of. */
 export type WrittenPart = 'status' | 'mark' | 'conditions' | 'events';

@@ -54,6 +54,17 @@ export function topicOf(event: Event): Topic {
       return { kind: 'prober', name: 'cluster' };
     case 'Synced':
       return { kind: 'sync', name: 'cluster' };
+    case 'NamespaceLabelsObserved':
+      return { kind: 'namespacelabels', name: event.namespace.name };
+    case 'NamespaceLabelsDeleted':
+      return { kind: 'namespacelabels', name: event.name };
+    case 'NamespaceListObserved':
+      return { kind: 'namespacelist', name: 'cluster' };
+    case 'SelectionObserved':
+      return { kind: 'selection', name: event.selection.name };
+    case 'SelectionForgotten':
+    case 'SelectionPublished':
+      return { kind: 'selection', name: event.name };
     case 'TooLarge':
       // Its writer had it from here.
       return { kind: event.about as TopicKind, name: event.name };

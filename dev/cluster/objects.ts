@@ -1,4 +1,5 @@
 /** The objects that operators make: nodes as ovnkube-node annotates them, and EgressIPs. */
+import { hashOf } from '../../core/names.ts';
 import type { ApiObject } from '../controlplane/api.ts';
 import type { KubeObject } from './watched.ts';
 
@@ -85,6 +86,8 @@ export function egressIPObject(
   const spec = {
     egressIPs: addresses,
     namespaceSelector: {},
+    // No two of them select the same pods.
+    podSelector: { matchLabels: { egress: String(hashOf(name)) } },
     ...(written && { egressNodeSelector: written }),
   };
   return { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata: { name }, spec };

@@ -4,6 +4,8 @@ import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { EgressDecision, Refusal } from '../../core/events/decision.ts';
 import type { Cause, StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
+import { topicOf } from '../../core/events/subject.ts';
+import { selectionTopics } from '../../core/kinds.ts';
 import { compile } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
 import { ownerOf } from './placement/ownership.ts';
@@ -20,9 +22,13 @@ import { readMark } from './state/marks.ts';
 import { readNode } from './state/read-node.ts';
 import type { State } from './state/state.ts';
 
+const ignored: ReadonlySet<string> = new Set(selectionTopics);
+
 export function apply(state: State, stored: StoredEvent): void {
   const cause: Cause = { stream: stored.stream, sequence: stored.sequence };
   const event = stored.event;
+  // A replay reads what the running assigner skips, and must have the same time.
+  if (ignored.has(topicOf(event).kind)) return undefined;
   state.advanceTime(stored.atMs);
   switch (event.kind) {
     case 'NodeObserved':

@@ -1,4 +1,5 @@
 /** aws-sync: manages the AWS resources of BGP routing, and reports what it finds there. */
+import { selectionTopics } from '../../core/kinds.ts';
 import type { Service } from '../../core/service.ts';
 import { type Action, defaultTimes, type Input, type Settings } from './actions.ts';
 import { apply } from './apply.ts';
@@ -14,7 +15,7 @@ export function awsSync(settings: Settings = defaultSettings): Service<State, In
   return {
     name: 'aws-sync',
     subscribes: ['watcher', 'aws-sync'],
-    ignores: ['egressip'],
+    ignores: ['egressip', ...selectionTopics],
     initialState: () => new State(settings),
     apply,
     observe,

@@ -5,12 +5,12 @@ import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { canonicalJson } from '../../core/json.ts';
-import type { TopicKind } from '../../core/kinds.ts';
+import { selectionTopics, type TopicKind } from '../../core/kinds.ts';
 import { nodeSubnets } from '../../core/node-annotations.ts';
 import { isCopy, keyOf, type State } from './state.ts';
 import { nodeNetworksOf } from './taken-subnets.ts';
 
-export const ignores: readonly TopicKind[] = ['egressip'];
+export const ignores: readonly TopicKind[] = ['egressip', ...selectionTopics];
 
 export function apply(state: State, { stream, sequence, atMs, event }: StoredEvent): void {
   // A replay includes ignored events. They must not advance the clock.

@@ -25,6 +25,7 @@ export function publisher(settings: Settings = { mode: 'enforce' }): Service<Sta
   return {
     name: 'publisher',
     subscribes: ['watcher', 'assigner', 'bgp', 'aws-sync', 'publisher'],
+    ignores: ['namespacelabels'],
     eager: true,
     initialState: () =>
       initialState(hold() === undefined ? mode : 'routing', quietMs, frrNamespace),

@@ -1,5 +1,5 @@
 /** Connects the watcher to Kubernetes and to the health ports of the nodes. */
-import { INFRASTRUCTURES, NODES, OPERATOR_NETWORKS, SERVICE_CIDRS } from '../../core/kinds.ts';
+import { INFRASTRUCTURES, NAMESPACES, NODES, OPERATOR_NETWORKS, SERVICE_CIDRS } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
 import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';
@@ -19,6 +19,7 @@ export function watcherSources(
     const collections = [...egressIPKinds.map(({ collection }) => collection), INFRASTRUCTURES];
     const watches = [
       ...collections.map((collection) => cluster.watch(collection, signal)),
+      watchOptional(optional, NAMESPACES, clock, signal),
       ...routingWatches({ cluster, optional, clock }, settings, signal),
     ];
     if (settings.probing === 'off') return watches;

@@ -5,7 +5,7 @@ import type { Fact } from '../../core/events/fact.ts';
 import type { State } from './state.ts';
 
 export function apply(state: State, { stream, event }: StoredEvent): void {
-  if (stream !== 'watcher' || !isFact(event)) return;
+  if (stream !== 'watcher' || !isFact(event) || state.selections.apply(event)) return;
   state.dirty.add(state.record(event));
   if (event.kind === 'ProberObserved') state.probes.isolation.isolated = event.isolated;
 }

@@ -30,6 +30,7 @@ export function decide(state: State): Output<Action> {
   }
   const more = state.dirty.size > 0;
   if (!more) events.push(...installationChange(state), ...syncedChange(state));
+  if (!more) events.push(...selectionChanges(state));
   return { events, actions: state.actions.splice(0), more, wakeAtMs: state.planWakeUp() };
 }
 
@@ -93,6 +94,7 @@ function checkAllNodes(state: State): void {
 function updateSelectors(state: State, name: string): void {
   if (!state.egressIPs.listed) return;
   const egressIP = state.egressIPs.recalled(name, state.reported.get(`egressip/${name}`));
+  state.selections.observeEgressIP(name, egressIP);
   if (state.probes.selectors.update(name, egressIP)) state.checkAllNodes = true;
 }
 
@@ -176,6 +178,11 @@ function installationChange(state: State): readonly NewEvent[] {
   if (!state.egressIPs.listed) return [];
   const change = state.installation.change(state.reported.get('installation/cluster'));
   return change === undefined ? [] : [emit(state, change.event, change.summary)];
+}
+
+function selectionChanges(state: State): readonly NewEvent[] {
+  if (!state.isListed) return [];
+  return state.selections.next(state.nowMs).map((change) => ({ ...change, causes: [] }));
 }
 
 function clusterNetworksChange(state: State): NewEvent | undefined {

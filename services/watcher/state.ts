@@ -16,6 +16,7 @@ import {
   type WatchedKind,
 } from './objects/kinds.ts';
 import { Probes } from './probes/probes.ts';
+import { Selections } from './selection/selections.ts';
 
 type Reachability = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;
 
@@ -29,6 +30,7 @@ export class State {
   readonly probes: Probes;
   readonly installation: Installation;
   readonly clusterNetworks = new ClusterNetworks();
+  readonly selections = new Selections();
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);
   readonly cloudConfigs = new ObjectCache(cloudConfigKind);
@@ -89,9 +91,13 @@ export class State {
     this.inherited = standby.probes;
   }
 
-  /** Infinity = no node is probed. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  /** Infinity = no node is probed, and nothing else waits. */
   planWakeUp(): number {
-    this.#wakeAtMs = this.#nowMs + this.probes.idleMs;
+    this.#wakeAtMs = Math.min(this.#nowMs + this.probes.idleMs, this.selections.wakeAtMs);
     return this.#wakeAtMs;
   }
 

@@ -226,6 +226,17 @@ function egress(values: Values) {
       services: ['10.96.0.0/16'],
       reserved: ['10.244.0.0/16'],
     },
+    NamespaceLabelsObserved: { namespace: { name: 'shop', uid: 'u', labels: { tenant: 'shop' } } },
+    NamespaceLabelsDeleted: { name: 'shop', uid: 'u' },
+    NamespaceListObserved: { listed: true, tooComplex: true },
+    SelectionObserved: {
+      selection: {
+        ...{ name: 'web', uid: 'u', invalid: 'a', unmatched: 'b', hasMoreOverlaps: true },
+        overlaps: [{ egressIP: 'bank', namespace: 'shop' }],
+      },
+    },
+    SelectionForgotten: { name: 'web' },
+    SelectionPublished: { name: 'web', recordedFact: 7 },
   };
 }
 

@@ -8,7 +8,7 @@ metadata:
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 rules:
   - apiGroups: [""]
-    resources: [nodes]
+    resources: [nodes, namespaces]
     verbs: [get, list, watch]
   - apiGroups: [k8s.ovn.org]
     resources: [egressips]
@@ -20,9 +20,6 @@ rules:
     resources: [infrastructures]
     verbs: [get, list, watch]
   {{- if .Values.bgp.enabled }}
-  - apiGroups: [""]
-    resources: [namespaces]
-    verbs: [get, list, watch]
   - apiGroups: [k8s.ovn.org]
     resources: [clusteruserdefinednetworks, routeadvertisements]
     verbs: [get, list, watch]

@@ -8,9 +8,10 @@ import { bgpStatusKind } from './bgp-status/kind.ts';
 import { cloudConfigKind } from './cloudprivateipconfig/kind.ts';
 import { egressIPKind } from './egressip/kind.ts';
 import { nodeKind } from './node/kind.ts';
+import { selectionKind } from './selection/kind.ts';
 
 /** In the mode `routing` these are only compared. */
-export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind] as const;
+export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind, selectionKind] as const;
 export const routingKinds = [bgpObjectKind, bgpStatusKind] as const;
 
 type Listed = (typeof egressKinds | typeof routingKinds)[number];

@@ -10,11 +10,12 @@ import type {
   UdnNamespace,
 } from '../../../core/events/bgp.ts';
 import type { CloudPrivateIPConfig, EgressIP, Fact, Node } from '../../../core/events/fact.ts';
+import type { Namespace } from '../../../core/events/selection.ts';
 import { FRR_NAMESPACE, type Kind, kinds, NAMESPACES, withFrrIn } from '../../../core/kinds.ts';
 import { managedOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
 import { recallSelector } from './node-selector.ts';
-import { cloudConfigOf, egressIPOf, nodeOf } from './project.ts';
+import { cloudConfigOf, egressIPOf, namespaceLabelsOf, nodeOf } from './project.ts';
 import { configOf, frrPodOf, namespaceOf, routingOf, sessionOf } from './project-bgp.ts';
 import {
   cloudConfigChange,
@@ -24,6 +25,7 @@ import {
   egressIPChange,
   managedChange,
   namespaceChange,
+  namespaceLabelsChange,
   nodeChange,
   podChange,
   routingChange,
@@ -104,6 +106,17 @@ export const cloudConfigKind: WatchedKind<CloudPrivateIPConfig> = {
   toDeletion: (name, uid) => ({ kind: 'CloudPrivateIPConfigDeleted', name, uid }),
   fromFact: (fact) => (fact?.kind === 'CloudPrivateIPConfigObserved' ? fact.config : undefined),
   describe: cloudConfigChange,
+};
+
+/** All namespaces. BGP routing has its own facts about the few that it needs. */
+export const namespaceLabelsKind: WatchedKind<Namespace> = {
+  ...kinds.Namespace,
+  topic: 'namespacelabels',
+  project: namespaceLabelsOf,
+  toFact: (namespace) => ({ kind: 'NamespaceLabelsObserved', namespace }),
+  toDeletion: (name, uid) => ({ kind: 'NamespaceLabelsDeleted', name, uid }),
+  fromFact: (fact) => (fact?.kind === 'NamespaceLabelsObserved' ? fact.namespace : undefined),
+  describe: namespaceLabelsChange,
 };
 
 /** Watched in every cluster. */

@@ -15,11 +15,13 @@ import type {
   Node,
   Requirement,
 } from '../../../core/events/fact.ts';
+import type { Namespace } from '../../../core/events/selection.ts';
 import { isObject, listOf, property, textOf } from '../../../core/json.ts';
 import { conditionsOf, isDeleting, parseTimeMs, pick, textsOf } from '../../../core/kube-object.ts';
 import { atMost, cut, MOST_LABELS, omitted, textOrOmission } from '../../../core/limits.ts';
 import { drainReasonOf } from '../../../core/node-annotations.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { isEmpty } from '../selection/selectors.ts';
 import { chooseSelector } from './node-selector.ts';
 
 /** Set by Kubernetes when it no longer hears from the kubelet. */
@@ -32,6 +34,8 @@ const MOST = {
   requirements: 200,
   /** Of all requirements of a selector, which may list every node of a large cluster. */
   values: 5_000,
+  /** Characters of a namespaceSelector or podSelector as JSON. */
+  podSelection: 32_768,
   hostAddresses: 100,
   /** Characters of a node's annotation: host-cidrs lists every egress IP of the node. */
   annotation: 65_536,
@@ -96,6 +100,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
     createdMs: parseTimeMs(property(object.metadata, 'creationTimestamp')),
     addresses: atMost(listOf(property(spec, 'egressIPs')), MOST.addresses, LENGTH.address),
     ...chooseSelector(object, isObject(selector) ? selectorOf(selector) : undefined, selectorOf),
+    ...podSelectorsOf(spec),
     items: itemsOf(listOf(property(object['status'], 'items'))),
     annotations: mapValues(
       pick(property(object.metadata, 'annotations'), egressIPAnnotations),
@@ -103,6 +108,23 @@ export function egressIPOf(object: KubeObject): EgressIP {
     ),
     conditions: egressIPConditions(object['status']),
   };
+}
+
+/** To OVN-Kubernetes, a missing selector is an empty one. */
+function podSelectorsOf(spec: unknown): Pick<EgressIP, 'namespaceSelector' | 'podSelector'> {
+  const read = (field: string): LabelSelector => {
+    const selector = property(spec, field) ?? {};
+    const { length } = JSON.stringify(selector);
+    if (length <= MOST.podSelection) return selectorOf(selector);
+    const tooLarge = { key: omitted(length, MOST.podSelection), operator: 'Exists', values: [] };
+    return { matchLabels: {}, matchExpressions: [tooLarge] };
+  };
+  const [namespaceSelector, podSelector] = [read('namespaceSelector'), read('podSelector')];
+  return isEmpty(podSelector) ? { namespaceSelector } : { namespaceSelector, podSelector };
+}
+
+export function namespaceLabelsOf({ metadata }: KubeObject): Namespace {
+  return { name: metadata.name, uid: metadata.uid, labels: labelsOf(property(metadata, 'labels')) };
 }
 
 /** A controller that keeps changing a condition of its own must not fill the log. */

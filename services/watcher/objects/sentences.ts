@@ -17,11 +17,13 @@ import type {
   Node,
   SpecField,
 } from '../../../core/events/fact.ts';
+import type { Namespace } from '../../../core/events/selection.ts';
 import { same } from '../../../core/json.ts';
 import { cut } from '../../../core/limits.ts';
 import { type DrainReason, describeDrain } from '../../../core/node-annotations.ts';
 import { compile, isSelectorHidden } from '../../../core/selector.ts';
 import { count, list } from '../../../core/sentences.ts';
+import { selectorFor } from '../selection/selectors.ts';
 
 /** Characters of an annotation. */
 const MAX_TEXT = 300;
@@ -96,6 +98,9 @@ export const editedInEgressIP = (
   ...(same(before.nodeSelector, now.nodeSelector) || now.selectorSource !== undefined
     ? []
     : [['spec', 'egressNodeSelector']]),
+  ...(['namespaceSelector', 'podSelector'] as const)
+    .filter((field) => !same(before[field], now[field]))
+    .map((field) => ['spec', field]),
   ...setIn('annotations', before.annotations, now.annotations),
 ];
 
@@ -120,12 +125,29 @@ export function egressIPChange(before: EgressIP | undefined, now: EgressIP): str
       ? `spec.egressIPs is [${list(now.addresses)}]`
       : `egressNodeSelector is ${textOf(now.nodeSelector)}`,
   );
+  changes.push(...podSelectorChanges(before, now));
   if (isSelectorHidden(before) !== isSelectorHidden(now))
     changes.push(`egressNodeSelector is ${isSelectorHidden(now) ? '' : 'no longer '}hidden`);
   if (itemsOf(before) !== itemsOf(now)) changes.push(`status is ${itemsOf(now) || 'empty'}`);
   changes.push(...annotationChanges(before.annotations, now.annotations));
   changes.push(...conditionChanges(before.conditions ?? [], now.conditions ?? []).slice(0, 1));
   return changes.join(', ') || 'changed';
+}
+
+function podSelectorChanges(before: EgressIP, now: EgressIP): readonly string[] {
+  return (['namespace', 'pod'] as const).flatMap((noun) => {
+    const field = `${noun}Selector` as const;
+    if (same(before[field], now[field])) return [];
+    const [was, is] = [before, now].map((one) => selectorFor(noun, one[field]).description);
+    const isFirst = before.namespaceSelector === undefined;
+    return isFirst ? `${field} is ${is}` : `${field} is ${is} (was ${was})`;
+  });
+}
+
+export function namespaceLabelsChange(before: Namespace | undefined, now: Namespace): string {
+  const changes = labelChanges(before?.uid === now.uid ? before.labels : {}, now.labels);
+  const created = creation(before, now.uid, '');
+  return sentenceOf(created === undefined ? changes : [created, ...changes]);
 }
 
 export function cloudConfigChange(

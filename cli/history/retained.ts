@@ -1,0 +1,43 @@
+/** How far back the log goes. */
+import type { Read } from '../../adapters/nats/history-reader.ts';
+import { serviceNames } from '../../core/events/event.ts';
+import { type Readable, readToEnd } from '../shared/read.ts';
+import { SKEW_MS } from '../shared/time.ts';
+import { eventsOf } from '../tail/tail.ts';
+
+/** Since when the log has all events; Infinity = its history is empty. */
+export async function retainedSince(log: Readable, signal: AbortSignal): Promise<number> {
+  for await (const { atMs } of readToEnd(log, { streams: ['history'], from: 'all' }, signal))
+    return atMs;
+  return Infinity;
+}
+
+/** A sentence if the time is before that, else ''. */
+export function beforeRetained(atMs: number, retainedMs: number): string {
+  if (atMs >= retainedMs || retainedMs === Infinity) return '';
+  const [at, since] = [atMs, retainedMs].map((ms) => new Date(ms).toISOString());
+  return `${at} is before what the log retains: it has all events only since ${since}.`;
+}
+
+/**
+ * Each event once, and those of one subject in order. It begins with what only the streams still
+ * have: the last events of objects that have not changed for as long as the history goes back.
+ */
+export async function* everyEvent(
+  log: Readable,
+  filter: string | undefined,
+  retainedMs: number,
+  signal: AbortSignal,
+): AsyncGenerator<Read> {
+  const last = new Map<string, number>();
+  const old = { streams: serviceNames, from: 'all', ...(filter && { filter }) } as const;
+  for await (const read of readToEnd(log, old, signal)) {
+    if (read.atMs > retainedMs + SKEW_MS) break;
+    if (read.atMs >= retainedMs) continue;
+    last.set(read.subject, read.sequence);
+    yield read;
+  }
+  const extent = { streams: serviceNames, filter, sinceMs: undefined, follow: false };
+  for await (const read of eventsOf(log, extent, signal))
+    if (read.sequence > (last.get(read.subject) ?? 0)) yield read;
+}

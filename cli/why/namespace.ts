@@ -1,0 +1,197 @@
+/**
+ * `sluice why pod/…` and `namespace/…`: the EgressIP, address and node. It reads only the subjects
+ * that it needs, because people ask this first.
+ */
+import { AssignmentHistory } from '../../analysis/assignment-history.ts';
+import { Snapshot } from '../../analysis/snapshot.ts';
+import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/status.ts';
+import {
+  canSharePods,
+  egressIPsIn,
+  explain,
+  hasNamespaces,
+  listedAddresses,
+  type Match,
+  matchesOf,
+  namespacesIn,
+  type NearMiss,
+  nearMissesOf,
+  NO_NAMESPACES,
+} from '../../analysis/why.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
+import type { Namespace } from '../../core/events/selection.ts';
+import { isToken, token, topicOf } from '../../core/events/subject.ts';
+import { didYouMean } from '../../core/names.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type NamespaceAnswer, recordOf, type Serving, textOf } from './namespace-text.ts';
+import type { WhyAsk } from './question.ts';
+import type { Answer } from './text.ts';
+
+/** How many EgressIPs are explained without `all`, and how many addresses of each. */
+const MOST = 10;
+/** Among more EgressIPs than this, not all pairs are compared. */
+const MOST_COMPARED = 200;
+
+/** Exit code 0 when one EgressIP applies and its addresses are on their nodes. Throws Failure. */
+export async function whyNamespace(
+  log: Readable,
+  name: string,
+  ask: WhyAsk,
+  terminal: Terminal,
+): Promise<number> {
+  if (ask.address !== undefined)
+    throw new Failure(exit.usage, `${ask.target} takes no address; leave out "${ask.address}"`);
+  if (!isToken(name)) throw new Failure(exit.usage, `"${name}" is not the name of a namespace`);
+  const answer = await answerOf(log, name, ask, terminal);
+  if (ask.output === 'json') writeJson(terminal, recordOf(answer, terminal.nowMs()), 2);
+  else terminal.out(textOf(answer, terminal.nowMs()));
+  return answer.fine ? exit.fine : exit.notFine;
+}
+
+async function readFacts(
+  log: Readable,
+  filters: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly StoredEvent[]> {
+  const reads = filters.map((filter) => readLatest(log, ['watcher'], signal, filter));
+  return (await Promise.all(reads)).flat();
+}
+
+async function answerOf(
+  log: Readable,
+  name: string,
+  ask: WhyAsk,
+  terminal: Terminal,
+): Promise<NamespaceAnswer> {
+  const { pod } = ask;
+  const [general, specs] = await Promise.all([
+    readFacts(log, ['*.cluster', `namespacelabels.${token(name)}`], terminal.signal),
+    readFacts(log, ['egressip.*'], terminal.signal),
+  ]);
+  const snapshot = new Snapshot(ask.settings, general.filter(isNeededFor(name)));
+  const namespace = await namespaceOf(log, snapshot, name, terminal.signal);
+  const { matching, others, unknown } = matchesOf(egressIPsIn(specs), namespace, pod?.labels);
+  const shown = ask.all ? matching : matching.slice(0, MOST);
+  const names = new Set(shown.map(({ egressIP }) => egressIP.name));
+  for (const fact of specs) if (names.has(topicOf(fact.event).name)) snapshot.add(fact);
+  const serving = await servingOf(log, snapshot, shown, ask, terminal);
+  const overlapping = overlappingOf(matching);
+  const isSkipped = (pod?.skipped ?? '') !== '';
+  const isClear = matching.length > 0 && overlapping.length + unknown.length === 0;
+  return {
+    namespace,
+    pod,
+    serving,
+    more: matching.length - shown.length,
+    overlapping,
+    unknown,
+    nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
+    fine: isClear && !isSkipped && serving.every(({ fine }) => fine),
+  };
+}
+
+/** `*.cluster` also finds objects of that name. */
+const isNeededFor =
+  (namespace: string) =>
+  ({ event }: StoredEvent): boolean => {
+    const { kind, name } = topicOf(event);
+    return kind === 'namespacelabels' ? name === namespace : kind !== 'egressip';
+  };
+
+async function namespaceOf(
+  log: Readable,
+  snapshot: Snapshot,
+  name: string,
+  signal: AbortSignal,
+): Promise<Namespace> {
+  if (!hasNamespaces(snapshot))
+    throw new Failure(exit.unavailable, NO_NAMESPACES, 'See: sluice check');
+  const [namespace] = namespacesIn(snapshot);
+  if (namespace !== undefined) return namespace;
+  const all = namespacesIn(await readFacts(log, ['namespacelabels.*'], signal));
+  const names = all.map((one) => one.name);
+  throw new Failure(exit.notFine, `the log has no namespace "${name}".${didYouMean(name, names)}`);
+}
+
+function overlappingOf(matching: readonly Match[]): readonly string[] {
+  const some = matching.slice(0, MOST_COMPARED);
+  return some
+    .filter((one) => some.some((other) => other !== one && canSharePods(one, other)))
+    .map(({ egressIP }) => egressIP.name);
+}
+
+async function missesOf(
+  log: Readable,
+  others: readonly Match[],
+  namespace: Namespace,
+  { pod }: WhyAsk,
+  { signal }: Terminal,
+): Promise<readonly NearMiss[]> {
+  const unused = (await readFacts(log, ['selection.*'], signal)).flatMap(({ event }) =>
+    event.kind === 'SelectionObserved' && event.selection.unmatched ? event.selection.name : [],
+  );
+  return nearMissesOf(others, namespace, pod?.labels, new Set(unused));
+}
+
+/** Adds the decisions, outcomes and nodes of these EgressIPs to the snapshot. */
+async function complete(
+  log: Readable,
+  snapshot: Snapshot,
+  matches: readonly Match[],
+  signal: AbortSignal,
+): Promise<AssignmentHistory> {
+  const history = new AssignmentHistory();
+  for (const { egressIP } of matches) {
+    const filter = `egressip.${token(egressIP.name)}`;
+    const past = { streams: ['assigner', 'publisher'], filter, from: 'all' } as const;
+    for await (const read of readToEnd(log, past, signal)) {
+      history.add(read);
+      snapshot.add(read);
+    }
+  }
+  const statuses = matches.flatMap(({ egressIP }) => [
+    ...addressStatuses(snapshot, egressIP.name).values(),
+  ]);
+  const nodes = new Set(statuses.flatMap(({ decided, actual }) => [decided, actual]));
+  // Why an address has no node depends on all of them.
+  const needsAll = nodes.size > 2 * MOST || statuses.some(({ decided }) => decided === '');
+  const tokens = needsAll ? ['*'] : [...nodes].filter(isToken).map(token);
+  const filters = tokens.flatMap((one) => [`node.${one}`, `probe.${one}`]);
+  for (const fact of await readFacts(log, filters, signal)) snapshot.add(fact);
+  return history;
+}
+
+async function servingOf(
+  log: Readable,
+  snapshot: Snapshot,
+  matches: readonly Match[],
+  { all }: WhyAsk,
+  terminal: Terminal,
+): Promise<readonly Serving[]> {
+  const history = await complete(log, snapshot, matches, terminal.signal);
+  const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
+  const listed = listedAddresses(snapshot);
+  return matches.map(({ egressIP: { name }, selection }) => {
+    const statuses = addressStatuses(snapshot, name);
+    const isBad = (address: string): boolean => {
+      const status = statuses.get(address);
+      return status === undefined || !isFine(status, terminal.nowMs());
+    };
+    const addresses = (listed.get(name) ?? []).toSorted((a, b) => +isBad(b) - +isBad(a));
+    const answers = (all ? addresses : addresses.slice(0, MOST)).map(
+      (address): Answer => ({
+        ...explain(snapshot, name, address),
+        // The snapshot lacks the other nodes and EgressIPs.
+        choice: undefined,
+        assignment: history.of(name, address),
+        causes: [],
+        nodeHistory: new Map(),
+        unconfirmed,
+      }),
+    );
+    const fine = unconfirmed === '' && addresses.length > 0 && !addresses.some(isBad);
+    return { name, selection, answers, more: addresses.length - answers.length, fine };
+  });
+}

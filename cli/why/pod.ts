@@ -1,0 +1,82 @@
+/** Reads the pod that `sluice why` is asked about, with the rights of the caller. */
+import type { Options } from '../../adapters/command-line.ts';
+import { openCluster } from '../../adapters/kubernetes/cluster.ts';
+import type { Labels } from '../../core/annotations.ts';
+import { property, textOf } from '../../core/json.ts';
+import { NAMESPACES } from '../../core/kinds.ts';
+import { textsOf } from '../../core/kube-object.ts';
+import { clusterOf } from '../shared/cluster.ts';
+import { readingCluster } from '../shared/connection.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { parseObjectName } from '../shared/object-name.ts';
+
+export interface Pod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly labels: Labels;
+  /** Why OVN-Kubernetes gives it no egress IP, whatever selects it; or ''. */
+  readonly skipped: '' | 'HostNetwork' | 'Finished' | 'NotScheduled';
+}
+
+const validName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
+
+/**
+ * The pod, if the target is one, and the options for the log. After `pod/NAME`, `-n` is the
+ * namespace of the pod, as for kubectl. Throws Failure.
+ */
+export async function podOf(
+  target: string,
+  options: Options,
+  signal: AbortSignal,
+): Promise<{ readonly pod?: Pod; readonly options: Options }> {
+  const { kind, name: path } = parseObjectName(target);
+  if (kind !== 'pod') return { options };
+  const parts = path.split('/');
+  const isShort = parts.length === 1;
+  const given = textOf(options['namespace']);
+  const names = isShort && given !== '' ? [given, path] : parts;
+  if (names.length > 2 || !names.every((one) => validName.test(one)))
+    throw new Failure(
+      exit.usage,
+      `"${names.join('/')}" is not the name of a pod`,
+      'Use pod/NAMESPACE/NAME, or pod/NAME -n NAMESPACE',
+    );
+  const pod = await readPod(names.at(-2), names.at(-1) ?? '', options, signal);
+  return { pod, options: readingCluster(isShort ? { ...options, namespace: undefined } : options) };
+}
+
+async function readPod(
+  given: string | undefined,
+  name: string,
+  options: Options,
+  signal: AbortSignal,
+): Promise<Pod> {
+  const config = await clusterOf(options).catch((error: unknown) => {
+    if (!(error instanceof Failure)) throw error;
+    const advice = 'Without the Kubernetes API: sluice why namespace/NAME';
+    throw new Failure(error.exitCode, `cannot read pod ${name}: ${error.problem}`, advice);
+  });
+  const namespace = given ?? (config.namespace || 'default');
+  const cluster = openCluster(config);
+  const { status, body, message } = await cluster
+    .get(`${NAMESPACES}/${encodeURIComponent(namespace)}/pods/${name}`, signal)
+    .finally(() => cluster.close());
+  if (status === 200) return podIn(namespace, name, body);
+  const advice = `For all its pods: sluice why namespace/${namespace}`;
+  throw status === 404
+    ? new Failure(exit.notFine, `there is no pod "${name}" in namespace ${namespace}`, advice)
+    : new Failure(exit.unavailable, `cannot read pod ${namespace}/${name}: ${message}`, advice);
+}
+
+export function podIn(namespace: string, name: string, object: unknown): Pod {
+  const labels = textsOf(property(object, 'metadata', 'labels'));
+  return { namespace, name, labels, skipped: whySkipped(object) };
+}
+
+/** `PodNeedsSNAT` of OVN-Kubernetes. */
+function whySkipped(pod: unknown): Pod['skipped'] {
+  if (property(pod, 'spec', 'hostNetwork') === true) return 'HostNetwork';
+  const phase = property(pod, 'status', 'phase');
+  if (phase === 'Succeeded' || phase === 'Failed') return 'Finished';
+  return textOf(property(pod, 'spec', 'nodeName')) === '' ? 'NotScheduled' : '';
+}

@@ -1,0 +1,63 @@
+/** What `sluice why` adds about an EgressIP as a whole: whom it selects, or that it was deleted. */
+import type { Snapshot } from '../../analysis/snapshot.ts';
+import {
+  namespaceIndexOf,
+  type Selected,
+  selectedBy,
+  selectedOf,
+  selectedText,
+  type SelectionWarning,
+  selectionWarningOf,
+} from '../../analysis/why.ts';
+import { parseAddress } from '../../core/address.ts';
+import { token } from '../../core/events/subject.ts';
+import { list, moment, printable } from '../../core/sentences.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { parseObjectName } from '../shared/object-name.ts';
+import { type Readable, readToEnd } from '../shared/read.ts';
+import type { Terminal } from '../shared/terminal.ts';
+import { age } from '../shared/time.ts';
+
+/** Absent = not known, and nothing to warn of. */
+export interface SelectionFields {
+  readonly selects?: Selected;
+  readonly selectorWarning?: SelectionWarning;
+}
+
+export function selectionOf(snapshot: Snapshot, name: string): SelectionFields {
+  const event = snapshot.latest('watcher', 'egressip', name)?.event;
+  if (event?.kind !== 'EgressIPObserved') return {};
+  const index = namespaceIndexOf(snapshot);
+  const selects = selectedOf(event.egressIP, index && selectedBy(event.egressIP, index));
+  const selectorWarning = selectionWarningOf(snapshot, name);
+  return { ...(selects && { selects }), ...(selectorWarning && { selectorWarning }) };
+}
+
+export function selectionText(name: string, { selects, selectorWarning }: SelectionFields): string {
+  const lines = [
+    ...(selects?.namespaces ? [`${name} selects ${selectedText(selects)}.`] : []),
+    ...(selectorWarning ? [`Warning: ${name} ${selectorWarning.message}.`] : []),
+  ];
+  return lines.length === 0 ? '' : `\n${lines.map((line) => `${printable(line)}\n`).join('')}`;
+}
+
+/** Throws Failure 1 if the target is an EgressIP that was deleted. */
+export async function refuseDeleted(
+  log: Readable,
+  snapshot: Snapshot,
+  target: string,
+  { signal, nowMs }: Terminal,
+): Promise<void> {
+  const { kind, name } = parseObjectName(target);
+  const last = kind === 'egressip' ? snapshot.latest('watcher', kind, name) : undefined;
+  if (last?.event.kind !== 'EgressIPDeleted' || parseAddress(target) !== undefined) return;
+  let had: readonly string[] = [];
+  const past = { streams: ['watcher'], filter: `egressip.${token(name)}`, from: 'all' } as const;
+  for await (const { event } of readToEnd(log, past, signal))
+    if (event.kind === 'EgressIPObserved')
+      had = event.egressIP.items.map(({ egressIP, node }) => `${egressIP} on ${node}`);
+  const when = `${moment(last.atMs, nowMs())} (${age(nowMs() - last.atMs)} ago)`;
+  const what = had.length === 0 ? '' : `; it had ${list(had)}`;
+  const problem = `EgressIP ${name} was deleted at ${when}${what}`;
+  throw new Failure(exit.notFine, problem, `See: sluice history egressip/${name}`);
+}
