@@ -5,6 +5,7 @@
 import { type Labels, ZONE } from '../core/annotations.ts';
 import type { Event, StoredEvent } from '../core/events/event.ts';
 import type { InstallationPod } from '../core/events/fact.ts';
+import { type Selection, warningOf } from '../core/events/selection.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { DrainReason } from '../core/node-annotations.ts';
 import { apply } from '../services/assigner/apply.ts';
@@ -61,6 +62,8 @@ export interface MapEgressIP {
   readonly name: string;
   readonly selector: string;
   readonly addresses: readonly MapAddress[];
+  /** It selects no namespace, or the pods of another one; follows its name. */
+  readonly selectorWarning?: string;
 }
 
 /** Objects that are new or different, and the names of those that are gone. */
@@ -78,6 +81,7 @@ export class EgressMap {
   readonly #state: State;
   readonly #history = new AssignmentHistory();
   readonly #outcomes = new Map<string, Published>();
+  readonly #selections = new Map<string, Selection>();
   /** When each EgressIP was decided last. */
   readonly #decidedMs = new Map<string, number>();
   /** By stream and node: the last decision and outcome. */
@@ -126,7 +130,9 @@ export class EgressMap {
   #apply(stored: StoredEvent): void {
     const { event, stream } = stored;
     const { kind, name } = topicOf(event);
-    if (kind === 'egressip') this.#touchedEgressIPs.add(name);
+    if (kind === 'egressip' || kind === 'selection') this.#touchedEgressIPs.add(name);
+    if (event.kind === 'SelectionObserved') this.#selections.set(name, event.selection);
+    if (event.kind === 'SelectionForgotten') this.#selections.delete(name);
     if (kind === 'node' || kind === 'probe') this.#touchedNodes.add(name);
     if (stream === 'watcher') apply(this.#state, stored);
     else if (kind === 'node') this.#onNodes.set(`${stream} ${name}`, event);
@@ -215,7 +221,11 @@ export class EgressMap {
               : 0,
       };
     });
-    return { name, selector: egressIP.group?.selector.description ?? '', addresses };
+    const selection = this.#selections.get(name);
+    const warning = selection?.uid === egressIP.observed.uid && {
+      selectorWarning: warningOf(selection).note,
+    };
+    return { name, selector: egressIP.group?.selector.description ?? '', addresses, ...warning };
   }
 
   #whyNowhere(egressIP: EgressIPState, address: string): string {

@@ -27,6 +27,9 @@ import { type Choice, choiceOf } from './why/choice.ts';
 import { neededTogether, remediesFor, type Remedy } from './why/remedies.ts';
 import { correctSelector, type SelectorCorrection } from './why/selector-typo.ts';
 
+export * from './why/address-periods.ts';
+export * from './why/pods.ts';
+export * from './why/selections.ts';
 export type { Choice, Remedy, SelectorCorrection };
 
 /** A node, from the point of view of one address. */

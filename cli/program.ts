@@ -66,7 +66,8 @@ const why = (terminal: Terminal): CommandSpec => ({
   operands: [
     [
       '<target>',
-      'egressip/NAME, NAME, an address, node/NAME, cudnbgprouting/NAME, cudnbgpconfig/cluster',
+      'egressip/NAME, NAME, an address, pod/NAMESPACE/NAME, namespace/NAME, node/NAME, ' +
+        'cudnbgprouting/NAME, cudnbgpconfig/cluster',
     ],
     ['[address]', 'one of its addresses; all without'],
   ],
@@ -80,15 +81,21 @@ const why = (terminal: Terminal): CommandSpec => ({
     ['sluice why egressip/prod-web', 'all addresses of an EgressIP'],
     ['sluice why prod-web 203.0.113.10', 'one of them'],
     ['sluice why 203.0.113.10', 'every EgressIP that asks for it'],
+    ['sluice why pod/shop/cart', 'the egress IP of a pod; also pod/cart -n shop'],
+    ['sluice why namespace/shop', 'the EgressIPs that select a namespace'],
     ['sluice why node/worker-1', 'what a node hosts, and whether it can'],
     ['sluice why cudnbgprouting/prod', 'a network that is routed, or not'],
   ],
-  run: async ([target = '', address], options) => {
-    const { why: run } = await import('./why/why.ts');
+  run: async ([target = '', address], given) => {
+    const [{ why: run }, { podOf }] = await Promise.all([
+      import('./why/why.ts'),
+      import('./why/pod.ts'),
+    ]);
+    const { pod, options } = await podOf(target, given, terminal.signal);
     const form = options['output'] === 'json' ? 'json' : 'text';
     const settings = settingsOf(options);
     const ask = { target, address, output: form, all: options['all'] === true, settings } as const;
-    return withCurrentLog(options, terminal, (log, to) => run(log, ask, to));
+    return withCurrentLog(options, terminal, (log, to) => run(log, { ...ask, pod }, to));
   },
 });
 

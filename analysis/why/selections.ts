@@ -3,7 +3,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import { type Namespace, warningOf } from '../../core/events/selection.ts';
 import { count, list } from '../../core/sentences.ts';
-import { LabelIndex } from '../../services/watcher/selection/label-index.ts';
+import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
 import {
   everything,
   podSelectionOf,

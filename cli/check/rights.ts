@@ -13,10 +13,11 @@ const statusRights: readonly Right[] = [
   ['publisher', 'patch', kinds.EgressIP, 'status'],
 ];
 
-/** The rights without which nothing works. */
+/** The rights that egress IPs need. */
 const egressRightsOf = (setup: Setup): readonly Right[] => [
   ['watcher', 'watch', kinds.Node],
   ['watcher', 'watch', kinds.EgressIP],
+  ['watcher', 'watch', kinds.Namespace],
   ...writesOf(setup),
   ['publisher', 'create', kinds.Event],
 ];

@@ -28,7 +28,7 @@ export interface AddressHistory {
   readonly events: readonly StoredEvent[];
 }
 
-/** With `atMs`, only the periods and namespaces of that time. Throws Failure 1 if there are none. */
+/** With `atMs`, only the periods and namespaces of that time. Without any, throws Failure 1. */
 export async function addressHistoryOf(
   log: Readable,
   address: string,
@@ -42,7 +42,8 @@ export async function addressHistoryOf(
   for await (const { event } of read('egressip.*'))
     if (mentions(event, address)) names.add(topicOf(event).name);
   const events: StoredEvent[] = [];
-  for (const name of names) events.push(...(await Array.fromAsync(read(`egressip.${token(name)}`))));
+  for (const name of names)
+    for await (const stored of read(`egressip.${token(name)}`)) events.push(stored);
   const all = periodsOf(address, events).toSorted((a, b) => a.fromMs - b.fromMs);
   const periods = all.filter(
     ({ fromMs, untilMs }) => atMs === undefined || (fromMs <= atMs && atMs < untilMs),
@@ -109,7 +110,9 @@ function sentencesOf(address: string, owner: Owner, atMs: number): readonly stri
     return [`At ${timeOf(atMs)}, ${who} listed ${address} without a node (${span}).`, ...deleted];
   return [
     `At ${timeOf(atMs)}, ${address} belonged to ${who}, on ${node} (${span}).`,
-    selects ? `It served ${selectedText(selects)}.` : 'The log does not have its selectors of then.',
+    selects
+      ? `It served ${selectedText(selects)}.`
+      : 'The log does not have its selectors of then.',
     ...deleted,
   ];
 }

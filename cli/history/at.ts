@@ -11,6 +11,7 @@ import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { eventsOf, recordOf } from '../tail/tail.ts';
 import { why } from '../why/why.ts';
+import { beforeRetained, everyEvent, retainedSince } from './retained.ts';
 import { type Target, unknownObject } from './target.ts';
 import { SKEW_MS } from '../shared/time.ts';
 
@@ -40,13 +41,15 @@ export async function historyAt(
     const topic = topicOf(event);
     return kinds.includes(topic.kind) && topic.name === name;
   });
+  const before = beforeRetained(atMs, past.retainedMs);
   if (last.length === 0) {
     const failure = await unknownObject(past, ask.target, terminal.signal);
     throw new Failure(
       exit.notFine,
-      `${failure.message} Searched until ${new Date(atMs).toISOString()}`,
+      `${failure.message} ${before || `Searched until ${new Date(atMs).toISOString()}`}`,
     );
   }
+  if (before !== '') terminal.err(`${before}\n`);
   const canExplain = last.some(({ event }) => explained.has(event.kind));
   const because = canExplain ? await whyAt(past, ask, atMs, terminal) : '';
   const hosted = kind === 'node' ? hostedBy(past, ask) : [];
@@ -113,19 +116,23 @@ function recordAt(
 interface Past extends Readable {
   /** The last event on each subject by then, in order of time. */
   readonly last: readonly Read[];
+  readonly retainedMs: number;
 }
 
 /** The log as it was at `atMs`, for commands that do not follow it. */
 export async function pastOf(log: Readable, atMs: number, signal: AbortSignal): Promise<Past> {
-  const everything = { streams: serviceNames, from: 'all', follow: false } as const;
+  const retainedMs = await retainedSince(log, signal);
   const subjects = new Map<string, Read>();
-  for await (const read of eventsUntil(log, everything, atMs, signal)) {
+  for await (const read of everyEvent(log, undefined, retainedMs, signal)) {
+    if (read.atMs > atMs + SKEW_MS) break;
+    if (read.atMs > atMs) continue;
     const known = subjects.get(read.subject);
     if (known === undefined || known.sequence < read.sequence) subjects.set(read.subject, read);
   }
   const last = [...subjects.values()].sort((a, b) => a.atMs - b.atMs);
   return {
     last,
+    retainedMs,
     read: (options, until) =>
       options.from === 'last-per-subject' && options.filter === undefined
         ? some(last, servicesOf(options))

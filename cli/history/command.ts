@@ -15,8 +15,11 @@ export const history = (terminal: Terminal): CommandSpec => ({
   description:
     'Prints one line per event of an object and, below each, the events that caused it. With ' +
     '--at, shows its state at that time: what was observed, decided and written, and for an ' +
-    'EgressIP or a CUDNBgpRouting what "sluice why" would have answered.',
-  operands: [['<target>', 'egressip/NAME, cudnbgprouting/NAME or node/NAME']],
+    'EgressIP or a CUDNBgpRouting what "sluice why" would have answered. Of an address: which ' +
+    'EgressIP had it when, on which node, and for which namespaces.',
+  operands: [
+    ['<target>', 'egressip/NAME, an address, namespace/NAME, cudnbgprouting/NAME or node/NAME'],
+  ],
   options: [
     { flags: '--since <time>', description: 'start at: 90s, 1h30m, 2d (ago) or a time (UTC)' },
     { flags: '--at <time>', description: 'show the state at this time; same forms as --since' },
@@ -28,6 +31,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
     ['sluice history egressip/prod-web', 'everything that happened to it'],
     ['sluice history node/worker-1 --since 2d', 'what happened to a node in the last two days'],
     ["sluice history egressip/prod-web --at '2026-11-29 10:14'", 'where it was then, and why'],
+    ['sluice history 203.0.113.10 --at 07:07', 'whose address it was then'],
   ],
   run: async ([operand = ''], options) => {
     const [{ history: run }, { targetOf }] = await Promise.all([

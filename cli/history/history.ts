@@ -3,14 +3,19 @@ import { type Cause, serviceNames, type StoredEvent } from '../../core/events/ev
 import { topicOf } from '../../core/events/subject.ts';
 import { printable, timeOfDay } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
-import { type Readable, readToEnd } from '../shared/read.ts';
+import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { eventsOf, lineOf, recordOf as eventRecordOf } from '../tail/tail.ts';
+import { addressHistoryOf, addressRecord, ownersTable, textAt } from './address.ts';
 import { type HistoryAsk, historyAt } from './at.ts';
+import { beforeRetained, everyEvent, retainedSince } from './retained.ts';
 import { subjectsOf, type Target, unknownObject } from './target.ts';
 
 /** Exit code 0. Throws Failure 1 when there is no event about the object. */
 export async function history(log: Readable, ask: HistoryAsk, terminal: Terminal): Promise<number> {
+  const { address } = ask.target;
+  if (address !== undefined && !(await isName(log, ask.target, terminal.signal)))
+    return addressHistory(log, address, ask, terminal);
   if (ask.atMs !== undefined) return historyAt(log, ask, ask.atMs, terminal);
   const events = await eventsAbout(log, ask.target, terminal.signal);
   if (events.length === 0) throw await unknownObject(log, ask.target, terminal.signal);
@@ -25,6 +30,42 @@ export async function history(log: Readable, ask: HistoryAsk, terminal: Terminal
   return exit.fine;
 }
 
+async function isName(log: Readable, target: Target, signal: AbortSignal): Promise<boolean> {
+  const [filter] = subjectsOf(target);
+  return filter !== undefined && (await readLatest(log, ['watcher'], signal, filter)).length > 0;
+}
+
+async function addressHistory(
+  log: Readable,
+  address: string,
+  { atMs, sinceMs, output }: HistoryAsk,
+  terminal: Terminal,
+): Promise<number> {
+  const all = await addressHistoryOf(log, address, atMs, terminal.signal);
+  const before = beforeRetained(atMs ?? sinceMs ?? Infinity, all.retainedMs);
+  if (before !== '') terminal.err(`${before}\n`);
+  if (atMs !== undefined) {
+    const at = new Date(atMs).toISOString();
+    if (output === 'json') writeJson(terminal, { at, ...addressRecord(all) }, 2);
+    else terminal.out(textAt(all, atMs));
+    return exit.fine;
+  }
+  const owners = all.owners.filter(({ untilMs }) => untilMs >= (sinceMs ?? 0));
+  const shown = all.events.filter((stored) => stored.atMs >= (sinceMs ?? 0)).sort(byTime);
+  const causes = await causesOf(log, shown, all.events, terminal.signal);
+  if (output === 'json') {
+    const events = shown.map((stored) => recordOf(stored, causes));
+    writeJson(terminal, { ...addressRecord({ ...all, owners }), events });
+    return exit.fine;
+  }
+  const lines = shown.map((stored, index) => {
+    const last = shown[index - 1];
+    return linesOf(stored, causes, last === undefined ? '' : dayOf(last.atMs), terminal);
+  });
+  terminal.out(`${lines.join('')}\n${ownersTable(owners)}`);
+  return exit.fine;
+}
+
 /** In order of time. */
 async function eventsAbout(
   log: Readable,
@@ -32,13 +73,15 @@ async function eventsAbout(
   signal: AbortSignal,
 ): Promise<readonly StoredEvent[]> {
   const events: StoredEvent[] = [];
-  for (const filter of subjectsOf(target)) {
-    const extent = { streams: serviceNames, filter, sinceMs: undefined, follow: false };
-    for await (const stored of eventsOf(log, extent, signal)) events.push(stored);
-  }
-  const rank = ({ stream }: StoredEvent): number => serviceNames.indexOf(stream);
-  return events.sort((a, b) => a.atMs - b.atMs || rank(a) - rank(b) || a.sequence - b.sequence);
+  const retainedMs = await retainedSince(log, signal);
+  for (const filter of subjectsOf(target))
+    for await (const stored of everyEvent(log, filter, retainedMs, signal)) events.push(stored);
+  return events.sort(byTime);
 }
+
+const rank = ({ stream }: StoredEvent): number => serviceNames.indexOf(stream);
+const byTime = (a: StoredEvent, b: StoredEvent): number =>
+  a.atMs - b.atMs || rank(a) - rank(b) || a.sequence - b.sequence;
 
 export const keyOf = ({ stream, sequence }: Cause): string => `${stream} ${sequence}`;
 

@@ -1,4 +1,5 @@
 /** The object that `sluice history` was asked about, and the events that belong to it. */
+import { parseAddress } from '../../core/address.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { topicsAbout } from '../../core/kinds.ts';
@@ -12,23 +13,31 @@ export interface Target {
   readonly name: string;
   /** The kinds of subjects with its events, its own first. */
   readonly kinds: readonly string[];
+  /** Canonical, if the target may mean an address. */
+  readonly address?: string;
 }
 
 const kinds = [
   ...(['egressip', 'cudnbgprouting', 'cudnbgpconfig', 'node'] as const),
-  'cloudprivateipconfig' as const,
+  ...(['cloudprivateipconfig', 'namespace'] as const),
 ];
 
-/** `egressip/web`, `web` for the same, `node/worker-1`. Throws Failure 64. */
+/** `egressip/web`, `web` for the same, `node/worker-1`, an address. Throws Failure 64. */
 export function targetOf(text: string): Target {
   const { kind, name } = parseObjectName(text);
+  const address = parseAddress(text.replace(/^address\//, ''))?.text;
+  // An EgressIP may have an IPv4 address as its name.
+  if (address !== undefined)
+    return { kind, name, kinds: /^[\d.]+$/.test(text) ? topicsOf('egressip') : [], address };
   const own = kinds.find((one) => one === kind);
-  if (own !== undefined && /^[a-z0-9.:-]+$/.test(name))
-    return { kind, name, kinds: topicsAbout(own) };
+  if (own !== undefined && /^[a-z0-9.:-]+$/.test(name)) return { kind, name, kinds: topicsOf(own) };
   const hint = own === undefined ? didYouMean(kind, kinds) : '';
-  const known = kinds.map((one) => `${one}/NAME`);
+  const known = [...kinds.map((one) => `${one}/NAME`), 'an address'];
   throw new Failure(exit.usage, `"${text}" has no history.${hint} Allowed: ${known.join(', ')}`);
 }
+
+const topicsOf = (kind: (typeof kinds)[number]): readonly string[] =>
+  kind === 'egressip' ? [kind, 'selection'] : topicsAbout(kind);
 
 /** The subjects of its events, without the service at the beginning. */
 export const subjectsOf = ({ kinds: own, name }: Target): readonly string[] =>

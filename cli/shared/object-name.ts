@@ -11,6 +11,8 @@ export interface ObjectName {
 const shortNames: ReadonlyMap<string, string> = new Map([
   ['eip', 'egressip'],
   ['no', 'node'],
+  ['ns', 'namespace'],
+  ['po', 'pod'],
 ]);
 
 /** A name without a kind is that of an EgressIP. The kind may be unknown. */
@@ -25,6 +27,9 @@ export function parseObjectName(text: string): ObjectName {
 const kindWords =
   /^(egressips?|eip|nodes?|no|cudnbgproutings?|cudnbgpconfigs?|cloudprivateipconfigs?)$/i;
 
+/** The same, only as the target of `why`: elsewhere these may be names of EgressIPs. */
+const whyKindWords = /^(pods?|po|namespaces?|ns)$/i;
+
 /** Options that take objects; the value of any other option stays as it is. */
 const takesObjects = /^--(lose|label|unlabel|delete)$/;
 
@@ -37,7 +42,8 @@ export function joinNames(words: readonly string[]): readonly string[] {
     const [before = '', word = '', next = ''] = [words[index - 1], words[index], words[index + 1]];
     const isOperand = index > 0 && (!before.startsWith('-') || takesObjects.test(before));
     const isName = /^[a-z0-9][a-z0-9.-]*$/.test(next) && !kindWords.test(next) && !isAddress(next);
-    if (isOperand && kindWords.test(word) && isName) {
+    const isKind = kindWords.test(word) || (before === 'why' && whyKindWords.test(word));
+    if (isOperand && isKind && isName) {
       joined.push(`${word}/${next}`);
       index += 1;
     } else joined.push(word);

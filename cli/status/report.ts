@@ -13,6 +13,7 @@ import {
   statusOf,
   type StatusReport,
 } from '../../analysis/status.ts';
+import { type SelectionReport, selectionReportOf } from '../../analysis/why.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment } from '../../core/sentences.ts';
@@ -43,11 +44,12 @@ export interface Report
   readonly bgp: BgpReport | undefined;
   /** It has only some addresses, and neither headroom nor BGP routing. */
   readonly isFiltered: boolean;
+  readonly selectors: SelectionReport;
 }
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'ASSIST' | 'NODES' | 'HEADROOM' | 'PROBER' | 'BGP';
+  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'ASSIST' | 'NODES' | 'HEADROOM' | 'PROBER' | 'SELECTORS' | 'BGP';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine';
@@ -94,6 +96,7 @@ export class StatusReader {
     const { hostsSilent, isolated, probing } = status;
     const chosen = filtered(status.egressIPs, this.#filter, this.#snapshot);
     const egressIPs = unconfirmed === '' ? chosen : chosen.map((one) => doubted(one, unconfirmed));
+    const names = chosen.map(({ name }) => name);
     const isFiltered = chosen !== status.egressIPs;
     const bgp = isFiltered ? undefined : bgpReportOf(this.#snapshot);
     const labels = labelReports(this.#snapshot);
@@ -123,6 +126,7 @@ export class StatusReader {
       headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate, assigner),
       bgp,
       isFiltered,
+      selectors: selectionReportOf(this.#snapshot, names),
       fine: areRunning && warnings.length === 0 && areFine && (bgp === undefined || isReady(bgp)),
     };
   }

@@ -6,6 +6,7 @@ import { paint, type Terminal } from '../shared/terminal.ts';
 import { hasSessionsDown, isReady, summaryOf } from './bgp.ts';
 import { headroomLines } from './headroom.ts';
 import type { Report, SummaryLine } from './report.ts';
+import { selectorLines } from './selectors.ts';
 
 const order = ['problem', 'warning', 'fine'];
 const colours = { problem: paint.red, warning: paint.yellow, fine: paint.green };
@@ -33,6 +34,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     clusterLine(report, place),
     addressLine(addresses, unassigned, report.unconfirmed),
     ...assistLines(report),
+    ...selectorLines(report.selectors),
   ];
   if (isolated !== '') {
     const text = `appears isolated, its results are ignored: ${isolated}`;

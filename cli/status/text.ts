@@ -8,6 +8,7 @@ import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
 import { bgpTables } from './bgp.ts';
 import type { Report } from './report.ts';
+import { selectorFields } from './selectors.ts';
 import { summaryText } from './summary.ts';
 
 export interface TextAsk {
@@ -124,6 +125,7 @@ export function recordOf(report: Report): object {
     chosenBy,
     ...(labels.length > 0 && { labels }),
     ...(maintenance.length > 0 && { maintenance }),
+    ...selectorFields(report.selectors),
     checked: timeOf(report.checkedMs),
     ...warningsField(report.warnings),
     components: components.map(({ lastMs, pending, ...component }) => ({

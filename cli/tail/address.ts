@@ -1,6 +1,6 @@
 /** Picks the events about an address from those about EgressIPs. */
 import { isAddress } from '../../analysis/why.ts';
-import { addressOfName } from '../../core/cloud-private-ip.ts';
+import { addressOfCloudName } from '../../core/cloud-private-ip.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
 
@@ -30,10 +30,11 @@ export class AddressEvents {
     this.#addresses = addresses;
   }
 
-  /** Takes the events in order. The first one without the address counts too, as a deletion does. */
+  /** Takes the events in order. The first one without the address passes too, like a deletion. */
   passes({ stream, event }: StoredEvent): boolean {
     const { kind, name } = topicOf(event);
-    if (kind === 'cloudprivateipconfig') return this.#addresses.includes(addressOfName(name) ?? '');
+    if (kind === 'cloudprivateipconfig')
+      return this.#addresses.includes(addressOfCloudName(name)?.text ?? '');
     if (kind !== 'egressip') return false;
     const subject = `${stream} ${name}`;
     if (!this.#addresses.some((one) => mentions(event, one))) return this.#subjects.delete(subject);

@@ -11,8 +11,8 @@ export const tail = (terminal: Terminal): CommandSpec => ({
   description:
     'Prints one line per event: what Sluice observes, decides and does. Times are UTC. A FILTER ' +
     'is a component (watcher, assigner, bgp, aws-sync, publisher), a kind (egressip, node, ' +
-    'cudnbgpconfig, cudnbgprouting, frrconfiguration, cudn, bgpsession, peer, …) or KIND/NAME ' +
-    'with * and ?. ' +
+    'cudnbgpconfig, cudnbgprouting, frrconfiguration, cudn, bgpsession, peer, …), an address, or ' +
+    'KIND/NAME with * and ?. ' +
     'Several filters of the same type are combined with OR, components and kinds with AND.',
   operands: [['[filter...]', 'what to show; default: everything']],
   options: [
@@ -24,6 +24,7 @@ export const tail = (terminal: Terminal): CommandSpec => ({
   examples: [
     ['sluice tail', 'everything, from now on'],
     ["sluice tail 'egressip/prod-*' --since 1h", 'some EgressIPs: the last hour, then new events'],
+    ['sluice tail 203.0.113.10', 'the events of the EgressIPs that list an address'],
     ['sluice tail assigner node/worker-1', 'the decisions of the assigner about a node'],
     [
       'sluice tail --since 5m --no-follow -o json',

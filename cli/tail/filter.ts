@@ -1,5 +1,6 @@
 /** The filters of `sluice tail`: `assigner`, `egressip`, `egressip/prod-*`, `node/worker-1`. */
 import type { StreamName } from '../../adapters/nats/streams.ts';
+import { parseAddress } from '../../core/address.ts';
 import { type ServiceName, type StoredEvent, serviceNames } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { topicKinds, topicsAbout } from '../../core/kinds.ts';
@@ -17,14 +18,18 @@ export interface Filter {
   readonly services: readonly ServiceName[];
   /** Empty = all. */
   readonly topics: readonly Topic[];
+  /** Canonical; they count like topics. Absent = none. */
+  readonly addresses?: readonly string[];
 }
 
 /** Filters of the same type are combined with OR, components and kinds with AND. Throws Failure. */
 export function parseFilter(words: readonly string[]): Filter {
   const isService = (word: string): word is ServiceName => serviceNames.some((one) => one === word);
+  const addresses = words.flatMap((word) => parseAddress(word)?.text ?? []);
   return {
     services: words.filter(isService),
-    topics: words.filter((word) => !isService(word)).map(parseTopic),
+    topics: words.filter((word) => !isService(word) && !parseAddress(word)).map(parseTopic),
+    ...(addresses.length > 0 && { addresses }),
   };
 }
 
@@ -38,14 +43,15 @@ function parseTopic(word: string): Topic {
   throw new Failure(
     exit.usage,
     `unknown filter "${word}".${hint} Use a component (${serviceNames.join(', ')}), a kind ` +
-      '(egressip, node, cudnbgprouting, peer, …) or KIND/NAME such as egressip/prod-*',
+      '(egressip, node, cudnbgprouting, peer, …), an address or KIND/NAME such as egressip/prod-*',
   );
 }
 
-export function passes(filter: Filter, stored: StoredEvent): boolean {
+/** `isOnAddress` = the event is about one of the filter's addresses. */
+export function passes(filter: Filter, stored: StoredEvent, isOnAddress = false): boolean {
   const { kind, name } = topicOf(stored.event);
   if (filter.services.length > 0 && !filter.services.includes(stored.stream)) return false;
-  if (filter.topics.length === 0) return true;
+  if (isOnAddress || (filter.topics.length === 0 && filter.addresses === undefined)) return true;
   return filter.topics.some((topic) => topic.kinds.includes(kind) && isLike(topic.name, name));
 }
 
@@ -60,7 +66,8 @@ export const streamsOf = (filter: Filter): readonly StreamName[] =>
   filter.services.length > 0 ? filter.services : serviceNames;
 
 /** The filter for the server: a subject without the service; undefined = all subjects. */
-export function subjectFilter({ topics }: Filter): string | undefined {
+export function subjectFilter({ topics, addresses }: Filter): string | undefined {
+  if (addresses !== undefined) return undefined;
   const [first] = topics;
   const [kind] = first?.kinds ?? [];
   if (first === undefined || kind === undefined || topics.length > 1 || first.kinds.length > 1)

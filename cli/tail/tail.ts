@@ -11,6 +11,7 @@ import { printable, tailLine } from '../../core/sentences.ts';
 import { hasLog, type Readable, readToEnd } from '../shared/read.ts';
 import { type Paint, paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
+import { AddressEvents } from './address.ts';
 import { type Filter, passes, streamsOf, subjectFilter } from './filter.ts';
 
 interface TailAsk {
@@ -47,12 +48,30 @@ export async function tail(log: Readable, ask: TailAsk, terminal: Terminal): Pro
   if (ask.follow) void reportMissingLog(log, terminal);
   const { filter, sinceMs, follow } = ask;
   const extent = { streams: streamsOf(filter), filter: subjectFilter(filter), sinceMs, follow };
+  const addresses = await addressEventsOf(log, ask, terminal.signal);
   for await (const stored of eventsOf(log, extent, terminal.signal)) {
-    if (!passes(ask.filter, stored)) continue;
+    if (!passes(filter, stored, addresses?.passes(stored))) continue;
     if (ask.output === 'json') writeJson(terminal, recordOf(stored));
     else terminal.out(`${lineOf(stored, terminal)}\n`);
   }
   return 0;
+}
+
+/** A deletion names no address, so the events before the start are read, too. */
+async function addressEventsOf(
+  log: Readable,
+  { filter, sinceMs, follow }: TailAsk,
+  signal: AbortSignal,
+): Promise<AddressEvents | undefined> {
+  if (filter.addresses === undefined) return undefined;
+  const events = new AddressEvents(filter.addresses);
+  if (sinceMs === undefined && !follow) return events;
+  const from = sinceMs === undefined ? 'last-per-subject' : 'all';
+  for await (const read of readToEnd(log, { streams: order, filter: 'egressip.*', from }, signal)) {
+    if (read.atMs >= (sinceMs ?? Infinity)) break;
+    events.passes(read);
+  }
+  return events;
 }
 
 /** Warns people who wait for events that there is no log. */

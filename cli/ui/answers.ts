@@ -8,6 +8,7 @@ import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { why } from '../why/why.ts';
 import type { Live } from './live.ts';
+import { findNamespaces } from './namespaces.ts';
 import { viewAt } from './replay.ts';
 import type { Span, TimelineAnswer } from './wire.ts';
 
@@ -26,6 +27,10 @@ export const answers: Readonly<Record<string, Answer>> = {
       const ask = { target, address, output: 'json', all: false } as const;
       return why(log, { ...ask, settings: live.settings }, terminal);
     }),
+  '/api/namespaces': async (live, query, signal) => {
+    const log = live.copy.at(timeOf(query, 'at') ?? live.nowMs);
+    return JSON.stringify(await findNamespaces(log, query.get('text') ?? '', signal));
+  },
   '/api/plan': (live, query, signal) =>
     printed(live, query, signal, (log, terminal) => {
       const [lose, deleted] = [query.getAll('lose'), query.getAll('delete')];

@@ -24,7 +24,9 @@ export class View {
   add(stored: StoredEvent): void {
     this.#map.add(stored);
     this.#snapshot.add(stored);
-    this.#isRoutingOld ||= !/^(EgressIP|Reachability|CloudPrivateIP)/.test(stored.event.kind);
+    this.#isRoutingOld ||= !/^(EgressIP|Reachability|CloudPrivateIP|NamespaceL|Selection)/.test(
+      stored.event.kind,
+    );
   }
 
   /** Why results of probes are ignored, or ''. */

@@ -63,9 +63,10 @@ function labelsText(labels: Labels): string {
 }
 
 function servingLines({ name, selection, answers, more, fine }: Serving, nowMs: number): string[] {
+  const { namespaces, pods } = selection;
   return [
     '',
-    `${name} (namespaces: ${selection.namespaces.description}; pods: ${selection.pods.description})`,
+    `${name} (namespaces: ${namespaces.description}; pods: ${pods.description})`,
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
     ...(answers.length === 0 ? ['  It has no addresses in its spec.'] : []),
     ...(more > 0 ? [`  And ${count(more, 'more address', 'more addresses')}: --all`] : []),

@@ -2,9 +2,9 @@
  * `sluice why pod/…` and `namespace/…`: the EgressIP, address and node. It reads only the subjects
  * that it needs, because people ask this first.
  */
+import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/account.ts';
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/status.ts';
 import {
   canSharePods,
   egressIPsIn,
@@ -177,7 +177,7 @@ async function servingOf(
     const statuses = addressStatuses(snapshot, name);
     const isBad = (address: string): boolean => {
       const status = statuses.get(address);
-      return status === undefined || !isFine(status, terminal.nowMs());
+      return status === undefined || !isFine(status);
     };
     const addresses = (listed.get(name) ?? []).toSorted((a, b) => +isBad(b) - +isBad(a));
     const answers = (all ? addresses : addresses.slice(0, MOST)).map(

@@ -57,10 +57,10 @@ async function readPod(
     throw new Failure(error.exitCode, `cannot read pod ${name}: ${error.problem}`, advice);
   });
   const namespace = given ?? (config.namespace || 'default');
+  const path = `${NAMESPACES}/${encodeURIComponent(namespace)}/pods/${name}`;
   const cluster = openCluster(config);
-  const { status, body, message } = await cluster
-    .get(`${NAMESPACES}/${encodeURIComponent(namespace)}/pods/${name}`, signal)
-    .finally(() => cluster.close());
+  const { status, body, message } = await cluster.get(path, signal);
+  await cluster.close();
   if (status === 200) return podIn(namespace, name, body);
   const advice = `For all its pods: sluice why namespace/${namespace}`;
   throw status === 404

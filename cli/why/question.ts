@@ -4,10 +4,13 @@ import { parseAddress } from '../../core/address.ts';
 import { didYouMean } from '../../core/names.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
+import type { Pod } from './pod.ts';
 
 export interface WhyAsk {
   readonly target: string;
   readonly address: string | undefined;
+  /** The pod that the target names, as the cluster has it. */
+  readonly pod?: Pod | undefined;
   readonly output: 'text' | 'json';
   /** Shows every node and every address, however many there are. */
   readonly all: boolean;
@@ -48,7 +51,7 @@ export function questionsOf(listed: Listed, target: string, address?: string): r
 function allWith(listed: Listed, address: string): readonly Question[] {
   const names = [...listed.keys()].filter((name) => listed.get(name)?.includes(address));
   if (names.length === 0)
-    throw new Failure(exit.notFine, `no EgressIP lists ${address}. See: sluice status`);
+    throw new Failure(exit.notFine, `no EgressIP lists ${address}. See: sluice history ${address}`);
   return names.sort().map((egressIP) => ({ egressIP, addresses: [address] }));
 }
 
@@ -56,5 +59,5 @@ const unsupported = (target: string): Failure =>
   new Failure(
     exit.usage,
     `"why" does not support "${target}"; use egressip/NAME [ADDRESS], node/NAME, ` +
-      'cudnbgprouting/NAME or cudnbgpconfig/cluster',
+      'pod/NAMESPACE/NAME, namespace/NAME, cudnbgprouting/NAME or cudnbgpconfig/cluster',
   );

@@ -43,7 +43,7 @@ export function textOf(answer: Answer, all: boolean, nowMs: number): string {
  * `203.0.113.10 of prod-web has no node since 10:14:20 (12s): worker-5 lost label tier=production.
  * Now no node matches tier=production.`
  */
-function headOf(answer: Answer, nowMs: number, withAge = true): string {
+export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   const { address, egressIP, state, because, assignment, status, causes } = answer;
   const { actual } = status;
   const unwritten = isWritten(status) ? '' : unwrittenReason(status, nowMs);

@@ -6,13 +6,16 @@ import { explain, listedAddresses } from '../../analysis/why.ts';
 import { token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
+import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
+import { whyNamespace } from './namespace.ts';
 import { nodeHistoryOf } from './node-history.ts';
 import { nodeTargetOf, whyNode } from './node.ts';
 import { type Question, questionsOf, type WhyAsk } from './question.ts';
+import { refuseDeleted, selectionOf, selectionText } from './selection.ts';
 import { type Answer, recordOf, textOf } from './text.ts';
 
 /** How many addresses of an EgressIP are explained without `all`: each takes a while. */
@@ -20,6 +23,9 @@ const MAX_ADDRESSES = 10;
 
 /** Exit code 0 when everything that was asked about is fine, else 1. Throws Failure. */
 export async function why(log: Readable, ask: WhyAsk, terminal: Terminal): Promise<number> {
+  const { kind, name } = parseObjectName(ask.target);
+  const namespace = kind === 'namespace' ? name : ask.pod?.namespace;
+  if (namespace !== undefined) return whyNamespace(log, namespace, ask, terminal);
   const node = nodeTargetOf(ask.target);
   if (node !== undefined) return whyNode(log, node, ask, terminal);
   const bgp = bgpTargetOf(ask.target);
@@ -30,6 +36,7 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   const streams = ['watcher', 'assigner', 'publisher'] as const;
   const events = await readLatest(log, streams, terminal.signal);
   const snapshot = new Snapshot(ask.settings, events);
+  await refuseDeleted(log, snapshot, ask.target, terminal);
   const questions = questionsOf(listedAddresses(snapshot), ask.target, ask.address);
   const answers: Answer[] = [];
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
@@ -49,9 +56,16 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     answers.push(...own.map((answer) => ({ ...answer, unconfirmed })));
     if (isLong) terminal.err(moreText(egressIP, addresses.length - shown.length));
   }
-  const record = (answer: Answer): object => recordOf(answer, terminal.nowMs());
+  const selections = new Map(
+    questions.map(({ egressIP: one }) => [one, selectionOf(snapshot, one)]),
+  );
+  const record = (answer: Answer): object => ({
+    ...recordOf(answer, terminal.nowMs()),
+    ...selections.get(answer.egressIP),
+  });
+  const end = [...selections].map(([name, fields]) => selectionText(name, fields)).join('');
   if (ask.output === 'json') writeJson(terminal, answers.map(record), 2);
-  else terminal.out(textsOf(answers, questions, ask.all, terminal.nowMs()));
+  else terminal.out(`${textsOf(answers, questions, ask.all, terminal.nowMs())}${end}`);
   return areFine ? exit.fine : exit.notFine;
 }
 

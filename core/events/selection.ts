@@ -1,6 +1,5 @@
 /** Events on which pods the EgressIPs select. No address depends on them. */
 import type { Labels } from '../annotations.ts';
-import { list } from '../sentences.ts';
 import type { KubeEvent, KubeEventReason } from './kube-event.ts';
 
 export interface Namespace {
@@ -61,7 +60,8 @@ export function warningOf({ invalid, unmatched, overlaps, hasMoreOverlaps }: Sel
   if (unmatched !== '')
     return warning('NoMatchingNamespace', `selects no namespace: none matches ${unmatched}`);
   const others = [...Map.groupBy(overlaps, ({ namespace }) => namespace)].map(
-    ([namespace, some]) => `${list(some.map(({ egressIP }) => egressIP))} in namespace ${namespace}`,
+    ([namespace, some]) =>
+      `${some.map(({ egressIP }) => egressIP).join(', ')} in namespace ${namespace}`,
   );
   return warning(
     'OverlappingSelectors',

@@ -1,5 +1,11 @@
 /** Connects the watcher to Kubernetes and to the health ports of the nodes. */
-import { INFRASTRUCTURES, NAMESPACES, NODES, OPERATOR_NETWORKS, SERVICE_CIDRS } from '../../core/kinds.ts';
+import {
+  INFRASTRUCTURES,
+  NAMESPACES,
+  NODES,
+  OPERATOR_NETWORKS,
+  SERVICE_CIDRS,
+} from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
 import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';

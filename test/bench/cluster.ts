@@ -9,6 +9,8 @@ const NETWORKS = 4;
 
 export const nodeName = (index: number): string => `node-${String(index).padStart(5, '0')}`;
 
+export const tenantAt = (index: number): string => `tenant-${String(index).padStart(5, '0')}`;
+
 /** Networks are /12: every node has an address of its own in one of them. */
 export function nodeAt(index: number, ready = true): Node {
   const network = index % NETWORKS;
@@ -47,6 +49,7 @@ export function egressIPAt(index: number): EgressIP {
     createdMs: index,
     addresses: [address(0), address(1)],
     nodeSelector: index % 10 === 0 ? pool : undefined,
+    namespaceSelector: { matchLabels: { tenant: tenantAt(index) }, matchExpressions: [] },
     items: [],
     annotations: {},
   };

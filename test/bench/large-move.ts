@@ -22,9 +22,11 @@ interface Move {
   readonly apiServerMs: number;
 }
 
-export async function benchLargeMove(nodes: number): Promise<readonly Row[]> {
+/** `prepare` adds what else the cluster has. */
+export async function benchLargeMove(nodes: number, prepare?: (system: System) => Promise<void>): Promise<readonly Row[]> {
   const system = await openSystem({ natsServers: 3 });
   try {
+    await prepare?.(system);
     for (const index of range(nodes)) await system.node(`worker-${index}`);
     await system.label('worker-0', pool);
     await each(names, async (name, index) => {

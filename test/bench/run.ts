@@ -10,6 +10,7 @@ import { benchBeside } from './beside.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
+import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
 import { benchProbes } from './probes.ts';
 import { isMissed, type Row } from './row.ts';
 import { benchStatus } from './status.ts';
@@ -31,6 +32,8 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   year: benchYear,
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),
+  'namespaces-why': benchWhyPod,
+  'namespaces-move': benchMoveWithNamespaces,
   egress: benchEgress,
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),

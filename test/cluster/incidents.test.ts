@@ -10,6 +10,8 @@ import { allowWrites, blockWrites, changeFreeze, deadWebhook } from './admission
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { NAMESPACES } from '../../core/kinds.ts';
+import { namespaceObject, podObject, tenantEgressIP } from './tenants.ts';
 
 interface Incident {
   readonly what: string;
@@ -46,6 +48,33 @@ const incidents: readonly Incident[] = [
     act: (system) => system.egressIP('copy', ['10.0.40.1'], { pool: 'a' }),
     command: 'status',
     cause: /^copy +10\.0\.40\.1 +– .*web/m,
+  },
+  {
+    what: 'a pod leaves with the wrong address',
+    act: async (system) => {
+      await system.api.apply(namespaceObject('shop', { tenant: 'shopp' }));
+      await system.post(`${NAMESPACES}/shop/pods`, podObject('cart', {}));
+      await system.api.apply(tenantEgressIP('shop', '10.0.40.2', 'shop'));
+      await system.untilEvent('shop', 'NoMatchingNamespace');
+    },
+    command: 'why pod/cart -n shop',
+    cause: /^ +shop needs tenant=shop; the namespace has tenant=shopp$/m,
+  },
+  {
+    what: 'two EgressIPs select the same pods',
+    act: async (system) => {
+      await system.api.apply(namespaceObject('bank', { tenant: 'bank' }));
+      await system.api.apply(tenantEgressIP('bank', '10.0.40.2', 'bank'));
+      await system.untilEvent('bank', 'OverlappingSelectors', /as web in namespace bank/);
+    },
+    command: 'status',
+    cause: /^SELECTORS +bank can select the same pods as web/m,
+  },
+  {
+    what: 'the owner of an address is deleted',
+    act: (system) => system.api.delete(web),
+    command: 'history 10.0.40.1',
+    cause: /web \(deleted\) +one +\d+ namespaces: .*default/,
   },
   {
     what: 'a selector has a typo',
@@ -115,11 +144,12 @@ async function blockMove(system: System, blocker: readonly ApiObject[]): Promise
 }
 
 /** Waits until the command prints the cause. */
-async function untilNamed(NATS_URL: string, command: string, cause: RegExp): Promise<void> {
+async function untilNamed(plane: System['plane'], command: string, cause: RegExp): Promise<void> {
+  const env = { NATS_URL: plane.natsUrl, KUBECONFIG: plane.kubeconfig };
   let printed = '';
   const detail = (): string => `\n${printed}`;
   await eventually(`${command} names it`, { withinMs: 45_000, detail }, async () => {
-    const { out, err } = await finish(start(command.split(' '), { NATS_URL }));
+    const { out, err } = await finish(start(command.split(' '), env));
     printed = out + err;
     return cause.test(printed);
   });
@@ -150,7 +180,7 @@ describe('one command names the cause when', function () {
   for (const { what, act, command, cause } of incidents)
     it(what, async () => {
       await act(system);
-      await untilNamed(system.plane.natsUrl, command, cause);
+      await untilNamed(system.plane, command, cause);
     });
 });
 
@@ -169,7 +199,7 @@ describe('on AWS, one command names the cause when', function () {
       }),
     );
   const whyNames = (cause: RegExp): Promise<void> =>
-    untilNamed(system.plane.natsUrl, 'why cudnbgpconfig/cluster', cause);
+    untilNamed(system.plane, 'why cudnbgpconfig/cluster', cause);
 
   before(async () => {
     aws = await openAws({ options: { pendingMs: 0, invariants: [] } });

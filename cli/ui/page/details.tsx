@@ -1,6 +1,7 @@
 /** The column beside the map: what is selected, else what happened last. */
 import { Events } from './events.tsx';
 import type { Model } from './data/model.ts';
+import { NamespaceDetails } from './namespace.tsx';
 import { NodeDetails } from './node-details.tsx';
 import type { Go, Place } from './data/place.ts';
 import { useEffect, useRef } from './preact.ts';
@@ -33,6 +34,8 @@ export function Details({ model, place, go }: Props) {
       </div>
       {kind === 'node' ? (
         <NodeDetails name={name} model={model} place={place} go={go} />
+      ) : kind === 'namespace' ? (
+        <NamespaceDetails name={name} place={place} go={go} />
       ) : (
         <Why target={`${kind}/${name}`} address={address} model={model} place={place} go={go} />
       )}

@@ -1,4 +1,5 @@
 /** The first line: whether all is well, and which time is shown. */
+import { useAnswer } from './data/cluster.ts';
 import { compareNames, keyOf, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
 import { verdictOf } from './data/verdict.ts';
@@ -73,7 +74,11 @@ const MOST_FOUND = 12;
 
 function Search({ model, go }: Pick<Props, 'model' | 'go'>) {
   const [text, setText] = useState('');
-  const found = text.trim() === '' ? [] : find(model, text.trim().toLowerCase());
+  const wanted = text.trim().toLowerCase();
+  const at = model.live ? [] : ([['at', Math.round(model.atMs)]] as const);
+  const path = wanted === '' ? '' : 'namespaces';
+  const { answer: namespaces = [] } = useAnswer<readonly string[]>(path, [['text', wanted], ...at]);
+  const found = wanted === '' ? [] : find(model, namespaces, wanted);
   const choose = (on: string): void => {
     setText('');
     go({ on });
@@ -86,8 +91,8 @@ function Search({ model, go }: Pick<Props, 'model' | 'go'>) {
     <form class="search" role="search" onSubmit={submit}>
       <input
         type="search"
-        aria-label="Find an address, an EgressIP or a node"
-        placeholder="Find an address, EgressIP or node"
+        aria-label="Find an address, an EgressIP, a node or a namespace"
+        placeholder="Find an address, node or namespace"
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
       />
@@ -113,7 +118,11 @@ interface Found {
   readonly detail: string;
 }
 
-function find({ nodes, egressIPs }: Model, text: string): readonly Found[] {
+function find(
+  { nodes, egressIPs }: Model,
+  namespaces: readonly string[],
+  text: string,
+): readonly Found[] {
   const found: Found[] = [];
   for (const name of nodes.keys())
     if (name.includes(text)) found.push({ on: `node/${name}`, title: name, detail: 'node' });
@@ -123,6 +132,8 @@ function find({ nodes, egressIPs }: Model, text: string): readonly Found[] {
         const detail = `${name}, ${node === '' ? 'without a node' : `on ${node}`}`;
         found.push({ on: keyOf(name, address), title: address, detail });
       }
+  for (const name of namespaces)
+    found.push({ on: `namespace/${name}`, title: name, detail: 'namespace' });
   const rank = ({ title }: Found): number => (title.toLowerCase().startsWith(text) ? 0 : 1);
   return found
     .sort((a, b) => rank(a) - rank(b) || compareNames(a.title, b.title))

@@ -87,5 +87,10 @@ function rowsOf(model: Model): readonly Row[] {
       why: state === 'down' ? bgp : state.replace('missing', 'not reported'),
       sinceMs: 0,
     })),
+    ...[...model.egressIPs.values()].flatMap(({ name, selectorWarning: why }) =>
+      why === undefined
+        ? []
+        : { on: `egressip/${name}`, what: name, who: 'EgressIP', why, sinceMs: 0 },
+    ),
   ];
 }

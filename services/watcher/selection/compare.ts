@@ -2,7 +2,7 @@
 import type { Requirement } from '../../../core/events/fact.ts';
 import type { Namespace, Overlap, Selection } from '../../../core/events/selection.ts';
 import { byName } from '../../../core/names.ts';
-import { addTo, LabelIndex } from './label-index.ts';
+import { addTo, LabelIndex } from './by-label.ts';
 import {
   areSatisfiable,
   everything,

@@ -118,12 +118,14 @@ export class Selections {
     }
     if (this.#dirtySelections.size > 0)
       return sliceOf(this.#dirtySelections, (name) => this.#selectionChange(name));
-    if (this.#dueMs(nowMs) <= nowMs) this.#compare(nowMs);
-    return this.#listChange();
+    const changes = this.#listChange();
+    if (changes.length === 0 && this.#dueMs(nowMs) <= nowMs) this.#compare(nowMs);
+    return changes;
   }
 
   #dueMs(nowMs: number): number {
-    if (!this.#namespaces.listed) return this.#listChange().length > 0 ? nowMs : Infinity;
+    if (this.#listChange().length > 0) return nowMs;
+    if (!this.#namespaces.listed) return Infinity;
     if (this.#hasChanged) this.#changedMs = { first: this.#changedMs?.first ?? nowMs, last: nowMs };
     this.#hasChanged = false;
     const dirty = this.#dirtyNamespaces.size + this.#dirtySelections.size;
@@ -134,7 +136,6 @@ export class Selections {
   }
 
   #compare(nowMs: number): void {
-    if (this.#comparison === undefined && this.#changedMs === undefined) return;
     const comparison = (this.#comparison ??= this.#begin());
     this.#pausedMs = nowMs;
     for (const until = comparison.cost + COST_PER_SLICE; comparison.cost < until; ) {
@@ -165,7 +166,10 @@ export class Selections {
     const selection = found?.uid === egressIP?.uid ? found : undefined;
     if (same(selection, this.#reported.get(name))) return undefined;
     if (selection !== undefined)
-      return { event: { kind: 'SelectionObserved', selection }, summary: warningOf(selection).note };
+      return {
+        event: { kind: 'SelectionObserved', selection },
+        summary: warningOf(selection).note,
+      };
     const summary = egressIP === undefined ? 'is gone' : 'the warning no longer applies';
     return { event: { kind: 'SelectionForgotten', name }, summary };
   }

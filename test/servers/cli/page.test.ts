@@ -68,6 +68,15 @@ describeInBrowser('the page of sluice ui', function () {
     assert.match((await page.getByLabel('Networks').textContent()) ?? '', /prod.*10.100.0.0\/16/);
   });
 
+  it('finds a namespace, and shows its addresses', async () => {
+    await page.getByRole('searchbox').fill('kube-pub');
+    await page.getByRole('button', { name: 'kube-public namespace' }).click();
+    const details = page.locator('.details');
+    await details.getByText(/^Namespace kube-public is selected by/).waitFor();
+    await details.getByText(`${IP} of prod-web is on ${await hostOf()}`).waitFor();
+    await details.getByRole('button', { name: 'Close' }).click();
+  });
+
   it('shows an address moving away from a node that fails, and the time before', async function () {
     this.timeout(120_000);
     const before = await hostOf();

@@ -70,6 +70,7 @@ const sorts: readonly Sort[] = [
         createdMs: T0,
         addresses: [`10.0.0.${v}`],
         nodeSelector: { matchLabels: {}, matchExpressions: [] },
+        namespaceSelector: { matchLabels: {}, matchExpressions: [] },
         items: [],
         annotations: {},
         conditions: [],

@@ -1,0 +1,167 @@
+/** From a pod to its address, and from an address and a time to its owner, on a simulated log. */
+import assert from 'node:assert/strict';
+import { history } from '../../cli/history/history.ts';
+import { targetOf } from '../../cli/history/target.ts';
+import { Failure } from '../../cli/shared/failure.ts';
+import { joinNames } from '../../cli/shared/object-name.ts';
+import type { Terminal } from '../../cli/shared/terminal.ts';
+import { status } from '../../cli/status/status.ts';
+import { parseFilter } from '../../cli/tail/filter.ts';
+import { tail } from '../../cli/tail/tail.ts';
+import { podIn } from '../../cli/why/pod.ts';
+import { why } from '../../cli/why/why.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
+import { EVENTS } from '../../core/kinds.ts';
+import { logOf, screenAt } from './stage.ts';
+import { Tenants } from './tenants.ts';
+
+const settings = { excluded: undefined };
+const SHOP = '203.0.113.100';
+
+describe('pods, namespaces and addresses', () => {
+  let site: Tenants;
+  beforeEach(async () => {
+    site = await Tenants.open();
+  });
+  afterEach(() => site.stop());
+
+  type Command = (log: ReturnType<typeof logOf>, terminal: Terminal) => Promise<number>;
+  /** The exit code, a space, and what it printed. */
+  async function run(command: Command, events: readonly StoredEvent[] = site.events) {
+    const screen = screenAt(site.nowMs);
+    try {
+      const code = await command(logOf(events), screen);
+      return `${code} ${screen.text()}`;
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      return `${error.exitCode} ${error.message}`;
+    }
+  }
+  const ask = { address: undefined, output: 'text', all: false, settings } as const;
+  const whyOf = (target: string, events?: readonly StoredEvent[]) =>
+    run((log, to) => why(log, { ...ask, target }, to), events);
+  const whyPod = (object: object, output: 'text' | 'json' = 'text') => {
+    const pod = podIn('shop', 'cart', { spec: { nodeName: 'worker-2' }, ...object });
+    return run((log, to) => why(log, { ...ask, output, target: 'pod/shop/cart', pod }, to));
+  };
+  const historyOf = (text: string, atMs?: number, output: 'text' | 'json' = 'text') => {
+    const target = targetOf(text);
+    return run((log, to) => history(log, { target, atMs, sinceMs: undefined, output, settings }, to));
+  };
+  const statusOf = () =>
+    run((log, to) =>
+      status(log, { output: 'table', watch: false, headers: true, settings, place: '' }, to),
+    );
+  const warnings = () =>
+    site.cluster.list(EVENTS).flatMap((one) => (one['type'] === 'Warning' ? [one['reason']] : []));
+
+  it('names the EgressIP, the address and the node of a pod', async () => {
+    assert.match(
+      await whyPod({}),
+      /^0 Pod shop\/cart is selected by EgressIP shop\.\n[^]*100 of shop is on worker-1 since/,
+    );
+    const { egressIPs } = JSON.parse((await whyPod({}, 'json')).slice(2));
+    assert.equal(egressIPs[0].addresses[0].node, 'worker-1');
+    assert.match(await whyOf('shop'), /shop selects namespace shop \(namespaces: tenant=shop; pods/);
+    assert.deepEqual(warnings(), []);
+  });
+
+  it('says which pods OVN-Kubernetes skips', async () => {
+    assert.match(await whyPod({ spec: { hostNetwork: true } }), /^1 .*uses the network of its node/);
+    assert.match(await whyPod({ status: { phase: 'Failed' } }), /^1 .*no egress IP: it has finished/);
+    assert.match(await whyPod({ spec: {} }), /^1 .*is not on a node yet/);
+  });
+
+  it('says why the address of a pod has no node', async () => {
+    await site.egressIP('shop', '198.51.100.1', { tenant: 'shop' });
+    assert.match(await whyPod({}), /^1 [^]*198\.51\.100\.1 of shop has no node[^]*sluice why shop/);
+  });
+
+  it('names near misses, and warns once of an EgressIP that selects no namespace', async () => {
+    await site.namespace('shop', { tenant: 'shopp' });
+    assert.match(await whyPod({}), /^1 [^]*shop needs tenant=shop; the namespace has tenant=shopp/);
+    assert.doesNotMatch(await whyPod({}), /bank/);
+    await site.namespace('shop', {});
+    assert.match(await whyOf('ns/shop'), /the namespace has no label tenant/);
+    assert.match(await statusOf(), /^0 SELECTORS +shop selects no namespace: none matches tenant=/);
+    assert.match(await whyOf('shop'), /Warning: shop selects no namespace/);
+    assert.deepEqual(warnings(), ['NoMatchingNamespace']);
+    const before = [site.events.length, site.cluster.requests.length];
+    await site.restart();
+    assert.deepEqual([site.events.length, site.cluster.requests.length], before);
+    await site.namespace('shop', { tenant: 'shop' });
+    assert.doesNotMatch(await statusOf(), /SELECTORS/);
+    await site.egressIP('shop', SHOP, { tenant: 'shop' }, { app: 'cart' });
+    const pod = { metadata: { labels: { app: 'card' } } };
+    assert.match(await whyPod(pod), /^1 [^]*shop needs app=cart; the pod has app=card/);
+    assert.match(await whyOf('namespace/shopp'), /^1 .*no namespace "shopp". Did you mean "shop"/);
+  });
+
+  it('reports EgressIPs that can select the same pods, and the edit', async () => {
+    await site.egressIP('bank', '203.0.113.200', {});
+    assert.match(await whyPod({}), /^1 .* 2 EgressIPs: bank, shop\. .*which one is undefined/);
+    assert.match(await statusOf(), /bank can select the same pods as shop in namespace shop/);
+    assert.deepEqual(warnings(), ['OverlappingSelectors', 'OverlappingSelectors']);
+    assert.match(await historyOf('bank'), /namespaceSelector is every namespace \(was tenant=bank/);
+  });
+
+  it('calls the selectors of an earlier release unknown', async () => {
+    const old = site.events.map((stored) => {
+      const { event } = stored;
+      if (event.kind !== 'EgressIPObserved') return stored;
+      const egressIP = { ...event.egressIP, namespaceSelector: undefined };
+      return { ...stored, event: { ...event, egressIP } };
+    });
+    assert.match(await whyOf('ns/shop', old), /^1 .*no known EgressIP.*selectors of bank, shop/);
+    const older = old.filter(({ event }) => !event.kind.startsWith('Namespace'));
+    assert.match(await whyOf('ns/shop', older), /^69 the log does not have the namespaces/);
+  });
+
+  it('finds the owner of an address at a time, although it is deleted', async () => {
+    const shopMs = site.nowMs;
+    await site.pass(1_000);
+    await site.namespace('outlet', { tenant: 'shop' });
+    const sinceMs = site.nowMs;
+    await site.delete('shop');
+    const betweenMs = site.nowMs - 1;
+    assert.match(await whyOf('shop'), /^1 EgressIP shop was deleted at .*100 on worker-1\. See/);
+    await site.egressIP('bank', SHOP, { tenant: 'bank' });
+    assert.match(
+      await historyOf(SHOP, shopMs),
+      /^0 .* to EgressIP shop, on worker-1 .*\nIt served namespace shop .*\n.*shop was deleted at/,
+    );
+    assert.match(await historyOf(SHOP, betweenMs), /^1 no EgressIP listed 203\.0\.113\.100 at/);
+    assert.match(await historyOf(SHOP, 1), /^1 .*not known.*before what the log retains/);
+    const { owners } = JSON.parse((await historyOf(SHOP, site.nowMs, 'json')).slice(2));
+    assert.deepEqual([owners.length, owners[0].egressIP, owners[0].namespaces], [1, 'bank', ['bank']]);
+    const all = await historyOf(SHOP);
+    assert.match(all, /shop \(deleted\) +worker-1 +2 namespaces: outlet, shop\n[^]*now +bank/);
+    assert.doesNotMatch(all, /egressip\/bank +appeared/);
+    const since = { filter: parseFilter([SHOP]), sinceMs, follow: false, output: 'text' } as const;
+    const lines = await run((log, to) => tail(log, since, to));
+    assert.match(lines, /egressip\/shop +is gone[^]*egressip\/bank/);
+    assert.doesNotMatch(lines, /namespacelabels|selection/);
+  });
+
+  it('finds an owner that has not changed for as long as the history goes back', async () => {
+    const cutMs = site.nowMs + 1;
+    await site.pass(1_000);
+    await site.egressIP('bank', '203.0.113.201', { tenant: 'bank' });
+    const young = logOf(site.events.filter(({ atMs }) => atMs >= cutMs));
+    const at = { target: targetOf(SHOP), atMs: site.nowMs, sinceMs: undefined, settings };
+    const printed = await run((log, to) => {
+      const read: typeof log.read = (options, signal) =>
+        (options.streams.includes('history') ? young : log).read(options, signal);
+      return history({ read }, { ...at, output: 'text' }, to);
+    });
+    assert.match(printed, /^0 .* belonged to EgressIP shop.*\nIt served namespace shop /);
+  });
+});
+
+describe('a kind as a word of its own', () => {
+  it('is a pod or a namespace only for why', () => {
+    assert.deepEqual(joinNames(['why', 'pod', 'cart']), ['why', 'pod/cart']);
+    assert.deepEqual(joinNames(['status', 'pod', 'cart']), ['status', 'pod', 'cart']);
+    assert.deepEqual(joinNames(['why', 'ns', SHOP]), ['why', 'ns', SHOP]);
+  });
+});
