@@ -49,7 +49,15 @@ export interface Report
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: 'CLUSTER' | 'ADDRESSES' | 'ASSIST' | 'NODES' | 'HEADROOM' | 'PROBER' | 'SELECTORS' | 'BGP';
+  readonly topic:
+    | 'CLUSTER'
+    | 'ADDRESSES'
+    | 'ASSIST'
+    | 'NODES'
+    | 'HEADROOM'
+    | 'PROBER'
+    | 'SELECTORS'
+    | 'BGP';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine';

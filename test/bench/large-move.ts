@@ -23,7 +23,10 @@ interface Move {
 }
 
 /** `prepare` adds what else the cluster has. */
-export async function benchLargeMove(nodes: number, prepare?: (system: System) => Promise<void>): Promise<readonly Row[]> {
+export async function benchLargeMove(
+  nodes: number,
+  prepare?: (system: System) => Promise<void>,
+): Promise<readonly Row[]> {
   const system = await openSystem({ natsServers: 3 });
   try {
     await prepare?.(system);

@@ -87,7 +87,9 @@ async function addTenants(system: System): Promise<void> {
     const name = tenantAt(index);
     await system.post(NAMESPACES, namespaceObject(name, { tenant: name }));
     if (index >= SIZE / 2) return;
-    const object = egressIPObject(name, [`10.0.${40 + (index >> 8)}.${index & 255}`], { pool: 'b' });
+    const object = egressIPObject(name, [`10.0.${40 + (index >> 8)}.${index & 255}`], {
+      pool: 'b',
+    });
     const namespaceSelector = { matchLabels: { tenant: name } };
     const spec = { ...(object['spec'] as object), namespaceSelector };
     await system.post(egressIPs, { ...object, spec });

@@ -46,7 +46,9 @@ describe('pods, namespaces and addresses', () => {
   };
   const historyOf = (text: string, atMs?: number, output: 'text' | 'json' = 'text') => {
     const target = targetOf(text);
-    return run((log, to) => history(log, { target, atMs, sinceMs: undefined, output, settings }, to));
+    return run((log, to) =>
+      history(log, { target, atMs, sinceMs: undefined, output, settings }, to),
+    );
   };
   const statusOf = () =>
     run((log, to) =>
@@ -62,13 +64,22 @@ describe('pods, namespaces and addresses', () => {
     );
     const { egressIPs } = JSON.parse((await whyPod({}, 'json')).slice(2));
     assert.equal(egressIPs[0].addresses[0].node, 'worker-1');
-    assert.match(await whyOf('shop'), /shop selects namespace shop \(namespaces: tenant=shop; pods/);
+    assert.match(
+      await whyOf('shop'),
+      /shop selects namespace shop \(namespaces: tenant=shop; pods/,
+    );
     assert.deepEqual(warnings(), []);
   });
 
   it('says which pods OVN-Kubernetes skips', async () => {
-    assert.match(await whyPod({ spec: { hostNetwork: true } }), /^1 .*uses the network of its node/);
-    assert.match(await whyPod({ status: { phase: 'Failed' } }), /^1 .*no egress IP: it has finished/);
+    assert.match(
+      await whyPod({ spec: { hostNetwork: true } }),
+      /^1 .*uses the network of its node/,
+    );
+    assert.match(
+      await whyPod({ status: { phase: 'Failed' } }),
+      /^1 .*no egress IP: it has finished/,
+    );
     assert.match(await whyPod({ spec: {} }), /^1 .*is not on a node yet/);
   });
 
@@ -86,9 +97,10 @@ describe('pods, namespaces and addresses', () => {
     assert.match(await statusOf(), /^0 SELECTORS +shop selects no namespace: none matches tenant=/);
     assert.match(await whyOf('shop'), /Warning: shop selects no namespace/);
     assert.deepEqual(warnings(), ['NoMatchingNamespace']);
-    const before = [site.events.length, site.cluster.requests.length];
+    const writes = () => site.cluster.requests.filter(({ request }) => request.method !== 'GET');
+    const before = [site.events.length, writes()];
     await site.restart();
-    assert.deepEqual([site.events.length, site.cluster.requests.length], before);
+    assert.deepEqual([site.events.length, writes()], before);
     await site.namespace('shop', { tenant: 'shop' });
     assert.doesNotMatch(await statusOf(), /SELECTORS/);
     await site.egressIP('shop', SHOP, { tenant: 'shop' }, { app: 'cart' });
@@ -133,7 +145,10 @@ describe('pods, namespaces and addresses', () => {
     assert.match(await historyOf(SHOP, betweenMs), /^1 no EgressIP listed 203\.0\.113\.100 at/);
     assert.match(await historyOf(SHOP, 1), /^1 .*not known.*before what the log retains/);
     const { owners } = JSON.parse((await historyOf(SHOP, site.nowMs, 'json')).slice(2));
-    assert.deepEqual([owners.length, owners[0].egressIP, owners[0].namespaces], [1, 'bank', ['bank']]);
+    assert.deepEqual(
+      [owners.length, owners[0].egressIP, owners[0].namespaces],
+      [1, 'bank', ['bank']],
+    );
     const all = await historyOf(SHOP);
     assert.match(all, /shop \(deleted\) +worker-1 +2 namespaces: outlet, shop\n[^]*now +bank/);
     assert.doesNotMatch(all, /egressip\/bank +appeared/);

@@ -72,7 +72,10 @@ const incidents: readonly Incident[] = [
   },
   {
     what: 'the owner of an address is deleted',
-    act: (system) => system.api.delete(web),
+    act: async (system) => {
+      await system.api.delete(web);
+      await system.egressIP('web', ['10.0.40.3'], { pool: 'a' });
+    },
     command: 'history 10.0.40.1',
     cause: /web \(deleted\) +one +\d+ namespaces: .*default/,
   },

@@ -48,18 +48,27 @@ describe('the comparison of selectors', () => {
       const found = new Map<string, Selection>();
       compareSelections(egressIPs, namespaces, found).toArray();
       type One = (typeof egressIPs)[number];
-      const has = (one: One, { labels }: Namespace) => compile(one.namespaceSelector).matches(labels);
+      const has = (one: One, { labels }: Namespace) =>
+        compile(one.namespaceSelector).matches(labels);
       const share = (both: One[], namespace: Namespace): boolean =>
         both.every((one) => has(one, namespace)) &&
         everyLabels.some((pod) => both.every((one) => compile(one.podSelector).matches(pod)));
       for (const one of egressIPs) {
-        const { unmatched = '', overlaps = [], hasMoreOverlaps = false } = found.get(one.name) ?? {};
+        const {
+          unmatched = '',
+          overlaps = [],
+          hasMoreOverlaps = false,
+        } = found.get(one.name) ?? {};
         const others = egressIPs.filter(
           (other) => other !== one && namespaces.some((each) => share([one, other], each)),
         );
         assert.deepEqual(
           [unmatched !== '', overlaps.length, hasMoreOverlaps],
-          [!namespaces.some((each) => has(one, each)), Math.min(3, others.length), others.length > 3],
+          [
+            !namespaces.some((each) => has(one, each)),
+            Math.min(3, others.length),
+            others.length > 3,
+          ],
           `seed ${seed}`,
         );
         for (const { egressIP, namespace } of overlaps) {
@@ -111,8 +120,13 @@ describe('with 10,000 namespaces and EgressIPs', () => {
   });
 
   it('too many combinations end the comparison, and that is reported', () => {
-    const allBut = (name: string) => where({}, { key: 'tenant', operator: 'NotIn', values: [name] });
+    const allBut = (name: string) =>
+      where({}, { key: 'tenant', operator: 'NotIn', values: [name] });
     const last = factsOn(each((name) => ({ namespaceSelector: allBut(name) }))).at(-1);
-    assert.deepEqual(last?.event, { kind: 'NamespaceListObserved', listed: true, tooComplex: true });
+    assert.deepEqual(last?.event, {
+      kind: 'NamespaceListObserved',
+      listed: true,
+      tooComplex: true,
+    });
   });
 });
