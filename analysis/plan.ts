@@ -8,6 +8,9 @@ import { finish, settle, type Steps } from './plan/settle.ts';
 import { type Snapshot, supposed } from './snapshot.ts';
 import { explainState, stateOf } from './why/address-state.ts';
 
+export { namespaceLabelsOf } from '../services/watcher/objects/project.ts';
+export { type NamespacePlan, namespacePlanOf } from './plan/namespaces.ts';
+
 // Changes can come as Kubernetes objects: these make facts of them as the watcher would.
 export { configOf, routingOf } from '../services/watcher/objects/project-bgp.ts';
 export { egressIPOf, nodeOf } from '../services/watcher/objects/project.ts';

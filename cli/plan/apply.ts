@@ -1,5 +1,5 @@
 /** Applies objects to a draft, as `kubectl apply` would. */
-import { configOf, egressIPOf, nodeOf, routingOf } from '../../analysis/plan.ts';
+import { configOf, egressIPOf, namespaceLabelsOf, nodeOf, routingOf } from '../../analysis/plan.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { isObject, type JsonObject, property } from '../../core/json.ts';
 import { textsOf } from '../../core/kube-object.ts';
@@ -30,6 +30,7 @@ export function knownOf(
 ): { readonly uid: string } | undefined {
   if (kind === 'Node') return draft.knownNode(name);
   if (kind === 'EgressIP') return draft.knownEgressIP(name);
+  if (kind === 'Namespace') return draft.knownNamespace(name);
   if (kind === 'CUDNBgpConfig') return draft.knownConfig(name);
   return kind === 'CUDNBgpRouting' ? draft.knownRouting(name) : undefined;
 }
@@ -123,6 +124,7 @@ function assumptionsOf(known: object, one: Planned): readonly string[] {
 function put(draft: Draft, kind: Planned['kind'], object: KubeObject, nowMs: number): void {
   const { name } = object.metadata;
   if (kind === 'Node') return draft.putNode(nodeAfter(draft.knownNode(name), object));
+  if (kind === 'Namespace') return draft.putNamespace(namespaceLabelsOf(object));
   if (kind === 'EgressIP') {
     const { createdMs = nowMs, items = [] } = draft.knownEgressIP(name) ?? {};
     // Who wrote a field says nothing about it once the file has removed it.

@@ -1,6 +1,6 @@
 /** Whether a plan depends on what was applied before, when the cluster cannot say. */
 import { bgpPlanOf } from '../../analysis/bgp-plan.ts';
-import { type Plan, planOf } from '../../analysis/plan.ts';
+import { namespacePlanOf, type Plan, planOf } from '../../analysis/plan.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { list } from '../../core/sentences.ts';
 import type { Draft } from './draft.ts';
@@ -11,7 +11,10 @@ export interface Doubt {
   readonly isUnsafe: boolean;
 }
 
-export type Outcome = Pick<Plan, 'addresses'> & { readonly cutOff: readonly string[] };
+export type Outcome = Pick<Plan, 'addresses'> & {
+  readonly cutOff: readonly string[];
+  readonly deselected: readonly string[];
+};
 
 /** `worst` has the same changes as `found`, with the opposite of what is `assumed`. */
 export function doubtOf(
@@ -28,16 +31,21 @@ export function doubtOf(
   const lost = others.filter(({ what }) => what === 'unassigned');
   const cutOff = worst.hasBgpConfig ? bgpPlanOf(snapshot, worst.facts, nowMs).cutOff : [];
   const zones = cutOff.filter((zone) => !found.cutOff.includes(zone));
-  if (others.length + zones.length === 0) return undefined;
+  const left = namespacePlanOf(snapshot, worst.facts, []).deselected.filter(
+    (name) => !found.deselected.includes(name),
+  );
+  if (others.length + zones.length + left.length === 0) return undefined;
   const named = list(
     (lost.length > 0 ? lost : others).map((one) => `${one.address} of ${one.egressIP}`),
   );
   const result =
-    lost.length === 0 && zones.length > 0
-      ? `no BGP session is left in ${list(zones)}`
-      : `the result for ${named} is ${lost.length > 0 ? 'no node' : 'another'}`;
+    left.length > 0
+      ? `no EgressIP selects namespace ${list(left)}`
+      : lost.length === 0 && zones.length > 0
+        ? `no BGP session is left in ${list(zones)}`
+        : `the result for ${named} is ${lost.length > 0 ? 'no node' : 'another'}`;
   return {
-    isUnsafe: lost.length + zones.length > 0,
+    isUnsafe: lost.length + zones.length + left.length > 0,
     sentence:
       `this plan assumes that ${list(assumed, 10)}. kubectl may do the opposite, depending on ` +
       `what was applied before; then ${result}. With a kubeconfig for this cluster, plan knows`,

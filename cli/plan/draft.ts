@@ -3,12 +3,14 @@ import type { Snapshot } from '../../analysis/snapshot.ts';
 import { ZONE } from '../../core/annotations.ts';
 import type { BgpConfig, BgpRouting } from '../../core/events/bgp.ts';
 import type { EgressIP, Fact, Node } from '../../core/events/fact.ts';
+import type { Namespace } from '../../core/events/selection.ts';
 import { didYouMean } from '../../core/names.ts';
 import { exit, Failure } from '../shared/failure.ts';
 
 export class Draft {
   readonly #nodes = new Map<string, Node>();
   readonly #egressIPs = new Map<string, EgressIP>();
+  readonly #namespaces = new Map<string, Namespace>();
   readonly #configs = new Map<string, BgpConfig>();
   readonly #routings = new Map<string, BgpRouting>();
   /** By object: only its last change counts. */
@@ -19,6 +21,8 @@ export class Draft {
       if (event.kind === 'NodeObserved') this.#nodes.set(event.node.name, event.node);
       if (event.kind === 'EgressIPObserved')
         this.#egressIPs.set(event.egressIP.name, event.egressIP);
+      if (event.kind === 'NamespaceLabelsObserved')
+        this.#namespaces.set(event.namespace.name, event.namespace);
       if (event.kind === 'BgpConfigObserved') this.#configs.set(event.config.name, event.config);
       if (event.kind === 'BgpRoutingObserved')
         this.#routings.set(event.routing.name, event.routing);
@@ -37,6 +41,17 @@ export class Draft {
     return this.#egressIPs.get(name);
   }
 
+  knownNamespace(name: string): Namespace | undefined {
+    return this.#namespaces.get(name);
+  }
+
+  /** The API server sets the label with the name. */
+  putNamespace({ name, uid, labels }: Namespace): void {
+    const namespace = { name, uid, labels: { ...labels, 'kubernetes.io/metadata.name': name } };
+    this.#namespaces.set(name, namespace);
+    this.#facts.set(`namespace/${name}`, { kind: 'NamespaceLabelsObserved', namespace });
+  }
+
   /** Whether nodes can have BGP sessions. */
   get hasBgpConfig(): boolean {
     return this.#configs.size > 0;
@@ -45,7 +60,8 @@ export class Draft {
   /** Whether objects of BGP routing are changed, and whether other objects are. */
   get changed(): { readonly bgp: boolean; readonly others: boolean } {
     const isBgp = ({ kind }: Fact): boolean => kind.startsWith('Bgp');
-    return { bgp: this.facts.some(isBgp), others: !this.facts.every(isBgp) };
+    const isOther = (fact: Fact): boolean => !isBgp(fact) && !fact.kind.startsWith('Namespace');
+    return { bgp: this.facts.some(isBgp), others: this.facts.some(isOther) };
   }
 
   knownConfig(name: string): BgpConfig | undefined {

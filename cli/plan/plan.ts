@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
-import { canPlan, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
+import { canPlan, namespacePlanOf, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { list, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
@@ -15,6 +15,7 @@ import { type Doubt, doubtOf, type Outcome } from './doubt.ts';
 import { Draft } from './draft.ts';
 import { type Files, parseFiles } from './file.ts';
 import type { ReadLive } from './live.ts';
+import { namespaceFields, namespaceText } from './namespaces.ts';
 import { ASSIST_TEXT, bgpText, changesBgp, recordOf, stopText, textOf } from './text.ts';
 
 export interface PlanAsk extends Changes {
@@ -54,15 +55,23 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const isStranded =
     !assists && stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
   const unwritten = strandedBy(snapshot, facts);
-  const doubt = doubtAbout({ ...found, cutOff: bgp?.cutOff ?? [] });
-  const notes = doubt === undefined ? files.notes : [...files.notes, doubt.sentence];
+  const tenants = namespacePlanOf(snapshot, facts, found.addresses);
+  const doubt = doubtAbout({ ...found, deselected: tenants.deselected, cutOff: bgp?.cutOff ?? [] });
+  const notes = [...files.notes, ...(doubt === undefined ? [] : [doubt.sentence])];
+  if (tenants.unjudged !== '') notes.push(`the selectors are not judged: ${tenants.unjudged}`);
   for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
-  const safe = isSafe(found) && !isStranded && unwritten.length === 0 && doubt?.isUnsafe !== true;
+  const safe =
+    isSafe(found) &&
+    !isStranded &&
+    unwritten.length === 0 &&
+    doubt?.isUnsafe !== true &&
+    !tenants.isUnsafe;
   if (output === 'json') {
     const own = {
       safe,
       ...(stopped.length > 0 && { stopsSluice: stopped }),
       ...(unwritten.length > 0 && { unwritten }),
+      ...namespaceFields(tenants),
       ...(notes.length > 0 && { notes }),
     };
     writeJson(
@@ -74,6 +83,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     if (stopped.length > 0) terminal.out(stopText(stopped, assists));
     if (unwritten.length > 0) terminal.out(unwrittenText(unwritten));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
+    terminal.out(namespaceText(tenants));
     if (assists && found.addresses.some(({ to }) => to !== '')) terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
   }

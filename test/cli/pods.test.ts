@@ -1,7 +1,10 @@
 /** From a pod to its address, and from an address and a time to its owner, on a simulated log. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { history } from '../../cli/history/history.ts';
 import { targetOf } from '../../cli/history/target.ts';
+import { plan, type PlanAsk } from '../../cli/plan/plan.ts';
 import { Failure } from '../../cli/shared/failure.ts';
 import { joinNames } from '../../cli/shared/object-name.ts';
 import type { Terminal } from '../../cli/shared/terminal.ts';
@@ -12,6 +15,8 @@ import { podIn } from '../../cli/why/pod.ts';
 import { why } from '../../cli/why/why.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { EVENTS } from '../../core/kinds.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { namespaceObject, tenantEgressIP } from '../cluster/tenants.ts';
 import { logOf, screenAt } from './stage.ts';
 import { Tenants } from './tenants.ts';
 
@@ -115,6 +120,39 @@ describe('pods, namespaces and addresses', () => {
     assert.match(await statusOf(), /bank can select the same pods as shop in namespace shop/);
     assert.deepEqual(warnings(), ['OverlappingSelectors', 'OverlappingSelectors']);
     assert.match(await historyOf('bank'), /namespaceSelector is every namespace \(was tenant=bank/);
+  });
+
+  async function planOf(objects: readonly object[], more: Partial<PlanAsk> = {}) {
+    const folder = temporaryFolder();
+    const files = objects.map((object, index) => {
+      writeFileSync(join(folder, `${index}.json`), JSON.stringify(object));
+      return join(folder, `${index}.json`);
+    });
+    const none = { lose: [], label: [], unlabel: [], delete: [], output: 'table' } as const;
+    const printed = await run((log, to) => plan(log, { ...none, files, settings, ...more }, to));
+    removeFolder(folder);
+    return printed;
+  }
+
+  it('plans which namespaces gain or lose an address', async () => {
+    const shop = tenantEgressIP('shop', SHOP, 'shop');
+    assert.equal(await planOf([shop]), '0 Nothing moves, 0 status writes.\n');
+    const web = [namespaceObject('web', { tenant: 'w' }), tenantEgressIP('w', '203.0.113.9', 'w')];
+    assert.match(await planOf(web), /^0 [^]*\nweb +gain +203\.0\.113\.9 +w\n$/);
+    assert.match(await planOf([], { delete: ['egressip/shop'] }), /^0 [^]*\nshop +lose .* shop\n$/);
+    const lose = ['node/worker-1', 'node/worker-2'];
+    assert.match(await planOf([], { lose }), /^2 [^]*\nbank +lose .*\nshop +lose .* shop\n$/);
+    const moved = await planOf([namespaceObject('shop', { tenant: 'bank' })]);
+    assert.match(moved, /^0 [^]*\nshop +gain .* bank\nshop +lose .* shop\nWarning: .*no namespace/);
+  });
+
+  it('calls no plan safe that takes a namespace from its EgressIP, or gives it two', async () => {
+    const typo = await planOf([tenantEgressIP('shop', SHOP, 'shopp')]);
+    assert.match(typo, /^2 [^]*Not safe: no EgressIP would select namespace shop\./);
+    const second = await planOf([tenantEgressIP('shop-2', '203.0.113.9', 'shop')]);
+    assert.match(second, /^2 [^]*Not safe: .* shop-2 can select the same pods as shop in/);
+    const bare = await planOf([namespaceObject('shop', {})]);
+    assert.match(bare, /^2 WARNING .*keeps the label tenant.*no EgressIP selects namespace shop/);
   });
 
   it('calls the selectors of an earlier release unknown', async () => {

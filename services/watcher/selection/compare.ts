@@ -15,6 +15,9 @@ import {
 /** How many other EgressIPs are named. */
 const MOST_OVERLAPS = 3;
 
+/** Of one comparison. 10,000 EgressIPs with a namespace each cost a tenth of it. */
+export const MOST_COST = 3_000_000;
+
 /** Yields the cost of each step, so that the caller can pause or give up. */
 export type Steps<Result = void> = Generator<number, Result>;
 
@@ -83,6 +86,17 @@ export function* compareSelections(
       if (all.length > 0) report(member, { overlaps, hasMoreOverlaps: all.length > MOST_OVERLAPS });
     }
   }
+}
+
+/** The same without pauses; undefined = it costs too much. */
+export function compareAll(
+  egressIPs: readonly Selecting[],
+  namespaces: readonly Namespace[],
+): ReadonlyMap<string, Selection> | undefined {
+  const found = new Map<string, Selection>();
+  let cost = 0;
+  const steps = compareSelections(egressIPs, namespaces, found);
+  return steps.every((step) => (cost += step) <= MOST_COST) ? found : undefined;
 }
 
 function* newGroup(

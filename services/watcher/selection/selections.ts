@@ -9,15 +9,13 @@ import type { WatchEvent } from '../../../core/ports.ts';
 import { count } from '../../../core/sentences.ts';
 import { type Change, ObjectCache } from '../objects/cache.ts';
 import { namespaceLabelsKind } from '../objects/kinds.ts';
-import { compareSelections, type Steps } from './compare.ts';
+import { compareSelections, MOST_COST, type Steps } from './compare.ts';
 import type { Selecting } from './selectors.ts';
 
 const PAUSE_MS = 20;
 const FACTS_PER_SLICE = 100;
 const NAMES_PER_SLICE = 2_000;
 const COST_PER_SLICE = 5_000;
-/** Of one comparison. 10,000 EgressIPs with a namespace each cost a tenth of it. */
-const MOST_COST = 5_000_000;
 /** A namespace and its EgressIP are often applied together, so a comparison waits for quiet. */
 const QUIET_MS = 2_000;
 const LONGEST_WAIT_MS = 30_000;

@@ -1,4 +1,4 @@
-/** Which namespaces and pods an EgressIP selects, by the rules of OVN-Kubernetes (rule E7). */
+/** Which namespaces and pods an EgressIP selects, by the rules of OVN-Kubernetes. */
 import type { Labels } from '../../../core/annotations.ts';
 import type { EgressIP, LabelSelector, Requirement } from '../../../core/events/fact.ts';
 import { omittedCount } from '../../../core/limits.ts';
