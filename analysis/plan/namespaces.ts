@@ -1,4 +1,4 @@
-/** Which namespaces would gain or lose an address, and which EgressIPs would select the same pods. */
+/** Which namespaces would gain or lose an address, and which EgressIPs would overlap. */
 import type { EgressIP, Fact } from '../../core/events/fact.ts';
 import { type Namespace, type Selection, warningOf } from '../../core/events/selection.ts';
 import { same } from '../../core/json.ts';

@@ -103,7 +103,7 @@ describe('a service', () => {
   for (const reader of [bgp(), awsSync()] as Service<unknown, never, unknown>[])
     it(`${reader.name} is in the same state with and without the events that it ignores`, () => {
       const events = Object.values(oneOfEach(plain()));
-      const ignored = events.filter((event) => event.kind.startsWith('EgressIP'));
+      const ignored = events.filter((event) => /^(EgressIP|NamespaceL|Selection)/.test(event.kind));
       assert.deepEqual(reader.ignores, [...new Set(ignored.map((event) => topicOf(event).kind))]);
       const state = reader.initialState();
       for (const event of ignored)

@@ -1185,6 +1185,7 @@ spec:
                 - ""
               resources:
                 - nodes
+                - namespaces
               verbs:
                 - get
                 - list
@@ -1209,14 +1210,6 @@ spec:
                 - config.openshift.io
               resources:
                 - infrastructures
-              verbs:
-                - get
-                - list
-                - watch
-            - apiGroups:
-                - ""
-              resources:
-                - namespaces
               verbs:
                 - get
                 - list
