@@ -33,9 +33,16 @@ export interface ApiContext {
   /** Called for each write once it was served: by whom, and when it had been sent. */
   onServed(by: Process, request: KubeRequest, answer: KubeAnswer, sentMs: number): void;
   /** Called for each watch that is opened, and from which version. */
-  onWatch(by: Process, collection: Collection, version: number): void;
+  onWatch(by: Process, watched: Collection, version: number): void;
   /** Called for what a watch has shown to a service. */
   onSeen(by: Process, collection: Collection, events: readonly WatchEvent[]): void;
+}
+
+/** A process may watch a collection with and without a selector: these are two watches. */
+function watchedOf(path: string): Collection {
+  const { pathname, searchParams } = new URL(path, 'http://api');
+  const selector = searchParams.get('labelSelector');
+  return selector === null ? pathname : `${pathname}?labelSelector=${selector}`;
 }
 
 const longWatches = { watchSeconds: 300, silenceMs: 90_000 };
@@ -73,7 +80,7 @@ async function* seen(
   for await (const events of source) {
     system.onSeen(
       process,
-      plain,
+      watchedOf(collection),
       events.map((one) => ({ ...one, collection: plain })),
     );
     yield events;
@@ -181,10 +188,10 @@ class ApiPort implements Api {
     const isTimeless = call.path.startsWith(INFRASTRUCTURES);
     const list = listAnswer(server, call.path, isTimeless ? undefined : version);
     const of = textOf(property(property(list?.body, 'metadata'), 'resourceVersion'));
-    const { pathname, searchParams } = new URL(call.path, 'http://api');
+    const { searchParams } = new URL(call.path, 'http://api');
     // A list of one only asks for the version: no service sees it.
     if (of !== '' && searchParams.get('limit') !== '1')
-      this.#process.listed.set(pathname, Number(of));
+      this.#process.listed.set(watchedOf(call.path), Number(of));
     return (
       discoveryAnswer(server, call.path) ??
       list ??
@@ -213,7 +220,7 @@ class ApiPort implements Api {
       return { open: false, answer: failure(410, 'too old', 'Deleted') };
     const calm = this.#spared ? spared : faults;
     const order = { collection, version, timeoutMs, bookmarks };
-    this.#processes.onWatch(this.#process, collection, version);
+    this.#processes.onWatch(this.#process, watchedOf(path), version);
     const watch = new ApiWatch(server, order, calm, network, this.#process);
     this.#processes.watches.add(watch);
     return { open: true, body: watch.body(signal) };

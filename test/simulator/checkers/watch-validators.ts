@@ -111,10 +111,11 @@ function uidBefore(
 
 export function watchValidators(): Checker {
   const all = new Map<string, Shown>();
-  const of = (by: string, collection: Collection): Shown => {
+  const of = (by: string, watched: Collection): Shown => {
+    const [collection = watched] = watched.split('?');
     const fresh: Shown = { collection, known: undefined, version: 0, resumed: 0 };
-    const shown = all.get(`${by} ${collection}`) ?? fresh;
-    all.set(`${by} ${collection}`, shown);
+    const shown = all.get(`${by} ${watched}`) ?? fresh;
+    all.set(`${by} ${watched}`, shown);
     return shown;
   };
   return {
