@@ -54,8 +54,8 @@ const checks: readonly Check[] = [
  * demos wait even more.
  */
 const lanes: readonly RegExp[] = [
-  /^test\/(attack|chaos|chart|cluster)\//,
-  /^test\/(?!servers\/)/,
+  /^test\/(chart|cluster)\//,
+  /^test\/(?!(attack|chaos|servers)\/)/,
   /./,
 ];
 
