@@ -1,13 +1,24 @@
 /** The services under faults: each seed has its own cluster and faults; the checks are the same. */
 import assert from 'node:assert/strict';
 import type { Checker } from './checker.ts';
-import { planOf } from './plan.ts';
+import type { Share } from './faults.ts';
+import { type Plan, planOf, type Step } from './plan.ts';
 import { shrink } from './shrink.ts';
 import { simulate } from './simulate.ts';
 import { simulateMany } from './threads.ts';
 
 /** `make simulate` runs more of them. */
 const SEEDS = Number(process.env['SEEDS'] ?? 110);
+
+/** Each change is followed by a kill, so that a slow append lands after the successor has read. */
+function planOfLateAppends(seed: number): Plan {
+  const steps = Array.from({ length: 12 }, (_, at): Step[] => [
+    { afterMs: 30_000 * (at + 1), kind: 'egress IP replaced', seed: at + 1 },
+    { afterMs: 30_000 * (at + 1) + 300, kind: 'process killed', seed: at + 1 },
+  ]).flat();
+  const shares: Share[] = [{ rate: 'log publish slow', share: 0.5 }];
+  return { ...planOf(seed), shares, steps, chaosMs: 400_000 };
+}
 
 describe('the services under simulated faults', function () {
   this.timeout(600_000);
@@ -19,6 +30,12 @@ describe('the services under simulated faults', function () {
       ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
     );
     assert.deepEqual(traces, []);
+    // An append that the fence refuses is too rare to leave it to chance.
+    for (let seed = 1; seed <= 8; seed++) {
+      const late = await simulate(planOfLateAppends(seed));
+      assert.equal(late.failure, undefined, `late appends, seed ${seed}`);
+      tally.add(seed, late);
+    }
     // One seed in six has AWS, so a few seeds do not cover all of its faults.
     const missing = tally.missing().filter((kind) => SEEDS >= 500 || !kind.startsWith('AWS'));
     assert.deepEqual(missing, [], 'each fault happens in some seed');
