@@ -48,7 +48,10 @@ describe('sluice verify on a cluster that routes by BGP', function () {
     // bgp decides at once that they must exist: for ten seconds the write may be in progress.
     let ran = await verify();
     const waiting = { withinMs: 120_000, everyMs: 1_000 };
-    await eventually('it is reported', waiting, async () => (ran = await verify()).code === 1);
+    await eventually('it is reported', waiting, async () => {
+      ran = await verify();
+      return [zone, 'cluster-udn-prod'].every((one) => ran.out.includes(`/${one} `));
+    });
     const { code, out } = ran;
     assert.match(out, /clusteruserdefinednetwork\/cluster-udn-prod +status +object: the cluster/m);
     assert.match(out, new RegExp(`frrconfiguration/${zone} +status +`));
