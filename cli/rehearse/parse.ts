@@ -1,24 +1,24 @@
 /** Reads a rehearsal: YAML documents, each an object or a step (docs/guide/rehearsal.md). */
-import { parseYamlDocuments } from '../../adapters/yaml.ts';
+import { parseYamlDocuments, YamlError } from '../../adapters/yaml.ts';
 import type { Input } from '../shared/files/input.ts';
 import { actionReaders } from './actions.ts';
 import * as form from './forms.ts';
 import { readObjects } from './manifests.ts';
 import { Names } from './names.ts';
-import { Place, ScriptError } from './place.ts';
+import { Place } from './place.ts';
 import type { Script, ScriptAction, Step } from './script.ts';
 import { readSettings } from './settings.ts';
 
 /** Steps that only define objects. Before the first other step, they exist when Sluice starts. */
 const describing = ['nodes', 'egressips', 'apply'];
 
-/** @throws ScriptError or YamlError with line and column of the first error. */
+/** @throws YamlError with line and column of the first error. */
 export function parseScript(given: string | readonly Input[], name = 'rehearsal'): Script {
   const inputs = typeof given === 'string' ? [{ file: name, text: given }] : given;
   const places = inputs
     .flatMap(({ file, text }) => parseYamlDocuments(text, { file, rules: 'mixed' }))
     .map((document) => new Place(document));
-  if (places.length === 0) throw new ScriptError('the file is empty', { line: 1, column: 1 });
+  if (places.length === 0) throw new YamlError('the file is empty', { line: 1, column: 1 });
   const names = new Names();
   const first = places[0];
   const settings = readSettings(first?.has('settings') === true ? first : undefined);

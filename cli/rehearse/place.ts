@@ -1,22 +1,11 @@
 /** A value in the file of a rehearsal: reads it with a schema, and names the position of errors. */
 import { z } from 'zod';
 import { rehearsalKeys } from '../../adapters/old-names.ts';
-import type { Path, Position, YamlDocument } from '../../adapters/yaml.ts';
+import { type Path, type Position, type YamlDocument, YamlError } from '../../adapters/yaml.ts';
 import { must } from '../../core/assert.ts';
 import { isObject } from '../../core/json.ts';
 import type { KindName, Manifest, ObjectReader } from '../shared/files/objects.ts';
 import { listOf, mapping, recordOf } from './forms.ts';
-
-/** An error in the file: `story.yaml:14:7: node "worker-9" is not …`. */
-export class ScriptError extends Error {
-  override readonly name = 'ScriptError';
-  readonly position: Position;
-
-  constructor(message: string, position: Position) {
-    super(message);
-    this.position = position;
-  }
-}
 
 /** The keys that a mapping may have, each with the function that reads its value. */
 export type Readers<T> = Readonly<Record<string, (place: Place) => readonly T[]>>;
@@ -46,12 +35,12 @@ export class Place {
   }
 
   fail(message: string): never {
-    throw new ScriptError(message, this.position);
+    throw new YamlError(message, this.position);
   }
 
   /** The same at the position of the key. */
   failKey(message: string): never {
-    throw new ScriptError(message, this.keyPosition);
+    throw new YamlError(message, this.keyPosition);
   }
 
   has(key: string): boolean {
@@ -65,7 +54,7 @@ export class Place {
     return new Place(this.#document, [...this.#path, key], inside ?? null);
   }
 
-  /** @throws ScriptError at the first issue. `whole` is what a whole document is called. */
+  /** @throws YamlError at the first issue. `whole` is what a whole document is called. */
   read<T>(schema: z.ZodType<T>, whole = 'a document'): T {
     const result = schema.safeParse(this.value);
     if (result.success) return result.data;

@@ -9,7 +9,6 @@ import { withDump } from './dump.ts';
 import { examine } from './expect.ts';
 import { Guard } from './guard.ts';
 import { parseScript } from './parse.ts';
-import { ScriptError } from './place.ts';
 import { Report, type Result } from './report.ts';
 import type { Script, ScriptAction, Step } from './script.ts';
 import { Stage } from './stage.ts';
@@ -36,7 +35,7 @@ export async function rehearse(
     for (const note of script.notes) options.warn?.(note);
     return await play(withDump(script), new Report(options.print, file));
   } catch (error) {
-    if (!(error instanceof ScriptError || error instanceof YamlError)) throw error;
+    if (!(error instanceof YamlError)) throw error;
     const message = `rehearse: ${placeText(error.position, file)}: ${error.message}`;
     throw new Failure(exit.usage, printable(message));
   }

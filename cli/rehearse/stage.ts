@@ -1,4 +1,5 @@
 /** Carries out the actions of a rehearsal and remembers their effects. */
+import { YamlError } from '../../adapters/yaml.ts';
 import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../../core/json.ts';
@@ -6,7 +7,6 @@ import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../
 import { type CloudBehavior, SimulatedCloud } from '../../simulation/cloud.ts';
 import { egressServices } from '../../simulation/services.ts';
 import { Simulation } from '../../simulation/simulation.ts';
-import { ScriptError } from './place.ts';
 import type { Reference, Script, ScriptAction } from './script.ts';
 import { type Since, sinceOf } from './since.ts';
 
@@ -54,12 +54,12 @@ export class Stage {
         const { collection, name } = action.on;
         const path = `${collection}/${name}`;
         const answer = cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
-        if (answer.status !== 200) throw new ScriptError(answer.message, action.position);
+        if (answer.status !== 200) throw new YamlError(answer.message, action.position);
         return;
       }
       case 'cloud':
         if (this.cloud === undefined)
-          throw new ScriptError(
+          throw new YamlError(
             'the cluster is not on a cloud: set settings.platform',
             action.position,
           );
@@ -106,7 +106,7 @@ export class Stage {
       const path = `${on.collection}/${on.name}${subresource}`;
       const contentType = 'application/merge-patch+json';
       const answer = cluster.action({ method: 'PATCH', path, contentType, body });
-      if (answer.status !== 200) throw new ScriptError(answer.message, position);
+      if (answer.status !== 200) throw new YamlError(answer.message, position);
     }
   }
 
