@@ -243,7 +243,7 @@ const describeNode = (node: NodeState, downMs: number): MapNode => ({
   probe: node.reachableBecause,
   downMs,
   drainReason: node.drainReason,
-  ...(node.observed?.cordoned === true && { cordoned: true }),
+  ...(node.cordoned && { cordoned: true }),
   ...(node.problems.length > 0 && { problems: node.problems }),
 });
 

@@ -63,7 +63,7 @@ export interface Maintenance {
 
 export function maintenanceOf({ assigner }: Snapshot): readonly Maintenance[] {
   const nodes = [...assigner.nodes.values()].filter(
-    ({ drainReason, observed }) => drainReason !== '' || observed?.cordoned === true,
+    ({ drainReason, cordoned }) => drainReason !== '' || cordoned,
   );
   const hosted = nodes.length === 0 ? undefined : hostedByNode(assigner);
   return nodes
@@ -114,7 +114,7 @@ function reportOf(
     hostSilent: isHostSilent(snapshot, name),
     probe,
     drainReason,
-    ...(node.observed?.cordoned === true && { cordoned: true }),
+    ...(node.cordoned && { cordoned: true }),
     problem: problemOf(node),
     ...(label !== undefined && { label }),
     addresses: hosted.toSorted((a, b) => compareNames(a.address, b.address)),
