@@ -65,6 +65,8 @@ export interface CloudEndpoint {
   readonly state: string;
   readonly subnet: string;
   readonly address: string;
+  /** A node with one peer here has a session with this address, too. */
+  readonly secondAddress?: string;
   readonly because: string;
 }
 
@@ -84,7 +86,7 @@ export interface CloudPeer {
   readonly state: string;
   readonly bgp: string;
   readonly bfd: string;
-  /** The owner in its tags, or ''. */
+  /** The owner in its tags, or ''. Without tags its name decides, and it is never ''. */
   readonly owner: string;
   readonly because: string;
 }
@@ -97,7 +99,7 @@ export interface CloudInstance {
   readonly interface: string;
   readonly subnet: string;
   readonly address: string;
-  /** on, off, or '' = the answer did not say. */
+  /** on, off (it forwards), or '' = the answer did not say. */
   readonly sourceDestCheck: string;
 }
 
@@ -122,6 +124,8 @@ export type CloudChange =
       readonly asn: number;
       readonly liveness: string;
       readonly owner: string;
+      /** The instance that has the address. */
+      readonly instance?: string;
     }
   /** Checks the peer first: it must belong to `owner`, or have no owner and be `isOurs`. */
   | {
@@ -137,14 +141,15 @@ export type CloudChange =
 export interface CloudProvider {
   /** Checks the credentials; this needs no permission. */
   identify(region: string, signal: AbortSignal): Promise<Answer<null>>;
-  /** The whole region, and the instances with these ids. Never throws. */
+  /** The whole region, and the instances with these ids. `owner` is ours. Never throws. */
   discover(
     region: string,
     instances: readonly string[],
     signal: AbortSignal,
+    owner?: string,
   ): Promise<Answer<CloudSnapshot>>;
   /** All peers of the region. Never throws. */
-  list(region: string, signal: AbortSignal): Promise<Answer<readonly CloudPeer[]>>;
+  list(region: string, signal: AbortSignal, owner?: string): Promise<Answer<readonly CloudPeer[]>>;
   /** One attempt; never throws. Returns the peer if the answer contains it. */
   apply(
     region: string,

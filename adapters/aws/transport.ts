@@ -24,11 +24,7 @@ export function transportOf({
   requestTimeout,
   connectionTimeout,
 }: Limits): Record<string, unknown> {
-  const proxyEnv = {
-    HTTPS_PROXY: proxyOf('HTTPS_PROXY'),
-    HTTP_PROXY: proxyOf('HTTP_PROXY'),
-    NO_PROXY: variable('NO_PROXY'),
-  };
+  const proxyEnv = proxyEnvOf();
   // The agent's own limit closes a tunnel that the proxy never completes.
   const timeout = 2 * requestTimeout;
   // An emulator on this machine is out of a proxy's reach.
@@ -37,6 +33,13 @@ export function transportOf({
   const httpsAgent = { proxyEnv, timeout, ...authorities(process.env['AWS_CA_BUNDLE'] ?? '') };
   return { requestTimeout, connectionTimeout, throwOnRequestTimeout: true, httpAgent, httpsAgent };
 }
+
+/** For an agent of Node. @throws InvalidEnvironment */
+export const proxyEnvOf = (): Record<'HTTPS_PROXY' | 'HTTP_PROXY' | 'NO_PROXY', string> => ({
+  HTTPS_PROXY: proxyOf('HTTPS_PROXY'),
+  HTTP_PROXY: proxyOf('HTTP_PROXY'),
+  NO_PROXY: variable('NO_PROXY'),
+});
 
 const variable = (name: string): string =>
   process.env[name.toLowerCase()] || process.env[name] || '';

@@ -7,6 +7,7 @@ import type { KubeEvent } from './kube-event.ts';
 export interface NeighborGroup {
   /** The zone, or `zone/subnet` where the zone has endpoints in several subnets. Stable. */
   readonly key: string;
+  /** '' = the cloud has no zones for BGP: the group has all router nodes. */
   readonly zone: string;
   /** The nodes by host name; empty = the nodes of the zone, by its label. */
   readonly nodes: readonly string[];
@@ -29,6 +30,8 @@ export interface ObservedEndpoint {
   readonly zone: string;
   /** '' while it is pending. */
   readonly address: string;
+  /** A node with one peer here has a session with this address, too. */
+  readonly secondAddress?: string;
   /** The reason from AWS, or ''. */
   readonly because: string;
 }

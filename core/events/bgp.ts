@@ -18,6 +18,8 @@ export interface ObservedStatus {
 export interface Neighbor {
   readonly address: string;
   readonly remoteASN: number;
+  /** It is more than one hop away. */
+  readonly ebgpMultiHop?: true;
 }
 
 /** One of `spec.bgp.availabilityZones`. */
@@ -26,15 +28,22 @@ export interface Zone {
   readonly neighbors: readonly Neighbor[];
 }
 
-/** `spec.aws`. */
+/** `spec.aws`, `spec.azure` or `spec.gcp`. */
 export interface AwsScope {
+  /** The key of the place (`clouds.ts`). */
   readonly region: string;
+  /** On Azure the name of the Route Server in lower case, on Google that of the Cloud Router. */
   readonly routeServerIDs: readonly string[];
   /** IfMatches, IfUntagged or Never. */
   readonly adoptionPolicy: string;
   /** RouterNodes or AllNodes. */
   readonly sourceDestCheckScope: string;
   readonly restoreSourceDestCheck: boolean;
+  /** Nodes that forward besides the routers. */
+  readonly forwardingNodeSelector?: { readonly matchLabels: Labels };
+  /** Only on Google Cloud. */
+  readonly nestedVirtualization?: boolean;
+  readonly siteToSiteDataTransfer?: boolean;
 }
 
 /** A CUDNBgpConfig as far as Sluice needs it (rule B3). */

@@ -53,6 +53,7 @@ export interface Discovery {
   /** Checks the credentials first. */
   readonly identify: boolean;
   readonly instances: readonly string[];
+  readonly owner: string;
 }
 
 export interface ApplyPeer {

@@ -34,10 +34,10 @@ async function discover(
   action: Discovery,
   signal: AbortSignal,
 ): Promise<Answer<DiscoveryResult>> {
-  const { region, what, instances } = action;
+  const { region } = action;
   const identity = action.identify ? await cloud.identify(region, signal) : undefined;
   if (identity !== undefined && 'failure' in identity) return identity;
-  const answer = await read(cloud, region, what, instances, signal);
+  const answer = await read(cloud, action, signal);
   if (identity === undefined) return answer;
   const queuedMs = identity.queuedMs + answer.queuedMs;
   return { ...answer, calls: [...identity.calls, ...answer.calls], queuedMs };
@@ -45,16 +45,14 @@ async function discover(
 
 async function read(
   cloud: CloudProvider,
-  region: string,
-  what: Discovery['what'],
-  instances: readonly string[],
+  { region, what, instances, owner }: Discovery,
   signal: AbortSignal,
 ): Promise<Answer<DiscoveryResult>> {
   if (what === 'all') {
-    const answer = await cloud.discover(region, instances, signal);
+    const answer = await cloud.discover(region, instances, signal, owner);
     if ('failure' in answer) return answer;
     return { ...answer, value: { what, snapshot: answer.value } };
   }
-  const answer = await cloud.list(region, signal);
+  const answer = await cloud.list(region, signal, owner);
   return 'failure' in answer ? answer : { ...answer, value: { what, peers: answer.value } };
 }

@@ -5,7 +5,8 @@ import type { BgpFact } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
-import { instanceOf } from './discovery/routers.ts';
+import { traitsOf } from '../../core/events/clouds.ts';
+import { instanceOf } from './discovery/instances.ts';
 import { type ChangeRecord, CONFIG, placeOf, type State, VANISHED } from './state.ts';
 
 export function apply(state: State, stored: StoredEvent): void {
@@ -130,10 +131,10 @@ function recallEndpoints(
   seenMs: number,
 ): void {
   for (const { id: server, asn, endpoints } of servers)
-    for (const { id, state, subnet, zone, address, because } of endpoints) {
-      if (!usableStates.has(state) || address === '' || zone === '') continue;
-      const endpoint = { id, server, state, subnet, address, because };
-      world.region(region).recallEndpoint({ endpoint, zone, asn, seenMs });
+    for (const { zone, ...rest } of endpoints) {
+      const lacksZone = zone === '' && traitsOf(region).isZonal;
+      if (!usableStates.has(rest.state) || rest.address === '' || lacksZone) continue;
+      world.region(region).recallEndpoint({ endpoint: { ...rest, server }, zone, asn, seenMs });
     }
 }
 

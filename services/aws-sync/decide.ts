@@ -1,4 +1,5 @@
 /** Decides on AWS: reads regions, plans changes, reports the status of the CUDNBgpConfig. */
+import type { CloudPeer } from '../../core/cloud-port.ts';
 import type { AwsDecision } from '../../core/events/aws.ts';
 import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
@@ -88,7 +89,16 @@ function startActions(
   const isWaiting = mode.kind === 'clean' && mode.waitingFor !== '';
   if (plan === undefined || !region.isUpToDate || region.isDiscovering || isWaiting) return;
   for (const step of plan.steps)
-    if (state.inFlight.size < MAX_CHANGES) startChange(state, step, output);
+    if (state.inFlight.size < MAX_CHANGES && (step.kind !== 'peer' || takesPeer(state, region)))
+      startChange(state, step, output);
+}
+
+/** Whether the cloud accepts another change of a peer now. Only places of peers have a colon. */
+function takesPeer({ inFlight }: State, { name, traits, peers }: Region): boolean {
+  const running = [...inFlight].filter(([place, region]) => region === name && place.includes(':'));
+  if (running.length >= traits.writesAtOnce) return false;
+  const isBusy = ({ state }: CloudPeer): boolean => state === 'pending' || state === 'deleting';
+  return !traits.isLockedByPending || ![...peers.values()].some(isBusy);
 }
 
 /**

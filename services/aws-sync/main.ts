@@ -1,7 +1,8 @@
-/** Runs aws-sync, the only component that calls AWS, and only if `spec.aws` is set. */
+/** Runs aws-sync, the only component that calls a cloud, and only if the spec names one. */
 import { openAwsCloud } from '../../adapters/aws/cloud.ts';
 import { hasCredentials } from '../../adapters/aws/ec2.ts';
 import { openClock } from '../../adapters/clock.ts';
+import { byPlace } from '../../adapters/cloud/by-place.ts';
 import { serve } from '../../runtime/serve.ts';
 import { defaultTimes } from './actions.ts';
 import { awsPerform } from './adapter.ts';
@@ -10,10 +11,12 @@ import { awsSync } from './service.ts';
 await serve('aws-sync', async ({ config, mayWrite }) => {
   const clock = openClock();
   const environment = hasCredentials(process.env);
-  const cloud = openAwsCloud({ clock, random: Math.random, environment, mayWrite });
+  const cloud = byPlace({
+    aws: async () => openAwsCloud({ clock, random: Math.random, environment, mayWrite }),
+  });
   return {
     service: awsSync({ times: defaultTimes, peersPerEndpoint: config.awsPeersPerEndpoint }),
     adapters: { paceMs: 50, perform: awsPerform(cloud, clock) },
-    close: () => Promise.resolve(cloud.close()),
+    close: () => cloud.close(),
   };
 });

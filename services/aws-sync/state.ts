@@ -4,6 +4,7 @@ import type { AwsDecision, InterfaceChange, PeerChange } from '../../core/events
 import type { BgpConfig, Session } from '../../core/events/bgp.ts';
 import type { Event, NewEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
+import { peerOwnerOf } from '../../core/events/clouds.ts';
 import type { Settings } from './actions.ts';
 import { Region } from './discovery/region.ts';
 
@@ -35,7 +36,7 @@ export class State {
   config: BgpConfig | undefined;
   infrastructureName = '';
   readonly nodes = new Map<string, Node>();
-  /** The EC2 instance of each node that has one, by the node's name. */
+  /** The instance of each node that has one, by the node's name. */
   readonly instances = new Map<string, string>();
   /** The watcher has reported all nodes. */
   nodesKnown = false;
@@ -89,7 +90,11 @@ export class State {
 
   /** The value of the tag `managed-by` on our peers (rule B1). */
   get owner(): string {
-    return `cudn-bgp-routing-operator/${this.infrastructureName}`;
+    return peerOwnerOf(this.infrastructureName);
+  }
+
+  peersPerEndpoint({ traits }: Region): number {
+    return traits.peersPerEndpoint ?? this.settings.peersPerEndpoint;
   }
 
   /** Clocks may go back; the time of the state does not. */

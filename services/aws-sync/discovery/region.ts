@@ -7,6 +7,7 @@ import type {
   CloudSubnet,
   Failure,
 } from '../../../core/cloud-port.ts';
+import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
 import { byId, PeerList } from './peer-list.ts';
 
 /** An endpoint that nodes can have as a neighbor, and when it was last discovered as such. */
@@ -20,6 +21,7 @@ export interface UsableEndpoint {
 
 export class Region {
   readonly name: string;
+  readonly traits: Traits;
   readonly peers: PeerList;
   servers = new Map<string, CloudServer>();
   endpoints = new Map<string, CloudEndpoint>();
@@ -50,6 +52,7 @@ export class Region {
 
   constructor(name: string, lagMs: number) {
     this.name = name;
+    this.traits = traitsOf(name);
     this.peers = new PeerList(lagMs);
   }
 
@@ -82,7 +85,8 @@ export class Region {
       const wasUsable = this.usableEndpoints.has(endpoint.id);
       const server = this.servers.get(endpoint.server);
       const isServerUsable = server?.state === 'available' || server?.state === 'modifying';
-      if (!isUsable(endpoint, wasUsable) || zone === '' || !isServerUsable) continue;
+      const lacksZone = zone === '' && this.traits.isZonal;
+      if (!isUsable(endpoint, wasUsable) || lacksZone || !isServerUsable) continue;
       const { asn } = server;
       this.usableEndpoints.set(endpoint.id, { endpoint, zone, asn, seenMs: this.snapshotMs });
     }

@@ -1,11 +1,12 @@
 /** Which nodes can have Route Server peers, and with which address. */
 import { contains, parseAddress, parseCidr } from '../../../core/address.ts';
-import { HOSTNAME, ZONE } from '../../../core/annotations.ts';
+import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
 import type { CloudInstance } from '../../../core/cloud-port.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import type { State } from '../state.ts';
+import { cloudOfInstance, instanceOf } from './instances.ts';
 import type { Region } from './region.ts';
 
 export interface RouterStatus {
@@ -41,8 +42,9 @@ function routerStatusOf(node: Node, region: Region): RouterStatus {
     because: '',
   };
   const frozen = (because: string): RouterStatus => ({ ...base, state: 'frozen', because });
-  if (named === undefined)
-    return frozen(node.providerID === '' ? 'has no providerID' : 'is not an EC2 instance');
+  const { cloud, machine, compute } = region.traits;
+  if (named === undefined || cloudOfInstance(named.id) !== cloud)
+    return frozen(node.providerID === '' ? 'has no providerID' : `is not ${machine}`);
   const addresses = ipv4AddressesOf(node);
   if (addresses.length === 0)
     return frozen(node.internalIPs.length > 0 ? 'has no IPv4 address' : 'has no InternalIP');
@@ -50,7 +52,8 @@ function routerStatusOf(node: Node, region: Region): RouterStatus {
   const instance = region.instances.get(named.id);
   if (instance === undefined) {
     const state = region.requestedInstances.has(named.id) ? 'frozen' : 'unseen';
-    return { ...base, state, because: `has the instance ${named.id}, which was not found in EC2` };
+    const because = `has the instance ${named.id}, which was not found in ${compute}`;
+    return { ...base, state, because };
   }
   return withInstance({ ...base, zone: base.zone || instance.zone }, addresses, instance, region);
 }
@@ -64,7 +67,8 @@ function withInstance(
   const { state, interface: id, subnet, zone } = instance;
   if (state === 'terminated' || state === 'shutting-down') return { ...base, state: 'gone' };
   const frozen = (because: string): RouterStatus => ({ ...base, subnet, state: 'frozen', because });
-  if (state !== 'running') return frozen(`is ${state || 'in an unknown state'} in EC2`);
+  if (state !== 'running')
+    return frozen(`is ${state || 'in an unknown state'} in ${region.traits.compute}`);
   if (id === '') return frozen('has no primary network interface yet');
   const address = peerAddressOf(addresses, instance, region.subnets.get(subnet)?.cidr ?? '');
   if (address === '') return frozen('has no InternalIP in the subnet of its primary interface');
@@ -77,6 +81,8 @@ function withoutInstance(
   addresses: readonly string[],
   region: Region,
 ): RouterStatus {
+  const { forwardsFirst, compute } = region.traits;
+  if (forwardsFirst) return { ...base, state: 'frozen', because: `cannot be read in ${compute}` };
   if (base.zone === '') return { ...base, state: 'frozen', because: 'has no zone' };
   const cidrs = [...region.usableEndpoints.values()]
     .filter(({ zone }) => zone === base.zone)
@@ -118,17 +124,27 @@ export function routersOf(
   return sorted.map((node) => routerStatusOf(node, region));
 }
 
-export const isRouter = ({ labels }: Node, { routerNodeSelector }: BgpConfig): boolean =>
-  Object.entries(routerNodeSelector).every(
+export const isRouter = (node: Node, { routerNodeSelector }: BgpConfig): boolean =>
+  hasLabels(node, routerNodeSelector);
+
+const hasLabels = ({ labels }: Node, wanted: Labels): boolean =>
+  Object.entries(wanted).every(
     ([key, value]) => Object.hasOwn(labels, key) && labels[key] === value,
   );
 
 /** Whether Sluice manages the source/destination check of the node. */
 export const isScoped = (node: Node, config: BgpConfig, scope: AwsScope): boolean =>
-  scope.sourceDestCheckScope === 'AllNodes' || isRouter(node, config);
+  scope.sourceDestCheckScope === 'AllNodes' ||
+  isRouter(node, config) ||
+  (scope.forwardingNodeSelector !== undefined &&
+    hasLabels(node, scope.forwardingNodeSelector.matchLabels));
 
 /** The instances of all managed nodes, and those whose check may have to be restored. */
-export function instancesToDiscover(state: State, config: BgpConfig): readonly string[] {
+export function instancesToDiscover(
+  state: State,
+  config: BgpConfig,
+  { traits }: Region,
+): readonly string[] {
   const ids = new Set<string>();
   const scope = config.aws;
   for (const node of state.nodes.values()) {
@@ -139,24 +155,5 @@ export function instancesToDiscover(state: State, config: BgpConfig): readonly s
   if (scope?.restoreSourceDestCheck === true)
     for (const { change } of state.interfaceChanges.values())
       if (change.sourceDestCheck === 'off') ids.add(change.instance);
-  return [...ids].sort();
-}
-
-export interface Instance {
-  readonly id: string;
-  /** '' = not given. */
-  readonly zone: string;
-}
-
-/**
- * The instance in `spec.providerID`, which is `aws:///zone/i-…`, `aws:////i-…`, `aws:///i-…`,
- * `aws://zone/i-…` or `i-…`. Undefined if it is not an EC2 instance.
- */
-export function instanceOf(providerID: string): Instance | undefined {
-  const rest = providerID.startsWith('aws://') ? providerID.slice('aws://'.length) : providerID;
-  if (rest === providerID && providerID.includes('/')) return undefined;
-  const parts = rest.split('/').filter((part) => part !== '');
-  const id = parts.at(-1) ?? '';
-  if (!/^i-[0-9a-f]+$/.test(id) || parts.length > 2) return undefined;
-  return { id, zone: parts.length === 2 ? (parts[0] ?? '') : '' };
+  return [...ids].filter((id) => cloudOfInstance(id) === traits.cloud).sort();
 }

@@ -47,7 +47,9 @@ export function nextDiscoveryOf(
   // Changes wait for discoveries: one that outlasts the interval must leave them some time.
   const dueMs = snapshotMs + times.refreshMs;
   const fullMs = dueMs > discoveredMs ? dueMs : discoveredMs + times.pendingMs;
-  const isNew = instancesToDiscover(state, config).some((id) => !region.requestedInstances.has(id));
+  const isNew = instancesToDiscover(state, config, region).some(
+    (id) => !region.requestedInstances.has(id),
+  );
   const allMs = isNew ? Math.min(fullMs, discoveredMs + GROUP_MS) : fullMs;
   const pendingMs = plan?.pending === true ? discoveredMs + times.pendingMs : Infinity;
   if (allMs <= pendingMs) return { atMs: allMs, what: 'all' };
@@ -68,6 +70,6 @@ export function startDiscovery(
   region.isDiscovering = true;
   region.generation = config.generation;
   const identify = !region.hasValidCredentials;
-  const instances = what === 'all' ? instancesToDiscover(state, config) : [];
-  return { kind: 'Discover', region: region.name, what, identify, instances };
+  const instances = what === 'all' ? instancesToDiscover(state, config, region) : [];
+  return { kind: 'Discover', region: region.name, what, identify, instances, owner: state.owner };
 }

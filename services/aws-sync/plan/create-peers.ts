@@ -2,12 +2,13 @@
 import type { CloudChange, CloudPeer } from '../../../core/cloud-port.ts';
 import type { PeerChange } from '../../../core/events/aws.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import type { State } from '../state.ts';
 import { isMade, type Owner, ownerOf, passing, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
 import type { DesiredPeer } from './desired-peers.ts';
-import { type Attributes, type Draft, differs, type Stage } from './draft.ts';
+import { type Attributes, attributesOf, type Draft, differs, type Stage } from './draft.ts';
 
 export class DesiredPeerPlan {
   readonly #state: State;
@@ -29,7 +30,7 @@ export class DesiredPeerPlan {
   ) {
     this.#state = state;
     this.#region = region;
-    this.#target = { asn: config.localASN, liveness: config.livenessDetection };
+    this.#target = attributesOf(config, region.traits);
     this.#scope = scope;
     this.#draft = draft;
     this.#removals = deletions;
@@ -82,13 +83,16 @@ export class DesiredPeerPlan {
 
   /** At a full endpoint the creation waits, because AWS would refuse it. */
   #create(desired: DesiredPeer): void {
-    const { endpoint, address, node, place } = desired;
+    const { endpoint, address, node, place, instance } = desired;
     const what = titleOf(desired);
     const state = this.#region.endpoints.get(endpoint.id)?.state ?? 'not listed';
     if (state !== 'available') return this.#draft.wait(what, `the endpoint is ${state}`);
+    const forwards = this.#region.instances.get(instance)?.sourceDestCheck === 'off';
+    if (this.#region.traits.forwardsFirst && !forwards)
+      return this.#draft.wait(what, 'the node does not forward yet');
     const count =
       this.#counts.get(endpoint.id) ?? this.#region.peers.atEndpoint(endpoint.id).length;
-    if (count >= this.#state.settings.peersPerEndpoint)
+    if (count >= this.#state.peersPerEndpoint(this.#region))
       return this.#draft.wait(
         what,
         `the endpoint is full (${count} peers): waiting for others to be deleted`,
@@ -110,6 +114,7 @@ export class DesiredPeerPlan {
       address,
       ...this.#target,
       owner: this.#state.owner,
+      instance,
     };
     if (!this.#try(what, place, made, call, 'the node has no peer at this endpoint')) return;
     this.#counts.set(endpoint.id, count + 1);
@@ -283,12 +288,13 @@ export const problemOf = ({ id, state, because }: CloudPeer): string =>
 
 export function waitingFor(
   result: string | undefined,
-  { change }: PeerChange,
+  { change, region }: PeerChange,
   dueMs: number,
 ): string {
+  const { name } = traitsOf(region);
   if (result === 'open' || result === 'unknown')
-    return 'the result of the last AWS call is not known yet';
+    return `the result of the last ${name} call is not known yet`;
   if (result === undefined && dueMs === Infinity)
-    return 'the event log was lost: waiting for AWS to list the latest peers';
+    return `the event log was lost: waiting for ${name} to list the latest peers`;
   return change === 'create' ? 'it will be created' : 'it will be tagged';
 }

@@ -52,9 +52,11 @@ function whyUnwanted(
   peer: CloudPeer,
   { mode, routers, settled }: UnwantedScope,
 ): string | undefined {
-  if (mode.kind === 'clean') return 'the CUDNBgpConfig no longer needs AWS resources';
+  const { cloud, name, server } = region.traits;
+  const config = cloud === 'aws' ? 'CUDNBgpConfig' : 'BGPCloudConfiguration';
+  if (mode.kind === 'clean') return `the ${config} no longer needs ${name} resources`;
   if (!isConfigured(mode, region.name, peer.server))
-    return settled ? 'its Route Server is no longer configured' : undefined;
+    return settled ? `its ${server} is no longer configured` : undefined;
   const node = nodeOf(state, peer);
   if (routers.some((router) => isKeptFor(router, peer, node))) return undefined;
   return node === '' ? 'no router node has its address' : `${node} no longer needs it`;

@@ -11,6 +11,7 @@ export interface DesiredPeer {
   readonly endpoint: CloudEndpoint;
   readonly address: string;
   readonly node: string;
+  readonly instance: string;
 }
 
 interface DesiredPeers {
@@ -37,10 +38,10 @@ export function desiredPeersOf(
     });
     const capacity = Math.max(0, peersPerEndpoint - Math.max(0, ...taken));
     const order = [...inOrderOfService(group, region)];
-    for (const { address, node } of order.slice(0, capacity))
+    for (const { address, node, instance } of order.slice(0, capacity))
       for (const endpoint of endpoints) {
         const place = placeOf({ endpoint: endpoint.id, address });
-        desired.push({ place, group: key, endpoint, address, node: node.name });
+        desired.push({ place, group: key, endpoint, address, node: node.name, instance });
       }
     nodesOverCapacity.push(...order.slice(capacity).map(({ node }) => node.name));
   }
@@ -82,6 +83,7 @@ export function groupsOf(
   routers: readonly RouterStatus[],
 ): readonly Group[] {
   const served = usableEndpointsOf(state, scope, region);
+  if (!region.traits.isZonal) return wholeGroup(served, routers);
   const zones = [...new Set(served.map(({ zone }) => zone))].toSorted();
   return zones.flatMap((zone) => {
     const here = served.filter((one) => one.zone === zone);
@@ -93,6 +95,19 @@ export function groupsOf(
       return groupOf({ key, zone, subnet, several }, here, local, lastHosts(state, key, routers));
     });
   });
+}
+
+/** Without zones, every router peers with every endpoint. The group has the name of the server. */
+function wholeGroup(
+  served: readonly UsableEndpoint[],
+  routers: readonly RouterStatus[],
+): readonly Group[] {
+  const [first] = served;
+  if (first === undefined) return [];
+  const endpoints = served.map(({ endpoint }) => endpoint);
+  const asns = served.map(({ asn }) => asn);
+  const ready = routers.filter(({ state }) => state === 'ready');
+  return [{ key: first.endpoint.server, zone: '', endpoints, asns, routers: ready, hosts: [] }];
 }
 
 /**

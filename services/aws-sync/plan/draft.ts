@@ -1,6 +1,8 @@
 /** What a plan consists of: the next changes, and the state of each resource. */
 import type { CloudChange, CloudPeer } from '../../../core/cloud-port.ts';
 import type { InterfaceChange, PeerChange } from '../../../core/events/aws.ts';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
+import type { Traits } from '../../../core/events/clouds.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import type { Group } from './desired-peers.ts';
 
@@ -79,6 +81,11 @@ export interface Attributes {
   readonly asn: number;
   readonly liveness: string;
 }
+
+export const attributesOf = (config: BgpConfig, { hasBfd }: Traits): Attributes => ({
+  asn: config.localASN,
+  liveness: hasBfd ? config.livenessDetection : 'bgp-keepalive',
+});
 
 export const differs = (peer: CloudPeer, { asn, liveness }: Attributes): boolean =>
   peer.asn !== asn || peer.liveness !== liveness;

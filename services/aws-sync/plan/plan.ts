@@ -22,7 +22,7 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   const groups = isAssigned ? groupsOf(state, mode.scope, region, routers) : [];
   const keeps = (peer: CloudPeer): boolean =>
     ownerOf(state, peer) !== 'ours' || isFrozen(state, routers, peer);
-  const { peersPerEndpoint } = state.settings;
+  const peersPerEndpoint = state.peersPerEndpoint(region);
   const { peers: desiredPeers, nodesOverCapacity } = desiredPeersOf(
     groups,
     region,

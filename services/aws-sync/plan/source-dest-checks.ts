@@ -4,6 +4,7 @@ import type { InterfaceChange } from '../../../core/events/aws.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { count } from '../../../core/sentences.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { isScoped } from '../discovery/routers.ts';
 import type { Mode } from '../discovery/scope.ts';
@@ -20,8 +21,9 @@ const FORGET_REVERTS_MS = 24 * 60 * MINUTE_MS;
 const TOLERATED_REVERTS = 2;
 
 export function planSourceDestChecks(state: State, mode: Mode, region: Region, draft: Draft): void {
+  const checks = region.traits.cloud === 'aws' ? 'source/destination checks' : 'IP forwarding';
   if (region.instancesFailure !== undefined)
-    draft.fail('source/destination checks', `${region.instancesFailure.action} is not allowed`);
+    draft.fail(checks, `${region.instancesFailure.action} is not allowed`);
   const known = [...state.instances].filter(([, id]) => region.instances.has(id));
   for (const [name, id] of known.toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     const node = state.nodes.get(name);
@@ -35,7 +37,8 @@ export function planSourceDestChecks(state: State, mode: Mode, region: Region, d
   }
 }
 
-const titleOf = (node: string): string => `source/destination check of ${node}`;
+const titleOf = (node: string, region: string): string =>
+  `${traitsOf(region).cloud === 'aws' ? 'source/destination check' : 'IP forwarding'} of ${node}`;
 
 /** A response without the field does not mean that the check is off (rule A8). */
 function turnOff(
@@ -45,7 +48,7 @@ function turnOff(
   instance: CloudInstance,
   draft: Draft,
 ): void {
-  const what = titleOf(node.name);
+  const what = titleOf(node.name, region.name);
   if (instance.sourceDestCheck === 'off') return draft.ok(what);
   const last = state.interfaceChanges.get(node.name);
   const isSame = last?.change.interface === instance.interface;
@@ -54,9 +57,10 @@ function turnOff(
   const before = isSame && !isOld ? last.change.reverts : 0;
   const reverts = wasOff && !isOld ? before + 1 : before;
   const dueMs = last === undefined || !isSame ? 0 : dueOf(state, region, last, wasOff, reverts);
+  const [wanted, other] = region.traits.cloud === 'aws' ? ['off', 'on'] : ['on', 'off'];
   const because = wasOff
-    ? `it was turned on again outside Sluice, ${count(reverts, 'time')} so far`
-    : 'it must be off on router nodes';
+    ? `it was turned ${other} again outside Sluice, ${count(reverts, 'time')} so far`
+    : `it must be ${wanted} on router nodes`;
   if (isSame && last.result === 'refused' && !passing.has(last.failureClass))
     draft.fail(what, last.message, dueMs);
   else if (wasOff && reverts > TOLERATED_REVERTS) draft.fail(what, because, dueMs);
@@ -99,7 +103,7 @@ function restore(
   }
   if (result !== 'done') return;
   const because = 'the node no longer needs it off';
-  draft.wait(titleOf(node.name), because);
+  draft.wait(titleOf(node.name, change.region), because);
   if (state.inFlight.has(node.name)) return;
   const step = changeOf(node, change.region, instance, 'on', 0);
   draft.steps.push({ kind: 'check', change: step, because });
@@ -114,7 +118,8 @@ function retryRestore(
 ): void {
   if (last.result === 'gone' || last.change.interface !== instance.interface) return;
   const dueMs = last.atMs + state.settings.times.retryMs;
-  draft.wait(titleOf(node.name), last.message || 'it will be turned on again', dueMs);
+  const what = titleOf(node.name, last.change.region);
+  draft.wait(what, last.message || 'it will be turned on again', dueMs);
   if (dueMs > state.nowMs || state.inFlight.has(node.name)) return;
   const change = changeOf(node, last.change.region, instance, 'on', 0);
   draft.steps.push({ kind: 'check', change, because: 'the node no longer needs it off' });

@@ -8,7 +8,7 @@ import type { Region } from '../discovery/region.ts';
 import type { State } from '../state.ts';
 import { ownerOf, passing } from './change-history.ts';
 import type { DesiredPeer, Group } from './desired-peers.ts';
-import { type Attributes, differs, type Stage } from './draft.ts';
+import { type Attributes, attributesOf, differs, type Stage } from './draft.ts';
 
 /** The stage of each group. At most one group is being changed at a time. */
 export function stagesOf(
@@ -18,7 +18,7 @@ export function stagesOf(
   groups: readonly Group[],
   desired: readonly DesiredPeer[],
 ): ReadonlyMap<string, Stage> {
-  const target = { asn: config.localASN, liveness: config.livenessDetection };
+  const target = attributesOf(config, region.traits);
   const endpointPeers = new Map(
     groups.map((group) => [group.key, endpointPeersOf(state, region, target, group, desired)]),
   );

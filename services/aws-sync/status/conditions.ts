@@ -3,6 +3,7 @@ import type { Labels } from '../../../core/annotations.ts';
 import type { Failure } from '../../../core/cloud-port.ts';
 import type { AwsScope, Condition } from '../../../core/events/bgp.ts';
 import { count, list } from '../../../core/sentences.ts';
+import { placeText, type Traits } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { missingServers } from '../discovery/scope.ts';
@@ -113,7 +114,10 @@ export function failureToReport(
   return nextMs <= state.nowMs ? { failure, nextMs: Infinity } : { failure: undefined, nextMs };
 }
 
-export function conditionForFailure(failure: Failure): {
+export function conditionForFailure(
+  failure: Failure,
+  { name, login }: Traits,
+): {
   readonly reason: string;
   readonly message: string;
 } {
@@ -122,19 +126,17 @@ export function conditionForFailure(failure: Failure): {
     case 'environment':
       return {
         reason: 'AWSCredentialsInvalid',
-        message:
-          'there are no AWS credentials: annotate the ServiceAccount with ' +
-          'eks.amazonaws.com/role-arn, then restart aws-sync: they are injected into new pods only',
+        message: `there are no ${name} credentials: ${login}`,
       };
     case 'identity':
       return {
         reason: 'AWSCredentialsInvalid',
-        message: `AWS refuses the credentials, ${code}: ${message}`,
+        message: `${name} refuses the credentials, ${code}: ${message}`,
       };
     case 'permission':
       return { reason: DISCOVERY_FAILED, message: `${action} is not allowed` };
     case 'throttled':
-      return { reason: DISCOVERY_FAILED, message: `AWS throttles ${action}` };
+      return { reason: DISCOVERY_FAILED, message: `${name} throttles ${action}` };
     default:
       return { reason: DISCOVERY_FAILED, message: `${action}, ${code}: ${message}` };
   }
@@ -156,13 +158,13 @@ export function discovered(
 ): Condition {
   const { failure } = failureToReport(state, region);
   if (failure !== undefined)
-    return { type: TYPE, status: 'False', ...conditionForFailure(failure) };
+    return { type: TYPE, status: 'False', ...conditionForFailure(failure, region.traits) };
   if (plan === undefined || region.snapshotMs === 0)
     return {
       type: TYPE,
       status: 'Unknown',
       reason: 'Discovering',
-      message: `${scope.region} has not been read yet`,
+      message: `${placeText(scope.region)} has not been read yet`,
     };
   const missing = missingServers(scope, region);
   if (missing.length > 0)
@@ -171,19 +173,22 @@ export function discovered(
       status: 'False',
       reason: DISCOVERY_FAILED,
       message:
-        `not found in ${scope.region}: ${list(missing, 10)}; ` +
-        'check the region and the account of the Route Server',
+        `not found in ${placeText(scope.region)}: ${list(missing, 10)}; ` +
+        `check the region and the account of the ${region.traits.server}`,
     };
-  return found(scope, region, plan);
+  return found(scope, region, plan, state.config?.livenessDetection === 'bfd');
 }
 
-function found(scope: AwsScope, region: Region, plan: Plan): Condition {
+function found(scope: AwsScope, region: Region, plan: Plan, wantsBfd: boolean): Condition {
+  const { isZonal, hasBfd, name, server: noun } = region.traits;
   const own = [...region.endpoints.values()].filter(
     ({ server, state }) => scope.routeServerIDs.includes(server) && state !== 'deleted',
   );
   const good = own.filter(
     ({ id, state, subnet }) =>
-      state === 'available' && region.usableEndpoints.has(id) && region.subnets.has(subnet),
+      state === 'available' &&
+      region.usableEndpoints.has(id) &&
+      (!isZonal || region.subnets.has(subnet)),
   );
   const bad = own.filter((endpoint) => !good.includes(endpoint)).map(endpointText);
   const zones = new Set(plan.groups.map(({ zone }) => zone)).size;
@@ -192,8 +197,9 @@ function found(scope: AwsScope, region: Region, plan: Plan): Condition {
   );
   const persistent = servers.filter(({ persistRoutes }) => persistRoutes).map(({ id }) => id);
   const parts = [
-    `${count(scope.routeServerIDs.length, 'Route Server')}, ` +
-      `${count(good.length, 'endpoint')} in ${count(zones, 'zone')}`,
+    `${count(scope.routeServerIDs.length, noun)}, ` +
+      `${count(good.length, 'endpoint')}${isZonal ? ` in ${count(zones, 'zone')}` : ''}`,
+    ...(wantsBfd && !hasBfd ? [`${name} has no BFD: the sessions use keepalives`] : []),
     ...bad.toSorted().slice(0, 5),
     ...persistent
       .toSorted()

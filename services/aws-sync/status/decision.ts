@@ -5,6 +5,7 @@ import type { AwsScope, BgpConfig, Condition, Phase } from '../../../core/events
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { canonicalJson, same } from '../../../core/json.ts';
 import { count, list } from '../../../core/sentences.ts';
+import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { type Mode, recordedPeers } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
@@ -36,11 +37,14 @@ export function decideStatus(
   const last = state.lastReported('AwsDecided', `cudnbgpconfig/${config.name}`);
   const previous = last?.uid === config.uid ? last : undefined;
   const decision = decisionOf(state, mode, regions, plans, config, previous);
-  if (decision !== undefined) emit(decision, previous, output);
+  if (decision !== undefined) emit(decision, previous, traitsIn(state, regions), output);
   for (const region of regions) output.wakeBy(failureToReport(state, region).nextMs);
   const atMs = stuckAtMs(state);
   if (atMs > state.nowMs) output.wakeBy(atMs);
 }
+
+const traitsIn = ({ config }: State, regions: readonly Region[]): Traits =>
+  traitsOf(config?.aws?.region ?? regions[0]?.name ?? '');
 
 /** Undefined = the previous decision still holds. One on an earlier spec does not. */
 function decisionOf(
@@ -97,7 +101,7 @@ function conditionsOf(
   const first = discovered(state, scope, region, plan);
   if (plan === undefined || failureToReport(state, region).failure !== undefined) {
     const others = previous?.conditions.filter(({ type }) => type !== first.type) ?? [];
-    return [first, ...others.map(unknown)];
+    return [first, ...others.map((one) => unknown(one, region.traits))];
   }
   const wasReconciled = previous?.conditions.some(
     ({ type, status }) => type === 'AWSResourcesReconciled' && status === 'True',
@@ -113,11 +117,11 @@ function conditionsOf(
 }
 
 /** Without a discovery the condition is neither true nor false (rule B14). */
-const unknown = ({ type }: Condition): Condition => ({
+const unknown = ({ type }: Condition, { name }: Traits): Condition => ({
   type,
   status: 'Unknown',
   reason: 'NotDiscovered',
-  message: 'AWS could not be read',
+  message: `${name} could not be read`,
 });
 
 /** Incomplete nodes and uncovered zones do not affect the phase (`docs/reference/api.md`). */
@@ -135,16 +139,22 @@ const isProblem = (condition: Condition): boolean =>
     ? condition.status === 'True'
     : condition.status === 'False' && condition.reason !== 'Reconciling';
 
-const ALL_DELETED = 'all AWS resources managed by Sluice are deleted';
+const allDeleted = ({ name }: Traits): string =>
+  `all ${name} resources managed by Sluice are deleted`;
 
-function emit(decision: AwsDecided, previous: AwsDecided | undefined, output: OutputDraft): void {
+function emit(
+  decision: AwsDecided,
+  previous: AwsDecided | undefined,
+  traits: Traits,
+  output: OutputDraft,
+): void {
   if (previous !== undefined && same({ ...previous, kubeEvents: [] }, decision)) return;
   const { conditions, phase, released } = decision;
   const problems = conditions.filter(({ status }) => status !== 'True');
   const why = problems.map(({ message }) => message).join('; ');
   const summary = problems.length === 0 ? phase : `${phase}: ${why}`;
   const kubeEvents = kubeEventsOf(decision, previous);
-  output.emit({ ...decision, kubeEvents }, released ? ALL_DELETED : summary);
+  output.emit({ ...decision, kubeEvents }, released ? allDeleted(traits) : summary);
 }
 
 /** One for each condition that begins or ceases to report a problem. */
@@ -195,16 +205,18 @@ function cleanupOf(
   plans: Plans,
 ): Cleanup {
   const remaining = remainingPeers(state, plans);
+  const traits = traitsIn(state, regions);
   const failure = regions
     .map((region) => failureToReport(state, region).failure)
     .find((one) => one);
   if (failure !== undefined) {
-    const { reason, message } = conditionForFailure(failure);
-    return blocked(reason, message, remaining);
+    const { reason, message } = conditionForFailure(failure, traits);
+    return blocked(reason, message, remaining, traits);
   }
   const items = [...plans.values()].flatMap((plan) => plan.items);
   const failed = items.find((item) => item.state === 'failed');
-  if (failed !== undefined) return blocked(FAILED, `${failed.what}: ${failed.because}`, remaining);
+  if (failed !== undefined)
+    return blocked(FAILED, `${failed.what}: ${failed.because}`, remaining, traits);
   const isKnown = regions.every((region) => region.isUpToDate && plans.has(region));
   const isAtRest = state.inFlight.size === 0 && items.length === 0;
   const isDone = waitingFor === '' && isKnown && isAtRest && remaining.length === 0;
@@ -213,7 +225,7 @@ function cleanupOf(
       ? `${count(remaining.length, 'peer')} still to delete`
       : `waiting for ${waitingFor}`;
   const reason = isDone ? 'Cleaned' : 'Cleaning';
-  const message = isDone ? ALL_DELETED : next;
+  const message = isDone ? allDeleted(traits) : next;
   const condition: Condition = { type: 'CleanupBlocked', status: 'False', reason, message };
   return { condition, isBlocked: false, isDone };
 }
@@ -230,12 +242,17 @@ function remainingPeers(state: State, plans: Plans): readonly string[] {
   return [...new Set([...listed, ...recorded])].toSorted();
 }
 
-function blocked(reason: string, problem: string, remaining: readonly string[]): Cleanup {
+function blocked(
+  reason: string,
+  problem: string,
+  remaining: readonly string[],
+  { name }: Traits,
+): Cleanup {
   const ids =
     remaining.length === 0
       ? 'the remaining resources are not known'
       : `remaining: ${list(remaining, 40)}`;
-  const hint = `to keep them in AWS, set the annotation ${ORPHAN_AWS}: "true"`;
+  const hint = `to keep them in ${name}, set the annotation ${ORPHAN_AWS}: "true"`;
   const message = `${problem}; ${ids}; ${hint}`;
   const condition: Condition = { type: 'CleanupBlocked', status: 'True', reason, message };
   return { condition, isBlocked: true, isDone: false };

@@ -13,7 +13,7 @@ import { isConfigured, type Mode, missingServers } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
 import { ownerOf } from '../plan/change-history.ts';
 import { nodeOf } from '../plan/delete-peers.ts';
-import type { Plan } from '../plan/draft.ts';
+import { attributesOf, type Plan } from '../plan/draft.ts';
 import { placeOf, type State, VANISHED } from '../state.ts';
 import { interfaceSummary, peersSummary, routeServersSummary } from './sentences.ts';
 
@@ -48,7 +48,7 @@ function reportRouteServers(state: State, mode: Mode, region: Region, output: Ou
   });
   const event: AwsFact = { kind: 'RouteServersObserved', region: region.name, servers };
   const isEmpty = servers.length === 0 && !state.reported.has(`routeservers/${region.name}`);
-  if (!isEmpty) output.emitIfChanged(event, routeServersSummary(servers));
+  if (!isEmpty) output.emitIfChanged(event, routeServersSummary(servers, region.traits.server));
 }
 
 function endpointsOf(region: Region, server: string): ObservedEndpoint[] {
@@ -57,10 +57,12 @@ function endpointsOf(region: Region, server: string): ObservedEndpoint[] {
     .filter(({ endpoint }) => !region.endpoints.has(endpoint.id))
     .map(({ endpoint }): CloudEndpoint => ({ ...endpoint, state: VANISHED }));
   const own = [...listed, ...vanished].filter((endpoint) => endpoint.server === server);
-  return byKey(own, ({ id }) => id).map(({ id, state, subnet, address, because }) => {
-    const zone = region.subnets.get(subnet)?.zone ?? region.usableEndpoints.get(id)?.zone ?? '';
-    return { id, state, subnet, zone, address, because };
-  });
+  return byKey(own, ({ id }) => id).map(
+    ({ id, state, subnet, address, secondAddress, because }) => {
+      const zone = region.subnets.get(subnet)?.zone ?? region.usableEndpoints.get(id)?.zone ?? '';
+      return { id, state, subnet, zone, address, ...(secondAddress && { secondAddress }), because };
+    },
+  );
 }
 
 /** Also reports each endpoint once that has lost its last peer. */
@@ -169,14 +171,20 @@ export function reportNeighbors(mode: Mode, region: Region, plan: Plan, output: 
   if (missingServers(scope, region).length === scope.routeServerIDs.length) return;
   const groups = plan.groups.map((group): NeighborGroup => {
     const { key, zone, hosts, endpoints, asns } = group;
-    const effective = plan.stages.get(key)?.effective;
+    const effective = plan.stages.get(key)?.effective ?? attributesOf(config, region.traits);
     return {
       key,
       zone,
       nodes: hosts,
-      neighbors: endpoints.map(({ address }, index) => ({ address, remoteASN: asns[index] ?? 0 })),
-      localASN: effective?.asn ?? config.localASN,
-      livenessDetection: effective?.liveness ?? config.livenessDetection,
+      neighbors: endpoints.flatMap(({ address: first, secondAddress }, index) =>
+        [first, ...(secondAddress ? [secondAddress] : [])].map((address) => ({
+          address,
+          remoteASN: asns[index] ?? 0,
+          ...(region.traits.neighbor === 'multi-hop' && { ebgpMultiHop: true as const }),
+        })),
+      ),
+      localASN: effective.asn,
+      livenessDetection: effective.liveness,
     };
   });
   const event: AwsFact = { kind: 'NeighborsObserved', uid: config.uid, groups };

@@ -9,14 +9,15 @@ import type {
   PeerChange,
 } from '../../../core/events/aws.ts';
 import { count } from '../../../core/sentences.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 
 type Of<E extends { kind: string }, Kind extends E['kind']> = Extract<E, { kind: Kind }>;
 
-export function routeServersSummary(servers: readonly ObservedRouteServer[]): string {
+export function routeServersSummary(servers: readonly ObservedRouteServer[], noun: string): string {
   const endpoints = servers.flatMap((server) => server.endpoints);
   const bad = endpoints.filter(({ state }) => state !== 'available');
   const not = bad.map(({ id, state }) => `, ${id} is ${state}`).join('');
-  return `${count(servers.length, 'Route Server')}, ${count(endpoints.length, 'endpoint')}${not}`;
+  return `${count(servers.length, noun)}, ${count(endpoints.length, 'endpoint')}${not}`;
 }
 
 export function peersSummary(peers: readonly ObservedPeer[]): string {
@@ -35,7 +36,10 @@ export function interfaceSummary({
   state,
   interface: id,
   sourceDestCheck,
+  region,
 }: Of<AwsFact, 'InterfaceObserved'>): string {
+  const forwards = sourceDestCheck === 'off' ? 'forwards' : 'does not forward';
+  if (traitsOf(region).cloud !== 'aws') return `${lastOf(instance)} is ${state} and ${forwards}`;
   const check = sourceDestCheck === '' ? 'unknown' : sourceDestCheck;
   return `${instance} is ${state}, source/destination check of ${id || 'no interface'} ${check}`;
 }
@@ -62,8 +66,12 @@ const endings = {
 export const peerChangeSummary = (event: Of<AwsOutcome, 'PeerChanged'>): string =>
   `${peerText(event)}: ${endings[event.result]}${why(event)}`;
 
-const checkText = ({ sourceDestCheck, interface: id }: InterfaceChange): string =>
-  `turn the source/destination check of ${id} ${sourceDestCheck}`;
+const checkText = ({ sourceDestCheck, interface: id, region }: InterfaceChange): string =>
+  traitsOf(region).cloud === 'aws'
+    ? `turn the source/destination check of ${id} ${sourceDestCheck}`
+    : `turn IP forwarding of ${lastOf(id)} ${sourceDestCheck === 'off' ? 'on' : 'off'}`;
+
+const lastOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 export const interfaceIntentSummary = (event: Of<AwsDecision, 'InterfaceIntended'>): string =>
   `will ${checkText(event)}: ${event.because}`;

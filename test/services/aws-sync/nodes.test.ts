@@ -1,7 +1,7 @@
 /** AWS: nodes with missing or unusual data only affect themselves. */
 import assert from 'node:assert/strict';
 import { must } from '../../../core/assert.ts';
-import { instanceOf } from '../../../services/aws-sync/discovery/routers.ts';
+import { instanceOf } from '../../../services/aws-sync/discovery/instances.ts';
 import { calls, living, message, node, peerCalls, scene, standing } from './cluster.ts';
 
 const MINUTE = 60_000;
@@ -17,6 +17,19 @@ describe('the providerID', function () {
     ['i-0abc123', { id: 'i-0abc123', zone: '' }],
     ['aws:///us-east-1-bos-1a/i-0abc123', { id: 'i-0abc123', zone: 'us-east-1-bos-1a' }],
     ['gce:///zone/instance', undefined],
+    ['gce://shop/europe-west1-b/w-1', { id: 'shop/europe-west1-b/w-1', zone: 'europe-west1-b' }],
+    [
+      'azure:///subscriptions/1/resourceGroups/G/providers/Microsoft.Compute/virtualMachines/W1',
+      {
+        id: '/subscriptions/1/resourcegroups/g/providers/microsoft.compute/virtualmachines/w1',
+        zone: '',
+      },
+    ],
+    [
+      'azure:///subscriptions/1/resourceGroups/G/providers/Microsoft.Compute/' +
+        'virtualMachineScaleSets/s/virtualMachines/0',
+      undefined,
+    ],
     ['aws:///us-east-1a/', undefined],
     ['aws://something', undefined],
     ['eks:///region/cluster/hybrid-1', undefined],

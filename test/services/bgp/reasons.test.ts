@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Failure } from '../../../core/cloud-port.ts';
 import type { BgpConfig, BgpRouting, ManagedKind } from '../../../core/events/bgp.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 import { conditionForFailure } from '../../../services/aws-sync/status/conditions.ts';
 import { failureConditions } from '../../../services/publisher/targets/bgp-status/conditions.ts';
 import { BgpSimulation } from './field.ts';
@@ -124,7 +125,7 @@ describe('the condition', () => {
   for (const [failureClass, reason] of Object.entries(awsReasons))
     it(`AWSEndpointsDiscovered is ${reason} after a failure of the class ${failureClass}`, () => {
       const failure = { failureClass, action: 'ec2:DescribeIt', code: 'Code', message: 'why' };
-      assert.equal(conditionForFailure(failure as Failure).reason, reason);
+      assert.equal(conditionForFailure(failure as Failure, traitsOf('us-east-1')).reason, reason);
       assert.ok(seedReasons['AWSEndpointsDiscovered']?.failed.includes(reason));
     });
 });

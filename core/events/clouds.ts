@@ -1,0 +1,156 @@
+/** What differs between the clouds, and how their places are spelled in events (ADR 60). */
+import { hashOf } from '../names.ts';
+
+export type Cloud = 'aws' | 'azure' | 'gcp';
+
+export interface Traits {
+  readonly cloud: Cloud;
+  /** Nouns for sentences. */
+  readonly name: string;
+  readonly server: string;
+  readonly machine: string;
+  readonly compute: string;
+  /** Whether nodes peer only with endpoints in their own zone and subnet. */
+  readonly isZonal: boolean;
+  /** Undefined = as the settings say. */
+  readonly peersPerEndpoint: number | undefined;
+  /** How many peers may be changed at the same time. */
+  readonly writesAtOnce: number;
+  /** The cloud refuses a write while any peer is pending or being deleted, whoever owns it. */
+  readonly isLockedByPending: boolean;
+  /** A node gets a new peer only when it forwards. */
+  readonly forwardsFirst: boolean;
+  readonly hasBfd: boolean;
+  /** How FRR reaches a neighbor. `unchecked`: one hop, but not in a connected network. */
+  readonly neighbor: 'direct' | 'multi-hop' | 'unchecked';
+  /** The remedy if there are no credentials. */
+  readonly login: string;
+}
+
+const traits: Readonly<Record<Cloud, Traits>> = {
+  aws: {
+    cloud: 'aws',
+    name: 'AWS',
+    server: 'Route Server',
+    machine: 'an EC2 instance',
+    compute: 'EC2',
+    isZonal: true,
+    peersPerEndpoint: undefined,
+    writesAtOnce: 8,
+    isLockedByPending: false,
+    forwardsFirst: false,
+    hasBfd: true,
+    neighbor: 'direct',
+    login:
+      'annotate the ServiceAccount with eks.amazonaws.com/role-arn, then restart aws-sync: ' +
+      'they are injected into new pods only',
+  },
+  azure: {
+    cloud: 'azure',
+    name: 'Azure',
+    server: 'Route Server',
+    machine: 'a virtual machine of Azure outside a scale set',
+    compute: 'Azure',
+    isZonal: false,
+    peersPerEndpoint: 16,
+    writesAtOnce: 1,
+    isLockedByPending: true,
+    forwardsFirst: true,
+    hasBfd: false,
+    neighbor: 'multi-hop',
+    login: 'set awsSync.azure in the chart (docs/guide/azure.md)',
+  },
+  gcp: {
+    cloud: 'gcp',
+    name: 'Google Cloud',
+    server: 'Cloud Router',
+    machine: 'an instance of Compute Engine',
+    compute: 'Compute Engine',
+    isZonal: false,
+    peersPerEndpoint: 64,
+    writesAtOnce: 1,
+    isLockedByPending: false,
+    forwardsFirst: true,
+    hasBfd: false,
+    neighbor: 'unchecked',
+    login: 'set awsSync.gcp in the chart (docs/guide/google-cloud.md)',
+  },
+};
+
+/** `region` is the key of a place. That of AWS is the name of its region. */
+export const traitsOf = (region: string): Traits =>
+  region.startsWith('azure:') ? traits.azure : region.startsWith('gcp:') ? traits.gcp : traits.aws;
+
+export interface AzurePlace {
+  readonly subscription: string;
+  readonly resourceGroup: string;
+  readonly routeServer: string;
+}
+
+export interface GcpPlace {
+  readonly project: string;
+  readonly region: string;
+  readonly router: string;
+  readonly hub: string;
+  readonly spokePrefix: string;
+}
+
+// A key holds the whole place: after an edit of the spec, the cleanup has nothing else.
+
+/** Azure ignores the case of names. */
+export const azureKey = ({ subscription, resourceGroup, routeServer }: AzurePlace): string =>
+  keyOf(
+    'azure',
+    [subscription, resourceGroup, routeServer].map((part) => part.toLowerCase()),
+  );
+
+export const gcpKey = ({ project, region, router, hub, spokePrefix }: GcpPlace): string =>
+  keyOf('gcp', [project, region, router, hub, spokePrefix]);
+
+export function azurePlaceOf(key: string): AzurePlace {
+  const [subscription = '', resourceGroup = '', routeServer = ''] = partsOf(key);
+  return { subscription, resourceGroup, routeServer };
+}
+
+export function gcpPlaceOf(key: string): GcpPlace {
+  const [project = '', region = '', router = '', hub = '', spokePrefix = ''] = partsOf(key);
+  return { project, region, router, hub, spokePrefix };
+}
+
+/** For people: `us-east-1`, `resource group net of subscription 1234`. */
+export function placeText(key: string): string {
+  const [first, second] = partsOf(key);
+  const { cloud } = traitsOf(key);
+  if (cloud === 'azure') return `resource group ${second} of subscription ${first}`;
+  return cloud === 'gcp' ? `${second} of project ${first}` : key;
+}
+
+/** Where names are unique only within a place, the ID of an endpoint ends in a hash of its key. */
+export function endpointID(key: string, name: string): string {
+  const words = name.toLowerCase().match(/[a-z0-9]+/g) ?? ['endpoint'];
+  return `${words.join('-')}.${hashOf(key).toString(16)}`;
+}
+
+const keyOf = (cloud: Cloud, parts: readonly string[]): string =>
+  [cloud, ...parts.map(escaped)].join(':');
+
+/** What a subject does not allow becomes a dot and four hex digits. */
+const escaped = (part: string): string =>
+  part.replaceAll(/[^a-z0-9-]/g, (one) => `.${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
+const partsOf = (key: string): readonly string[] =>
+  key
+    .split(':')
+    .slice(1)
+    .map((part) =>
+      part.replaceAll(/\.([0-9a-f]{4})/g, (_, hex: string) =>
+        String.fromCharCode(Number.parseInt(hex, 16)),
+      ),
+    );
+
+/** The owner of the peers of a cluster, as in the tag `managed-by` of AWS (rule B1). */
+export const peerOwnerOf = (infrastructureName: string): string =>
+  `cudn-bgp-routing-operator/${infrastructureName}`;
+
+/** Where peers have no tags, their names begin with this. */
+export const infrastructureNameOf = (owner: string): string => owner.slice(owner.indexOf('/') + 1);
