@@ -9,7 +9,7 @@ PAGE := cli/ui/gen/page.js
 
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
-	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART AWS_TOPOLOGY AWS_PORT
+	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
@@ -35,7 +35,7 @@ e2e: proto ## the chart on real kubelets, with losses of power; needs root; some
 check: proto ## types, lint, format, protobuf lint and compatibility
 	@$(NODE) test/run.ts --checks-only
 
-up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator
+up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure
 	@$(NODE) dev/up.ts
 
 tools: deps ## builds missing servers and prints the path of each

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../adapters/yaml.ts';
 import { HealthAgent } from './emulators/health-agent.ts';
-import type { Machine } from './emulators/aws/model.ts';
+import type { Machine } from './emulators/clouds.ts';
 import { nodeObject, nodes } from './cluster/objects.ts';
 import type { Api, ApiObject } from './controlplane/api.ts';
 import { repository } from './controlplane/go-module.ts';
@@ -13,7 +13,7 @@ const pools = ['shop', 'shop', 'bank', 'bank'];
 export interface SampleOptions {
   /** Where health servers answer; undefined = there are none. */
   readonly probePort?: number | undefined;
-  /** The instances of the nodes in an emulated AWS. */
+  /** The instances of the nodes in an emulated cloud. */
   readonly machines?: readonly Machine[];
 }
 

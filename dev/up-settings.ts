@@ -2,6 +2,7 @@
 import { networkInterfaces } from 'node:os';
 import { isObject, parseJson } from '../core/json.ts';
 import type { TopologySize } from './emulators/aws/region.ts';
+import { type EmulatedCloud, emulatedClouds } from './emulators/clouds.ts';
 import type { CrdShape } from './controlplane/crd.ts';
 
 export interface Settings {
@@ -15,13 +16,15 @@ export interface Settings {
   readonly platformType: string;
   /** `emulator`: the emulated AWS in `dev/emulators/aws`; '' = as the variables AWS_… say. */
   readonly aws: 'emulator' | '';
+  /** Another emulated cloud, or ''. */
+  readonly cloud: EmulatedCloud | '';
   /** Whether nodes and tenants exist from the start. */
   readonly sample: boolean;
 }
 
 /**
- * Reads RUN, BEFORE, CRD, PROBES, PROBE_PORT, MODE, PLATFORM_TYPE, AWS and SAMPLE. The error for an
- * invalid value lists the valid ones.
+ * Reads RUN, BEFORE, CRD, PROBES, PROBE_PORT, MODE, PLATFORM_TYPE, AWS, CLOUD and SAMPLE. The error
+ * for an invalid value lists the valid ones.
  */
 export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   const port = Number(env['PROBE_PORT'] || 9107);
@@ -38,11 +41,14 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   if (mode !== 'enforce' && mode !== 'shadow') throw new Error(`MODE=${mode}: enforce or shadow`);
   const aws = env['AWS'] || '';
   if (aws !== '' && aws !== 'emulator') throw new Error(`AWS=${aws}: emulator or nothing`);
+  const cloud = (env['CLOUD'] || '') as Settings['cloud'];
+  if (cloud !== '' && (!Object.hasOwn(emulatedClouds, cloud) || aws !== ''))
+    throw new Error(`CLOUD=${cloud}: ${Object.keys(emulatedClouds).join(' or ')}, without AWS`);
   const sample = env['SAMPLE'] || '0';
   if (sample !== '0' && sample !== '1') throw new Error(`SAMPLE=${sample}: 1 or nothing`);
   const { RUN: run = '', BEFORE: before = '', PLATFORM_TYPE: platformType = '' } = env;
   const probing = { probes: how, probePort: port } as const;
-  return { run, before, crd, ...probing, mode, platformType, aws, sample: sample === '1' };
+  return { run, before, crd, ...probing, mode, platformType, aws, cloud, sample: sample === '1' };
 }
 
 /** Reads AWS_PORT and AWS_TOPOLOGY. */

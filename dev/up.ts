@@ -4,6 +4,7 @@ import { constants } from 'node:os';
 import { isCloud } from '../core/cloud-private-ip.ts';
 import { openAws } from './emulators/aws/open.ts';
 import { topology } from './emulators/aws/region.ts';
+import { emulatedClouds } from './emulators/clouds.ts';
 import { startCloud } from './controlplane/cloud-controller.ts';
 import { type ControlPlane, startControlPlane } from './controlplane/controlplane.ts';
 import {
@@ -50,7 +51,8 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
   started.push(plane);
   // Addresses are assigned only after a cloud has confirmed them.
   if (isCloud(settings.platformType)) started.push(await startCloud(plane.kubeconfig));
-  const aws = settings.aws === 'emulator' ? await startAws() : undefined;
+  const other = settings.cloud === '' ? undefined : emulatedClouds[settings.cloud];
+  const aws = settings.aws === 'emulator' ? await startAws() : await other?.(plane.folder);
   if (aws !== undefined) started.push(aws);
   const awsEnv = aws?.env ?? awsEnvironment(process.env);
   const env = { ...environmentOf(plane), ...aws?.env };
@@ -77,9 +79,9 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
   return interrupted;
 }
 
-/** The variables for AWS, which only aws-sync gets. */
+/** The variables for the clouds, which only aws-sync gets. */
 const awsEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => name.startsWith('AWS_')));
+  Object.fromEntries(Object.entries(env).filter(([name]) => /^(AWS|AZURE|GOOGLE)_/.test(name)));
 
 /** An emulated AWS with a Route Server, endpoints in three zones and three instances. */
 async function startAws() {

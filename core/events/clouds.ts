@@ -18,6 +18,8 @@ export interface Traits {
   readonly writesAtOnce: number;
   /** The cloud refuses a write while any peer is pending or being deleted, whoever owns it. */
   readonly isLockedByPending: boolean;
+  /** How long after it was accepted a write may still fail, beyond the usual. */
+  readonly writeMs: number;
   /** A node gets a new peer only when it forwards. */
   readonly forwardsFirst: boolean;
   readonly hasBfd: boolean;
@@ -38,6 +40,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     peersPerEndpoint: undefined,
     writesAtOnce: 8,
     isLockedByPending: false,
+    writeMs: 0,
     forwardsFirst: false,
     hasBfd: true,
     neighbor: 'direct',
@@ -55,6 +58,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     peersPerEndpoint: 16,
     writesAtOnce: 1,
     isLockedByPending: true,
+    writeMs: 240_000,
     forwardsFirst: true,
     hasBfd: false,
     neighbor: 'multi-hop',
@@ -70,6 +74,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     peersPerEndpoint: 64,
     writesAtOnce: 1,
     isLockedByPending: false,
+    writeMs: 0,
     forwardsFirst: true,
     hasBfd: false,
     neighbor: 'unchecked',

@@ -79,7 +79,7 @@ bgp:
   createFrrNamespace: true
 
 awsSync:
-  # -- Runs the component that manages Route Server peers in AWS. Needs `bgp.enabled`.
+  # -- Runs the component that manages BGP peers in AWS, Azure or Google Cloud. Needs `bgp.enabled`.
   enabled: true
   # -- ARN of the IAM role, which aws-sync assumes through its ServiceAccount (IRSA).
   roleArn: ""
@@ -87,9 +87,18 @@ awsSync:
   audience: sts.amazonaws.com
   # -- Lets aws-sync reach the agent of EKS Pod Identity. Use it instead of `roleArn`.
   podIdentity: false
+  azure:
+    # -- Client ID of the identity that aws-sync uses through its ServiceAccount (workload identity).
+    clientID: ""
+    # -- Tenant of that identity.
+    tenantID: ""
+    # -- Audience of the token for Microsoft Entra ID; `openshift` on OpenShift.
+    audience: api://AzureADTokenExchange
+    # -- Secret with `azure_tenant_id`, `azure_client_id` and `azure_client_secret`. Use it instead of `clientID`.
+    secret: ""
   # -- Port of the proxy that `HTTPS_PROXY` in `env` names, for the network policy. 0: none.
   proxyPort: 0
-  # -- ConfigMap with the CAs for calls to AWS (key `ca-bundle.crt`).
+  # -- ConfigMap with the CAs for calls to the cloud (key `ca-bundle.crt`).
   caConfigMap: ""
   # -- 2: one active and one standby replica, on different nodes. Or 1.
   replicas: 2

@@ -88,17 +88,25 @@ function startActions(
   output.wakeBy(next.atMs);
   const isWaiting = mode.kind === 'clean' && mode.waitingFor !== '';
   if (plan === undefined || !region.isUpToDate || region.isDiscovering || isWaiting) return;
-  for (const step of plan.steps)
-    if (state.inFlight.size < MAX_CHANGES && (step.kind !== 'peer' || takesPeer(state, region)))
-      startChange(state, step, output);
+  for (const step of plan.steps) {
+    const isTaken = step.kind !== 'peer' || takesPeer(state, region, output);
+    if (isTaken && state.inFlight.size < MAX_CHANGES) startChange(state, step, output);
+  }
 }
 
 /** Whether the cloud accepts another change of a peer now. Only places of peers have a colon. */
-function takesPeer({ inFlight }: State, { name, traits, peers }: Region): boolean {
+function takesPeer(
+  { inFlight }: State,
+  { name, traits, peers }: Region,
+  { events }: OutputDraft,
+): boolean {
   const running = [...inFlight].filter(([place, region]) => region === name && place.includes(':'));
   if (running.length >= traits.writesAtOnce) return false;
+  if (!traits.isLockedByPending) return true;
+  // The peer of a call that has just ended is known once its outcome is on the log.
+  if (events.some(({ event }) => event.kind === 'PeerChanged')) return false;
   const isBusy = ({ state }: CloudPeer): boolean => state === 'pending' || state === 'deleting';
-  return !traits.isLockedByPending || ![...peers.values()].some(isBusy);
+  return ![...peers.values()].some(isBusy);
 }
 
 /**

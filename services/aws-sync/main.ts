@@ -1,6 +1,7 @@
 /** Runs aws-sync, the only component that calls a cloud, and only if the spec names one. */
 import { openAwsCloud } from '../../adapters/aws/cloud.ts';
 import { hasCredentials } from '../../adapters/aws/ec2.ts';
+import { openAzureCloud } from '../../adapters/azure/cloud.ts';
 import { openClock } from '../../adapters/clock.ts';
 import { byPlace } from '../../adapters/cloud/by-place.ts';
 import { serve } from '../../runtime/serve.ts';
@@ -13,6 +14,7 @@ await serve('aws-sync', async ({ config, mayWrite }) => {
   const environment = hasCredentials(process.env);
   const cloud = byPlace({
     aws: async () => openAwsCloud({ clock, random: Math.random, environment, mayWrite }),
+    azure: async () => openAzureCloud({ clock, env: process.env, mayWrite }),
   });
   return {
     service: awsSync({ times: defaultTimes, peersPerEndpoint: config.awsPeersPerEndpoint }),

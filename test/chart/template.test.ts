@@ -74,6 +74,7 @@ const refusals: readonly (readonly [values: Values, why: RegExp])[] = [
   [{ 'nats.replicas': 2 }, /replicas/],
   [{ 'nats.url': 'http://nats' }, /url/],
   [{ 'awsSync.roleArn': 'sluice' }, /roleArn/],
+  [{ 'awsSync.azure.clientID': 'c1' }, /needs awsSync\.azure\.tenantID/],
   [{ 'image.digest': 'sha256:12' }, /digest/],
   [{ 'image.repository': '' }, /image\.repository is required/],
   [{ 'config.SLUICE_TAKE_OVER': 'yes' }, /SLUICE_TAKE_OVER/],
@@ -299,6 +300,22 @@ describe('the surroundings of the chart', function () {
     const value = `${containers[0].volumeMounts.at(-1).mountPath}/${configMap.items[0].path}`;
     assert.deepEqual(containers[0].env.at(-1), { name: 'AWS_CA_BUNDLE', value });
     assert.equal(configMap.name, 'trusted');
+  });
+
+  it('may have a login for Azure', async () => {
+    const azure = { clientID: 'c1', tenantID: 'b2', audience: 'openshift', secret: 'login' };
+    const rendered = await (await helm3()).objects({ awsSync: { azure } });
+    const { containers, volumes } = rendered.one('Deployment', 'sluice-aws-sync').spec.template
+      .spec;
+    const [token, secret] = containers[0].volumeMounts.slice(-2);
+    assert.deepEqual(containers[0].env.slice(-4), [
+      { name: 'AZURE_CLIENT_ID', value: 'c1' },
+      { name: 'AZURE_TENANT_ID', value: 'b2' },
+      { name: 'AZURE_FEDERATED_TOKEN_FILE', value: `${token.mountPath}/token` },
+      { name: 'AZURE_CREDENTIALS_FOLDER', value: secret.mountPath },
+    ]);
+    assert.equal(volumes.at(-2).projected.sources[0].serviceAccountToken.audience, 'openshift');
+    assert.equal(volumes.at(-1).secret.secretName, 'login');
   });
 
   it('give the size of the store to its alert, in the units of NATS', async () => {

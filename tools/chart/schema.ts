@@ -129,6 +129,12 @@ export function valuesSchema(): Schema {
         roleArn: matching(String.raw`^(arn:aws[a-z-]*:iam::\d{12}:role/\S+)?$`),
         audience: text,
         podIdentity: flag,
+        azure: closed({
+          clientID: matching('^[0-9a-fA-F-]{0,36}$'),
+          tenantID: matching('^[0-9a-zA-Z.-]{0,253}$'),
+          audience: text,
+          secret: matching('^[a-z0-9.-]{0,253}$'),
+        }),
         proxyPort: { type: 'integer', minimum: 0, maximum: 65_535 },
         caConfigMap: matching('^[a-z0-9.-]{0,253}$'),
       }),

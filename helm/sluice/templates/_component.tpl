@@ -45,8 +45,22 @@
   value: /var/run/secrets/aws/token
 {{- end }}
 {{- if .values.caConfigMap }}
+- name: NODE_EXTRA_CA_CERTS
+  value: /etc/sluice/aws-ca/ca-bundle.crt
 - name: AWS_CA_BUNDLE
   value: /etc/sluice/aws-ca/ca-bundle.crt
+{{- end }}
+{{- if (.values.azure).clientID }}
+- name: AZURE_CLIENT_ID
+  value: {{ .values.azure.clientID | quote }}
+- name: AZURE_TENANT_ID
+  value: {{ required "awsSync.azure.clientID needs awsSync.azure.tenantID" .values.azure.tenantID | quote }}
+- name: AZURE_FEDERATED_TOKEN_FILE
+  value: /var/run/secrets/azure/token
+{{- end }}
+{{- if (.values.azure).secret }}
+- name: AZURE_CREDENTIALS_FOLDER
+  value: /etc/sluice/azure
 {{- end }}
 {{- with .values.env }}
 {{ toYaml . }}
@@ -103,6 +117,16 @@
   mountPath: /var/run/secrets/aws
   readOnly: true
 {{- end }}
+{{- if (.values.azure).clientID }}
+- name: azure-token
+  mountPath: /var/run/secrets/azure
+  readOnly: true
+{{- end }}
+{{- if (.values.azure).secret }}
+- name: azure-secret
+  mountPath: /etc/sluice/azure
+  readOnly: true
+{{- end }}
 {{- if .values.caConfigMap }}
 - name: aws-ca
   mountPath: /etc/sluice/aws-ca
@@ -138,6 +162,20 @@
           path: token
           audience: {{ .values.audience }}
           expirationSeconds: 3600
+{{- end }}
+{{- if (.values.azure).clientID }}
+- name: azure-token
+  projected:
+    sources:
+      - serviceAccountToken:
+          path: token
+          audience: {{ .values.azure.audience | default "api://AzureADTokenExchange" | quote }}
+          expirationSeconds: 3600
+{{- end }}
+{{- with (.values.azure).secret }}
+# It may be made after the installation.
+- name: azure-secret
+  secret: { secretName: {{ . | quote }}, optional: true }
 {{- end }}
 {{- with .values.caConfigMap }}
 - name: aws-ca

@@ -69,7 +69,7 @@ spec:
         {{- end }}
     {{- end }}
     {{- if eq $component "aws-sync" }}
-    # EC2 and STS have public addresses that change.
+    # The clouds have public addresses that change.
     - ports: [{ protocol: TCP, port: 443 }]
     {{- with $values.proxyPort }}
     - ports: [{ protocol: TCP, port: {{ . }} }]

@@ -142,8 +142,9 @@ export class DesiredPeerPlan {
     const what = titleOf(desired);
     const { times } = this.#state.settings;
     if (peer.state === 'failed') {
-      const madeMs = this.#state.peerChanges.get(desired.place)?.atMs ?? 0;
-      const untilMs = madeMs + 2 * times.retryMs;
+      const { atMs = 0, result } = this.#state.peerChanges.get(desired.place) ?? {};
+      const writeMs = result === 'done' ? this.#region.traits.writeMs : 0;
+      const untilMs = atMs + writeMs + 2 * times.retryMs;
       this.#draft.fail(what, problemOf(peer), untilMs);
       if (untilMs > this.#state.nowMs) return;
     } else {

@@ -45,19 +45,25 @@ export function desiredPeersOf(
       }
     nodesOverCapacity.push(...order.slice(capacity).map(({ node }) => node.name));
   }
-  desired.sort((a, b) => (a.place < b.place ? -1 : 1));
+  // Where peers are made one after the other, the order of service counts.
+  if (region.traits.writesAtOnce > 1) desired.sort((a, b) => (a.place < b.place ? -1 : 1));
   return { peers: desired, nodesOverCapacity: nodesOverCapacity.toSorted() };
 }
 
-/** Nodes with peers first, then by name: the same nodes at all endpoints (`docs/guide/aws.md`). */
+/**
+ * Nodes with peers first, then the zones in turn, then by name: the same nodes at all endpoints
+ * (`docs/guide/aws.md`).
+ */
 function inOrderOfService({ routers, endpoints }: Group, region: Region): Group['routers'] {
   const known = new Set(
     endpoints.flatMap(({ id }) => region.peers.atEndpoint(id)).map((peer) => peer.address),
   );
-  return routers.toSorted((a, b) => {
-    const order = Number(known.has(b.address)) - Number(known.has(a.address));
-    return order || (a.node.name < b.node.name ? -1 : 1);
-  });
+  const byPeers = (a: RouterStatus, b: RouterStatus): number =>
+    Number(known.has(b.address)) - Number(known.has(a.address));
+  const sorted = routers.toSorted((a, b) => byPeers(a, b) || (a.node.name < b.node.name ? -1 : 1));
+  const zones = Map.groupBy(sorted, ({ zone }) => zone).values();
+  const turns = new Map(zones.flatMap((own) => own.map((router, turn) => [router, turn] as const)));
+  return sorted.toSorted((a, b) => byPeers(a, b) || (turns.get(a) ?? 0) - (turns.get(b) ?? 0));
 }
 
 /** Endpoints and nodes that can have sessions: a zone, or one of its subnets. */

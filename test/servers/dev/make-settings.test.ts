@@ -5,7 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { finish } from '../../cli/process.ts';
 import { scheduleOf } from '../../chaos/kinds.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
-import { emulatorOf } from '../../../dev/up-settings.ts';
+import { emulatorOf, settingsOf as upSettingsOf } from '../../../dev/up-settings.ts';
 import { settingsOf } from '../../../tools/release/settings.ts';
 
 /** What is typed after `make`, and what must be printed then. */
@@ -30,6 +30,7 @@ const parsed: Readonly<
   ROUNDS: ['3', (env) => scheduleOf(env).plan.length, 3],
   KIND: ['one server k', (env) => scheduleOf(env).plan, ['one server killed']],
   AWS_TOPOLOGY: ['{"nodes":5}', (env) => emulatorOf(env).size, { nodes: 5 }],
+  CLOUD: ['azure', (env) => upSettingsOf(env).cloud, 'azure'],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],

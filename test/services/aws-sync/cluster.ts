@@ -9,6 +9,7 @@ import {
   type TopologySize,
 } from '../../../dev/emulators/aws/region.ts';
 import { AwsBench, type BenchOptions } from './bench.ts';
+import type { SyncBench } from './sync-bench.ts';
 
 export const OWNER = 'cudn-bgp-routing-operator/test-cluster';
 
@@ -129,14 +130,14 @@ export function scene(
 }
 
 /** The latest condition of that type. */
-export const condition = (bench: AwsBench, type: string): Condition | undefined =>
+export const condition = (bench: SyncBench, type: string): Condition | undefined =>
   bench.last('AwsDecided')?.conditions.find((one) => one.type === type);
 
-export const message = (bench: AwsBench, type = 'AWSResourcesReconciled'): string =>
+export const message = (bench: SyncBench, type = 'AWSResourcesReconciled'): string =>
   condition(bench, type)?.message ?? '';
 
 /** `False AWSReconcileFailed`, or '' without such a condition. */
-export function standing(bench: AwsBench, type = 'AWSResourcesReconciled'): string {
+export function standing(bench: SyncBench, type = 'AWSResourcesReconciled'): string {
   const found = condition(bench, type);
   return found === undefined ? '' : `${found.status} ${found.reason}`;
 }

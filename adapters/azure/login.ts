@@ -1,0 +1,75 @@
+/** Tokens for Azure Resource Manager (package `@azure/identity`), loaded at the first login. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { TokenCredential } from '@azure/identity';
+import { failed } from '../cloud/json-client.ts';
+import { plain } from './failure.ts';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+export interface Login {
+  /** @throws CallFailed */
+  token(signal: AbortSignal): Promise<string>;
+  /** The next token comes from a new login, with the credentials as they are then. */
+  forget(): void;
+}
+
+const ACTION = 'login';
+
+export function loginOf(env: Env, endpoint: string): Login {
+  let credential: TokenCredential | undefined;
+  return {
+    forget: () => void (credential = undefined),
+    token: async (abortSignal) => {
+      credential ??= await credentialOf(env);
+      try {
+        return (await credential.getToken(`${endpoint}/.default`, { abortSignal }))?.token ?? '';
+      } catch (error) {
+        throw refusal(error);
+      }
+    },
+  };
+}
+
+/** Never the library's default chain: it would ask the metadata address, which pods cannot reach. */
+async function credentialOf(env: Env): Promise<TokenCredential> {
+  const [tenantId = '', clientId = '', secret = '', tokenFilePath = ''] = await Promise.all(
+    ['TENANT_ID', 'CLIENT_ID', 'CLIENT_SECRET', 'FEDERATED_TOKEN_FILE'].map((name) =>
+      valueOf(env, `AZURE_${name}`),
+    ),
+  );
+  if (tenantId === '' || clientId === '' || secret + tokenFilePath === '')
+    throw failed('environment', ACTION, 'NoCredentials', 'there are no credentials');
+  const { ClientSecretCredential, WorkloadIdentityCredential } = await import('@azure/identity');
+  const authorityHost = env['AZURE_AUTHORITY_HOST'];
+  const options = {
+    retryOptions: { maxRetries: 0 },
+    disableInstanceDiscovery: true,
+    ...(authorityHost && { authorityHost }),
+  };
+  try {
+    return secret === ''
+      ? new WorkloadIdentityCredential({ ...options, tenantId, clientId, tokenFilePath })
+      : new ClientSecretCredential(tenantId, clientId, secret, options);
+  } catch (error) {
+    throw failed('identity', ACTION, 'InvalidCredentials', plain((error as Error).message));
+  }
+}
+
+/** The variable, or the file of that name in lower case in a mounted Secret of OpenShift. */
+async function valueOf(env: Env, name: string): Promise<string> {
+  const folder = env['AZURE_CREDENTIALS_FOLDER'];
+  if (env[name] || !folder) return env[name] ?? '';
+  return (await readFile(join(folder, name.toLowerCase()), 'utf8').catch(() => '')).trim();
+}
+
+/** The library wraps every failure alike, and keeps only the codes in its message. */
+function refusal(error: unknown): Error {
+  const { message } = error as Error;
+  const [, code, text = ''] = /(AADSTS\d+): (.*?)(?: Trace ID|$)/m.exec(message) ?? [];
+  const remedy = 'check the tenant, the client and its secret or federated credential';
+  if (code !== undefined) return failed('identity', ACTION, code, `${plain(text)} (${remedy})`);
+  if (message.includes('ENOENT'))
+    return failed('identity', ACTION, 'NoTokenFile', 'the file with the token does not exist');
+  return failed('network', ACTION, 'LoginFailed', plain(message));
+}

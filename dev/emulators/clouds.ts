@@ -1,0 +1,30 @@
+/** The clouds that `make up CLOUD=` starts, with the place that the examples name. */
+import { openAzure } from './azure/open.ts';
+
+export interface Machine {
+  readonly providerID: string;
+  readonly address: string;
+  readonly zone: string;
+}
+
+interface Started {
+  /** For aws-sync. */
+  readonly env: Readonly<Record<string, string>>;
+  readonly machines: readonly Machine[];
+  stop(): Promise<void>;
+}
+
+export type EmulatedCloud = 'azure';
+
+/** Each writes its files into `folder`. Writes take seconds here, not minutes. */
+export const emulatedClouds: Readonly<Record<EmulatedCloud, (folder: string) => Promise<Started>>> =
+  {
+    azure: async (folder) => {
+      const { cloud, env, close } = await openAzure(folder);
+      cloud.writeMs = 3_000;
+      const machines = [1, 2, 3].map((n) =>
+        cloud.machine(`worker-${n}`, `10.0.2.${n + 3}`, `${n}`),
+      );
+      return { env, machines, stop: close };
+    },
+  };
