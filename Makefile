@@ -35,7 +35,7 @@ e2e: proto ## the chart on real kubelets, with losses of power; needs root; some
 check: proto ## types, lint, format, protobuf lint and compatibility
 	@$(NODE) test/run.ts --checks-only
 
-up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure
+up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp
 	@$(NODE) dev/up.ts
 
 tools: deps ## builds missing servers and prints the path of each

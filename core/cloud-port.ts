@@ -57,6 +57,8 @@ export interface CloudServer {
   readonly state: string;
   readonly asn: number;
   readonly persistRoutes: boolean;
+  /** Why it cannot serve, as half a sentence. */
+  readonly problem?: string;
 }
 
 export interface CloudEndpoint {
@@ -67,6 +69,8 @@ export interface CloudEndpoint {
   readonly address: string;
   /** A node with one peer here has a session with this address, too. */
   readonly secondAddress?: string;
+  /** It is no neighbor. A node must have a peer here, without an ASN, before any other. */
+  readonly isMembership?: true;
   readonly because: string;
 }
 
@@ -89,6 +93,10 @@ export interface CloudPeer {
   /** The owner in its tags, or ''. Without tags its name decides, and it is never ''. */
   readonly owner: string;
   readonly because: string;
+  /** Where a peer names its instance. */
+  readonly instance?: string;
+  /** Of a member of a spoke; it cannot be changed. */
+  readonly siteToSiteDataTransfer?: boolean;
 }
 
 export interface CloudInstance {
@@ -101,6 +109,8 @@ export interface CloudInstance {
   readonly address: string;
   /** on, off (it forwards), or '' = the answer did not say. */
   readonly sourceDestCheck: string;
+  /** Absent where Sluice does not manage it. */
+  readonly nestedVirtualization?: boolean;
 }
 
 /** The complete list of a region. */
@@ -126,6 +136,7 @@ export type CloudChange =
       readonly owner: string;
       /** The instance that has the address. */
       readonly instance?: string;
+      readonly siteToSiteDataTransfer?: boolean;
     }
   /** Checks the peer first: it must belong to `owner`, or have no owner and be `isOurs`. */
   | {
@@ -136,7 +147,13 @@ export type CloudChange =
     }
   /** Checks the peer first: it must have no owner. */
   | { readonly kind: 'tag'; readonly id: string; readonly owner: string }
-  | { readonly kind: 'check'; readonly interface: string; readonly sourceDestCheck: string };
+  | {
+      readonly kind: 'check';
+      readonly interface: string;
+      readonly sourceDestCheck: string;
+      /** It also turns nested virtualization on, which restarts the instance. */
+      readonly restarts?: true;
+    };
 
 export interface CloudProvider {
   /** Checks the credentials; this needs no permission. */

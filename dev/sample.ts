@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../adapters/yaml.ts';
 import { HealthAgent } from './emulators/health-agent.ts';
-import type { Machine } from './emulators/clouds.ts';
+import type { Machine } from './emulators/https.ts';
 import { nodeObject, nodes } from './cluster/objects.ts';
 import type { Api, ApiObject } from './controlplane/api.ts';
 import { repository } from './controlplane/go-module.ts';

@@ -2,11 +2,11 @@
 import type { Answer, CloudChange, CloudPeer } from '../../core/cloud-port.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { OpenCloud } from '../cloud/by-place.ts';
-import { failed, JsonClient, type Transport } from '../cloud/json-client.ts';
+import { failed, JsonClient, type Login, type Transport } from '../cloud/json-client.ts';
 import { Arm } from './arm.ts';
 import { failureOf } from './failure.ts';
 import { readInstances, setForwarding } from './interfaces.ts';
-import { type Login, loginOf } from './login.ts';
+import { loginOf } from './login.ts';
 import { RouteServer } from './route-server.ts';
 
 export interface AzureOptions {

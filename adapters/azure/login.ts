@@ -2,17 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TokenCredential } from '@azure/identity';
-import { failed } from '../cloud/json-client.ts';
+import { failed, type Login } from '../cloud/json-client.ts';
 import { plain } from './failure.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
-
-export interface Login {
-  /** @throws CallFailed */
-  token(signal: AbortSignal): Promise<string>;
-  /** The next token comes from a new login, with the credentials as they are then. */
-  forget(): void;
-}
 
 const ACTION = 'login';
 

@@ -1,5 +1,4 @@
 /** One provider for all clouds: the key of a place chooses the adapter, which is opened then. */
-import { must } from '../../core/assert.ts';
 import type { CloudProvider } from '../../core/cloud-port.ts';
 import { type Cloud, traitsOf } from '../../core/events/clouds.ts';
 
@@ -8,14 +7,14 @@ export interface OpenCloud extends CloudProvider {
 }
 
 export function byPlace(
-  openers: Partial<Record<Cloud, () => Promise<OpenCloud>>>,
+  openers: Readonly<Record<Cloud, () => Promise<OpenCloud>>>,
 ): CloudProvider & {
   close(): Promise<void>;
 } {
   const opened = new Map<Cloud, Promise<OpenCloud>>();
   const at = (region: string): Promise<OpenCloud> => {
     const { cloud } = traitsOf(region);
-    const adapter = opened.get(cloud) ?? must(openers[cloud], `an adapter for ${cloud}`)();
+    const adapter = opened.get(cloud) ?? openers[cloud]();
     opened.set(cloud, adapter);
     return adapter;
   };

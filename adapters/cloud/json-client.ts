@@ -32,6 +32,13 @@ export type Transport = (
   signal: AbortSignal,
 ) => Promise<Omit<JsonReply, 'body'> & { readonly text: string }>;
 
+export interface Login {
+  /** @throws CallFailed */
+  token(signal: AbortSignal): Promise<string>;
+  /** The next token comes from a new login, with the credentials as they are then. */
+  forget(): void;
+}
+
 export interface ClientOptions {
   readonly clock: Clock;
   /** The token is sent to no other origin, whatever link a reply has. */

@@ -134,6 +134,8 @@ export interface InterfaceChange {
   readonly sourceDestCheck: string;
   /** How often another client has reverted the change. */
   readonly reverts: number;
+  /** It also turns nested virtualization on, which restarts the instance. */
+  readonly restarts?: true;
 }
 
 export type AwsDecision =

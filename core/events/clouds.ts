@@ -18,6 +18,8 @@ export interface Traits {
   readonly writesAtOnce: number;
   /** The cloud refuses a write while any peer is pending or being deleted, whoever owns it. */
   readonly isLockedByPending: boolean;
+  /** Writers can undo each other unnoticed. Lists do not lag, and are read again after a write. */
+  readonly hasRaces: boolean;
   /** How long after it was accepted a write may still fail, beyond the usual. */
   readonly writeMs: number;
   /** A node gets a new peer only when it forwards. */
@@ -40,6 +42,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     peersPerEndpoint: undefined,
     writesAtOnce: 8,
     isLockedByPending: false,
+    hasRaces: false,
     writeMs: 0,
     forwardsFirst: false,
     hasBfd: true,
@@ -58,6 +61,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     peersPerEndpoint: 16,
     writesAtOnce: 1,
     isLockedByPending: true,
+    hasRaces: false,
     writeMs: 240_000,
     forwardsFirst: true,
     hasBfd: false,
@@ -74,6 +78,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     peersPerEndpoint: 64,
     writesAtOnce: 1,
     isLockedByPending: false,
+    hasRaces: true,
     writeMs: 0,
     forwardsFirst: true,
     hasBfd: false,

@@ -96,6 +96,15 @@ awsSync:
     audience: api://AzureADTokenExchange
     # -- Secret with `azure_tenant_id`, `azure_client_id` and `azure_client_secret`. Use it instead of `clientID`.
     secret: ""
+  gcp:
+    # -- Provider of workload identity: `projects/NUMBER/locations/global/workloadIdentityPools/POOL/providers/NAME`.
+    provider: ""
+    # -- E-mail address of the service account that aws-sync acts as.
+    serviceAccount: ""
+    # -- Audience of the token for that provider.
+    audience: openshift
+    # -- Secret with the key `service_account.json`. Use it instead of `provider`.
+    secret: ""
   # -- Port of the proxy that `HTTPS_PROXY` in `env` names, for the network policy. 0: none.
   proxyPort: 0
   # -- ConfigMap with the CAs for calls to the cloud (key `ca-bundle.crt`).

@@ -192,8 +192,17 @@ function applyPeerChange(world: State, of: PeerChange, atMs: number): void {
 }
 
 function recallInterface(state: State, of: InterfaceChange, result: CallResult): void {
-  const { node, uid, region, instance, interface: id, sourceDestCheck, reverts } = of;
-  const change = { node, uid, region, instance, interface: id, sourceDestCheck, reverts };
+  const { node, uid, region, instance, interface: id, sourceDestCheck, reverts, restarts } = of;
+  const change = {
+    node,
+    uid,
+    region,
+    instance,
+    interface: id,
+    sourceDestCheck,
+    reverts,
+    ...(restarts && { restarts }),
+  };
   state.interfaceChanges.set(node, { ...resultOnly(result), change });
   if (result.result === 'done')
     state.region(region).setSourceDestCheck(instance, id, sourceDestCheck);

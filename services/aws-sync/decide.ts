@@ -1,5 +1,4 @@
 /** Decides on AWS: reads regions, plans changes, reports the status of the CUDNBgpConfig. */
-import type { CloudPeer } from '../../core/cloud-port.ts';
 import type { AwsDecision } from '../../core/events/aws.ts';
 import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
@@ -89,24 +88,20 @@ function startActions(
   const isWaiting = mode.kind === 'clean' && mode.waitingFor !== '';
   if (plan === undefined || !region.isUpToDate || region.isDiscovering || isWaiting) return;
   for (const step of plan.steps) {
-    const isTaken = step.kind !== 'peer' || takesPeer(state, region, output);
+    const isTaken = step.kind !== 'peer' || takesPeer(state, region, step.change.endpoint, output);
     if (isTaken && state.inFlight.size < MAX_CHANGES) startChange(state, step, output);
   }
 }
 
 /** Whether the cloud accepts another change of a peer now. Only places of peers have a colon. */
-function takesPeer(
-  { inFlight }: State,
-  { name, traits, peers }: Region,
-  { events }: OutputDraft,
-): boolean {
-  const running = [...inFlight].filter(([place, region]) => region === name && place.includes(':'));
+function takesPeer(state: State, region: Region, endpoint: string, output: OutputDraft): boolean {
+  const { name, traits, peers, membership } = region;
+  const running = [...state.inFlight].filter(([place, at]) => at === name && place.includes(':'));
   if (running.length >= traits.writesAtOnce) return false;
-  if (!traits.isLockedByPending) return true;
+  if (!traits.isLockedByPending && endpoint !== membership?.id) return true;
   // The peer of a call that has just ended is known once its outcome is on the log.
-  if (events.some(({ event }) => event.kind === 'PeerChanged')) return false;
-  const isBusy = ({ state }: CloudPeer): boolean => state === 'pending' || state === 'deleting';
-  return ![...peers.values()].some(isBusy);
+  if (output.events.some(({ event }) => event.kind === 'PeerChanged')) return false;
+  return !peers.atEndpoint(endpoint).some(({ state: is }) => is === 'pending' || is === 'deleting');
 }
 
 /**

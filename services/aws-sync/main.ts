@@ -4,6 +4,7 @@ import { hasCredentials } from '../../adapters/aws/ec2.ts';
 import { openAzureCloud } from '../../adapters/azure/cloud.ts';
 import { openClock } from '../../adapters/clock.ts';
 import { byPlace } from '../../adapters/cloud/by-place.ts';
+import { openGcpCloud } from '../../adapters/gcp/cloud.ts';
 import { serve } from '../../runtime/serve.ts';
 import { defaultTimes } from './actions.ts';
 import { awsPerform } from './adapter.ts';
@@ -15,6 +16,7 @@ await serve('aws-sync', async ({ config, mayWrite }) => {
   const cloud = byPlace({
     aws: async () => openAwsCloud({ clock, random: Math.random, environment, mayWrite }),
     azure: async () => openAzureCloud({ clock, env: process.env, mayWrite }),
+    gcp: async () => openGcpCloud({ clock, random: Math.random, env: process.env, mayWrite }),
   });
   return {
     service: awsSync({ times: defaultTimes, peersPerEndpoint: config.awsPeersPerEndpoint }),

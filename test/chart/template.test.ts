@@ -318,6 +318,21 @@ describe('the surroundings of the chart', function () {
     assert.equal(volumes.at(-1).secret.secretName, 'login');
   });
 
+  it('may have a login for Google Cloud', async () => {
+    const provider = 'projects/1/locations/global/workloadIdentityPools/a/providers/b';
+    const gcp = { provider, serviceAccount: 'sluice@shop.iam.gserviceaccount.com' };
+    const rendered = await (await helm3()).objects({ awsSync: { gcp } });
+    const [{ env, volumeMounts }] = rendered.one('Deployment', 'sluice-aws-sync').spec.template.spec
+      .containers;
+    const { mountPath } = volumeMounts.at(-1);
+    assert.equal(env.at(-1).value, `${mountPath}/service_account.json`);
+    const file = JSON.parse(rendered.one('ConfigMap', 'sluice-gcp').data['service_account.json']);
+    assert.deepEqual(
+      [file.audience, file.credential_source.file],
+      [`//iam.googleapis.com/${provider}`, `${mountPath}/token`],
+    );
+  });
+
   it('give the size of the store to its alert, in the units of NATS', async () => {
     for (const [size, bytes] of [
       ['8GB', 8 * 2 ** 30],

@@ -135,6 +135,12 @@ export function valuesSchema(): Schema {
           audience: text,
           secret: matching('^[a-z0-9.-]{0,253}$'),
         }),
+        gcp: closed({
+          provider: matching(String.raw`^(projects/\d+/locations/global(/[\w-]+){4})?$`),
+          serviceAccount: matching(String.raw`^([\w.-]+@[\w.-]+)?$`),
+          audience: text,
+          secret: matching('^[a-z0-9.-]{0,253}$'),
+        }),
         proxyPort: { type: 'integer', minimum: 0, maximum: 65_535 },
         caConfigMap: matching('^[a-z0-9.-]{0,253}$'),
       }),

@@ -1,19 +1,6 @@
 /** An emulated Azure: one Route Server and some network interfaces, with delays and refusals. */
 import { type JsonObject, property, textOf } from '../../../core/json.ts';
-import type { Machine } from '../clouds.ts';
-
-export interface Request {
-  readonly method: string;
-  readonly url: string;
-  readonly headers?: Readonly<Record<string, unknown>>;
-  readonly body?: unknown;
-}
-
-export interface Reply {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body?: unknown;
-}
+import { type Machine, ok, type Reply, type Request } from '../https.ts';
 
 export interface Connection {
   readonly name: string;
@@ -51,8 +38,6 @@ export const forbidden = (action: string): Reply =>
     'AuthorizationFailed',
     `The client does not have authorization to perform action '${action}' over this scope.`,
   );
-
-const ok = (body: unknown, status = 200, headers = {}): Reply => ({ status, headers, body });
 
 export class AzureEmulator {
   /** Real writes were seen to take 141 to 220 s. */

@@ -1,14 +1,9 @@
-/** Serves the emulated Azure over HTTPS, with its login: `const azure = await openAzure(folder)`. */
+/** Serves the emulated Azure with its login: `const azure = await openAzure(folder)`. */
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { parseJson } from '../../../core/json.ts';
-import { loopbackCertificate } from '../frrk8s/webhook.ts';
-import { AzureEmulator, type Reply } from './azure.ts';
+import { type Reply, serveHttps } from '../https.ts';
+import { AzureEmulator } from './azure.ts';
 
 export interface Azure {
   readonly cloud: AzureEmulator;
@@ -25,25 +20,11 @@ export const PROOF = 'the-right-proof';
 /** Writes the CA and the token into `folder`. */
 export async function openAzure(folder: string): Promise<Azure> {
   const cloud = new AzureEmulator(Date.now);
-  const { ca, ...pair } = loopbackCertificate();
-  const server = createServer(pair, (request, response) => {
-    void text(request).then(
-      (sent) => {
-        const { method = 'GET', headers } = request;
-        const url = `https://${headers.host}${request.url}`;
-        const reply = request.url?.startsWith(`/${TENANT}/`)
-          ? login(cloud, new URL(url), new URLSearchParams(sent))
-          : cloud.serve({ method, url, headers, body: parseJson(sent) });
-        response.writeHead(reply.status, { 'content-type': 'application/json', ...reply.headers });
-        response.end(JSON.stringify(reply.body));
-      },
-      () => response.destroy(),
-    );
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const [caFile, tokenFile] = [join(folder, 'azure-ca.crt'), join(folder, 'azure-token')];
-  writeFileSync(caFile, ca);
+  const { origin, close } = await serveHttps(caFile, (request, form) => {
+    const url = new URL(request.url);
+    return url.pathname.startsWith(`/${TENANT}/`) ? login(cloud, url, form) : cloud.serve(request);
+  });
   writeFileSync(tokenFile, PROOF);
   const env = {
     AZURE_TENANT_ID: TENANT,
@@ -52,10 +33,6 @@ export async function openAzure(folder: string): Promise<Azure> {
     AZURE_AUTHORITY_HOST: origin,
     AZURE_RESOURCE_MANAGER_ENDPOINT: origin,
     NODE_EXTRA_CA_CERTS: caFile,
-  };
-  const close = async (): Promise<void> => {
-    server.close().closeAllConnections();
-    await once(server, 'close');
   };
   return { cloud, env, close };
 }

@@ -58,6 +58,10 @@
 - name: AZURE_FEDERATED_TOKEN_FILE
   value: /var/run/secrets/azure/token
 {{- end }}
+{{- if or (.values.gcp).provider (.values.gcp).secret }}
+- name: GOOGLE_APPLICATION_CREDENTIALS
+  value: /etc/sluice/gcp/service_account.json
+{{- end }}
 {{- if (.values.azure).secret }}
 - name: AZURE_CREDENTIALS_FOLDER
   value: /etc/sluice/azure
@@ -127,6 +131,11 @@
   mountPath: /etc/sluice/azure
   readOnly: true
 {{- end }}
+{{- if or (.values.gcp).provider (.values.gcp).secret }}
+- name: gcp
+  mountPath: /etc/sluice/gcp
+  readOnly: true
+{{- end }}
 {{- if .values.caConfigMap }}
 - name: aws-ca
   mountPath: /etc/sluice/aws-ca
@@ -176,6 +185,19 @@
 # It may be made after the installation.
 - name: azure-secret
   secret: { secretName: {{ . | quote }}, optional: true }
+{{- end }}
+{{- if (.values.gcp).provider }}
+- name: gcp
+  projected:
+    sources:
+      - configMap: { name: {{ include "sluice.fullname" .root }}-gcp }
+      - serviceAccountToken:
+          path: token
+          audience: {{ .values.gcp.audience | default "openshift" | quote }}
+          expirationSeconds: 3600
+{{- else if (.values.gcp).secret }}
+- name: gcp
+  secret: { secretName: {{ .values.gcp.secret | quote }}, optional: true }
 {{- end }}
 {{- with .values.caConfigMap }}
 - name: aws-ca

@@ -53,7 +53,12 @@ export class Region {
   constructor(name: string, lagMs: number) {
     this.name = name;
     this.traits = traitsOf(name);
-    this.peers = new PeerList(lagMs);
+    this.peers = new PeerList(this.traits.hasRaces ? 0 : lagMs);
+  }
+
+  /** Google's spokes. */
+  get membership(): CloudEndpoint | undefined {
+    return this.endpoints.values().find(({ isMembership }) => isMembership);
   }
 
   /** It was discovered completely, and the last discovery has not failed. */

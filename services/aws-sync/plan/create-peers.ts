@@ -4,7 +4,7 @@ import type { PeerChange } from '../../../core/events/aws.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
-import type { State } from '../state.ts';
+import { placeOf, type State } from '../state.ts';
 import { isMade, type Owner, ownerOf, passing, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
 import type { DesiredPeer } from './desired-peers.ts';
@@ -38,7 +38,7 @@ export class DesiredPeerPlan {
 
   /** Returns surplus peers of ours at the same place; they are deleted. */
   plan(desired: DesiredPeer, stage: Stage | undefined): readonly CloudPeer[] {
-    const here = this.#region.peers.atPlace(desired.place);
+    const here = this.#region.peers.atPlace(desired.place).map((peer) => servingOf(desired, peer));
     const actions = here.map((peer) => ({ peer, action: this.#actionFor(peer) }));
     actions.sort(
       (a, b) => preference[a.action] - preference[b.action] || (a.peer.id < b.peer.id ? -1 : 1),
@@ -90,13 +90,22 @@ export class DesiredPeerPlan {
     const forwards = this.#region.instances.get(instance)?.sourceDestCheck === 'off';
     if (this.#region.traits.forwardsFirst && !forwards)
       return this.#draft.wait(what, 'the node does not forward yet');
+    const { membership, peers } = this.#region;
+    const members = membership && peers.atPlace(placeOf({ endpoint: membership.id, address }));
+    const isMember = members?.some(
+      (one) => one.state !== 'deleting' && servingOf(desired, one) === one,
+    );
+    if (isMember === false && !endpoint.isMembership)
+      return this.#draft.wait(what, 'the node is in no spoke yet');
     const count =
       this.#counts.get(endpoint.id) ?? this.#region.peers.atEndpoint(endpoint.id).length;
-    if (count >= this.#state.peersPerEndpoint(this.#region))
+    if (count >= this.#state.peersPerEndpoint(this.#region) && !endpoint.isMembership)
       return this.#draft.wait(
         what,
         `the endpoint is full (${count} peers): waiting for others to be deleted`,
       );
+    const target = endpoint.isMembership ? { asn: 0, liveness: '' } : this.#target;
+    const { siteToSiteDataTransfer } = this.#scope;
     const made: PeerChange = {
       change: 'create',
       region: this.#region.name,
@@ -104,7 +113,7 @@ export class DesiredPeerPlan {
       endpoint: endpoint.id,
       address,
       id: '',
-      ...this.#target,
+      ...target,
       node,
       isOurs: false,
     };
@@ -112,9 +121,10 @@ export class DesiredPeerPlan {
       kind: 'create',
       endpoint: endpoint.id,
       address,
-      ...this.#target,
+      ...target,
       owner: this.#state.owner,
       instance,
+      ...(siteToSiteDataTransfer && { siteToSiteDataTransfer }),
     };
     if (!this.#try(what, place, made, call, 'the node has no peer at this endpoint')) return;
     this.#counts.set(endpoint.id, count + 1);
@@ -180,6 +190,12 @@ export class DesiredPeerPlan {
     return true;
   }
 }
+
+/** A new instance may have got the address of an old one. */
+const servingOf = ({ instance }: DesiredPeer, peer: CloudPeer): CloudPeer =>
+  peer.state === 'available' && peer.instance && peer.instance !== instance
+    ? { ...peer, state: 'failed', because: 'it names another instance' }
+    : peer;
 
 /** What happens to an existing peer at a place where one is needed. */
 type PeerAction =

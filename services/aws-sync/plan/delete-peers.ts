@@ -127,6 +127,7 @@ export class PeerDeletions {
     const state = this.#state;
     const place = placeOf(peer);
     if (peer.state === 'deleting' || peer.state === 'pending') return;
+    if (this.#isNeededFirst(peer)) return;
     const dueMs = readyMs(state, this.#region, place);
     if (dueMs > state.nowMs || state.inFlight.has(place)) return this.#draft.at(dueMs);
     if (guarded && !this.#allowed(peer.server)) return;
@@ -145,6 +146,13 @@ export class PeerDeletions {
     const { isOurs } = change;
     const call = { kind: 'delete' as const, id: peer.id, owner: state.owner, isOurs };
     this.#draft.steps.push({ kind: 'peer', change, call, because });
+  }
+
+  /** A node leaves its spoke after its other peers are gone. */
+  #isNeededFirst({ endpoint, address }: CloudPeer): boolean {
+    if (endpoint !== this.#region.membership?.id) return false;
+    const ours = oursIn(this.#state, this.#region);
+    return ours.some((other) => other.address === address && other.endpoint !== endpoint);
   }
 
   #allowed(server: string): boolean {

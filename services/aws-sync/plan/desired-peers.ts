@@ -39,7 +39,7 @@ export function desiredPeersOf(
     const capacity = Math.max(0, peersPerEndpoint - Math.max(0, ...taken));
     const order = [...inOrderOfService(group, region)];
     for (const { address, node, instance } of order.slice(0, capacity))
-      for (const endpoint of endpoints) {
+      for (const endpoint of placesOf(group, region)) {
         const place = placeOf({ endpoint: endpoint.id, address });
         desired.push({ place, group: key, endpoint, address, node: node.name, instance });
       }
@@ -50,11 +50,16 @@ export function desiredPeersOf(
   return { peers: desired, nodesOverCapacity: nodesOverCapacity.toSorted() };
 }
 
+/** Where each router of the group needs a peer. */
+export const placesOf = ({ endpoints }: Group, { membership }: Region): readonly CloudEndpoint[] =>
+  membership === undefined ? endpoints : [membership, ...endpoints];
+
 /**
  * Nodes with peers first, then the zones in turn, then by name: the same nodes at all endpoints
  * (`docs/guide/aws.md`).
  */
-function inOrderOfService({ routers, endpoints }: Group, region: Region): Group['routers'] {
+function inOrderOfService(group: Group, region: Region): Group['routers'] {
+  const [{ routers }, endpoints] = [group, placesOf(group, region)];
   const known = new Set(
     endpoints.flatMap(({ id }) => region.peers.atEndpoint(id)).map((peer) => peer.address),
   );

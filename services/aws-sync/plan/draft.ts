@@ -87,8 +87,9 @@ export const attributesOf = (config: BgpConfig, { hasBfd }: Traits): Attributes 
   liveness: hasBfd ? config.livenessDetection : 'bgp-keepalive',
 });
 
+/** A member of a spoke has no settings. */
 export const differs = (peer: CloudPeer, { asn, liveness }: Attributes): boolean =>
-  peer.asn !== asn || peer.liveness !== liveness;
+  (peer.asn !== asn || peer.liveness !== liveness) && !(peer.asn === 0 && peer.liveness === '');
 
 export interface Stage {
   /** The settings that the nodes of the group use now. */

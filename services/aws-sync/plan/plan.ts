@@ -9,6 +9,7 @@ import { DesiredPeerPlan } from './create-peers.ts';
 import { deleteUnwantedPeers, nodeOf, oursIn, PeerDeletions } from './delete-peers.ts';
 import { type DesiredPeer, desiredPeersOf, groupsOf } from './desired-peers.ts';
 import { Draft, type Plan } from './draft.ts';
+import { planRestarts } from './restarts.ts';
 import { planSourceDestChecks } from './source-dest-checks.ts';
 import { stagesOf } from './stages.ts';
 
@@ -45,12 +46,23 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   const settled = isSettled(state, mode);
   deleteUnwantedPeers(state, region, { mode, desired, routers, settled }, draft, deletions);
   planSourceDestChecks(state, mode, region, draft);
+  if (isAssigned && mode.scope.nestedVirtualization) planRestarts(state, region, routers, draft);
+  draft.pending ||= mayBeUndone(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
   const { steps, items, pending, nextMs } = draft;
   const uncovered = isAssigned ? uncoveredOf(routers, desiredPeers, nodesOverCapacity) : [];
   const whole = { steps, items, pending, nextMs, desiredPeers: desiredPeers.length, ownPeers };
   return { ...whole, groups, stages, routers, uncovered, nodesOverCapacity };
 }
+
+/** Another writer that read the list before our write ends its own within this time. */
+const RACE_MS = 20_000;
+
+const mayBeUndone = ({ peerChanges }: State, { name, traits, peers }: Region): boolean =>
+  traits.hasRaces &&
+  peerChanges
+    .values()
+    .some(({ change, atMs }) => change.region === name && peers.listedMs < atMs + RACE_MS);
 
 /** If no node is a router, the labels may be wrong, so deletions wait for a while. */
 function noteEmpty(state: State, routers: readonly RouterStatus[]): void {

@@ -182,7 +182,8 @@ export function discovered(
 function found(scope: AwsScope, region: Region, plan: Plan, wantsBfd: boolean): Condition {
   const { isZonal, hasBfd, name, server: noun } = region.traits;
   const own = [...region.endpoints.values()].filter(
-    ({ server, state }) => scope.routeServerIDs.includes(server) && state !== 'deleted',
+    ({ server, state, isMembership }) =>
+      scope.routeServerIDs.includes(server) && state !== 'deleted' && !isMembership,
   );
   const good = own.filter(
     ({ id, state, subnet }) =>
@@ -201,6 +202,8 @@ function found(scope: AwsScope, region: Region, plan: Plan, wantsBfd: boolean): 
       `${count(good.length, 'endpoint')}${isZonal ? ` in ${count(zones, 'zone')}` : ''}`,
     ...(wantsBfd && !hasBfd ? [`${name} has no BFD: the sessions use keepalives`] : []),
     ...bad.toSorted().slice(0, 5),
+    ...servers.flatMap(({ id, problem }) => (problem === undefined ? [] : [`${id} ${problem}`])),
+    ...(hasOtherTransfer(scope, region) ? [OTHER_TRANSFER] : []),
     ...persistent
       .toSorted()
       .map((id) => `${id} has persistRoutes on: AWS keeps routes to failed nodes`),
@@ -209,6 +212,16 @@ function found(scope: AwsScope, region: Region, plan: Plan, wantsBfd: boolean): 
   const reason = isTrue ? 'Discovered' : DISCOVERY_FAILED;
   return { type: TYPE, status: isTrue ? 'True' : 'False', reason, message: parts.join('; ') };
 }
+
+const OTHER_TRANSFER =
+  'a spoke has another siteToSiteDataTransfer, which is fixed: to change it, the spoke must be ' +
+  'deleted and made anew';
+
+const hasOtherTransfer = (
+  { siteToSiteDataTransfer = false }: AwsScope,
+  { peers }: Region,
+): boolean =>
+  [...peers.values()].some((peer) => peer.siteToSiteDataTransfer === !siteToSiteDataTransfer);
 
 function endpointText({
   id,

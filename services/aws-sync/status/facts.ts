@@ -13,6 +13,7 @@ import { isConfigured, type Mode, missingServers } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
 import { ownerOf } from '../plan/change-history.ts';
 import { nodeOf } from '../plan/delete-peers.ts';
+import { placesOf } from '../plan/desired-peers.ts';
 import { attributesOf, type Plan } from '../plan/draft.ts';
 import { placeOf, type State, VANISHED } from '../state.ts';
 import { interfaceSummary, peersSummary, routeServersSummary } from './sentences.ts';
@@ -74,9 +75,11 @@ function reportPeers(
   output: OutputDraft,
 ): void {
   const nodes = new Map(
-    plan.groups.flatMap(({ endpoints, routers }) =>
-      endpoints.flatMap(({ id: endpoint }) =>
-        routers.map(({ address, node }) => [placeOf({ endpoint, address }), node.name] as const),
+    plan.groups.flatMap((group) =>
+      placesOf(group, region).flatMap(({ id: endpoint }) =>
+        group.routers.map(
+          ({ address, node }) => [placeOf({ endpoint, address }), node.name] as const,
+        ),
       ),
     ),
   );

@@ -66,10 +66,17 @@ const endings = {
 export const peerChangeSummary = (event: Of<AwsOutcome, 'PeerChanged'>): string =>
   `${peerText(event)}: ${endings[event.result]}${why(event)}`;
 
-const checkText = ({ sourceDestCheck, interface: id, region }: InterfaceChange): string =>
-  traitsOf(region).cloud === 'aws'
-    ? `turn the source/destination check of ${id} ${sourceDestCheck}`
-    : `turn IP forwarding of ${lastOf(id)} ${sourceDestCheck === 'off' ? 'on' : 'off'}`;
+const checkText = ({
+  sourceDestCheck,
+  interface: id,
+  region,
+  restarts,
+}: InterfaceChange): string =>
+  restarts
+    ? `restart ${lastOf(id)} with nested virtualization`
+    : traitsOf(region).cloud === 'aws'
+      ? `turn the source/destination check of ${id} ${sourceDestCheck}`
+      : `turn IP forwarding of ${lastOf(id)} ${sourceDestCheck === 'off' ? 'on' : 'off'}`;
 
 const lastOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 

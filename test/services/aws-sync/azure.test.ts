@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { ORPHAN_AWS } from '../../../core/annotations.ts';
 import { forbidden, refusal } from '../../../dev/emulators/azure/azure.ts';
-import { AzureBench, MINUTE, ours } from './azure-bench.ts';
+import { AzureBench, ours } from './azure-bench.ts';
 import { gone, message, standing } from './cluster.ts';
+import { MINUTE } from './json-bench.ts';
 
 const DISCOVERED = 'AWSEndpointsDiscovered';
 

@@ -1,0 +1,167 @@
+/** A Cloud Router. Its peers are one list, which each write replaces without a lock. */
+import { createHash } from 'node:crypto';
+import type {
+  CloudChange,
+  CloudEndpoint,
+  CloudPeer,
+  CloudSnapshot,
+} from '../../core/cloud-port.ts';
+import { endpointID, gcpPlaceOf, infrastructureNameOf } from '../../core/events/clouds.ts';
+import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
+import { failed } from '../cloud/json-client.ts';
+import { type Google, instanceIn, isOf, linkOf, pathOf, unreadable } from './google.ts';
+
+const GET = 'compute.routers.get';
+const UPDATE = 'compute.routers.update';
+const LONGEST_PREFIX = 34;
+/** Two writers that have undone each other must not try again at the same moment. */
+const SPREAD_MS = 3_000;
+
+/** As openshift/bgp-cloud-connector names them, so that each knows the peers of the other. */
+function prefixOf(owner: string): string {
+  const cluster = infrastructureNameOf(owner);
+  if (`${cluster}-bgp`.length <= LONGEST_PREFIX) return `${cluster}-bgp-`;
+  const hash = createHash('sha256').update(cluster).digest('hex').slice(0, 8);
+  return `${cluster.slice(0, 25)}-${hash}-`;
+}
+
+/** The rest must be an address and an index: else the cluster `a` would claim those of `a-bgp`. */
+function isOurs(name: string, owner: string): boolean {
+  const prefix = prefixOf(owner);
+  return name.startsWith(prefix) && /^\d+(-\d+){4}$/.test(name.slice(prefix.length));
+}
+
+const addressOf = (face: unknown): string =>
+  textOf(property(face, 'privateIpAddress') ?? property(face, 'ipRange')).split('/')[0] ?? '';
+
+type Of<Kind> = Extract<CloudChange, { kind: Kind }>;
+
+export class Router {
+  readonly #key: string;
+  readonly #name: string;
+  readonly #scope: string;
+  readonly #random: () => number;
+
+  constructor(key: string, random: () => number) {
+    const { project, region, router } = gcpPlaceOf(key);
+    this.#key = key;
+    this.#name = router;
+    this.#scope = pathOf('projects', project, 'regions', region);
+    this.#random = random;
+  }
+
+  /** A router that Google says does not exist has no peers. */
+  async read(
+    google: Google,
+    owner: string,
+  ): Promise<Pick<CloudSnapshot, 'servers' | 'endpoints' | 'peers'>> {
+    const router = await this.#get(google).catch((error: unknown) => {
+      if (isOf('gone', error)) return undefined;
+      throw error;
+    });
+    if (router === undefined) return { servers: [], endpoints: [], peers: [] };
+    // The other interfaces belong to tunnels and interconnects.
+    const faces = listOf(router['interfaces']).filter((face) => property(face, 'subnetwork'));
+    const endpoints = faces.map((face): CloudEndpoint => {
+      const id = this.#endpointOf(property(face, 'name'));
+      return {
+        id,
+        server: this.#name,
+        state: 'available',
+        subnet: '',
+        address: addressOf(face),
+        because: '',
+      };
+    });
+    const asn = Number(property(router, 'bgp', 'asn')) || 0;
+    const problem = 'has no interfaces, like a router for NAT: check spec.gcp.cloudRouterName';
+    const server = { id: this.#name, state: 'available', asn, persistRoutes: false };
+    const peers = listOf(router['bgpPeers']).map((peer) => this.#peerOf(peer, router, owner));
+    return { servers: [{ ...server, ...(faces.length === 0 && { problem }) }], endpoints, peers };
+  }
+
+  async create(google: Google, change: Of<'create'>): Promise<CloudPeer> {
+    const { endpoint, address, asn, owner, instance = '' } = change;
+    const router = await this.#getToWrite(google);
+    const faces = listOf(router['interfaces']);
+    const index = faces.findIndex((face) => this.#endpointOf(property(face, 'name')) === endpoint);
+    if (index < 0) throw failed('gone', UPDATE, 'NoInterface', 'the interface no longer exists');
+    const name = `${prefixOf(owner)}${address.replaceAll('.', '-')}-${index}`;
+    const peers = listOf(router['bgpPeers']);
+    const known = peers
+      .map((peer) => this.#peerOf(peer, router, owner))
+      .find((peer) => peer.id === name || (peer.endpoint === endpoint && peer.address === address));
+    if (known !== undefined) {
+      const failureClass = known.owner === owner ? 'exists' : 'foreign';
+      throw failed(failureClass, UPDATE, 'AddressTaken', `${known.id} has this address`);
+    }
+    const peer = {
+      name,
+      interfaceName: property(faces[index], 'name'),
+      ipAddress: addressOf(faces[index]),
+      peerIpAddress: address,
+      peerAsn: asn,
+      routerApplianceInstance: linkOf(instance),
+    };
+    await this.#replace(google, [...peers, peer]);
+    return this.#peerOf(peer, router, owner);
+  }
+
+  async delete(google: Google, { id, owner }: Of<'delete'>): Promise<null> {
+    if (!isOurs(id, owner)) throw failed('foreign', UPDATE, 'NotOurs', `${id} is not ours`);
+    const peers = listOf((await this.#getToWrite(google))['bgpPeers']);
+    const rest = peers.filter((peer) => property(peer, 'name') !== id);
+    if (rest.length === peers.length)
+      throw failed('gone', UPDATE, 'NotFound', `${id} does not exist`);
+    await this.#replace(google, rest);
+    return null;
+  }
+
+  async #getToWrite(google: Google): Promise<JsonObject> {
+    await google.sleep(this.#random() * SPREAD_MS);
+    return this.#get(google);
+  }
+
+  async #get(google: Google): Promise<JsonObject> {
+    const router = await google.get(GET, this.#urlAt(google), this.#name);
+    // Google leaves an empty list out; anything else that is no list would be written as none.
+    if (router['network'] === undefined || !Array.isArray(router['bgpPeers'] ?? []))
+      throw unreadable(GET);
+    return router;
+  }
+
+  /** The peers of others go back as they were read, with fields that Sluice does not know. */
+  #replace(google: Google, bgpPeers: readonly unknown[]): Promise<void> {
+    const url = this.#urlAt(google);
+    return google.write({ action: UPDATE, method: 'PATCH', url, body: { bgpPeers } }, this.#scope);
+  }
+
+  #urlAt(google: Google): string {
+    return `${google.compute}/${this.#scope}/routers/${pathOf(this.#name)}`;
+  }
+
+  #endpointOf(face: unknown): string {
+    return endpointID(this.#key, `${this.#name} ${textOf(face)}`);
+  }
+
+  #peerOf(peer: unknown, router: JsonObject, owner: string): CloudPeer {
+    const field = (name: string): string => textOf(property(peer, name));
+    const face = listOf(router['interfaces']).find(
+      (one) => property(one, 'name') === field('interfaceName'),
+    );
+    const isStale = addressOf(face) !== field('ipAddress');
+    const isOff = field('enable') === 'FALSE';
+    return {
+      id: field('name'),
+      server: this.#name,
+      endpoint: this.#endpointOf(field('interfaceName')),
+      address: field('peerIpAddress'),
+      asn: Number(property(peer, 'peerAsn')) || 0,
+      ...{ liveness: 'bgp-keepalive', bgp: '', bfd: '' },
+      state: isStale ? 'failed' : isOff ? 'failing' : 'available',
+      owner: isOurs(field('name'), owner) ? owner : 'another owner',
+      because: isStale ? 'its interface has another address now' : isOff ? 'it is disabled' : '',
+      instance: instanceIn(property(peer, 'routerApplianceInstance')),
+    };
+  }
+}

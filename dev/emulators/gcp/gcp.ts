@@ -1,0 +1,122 @@
+/** An emulated Google Cloud: one Cloud Router, instances and spokes, with delays and refusals. */
+import { type JsonObject, listOf, property, textOf } from '../../../core/json.ts';
+import { type Machine, ok, type Reply, type Request } from '../https.ts';
+import { COMPUTE, type Operation, Operations, PLACE, refusal } from './common.ts';
+import { Spokes } from './spokes.ts';
+
+const REGION = `${COMPUTE}/regions/${PLACE.region}`;
+const subnetwork = `${REGION}/subnetworks/nodes`;
+
+export class GcpEmulator {
+  writeMs = 4_000;
+  restartMs = 60_000;
+  mostPeers = 128;
+  /** The next write to the router is accepted, and its operation ends with this error. */
+  nextError: { readonly code: string; readonly message: string } | undefined;
+  /** Answers in the place of Google where it returns a reply. */
+  fault: (request: Request) => Reply | undefined = () => undefined;
+  interfaces: readonly JsonObject[] = [
+    { name: 'if-0', ipRange: '10.0.0.5/17', subnetwork },
+    { name: 'if-1', ipRange: '10.0.0.6/17', subnetwork, redundantInterface: 'if-0' },
+  ];
+  peers: readonly JsonObject[] = [];
+  readonly tokens = new Set<string>();
+  readonly instances = new Map<string, JsonObject>();
+  readonly operations: Operations;
+  readonly spokes: Spokes;
+  /** `PATCH routers/routes 200`, for each write. */
+  readonly writes: string[] = [];
+  #version = 0;
+
+  constructor(nowMs: () => number) {
+    this.operations = new Operations(nowMs);
+    const forwards = (name: string): boolean => this.instances.get(name)?.['canIpForward'] === true;
+    this.spokes = new Spokes(this.operations, forwards);
+  }
+
+  machine(name: string, address: string, letter = 'b', canIpForward = false): Machine {
+    const zone = `${PLACE.region}-${letter}`;
+    this.instances.set(name, {
+      ...{ name, selfLink: `${COMPUTE}/zones/${zone}/instances/${name}`, status: 'RUNNING' },
+      ...{ canIpForward, fingerprint: `${++this.#version}`, disks: [{ boot: true }] },
+      networkInterfaces: [{ name: 'nic0', networkIP: address }],
+    });
+    return { providerID: `gce://${PLACE.project}/${zone}/${name}`, address, zone };
+  }
+
+  serve(request: Request): Reply {
+    this.operations.settle();
+    const url = new URL(request.url);
+    const token = textOf(request.headers?.['authorization']).replace('Bearer ', '');
+    const reply = this.tokens.has(token)
+      ? (this.fault(request) ?? this.#route(request, url))
+      : refusal(401, 'authError');
+    const what = url.pathname.split('/').slice(-2).join('/');
+    if (request.method !== 'GET') this.writes.push(`${request.method} ${what} ${reply.status}`);
+    return reply;
+  }
+
+  #route(request: Request, url: URL): Reply {
+    if (url.pathname.startsWith('/v1/')) return this.spokes.serve(request, url);
+    const [collection, name = ''] = url.pathname.split('/').slice(-2);
+    const requestId = url.searchParams.get('requestId') ?? '';
+    const known = this.operations.get(
+      collection === 'operations' ? name : `operation-${requestId}`,
+    );
+    if (known !== undefined) return this.#reply(known);
+    const instance = collection === 'instances' ? this.instances.get(name) : undefined;
+    if (instance !== undefined)
+      return request.method === 'GET' ? ok(instance) : this.#update(instance, request.body, url);
+    if (collection !== 'routers' || name !== PLACE.router) return refusal(404, 'notFound');
+    if (request.method === 'PATCH') return this.#patch(request.body, requestId);
+    const { interfaces, peers: bgpPeers } = this;
+    return ok({
+      ...{ name, network: `${COMPUTE}/global/networks/vpc`, bgp: { asn: 64_512 } },
+      ...(interfaces.length > 0 && { interfaces }),
+      ...(bgpPeers.length > 0 && { bgpPeers }),
+    });
+  }
+
+  /** The list is replaced, and nothing notices that it has changed since it was read. */
+  #patch(body: unknown, requestId: string): Reply {
+    const peers = listOf(property(body, 'bgpPeers') ?? this.peers) as readonly JsonObject[];
+    const places = peers.map(
+      (peer) => `${textOf(peer['interfaceName'])} ${textOf(peer['peerIpAddress'])}`,
+    );
+    const machines = peers.flatMap(
+      (peer) => textOf(peer['routerApplianceInstance']).split('/').at(-1) || [],
+    );
+    if (new Set(places).size < places.length)
+      return refusal(400, 'invalid', 'peerIpAddress is taken.');
+    if (peers.length > this.mostPeers) return refusal(403, 'quotaExceeded', 'Too many peers.');
+    if (machines.some((machine) => this.spokes.of(machine) === undefined))
+      return refusal(400, 'invalid', 'The instance is in no spoke.');
+    const error = this.nextError && { errors: [this.nextError] };
+    this.nextError = undefined;
+    const effect = (): unknown =>
+      (this.peers = peers.map((peer) => ({ enableIpv4: true, ...peer })));
+    return this.#reply(this.operations.start(requestId, this.writeMs, effect, error));
+  }
+
+  #update(instance: JsonObject, body: unknown, { searchParams }: URL): Reply {
+    const sent = body as JsonObject;
+    const nested = (json: unknown): unknown =>
+      property(json, 'advancedMachineFeatures', 'enableNestedVirtualization');
+    const restarts = nested(sent) !== nested(instance);
+    if (Object.keys(instance).some((key) => !(key in sent))) return refusal(503, 'backendError');
+    if (sent['fingerprint'] !== instance['fingerprint']) return refusal(412, 'conditionNotMet');
+    if (restarts && searchParams.get('mostDisruptiveAllowedAction') !== 'RESTART')
+      return refusal(400, 'invalid', 'This change needs RESTART.');
+    const name = textOf(instance['name']);
+    if (restarts) this.instances.set(name, { ...instance, status: 'STOPPING' });
+    const effect = (): unknown =>
+      this.instances.set(name, { ...sent, fingerprint: `${++this.#version}` });
+    const ms = restarts ? this.restartMs : this.writeMs;
+    return this.#reply(this.operations.start(searchParams.get('requestId') ?? '', ms, effect));
+  }
+
+  #reply({ name, startMs, effect, error }: Operation): Reply {
+    if (effect === undefined) return ok({ name, status: 'DONE', ...(error && { error }) });
+    return ok({ name, status: this.operations.nowMs() === startMs ? 'PENDING' : 'RUNNING' });
+  }
+}

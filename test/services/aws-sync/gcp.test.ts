@@ -1,0 +1,228 @@
+/** aws-sync on Google Cloud (`docs/guide/google-cloud.md`). */
+import assert from 'node:assert/strict';
+import { gcpKey } from '../../../core/events/clouds.ts';
+import { property } from '../../../core/json.ts';
+import { PLACE, refusal } from '../../../dev/emulators/gcp/common.ts';
+import { gone, message } from './cluster.ts';
+import { foreignPeer, GcpBench, ours } from './gcp-bench.ts';
+import { MINUTE } from './json-bench.ts';
+
+const DISCOVERED = 'AWSEndpointsDiscovered';
+
+const untilReady = (bench: GcpBench, minutes: number): Promise<number> =>
+  bench.until('Ready', minutes * MINUTE, () => bench.phase === 'Ready');
+
+async function ready(nodes = 3): Promise<GcpBench> {
+  const bench = new GcpBench(nodes, true).inherit(nodes);
+  await bench.run(3 * MINUTE);
+  assert.equal(bench.phase, 'Ready');
+  bench.gcp.writes.length = 0;
+  return bench;
+}
+
+describe('aws-sync on Google Cloud', () => {
+  it('turns forwarding on, then makes a spoke and six peers, and rests', async () => {
+    const bench = new GcpBench();
+    await untilReady(bench, 10);
+    assert.deepEqual(
+      [bench.spokes.join(' ').split(' ').sort(), bench.peers],
+      [['prod-0:', 'worker-1', 'worker-2', 'worker-3'], ours(1, 2, 3)],
+    );
+    assert.deepEqual(
+      bench.gcp.writes.filter((one) => !one.endsWith(' 200')),
+      [],
+    );
+    assert.deepEqual(bench.last('NeighborsObserved')?.groups[0]?.neighbors, [
+      { address: '10.0.0.5', remoteASN: 64_512 },
+      { address: '10.0.0.6', remoteASN: 64_512 },
+    ]);
+    await bench.run(2 * MINUTE);
+    const before = [bench.gcp.writes.length, bench.events.length];
+    bench.restart();
+    await bench.run(10 * MINUTE);
+    assert.deepEqual([bench.gcp.writes.length, bench.events.length], before);
+  });
+
+  it('takes over from bgp-cloud-connector by labelling its spoke, and nothing else', async () => {
+    const bench = new GcpBench(8, true).inherit(8);
+    const { peers } = bench.gcp;
+    await untilReady(bench, 3);
+    assert.deepEqual(bench.gcp.writes, ['PATCH spokes/prod-0 200']);
+    assert.equal(bench.gcp.peers, peers);
+  });
+
+  it('keeps every field of the peers of others, and their spokes, until the end', async () => {
+    const bench = new GcpBench(2, true);
+    const others = [
+      foreignPeer('vpn', '10.0.9.1'),
+      foreignPeer('test-cluster-bgp-bgp-10-0-9-2-0', '10.0.9.2'),
+    ];
+    bench.gcp.peers = others;
+    const member = (name: string) => [
+      { virtualMachine: `projects/shop/zones/z/instances/${name}`, ipAddress: '10.0.9.3' },
+    ];
+    bench.gcp.spokes.add('prod-0', member('a'), { 'sluice-cluster': 'another' });
+    bench.gcp.spokes.add('prod-1', member('b'));
+    await untilReady(bench, 10);
+    assert.equal(bench.spokes.at(-1), 'prod-2: worker-1 worker-2');
+    bench.edit({ localASN: 65_111 });
+    await bench.run(15 * MINUTE);
+    assert.equal(bench.gcp.peers.filter(({ peerAsn }) => peerAsn === 65_111).length, 4);
+    bench.edit({ deleting: true });
+    await bench.until('released', 10 * MINUTE, () => bench.isReleased);
+    assert.deepEqual([bench.gcp.peers, bench.spokes], [others, ['prod-0: a', 'prod-1: b']]);
+  });
+
+  it('puts a peer back within a minute that another writer has undone', async () => {
+    const bench = await ready(1);
+    const stale = [...bench.gcp.peers, foreignPeer('other', '10.0.9.1')];
+    bench.observe(bench.node(2, true));
+    await bench.until('both peers', 3 * MINUTE, () => bench.peers.length === 4);
+    await bench.run(8_000);
+    bench.gcp.peers = stale;
+    await bench.run(MINUTE / 2);
+    assert.deepEqual(bench.peers, ['other', ...ours(1, 2)]);
+  });
+
+  it('says that a router has no interfaces, or does not exist', async () => {
+    const bench = new GcpBench(1, true);
+    bench.gcp.interfaces = [];
+    await bench.run(MINUTE);
+    assert.match(
+      message(bench, DISCOVERED),
+      /routes has no interfaces.*spec\.gcp\.cloudRouterName/,
+    );
+    const other = new GcpBench(1, true, {
+      region: gcpKey({ ...PLACE, router: 'x' }),
+      routeServerIDs: ['x'],
+    });
+    await other.run(MINUTE);
+    assert.match(message(other, DISCOVERED), /^not found in europe-west1 of project shop: x/);
+    assert.deepEqual([bench.gcp.writes, other.gcp.writes], [[], []]);
+  });
+
+  it('takes a node out of its spoke after its peers, and moves no other', async () => {
+    const bench = await ready(9);
+    bench.observe(gone('worker-2'));
+    await bench.run(3 * MINUTE);
+    assert.deepEqual(bench.gcp.writes, [
+      ...Array(2).fill('PATCH routers/routes 200'),
+      'PATCH spokes/prod-0 200',
+    ]);
+    assert.deepEqual(bench.peers, ours(1, 3, 4, 5, 6, 7, 8, 9));
+    bench.observe(bench.node(20));
+    await bench.run(3 * MINUTE);
+    assert.match(
+      bench.spokes.join(),
+      /^prod-0: worker-1 worker-3 .* worker-8 worker-20,prod-1: worker-9$/,
+    );
+  });
+
+  it('makes new peers for a new instance with an old address', async () => {
+    const bench = await ready(3);
+    bench.observe(gone('worker-1'), bench.node(1, false, 'fresh'));
+    await bench.run(10 * MINUTE);
+    assert.deepEqual([bench.phase, bench.spokes], ['Ready', ['prod-0: worker-2 worker-3 fresh']]);
+    assert.equal(JSON.stringify(bench.gcp.peers).match(/instances\/fresh/g)?.length, 2);
+  });
+
+  it('restarts nodes for nested virtualization one at a time, beside a session', async () => {
+    const bench = new GcpBench(3, true, { nestedVirtualization: true }).inherit(3);
+    const names = ['worker-1', 'worker-2', 'worker-3'];
+    const isUp = (name: string): boolean => bench.gcp.instances.get(name)?.['status'] === 'RUNNING';
+    await bench.run(5 * MINUTE);
+    assert.match(
+      message(bench),
+      /virtualization of worker-1: waiting for a session on another node/,
+    );
+    assert.doesNotMatch(bench.gcp.writes.join(), /instances/);
+    // As in a real cluster, the sessions of a node that restarts are still reported as up.
+    for (const node of names) {
+      const session = { name: node, uid: node, node, peer: '10.0.0.5', vrf: '', bfdStatus: '' };
+      bench.observe({ kind: 'SessionObserved', session: { ...session, bgpStatus: 'Established' } });
+    }
+    await bench.until('Ready', 12 * MINUTE, () => {
+      assert.ok(names.filter(isUp).length >= 2);
+      const nested = (json: unknown) =>
+        property(json, 'advancedMachineFeatures', 'enableNestedVirtualization');
+      return [...bench.gcp.instances.values()].every(nested);
+    });
+    assert.equal(bench.gcp.writes.filter((one) => one.includes('instances')).length, 3);
+    assert.deepEqual(bench.peers, ours(1, 2, 3));
+  });
+
+  for (const method of ['GET', 'PUT'])
+    it(`serves the others while one instance answers ${method} with 503`, async () => {
+      const bench = new GcpBench();
+      bench.gcp.fault = (request) =>
+        request.method === method && request.url.includes('worker-2')
+          ? refusal(503, 'backendError')
+          : undefined;
+      await bench.run(10 * MINUTE);
+      assert.deepEqual(bench.peers, ours(1, 3));
+      assert.match(message(bench) + message(bench, 'NodeInventoryComplete'), /worker-2/);
+    });
+
+  it('says that spokes must be made anew for another siteToSiteDataTransfer', async () => {
+    const bench = await ready(1);
+    bench.edit({ aws: { ...bench.config.aws!, siteToSiteDataTransfer: true } });
+    bench.observe(bench.node(2));
+    await bench.run(3 * MINUTE);
+    assert.match(message(bench, DISCOVERED), /siteToSiteDataTransfer.*made anew/);
+    assert.deepEqual([bench.phase, bench.peers], ['Ready', ours(1, 2)]);
+  });
+
+  it('serves 64 nodes, and names the one that is left out', async () => {
+    const bench = new GcpBench(65, true).inherit(64);
+    await bench.run(MINUTE);
+    assert.match(message(bench), /peers of worker-65: its endpoints are full \(64 peers each\)/);
+    assert.equal(bench.peers.length, 128);
+  });
+
+  const denied = refusal(403, 'forbidden', "Required 'compute.networks.updatePolicy' permission");
+  const troubles: Record<string, readonly [(bench: GcpBench) => unknown, RegExp]> = {
+    'a missing permission': [
+      ({ gcp }) =>
+        (gcp.fault = ({ url, method }) =>
+          method === 'PATCH' && url.includes('routers') ? denied : undefined),
+      /compute\.networks\.updatePolicy is not allowed/,
+    ],
+    'a full quota': [({ gcp }) => (gcp.mostPeers = 1), /Too many peers\. \(raise the quota/],
+    'an operation that is done with an error': [
+      ({ gcp }) => (gcp.nextError = { code: 'INVALID_USAGE', message: 'The ASN conflicts.' }),
+      /The ASN conflicts/,
+    ],
+    'a peer by hand at its address': [
+      ({ gcp }) => (gcp.peers = [foreignPeer('by-hand', '10.0.2.1')]),
+      /the existing peer by-hand belongs to another owner/,
+    ],
+  };
+  for (const [name, [cause, remedy]] of Object.entries(troubles))
+    it(`names ${name}`, async () => {
+      const bench = new GcpBench(1, true);
+      cause(bench);
+      await bench.until('Degraded', 2 * MINUTE, () => bench.phase === 'Degraded');
+      assert.match(message(bench), remedy);
+    });
+
+  const broken: Record<string, (bench: GcpBench) => unknown> = {
+    'a list of spokes that is incomplete': ({ gcp }) => (gcp.spokes.isUnreachable = true),
+    'an empty object for the router': (bench) =>
+      (bench.garble = (text, url) => (url.includes('routers') ? '{}' : text)),
+    'the 404 page of a proxy': ({ gcp }) =>
+      (gcp.fault = () => ({ status: 404, headers: {}, body: 'not here' })),
+    throttling: ({ gcp }) => (gcp.fault = () => refusal(403, 'rateLimitExceeded')),
+  };
+  for (const [name, breakIt] of Object.entries(broken))
+    it(`changes nothing after ${name}, and does not let the config go`, async () => {
+      const bench = await ready(2);
+      breakIt(bench);
+      bench.edit({ deleting: true });
+      await bench.run(15 * MINUTE);
+      assert.deepEqual([bench.gcp.writes, bench.isReleased], [[], false]);
+      assert.match(
+        message(bench, 'CleanupBlocked'),
+        /remaining: prod-0\/worker-1.*in Google Cloud/,
+      );
+    });
+});
