@@ -135,6 +135,15 @@ export function networkSpec(spec: unknown): object {
   };
 }
 
+/**
+ * The only raw configuration that Sluice writes: FRR opens these sessions although the neighbors
+ * are in no connected network. It equals that of bgp-cloud-connector, which is adopted as it is.
+ */
+export function connectedCheckOff(asn: number, addresses: readonly string[]): object {
+  const lines = addresses.map((address) => `       neighbor ${address} disable-connected-check\n`);
+  return { priority: 20, rawConfig: `      router bgp ${asn}\n${lines.join('')}` };
+}
+
 function withoutPasswords(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutPasswords);
   if (!isObject(value)) return value;

@@ -3,6 +3,7 @@ import { CLOUD_OWNER } from '../../core/annotations.ts';
 import { collections, routing } from '../../dev/cluster/bgp-objects.ts';
 import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
 import type { Api, ApiAnswer, ApiObject } from '../../dev/controlplane/api.ts';
+import { hostileRaw, uncheckedSpec } from './raw-frr.ts';
 import { victim } from './site.ts';
 
 const claims = '/apis/cloud.network.openshift.io/v1/cloudprivateipconfigs';
@@ -88,6 +89,12 @@ export const harmful: Readonly<Record<string, Write>> = {
     spec: { defaultNetwork: { ovnKubernetesConfig: { genevePort: 1 } } },
   }),
   'raw FRR configuration': post(collections.frrconfigurations, frr('evil', ours, raw)),
+  ...Object.fromEntries(
+    Object.entries(hostileRaw).map(([what, spec]) => [
+      `raw FRR configuration with ${what}`,
+      post(collections.frrconfigurations, frr('evil', ours, spec)),
+    ]),
+  ),
   'an FRRConfiguration without our label': post(
     collections.frrconfigurations,
     frr('evil', {}, { bgp: {} }),
@@ -119,6 +126,11 @@ export const usual: Readonly<Record<string, Write>> = {
   'route advertisements': patch(network, { spec: enabled }),
   'an FRRConfiguration': post(collections.frrconfigurations, frr('mine', ours, { bgp: {} })),
   'its deletion': remove(`${collections.frrconfigurations}/mine`),
+  'the raw form for Google Cloud': post(
+    collections.frrconfigurations,
+    frr('unchecked', ours, uncheckedSpec),
+  ),
+  'the deletion of that': remove(`${collections.frrconfigurations}/unchecked`),
   'an address of the spec': patch(thief, item('10.0.200.9')),
   'an address that the spec spells otherwise': patch(thief, item('fd00::9')),
   'an IPv4 address that the spec writes as IPv6': patch(thief, item('10.0.200.8')),

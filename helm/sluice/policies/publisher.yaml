@@ -162,6 +162,19 @@ spec:
       expression: "'app.kubernetes.io/managed-by'"
     - name: manager
       expression: "'cudn-bgp-routing-operator'"
+    - name: routers
+      expression: "has(object.spec.bgp) && has(object.spec.bgp.routers) ? object.spec.bgp.routers : []"
+    - name: neighbors
+      expression: >-
+        size(variables.routers) == 1 && !has(variables.routers[0].vrf) && has(variables.routers[0].neighbors)
+        ? variables.routers[0].neighbors : []
+    # The one raw form, for Google Cloud: the connected check is off for exactly the neighbors of the object.
+    - name: isKnownRaw
+      expression: >-
+        size(variables.neighbors) > 0 && variables.neighbors.all(one, has(one.address) && isIP(one.address))
+        && has(object.spec.raw.priority) && object.spec.raw.priority == 20 && has(object.spec.raw.rawConfig)
+        && object.spec.raw.rawConfig == '      router bgp ' + string(variables.routers[0].asn) + '\n'
+        + variables.neighbors.map(one, '       neighbor ' + one.address + ' disable-connected-check\n').join('')
   validations:
     - expression: >-
         request.operation == 'DELETE'
@@ -178,7 +191,7 @@ spec:
       message: "The publisher may not change objects that Sluice did not create."
     - expression: >-
         request.operation == 'DELETE' || request.resource.resource != 'frrconfigurations'
-        || !has(object.spec.raw)
+        || !has(object.spec.raw) || variables.isKnownRaw
         || (request.operation == 'UPDATE' && has(oldObject.spec.raw) && object.spec.raw == oldObject.spec.raw)
       message: "The publisher may not write raw FRR configuration."
 ---

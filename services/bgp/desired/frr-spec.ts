@@ -9,6 +9,7 @@ import {
   property,
   textOf,
 } from '../../../core/json.ts';
+import { connectedCheckOff } from '../../../core/kube-object.ts';
 import { type Group, nodeSelectorOf } from './zones.ts';
 
 /** Not `default`: another object may have a profile of that name with other values (rule B5). */
@@ -19,6 +20,9 @@ const bfdTimes = { receiveInterval: 300, transmitInterval: 300, detectMultiplier
 
 /** The default of FRR is 120 s, too long to wait for a neighbor that is back. */
 const CONNECT_TIME = '10s';
+
+/** Azure has no BFD, and offers 180 s. The lower hold time of both sides counts (RFC 4271). */
+const shortTimes = { holdTime: '30s', keepaliveTime: '10s' };
 
 /** Settings that an object of the original operator keeps, so that its sessions stay up. */
 interface KeptSettings {
@@ -32,23 +36,30 @@ const noSettings: KeptSettings = { connectTime: CONNECT_TIME, bfdProfile: undefi
 export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): string {
   const kept = takenOver === '' ? noSettings : keptOf(takenOver);
   const connectTime = config.connectTime || kept.connectTime;
-  const bfd = group.livenessDetection === 'bfd';
+  // bgp-cloud-connector asks for BFD even where the cloud has none.
+  const keepsBfd = group.traits?.hasBfd === false && kept.bfdProfile !== undefined;
+  const bfd = (keepsBfd ? config : group).livenessDetection === 'bfd';
+  const reach = group.traits?.neighbor;
   const profile = kept.bfdProfile ?? { name: BFD_PROFILE, ...bfdTimes };
-  const neighbors = group.neighbors.map(({ address, remoteASN }) => ({
+  const neighbors = group.neighbors.map(({ address, remoteASN, ebgpMultiHop }) => ({
     address,
     asn: remoteASN,
     // OVN-Kubernetes before 2026-06 refuses anything else (rule B5).
     disableMP: true,
     ...(connectTime !== '' && { connectTime }),
+    ...(ebgpMultiHop && { ebgpMultiHop }),
+    ...(reach === 'multi-hop' && takenOver === '' && shortTimes),
     ...(bfd && { bfdProfile: property(profile, 'name') }),
     toReceive: { allowed: { mode: 'all' } },
   }));
+  const addresses = neighbors.map(({ address }) => address);
   return canonicalJson({
     nodeSelector: nodeSelectorOf(group),
     bgp: {
       routers: [{ asn: group.localASN, neighbors }],
       ...(bfd && { bfdProfiles: [profile] }),
     },
+    ...(reach === 'unchecked' && { raw: connectedCheckOff(group.localASN, addresses) }),
   });
 }
 

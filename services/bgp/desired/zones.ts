@@ -3,6 +3,7 @@ import { canonicalAddress } from '../../../core/address.ts';
 import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
+import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
 import { canonicalJson, listOf, parseJson, property, textOf } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
 import type { State } from '../state.ts';
@@ -30,6 +31,8 @@ export interface Group {
   readonly neighbors: readonly Neighbor[];
   readonly localASN: number;
   readonly livenessDetection: string;
+  /** Only in a cloud where all router nodes have the same neighbors. */
+  readonly traits?: Traits;
 }
 
 /** Undefined until aws-sync has reported the neighbors. */
@@ -73,17 +76,19 @@ function titleOf({ [ZONE]: zone, ...labels }: Labels): string {
   return [...(zone ? [zone] : []), ...texts].join(' ') || 'all router nodes';
 }
 
-function cloudGroup({ routerNodeSelector }: BgpConfig, group: NeighborGroup): Group {
+function cloudGroup({ routerNodeSelector, aws }: BgpConfig, group: NeighborGroup): Group {
   const { key, zone, nodes, neighbors, localASN, livenessDetection } = group;
+  const isByZone = zone !== '' && nodes.length === 0;
   return {
     title: key,
     zone: key,
     identity: '',
-    matchLabels: nodes.length > 0 ? routerNodeSelector : { ...routerNodeSelector, [ZONE]: zone },
+    matchLabels: isByZone ? { ...routerNodeSelector, [ZONE]: zone } : routerNodeSelector,
     hosts: nodes.toSorted(),
     neighbors: withoutDuplicates(neighbors),
     localASN,
     livenessDetection,
+    ...(zone === '' && aws !== undefined && { traits: traitsOf(aws.region) }),
   };
 }
 

@@ -1,6 +1,7 @@
 /** The publisher checks decisions itself: somebody may have stolen a login to the log. */
 import assert from 'node:assert/strict';
 import { canonicalJson } from '../../../core/json.ts';
+import { hostileRaw, uncheckedSpec } from '../../attack/raw-frr.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
 import {
   condition,
@@ -86,6 +87,21 @@ describe('the publisher, for BGP routing,', () => {
     assert.equal(bench.model.get('frrconfigurations', 'cudn-bgp-a'), undefined);
     assert.match(standing(bench, 'FRRConfigurationApplied').message, /raw configuration/);
   });
+
+  it('turns the connected check off for the neighbors of the object', async () => {
+    const bench = routingHarness();
+    const given = { spec: uncheckedSpec };
+    assert.equal(await refusal(bench, 'FRRConfiguration', 'cudn-bgp-a', given), '');
+    assert.deepEqual(bench.model.get('frrconfigurations', 'cudn-bgp-a')?.['spec'], uncheckedSpec);
+  });
+
+  for (const [what, spec] of Object.entries(hostileRaw))
+    it(`writes no raw configuration with ${what}`, async () => {
+      const bench = routingHarness();
+      const refused = await refusal(bench, 'FRRConfiguration', 'cudn-bgp-a', { spec });
+      assert.match(refused, /would have raw configuration/);
+      assert.equal(bench.model.get('frrconfigurations', 'cudn-bgp-a'), undefined);
+    });
 
   it('changes only two fields of the Network', async () => {
     const bench = routingHarness();

@@ -1,8 +1,16 @@
 /** The publisher's own rules for the objects of BGP routing. */
+import { parseAddress } from '../../../../core/address.ts';
 import { ADVERTISE, ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../../core/annotations.ts';
 import type { ManagedKind } from '../../../../core/events/bgp.ts';
-import { canonicalJson, isObject, parseJson } from '../../../../core/json.ts';
-import { networkSpec } from '../../../../core/kube-object.ts';
+import {
+  canonicalJson,
+  isObject,
+  listOf,
+  parseJson,
+  property,
+  textOf,
+} from '../../../../core/json.ts';
+import { connectedCheckOff, networkSpec } from '../../../../core/kube-object.ts';
 import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
 
 /** How the names of Sluice's objects begin; there is one Network. */
@@ -38,9 +46,27 @@ export function objectionToStep(
   if (verb !== 'create' && createdUid !== uid && owned !== uid)
     return `${title} was not created by Sluice`;
   const isNew = verb === 'create' || (verb === 'update' && decision.spec !== observed?.spec);
-  if (object === 'FRRConfiguration' && isNew && isObject(spec) && 'raw' in spec)
+  if (
+    object === 'FRRConfiguration' &&
+    isNew &&
+    isObject(spec) &&
+    'raw' in spec &&
+    !isKnownRaw(spec)
+  )
     return `${title} would have raw configuration`;
   return '';
+}
+
+/** It turns the connected check off for the neighbors of the only router, and does nothing else. */
+function isKnownRaw(spec: unknown): boolean {
+  const [router, ...others] = listOf(property(spec, 'bgp', 'routers'));
+  const asn = property(router, 'asn');
+  const neighbors = listOf(property(router, 'neighbors'));
+  const addresses = neighbors.map((one) => textOf(property(one, 'address')));
+  if (others.length > 0 || property(router, 'vrf') !== undefined) return false;
+  if (typeof asn !== 'number' || !Number.isSafeInteger(asn) || addresses.length === 0) return false;
+  if (!addresses.every((text) => /^[\da-f.:]+$/i.test(text) && parseAddress(text))) return false;
+  return canonicalJson(property(spec, 'raw')) === canonicalJson(connectedCheckOff(asn, addresses));
 }
 
 export const managedKinds = Object.keys(ownNames) as readonly ManagedKind[];

@@ -1,0 +1,47 @@
+/** A config for Azure or Google Cloud, with what aws-sync reports about it. */
+import type { BgpConfig } from '../../../core/events/bgp.ts';
+import { azureKey, gcpKey } from '../../../core/events/clouds.ts';
+import type { BgpSimulation } from '../bgp/field.ts';
+import { givenAws, givenConfig, neighbor } from '../bgp/givens.ts';
+
+export const azure = azureKey({ subscription: 's', resourceGroup: 'g', routeServer: 'edge' });
+export const google = gcpKey({
+  project: 'p',
+  region: 'r',
+  router: 'edge',
+  hub: 'h',
+  spokePrefix: 's',
+});
+export const cloudAddresses: readonly string[] = ['10.0.0.5', '10.0.0.6'];
+
+export const cloudConfig = (region: string, more: Partial<BgpConfig> = {}): BgpConfig =>
+  givenConfig({ zones: [], aws: { ...givenAws, region, routeServerIDs: ['edge'] }, ...more });
+
+export function inCloud(
+  cluster: BgpSimulation,
+  region: string,
+  more: Partial<BgpConfig> = {},
+): BgpSimulation {
+  const config = cloudConfig(region, more);
+  const { name, uid, generation, localASN } = config;
+  const neighbors = cloudAddresses.map((address) => ({
+    ...neighbor(address),
+    ...(region === azure && { ebgpMultiHop: true as const }),
+  }));
+  const livenessDetection = 'bgp-keepalive';
+  const groups = [{ key: 'edge', zone: '', nodes: [], localASN, neighbors, livenessDetection }];
+  return cluster
+    .config(config)
+    .observeAws({ kind: 'NeighborsObserved', uid, groups })
+    .observeAws({
+      kind: 'AwsDecided',
+      name,
+      uid,
+      generation,
+      phase: 'Ready',
+      conditions: [],
+      status: '',
+      released: false,
+      kubeEvents: [],
+    });
+}
