@@ -29,6 +29,7 @@ function kind<const Plural extends string, const Name extends string>(
 }
 
 const OURS = 'networking.openshift.io/v1alpha1';
+const BETA = 'networking.openshift.io/v1beta1';
 const FRR_K8S = 'frrk8s.metallb.io/v1beta1';
 
 export const kinds = {
@@ -54,6 +55,8 @@ export const kinds = {
   Network: kind('operator.openshift.io/v1', 'networks', 'network'),
   CUDNBgpConfig: kind(OURS, 'cudnbgpconfigs', 'cudnbgpconfig'),
   CUDNBgpRouting: kind(OURS, 'cudnbgproutings', 'cudnbgprouting'),
+  BGPCloudConfiguration: kind(BETA, 'bgpcloudconfigurations', 'bgpcloudconfiguration'),
+  BGPRouting: kind(BETA, 'bgproutings', 'bgprouting'),
   FRRConfiguration: kind(FRR_K8S, 'frrconfigurations', 'frrconfiguration', FRR_NAMESPACE),
   BGPSessionState: kind(FRR_K8S, 'bgpsessionstates', 'bgpsession', FRR_NAMESPACE),
 } satisfies Readonly<Record<string, Kind>> & Readonly<Record<ManagedKind, Kind>>;
@@ -91,6 +94,8 @@ export const topicKinds: ReadonlyMap<string, TopicKind> = new Map([
   ),
   ...otherTopics.map((topic): [string, TopicKind] => [topic, topic]),
   ['eip', 'egressip'],
+  ['bgpcc', 'bgpcloudconfiguration'],
+  ['bgpr', 'bgprouting'],
   ['cudn', 'clusteruserdefinednetwork'],
 ]);
 
@@ -125,6 +130,8 @@ export const INFRASTRUCTURES = kinds.Infrastructure.collection;
 export const OPERATOR_NETWORKS = kinds.Network.collection;
 export const CONFIGS = kinds.CUDNBgpConfig.collection;
 export const ROUTINGS = kinds.CUDNBgpRouting.collection;
+export const CLOUD_CONFIGURATIONS = kinds.BGPCloudConfiguration.collection;
+export const BGP_ROUTINGS = kinds.BGPRouting.collection;
 export const FRR_CONFIGURATIONS = kinds.FRRConfiguration.collection;
 export const SESSIONS = kinds.BGPSessionState.collection;
 export const SERVICE_CIDRS = '/apis/networking.k8s.io/v1/servicecidrs';

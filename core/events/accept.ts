@@ -2,6 +2,7 @@
  * Checks events before a service applies them. Each component may write its own kinds of events
  * only, so a stolen login cannot write for another one, and an invalid event stops no service.
  */
+import { resourceKinds } from './apis.ts';
 import { type Event, type ServiceName, serviceNames, type StoredEvent } from './event.ts';
 import { isToken, topicOf } from './subject.ts';
 
@@ -69,7 +70,8 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
     'object',
     new Set(['FRRConfiguration', 'ClusterUserDefinedNetwork', 'RouteAdvertisements', 'Network']),
   ],
-  ['resource', new Set(['cudnbgpconfig', 'cudnbgprouting'])],
+  ['resource', new Set(Object.keys(resourceKinds))],
+  ['api', new Set(['v1beta1', undefined])],
   ['desired', new Set(['present', 'absent', 'unmanaged'])],
   ['probing', new Set(['off', 'tcp', 'grpc'])],
   ['action', new Set(['remove', 'keep', 'restore'])],

@@ -1,6 +1,6 @@
 /** Events of aws-sync: what it observed in AWS, planned and did. */
 import type { FailureClass } from '../cloud-port.ts';
-import type { Condition, Neighbor, Phase } from './bgp.ts';
+import type { Api, Condition, Neighbor, Phase } from './bgp.ts';
 import type { KubeEvent } from './kube-event.ts';
 
 /** Nodes with the same neighbors: a zone, or one subnet of a zone that has several. */
@@ -144,13 +144,14 @@ export type AwsDecision =
    */
   | {
       readonly kind: 'AwsDecided';
+      readonly api?: Api;
       readonly name: string;
       readonly uid: string;
       readonly generation: number;
       /** As far as AWS is concerned. */
       readonly phase: Phase;
       readonly conditions: readonly Condition[];
-      /** `status.aws` as canonical JSON, or ''. */
+      /** `status.aws` as canonical JSON, or ''. In v1beta1 an object with `peerGroups`. */
       readonly status: string;
       /** Nothing of Sluice is left in AWS, or it was orphaned: the finalizer can be removed. */
       readonly released: boolean;

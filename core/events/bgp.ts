@@ -5,13 +5,19 @@ import type { Labels } from '../annotations.ts';
 import type { KubeEvent } from './kube-event.ts';
 import type { WriteFailure } from './write-failure.ts';
 
+/** That of BGPCloudConfiguration and BGPRouting. Where the field is absent, it is v1alpha1. */
+export type Api = 'v1beta1';
+
 /** The status of a CUDNBgpConfig or CUDNBgpRouting. */
 export interface ObservedStatus {
   /** Pending, Configuring, Ready, Degraded, or ''. */
   readonly phase: string;
   readonly observedGeneration: number;
   readonly conditions: readonly ObservedCondition[];
-  /** `status.aws` as canonical JSON (`core/json.ts`), or ''. */
+  /**
+   * `status.aws` as canonical JSON (`core/json.ts`), or ''. In v1beta1 an object with `peerGroups`,
+   * or with `networkRef` and `routeAdvertisementsRef`.
+   */
   readonly aws: string;
 }
 
@@ -48,6 +54,7 @@ export interface AwsScope {
 
 /** A CUDNBgpConfig as far as Sluice needs it (rule B3). */
 export interface BgpConfig {
+  readonly api?: Api;
   readonly name: string;
   readonly uid: string;
   /** Milliseconds since 1970. */
@@ -67,11 +74,14 @@ export interface BgpConfig {
   /** CIDRs that networks may be in; none = the private ranges. */
   readonly allowedSubnets: readonly string[];
   readonly aws?: AwsScope | undefined;
+  /** A field that the schema of v1beta1 accepts, and what is wrong with it. */
+  readonly problem?: string;
   readonly status: ObservedStatus;
 }
 
 /** A CUDNBgpRouting as far as Sluice needs it (rule B3). */
 export interface BgpRouting {
+  readonly api?: Api;
   readonly name: string;
   readonly uid: string;
   /** Milliseconds since 1970; of two CUDNBgpRoutings for one network, the older one wins. */
@@ -83,7 +93,17 @@ export interface BgpRouting {
   readonly network: string;
   /** `spec.network.subnets`, verbatim. */
   readonly subnets: readonly string[];
+  /** `spec.networkRef.name`: a ClusterUserDefinedNetwork of others. Then `network` is ''. */
+  readonly networkRef?: string;
   readonly status: ObservedStatus;
+}
+
+/** `status.networkRef` of a BGPRouting. */
+export interface ResolvedNetwork {
+  readonly name: string;
+  readonly uid: string;
+  readonly role: string;
+  readonly topology: string;
 }
 
 /** A pod of the frr-k8s daemon: one per node. */
@@ -123,9 +143,19 @@ export interface Session {
 
 export type BgpFact =
   | { readonly kind: 'BgpConfigObserved'; readonly config: BgpConfig }
-  | { readonly kind: 'BgpConfigDeleted'; readonly name: string; readonly uid: string }
+  | {
+      readonly kind: 'BgpConfigDeleted';
+      readonly name: string;
+      readonly uid: string;
+      readonly api?: Api;
+    }
   | { readonly kind: 'BgpRoutingObserved'; readonly routing: BgpRouting }
-  | { readonly kind: 'BgpRoutingDeleted'; readonly name: string; readonly uid: string }
+  | {
+      readonly kind: 'BgpRoutingDeleted';
+      readonly name: string;
+      readonly uid: string;
+      readonly api?: Api;
+    }
   | {
       readonly kind: 'ObjectObserved';
       readonly observed: ManagedObject;
@@ -178,13 +208,16 @@ export interface PendingTime {
   readonly sinceMs: number;
 }
 
-/** The two custom resources: `cudnbgpconfig/cluster`, `cudnbgprouting/prod`. */
-export type Resource = 'cudnbgpconfig' | 'cudnbgprouting';
+/** The custom resources: `cudnbgpconfig/cluster`, `cudnbgprouting/prod`. */
+export type Resource = 'cudnbgpconfig' | 'cudnbgprouting' | 'bgpcloudconfiguration' | 'bgprouting';
 
 export type BgpDecision =
   /** The state of a CUDNBgpConfig by the facts. The publisher adds the results of its writes. */
   | {
       readonly kind: 'BgpConfigDecided';
+      readonly api?: Api;
+      /** Another config counts, so aws-sync has nothing to say about this one. */
+      readonly follows?: true;
       readonly name: string;
       readonly uid: string;
       readonly generation: number;
@@ -202,6 +235,10 @@ export type BgpDecision =
     }
   | {
       readonly kind: 'BgpRoutingDecided';
+      readonly api?: Api;
+      /** For the status of a routing with `networkRef`: the network, and our object's name. */
+      readonly networkRef?: ResolvedNetwork;
+      readonly routeAdvertisementsRef?: string;
       readonly name: string;
       readonly uid: string;
       readonly generation: number;

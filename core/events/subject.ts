@@ -1,6 +1,7 @@
 /** The NATS subject of an event: component, kind and name of the object. */
 import { assert } from '../assert.ts';
 import { kinds, type TopicKind } from '../kinds.ts';
+import { configTopic, routingTopic } from './apis.ts';
 import type { AwsDecision, AwsFact, AwsOutcome } from './aws.ts';
 import type { BgpDecision, BgpFact, BgpOutcome } from './bgp.ts';
 import type { Event, ServiceName } from './event.ts';
@@ -79,16 +80,16 @@ type AwsEvent = Exclude<AwsFact | AwsDecision | AwsOutcome, { kind: 'AwsDecided'
 function bgpTopicOf(event: BgpEvent): Topic {
   switch (event.kind) {
     case 'BgpConfigObserved':
-      return { kind: 'cudnbgpconfig', name: event.config.name };
+      return { kind: configTopic(event.config), name: event.config.name };
     case 'BgpConfigDeleted':
     case 'BgpConfigDecided':
     case 'AwsDecided':
-      return { kind: 'cudnbgpconfig', name: event.name };
+      return { kind: configTopic(event), name: event.name };
     case 'BgpRoutingObserved':
-      return { kind: 'cudnbgprouting', name: event.routing.name };
+      return { kind: routingTopic(event.routing), name: event.routing.name };
     case 'BgpRoutingDeleted':
     case 'BgpRoutingDecided':
-      return { kind: 'cudnbgprouting', name: event.name };
+      return { kind: routingTopic(event), name: event.name };
     case 'ResourceForgotten':
     case 'ResourcePublished':
       return { kind: event.resource, name: event.name };

@@ -1,5 +1,6 @@
 /** How each event of the log changes the state of bgp. */
 import { isManaged, type Labels } from '../../core/annotations.ts';
+import { apiOfTopic, idOf, isRoutingTopic } from '../../core/events/apis.ts';
 import type { BgpConfig, BgpRouting, ManagedObject } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
@@ -24,18 +25,19 @@ export function apply(state: State, { stream, sequence, atMs, event }: StoredEve
 function applyOwn(state: State, event: Event): void {
   switch (event.kind) {
     case 'BgpConfigDecided':
-      state.configsDecided.set(event.name, event);
+      state.configsDecided.set(idOf(event), event);
       break;
     case 'BgpRoutingDecided':
-      state.routingsDecided.set(event.name, event);
+      state.routingsDecided.set(idOf(event), event);
       break;
     case 'ObjectDecided':
       state.objectsDecided.set(keyOf(event.object, event.name), event);
       break;
-    case 'ResourceForgotten':
-      if (event.resource === 'cudnbgpconfig') state.configsDecided.delete(event.name);
-      else state.routingsDecided.delete(event.name);
+    case 'ResourceForgotten': {
+      const decided = isRoutingTopic(event.resource) ? state.routingsDecided : state.configsDecided;
+      decided.delete(idOf({ name: event.name, ...apiOfTopic(event.resource) }));
       break;
+    }
     default:
   }
 }
@@ -87,11 +89,11 @@ function applyRouting(state: State, event: Event): boolean {
     case 'BgpConfigObserved':
       return observeResource(state.configs, event.config);
     case 'BgpConfigDeleted':
-      return state.configs.delete(event.name);
+      return state.configs.delete(idOf(event));
     case 'BgpRoutingObserved':
       return observeResource(state.routings, event.routing);
     case 'BgpRoutingDeleted':
-      return state.routings.delete(event.name);
+      return state.routings.delete(idOf(event));
     case 'ObjectObserved':
       if (event.wasManaged === true) state.owned.add(event.observed.uid);
       return observeObject(state, event.observed);
@@ -103,7 +105,7 @@ function applyRouting(state: State, event: Event): boolean {
       state.neighbors = { uid: event.uid, groups: event.groups };
       return true;
     case 'AwsDecided':
-      state.awsDecided.set(event.name, event);
+      state.awsDecided.set(idOf(event), event);
       return true;
     default:
       return false;
@@ -115,8 +117,8 @@ function observeResource<T extends BgpConfig | BgpRouting>(
   known: Map<string, T>,
   observed: T,
 ): boolean {
-  const before = known.get(observed.name);
-  known.set(observed.name, observed);
+  const before = known.get(idOf(observed));
+  known.set(idOf(observed), observed);
   return before === undefined || withoutStatus(before) !== withoutStatus(observed);
 }
 

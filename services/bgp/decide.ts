@@ -1,4 +1,5 @@
 /** Decides in slices: first the CUDNBgpConfig, then the CUDNBgpRoutings, then what they share. */
+import { idOf } from '../../core/events/apis.ts';
 import type { BgpConfig, BgpRouting } from '../../core/events/bgp.ts';
 import type { NewEvent } from '../../core/events/event.ts';
 import { byName } from '../../core/names.ts';
@@ -72,7 +73,7 @@ function finishCycle(state: State, snapshot: Snapshot): readonly NewEvent[] {
 }
 
 function decideConfig(state: State, snapshot: Snapshot, config: BgpConfig): readonly NewEvent[] {
-  const previous = ofSameObject(state.configsDecided.get(config.name), config);
+  const previous = ofSameObject(state.configsDecided.get(idOf(config)), config);
   const isUsed = config === snapshot.config;
   const conclusion = isUsed
     ? configConclusion(state, config, previous)
@@ -88,7 +89,7 @@ function decideConfig(state: State, snapshot: Snapshot, config: BgpConfig): read
 }
 
 function decideRouting(state: State, snapshot: Snapshot, routing: BgpRouting): readonly NewEvent[] {
-  const previous = ofSameObject(state.routingsDecided.get(routing.name), routing);
+  const previous = ofSameObject(state.routingsDecided.get(idOf(routing)), routing);
   const conclusion = routing.deleting
     ? deletionConclusion(state, snapshot, routing)
     : routingConclusion(state, snapshot, routing, previous);

@@ -12,7 +12,7 @@ export function bgpMetrics(state: State): readonly Metric[] {
 }
 
 function sessionMetrics(state: State): readonly Metric[] {
-  const config = state.configs.get('cluster');
+  const config = state.config;
   const groups = (config && groupsOf(state, config)) ?? [];
   return sessionsOf(state, groups, readyNodes(state)).flatMap(({ title, sessions, kept }) => {
     const gauge = (name: string, help: string, value: number): Metric => ({

@@ -1,5 +1,5 @@
 /** Which CUDNBgpRouting owns each network: the older one, if several ask for it (rule B7). */
-import { ROUTING_FINALIZER } from '../../core/annotations.ts';
+import { idOf, isOurFinalizer } from '../../core/events/apis.ts';
 import type { BgpRouting } from '../../core/events/bgp.ts';
 import { CUDN_PREFIX, decidedOn, ownershipOf } from './desired/object.ts';
 import type { Limits, State } from './state.ts';
@@ -8,7 +8,7 @@ import { specProblemOf } from './subnets.ts';
 const object = 'ClusterUserDefinedNetwork';
 
 export const bySeniority = (a: BgpRouting, b: BgpRouting): number =>
-  a.createdMs - b.createdMs || (a.name < b.name ? -1 : 1);
+  a.createdMs - b.createdMs || (idOf(a) < idOf(b) ? -1 : 1);
 
 /** Network → the routing that owns it. */
 export function networkOwnersOf(state: State, limits: Limits): ReadonlyMap<string, BgpRouting> {
@@ -28,9 +28,10 @@ const isRunning = (state: State, routing: BgpRouting): boolean =>
   wasOwner(state, routing) && hasNetwork(state, routing);
 
 /** If the log was lost, the finalizer shows it: only an owner has it. */
-function wasOwner(state: State, { name, uid, network, finalizers }: BgpRouting): boolean {
-  const decided = state.routingsDecided.get(name);
-  if (decided?.uid !== uid) return finalizers.includes(ROUTING_FINALIZER);
+function wasOwner(state: State, routing: BgpRouting): boolean {
+  const { uid, network, finalizers } = routing;
+  const decided = state.routingsDecided.get(idOf(routing));
+  if (decided?.uid !== uid) return finalizers.some(isOurFinalizer);
   return decided.ownsNetwork && decided.network === network;
 }
 

@@ -25,7 +25,7 @@ export function takeSnapshot(state: State): Snapshot {
     namespaces.has(routing.network) && specProblemOf(limits, routing) === undefined;
   return {
     causes: state.takeCauses(),
-    config: state.configs.get('cluster'),
+    config: state.config,
     acceptsRoutings: false,
     isIsolated: false,
     limits,
@@ -67,7 +67,7 @@ function overlapsOf(
   const overlaps = new Map<string, string>();
   for (const routing of sorted) {
     const other = subnets.take(routing);
-    if (other !== undefined) overlaps.set(routing.name, other);
+    if (other !== undefined) overlaps.set(routing.network, other);
   }
   return overlaps;
 }

@@ -1,5 +1,6 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
 import { type Labels, ROUTE_ADVERTISEMENTS } from '../../core/annotations.ts';
+import { leadingConfig } from '../../core/events/apis.ts';
 import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
 import type {
   BgpConfig,
@@ -38,6 +39,7 @@ export const keyOf = (object: ManagedKind, name: string): string => `${object}/$
 const MAX_CAUSES = 4;
 
 export class State {
+  /** These, and the decisions on them, by `idOf`. */
   readonly configs = new Map<string, BgpConfig>();
   readonly routings = new Map<string, BgpRouting>();
   /** `FRRConfiguration/cudn-bgp-a` → the object, without the copies of OVN-Kubernetes. */
@@ -89,6 +91,11 @@ export class State {
   objectsOf(kind: ManagedKind): readonly ManagedObject[] {
     if (!this.isServed(kinds[kind].plural)) return [];
     return [...this.objects.values()].filter(({ object }) => object === kind).toSorted(byName);
+  }
+
+  /** The config that counts. */
+  get config(): BgpConfig | undefined {
+    return leadingConfig(this.configs);
   }
 
   get frrNamespace(): string {
@@ -183,7 +190,7 @@ export interface Snapshot {
   readonly limits: Limits;
   /** Network → the routing that owns it. */
   readonly owners: ReadonlyMap<string, BgpRouting>;
-  /** Routing → the routing whose subnets it overlaps. */
+  /** Network → the routing whose subnets it overlaps. */
   readonly overlaps: ReadonlyMap<string, string>;
   /** Network → the names of its namespaces, without those that are terminating. */
   readonly namespaces: ReadonlyMap<string, readonly string[]>;

@@ -57,7 +57,7 @@ export function limitsOf(
   advertised: Limits['exempt'],
   running: Limits['running'],
 ): Limits {
-  const config = state.configs.get('cluster');
+  const config = state.config;
   const given = config?.allowedSubnets ?? [];
   const texts = given.length > 0 ? given : privateRanges;
   const neighbors = (config && groupsOf(state, config)) ?? [];

@@ -1,5 +1,6 @@
 /** What conditions are made of, and how long a problem lasts before it shows. */
 import { configPhase } from '../../../core/conditions.ts';
+import { idOf } from '../../../core/events/apis.ts';
 import type {
   BgpConfig,
   Condition,
@@ -7,7 +8,7 @@ import type {
   PendingTime,
   Phase,
 } from '../../../core/events/bgp.ts';
-import type { AwsDecided, State } from '../state.ts';
+import type { AwsDecided, RoutingDecided, State } from '../state.ts';
 
 /** A condition, and the phase that it alone would lead to. */
 export interface ConditionResult {
@@ -23,6 +24,8 @@ export interface Conclusion {
   readonly finalizer: boolean;
   readonly wasReady: boolean;
   readonly pendingTimes: PendingTimes;
+  /** For the status of a routing with `networkRef`. */
+  readonly refs?: Pick<RoutingDecided, 'networkRef' | 'routeAdvertisementsRef'>;
 }
 
 /** The schema allows 32,768 characters; a message may quote names and messages of others. */
@@ -122,9 +125,9 @@ export class PendingTimes {
 // What aws-sync contributes to the state of a CUDNBgpConfig.
 
 /** The last decision of aws-sync about this object, perhaps about an earlier spec. */
-export function awsDecisionOn(state: State, { name, uid }: BgpConfig): AwsDecided | undefined {
-  const decision = state.awsDecided.get(name);
-  return decision?.uid === uid ? decision : undefined;
+export function awsDecisionOn(state: State, config: BgpConfig): AwsDecided | undefined {
+  const decision = state.awsDecided.get(idOf(config));
+  return decision?.uid === config.uid ? decision : undefined;
 }
 
 /** It counts while the config has resources in AWS. Until aws-sync has decided, it is pending. */

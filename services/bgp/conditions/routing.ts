@@ -2,11 +2,19 @@
 import { CLUSTER_UDN, PRIMARY_UDN } from '../../../core/annotations.ts';
 import { worstPhase } from '../../../core/conditions.ts';
 import {
+  configKindOf,
+  idOf,
+  type Named,
+  routingKindOf,
+  routingTopic,
+} from '../../../core/events/apis.ts';
+import {
   type BgpConfig,
   type BgpRouting,
   failureReasons,
   type ManagedObject,
 } from '../../../core/events/bgp.ts';
+import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
 import { endsSessions } from '../../../core/kube-object.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { TYPE as CUDN, cudnCondition, desiredCudn, withdrawCudn } from '../desired/cudn.ts';
@@ -84,7 +92,7 @@ function conditionsOf(
   pendingTimes: PendingTimes,
   cudn: ManagedObject | undefined,
 ): readonly ConditionResult[] {
-  const owner = `cudnbgprouting/${routing.name}`;
+  const owner = `${routingTopic(routing)}/${routing.name}`;
   const settled = (result: ConditionResult): ConditionResult =>
     debounce(state, owner, routing.generation, previous, result);
   const advertised = settled(advertisementsCondition(state, pendingTimes));
@@ -92,17 +100,19 @@ function conditionsOf(
     settled(cudnCondition(routing, cudn, pendingTimes)),
     withFamilies(snapshot, routing, advertised),
     namespacesCondition(snapshot, routing),
-    ...(snapshot.isIsolated ? [isolated] : []),
+    ...(snapshot.isIsolated ? [isolated(snapshot.config ?? routing)] : []),
     ...overlapWarnings(snapshot.limits, routing),
   ];
 }
 
 /** Shown only while it lasts; otherwise the CUDNBgpConfig reports the sessions. */
-const isolated = failed(
-  'SessionsEstablished',
-  'NoSession',
-  'the network cannot be reached from outside: no BGP session is established, see CUDNBgpConfig',
-);
+const isolated = (config: Named): ConditionResult =>
+  failed(
+    'SessionsEstablished',
+    'NoSession',
+    'the network cannot be reached from outside: no BGP session is established, ' +
+      `see ${configKindOf(config)}`,
+  );
 
 /** An accepted prefix is not advertised without a neighbor of its address family (rule B16). */
 function withFamilies(
@@ -122,12 +132,15 @@ function withFamilies(
   const why =
     config.aws === undefined
       ? `no neighbor has an ${family} address`
-      : 'AWS route servers take IPv4 only';
+      : onlyIPv4(traitsOf(config.aws.region));
   const limit = `${list(omitted)} is not advertised: ${why}`;
   if (omitted.length === subnets.length)
     return failed(type, failureReasons.RouteAdvertisements, limit);
   return { ...result, condition: { ...result.condition, message: `${message}; ${limit}` } };
 }
+
+const onlyIPv4 = ({ cloud, name }: Traits): string =>
+  cloud === 'aws' ? 'AWS route servers take IPv4 only' : `on ${name} the peers are IPv4 only`;
 
 /** Only the owner of a network decides on its object. */
 function leaveUnmanaged(
@@ -149,34 +162,39 @@ function refusalOf(
   isRunning: boolean,
   foreign: ManagedObject | undefined,
 ): ConditionResult | undefined {
-  const { name, network } = routing;
+  const { network } = routing;
   // Its own mistakes come first: those of others may be gone tomorrow.
   const problem = specProblemOf(snapshot.limits, routing);
   if (problem !== undefined) return problem;
   const owner = snapshot.owners.get(network);
-  if (owner !== undefined && owner.name !== name)
+  if (owner !== undefined && idOf(owner) !== idOf(routing))
     return failed(
       CUDN,
       'DuplicateNetwork',
-      `network "${network}" already belongs to CUDNBgpRouting "${owner.name}"`,
+      `network "${network}" already belongs to ${routingKindOf(owner)} "${owner.name}"`,
     );
   if (foreign !== undefined) return failed(CUDN, FAILED, notOursText(object, foreign.name));
-  if (!isRunning && !snapshot.acceptsRoutings) return waitingForConfig(snapshot);
-  const other = snapshot.overlaps.get(name);
+  if (!isRunning && !snapshot.acceptsRoutings) return waitingForConfig(snapshot, routing);
+  const other = snapshot.overlaps.get(network);
   if (other !== undefined)
-    return failed(CUDN, FAILED, `its subnets overlap those of CUDNBgpRouting "${other}"`);
+    return failed(
+      CUDN,
+      FAILED,
+      `its subnets overlap those of ${routingKindOf(routing)} "${other}"`,
+    );
   if (!state.isServed('clusteruserdefinednetworks'))
     return inProgress(CUDN, FAILED, notServed(object));
   return isRunning || snapshot.namespaces.has(network) ? undefined : namespaceMissing(network);
 }
 
-function waitingForConfig({ config }: Snapshot): ConditionResult {
+function waitingForConfig({ config }: Snapshot, routing: BgpRouting): ConditionResult {
+  const kind = configKindOf(config ?? routing);
   const why =
     config === undefined
-      ? 'CUDNBgpConfig "cluster" does not exist'
+      ? `${kind} "cluster" does not exist`
       : config.deleting
-        ? 'CUDNBgpConfig "cluster" is being deleted'
-        : 'waiting for CUDNBgpConfig "cluster" to become Ready for the first time';
+        ? `${kind} "cluster" is being deleted`
+        : `waiting for ${kind} "cluster" to become Ready for the first time`;
   return { ...waiting(CUDN, 'WaitingForConfig', why), phase: 'Pending' };
 }
 
@@ -207,14 +225,14 @@ export function deletionConclusion(
 ): RoutingConclusion {
   const name = cudnOf(routing);
   const { ours } = ownershipOf(state, object, name);
-  const ownsNetwork = snapshot.owners.get(routing.network)?.name === routing.name;
+  const ownsNetwork = snapshot.owners.get(routing.network) === routing;
   const conclusion = {
     phase: 'Configuring',
     wasReady: false,
     pendingTimes: new PendingTimes(state, undefined),
   } as const;
   if (ownsNetwork && ours !== undefined) {
-    const desired = withdrawCudn(routing, ours, 'the CUDNBgpRouting is deleted');
+    const desired = withdrawCudn(routing, ours, `the ${routingKindOf(routing)} is deleted`);
     return { ...conclusion, results: [cudnDeletion(ours)], finalizer: true, desired };
   }
   const isLast = !snapshot.hasLiveRouting && !isWithdrawn(state) && hadFinalizer(state, routing);
@@ -231,9 +249,9 @@ function cudnDeletion({ name, deleting, finalizers }: ManagedObject): ConditionR
   return inProgress(CUDN, 'Deleting', `waiting for ${name} to be deleted${by}`);
 }
 
-function hadFinalizer(state: State, { name, uid }: BgpRouting): boolean {
-  const decided = state.routingsDecided.get(name);
-  return decided?.uid === uid && decided.finalizer;
+function hadFinalizer(state: State, routing: BgpRouting): boolean {
+  const decided = state.routingsDecided.get(idOf(routing));
+  return decided?.uid === routing.uid && decided.finalizer;
 }
 
 /** What must be deleted before the finalizer of a CUDNBgpConfig is removed. */
@@ -251,10 +269,13 @@ export function blockedBy(
   config: BgpConfig,
   aws: AwsDecided | undefined,
 ): Blocked | undefined {
-  const routings = [...state.routings.keys()].toSorted();
-  if (routings.length > 0 && !isClosingSessions(state, config)) {
-    const number = count(routings.length, 'CUDNBgpRouting');
-    const message = `delete ${number} first: ${list(routings, 50)}`;
+  const routings = Map.groupBy(state.routings.values(), routingKindOf);
+  if (routings.size > 0 && !isClosingSessions(state, config)) {
+    const texts = [...routings].map(([kind, all]) => {
+      const names = all.map(({ name }) => name).toSorted();
+      return `delete ${count(all.length, kind)} first: ${list(names, 50)}`;
+    });
+    const message = texts.toSorted().join('; ');
     return { reason: 'RoutingCRsExist', message };
   }
   const remaining = ownFrrConfigurations(state).map(({ name }) => name);
@@ -266,11 +287,16 @@ export function blockedBy(
   const isCurrent = aws?.generation === config.generation || config.aws === undefined;
   const isReleased = aws === undefined ? config.aws === undefined : isCurrent && aws.released;
   if (isReleased) return undefined;
-  return { reason: 'AWSResourcesExist', message: 'waiting for its AWS resources to be deleted' };
+  const { name } = traitsOf(config.aws?.region ?? '');
+  return {
+    reason: 'AWSResourcesExist',
+    message: `waiting for its ${name} resources to be deleted`,
+  };
 }
 
 /** If the log was lost, the status of the object shows it. */
-function isClosingSessions(state: State, { name, uid, status }: BgpConfig): boolean {
-  const decided = state.configsDecided.get(name);
+function isClosingSessions(state: State, config: BgpConfig): boolean {
+  const { uid, status } = config;
+  const decided = state.configsDecided.get(idOf(config));
   return endsSessions(decided?.uid === uid ? decided.conditions : status.conditions);
 }

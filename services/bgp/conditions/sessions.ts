@@ -97,8 +97,7 @@ export function sessionsOf(
  * clusters, unless no zone at all has a router node.
  */
 const needsRouters = (state: State, groups: readonly Group[]): boolean =>
-  state.configs.get('cluster')?.aws === undefined ||
-  groups.every((group) => nodesOf(state, group).length === 0);
+  state.config?.aws === undefined || groups.every((group) => nodesOf(state, group).length === 0);
 
 const nodeless = ({ address, remoteASN }: Neighbor): SessionState => ({
   node: '',

@@ -1,4 +1,5 @@
 /** Decisions as events: one is emitted only if it differs from the last one on the log. */
+import { apiOf, configTopic, idOf, type Named, routingTopic } from '../../../core/events/apis.ts';
 import type { BgpConfig, BgpDecision, BgpRouting, Resource } from '../../../core/events/bgp.ts';
 import type { Cause, NewEvent } from '../../../core/events/event.ts';
 import { canonicalJson } from '../../../core/json.ts';
@@ -47,7 +48,13 @@ export function routingDecisionEvents(
 ): readonly NewEvent[] {
   const decided = resourceDecision(state, routing, previous, conclusion);
   const { network } = routing;
-  const event = { kind: 'BgpRoutingDecided', ...decided, network, ownsNetwork } as const;
+  const event = {
+    kind: 'BgpRoutingDecided',
+    ...decided,
+    network,
+    ownsNetwork,
+    ...conclusion.refs,
+  } as const;
   return ifChanged(previous, event, causes, summaryOf(decided));
 }
 
@@ -55,12 +62,14 @@ type ResourceDecision = Omit<ConfigDecided, 'kind'>;
 
 function resourceDecision(
   state: State,
-  { name, uid, generation, deleting }: BgpConfig | BgpRouting,
+  resource: BgpConfig | BgpRouting,
   previous: ConfigDecided | RoutingDecided | undefined,
   { results, phase, finalizer, wasReady, pendingTimes }: Conclusion,
 ): ResourceDecision {
+  const { name, uid, generation, deleting } = resource;
   const conditions = results.map(({ condition }) => condition);
   return {
+    ...apiOf(resource),
     name,
     uid,
     generation,
@@ -109,20 +118,20 @@ function textOf(decision: BgpDecision): string {
 /** For each resource that no longer exists: its decisions are void. */
 export function forgetResources(state: State, causes: readonly Cause[]): readonly NewEvent[] {
   const deleted = (
-    resource: Resource,
+    topicOf: (of: Named) => Resource,
     decided: ReadonlyMap<string, ConfigDecided | RoutingDecided>,
     existing: ReadonlyMap<string, unknown>,
   ): readonly NewEvent[] =>
     [...decided.values()]
-      .filter(({ name }) => !existing.has(name))
-      .map(({ name, uid }) => ({
-        event: { kind: 'ResourceForgotten', resource, name, uid },
+      .filter((one) => !existing.has(idOf(one)))
+      .map((one) => ({
+        event: { kind: 'ResourceForgotten', resource: topicOf(one), name: one.name, uid: one.uid },
         causes,
         summary: 'gone',
       }));
   return [
-    ...deleted('cudnbgpconfig', state.configsDecided, state.configs),
-    ...deleted('cudnbgprouting', state.routingsDecided, state.routings),
+    ...deleted(configTopic, state.configsDecided, state.configs),
+    ...deleted(routingTopic, state.routingsDecided, state.routings),
   ];
 }
 

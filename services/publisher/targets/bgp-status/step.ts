@@ -16,6 +16,8 @@ import type { BgpStatusStep, BgpStatusTarget, DesiredStatus } from './target.ts'
 export const finalizers: Readonly<Record<Resource, string>> = {
   cudnbgpconfig: CONFIG_FINALIZER,
   cudnbgprouting: ROUTING_FINALIZER,
+  bgpcloudconfiguration: 'networking.openshift.io/bgpcloudconfiguration',
+  bgprouting: 'networking.openshift.io/bgprouting',
 };
 
 /** Undefined when no decision is on the object that exists, or all is as decided. */

@@ -1,4 +1,5 @@
 /** A CUDNBgpConfig or CUDNBgpRouting as the publisher knows it: its finalizer and its status. */
+import { resourceKinds } from '../../../../core/events/apis.ts';
 import type { AwsDecision } from '../../../../core/events/aws.ts';
 import type {
   BgpOutcome,
@@ -72,8 +73,6 @@ interface PublishedResource {
   readonly shadow?: boolean;
   readonly status?: DesiredStatus | undefined;
 }
-
-const resourceKinds = { cudnbgpconfig: 'CUDNBgpConfig', cudnbgprouting: 'CUDNBgpRouting' } as const;
 
 export class BgpStatusTarget extends EventSubject implements Target {
   readonly kind: Resource;
