@@ -51,6 +51,7 @@ export const kinds = {
     'cloudprivateipconfigs',
     'cloudprivateipconfig',
   ),
+  Machine: kind('machine.openshift.io/v1beta1', 'machines', 'machine', 'openshift-machine-api'),
   Infrastructure: kind('config.openshift.io/v1', 'infrastructures', 'platform'),
   Network: kind('operator.openshift.io/v1', 'networks', 'network'),
   CUDNBgpConfig: kind(OURS, 'cudnbgpconfigs', 'cudnbgpconfig'),

@@ -6,6 +6,7 @@ import type {
   ObservedCondition,
   ObservedStatus,
 } from './events/bgp.ts';
+import type { Machine } from './events/machine.ts';
 import { canonicalJson, isObject, listOf, property, textOf } from './json.ts';
 import type { KubeObject } from './ports.ts';
 
@@ -171,3 +172,16 @@ export const endsSessions = (
   conditions.some(
     ({ type, reason }) => type === 'FRRConfigurationApplied' && reason === 'Deleting',
   );
+
+export function machineOf({ metadata, spec, status }: KubeObject): Machine {
+  const hooks = listOf(property(spec, 'lifecycleHooks', 'preTerminate')).slice(0, MOST_HOOKS);
+  return {
+    name: metadata.name,
+    uid: metadata.uid,
+    node: textOf(property(status, 'nodeRef', 'name')).slice(0, 253),
+    deletingMs: Date.parse(textOf(property(metadata, 'deletionTimestamp'))) || 0,
+    hooks: hooks.map((hook) => textOf(property(hook, 'name')).slice(0, 256)),
+  };
+}
+
+const MOST_HOOKS = 100;

@@ -5,6 +5,7 @@ import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kuber
 import { clusterOf } from '../shared/cluster.ts';
 import { exit } from '../shared/failure.ts';
 import { removeFinalizers } from './finalizers.ts';
+import { removeHooks } from './hooks.ts';
 import { restoreLabels } from './labels.ts';
 
 const DEADLINE_MS = 60_000;
@@ -19,17 +20,19 @@ interface Work {
   readonly pod?: string;
   readonly finalizers?: boolean;
   readonly labels?: boolean;
+  readonly hooks?: boolean;
 }
 
 /** Returns what was found or has failed; nothing when all is clean. */
 async function round(
   cluster: OpenCluster,
-  { pod, finalizers, labels }: Work,
+  { pod, finalizers, labels, hooks }: Work,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   try {
     const lines = [
       ...(labels ? await restoreLabels(cluster, signal) : []),
+      ...(hooks ? await removeHooks(cluster, signal) : []),
       ...(finalizers ? await removeFinalizers(cluster, signal) : []),
     ];
     if (pod === undefined) return lines;
@@ -64,6 +67,7 @@ const work: Work = parseArgs({
     pod: { type: 'string' },
     finalizers: { type: 'boolean' },
     labels: { type: 'boolean' },
+    hooks: { type: 'boolean' },
   },
 }).values;
 const cluster: OpenCluster = openCluster(await clusterOf({}));

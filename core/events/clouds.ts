@@ -24,6 +24,8 @@ export interface Traits {
   readonly writeMs: number;
   /** A node gets a new peer only when it forwards. */
   readonly forwardsFirst: boolean;
+  /** How long a Machine that is deleted waits for its peers at most; 0 = it gets no hook. */
+  readonly hookMs: number;
   readonly hasBfd: boolean;
   /** How FRR reaches a neighbor. `unchecked`: one hop, but not in a connected network. */
   readonly neighbor: 'direct' | 'multi-hop' | 'unchecked';
@@ -45,6 +47,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasRaces: false,
     writeMs: 0,
     forwardsFirst: false,
+    hookMs: 0,
     hasBfd: true,
     neighbor: 'direct',
     login:
@@ -64,6 +67,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasRaces: false,
     writeMs: 240_000,
     forwardsFirst: true,
+    hookMs: 600_000,
     hasBfd: false,
     neighbor: 'multi-hop',
     login: 'set awsSync.azure in the chart (docs/guide/azure.md)',
@@ -81,6 +85,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasRaces: true,
     writeMs: 0,
     forwardsFirst: true,
+    hookMs: Infinity,
     hasBfd: false,
     neighbor: 'unchecked',
     login: 'set awsSync.gcp in the chart (docs/guide/google-cloud.md)',

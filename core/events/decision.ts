@@ -2,6 +2,7 @@
 import type { AwsDecision } from './aws.ts';
 import type { BgpDecision } from './bgp.ts';
 import type { KubeEvent } from './kube-event.ts';
+import type { MachineDecision } from './machine.ts';
 
 /** An address and the node that hosts it. */
 export interface Placement {
@@ -86,7 +87,7 @@ export interface LabelDecision {
   readonly because: string;
 }
 
-export type Decision = EgressDecision | BgpDecision | AwsDecision;
+export type Decision = EgressDecision | BgpDecision | AwsDecision | MachineDecision;
 
 /** Decisions of the assigner. */
 export type EgressDecision =

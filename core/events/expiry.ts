@@ -46,6 +46,7 @@ const leftovers: ReadonlySet<Event['kind']> = new Set([
   'CloudPrivateIPConfigPublished',
   'ResourcePublished',
   'SelectionPublished',
+  'MachineDecided',
   'InterfaceIntended',
   'InterfaceChanged',
 ]);

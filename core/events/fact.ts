@@ -6,6 +6,7 @@ import type { Labels } from '../annotations.ts';
 import type { DrainReason } from '../node-annotations.ts';
 import type { AwsFact } from './aws.ts';
 import type { BgpFact, ObservedCondition } from './bgp.ts';
+import type { MachineFact } from './machine.ts';
 import type { SelectionFact } from './selection.ts';
 
 /** A Node as far as Sluice needs it (rule E3). */
@@ -127,6 +128,7 @@ export type SpecField = 'egressIPs' | 'egressNodeSelector';
 export type Fact =
   | BgpFact
   | AwsFact
+  | MachineFact
   | SelectionFact
   | { readonly kind: 'NodeObserved'; readonly node: Node }
   | { readonly kind: 'NodeDeleted'; readonly name: string; readonly uid: string }

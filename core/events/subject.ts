@@ -66,6 +66,11 @@ export function topicOf(event: Event): Topic {
     case 'SelectionForgotten':
     case 'SelectionPublished':
       return { kind: 'selection', name: event.name };
+    case 'MachineObserved':
+      return { kind: 'machine', name: event.machine.name };
+    case 'MachineDeleted':
+    case 'MachineDecided':
+      return { kind: 'machine', name: event.name };
     case 'TooLarge':
       // Its writer had it from here.
       return { kind: event.about as TopicKind, name: event.name };

@@ -214,6 +214,12 @@ export const environment = {
     countText(1, 1000),
     '20',
   ),
+  machineApi: setting(
+    'SLUICE_MACHINE_API',
+    'With openshift, the Machine of a router node on Azure or Google Cloud outlives its peers.',
+    oneOf('none', 'openshift'),
+    'none',
+  ),
   drainOn: setting('SLUICE_DRAIN_ON', 'What drains a node besides its annotation.', drainCauses),
   noHostSubnetNodes: setting(
     'SLUICE_NO_HOSTSUBNET_NODES',

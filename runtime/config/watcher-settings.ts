@@ -16,6 +16,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly slotMs: number;
   readonly platform: string | undefined;
   readonly beside: Beside | undefined;
+  readonly watchesMachines: boolean;
   readonly frrNamespace: string;
   readonly clusterCidrs: readonly string[];
 }
@@ -28,6 +29,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   excluded: readSelector(config.noHostSubnetNodes),
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
+  watchesMachines: config.machineApi === 'openshift',
   frrNamespace: config.frrNamespace,
   clusterCidrs: config.clusterCidrs.map(({ address, bits }) => `${address.text}/${bits}`),
   platform: config.platformType === '' ? undefined : config.platformType,

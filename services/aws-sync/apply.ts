@@ -21,6 +21,13 @@ export function apply(state: State, stored: StoredEvent): void {
       state.nodes.delete(event.name);
       state.instances.delete(event.name);
       break;
+    case 'MachineObserved':
+      state.machines.set(event.machine.name, event.machine);
+      break;
+    case 'MachineDeleted':
+      state.machines.delete(event.name);
+      state.reported.delete(`machine/${event.name}`);
+      break;
     case 'PlatformObserved':
       state.infrastructureName = event.infrastructureName;
       break;

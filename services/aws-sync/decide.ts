@@ -6,11 +6,12 @@ import type { Region } from './discovery/region.ts';
 import { nextDiscoveryOf, startDiscovery } from './discovery/schedule.ts';
 import { type Mode, modeOf, regionsOf } from './discovery/scope.ts';
 import { OutputDraft } from './output.ts';
-import type { Plan, Step } from './plan/draft.ts';
+import type { Item, Plan, Step } from './plan/draft.ts';
 import { planRegion } from './plan/plan.ts';
 import { placeOf, type State } from './state.ts';
 import { decideStatus } from './status/decision.ts';
 import { forgetAll, forgetInterfaces, reportNeighbors, reportRegion } from './status/facts.ts';
+import { decideHooks } from './status/machines.ts';
 import { interfaceIntentSummary, peerIntentSummary } from './status/sentences.ts';
 
 /** Changes in flight at the same time. A discovery waits for them, and they wait for it. */
@@ -32,10 +33,22 @@ function decideAll(state: State, output: OutputDraft): void {
   const mode = modeOf(state);
   const regions = regionsOf(state, mode).map((name) => state.region(name));
   const plans = planRegions(state, mode, regions, output);
-  decideStatus(state, mode, regions, plans, output);
+  const hooks = decideHooks(state, mode, regions, output);
+  decideStatus(state, mode, regions, withItems(plans, hooks), output);
   for (const region of regions) startActions(state, mode, region, plans.get(region), output);
   reportFacts(state, mode, regions, plans, output);
 }
+
+const withItems = (
+  plans: ReadonlyMap<Region, Plan>,
+  more: readonly Item[],
+): ReadonlyMap<Region, Plan> =>
+  new Map(
+    [...plans].map(([region, plan], index) => [
+      region,
+      index === 0 ? { ...plan, items: [...plan.items, ...more] } : plan,
+    ]),
+  );
 
 /**
  * If the log was lost, AWS may not list our latest peers yet. A new config has none; its status

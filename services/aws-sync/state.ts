@@ -5,6 +5,7 @@ import type { BgpConfig, Session } from '../../core/events/bgp.ts';
 import type { Event, NewEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { peerOwnerOf } from '../../core/events/clouds.ts';
+import type { Machine } from '../../core/events/machine.ts';
 import type { Settings } from './actions.ts';
 import { Region } from './discovery/region.ts';
 
@@ -38,6 +39,7 @@ export class State {
   readonly nodes = new Map<string, Node>();
   /** The instance of each node that has one, by the node's name. */
   readonly instances = new Map<string, string>();
+  readonly machines = new Map<string, Machine>();
   /** The watcher has reported all nodes. */
   nodesKnown = false;
   readonly routings = new Set<string>();

@@ -32,6 +32,7 @@ export interface Settings extends Tuning {
   /** The platform type, if it is configured and not read from the cluster. */
   readonly platform?: string | undefined;
   readonly beside?: Beside | undefined;
+  readonly watchesMachines?: boolean;
   /** Absent = that of OpenShift. */
   readonly frrNamespace?: string | undefined;
   /** Networks that no routed network may overlap. */

@@ -9,6 +9,7 @@ import {
 import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
 import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';
+import { machineKind } from './objects/machine.ts';
 
 /** Yields each change of the settings, first the current ones if they differ from the start. */
 type Tunings = (signal: AbortSignal) => AsyncIterable<Tuning>;
@@ -26,6 +27,7 @@ export function watcherSources(
     const watches = [
       ...collections.map((collection) => cluster.watch(collection, signal)),
       watchOptional(optional, NAMESPACES, clock, signal),
+      ...(settings.watchesMachines ? [optional.watch(machineKind.collection, signal)] : []),
       ...routingWatches({ cluster, optional, clock }, settings, signal),
     ];
     if (settings.probing === 'off') return watches;

@@ -15,6 +15,7 @@ import {
   routingKindsWith,
   type WatchedKind,
 } from './objects/kinds.ts';
+import { machineKind } from './objects/machine.ts';
 import { Probes } from './probes/probes.ts';
 import { Selections } from './selection/selections.ts';
 
@@ -61,7 +62,8 @@ export class State {
     this.nodes = new ObjectCache(nodeKindWith(settings.drainOn ?? []));
     const bgpKinds = [...resourceKinds, ...routingKindsWith(settings.frrNamespace)];
     const bgp = bgpKinds.map((kind) => new ObjectCache(kind as WatchedKind<ObservedObject>));
-    this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp];
+    const machines = settings.watchesMachines ? [new ObjectCache(machineKind)] : [];
+    this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp, ...machines];
     this.probes = new Probes(settings);
     this.installation = new Installation(settings.pods);
     this.platform = settings.platform;

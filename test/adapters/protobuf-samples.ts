@@ -237,6 +237,11 @@ function egress(values: Values) {
     },
     SelectionForgotten: { name: 'web' },
     SelectionPublished: { name: 'web', recordedFact: 7 },
+    MachineObserved: {
+      machine: { name: 'm', uid: 'u', node: 'n', deletingMs: 5, hooks: ['sluice.dev/peers'] },
+    },
+    MachineDeleted: { name: 'm', uid: 'u' },
+    MachineDecided: { name: 'm', uid: 'u', hook: true },
   };
 }
 

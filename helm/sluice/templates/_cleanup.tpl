@@ -1,4 +1,4 @@
-{{/* A hook that runs cli/uninstall. Takes root, component, hook, and what to clean up: pod, finalizers, labels. */}}
+{{/* A hook that runs cli/uninstall. Takes root, component, hook, and what to clean up: pod, finalizers, labels, hooks. */}}
 {{- define "sluice.cleanup" -}}
 {{- $work := . }}
 {{- with .root }}
@@ -35,7 +35,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }
 {{- end }}
-{{- if or $work.finalizers $work.labels }}
+{{- if or $work.finalizers $work.labels $work.hooks }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -45,6 +45,11 @@ rules:
   {{- if $work.finalizers }}
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgpconfigs, cudnbgproutings]
+    verbs: [list, patch]
+  {{- end }}
+  {{- if $work.hooks }}
+  - apiGroups: [machine.openshift.io]
+    resources: [machines]
     verbs: [list, patch]
   {{- end }}
   {{- if $work.labels }}
@@ -117,6 +122,9 @@ spec:
             {{- end }}
             {{- if $work.finalizers }}
             - --finalizers
+            {{- end }}
+            {{- if $work.hooks }}
+            - --hooks
             {{- end }}
             {{- if $work.labels }}
             - --labels

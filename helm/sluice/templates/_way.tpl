@@ -116,3 +116,8 @@ true
   resourceNames: [sluice-keeps-status]
   verbs: [get]
 {{- end -}}
+
+{{/* Not empty if Machines of router nodes get a hook. */}}
+{{- define "sluice.watchesMachines" -}}
+{{- if eq (dig "SLUICE_MACHINE_API" "" (.Values.config | default dict)) "openshift" }}true{{ end }}
+{{- end -}}

@@ -7,7 +7,7 @@ By then the publisher has lost its rights, so it cannot undo that (ADR 44).
 {{- $finalizers := and .Values.bgp.enabled (ne $way "shadow") }}
 {{- $leaves := include "sluice.leavesAssist" . }}
 {{- $labels := or (eq $way "assist") $leaves }}
-{{- include "sluice.cleanup" (dict "root" . "component" "uninstall" "hook" "post-delete" "pod" true "finalizers" $finalizers "labels" $labels) }}
+{{- include "sluice.cleanup" (dict "root" . "component" "uninstall" "hook" "post-delete" "pod" true "finalizers" $finalizers "labels" $labels "hooks" (include "sluice.watchesMachines" .)) }}
 {{- if $leaves }}
 {{- include "sluice.cleanup" (dict "root" . "component" "restore-labels" "hook" "post-upgrade" "labels" true) }}
 {{- end }}

@@ -21,10 +21,11 @@ export interface RouterStatus {
   readonly subnet: string;
   /**
    * `frozen`: it gets no new peers, but keeps those it has; `unseen`: the same until its instance
-   * is discovered; `gone`: its instance is terminated, even if the Node object still exists.
+   * is discovered; `gone`: its instance is terminated or its Machine is being deleted, even if the
+   * Node object still exists.
    */
   readonly state: 'ready' | 'frozen' | 'unseen' | 'gone';
-  /** Why it is frozen. */
+  /** Why it is frozen, or that its Machine is being deleted. */
   readonly because: string;
 }
 
@@ -121,7 +122,16 @@ export function routersOf(
 ): readonly RouterStatus[] {
   const routers = [...state.nodes.values()].filter((node) => isRouter(node, config));
   const sorted = routers.toSorted(byName);
-  return sorted.map((node) => routerStatusOf(node, region));
+  const machines = region.traits.hookMs > 0 ? [...state.machines.values()] : [];
+  const leaving = new Set(
+    machines.filter(({ deletingMs }) => deletingMs > 0).map(({ node }) => node),
+  );
+  return sorted.map((node) => {
+    const status = routerStatusOf(node, region);
+    return leaving.has(node.name)
+      ? { ...status, state: 'gone', because: 'its Machine is being deleted' }
+      : status;
+  });
 }
 
 export const isRouter = (node: Node, { routerNodeSelector }: BgpConfig): boolean =>

@@ -118,7 +118,10 @@ function wholeGroup(
   const endpoints = served.map(({ endpoint }) => endpoint);
   const asns = served.map(({ asn }) => asn);
   const ready = routers.filter(({ state }) => state === 'ready');
-  return [{ key: first.endpoint.server, zone: '', endpoints, asns, routers: ready, hosts: [] }];
+  // Deleting a peer takes minutes. A node that FRR leaves out withdraws its routes in seconds.
+  const staying = routers.filter(({ state }) => state !== 'gone');
+  const hosts = staying.length < routers.length ? staying.map(({ host }) => host).toSorted() : [];
+  return [{ key: first.endpoint.server, zone: '', endpoints, asns, routers: ready, hosts }];
 }
 
 /**

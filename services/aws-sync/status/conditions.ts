@@ -79,7 +79,9 @@ export function inventory({ routers }: Plan, selector: Labels): Condition {
   if (bad.length === 0)
     return condition(type, true, 'Complete', count(routers.length, 'router node'));
   const texts = bad.map(({ node, state, because }) =>
-    state === 'gone' ? `${node.name}: its instance is terminated` : `${node.name} ${because}`,
+    state === 'gone'
+      ? `${node.name}: ${because || 'its instance is terminated'}`
+      : `${node.name} ${because}`,
   );
   return condition(type, false, 'NodesIncomplete', list(texts, 10));
 }

@@ -7,12 +7,13 @@ import { bgpObjectKind } from './bgp-object/kind.ts';
 import { bgpStatusKind } from './bgp-status/kind.ts';
 import { cloudConfigKind } from './cloudprivateipconfig/kind.ts';
 import { egressIPKind } from './egressip/kind.ts';
+import { machineKind } from './machine/kind.ts';
 import { nodeKind } from './node/kind.ts';
 import { selectionKind } from './selection/kind.ts';
 
 /** In the mode `routing` these are only compared. */
 export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind, selectionKind] as const;
-export const routingKinds = [bgpObjectKind, bgpStatusKind] as const;
+export const routingKinds = [bgpObjectKind, bgpStatusKind, machineKind] as const;
 
 type Listed = (typeof egressKinds | typeof routingKinds)[number];
 

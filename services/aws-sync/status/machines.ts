@@ -1,0 +1,66 @@
+/** Which Machines get a hook, so that their instance outlives its peers. */
+import { type Machine, MACHINE_HOOK } from '../../../core/events/machine.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
+import type { Region } from '../discovery/region.ts';
+import { isRouter } from '../discovery/routers.ts';
+import type { Mode } from '../discovery/scope.ts';
+import type { OutputDraft } from '../output.ts';
+import { nodeOf, oursIn } from '../plan/delete-peers.ts';
+import type { Item } from '../plan/draft.ts';
+import type { State } from '../state.ts';
+
+/** Returns the hooks that are not as decided. */
+export function decideHooks(
+  state: State,
+  mode: Mode,
+  regions: readonly Region[],
+  output: OutputDraft,
+): readonly Item[] {
+  const items: Item[] = [];
+  if (mode.kind === 'unknown' || !state.kindsKnown.has('cudnbgpconfigs')) return items;
+  for (const machine of state.machines.values()) {
+    const { name, uid, hooks, deletingMs } = machine;
+    const has = hooks.includes(MACHINE_HOOK.name);
+    const hook =
+      needsHook(state, mode, machine) ||
+      (has && regions.some((region) => holds(state, region, machine, output)));
+    const summary = hook ? 'needs the hook: its peers go first' : 'needs no hook';
+    if (has || hook || state.reported.has(`machine/${name}`))
+      output.emitIfChanged({ kind: 'MachineDecided', name, uid, hook }, summary);
+    if (hook === has || (hook && deletingMs > 0)) continue;
+    const because = `the publisher has not ${hook ? 'added' : 'removed'} it yet`;
+    items.push({ what: `hook of the Machine ${name}`, state: 'pending', because });
+  }
+  return items;
+}
+
+function needsHook({ nodes }: State, mode: Mode, { node: name, deletingMs }: Machine): boolean {
+  const node = nodes.get(name);
+  if (mode.kind !== 'keep' || node === undefined || deletingMs > 0) return false;
+  return traitsOf(mode.scope.region).hookMs > 0 && isRouter(node, mode.config);
+}
+
+/** Whether the node may still have peers there. */
+function holds(state: State, region: Region, machine: Machine, output: OutputDraft): boolean {
+  const { hookMs } = region.traits;
+  const untilMs = machine.deletingMs === 0 ? Infinity : machine.deletingMs + hookMs;
+  if (hookMs === 0 || untilMs <= state.nowMs) return false;
+  output.wakeBy(untilMs);
+  const addresses = state.nodes.get(machine.node)?.internalIPs ?? [];
+  const mayBeMade = state.peerChanges
+    .values()
+    .some(
+      ({ change, result, atMs }) =>
+        change.node === machine.node &&
+        change.change === 'create' &&
+        result !== 'refused' &&
+        region.peers.listedMs < atMs + state.settings.times.lagMs,
+    );
+  return (
+    !region.isUpToDate ||
+    mayBeMade ||
+    oursIn(state, region).some(
+      (peer) => addresses.includes(peer.address) || nodeOf(state, peer) === machine.node,
+    )
+  );
+}
