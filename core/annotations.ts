@@ -75,9 +75,6 @@ export const ROUTE_ADVERTISEMENTS = 'k8s.ovn.org/route-advertisements';
 /** On a CUDNBgpConfig that is being deleted: `true` leaves in AWS what cannot be deleted. */
 export const ORPHAN_AWS = 'networking.openshift.io/orphan-aws-resources';
 
-export const CONFIG_FINALIZER = 'networking.openshift.io/cudnbgpconfig';
-export const ROUTING_FINALIZER = 'networking.openshift.io/cudnbgprouting';
-
 export const ZONE = 'topology.kubernetes.io/zone';
 
 // Labels or annotations of an object.

@@ -23,6 +23,10 @@ export const phaseOfFailure = (failing: Failing): Phase =>
 
 const problemsWhenTrue = new Set(['DeletionBlocked', 'CleanupBlocked', 'ConflictingWriter']);
 
+/** These only repeat the phase. The last three are those of v1beta1. */
+export const repeatsPhase = ({ type }: Pick<Condition, 'type'>): boolean =>
+  ['Ready', 'Available', 'Progressing', 'Degraded'].includes(type);
+
 /** Most conditions report a problem when they are False, these when they are True. */
 export const isProblemWhenTrue = ({ type }: Pick<Condition, 'type'>): boolean =>
   problemsWhenTrue.has(type);

@@ -1,6 +1,8 @@
 /** Reads metadata, conditions and specs of Kubernetes objects; lists and keys are sorted. */
 import { type Labels, ROUTE_ADVERTISEMENTS } from './annotations.ts';
+import { fromApi } from './events/apis.ts';
 import type {
+  Api,
   ManagedKind,
   ManagedObject,
   ObservedCondition,
@@ -155,12 +157,21 @@ function withoutPasswords(value: unknown): unknown {
   return Object.fromEntries(entries);
 }
 
-export const observedStatusOf = (status: unknown): ObservedStatus => ({
+/** In the words of v1alpha1, which are those of the log. */
+export const observedStatusOf = (status: unknown, api?: Api): ObservedStatus => ({
   phase: textOf(property(status, 'phase')),
   observedGeneration: integerOf(property(status, 'observedGeneration')),
-  conditions: conditionsOf(status),
-  aws: canonicalJson(property(status, 'aws')),
+  conditions: conditionsOf(status).map((one) => fromApi(api, one)),
+  aws: api === undefined ? canonicalJson(property(status, 'aws')) : detailsOf(status),
 });
+
+/** What Sluice writes into a status of v1beta1 besides phase and conditions; '' = nothing. */
+export function detailsOf(status: unknown): string {
+  const entries = ['peerGroups', 'networkRef', 'routeAdvertisementsRef']
+    .map((key) => [key, property(status, key)] as const)
+    .filter(([, value]) => value !== undefined);
+  return entries.length === 0 ? '' : canonicalJson(Object.fromEntries(entries));
+}
 
 /**
  * Whether bgp has begun to take away the sessions of a CUDNBgpConfig that is deleted: from then on

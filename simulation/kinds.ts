@@ -1,6 +1,8 @@
 /** The kinds of the simulated API server: which have a status subresource, which a generation. */
 import {
   ADVERTISEMENTS,
+  BGP_ROUTINGS,
+  CLOUD_CONFIGURATIONS,
   CLOUD_PRIVATE_IP_CONFIGS,
   CONFIGS,
   CUDNS,
@@ -19,6 +21,8 @@ import type { Collection } from '../core/ports.ts';
 export const routingCollections: readonly Collection[] = [
   CONFIGS,
   ROUTINGS,
+  CLOUD_CONFIGURATIONS,
+  BGP_ROUTINGS,
   OPERATOR_NETWORKS,
   FRR_CONFIGURATIONS,
   SESSIONS,
@@ -32,6 +36,8 @@ export const routingCollections: readonly Collection[] = [
 const withGeneration = new Set([
   CONFIGS,
   ROUTINGS,
+  CLOUD_CONFIGURATIONS,
+  BGP_ROUTINGS,
   OPERATOR_NETWORKS,
   FRR_CONFIGURATIONS,
   CUDNS,

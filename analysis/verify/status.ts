@@ -1,5 +1,6 @@
 /** Compares everything that Sluice writes with its last decisions. */
 import { BGP_MANAGER, MANAGED_BY } from '../../core/annotations.ts';
+import { isOurFinalizer } from '../../core/events/apis.ts';
 import { NONE } from '../../core/sentences.ts';
 import {
   allDifferences,
@@ -8,7 +9,6 @@ import {
 } from '../../services/publisher/report/difference.ts';
 import type { BgpObjectTarget } from '../../services/publisher/targets/bgp-object/target.ts';
 import type { BgpStatusTarget } from '../../services/publisher/targets/bgp-status/target.ts';
-import { finalizers } from '../../services/publisher/targets/bgp-status/step.ts';
 import { awsFindings } from './aws.ts';
 import type { Finding } from './finding.ts';
 import type { PublisherSnapshot } from './publisher.ts';
@@ -106,7 +106,7 @@ function isWithoutDecision(target: BgpObjectTarget): boolean {
 }
 
 /** A finalizer counts as well: without a decision it would never be removed. */
-function hasStatusWithoutDecision({ kind, observed, current }: BgpStatusTarget): boolean {
+function hasStatusWithoutDecision({ observed, current }: BgpStatusTarget): boolean {
   if (observed === undefined || current !== undefined) return false;
-  return observed.status.phase !== '' || observed.finalizers.includes(finalizers[kind]);
+  return observed.status.phase !== '' || observed.finalizers.some(isOurFinalizer);
 }

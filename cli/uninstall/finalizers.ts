@@ -1,14 +1,17 @@
 /** Removes Sluice's finalizers from BGP objects, and changes nothing else (ADR 44). */
 import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
-import { CONFIG_FINALIZER, ROUTING_FINALIZER } from '../../core/annotations.ts';
+import { isOurFinalizer } from '../../core/events/apis.ts';
 import { listOf, property } from '../../core/json.ts';
-import { CONFIGS, FIELD_MANAGER, ROUTINGS } from '../../core/kinds.ts';
+import {
+  BGP_ROUTINGS,
+  CLOUD_CONFIGURATIONS,
+  CONFIGS,
+  FIELD_MANAGER,
+  ROUTINGS,
+} from '../../core/kinds.ts';
 import type { Collection, KubeObject, KubeRequest } from '../../core/ports.ts';
 
-const owned: readonly (readonly [Collection, finalizer: string])[] = [
-  [ROUTINGS, ROUTING_FINALIZER],
-  [CONFIGS, CONFIG_FINALIZER],
-];
+const owned: readonly Collection[] = [ROUTINGS, BGP_ROUTINGS, CONFIGS, CLOUD_CONFIGURATIONS];
 
 /** Tries once, and returns a line for each object with a finalizer. Throws KubeFailure. */
 export async function removeFinalizers(
@@ -16,11 +19,12 @@ export async function removeFinalizers(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const [collection, finalizer] of owned)
+  for (const collection of owned)
     for (const object of await listed(cluster, collection, signal)) {
-      const all = listOf(property(object, 'metadata', 'finalizers'));
-      if (!all.includes(finalizer)) continue;
-      const others = all.filter((one) => one !== finalizer);
+      const all = listOf(property(object, 'metadata', 'finalizers')).map(String);
+      const finalizer = all.find(isOurFinalizer);
+      if (finalizer === undefined) continue;
+      const others = all.filter((one) => !isOurFinalizer(one));
       const { status, message } = await cluster.request(
         patchOf(collection, object, others),
         signal,

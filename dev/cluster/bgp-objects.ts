@@ -5,6 +5,8 @@ import { frrConfigurations, sessionStates } from '../emulators/frrk8s/objects.ts
 export const collections = {
   cudnbgpconfigs: '/apis/networking.openshift.io/v1alpha1/cudnbgpconfigs',
   cudnbgproutings: '/apis/networking.openshift.io/v1alpha1/cudnbgproutings',
+  bgpcloudconfigurations: '/apis/networking.openshift.io/v1beta1/bgpcloudconfigurations',
+  bgproutings: '/apis/networking.openshift.io/v1beta1/bgproutings',
   networks: '/apis/operator.openshift.io/v1/networks',
   frrconfigurations: frrConfigurations,
   clusteruserdefinednetworks: '/apis/k8s.ovn.org/v1/clusteruserdefinednetworks',

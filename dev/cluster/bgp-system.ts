@@ -159,7 +159,9 @@ export class BgpSystem {
 
   /** What an error message shows. */
   snapshot(): string {
-    const resources = (['cudnbgpconfigs', 'cudnbgproutings'] as const).flatMap((plural) =>
+    const resources = (
+      ['cudnbgpconfigs', 'cudnbgproutings', 'bgpcloudconfigurations', 'bgproutings'] as const
+    ).flatMap((plural) =>
       this.names(plural).map(
         (name) => `\n${name}: ${JSON.stringify(this.get(plural, name).status ?? {})}`,
       ),

@@ -1,5 +1,6 @@
 /** How events of the log change the state: facts about the cluster, and our own events. */
 import { isManaged } from '../../core/annotations.ts';
+import { idOf, leadingConfig } from '../../core/events/apis.ts';
 import type { InterfaceChange, PeerChange } from '../../core/events/aws.ts';
 import type { BgpFact } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
@@ -67,17 +68,17 @@ function applyBgp(state: State, event: BgpFact): boolean {
   switch (event.kind) {
     case 'BgpConfigObserved':
       if (event.config.name !== CONFIG) return false;
-      state.config = event.config;
-      return true;
+      state.configs.set(idOf(event.config), event.config);
+      return chooseConfig(state);
     case 'BgpConfigDeleted':
       if (event.name !== CONFIG) return false;
-      state.config = undefined;
-      return true;
+      state.configs.delete(idOf(event));
+      return chooseConfig(state);
     case 'BgpRoutingObserved':
-      state.routings.add(event.routing.name);
+      state.routings.add(idOf(event.routing));
       return true;
     case 'BgpRoutingDeleted':
-      return state.routings.delete(event.name);
+      return state.routings.delete(idOf(event));
     case 'ObjectObserved': {
       const { object, name } = event.observed;
       const isOurs = object === 'FRRConfiguration' && isManaged(event.observed);
@@ -100,6 +101,15 @@ function applyBgp(state: State, event: BgpFact): boolean {
     default:
       return false;
   }
+}
+
+/** When the config of the other API takes over, the cloud is read again, as after an edit. */
+function chooseConfig(state: State): true {
+  const before = state.config;
+  state.config = leadingConfig(state.configs);
+  if (before !== undefined && state.config !== undefined && before.api !== state.config.api)
+    for (const region of state.regions.values()) region.generation = -1;
+  return true;
 }
 
 /** Our own events: after a restart, aws-sync knows nothing else about AWS. */

@@ -35,6 +35,8 @@ export class State {
   /** Since when a resource is pending; 0 = none is. */
   pendingSinceMs = 0;
   config: BgpConfig | undefined;
+  /** One of each API at most; `config` is the one that leads. */
+  readonly configs = new Map<string, BgpConfig>();
   infrastructureName = '';
   readonly nodes = new Map<string, Node>();
   /** The instance of each node that has one, by the node's name. */

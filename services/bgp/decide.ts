@@ -1,11 +1,13 @@
 /** Decides in slices: first the CUDNBgpConfig, then the CUDNBgpRoutings, then what they share. */
-import { idOf } from '../../core/events/apis.ts';
+import { areTwins, configTopic, idOf, routingTopic } from '../../core/events/apis.ts';
 import type { BgpConfig, BgpRouting } from '../../core/events/bgp.ts';
 import type { NewEvent } from '../../core/events/event.ts';
 import { byName } from '../../core/names.ts';
 import { list } from '../../core/sentences.ts';
 import { type Output, unfinished } from '../../core/service.ts';
+import type { Conclusion } from './conditions/condition.ts';
 import { configConclusion, wrongNameConclusion } from './conditions/config.ts';
+import { followerConclusion } from './conditions/follower.ts';
 import { deletionConclusion, routingConclusion } from './conditions/routing.ts';
 import { orphans } from './desired/cudn.ts';
 import type { DesiredObject } from './desired/object.ts';
@@ -19,7 +21,7 @@ import {
 } from './emit/decisions.ts';
 import { needed } from './kinds.ts';
 import { noteDesired, takeSnapshot } from './snapshot.ts';
-import type { Snapshot, State } from './state.ts';
+import type { ConfigDecided, RoutingDecided, Snapshot, State } from './state.ts';
 
 /** CUDNBgpRoutings per slice: it takes a few milliseconds. */
 const SLICE = 50;
@@ -54,8 +56,7 @@ function startCycle(state: State): readonly NewEvent[] {
     former.untilMs = Math.min(former.untilMs, state.nowMs);
   const snapshot = takeSnapshot(state);
   state.snapshot = snapshot;
-  const configs = [...state.configs.values()].toSorted(byName);
-  const events = configs.flatMap((config) => decideConfig(state, snapshot, config));
+  const events = decideConfigs(state, snapshot);
   if (snapshot.config !== undefined) return events;
   return [...decideObjects(state, snapshot, objectsWithoutConfig(state)), ...events];
 }
@@ -72,32 +73,55 @@ function finishCycle(state: State, snapshot: Snapshot): readonly NewEvent[] {
   return [...decideObjects(state, snapshot, desired), ...forgetResources(state, snapshot.causes)];
 }
 
-function decideConfig(state: State, snapshot: Snapshot, config: BgpConfig): readonly NewEvent[] {
-  const previous = ofSameObject(state.configsDecided.get(idOf(config)), config);
-  const isUsed = config === snapshot.config;
-  const conclusion = isUsed
-    ? configConclusion(state, config, previous)
-    : wrongNameConclusion(state, config);
-  if (isUsed) {
-    snapshot.acceptsRoutings = conclusion.wasReady && !config.deleting;
-    snapshot.isIsolated = conclusion.isIsolated;
-  }
-  return [
-    ...decideObjects(state, snapshot, conclusion.desired),
-    ...configDecisionEvents(state, config, previous, conclusion, snapshot.causes),
-  ];
+function decideConfigs(state: State, snapshot: Snapshot): readonly NewEvent[] {
+  const leader = snapshot.config;
+  const previousOf = (config: BgpConfig): ConfigDecided | undefined =>
+    ofSameObject(state.configsDecided.get(idOf(config)), config);
+  const led = leader && configConclusion(state, leader, previousOf(leader));
+  snapshot.acceptsRoutings = led?.wasReady === true && leader?.deleting === false;
+  snapshot.isIsolated = led?.isIsolated === true;
+  return [...state.configs.values()].toSorted(byId).flatMap((config) => {
+    const decided = (conclusion: Conclusion): readonly NewEvent[] =>
+      configDecisionEvents(state, config, previousOf(config), conclusion, snapshot.causes);
+    if (leader === undefined || led === undefined || config.name !== leader.name)
+      return decided(wrongNameConclusion(state, config));
+    if (config !== leader) return decided(followerConclusion(state, config, leader, led));
+    const desired = ownedBy(`${configTopic(config)}/${config.name}`, led.desired);
+    return [...decideObjects(state, snapshot, desired), ...decided(led)];
+  });
+}
+
+const byId = (a: BgpConfig, b: BgpConfig): number => byName({ name: idOf(a) }, { name: idOf(b) });
+
+/** The rules name owners as v1alpha1 does. */
+const ownedBy = (owner: string, objects: readonly DesiredObject[]): readonly DesiredObject[] =>
+  objects.map((one) => (one.owner === owner ? one : { ...one, owner }));
+
+/** A twin shows the state of the network as if it owned it, and leaves it to the owner. */
+function conclusionOf(
+  state: State,
+  snapshot: Snapshot,
+  routing: BgpRouting,
+  previous: RoutingDecided | undefined,
+): ReturnType<typeof routingConclusion> {
+  if (routing.deleting) return deletionConclusion(state, snapshot, routing);
+  const owner = snapshot.owners.get(routing.network);
+  if (owner === undefined || !areTwins(owner, routing))
+    return routingConclusion(state, snapshot, routing, previous);
+  const asOwner = { ...snapshot, owners: new Map([[routing.network, routing]]) };
+  const conclusion = routingConclusion(state, asOwner, routing, previous);
+  return { ...conclusion, finalizer: false, desired: undefined };
 }
 
 function decideRouting(state: State, snapshot: Snapshot, routing: BgpRouting): readonly NewEvent[] {
   const previous = ofSameObject(state.routingsDecided.get(idOf(routing)), routing);
-  const conclusion = routing.deleting
-    ? deletionConclusion(state, snapshot, routing)
-    : routingConclusion(state, snapshot, routing, previous);
+  const conclusion = conclusionOf(state, snapshot, routing, previous);
   const { desired } = conclusion;
   if (desired?.desired === 'present' && !routing.deleting) snapshot.needsAdvertisements = true;
   const ownsNetwork = snapshot.owners.get(routing.network) === routing;
+  const owner = `${routingTopic(routing)}/${routing.name}`;
   return [
-    ...decideObjects(state, snapshot, desired === undefined ? [] : [desired]),
+    ...decideObjects(state, snapshot, ownedBy(owner, desired === undefined ? [] : [desired])),
     ...routingDecisionEvents(state, routing, previous, conclusion, ownsNetwork, snapshot.causes),
   ];
 }

@@ -1,5 +1,5 @@
 /** Which CUDNBgpRouting owns each network: the older one, if several ask for it (rule B7). */
-import { idOf, isOurFinalizer } from '../../core/events/apis.ts';
+import { areTwins, idOf, isOurFinalizer } from '../../core/events/apis.ts';
 import type { BgpRouting } from '../../core/events/bgp.ts';
 import { CUDN_PREFIX, decidedOn, ownershipOf } from './desired/object.ts';
 import type { Limits, State } from './state.ts';
@@ -14,8 +14,12 @@ export const bySeniority = (a: BgpRouting, b: BgpRouting): number =>
 export function networkOwnersOf(state: State, limits: Limits): ReadonlyMap<string, BgpRouting> {
   const owners = new Map<string, BgpRouting>();
   const all = [...state.routings.values()].filter((routing) => canOwn(state, limits, routing));
-  for (const routing of all.toSorted((a, b) => byPrecedence(state, a, b)))
-    if (!owners.has(routing.network)) owners.set(routing.network, routing);
+  for (const routing of all.toSorted((a, b) => byPrecedence(state, a, b))) {
+    const owner = owners.get(routing.network);
+    // One that is being deleted hands its network over to its twin.
+    const inherits = owner?.deleting === true && !routing.deleting && areTwins(owner, routing);
+    if (owner === undefined || inherits) owners.set(routing.network, routing);
+  }
   return owners;
 }
 

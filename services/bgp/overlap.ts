@@ -20,8 +20,7 @@ export class Subnets {
     const ranges = rangesOf(routing).filter((range) => range !== undefined);
     for (const range of ranges) {
       const other = this.#taken[range.family][this.#place(range)];
-      if (other !== undefined && other.low <= range.high && other.owner !== owner)
-        return other.owner;
+      if (other !== undefined && other.low <= range.high) return other.owner;
     }
     for (const range of ranges)
       this.#taken[range.family].splice(this.#place(range), 0, { ...range, owner });

@@ -1,6 +1,6 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
 import { type Labels, ROUTE_ADVERTISEMENTS } from '../../core/annotations.ts';
-import { leadingConfig } from '../../core/events/apis.ts';
+import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
 import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
 import type {
   BgpConfig,
@@ -109,6 +109,12 @@ export class State {
 
   isServed(plural: Plural): boolean {
     return this.kinds.get(plural) === true;
+  }
+
+  /** If the kind of an owner is no longer served, its absence proves nothing. */
+  servesOwner(owner: string): boolean {
+    const [topic = ''] = owner.split('/');
+    return isResource(topic) && this.kinds.get(kinds[resourceKinds[topic]].plural) === true;
   }
 
   enqueue(cause: Cause): void {

@@ -8,6 +8,7 @@ import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
 import { servedChange } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
+import { isHeld, releaseHeld } from './objects/held.ts';
 import type { Reported } from './probes/node.ts';
 import type { State } from './state.ts';
 
@@ -17,10 +18,14 @@ const SLICE = 500;
 export function decide(state: State): Output<Action> {
   const events: NewEvent[] = [];
   adoptProbes(state);
+  releaseHeld(state);
   for (const topic of state.dirty.values().take(SLICE).toArray()) {
     state.dirty.delete(topic);
     const slash = topic.indexOf('/');
-    const event = topicChange(state, topic.slice(0, slash), topic.slice(slash + 1));
+    const [kind, name] = [topic.slice(0, slash), topic.slice(slash + 1)];
+    const waits = isHeld(state, kind, name);
+    if (waits) state.held.add(topic);
+    const event = waits ? undefined : topicChange(state, kind, name);
     if (event !== undefined) events.push(event);
   }
   if (state.dirty.size === 0 && state.checkAllNodes) checkAllNodes(state);

@@ -38,7 +38,7 @@ const mediaTypes = {
   'com.redhat.openshift.versions': 'v4.21',
 };
 
-const crds = ['cudnbgpconfigs', 'cudnbgproutings'];
+const crds = ['cudnbgpconfigs', 'cudnbgproutings', 'bgpcloudconfigurations', 'bgproutings'];
 
 /** All files of the bundle. */
 export async function bundleOf(helm: Helm): Promise<BundleFiles> {
@@ -70,7 +70,7 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
   };
 }
 
-/** The examples of both kinds in `docs/guide/bgp.md`. */
+/** The examples of these kinds in `docs/guide/bgp.md`. */
 function examples(): readonly unknown[] {
   const text = readFileSync(join(repository, 'docs/guide/bgp.md'), 'utf8');
   const blocks = [...text.matchAll(/^```(?:yaml)?\n(apiVersion: [\s\S]*?)^```/gm)];
@@ -78,7 +78,7 @@ function examples(): readonly unknown[] {
   const kinds = new Map<string, unknown>();
   for (const { value } of documents) {
     const { kind } = value as ApiObject;
-    if (kind.startsWith('CUDNBgp') && !kinds.has(kind)) kinds.set(kind, value);
+    if (/^(CUDNBgp|BGP)/.test(kind) && !kinds.has(kind)) kinds.set(kind, value);
   }
   return [...kinds.values()];
 }
@@ -144,6 +144,9 @@ const descriptions: Readonly<Record<string, string>> = {
   CUDNBgpConfig:
     'Router nodes, BGP neighbors by zone, and AWS Route Servers. One object, named `cluster`.',
   CUDNBgpRouting: 'A pod network that is routed over BGP.',
+  BGPCloudConfiguration:
+    'Router nodes and their neighbors, also on Azure or Google Cloud. One object, named `cluster`.',
+  BGPRouting: 'A new or existing pod network that is routed over BGP.',
 };
 
 /** `owned` = the CRDs themselves; `examples` = an object of each. */

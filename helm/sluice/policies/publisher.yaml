@@ -206,7 +206,7 @@ spec:
       - apiGroups: ["networking.openshift.io"]
         apiVersions: ["*"]
         operations: ["UPDATE"]
-        resources: ["cudnbgpconfigs", "cudnbgproutings"]
+        resources: ["cudnbgpconfigs", "cudnbgproutings", "bgpcloudconfigurations", "bgproutings"]
   matchConditions:
     - name: publisher
       expression: "request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'"

@@ -44,7 +44,7 @@ metadata:
 rules:
   {{- if $work.finalizers }}
   - apiGroups: [networking.openshift.io]
-    resources: [cudnbgpconfigs, cudnbgproutings]
+    resources: [cudnbgpconfigs, cudnbgproutings, bgpcloudconfigurations, bgproutings]
     verbs: [list, patch]
   {{- end }}
   {{- if $work.hooks }}

@@ -44,6 +44,11 @@ rules:
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgproutings, cudnbgproutings/status]
     verbs: [get, patch]
+  # A BGPCloudConfiguration may have any name; its status then says that it is wrong.
+  - apiGroups: [networking.openshift.io]
+    resources:
+      [bgpcloudconfigurations, bgpcloudconfigurations/status, bgproutings, bgproutings/status]
+    verbs: [get, patch]
   # The names of these networks depend on the CUDNBgpRoutings.
   - apiGroups: [k8s.ovn.org]
     resources: [clusteruserdefinednetworks]

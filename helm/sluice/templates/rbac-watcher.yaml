@@ -24,7 +24,7 @@ rules:
     resources: [clusteruserdefinednetworks, routeadvertisements]
     verbs: [get, list, watch]
   - apiGroups: [networking.openshift.io]
-    resources: [cudnbgpconfigs, cudnbgproutings]
+    resources: [cudnbgpconfigs, cudnbgproutings, bgpcloudconfigurations, bgproutings]
     verbs: [get, list, watch]
   - apiGroups: [operator.openshift.io]
     resources: [networks]

@@ -1,5 +1,6 @@
 /** Whether aws-sync manages AWS resources, deletes them, or leaves them alone. */
 import { ORPHAN_AWS } from '../../../core/annotations.ts';
+import { configTopic } from '../../../core/events/apis.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { endsSessions } from '../../../core/kube-object.ts';
 import type { State } from '../state.ts';
@@ -19,6 +20,7 @@ export type Mode =
 export function modeOf(state: State): Mode {
   const { config } = state;
   if (config === undefined) return { kind: 'none' };
+  if (config.problem !== undefined && config.aws !== undefined) return invalidMode(state, config);
   if (config.deleting) return deletionOf(state, config);
   if (config.aws === undefined)
     return recordedPeers(state).length > 0
@@ -27,6 +29,14 @@ export function modeOf(state: State): Mode {
   const because = missingInput(state, ['cudnbgpconfigs']);
   if (because !== '') return { kind: 'unknown', because };
   return { kind: 'keep', config, scope: config.aws };
+}
+
+/** The place in such a spec is never called. A deletion removes the peers that are on the log. */
+function invalidMode(state: State, config: BgpConfig): Mode {
+  const isNeeded = state.routings.size > 0 && !endsSessions(config.status.conditions);
+  if (!config.deleting || isNeeded) return { kind: 'unknown', because: 'a valid spec' };
+  const mode = deletionOf(state, { ...config, aws: undefined });
+  return mode.kind === 'none' ? { kind: 'orphan', config } : mode;
 }
 
 function missingInput(state: State, plurals: readonly string[]): string {
@@ -66,8 +76,9 @@ function deletionOf(state: State, config: BgpConfig): Mode {
  * Cleanup is final: the config may already be gone, so a new peer would leak. An empty `status.aws`
  * still shows this if a later AWS call fails.
  */
-function hasCleaned(state: State, { name, uid, generation }: BgpConfig): boolean {
-  const last = state.lastReported('AwsDecided', `cudnbgpconfig/${name}`);
+function hasCleaned(state: State, config: BgpConfig): boolean {
+  const { name, uid, generation } = config;
+  const last = state.lastReported('AwsDecided', `${configTopic(config)}/${name}`);
   if (last?.uid !== uid || last.generation !== generation) return false;
   return last.status === '' && last.conditions.some(({ type }) => type === 'CleanupBlocked');
 }

@@ -101,6 +101,9 @@ const TYPE = 'AWSEndpointsDiscovered';
 /** The reason of the original operator for all failures except credentials. */
 const DISCOVERY_FAILED = 'AWSDiscoveryFailed';
 
+/** v1beta1 does not count missing credentials as a failure. */
+export const NO_CREDENTIALS = 'WaitingForCloudCredentials';
+
 /** Failures that often pass in a moment are reported late, so that the status does not flap. */
 const transient: ReadonlySet<string> = new Set(['throttled', 'network', 'server']);
 
@@ -159,8 +162,11 @@ export function discovered(
   plan: Plan | undefined,
 ): Condition {
   const { failure } = failureToReport(state, region);
-  if (failure !== undefined)
-    return { type: TYPE, status: 'False', ...conditionForFailure(failure, region.traits) };
+  if (failure !== undefined) {
+    const { reason, message } = conditionForFailure(failure, region.traits);
+    const waits = failure.failureClass === 'environment' && state.config?.api !== undefined;
+    return { type: TYPE, status: 'False', reason: waits ? NO_CREDENTIALS : reason, message };
+  }
   if (plan === undefined || region.snapshotMs === 0)
     return {
       type: TYPE,

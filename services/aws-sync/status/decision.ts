@@ -1,6 +1,7 @@
 /** The decision of aws-sync on the CUDNBgpConfig: phase, conditions, `status.aws`. */
-import { ORPHAN_AWS } from '../../../core/annotations.ts';
+import { ORPHAN_AWS, ZONE } from '../../../core/annotations.ts';
 import { isProblemWhenTrue, worstPhase } from '../../../core/conditions.ts';
+import { apiOf, configTopic } from '../../../core/events/apis.ts';
 import type { AwsScope, BgpConfig, Condition, Phase } from '../../../core/events/bgp.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { canonicalJson, same } from '../../../core/json.ts';
@@ -18,10 +19,12 @@ import {
   FAILED,
   failureToReport,
   inventory,
+  NO_CREDENTIALS,
   notDiscovered,
   reconciled,
   stuckAtMs,
 } from './conditions.ts';
+import { neighborGroupsOf } from './facts.ts';
 
 type Plans = ReadonlyMap<Region, Plan>;
 
@@ -34,7 +37,7 @@ export function decideStatus(
 ): void {
   const { config } = state;
   if (config === undefined) return;
-  const last = state.lastReported('AwsDecided', `cudnbgpconfig/${config.name}`);
+  const last = state.lastReported('AwsDecided', `${configTopic(config)}/${config.name}`);
   const previous = last?.uid === config.uid ? last : undefined;
   const decision = decisionOf(state, mode, regions, plans, config, previous);
   if (decision !== undefined) emit(decision, previous, traitsIn(state, regions), output);
@@ -56,7 +59,14 @@ function decisionOf(
   previous: AwsDecided | undefined,
 ): AwsDecided | undefined {
   const { name, uid, generation } = config;
-  const base = { kind: 'AwsDecided', name, uid, generation, kubeEvents: [] } as const;
+  const base = {
+    kind: 'AwsDecided',
+    ...apiOf(config),
+    name,
+    uid,
+    generation,
+    kubeEvents: [],
+  } as const;
   const isCurrent = previous?.generation === generation;
   const status = previous?.status ?? '';
   switch (mode.kind) {
@@ -65,7 +75,8 @@ function decisionOf(
       return { ...base, phase: 'Ready', conditions: [], status: '', released: true };
     case 'unknown': {
       // After a restart earlier results hold, but the reason for waiting may have changed.
-      if (isCurrent && previous.phase !== 'Pending') return previous;
+      if (isCurrent && previous.phase !== 'Pending' && config.problem === undefined)
+        return previous;
       const conditions = [notDiscovered(state, mode.because)];
       return { ...base, phase: 'Pending', conditions, status: '', released: false };
     }
@@ -77,7 +88,7 @@ function decisionOf(
       const hasResult = plan !== undefined || failureToReport(state, region).failure !== undefined;
       if (!hasResult && isCurrent) return undefined;
       const conditions = conditionsOf(state, mode.scope, region, plans, plan, previous);
-      const aws = plan === undefined ? status : statusOf(mode.scope, region);
+      const aws = (plan && statusOf(config, mode.scope, region, plan)) ?? status;
       return { ...base, phase: phaseOf(conditions), conditions, status: aws, released: false };
     }
     case 'clean': {
@@ -134,10 +145,12 @@ const phaseOf = (conditions: readonly Condition[]): Phase =>
     }),
   );
 
+const inProgress: ReadonlySet<string> = new Set(['Reconciling', NO_CREDENTIALS]);
+
 const isProblem = (condition: Condition): boolean =>
   isProblemWhenTrue(condition)
     ? condition.status === 'True'
-    : condition.status === 'False' && condition.reason !== 'Reconciling';
+    : condition.status === 'False' && !inProgress.has(condition.reason);
 
 const allDeleted = ({ name }: Traits): string =>
   `all ${name} resources managed by Sluice are deleted`;
@@ -172,7 +185,13 @@ const kubeEventsOf = (
   });
 
 /** `status.aws` as the original operator defines it (rule B3), as canonical JSON. */
-function statusOf({ routeServerIDs }: AwsScope, region: Region): string {
+function statusOf(
+  config: BgpConfig,
+  { routeServerIDs }: AwsScope,
+  region: Region,
+  plan: Plan,
+): string {
+  if (config.api !== undefined) return peerGroupsOf(config, region, plan);
   const servers = routeServerIDs.toSorted().flatMap((id) => region.servers.get(id) ?? []);
   const routeServers = servers.map(({ id, asn }) => ({
     routeServerID: id,
@@ -187,6 +206,22 @@ function statusOf({ routeServerIDs }: AwsScope, region: Region): string {
       })),
   }));
   return canonicalJson({ routeServers });
+}
+
+/** The limits of the schema. */
+const MAX_GROUPS = 16;
+const MAX_NEIGHBORS = 8;
+
+/** What v1beta1 has in its place. */
+function peerGroupsOf(config: BgpConfig, region: Region, plan: Plan): string {
+  const peerGroups = neighborGroupsOf(config, region, plan)
+    .slice(0, MAX_GROUPS)
+    .map(({ key, zone, neighbors }) => ({
+      key,
+      ...(zone !== '' && { nodeSelector: { [ZONE]: zone } }),
+      neighbors: neighbors.slice(0, MAX_NEIGHBORS),
+    }));
+  return canonicalJson({ peerGroups });
 }
 
 // The deletion of all our resources.

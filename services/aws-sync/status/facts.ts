@@ -7,6 +7,7 @@ import type {
   ObservedPeer,
   ObservedRouteServer,
 } from '../../../core/events/aws.ts';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { count } from '../../../core/sentences.ts';
 import type { Region } from '../discovery/region.ts';
 import { isConfigured, type Mode, missingServers } from '../discovery/scope.ts';
@@ -172,7 +173,17 @@ export function reportNeighbors(mode: Mode, region: Region, plan: Plan, output: 
   if (mode.kind !== 'keep' || mode.scope.region !== region.name) return;
   const { config, scope } = mode;
   if (missingServers(scope, region).length === scope.routeServerIDs.length) return;
-  const groups = plan.groups.map((group): NeighborGroup => {
+  const groups = neighborGroupsOf(config, region, plan);
+  const event: AwsFact = { kind: 'NeighborsObserved', uid: config.uid, groups };
+  const neighbors = groups.reduce((sum, group) => sum + group.neighbors.length, 0);
+  output.emitIfChanged(
+    event,
+    `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}`,
+  );
+}
+
+export function neighborGroupsOf(config: BgpConfig, region: Region, plan: Plan): NeighborGroup[] {
+  return plan.groups.map((group): NeighborGroup => {
     const { key, zone, hosts, endpoints, asns } = group;
     const effective = plan.stages.get(key)?.effective ?? attributesOf(config, region.traits);
     return {
@@ -190,10 +201,4 @@ export function reportNeighbors(mode: Mode, region: Region, plan: Plan, output: 
       livenessDetection: effective.liveness,
     };
   });
-  const event: AwsFact = { kind: 'NeighborsObserved', uid: config.uid, groups };
-  const neighbors = groups.reduce((sum, group) => sum + group.neighbors.length, 0);
-  output.emitIfChanged(
-    event,
-    `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}`,
-  );
 }

@@ -24,6 +24,8 @@ export interface Conclusion {
   readonly finalizer: boolean;
   readonly wasReady: boolean;
   readonly pendingTimes: PendingTimes;
+  /** Another config counts. */
+  readonly follows?: true;
   /** For the status of a routing with `networkRef`. */
   readonly refs?: Pick<RoutingDecided, 'networkRef' | 'routeAdvertisementsRef'>;
 }

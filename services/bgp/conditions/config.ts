@@ -1,5 +1,6 @@
 /** The state of the CUDNBgpConfig, and the objects that it needs (rule B11). */
 import { worstPhase } from '../../../core/conditions.ts';
+import { configKindOf } from '../../../core/events/apis.ts';
 import type { BgpConfig, Phase } from '../../../core/events/bgp.ts';
 import { deleteFrrConfigurations, planFrrConfigurations } from '../desired/frr-configurations.ts';
 import { keptOf, stillKept } from '../desired/kept-zones.ts';
@@ -44,10 +45,11 @@ interface ConfigConclusion extends Conclusion {
   readonly isIsolated: boolean;
 }
 
-/** Our schema allows only one name; a cluster that is taken over may have others. */
-export function wrongNameConclusion(state: State, { name }: BgpConfig): ConfigConclusion {
-  const message = `the CUDNBgpConfig must be named "cluster", not "${name}"`;
+/** Our schema of v1alpha1 allows only one name; the others allow any. */
+export function wrongNameConclusion(state: State, config: BgpConfig): ConfigConclusion {
+  const message = `the ${configKindOf(config)} must be named "cluster", not "${config.name}"`;
   return {
+    ...(config.api !== undefined && { follows: true }),
     results: [failed('NetworkOperatorPatched', 'InvalidName', message)],
     phase: 'Degraded',
     finalizer: false,
@@ -139,7 +141,7 @@ function deletionOf(
 ): ConfigConclusion {
   const blocked = blockedBy(state, config, awsDecisionOn(state, config));
   const isNeeded = blocked?.reason === 'RoutingCRsExist';
-  const results = isNeeded ? conclusion.results : deletionResults(conclusion);
+  const results = isNeeded ? conclusion.results : deletionResults(conclusion, configKindOf(config));
   return {
     ...conclusion,
     results: blocked === undefined ? results : [...results, deletionBlocked(blocked)],
@@ -154,20 +156,17 @@ function deletionBlocked({ reason, message }: Blocked): ConditionResult {
   return { condition: { ...condition, status: 'True' }, phase: 'Ready' };
 }
 
-function deletionResults({ results }: ConfigConclusion): readonly ConditionResult[] {
+function deletionResults({ results }: ConfigConclusion, kind: string): readonly ConditionResult[] {
   const [network, ...others] = results.slice(0, 2);
-  const message = 'the FRRConfigurations are deleted with the CUDNBgpConfig';
+  const message = `the FRRConfigurations are deleted with the ${kind}`;
   return [
     // What is switched on in the cluster stays on; nothing else is switched on.
-    network?.condition.status === 'True' ? network : networkNotPatched,
+    network?.condition.status === 'True' ? network : networkNotPatched(kind),
     ...others,
     inProgress('FRRConfigurationApplied', 'Deleting', message),
-    failed('SessionsEstablished', 'Deleting', 'the sessions are closed with the CUDNBgpConfig'),
+    failed('SessionsEstablished', 'Deleting', `the sessions are closed with the ${kind}`),
   ];
 }
 
-const networkNotPatched = waiting(
-  'NetworkOperatorPatched',
-  'Deleting',
-  'the CUDNBgpConfig is being deleted',
-);
+const networkNotPatched = (kind: string): ConditionResult =>
+  waiting('NetworkOperatorPatched', 'Deleting', `the ${kind} is being deleted`);

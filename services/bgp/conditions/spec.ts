@@ -37,6 +37,8 @@ export function routingSpecProblem(routing: BgpRouting): ConditionResult | undef
 export function configSpecProblem(config: BgpConfig): string | undefined {
   const { localASN, livenessDetection, connectTime, zones, aws, routerNodeSelector } = config;
   const range = config.allowedSubnets.find((text) => parseCidr(text) === undefined);
+  const groups = `spec.bgp.${config.api === undefined ? 'availabilityZones' : 'peerGroups'}`;
+  if (config.problem !== undefined) return config.problem;
   if (!isASN(localASN)) return `spec.bgp.localASN: ${notASN(localASN)}`;
   if (livenessDetection !== 'bfd' && livenessDetection !== 'bgp-keepalive')
     return `spec.bgp.livenessDetection: "${livenessDetection}" must be bfd or bgp-keepalive`;
@@ -45,12 +47,10 @@ export function configSpecProblem(config: BgpConfig): string | undefined {
   const label = wrongLabel(routerNodeSelector);
   if (label !== undefined) return `spec.routerNodeSelector: ${label}`;
   if (range !== undefined) return `spec.allowedSubnets: "${range}" is not a subnet`;
-  if (aws !== undefined && zones.length > 0)
-    return 'set spec.aws or spec.bgp.availabilityZones, not both';
-  if (aws === undefined && zones.length === 0)
-    return 'spec.bgp.availabilityZones: required without spec.aws';
+  if (aws !== undefined && zones.length > 0) return `set spec.aws or ${groups}, not both`;
+  if (aws === undefined && zones.length === 0) return `${groups}: required without spec.aws`;
   const known = new Map<string, number>();
-  return firstOf(zones, (zone, at) => wrongZone(zone, `spec.bgp.availabilityZones[${at}]`, known));
+  return firstOf(zones, (zone, at) => wrongZone(zone, `${groups}[${at}]`, known));
 }
 
 /** The schema of the original operator allows 0, too. */

@@ -134,16 +134,16 @@ function immutableProblem(
  * deleted: others may have the label by chance.
  */
 export function orphans(state: State, { ownedCudns }: Snapshot): readonly DesiredObject[] {
-  if (!state.isServed('cudnbgproutings')) return [];
   const decided = [...state.objectsDecided].filter(
     ([key, one]) => one.object === object && one.desired !== 'unmanaged' && !ownedCudns.has(key),
   );
   return decided.flatMap(([, { name, desired, owner, condition }]): readonly DesiredObject[] => {
+    if (!state.servesOwner(owner)) return [];
     const because = 'no CUDNBgpRouting refers to it';
     const { ours } = ownershipOf(state, object, name);
     if (ours !== undefined) {
       const routing = { name: owner.split('/')[1] ?? '', network: name.slice(CUDN_PREFIX.length) };
-      return [withdrawCudn(routing, ours, because)];
+      return [{ ...withdrawCudn(routing, ours, because), owner }];
     }
     return desired === 'absent'
       ? []

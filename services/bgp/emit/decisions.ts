@@ -35,7 +35,9 @@ export function configDecisionEvents(
   causes: readonly Cause[],
 ): readonly NewEvent[] {
   const decided = resourceDecision(state, config, previous, conclusion);
-  return ifChanged(previous, { kind: 'BgpConfigDecided', ...decided }, causes, summaryOf(decided));
+  const { follows } = conclusion;
+  const event = { kind: 'BgpConfigDecided', ...decided, ...(follows && { follows }) } as const;
+  return ifChanged(previous, event, causes, summaryOf(decided));
 }
 
 export function routingDecisionEvents(
@@ -139,11 +141,11 @@ export function forgetResources(state: State, causes: readonly Cause[]): readonl
 export function objectsWithoutConfig(state: State): readonly DesiredObject[] {
   const network = releaseNetworkOperator(state);
   const hasNetworks = [...state.routings.values()].some((routing) => hasNetwork(state, routing));
-  const isUnneeded = state.isServed('cudnbgpconfigs') && !hasNetworks;
   const frr = deleteFrrConfigurations(state).filter(({ object, name }) => {
-    const { desired, uid } = decidedOn(state, object, name) ?? {};
+    const { desired, uid, owner = '' } = decidedOn(state, object, name) ?? {};
+    if (!state.servesOwner(owner)) return false;
     // An object can be reported after its deletion was decided. The publisher needs its uid.
     return desired === 'present' || (desired === 'absent' && uid === '');
   });
-  return [...(network === undefined ? [] : [network]), ...(isUnneeded ? frr : [])];
+  return [...(network === undefined ? [] : [network]), ...(hasNetworks ? [] : frr)];
 }

@@ -16,6 +16,7 @@ import { managedOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
 import { recallSelector } from './node-selector.ts';
 import { cloudConfigOf, egressIPOf, namespaceLabelsOf, nodeOf } from './project.ts';
+import { betaRoutingOf, cloudConfigurationOf } from './project-beta.ts';
 import { configOf, frrPodOf, namespaceOf, routingOf, sessionOf } from './project-bgp.ts';
 import {
   cloudConfigChange,
@@ -146,6 +147,20 @@ const routingKind: WatchedKind<BgpRouting> = {
   describe: routingChange,
 };
 
+const cloudConfigurationKind: WatchedKind<BgpConfig> = {
+  ...configKind,
+  ...kinds.BGPCloudConfiguration,
+  project: cloudConfigurationOf,
+  toDeletion: (name, uid) => ({ kind: 'BgpConfigDeleted', name, uid, api: 'v1beta1' }),
+};
+
+const betaRoutingKind: WatchedKind<BgpRouting> = {
+  ...routingKind,
+  ...kinds.BGPRouting,
+  project: betaRoutingOf,
+  toDeletion: (name, uid) => ({ kind: 'BgpRoutingDeleted', name, uid, api: 'v1beta1' }),
+};
+
 /** A component that restarts reads only the last fact, which must show that the object is ours. */
 function objectFact(observed: ManagedObject, reported?: Fact): Fact {
   const fact = { kind: 'ObjectObserved', observed } as const;
@@ -202,8 +217,13 @@ const sessionKind: WatchedKind<Session> = {
   describe: sessionChange,
 };
 
-/** If the cluster serves neither of these, it does not use BGP routing. */
-export const resourceKinds = [configKind, routingKind] as const;
+/** If the cluster serves none of these, it does not use BGP routing. */
+export const resourceKinds = [
+  configKind,
+  routingKind,
+  cloudConfigurationKind,
+  betaRoutingKind,
+] as const;
 
 /** Watched only in a cluster with BGP routing. */
 export function routingKindsWith(frrNamespace: string = FRR_NAMESPACE): RoutingKinds {

@@ -69,7 +69,7 @@ function metadataOf({ metadata }: KubeObject): {
   };
 }
 
-const zoneOf = (zone: unknown): Zone => ({
+export const zoneOf = (zone: unknown): Zone => ({
   nodeSelector: textsOf(property(zone, 'nodeSelector')),
   neighbors: listOf(property(zone, 'neighbors')).map(neighborOf),
 });
@@ -77,6 +77,7 @@ const zoneOf = (zone: unknown): Zone => ({
 const neighborOf = (neighbor: unknown): Neighbor => ({
   address: textOf(property(neighbor, 'address')),
   remoteASN: integerOf(property(neighbor, 'remoteASN')),
+  ...(property(neighbor, 'ebgpMultiHop') === true && { ebgpMultiHop: true }),
 });
 
 /** With the defaults of the CRD, which an old server may not have set. */

@@ -10,6 +10,7 @@ import type {
   Session,
   UdnNamespace,
 } from '../../../core/events/bgp.ts';
+import { placeText, traitsOf } from '../../../core/events/clouds.ts';
 import type {
   CloudPrivateIPConfig,
   EgressIP,
@@ -200,8 +201,10 @@ interface Lifecycle {
 const creation = (before: { uid: string } | undefined, uid: string, what: string) =>
   before?.uid === uid ? undefined : `${before === undefined ? 'appeared' : 'was replaced'}${what}`;
 
+const placeOf = (key: string): string => `${traitsOf(key).name} ${placeText(key)}`;
+
 export function configChange(before: BgpConfig | undefined, now: BgpConfig): string {
-  const where = now.aws === undefined ? count(now.zones.length, 'zone') : `AWS ${now.aws.region}`;
+  const where = now.aws === undefined ? count(now.zones.length, 'zone') : placeOf(now.aws.region);
   const created = creation(before, now.uid, `: AS ${now.localASN}, ${where}`);
   if (before === undefined || created !== undefined) return created ?? '';
   // A deletion increases the generation without an edit.
@@ -217,7 +220,8 @@ export function configChange(before: BgpConfig | undefined, now: BgpConfig): str
 }
 
 export function routingChange(before: BgpRouting | undefined, now: BgpRouting): string {
-  const created = creation(before, now.uid, `: network ${now.network}, ${list(now.subnets)}`);
+  const network = now.networkRef ?? `${now.network}, ${list(now.subnets)}`;
+  const created = creation(before, now.uid, `: network ${network}`);
   if (before === undefined || created !== undefined) return created ?? '';
   const moved = same(before.subnets, now.subnets) ? [] : [`its subnets are ${list(now.subnets)}`];
   return sentenceOf([...moved, ...lifecycleChanges(before, now), ...statusChange(before, now)]);

@@ -28,7 +28,7 @@ function endless(schema: unknown, path: string): readonly string[] {
 }
 
 describe('the CRD', () => {
-  for (const name of ['cudnbgpconfigs', 'cudnbgproutings'])
+  for (const name of ['cudnbgpconfigs', 'cudnbgproutings', 'bgpcloudconfigurations', 'bgproutings'])
     it(`of ${name} limits every list, map and string`, () => {
       const crd = parseYaml(
         readFileSync(new URL(`networking.openshift.io_${name}.yaml`, crds), 'utf8'),

@@ -1,23 +1,30 @@
 /** How events about CUDNBgpConfigs and CUDNBgpRoutings change the state. */
+import { configTopic, routingTopic } from '../../../../core/events/apis.ts';
 import type { BgpDecision, BgpOutcome, Resource } from '../../../../core/events/bgp.ts';
 import type { StoredEvent } from '../../../../core/events/event.ts';
+import { detailsOf } from '../../../../core/kube-object.ts';
 import { recordLater, recordPending } from '../../events/recorder.ts';
 import { pendingEvent } from '../../state/event-subject.ts';
 import type { BgpStatusState } from './state.ts';
-import type { AwsDecided, BgpStatusTarget, ObservedResource } from './target.ts';
+import type { AwsDecided, BgpConclusion, BgpStatusTarget, ObservedResource } from './target.ts';
 
 export function applyToBgpStatuses(state: BgpStatusState, stored: StoredEvent): void {
   const { event } = stored;
   const { bgpStatuses } = state;
   switch (event.kind) {
     case 'BgpConfigObserved':
-      return observeResource(state, 'cudnbgpconfig', event.config, event.config.aws !== undefined);
+      return observeResource(
+        state,
+        configTopic(event.config),
+        event.config,
+        event.config.aws !== undefined,
+      );
     case 'BgpRoutingObserved':
-      return observeResource(state, 'cudnbgprouting', event.routing, false);
+      return observeResource(state, routingTopic(event.routing), event.routing, false);
     case 'BgpConfigDeleted':
-      return deleteResource(state, bgpStatuses.of('cudnbgpconfig', event.name), event.uid);
+      return deleteResource(state, bgpStatuses.of(configTopic(event), event.name), event.uid);
     case 'BgpRoutingDeleted':
-      return deleteResource(state, bgpStatuses.of('cudnbgprouting', event.name), event.uid);
+      return deleteResource(state, bgpStatuses.of(routingTopic(event), event.name), event.uid);
     case 'BgpConfigDecided':
     case 'BgpRoutingDecided':
     case 'AwsDecided':
@@ -48,6 +55,7 @@ function observeResource(
     if (resource.uid !== '') resource.writes.retry.clear();
     resource.uid = observed.uid;
     resource.written = undefined;
+    resource.pruned = undefined;
   }
   const { uid, generation, deleting, finalizers, status } = observed;
   resource.observed = { uid, generation, deleting, finalizers, status, aws };
@@ -84,7 +92,7 @@ type Decided =
 
 function decideResource(state: BgpStatusState, stored: StoredEvent, decided: Decided): void {
   const { stream, sequence, atMs } = stored;
-  const kind = decided.kind === 'BgpRoutingDecided' ? 'cudnbgprouting' : 'cudnbgpconfig';
+  const kind = decided.kind === 'BgpRoutingDecided' ? routingTopic(decided) : configTopic(decided);
   const resource = state.bgpStatuses.of(kind, decided.name);
   const { uid, generation, phase, conditions, kubeEvents } = decided;
   const conclusion = { sequence, atMs, uid, generation, phase, conditions };
@@ -94,7 +102,8 @@ function decideResource(state: BgpStatusState, stored: StoredEvent, decided: Dec
     const { status, released } = decided;
     resource.awsConclusion = { ...conclusion, status, released };
     recorded = resource.recordedAwsDecision;
-  } else resource.conclusion = { ...conclusion, finalizer: decided.finalizer };
+  } else
+    resource.conclusion = { ...conclusion, finalizer: decided.finalizer, ...extrasOf(decided) };
   // Two services may decide in the same millisecond, each with the same sequence on its stream.
   const serial = stream === 'aws-sync' ? `a${sequence.toString(16)}` : '';
   const events = sequence > recorded ? kubeEvents.map(pendingEvent) : [];
@@ -102,10 +111,19 @@ function decideResource(state: BgpStatusState, stored: StoredEvent, decided: Dec
   state.enqueue(resource);
 }
 
+function extrasOf(
+  decided: Exclude<Decided, AwsDecided>,
+): Pick<BgpConclusion, 'follows' | 'details'> {
+  if (decided.kind === 'BgpConfigDecided') return { follows: decided.follows === true };
+  const { networkRef, routeAdvertisementsRef: name } = decided;
+  const routeAdvertisementsRef = name === undefined ? undefined : { name };
+  return { details: detailsOf({ networkRef, routeAdvertisementsRef }) };
+}
+
 /** aws-sync had conditions for the last spec, and has not decided on this one. */
 function awaitsAws({ awsConclusion }: BgpStatusTarget, decided: Decided): boolean {
   const { kind, uid, generation } = decided;
-  if (kind !== 'BgpConfigDecided' || awsConclusion?.uid !== uid) return false;
+  if (kind !== 'BgpConfigDecided' || decided.follows || awsConclusion?.uid !== uid) return false;
   return awsConclusion.conditions.length > 0 && awsConclusion.generation < generation;
 }
 

@@ -7,7 +7,9 @@ import {
   phaseOfFailure,
   worstPhase,
 } from '../../../../core/conditions.ts';
+import { fromApi, toApi } from '../../../../core/events/apis.ts';
 import {
+  type Api,
   type Condition,
   failureReasons,
   type ManagedKind,
@@ -34,6 +36,7 @@ export function desiredStatus(
   aws: AwsConclusion | undefined,
   failures: readonly FailureCondition[],
   known: readonly ObservedCondition[],
+  api?: Api,
 ): DesiredStatus {
   const isLate = aws !== undefined && aws.generation < bgp.generation;
   const current = isLate ? undecided(aws, bgp) : aws;
@@ -50,13 +53,16 @@ export function desiredStatus(
     configPhase(current?.phase ?? 'Ready'),
     ...failures.map((one) => one.phase),
   ]);
-  const ready = readyCondition(phase, [...all.values()]);
-  all.set(ready.type, timed(ready, bgp.generation, bgp.atMs, known));
+  const steps = [...all.values()].map((one) => toApi(api, one));
+  const summaries = api === undefined ? [] : summaryConditions(phase, steps);
+  // Their reasons are those of other conditions, and are read back in the words of the log.
+  for (const one of [readyCondition(phase, steps), ...summaries])
+    all.set(one.type, timed(fromApi(api, one), bgp.generation, bgp.atMs, known));
   return {
     phase,
     observedGeneration: bgp.generation,
     conditions: [...all.values()],
-    aws: current?.status ?? '',
+    aws: current?.status ?? bgp.details ?? '',
   };
 }
 
@@ -69,6 +75,37 @@ function readyCondition(phase: Phase, conditions: readonly Condition[]): Conditi
   );
   const message = first === undefined ? '' : `${first.type}: ${first.reason}`;
   return { type, status: 'False', reason: phase, message };
+}
+
+/** Exactly one of them is True. `Available` always has the reason, the others while True. */
+function summaryConditions(phase: Phase, steps: readonly Condition[]): readonly Condition[] {
+  const problems = steps.filter(
+    (one) => one.status === (isProblemWhenTrue(one) ? 'True' : 'False'),
+  );
+  const open = steps.find(({ status }) => status === 'Unknown');
+  const usual = { reason: phase, message: '' };
+  const { reason, message } =
+    phase === 'Ready'
+      ? usual
+      : (problems.find(isProblemWhenTrue) ?? causeOf(phase, problems) ?? open ?? usual);
+  const active = { Ready: 'Available', Degraded: 'Degraded' }[phase as string] ?? 'Progressing';
+  return ['Available', 'Progressing', 'Degraded'].map((type) => ({
+    type,
+    status: type === active ? 'True' : 'False',
+    ...(type === active || type === 'Available'
+      ? { reason, message }
+      : { reason: 'AsExpected', message: '' }),
+  }));
+}
+
+/** While the cloud fails, what bgp waits for is only a consequence. */
+function causeOf(phase: Phase, problems: readonly Condition[]): Condition | undefined {
+  const ofCloud = problems.find(
+    ({ type, reason }) =>
+      type === 'CloudEndpointsDiscovered' ||
+      (phase === 'Degraded' && reason === 'CloudReconcileFailed'),
+  );
+  return ofCloud ?? problems[0];
 }
 
 /**
@@ -126,11 +163,12 @@ const textOf = (conditions: readonly Shown[]): string =>
     .join('\n');
 
 /** As it is written. */
-export const statusBody = (status: DesiredStatus): object => ({
+export const statusBody = (status: DesiredStatus, api?: Api): object => ({
   phase: status.phase,
   observedGeneration: status.observedGeneration,
-  conditions: status.conditions.map(conditionBody),
-  ...(status.aws !== '' && { aws: parseJson(status.aws) }),
+  conditions: status.conditions.map((one) => conditionBody(toApi(api, one))),
+  ...(status.aws !== '' &&
+    (api === undefined ? { aws: parseJson(status.aws) } : (parseJson(status.aws) as object))),
 });
 
 /** One object that cannot be written, or that another client keeps changing. */

@@ -1,4 +1,6 @@
 /** How our finalizer, the phase and the conditions differ, and what shadow mode reports. */
+import { repeatsPhase } from '../../../../core/conditions.ts';
+import { toApi } from '../../../../core/events/apis.ts';
 import type { Condition } from '../../../../core/events/bgp.ts';
 import { type Comparison, type Difference, TO_DELETE } from '../../reconcile/kind.ts';
 import { sameStatus } from './conditions.ts';
@@ -27,11 +29,11 @@ export function compareStatus(state: BgpStatusState, resource: BgpStatusTarget):
 }
 
 function statusDifferences(resource: BgpStatusTarget, status: DesiredStatus): Difference[] {
-  const { kind, name, observed } = resource;
-  // It repeats the phase, and the original operator does not write it.
-  const isOwn = ({ type }: Pick<Condition, 'type'>): boolean => type !== 'Ready';
-  const before = (observed?.status.conditions ?? []).filter(isOwn);
-  const after = status.conditions.filter(isOwn);
+  const { kind, api, name, observed } = resource;
+  // The original operator does not write `Ready`.
+  const isOwn = (one: Pick<Condition, 'type'>): boolean => !repeatsPhase(one);
+  const before = (observed?.status.conditions ?? []).filter(isOwn).map((one) => toApi(api, one));
+  const after = status.conditions.filter(isOwn).map((one) => toApi(api, one));
   const shown = observed && { ...observed.status, conditions: before };
   if (shown !== undefined && sameStatus({ ...status, conditions: after }, shown)) return [];
   const types = new Set([...before, ...after].map(({ type }) => type));

@@ -1,4 +1,5 @@
 /** CUDNBgpConfigs and CUDNBgpRoutings. No guard: only our finalizer and status are written. */
+import type { Api } from '../../../../core/events/bgp.ts';
 import { listOf, property } from '../../../../core/json.ts';
 import { integerOf, isDeleting, observedStatusOf } from '../../../../core/kube-object.ts';
 import type { KubeObject } from '../../../../core/ports.ts';
@@ -14,7 +15,7 @@ import type { BgpStatusStep, BgpStatusTarget, ObservedResource } from './target.
 type BgpStatusKind = TargetKind<OwnBgpStatusState, BgpStatusState, BgpStatusTarget, BgpStatusStep>;
 
 export const bgpStatusKind: BgpStatusKind = {
-  names: ['cudnbgpconfig', 'cudnbgprouting'],
+  names: ['cudnbgpconfig', 'cudnbgprouting', 'bgpcloudconfiguration', 'bgprouting'],
   initialState: () => ({ bgpStatuses: new BgpStatuses() }),
   apply: applyToBgpStatuses,
   targets: ({ bgpStatuses }) => bgpStatuses.all(),
@@ -32,8 +33,11 @@ export const bgpStatusKind: BgpStatusKind = {
     if (attempt.isAccepted) {
       const { stored } = attempt.done;
       resource.written = step.status ?? resource.written;
-      if (observed?.uid === step.uid && stored !== undefined)
-        resource.observed = storedResource(observed, stored);
+      if (observed?.uid === step.uid && stored !== undefined) {
+        resource.observed = storedResource(observed, stored, resource.api);
+        if (step.status !== undefined && resource.api !== undefined)
+          resource.pruned = { sent: step.status.aws, kept: resource.observed.status.aws };
+      }
     }
     reportStatusAttempt(state, resource, step, attempt);
   },
@@ -42,19 +46,23 @@ export const bgpStatusKind: BgpStatusKind = {
     if (stored === undefined) return deleteResource(state, resource, observed?.uid ?? '');
     // A fact will show another object that has its name by now.
     if (observed?.uid !== stored.metadata.uid) return;
-    resource.observed = storedResource(observed, stored);
+    resource.observed = storedResource(observed, stored, resource.api);
     state.enqueue(resource);
   },
   compare: compareStatus,
 };
 
-function storedResource(observed: ObservedResource, stored: KubeObject): ObservedResource {
+function storedResource(
+  observed: ObservedResource,
+  stored: KubeObject,
+  api: Api | undefined,
+): ObservedResource {
   const { metadata } = stored;
   return {
     ...observed,
     generation: integerOf(property(metadata, 'generation')),
     deleting: isDeleting(metadata),
     finalizers: listOf(property(metadata, 'finalizers')).map(String),
-    status: observedStatusOf(stored['status']),
+    status: observedStatusOf(stored['status'], api),
   };
 }

@@ -1,10 +1,10 @@
 /** The requests that write our finalizer, and then the status. */
+import { finalizerOf, isOurFinalizer } from '../../../../core/events/apis.ts';
 import { property } from '../../../../core/json.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
 import { jsonPatch, type Operation } from '../../reconcile/requests.ts';
 import { statusBody } from './conditions.ts';
-import { finalizers } from './step.ts';
 import type { BgpStatusStep, BgpStatusTarget, DesiredStatus } from './target.ts';
 
 export const statusWrite = (
@@ -29,8 +29,8 @@ function patch(
 
 /** Finalizers of others stay: the list is tested to be as observed before it is changed. */
 function finalizerRequest(resource: BgpStatusTarget, change: 'add' | 'remove'): KubeRequest {
-  const value = finalizers[resource.kind];
   const observed = resource.observed?.finalizers ?? [];
+  const value = observed.find(isOurFinalizer) ?? finalizerOf(resource.kind);
   const list = '/metadata/finalizers';
   if (change === 'remove') {
     const path = `${list}/${observed.indexOf(value)}`;
@@ -43,4 +43,8 @@ function finalizerRequest(resource: BgpStatusTarget, change: 'add' | 'remove'): 
 
 /** The whole status: no other client writes it. */
 const statusRequest = (resource: BgpStatusTarget, status: DesiredStatus): KubeRequest =>
-  patch(resource, '/status', { op: 'add', path: '/status', value: statusBody(status) });
+  patch(resource, '/status', {
+    op: 'add',
+    path: '/status',
+    value: statusBody(status, resource.api),
+  });

@@ -1,4 +1,5 @@
 /** All CUDNBgpConfigs and CUDNBgpRoutings. */
+import { isRoutingTopic } from '../../../../core/events/apis.ts';
 import type { Resource } from '../../../../core/events/bgp.ts';
 import type { BgpObjectState } from '../bgp-object/state.ts';
 import { BgpStatusTarget } from './target.ts';
@@ -21,8 +22,7 @@ export class BgpStatuses {
 
   /** Those that the `owner` of a decision means. */
   owners(owner: string): readonly BgpStatusTarget[] {
-    if (owner === EVERY_ROUTING)
-      return [...this.all()].filter(({ kind }) => kind === 'cudnbgprouting');
+    if (owner === EVERY_ROUTING) return [...this.all()].filter(({ kind }) => isRoutingTopic(kind));
     const resource = this.#byTitle.get(owner);
     return resource === undefined ? [] : [resource];
   }

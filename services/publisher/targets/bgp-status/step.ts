@@ -1,6 +1,5 @@
 /** The next write to a CUDNBgpConfig or CUDNBgpRouting. */
-import { CONFIG_FINALIZER, ROUTING_FINALIZER } from '../../../../core/annotations.ts';
-import type { Resource } from '../../../../core/events/bgp.ts';
+import { isOurFinalizer, isRoutingTopic } from '../../../../core/events/apis.ts';
 import type { BgpObjects } from '../bgp-object/state.ts';
 import { objectStep } from '../bgp-object/step.ts';
 import {
@@ -13,13 +12,6 @@ import {
 import { EVERY_ROUTING } from './state.ts';
 import type { BgpStatusStep, BgpStatusTarget, DesiredStatus } from './target.ts';
 
-export const finalizers: Readonly<Record<Resource, string>> = {
-  cudnbgpconfig: CONFIG_FINALIZER,
-  cudnbgprouting: ROUTING_FINALIZER,
-  bgpcloudconfiguration: 'networking.openshift.io/bgpcloudconfiguration',
-  bgprouting: 'networking.openshift.io/bgprouting',
-};
-
 /** Undefined when no decision is on the object that exists, or all is as decided. */
 export function statusStep(
   objects: BgpObjects,
@@ -28,12 +20,12 @@ export function statusStep(
   const { observed, current } = resource;
   if (observed === undefined || current === undefined) return undefined;
   const { uid } = observed;
-  const has = observed.finalizers.includes(finalizers[resource.kind]);
+  const has = observed.finalizers.some(isOurFinalizer);
   if (has && isReleased(resource) && !objects.hasLeftovers(resource.title))
     return { uid, content: 'released', finalizer: 'remove', status: undefined };
   const adds = !has && current.finalizer && !observed.deleting;
   const status = statusOf(objects, resource);
-  const differs = status !== undefined && !sameStatus(status, observed.status);
+  const differs = status !== undefined && !sameStatus(asStored(resource, status), observed.status);
   if (!adds && !differs) return undefined;
   return {
     uid,
@@ -43,9 +35,13 @@ export function statusStep(
   };
 }
 
+const asStored = ({ pruned }: BgpStatusTarget, status: DesiredStatus): DesiredStatus =>
+  pruned?.sent === status.aws ? { ...status, aws: pruned.kept } : status;
+
 /** With `spec.aws`, aws-sync must have reported that none of our resources is left in AWS. */
 function isReleased({ current, currentAws, observed }: BgpStatusTarget): boolean {
   if (current === undefined || current.finalizer) return false;
+  if (current.follows === true) return true;
   return currentAws === undefined ? observed?.aws !== true : currentAws.released;
 }
 
@@ -54,7 +50,7 @@ function statusOf(objects: BgpObjects, resource: BgpStatusTarget): DesiredStatus
   if (current === undefined) return undefined;
   const failures = failureConditions(problemsOf(objects, resource));
   const known = [written, observed?.status].flatMap((one) => one?.conditions ?? []);
-  return desiredStatus(current, currentAws, failures, known);
+  return desiredStatus(current, currentAws, failures, known, resource.api);
 }
 
 /** Objects of the resource that cannot be written, or that another client keeps changing. */
@@ -63,7 +59,7 @@ function problemsOf(
   { title, kind, current }: BgpStatusTarget,
 ): readonly WriteProblem[] {
   const types = new Set(current?.conditions.map(({ type }) => type));
-  const shared = kind === 'cudnbgprouting' ? problemsIn(objects, EVERY_ROUTING) : [];
+  const shared = isRoutingTopic(kind) ? problemsIn(objects, EVERY_ROUTING) : [];
   return [...problemsIn(objects, title), ...shared.filter(({ condition }) => types.has(condition))];
 }
 

@@ -1,7 +1,8 @@
 /** A CUDNBgpConfig or CUDNBgpRouting as the publisher knows it: its finalizer and its status. */
-import { resourceKinds } from '../../../../core/events/apis.ts';
+import { apiOfTopic, resourceKinds } from '../../../../core/events/apis.ts';
 import type { AwsDecision } from '../../../../core/events/aws.ts';
 import type {
+  Api,
   BgpOutcome,
   Condition,
   ObservedStatus,
@@ -43,6 +44,10 @@ interface Conclusion {
 
 export interface BgpConclusion extends Conclusion {
   readonly finalizer: boolean;
+  /** Another config counts. */
+  readonly follows?: boolean;
+  /** The references in the status of a BGPRouting, as canonical JSON. */
+  readonly details?: string;
 }
 
 export interface AwsConclusion extends Conclusion {
@@ -76,6 +81,7 @@ interface PublishedResource {
 
 export class BgpStatusTarget extends EventSubject implements Target {
   readonly kind: Resource;
+  readonly api: Api | undefined;
   readonly regarding: Regarding;
   readonly path: string;
   readonly writeClass = 'routingStatus';
@@ -89,6 +95,8 @@ export class BgpStatusTarget extends EventSubject implements Target {
   recordedAwsDecision = 0;
   /** The status that we wrote last: a late fact must not make its times younger. */
   written: DesiredStatus | undefined = undefined;
+  /** What the server kept of `aws` in the last write: a CRD of others may lack a field. */
+  pruned: { readonly sent: string; readonly kept: string } | undefined = undefined;
   /** Shadow mode: what was last reported, as text. */
   shadowed = '';
 
@@ -96,6 +104,7 @@ export class BgpStatusTarget extends EventSubject implements Target {
     super(name);
     const { apiVersion, collection } = kinds[resourceKinds[kind]];
     this.kind = kind;
+    this.api = apiOfTopic(kind).api;
     this.regarding = { apiVersion, kind: resourceKinds[kind], action: 'RouteNetworks' };
     this.path = objectPath(collection, name);
   }
@@ -116,6 +125,7 @@ export class BgpStatusTarget extends EventSubject implements Target {
   }
 
   get currentAws(): AwsConclusion | undefined {
+    if (this.current?.follows === true) return undefined;
     return this.observed !== undefined && this.awsConclusion?.uid === this.observed.uid
       ? this.awsConclusion
       : undefined;
