@@ -1,5 +1,6 @@
 /** What bgp would write first after some changes, and which sessions would close in the end. */
 import type { Difference } from '../core/difference.ts';
+import { configTopic, type Named, routingTopic } from '../core/events/apis.ts';
 import type { Phase } from '../core/events/bgp.ts';
 import type { Fact } from '../core/events/fact.ts';
 import {
@@ -10,7 +11,7 @@ import {
 } from '../services/bgp/conditions/sessions.ts';
 import { configSpecProblem } from '../services/bgp/conditions/spec.ts';
 import { notReadyReason } from '../services/bgp/decide.ts';
-import { groupsOf } from '../services/bgp/desired/zones.ts';
+import { groupsOf, nodesOf } from '../services/bgp/desired/zones.ts';
 import { mainProblemOf } from '../services/bgp/emit/kube-events.ts';
 import { bgp } from '../services/bgp/service.ts';
 import type { ObjectDecided, State } from '../services/bgp/state.ts';
@@ -49,6 +50,8 @@ export interface BgpPlan {
   readonly lostNetworks: readonly string[];
   readonly objects: readonly ObjectChange[];
   readonly phases: readonly PhaseChange[];
+  /** Router nodes on Google Cloud that restart if they lack nested virtualization. */
+  readonly restarts?: readonly string[];
 }
 
 const service = bgp();
@@ -58,18 +61,27 @@ export const missingForBgpPlan = ({ bgp: state }: Snapshot): string => notReadyR
 
 export function bgpPlanOf(snapshot: Snapshot, changes: readonly Fact[], nowMs: number): BgpPlan {
   const [before, after] = [settled(snapshot, [], nowMs), settled(snapshot, changes, nowMs)];
+  const nested = new Set(nestedNodes(before));
+  const restarts = nestedNodes(after).filter((node) => !nested.has(node));
   const keys = new Set([...before.objectsDecided.keys(), ...after.objectsDecided.keys()]);
   return {
     ...closedSessions(before, after),
+    ...(restarts.length > 0 && { restarts }),
     objects: [...keys].toSorted().flatMap((key) => {
       const decided = after.objectsDecided.get(key);
       return decided === undefined ? [] : objectChange(before.objectsDecided.get(key), decided);
     }),
     phases: [
-      ...phaseChanges('cudnbgpconfig', before.configsDecided, after.configsDecided),
-      ...phaseChanges('cudnbgprouting', before.routingsDecided, after.routingsDecided),
+      ...phaseChanges(configTopic, before.configsDecided, after.configsDecided),
+      ...phaseChanges(routingTopic, before.routingsDecided, after.routingsDecided),
     ],
   };
+}
+
+function nestedNodes(state: State): readonly string[] {
+  const { config } = state;
+  if (config?.aws?.nestedVirtualization !== true || config.problem !== undefined) return [];
+  return nodesOf(state, { matchLabels: config.routerNodeSelector, hosts: [] });
 }
 
 /**
@@ -109,7 +121,7 @@ function closedSessions(
 
 /** Undefined while the neighbors are unknown or the spec is invalid: then bgp changes nothing. */
 function zonesOf(state: State): readonly ZoneSessions[] | undefined {
-  const config = state.configs.get('cluster');
+  const config = state.config;
   if (config === undefined) return [];
   const groups = configSpecProblem(config) === undefined ? groupsOf(state, config) : undefined;
   const zones = groups && sessionsOf(state, groups, readyNodes(state));
@@ -163,13 +175,18 @@ function objectChange(
 
 type Decided = State['configsDecided'] | State['routingsDecided'];
 
-function phaseChanges(kind: string, before: Decided, after: Decided): readonly PhaseChange[] {
+function phaseChanges(
+  topicOf: (of: Named) => string,
+  before: Decided,
+  after: Decided,
+): readonly PhaseChange[] {
   const names = new Set([...before.keys(), ...after.keys()]);
   return [...names].toSorted().flatMap((name) => {
     const [from, to] = [before.get(name)?.phase ?? '', after.get(name)?.phase ?? ''] as const;
     if (from === to) return [];
     const decided = after.get(name);
     const because = (decided && mainProblemOf(decided)?.message) ?? '';
-    return [{ resource: `${kind}/${name}`, from, to, because }];
+    const named = decided ?? before.get(name) ?? { name };
+    return [{ resource: `${topicOf(named)}/${named.name}`, from, to, because }];
   });
 }

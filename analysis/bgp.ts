@@ -1,8 +1,18 @@
 /**
  * The state of BGP routing for people: zones, sessions, networks, and what to do about problems.
  */
-import { isProblemWhenTrue } from '../core/conditions.ts';
-import type { BgpConfig, Condition, Phase } from '../core/events/bgp.ts';
+import { isProblemWhenTrue, repeatsPhase } from '../core/conditions.ts';
+import {
+  configTopic,
+  fromApi,
+  idOf,
+  isRoutingTopic,
+  type Named,
+  routingTopic,
+  toApi,
+} from '../core/events/apis.ts';
+import type { Api, BgpConfig, Condition, Phase, Resource } from '../core/events/bgp.ts';
+import { traitsOf } from '../core/events/clouds.ts';
 import { byName } from '../core/names.ts';
 import { readyNodes, type SessionState, sessionsOf } from '../services/bgp/conditions/sessions.ts';
 import { ownFrrConfigurations } from '../services/bgp/desired/object.ts';
@@ -18,6 +28,8 @@ import type { State } from '../services/bgp/state.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export interface ResourceStatus {
+  /** Absent = v1alpha1. */
+  readonly api?: Api;
   /** '' = not decided yet. */
   readonly phase: Phase | '';
   readonly conditions: readonly Condition[];
@@ -40,6 +52,8 @@ export interface RoutingView extends ResourceStatus {
   readonly namespaces: readonly string[];
   /** The CUDNBgpRouting that owns the network; '' = none yet. */
   readonly owner: string;
+  /** The network belongs to others: `spec.networkRef`. */
+  readonly referenced?: true;
   readonly deleting: boolean;
 }
 
@@ -54,17 +68,29 @@ export interface ConfigView extends ResourceStatus {
   readonly sessionsReported: boolean;
   /** How AWS sees each session; undefined where there are no Route Servers. */
   readonly peers: Peers | undefined;
+  /** `Azure` or `Google Cloud`; absent elsewhere. */
+  readonly cloud?: string;
+  /** The config of the other API, which does not count, if it is not Ready. */
+  readonly other?: ResourceStatus;
 }
 
-/** Undefined where there is no CUDNBgpConfig. */
-export function configView(snapshot: Snapshot): ConfigView | undefined {
+/** Of the config that counts, unless another is given. Undefined where there is none. */
+export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | undefined {
   const { bgp: state } = snapshot;
-  const config = state.configs.get('cluster');
+  const config = state.config ?? asked;
   if (config === undefined) return undefined;
-  const { localASN, livenessDetection, deleting } = config;
+  const shown = asked ?? config;
+  const { cloud, name } = traitsOf(config.aws?.region ?? '');
+  const other = [...state.configs.values()]
+    .filter((one) => one !== shown && one.name === shown.name && asked === undefined)
+    .map((one) => statusOf(snapshot, configTopic(one), one))
+    .find(({ phase }) => phase !== 'Ready');
+  const { localASN, livenessDetection, deleting } = shown;
   const groups = groupsOf(state, config) ?? [];
   return {
-    ...statusOf(snapshot, 'cudnbgpconfig', 'cluster'),
+    ...statusOf(snapshot, configTopic(shown), shown),
+    ...(cloud !== 'aws' && { cloud: name }),
+    ...(other && { other }),
     localASN,
     livenessDetection,
     deleting,
@@ -106,29 +132,37 @@ export function routingViews(snapshot: Snapshot): readonly RoutingView[] {
     [...state.namespaces.values()].filter(({ primary, deleting }) => primary && !deleting),
     ({ network }) => network,
   );
-  return [...state.routings.values()]
-    .toSorted(byName)
-    .map(({ name, network, subnets, deleting }) => ({
+  return [...state.routings.values()].toSorted(byName).map((routing) => {
+    const { name, network, networkRef, subnets, deleting } = routing;
+    const own = networkRef === undefined ? namespaces.get(network) : undefined;
+    return {
       name,
-      network,
+      network: networkRef ?? network,
       subnets,
       deleting,
-      cudn: cudnOf({ network }),
-      namespaces: (namespaces.get(network) ?? []).map((one) => one.name).toSorted(),
-      owner: owners.get(network) ?? '',
-      ...statusOf(snapshot, 'cudnbgprouting', name),
-    }));
+      cudn: networkRef ?? cudnOf({ network }),
+      namespaces: (own ?? []).map((one) => one.name).toSorted(),
+      owner: networkRef === undefined ? (owners.get(network) ?? '') : '',
+      ...(networkRef !== undefined && { referenced: true as const }),
+      ...statusOf(snapshot, routingTopic(routing), routing),
+    };
+  });
+}
+
+/** In the words of its API. */
+function statusOf(snapshot: Snapshot, kind: Resource, named: Named): ResourceStatus {
+  const status = loggedStatusOf(snapshot, kind, named);
+  const { api } = named;
+  if (api === undefined) return status;
+  const steps = status.conditions.filter((one) => !repeatsPhase(one));
+  return { ...status, api, conditions: steps.map((one) => toApi(api, one)) };
 }
 
 /** As the publisher wrote it, or as bgp decided it if it is not written yet. */
-function statusOf(
-  snapshot: Snapshot,
-  kind: 'cudnbgpconfig' | 'cudnbgprouting',
-  name: string,
-): ResourceStatus {
+function loggedStatusOf(snapshot: Snapshot, kind: Resource, named: Named): ResourceStatus {
   const { configsDecided, routingsDecided } = snapshot.bgp;
-  const decided = (kind === 'cudnbgpconfig' ? configsDecided : routingsDecided).get(name);
-  const published = snapshot.latest('publisher', kind, name)?.event;
+  const decided = (isRoutingTopic(kind) ? routingsDecided : configsDecided).get(idOf(named));
+  const published = snapshot.latest('publisher', kind, named.name)?.event;
   const { phase = '', conditions = [], sinceMs = 0 } = decided ?? {};
   if (published?.kind !== 'ResourcePublished' || published.phase === '')
     return { phase, conditions, sinceMs };
@@ -146,19 +180,20 @@ export const peerKey = (node: string, neighbor: string): string => `${node} ${ne
 
 /** As aws-sync observed it last. */
 function peersOf(snapshot: Snapshot): Peers | undefined {
-  const addresses = new Map<string, string>();
+  const addresses = new Map<string, readonly string[]>();
   for (const { event } of snapshot)
     if (event.kind === 'RouteServersObserved')
       for (const { endpoints } of event.servers)
-        for (const { id, address } of endpoints) addresses.set(id, address);
+        for (const { id, address, secondAddress: second } of endpoints)
+          addresses.set(id, second === undefined ? [address] : [address, second]);
   if (addresses.size === 0) return undefined;
   const peers: Record<string, string> = {};
   for (const { event } of snapshot)
     if (event.kind === 'PeersObserved')
       for (const { node, state, bgp, ours } of event.peers)
         if (ours && node !== '')
-          peers[peerKey(node, addresses.get(event.endpoint) ?? '')] =
-            state === 'available' && bgp !== '' ? bgp : state;
+          for (const address of addresses.get(event.endpoint) ?? [''])
+            peers[peerKey(node, address)] = state === 'available' && bgp !== '' ? bgp : state;
   return peers;
 }
 
@@ -187,6 +222,8 @@ const routerAdvice =
   'kubectl label node NODE LABEL.';
 
 const advice: Readonly<Record<string, string>> = {
+  Conflict: 'Make both configs ask for the same, or delete one; the other then takes over.',
+  WaitingForCloudCredentials: 'Give aws-sync a login, as the message says.',
   InvalidName: 'Delete it and create one named "cluster".',
   PatchFailed:
     'Check that Network.operator.openshift.io/cluster exists and that the publisher may patch it.',
@@ -237,15 +274,36 @@ const upstreamAdvice: Readonly<Record<string, string>> = {
   WaitingForFRR: `${advice['WaitingForFRR']} If frr-k8s runs elsewhere, set SLUICE_FRR_NAMESPACE.`,
 };
 
+/** Where it differs for v1beta1, which serves three clouds. */
+const betaAdvice: Readonly<Record<string, string>> = {
+  WaitingForNeighbors: 'See the condition CloudEndpointsDiscovered.',
+  NoRouterNodes: routerAdvice.replace('CUDNBgpConfig', 'BGPCloudConfiguration'),
+  NoRouterNode: routerAdvice.replace('CUDNBgpConfig', 'BGPCloudConfiguration'),
+  RoutingCRsExist: 'Delete the routings that the message names.',
+  AWSResourcesExist: 'See the condition CleanupBlocked; an annotation leaves the peers in place.',
+  AWSCredentialsInvalid: 'Check what the message names: the token, or whom the cloud trusts.',
+  AWSDiscoveryFailed:
+    'Check the names in the spec; if an action is not allowed, grant it to aws-sync.',
+  AWSReconcileFailed:
+    'Correct what the message names; if an action is not allowed, grant it to aws-sync. ' +
+    'Sluice retries by itself.',
+  NoSession: 'See sluice why bgpcloudconfiguration/cluster.',
+  SubnetOverlap: 'Move its pods to a new BGPRouting with a free subnet, or move the other network.',
+  WaitingForConfig: 'See kubectl get bgpcloudconfiguration cluster.',
+  RAFailed: 'Check the status of the RouteAdvertisements.',
+};
+
 /** '' where there is nothing to do. `missing` are the labels of routers that no node has. */
 export function adviceOn(
   condition: Condition,
   missing: string,
   { frrNamespace, isUpstream }: Pick<State, 'frrNamespace' | 'isUpstream'>,
+  api?: Api,
 ): string {
-  const { status, reason } = condition;
+  const { status, reason } = fromApi(api, condition);
   const good = isProblemWhenTrue(condition) ? 'False' : 'True';
   if (status === good || !Object.hasOwn(advice, reason)) return '';
-  const sentence = (isUpstream ? upstreamAdvice[reason] : undefined) ?? advice[reason] ?? '';
+  const special = (api && betaAdvice[reason]) ?? (isUpstream ? upstreamAdvice[reason] : undefined);
+  const sentence = special ?? advice[reason] ?? '';
   return sentence.replace('NAMESPACE ', `${frrNamespace} `).replace('LABEL', missing);
 }

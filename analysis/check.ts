@@ -63,12 +63,22 @@ type Answers = ReadonlyMap<string, KubeAnswer>;
 const version = '/version';
 const nodes = '/api/v1/nodes?limit=500';
 const bgpApi = `/apis/${kinds.CUDNBgpConfig.apiVersion}`;
+const betaApi = `/apis/${kinds.BGPRouting.apiVersion}`;
 const policies = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
 const platformPolicy = `${policies}/egressip-mark-annotation-validation`;
 const ownPolicy = `${policies}/sluice-egressip-mark`;
 
 export const checkedPaths: readonly string[] = [
-  ...new Set([version, nodes, bgpApi, platformPolicy, ownPolicy, ...evidencePaths, ...poolsPaths]),
+  ...new Set([
+    version,
+    nodes,
+    bgpApi,
+    betaApi,
+    platformPolicy,
+    ownPolicy,
+    ...evidencePaths,
+    ...poolsPaths,
+  ]),
 ];
 
 export const clusterFindings = (
@@ -180,7 +190,14 @@ export function bgpFinding(answers: Answers): Finding {
   const check = 'CRDs of BGP routing';
   const answer = answers.get(bgpApi);
   if (answer?.status !== 200 && answer?.status !== 404) return unread(check, answer);
-  const served = listOf(property(answer.body, 'resources')).map((one) => property(one, 'name'));
+  const served = [answer, answers.get(betaApi)]
+    .flatMap((api) => listOf(property(api?.body, 'resources')))
+    .map((one) => property(one, 'name'));
+  // Either API is enough.
+  if (
+    [kinds.BGPCloudConfiguration, kinds.BGPRouting].every(({ plural }) => served.includes(plural))
+  )
+    return ok(check, 'installed');
   const needed = [kinds.CUDNBgpConfig.plural, kinds.CUDNBgpRouting.plural];
   const missing = needed.filter((plural) => !served.includes(plural));
   if (missing.length === 0) return ok(check, 'installed');

@@ -1,4 +1,6 @@
 /** The differences between what the cluster has and what Sluice would write. */
+import { isRoutingTopic } from '../core/events/apis.ts';
+import type { Resource } from '../core/events/bgp.ts';
 import type { StoredEvent } from '../core/events/event.ts';
 import {
   allDifferences,
@@ -6,11 +8,12 @@ import {
   forPeople,
 } from '../services/publisher/report/difference.ts';
 import { publisher } from '../services/publisher/service.ts';
+import { EVERY_ROUTING } from '../services/publisher/targets/bgp-status/state.ts';
 
 export { type Difference, forPeople };
 
 /** Objects that a user can ask about. */
-export type DiffKind = 'egressip' | 'cudnbgpconfig' | 'cudnbgprouting';
+export type DiffKind = 'egressip' | Resource;
 
 export class ClusterDiff {
   readonly #state = publisher({ mode: 'shadow' }).initialState();
@@ -49,7 +52,7 @@ export class ClusterDiff {
   }
 
   #createdFor(kind: DiffKind, name: string): Set<string> {
-    const owners = [`${kind}/${name}`, `${kind}/*`];
+    const owners = [`${kind}/${name}`, ...(isRoutingTopic(kind) ? [EVERY_ROUTING] : [])];
     const owned = [...this.#state.bgpObjects.all()].filter(({ desired }) =>
       owners.includes(desired?.decision.owner ?? ''),
     );

@@ -12,6 +12,7 @@ export { namespaceLabelsOf } from '../services/watcher/objects/project.ts';
 export { type NamespacePlan, namespacePlanOf } from './plan/namespaces.ts';
 
 // Changes can come as Kubernetes objects: these make facts of them as the watcher would.
+export { betaRoutingOf, cloudConfigurationOf } from '../services/watcher/objects/project-beta.ts';
 export { configOf, routingOf } from '../services/watcher/objects/project-bgp.ts';
 export { egressIPOf, nodeOf } from '../services/watcher/objects/project.ts';
 

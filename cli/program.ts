@@ -67,7 +67,7 @@ const why = (terminal: Terminal): CommandSpec => ({
     [
       '<target>',
       'egressip/NAME, NAME, an address, pod/NAMESPACE/NAME, namespace/NAME, node/NAME, ' +
-        'cudnbgprouting/NAME, cudnbgpconfig/cluster',
+        'cudnbgprouting/NAME, cudnbgpconfig/cluster, bgprouting/NAME, bgpcc/cluster',
     ],
     ['[address]', 'one of its addresses; all without'],
   ],

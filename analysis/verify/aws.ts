@@ -49,7 +49,8 @@ function contradicted(
   own: readonly StoredEvent[],
 ): readonly Finding[] {
   const { phase, released, status } = report.event;
-  const claim = released ? 'all AWS resources are deleted' : 'everything is Ready';
+  const where = report.event.api === undefined ? 'AWS' : 'cloud';
+  const claim = released ? `all ${where} resources are deleted` : 'everything is Ready';
   // With a status, the resources were left in AWS on purpose.
   if (released ? status !== '' : phase !== 'Ready') return [];
   return own

@@ -63,7 +63,9 @@ function routingFlags({ isOpenShift, type }: Platform, answers: Answers): readon
   return [
     ...(isElsewhere ? [`--set config.SLUICE_FRR_NAMESPACE=${namespace}`] : []),
     ...(networks === '' ? [] : [`--set-literal config.SLUICE_CLUSTER_CIDRS=${networks}`]),
-    ...(isOpenShift && type !== 'AWS' ? ['--set awsSync.enabled=false'] : []),
+    ...(isOpenShift && !['AWS', 'Azure', 'GCP'].includes(type)
+      ? ['--set awsSync.enabled=false']
+      : []),
   ];
 }
 

@@ -30,8 +30,10 @@ function writesOf({ way, isShadow }: Setup): readonly Right[] {
 
 const bgpRights: readonly Right[] = [
   ['watcher', 'watch', kinds.CUDNBgpRouting],
+  ['watcher', 'watch', kinds.BGPRouting],
   ['watcher', 'watch', kinds.BGPSessionState],
   ['publisher', 'patch', kinds.CUDNBgpRouting, 'status'],
+  ['publisher', 'patch', kinds.BGPRouting, 'status'],
   ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
   ['publisher', 'create', kinds.FRRConfiguration],
 ];

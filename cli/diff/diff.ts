@@ -1,5 +1,6 @@
 /** `sluice diff`: what the cluster has, and what Sluice would write instead. */
 import { ClusterDiff, type Difference, type DiffKind, forPeople } from '../../analysis/diff.ts';
+import { isResource } from '../../core/events/apis.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { count, NONE } from '../../core/sentences.ts';
@@ -52,7 +53,7 @@ interface Target {
 
 function targetOf(cluster: ClusterDiff, text: string): Target {
   const { kind, name } = parseObjectName(text);
-  if (kind !== 'egressip' && kind !== 'cudnbgpconfig' && kind !== 'cudnbgprouting') {
+  if (kind !== 'egressip' && !isResource(kind)) {
     const form = 'the NAME of an EgressIP, cudnbgpconfig/NAME or cudnbgprouting/NAME';
     throw new Failure(exit.usage, `invalid object "${text}": use ${form}`);
   }

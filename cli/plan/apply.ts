@@ -1,7 +1,17 @@
 /** Applies objects to a draft, as `kubectl apply` would. */
-import { configOf, egressIPOf, namespaceLabelsOf, nodeOf, routingOf } from '../../analysis/plan.ts';
+import {
+  betaRoutingOf,
+  cloudConfigurationOf,
+  configOf,
+  egressIPOf,
+  namespaceLabelsOf,
+  nodeOf,
+  routingOf,
+} from '../../analysis/plan.ts';
+import { apiOfTopic, idOf, isRoutingTopic } from '../../core/events/apis.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { isObject, type JsonObject, property } from '../../core/json.ts';
+import { kinds } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
 import type { DrainReason } from '../../core/node-annotations.ts';
 import type { KubeObject } from '../../core/ports.ts';
@@ -31,8 +41,9 @@ export function knownOf(
   if (kind === 'Node') return draft.knownNode(name);
   if (kind === 'EgressIP') return draft.knownEgressIP(name);
   if (kind === 'Namespace') return draft.knownNamespace(name);
-  if (kind === 'CUDNBgpConfig') return draft.knownConfig(name);
-  return kind === 'CUDNBgpRouting' ? draft.knownRouting(name) : undefined;
+  const { topic } = kinds[kind];
+  const id = idOf({ name, ...apiOfTopic(topic) });
+  return isRoutingTopic(topic) ? draft.knownRouting(id) : draft.knownConfig(id);
 }
 
 /** Returns what had to be assumed, half a sentence each. */
@@ -131,13 +142,14 @@ function put(draft: Draft, kind: Planned['kind'], object: KubeObject, nowMs: num
     const metadata = { ...object.metadata, managedFields: [] };
     return draft.putEgressIP({ ...egressIPOf({ ...object, metadata }), createdMs, items });
   }
-  if (kind === 'CUDNBgpConfig')
-    draft.putConfig({ ...configOf(object), ...keptFields(draft.knownConfig(name), name, nowMs) });
-  if (kind === 'CUDNBgpRouting')
-    draft.putRouting({
-      ...routingOf(object),
-      ...keptFields(draft.knownRouting(name), name, nowMs),
-    });
+  if (kind === 'CUDNBgpConfig' || kind === 'BGPCloudConfiguration') {
+    const config = (kind === 'CUDNBgpConfig' ? configOf : cloudConfigurationOf)(object);
+    const id = idOf(config);
+    return draft.putConfig({ ...config, ...keptFields(draft.knownConfig(id), id, nowMs) });
+  }
+  const routing = (kind === 'CUDNBgpRouting' ? routingOf : betaRoutingOf)(object);
+  const id = idOf(routing);
+  draft.putRouting({ ...routing, ...keptFields(draft.knownRouting(id), id, nowMs) });
 }
 
 /** A new node is Ready unless its status says otherwise. */

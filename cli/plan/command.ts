@@ -29,7 +29,7 @@ export const plan = (terminal: Terminal): CommandSpec => ({
     { flags: '-R, --recursive', description: 'with -f: also the folders in a folder' },
     {
       flags: '--delete <what...>',
-      description: 'egressip/, node/, cudnbgprouting/ or cudnbgpconfig/NAME',
+      description: 'egressip/, node/, cudnbgprouting/, cudnbgpconfig/, bgprouting/ or bgpcc/NAME',
     },
     output('table', 'json'),
     excludedOption,

@@ -1,7 +1,15 @@
 /** The observed objects with the planned changes, and these changes as facts. */
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { ZONE } from '../../core/annotations.ts';
-import type { BgpConfig, BgpRouting } from '../../core/events/bgp.ts';
+import {
+  apiOfTopic,
+  configTopic,
+  idOf,
+  isRoutingTopic,
+  resourceKinds,
+  routingTopic,
+} from '../../core/events/apis.ts';
+import type { BgpConfig, BgpRouting, Resource } from '../../core/events/bgp.ts';
 import type { EgressIP, Fact, Node } from '../../core/events/fact.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { didYouMean } from '../../core/names.ts';
@@ -23,9 +31,9 @@ export class Draft {
         this.#egressIPs.set(event.egressIP.name, event.egressIP);
       if (event.kind === 'NamespaceLabelsObserved')
         this.#namespaces.set(event.namespace.name, event.namespace);
-      if (event.kind === 'BgpConfigObserved') this.#configs.set(event.config.name, event.config);
+      if (event.kind === 'BgpConfigObserved') this.#configs.set(idOf(event.config), event.config);
       if (event.kind === 'BgpRoutingObserved')
-        this.#routings.set(event.routing.name, event.routing);
+        this.#routings.set(idOf(event.routing), event.routing);
     }
   }
 
@@ -64,12 +72,13 @@ export class Draft {
     return { bgp: this.facts.some(isBgp), others: this.facts.some(isOther) };
   }
 
-  knownConfig(name: string): BgpConfig | undefined {
-    return this.#configs.get(name);
+  /** By `idOf`, as the next. */
+  knownConfig(id: string): BgpConfig | undefined {
+    return this.#configs.get(id);
   }
 
-  knownRouting(name: string): BgpRouting | undefined {
-    return this.#routings.get(name);
+  knownRouting(id: string): BgpRouting | undefined {
+    return this.#routings.get(id);
   }
 
   /** Throws Failure 64 if there is none. */
@@ -95,13 +104,16 @@ export class Draft {
   }
 
   putConfig(config: BgpConfig): void {
-    this.#configs.set(config.name, config);
-    this.#facts.set(`cudnbgpconfig/${config.name}`, { kind: 'BgpConfigObserved', config });
+    this.#configs.set(idOf(config), config);
+    this.#facts.set(`${configTopic(config)}/${config.name}`, { kind: 'BgpConfigObserved', config });
   }
 
   putRouting(routing: BgpRouting): void {
-    this.#routings.set(routing.name, routing);
-    this.#facts.set(`cudnbgprouting/${routing.name}`, { kind: 'BgpRoutingObserved', routing });
+    this.#routings.set(idOf(routing), routing);
+    this.#facts.set(`${routingTopic(routing)}/${routing.name}`, {
+      kind: 'BgpRoutingObserved',
+      routing,
+    });
   }
 
   loseNode({ name, uid }: Node): void {
@@ -115,18 +127,17 @@ export class Draft {
   }
 
   /** Throws Failure 64 if there is none. */
-  deleteConfig(name: string): void {
-    const known = this.#configs.get(name) ?? unknown('CUDNBgpConfig', name, this.#configs.keys());
-    if (known.finalizers.length > 0) return this.putConfig(beingDeleted(known));
-    this.#facts.set(`cudnbgpconfig/${name}`, { kind: 'BgpConfigDeleted', name, uid: known.uid });
-  }
-
-  /** Throws Failure 64 if there is none. */
-  deleteRouting(name: string): void {
-    const known =
-      this.#routings.get(name) ?? unknown('CUDNBgpRouting', name, this.#routings.keys());
-    if (known.finalizers.length > 0) return this.putRouting(beingDeleted(known));
-    this.#facts.set(`cudnbgprouting/${name}`, { kind: 'BgpRoutingDeleted', name, uid: known.uid });
+  deleteResource(topic: Resource, name: string): void {
+    const api = apiOfTopic(topic);
+    const all = isRoutingTopic(topic) ? this.#routings : this.#configs;
+    const names = [...all.values()].filter((one) => one.api === api.api).map((one) => one.name);
+    const known = all.get(idOf({ name, ...api })) ?? unknown(resourceKinds[topic], name, names);
+    if (known.finalizers.length > 0)
+      return 'network' in known
+        ? this.putRouting(beingDeleted(known))
+        : this.putConfig(beingDeleted(known));
+    const kind = 'network' in known ? 'BgpRoutingDeleted' : 'BgpConfigDeleted';
+    this.#facts.set(`${topic}/${name}`, { kind, name, uid: known.uid, ...api });
   }
 }
 

@@ -5,7 +5,15 @@ import { exit, Failure } from '../shared/failure.ts';
 import type { Input } from '../shared/files/input.ts';
 import { type Manifest, ObjectReader } from '../shared/files/objects.ts';
 
-const planned = ['Node', 'EgressIP', 'CUDNBgpConfig', 'CUDNBgpRouting', 'Namespace'] as const;
+const planned = [
+  'Node',
+  'EgressIP',
+  'CUDNBgpConfig',
+  'CUDNBgpRouting',
+  'BGPCloudConfiguration',
+  'BGPRouting',
+  'Namespace',
+] as const;
 
 export type Planned = Manifest<(typeof planned)[number]>;
 

@@ -62,8 +62,8 @@ export function recordOf({ addresses, statusWrites, undecided }: Plan): object {
 
 // BGP routing.
 
-export const changesBgp = ({ objects, phases, sessions }: BgpPlan): boolean =>
-  objects.length + phases.length + sessions.length > 0;
+export const changesBgp = ({ objects, phases, sessions, restarts = [] }: BgpPlan): boolean =>
+  objects.length + phases.length + sessions.length + restarts.length > 0;
 
 export function bgpText(plan: BgpPlan): string {
   if (!changesBgp(plan)) return 'BGP routing does not change.\n';
@@ -78,7 +78,15 @@ export function bgpText(plan: BgpPlan): string {
   const more = 'More objects follow once sessions are up and OVN-Kubernetes is ready.\n';
   const end = objects.length === 0 ? '' : more;
   const written = rows.length === 0 ? '' : table(['OBJECT', 'WHAT', 'BECAUSE'], rows);
-  return `${sessionText(plan)}${head}\n${written}${end}`;
+  return `${restartText(plan)}${sessionText(plan)}${head}\n${written}${end}`;
+}
+
+function restartText({ restarts }: BgpPlan): string {
+  if (restarts === undefined) return '';
+  return (
+    'Nested virtualization restarts each router node that lacks it, one at a time: ' +
+    `${list(restarts, 10)}. To avoid that, set spec.gcp.enableNestedVirtualization to false.\n`
+  );
 }
 
 /** `6 BGP sessions of 3 nodes would be closed; no session is left in zone a, b.` and a table. */

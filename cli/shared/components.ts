@@ -120,17 +120,14 @@ async function neededOf(
   // If no component has ever run, there is no log to read.
   if (!services.some(isMissing) || services.every(({ lease }) => lease === undefined))
     return needed;
-  const last = {
-    streams: ['watcher'],
-    filter: 'cudnbgpconfig.*',
-    from: 'last-per-subject',
-  } as const;
+  const last = { streams: ['watcher'], from: 'last-per-subject' } as const;
   try {
-    for await (const { event } of readToEnd(log, last, signal, LOG_MS)) {
-      if (event.kind !== 'BgpConfigObserved') continue;
-      needed.add('bgp');
-      if (event.config.aws !== undefined) needed.add('aws-sync');
-    }
+    for (const filter of ['cudnbgpconfig.*', 'bgpcloudconfiguration.*'])
+      for await (const { event } of readToEnd(log, { ...last, filter }, signal, LOG_MS)) {
+        if (event.kind !== 'BgpConfigObserved') continue;
+        needed.add('bgp');
+        if (event.config.aws !== undefined) needed.add('aws-sync');
+      }
   } catch (error) {
     // Without a log there is no CUDNBgpConfig either.
     if (!(error instanceof Failure) || signal.aborted) throw error;

@@ -9,6 +9,8 @@ export interface ObjectName {
 
 /** The short names that kubectl accepts, too. */
 const shortNames: ReadonlyMap<string, string> = new Map([
+  ['bgpcc', 'bgpcloudconfiguration'],
+  ['bgpr', 'bgprouting'],
   ['eip', 'egressip'],
   ['no', 'node'],
   ['ns', 'namespace'],
@@ -25,10 +27,10 @@ export function parseObjectName(text: string): ObjectName {
 
 /** What people may write as a word of its own before a name. */
 const kindWords =
-  /^(egressips?|eip|nodes?|no|cudnbgproutings?|cudnbgpconfigs?|cloudprivateipconfigs?)$/i;
+  /^(egressips?|eip|nodes?|no|(cudn)?bgproutings?|(cudnbgp|cloudprivateip)configs?)$/i;
 
 /** The same, only as the target of `why`: elsewhere these may be names of EgressIPs. */
-const whyKindWords = /^(pods?|po|namespaces?|ns)$/i;
+const whyKindWords = /^(pods?|po|namespaces?|ns|bgpcloudconfigurations?|bgpcc|bgpr)$/i;
 
 /** Options that take objects; the value of any other option stays as it is. */
 const takesObjects = /^--(lose|label|unlabel|delete)$/;

@@ -9,6 +9,7 @@ import {
   routingViews,
 } from '../../analysis/bgp.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
+import { configKindOf, configTopic } from '../../core/events/apis.ts';
 import { count, NONE } from '../../core/sentences.ts';
 import { type Row, type Rows, type Screen, tableOf } from '../shared/rows.ts';
 import { age } from '../shared/time.ts';
@@ -25,6 +26,7 @@ export function bgpReportOf(snapshot: Snapshot): BgpReport | undefined {
 }
 
 export const isReady = ({ config, routings }: BgpReport): boolean =>
+  config?.other === undefined &&
   [...(config === undefined ? [] : [config]), ...routings].every(({ phase }) => phase === 'Ready');
 
 export const hasSessionsDown = ({ config }: BgpReport): boolean =>
@@ -39,7 +41,10 @@ export function phaseText(status: ResourceStatus): string {
 
 /** `Ready for 2h, 6 of 6 sessions established; 1 of 2 networks is not Ready`. */
 export function summaryOf({ config, routings }: BgpReport, nowMs: number): string {
-  const head = config === undefined ? 'there is no CUDNBgpConfig' : configSummary(config, nowMs);
+  const head =
+    config === undefined
+      ? `there is no ${configKindOf(routings[0] ?? {})}`
+      : configSummary(config, nowMs);
   const bad = routings.filter(({ phase }) => phase !== 'Ready').length;
   const all = count(routings.length, 'network');
   if (routings.length === 0) return `${head}, no networks`;
@@ -72,9 +77,10 @@ export function configText(config: ConfigView, screen: Screen): string {
 }
 
 function configSummary(config: ConfigView, nowMs: number): string {
-  const { deleting, sinceMs } = config;
+  const { deleting, sinceMs, other } = config;
+  const also = other === undefined ? '' : `; ${configTopic(other)}/cluster is ${phaseText(other)}`;
   const since = sinceMs === 0 ? '' : ` for ${age(nowMs - sinceMs)}`;
-  return `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}, ${sessionCount(config)}`;
+  return `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}, ${sessionCount(config)}${also}`;
 }
 
 function sessionCount({ zones, sessionsReported }: ConfigView): string {
@@ -106,7 +112,7 @@ function sessionTable(config: ConfigView, rows: Rows, screen: Screen): string {
       ],
     }));
   });
-  const aws = peers === undefined ? [] : ['AWS'];
+  const aws = peers === undefined ? [] : [(config.cloud ?? 'AWS').toUpperCase()];
   const heads = ['ZONE', 'NODE', 'NEIGHBOR', 'ASN', 'SESSION', ...aws, 'BFD'];
   return tableOf(heads, all, { rows, nouns: ['session', 'sessions'] }, screen);
 }
@@ -121,7 +127,7 @@ function routingRow(one: RoutingView, nowMs: number): Row {
   const cells = [
     one.name,
     one.network,
-    one.subnets.join(', '),
+    one.subnets.join(', ') || NONE,
     one.namespaces.join(', ') || NONE,
     one.sinceMs === 0 ? NONE : age(nowMs - one.sinceMs),
     `${one.deleting ? 'Deleting, ' : ''}${phaseText(one)}`,

@@ -6,6 +6,7 @@ import {
   ORPHAN_AWS,
   ROUTE_ADVERTISEMENTS,
 } from '../../core/annotations.ts';
+import { settings } from '../../core/events/apis.ts';
 import { isObject } from '../../core/json.ts';
 
 const HIDDEN = '[redacted]';
@@ -19,6 +20,7 @@ const copies = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-con
 const keptAnnotations: ReadonlySet<string> = new Set([
   ...nodeAnnotations,
   ...egressIPAnnotations,
+  ...Object.values(settings),
   CLOUD_OWNER,
   ORPHAN_AWS,
   ROUTE_ADVERTISEMENTS,

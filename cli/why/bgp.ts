@@ -8,7 +8,16 @@ import {
   routingViews,
 } from '../../analysis/bgp.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import type { Condition } from '../../core/events/bgp.ts';
+import {
+  apiOfTopic,
+  idOf,
+  isResource,
+  isRoutingTopic,
+  resourceKinds,
+  routingKindOf,
+  routingTopic,
+} from '../../core/events/apis.ts';
+import type { Condition, Resource } from '../../core/events/bgp.ts';
 import { didYouMean } from '../../core/names.ts';
 import { printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
@@ -23,14 +32,14 @@ import type { WhyAsk } from './question.ts';
 import { causesTable } from './text.ts';
 
 interface BgpTarget {
-  readonly kind: 'cudnbgprouting' | 'cudnbgpconfig';
+  readonly kind: Resource;
   readonly name: string;
 }
 
 /** Undefined where the question is about something else. */
 export function bgpTargetOf(target: string): BgpTarget | undefined {
   const { kind, name } = parseObjectName(target);
-  return kind === 'cudnbgprouting' || kind === 'cudnbgpconfig' ? { kind, name } : undefined;
+  return isResource(kind) ? { kind, name } : undefined;
 }
 
 /** Exit code 0 when it is Ready, else 1. Throws Failure when there is no such object. */
@@ -43,8 +52,9 @@ export async function whyBgp(
   const { kind, name } = target;
   const streams = ['watcher', 'aws-sync', 'bgp', 'publisher'] as const;
   const snapshot = new Snapshot(settings, await readLatest(log, streams, terminal.signal));
-  const view =
-    kind === 'cudnbgpconfig' ? configNamed(snapshot, name) : routingNamed(snapshot, name);
+  const view = isRoutingTopic(kind)
+    ? routingNamed(snapshot, target)
+    : configNamed(snapshot, target);
   const decided = snapshot.latest('bgp', kind, name);
   const causes =
     decided && (await causesOf(log, decided, snapshot, MAX_CAUSES + 1, terminal.signal));
@@ -54,20 +64,25 @@ export async function whyBgp(
   return view.phase === 'Ready' ? exit.fine : exit.notFine;
 }
 
-function configNamed(snapshot: Snapshot, name: string): ConfigView {
-  const view = name === 'cluster' ? configView(snapshot) : undefined;
+function configNamed(snapshot: Snapshot, { kind, name }: BgpTarget): ConfigView {
+  const config = snapshot.bgp.configs.get(idOf({ name, ...apiOfTopic(kind) }));
+  const view = config && configView(snapshot, config);
   if (view !== undefined) return view;
-  throw new Failure(exit.notFine, `there is no CUDNBgpConfig "${name}". See: sluice status`);
+  throw new Failure(
+    exit.notFine,
+    `there is no ${resourceKinds[kind]} "${name}". See: sluice status`,
+  );
 }
 
-function routingNamed(snapshot: Snapshot, name: string): RoutingView {
-  const all = new Map(routingViews(snapshot).map((view) => [view.name, view]));
+function routingNamed(snapshot: Snapshot, { kind, name }: BgpTarget): RoutingView {
+  const views = routingViews(snapshot).filter((view) => routingTopic(view) === kind);
+  const all = new Map(views.map((view) => [view.name, view]));
   const view = all.get(name);
   if (view !== undefined) return view;
   const hint = didYouMean(name, all.keys());
   throw new Failure(
     exit.notFine,
-    `there is no CUDNBgpRouting "${name}".${hint} See: sluice status`,
+    `there is no ${resourceKinds[kind]} "${name}".${hint} See: sluice status`,
   );
 }
 
@@ -93,9 +108,11 @@ function textOf(
     .join('\n');
 }
 
-function networkLine({ name, network, cudn, subnets, namespaces, owner }: RoutingView): string {
+function networkLine(view: RoutingView): string {
+  const { name, network, cudn, subnets, namespaces, owner } = view;
+  if (view.referenced) return `${printable(`It refers to the existing network ${cudn}.`)}\n`;
   const where = namespaces.length === 0 ? 'no namespace' : namespaces.join(', ');
-  const whose = owner === '' || owner === name ? '' : `, owned by CUDNBgpRouting ${owner}`;
+  const whose = owner === '' || owner === name ? '' : `, owned by ${routingKindOf(view)} ${owner}`;
   return (
     printable(`Network ${network} (${subnets.join(', ')}) is ${cudn}, in ${where}${whose}.`) + '\n'
   );
@@ -104,7 +121,7 @@ function networkLine({ name, network, cudn, subnets, namespaces, owner }: Routin
 /** What a person can do: a sentence each. */
 function adviceFor(view: ConfigView | RoutingView, { bgp }: Snapshot): readonly string[] {
   const missingLabels = 'missingLabels' in view ? view.missingLabels : '';
-  const advice = view.conditions.map((one) => adviceOn(one, missingLabels, bgp));
+  const advice = view.conditions.map((one) => adviceOn(one, missingLabels, bgp, view.api));
   return [...new Set(advice)].filter((sentence) => sentence !== '');
 }
 

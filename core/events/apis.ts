@@ -21,6 +21,8 @@ export const isResource = (kind: string): kind is Resource => Object.hasOwn(reso
 export const isRoutingTopic = (kind: string): boolean =>
   kind === 'cudnbgprouting' || kind === 'bgprouting';
 
+export const isConfigTopic = (kind: string): boolean => isResource(kind) && !isRoutingTopic(kind);
+
 export const configTopic = ({ api }: Pick<Named, 'api'>): Resource =>
   api === undefined ? 'cudnbgpconfig' : 'bgpcloudconfiguration';
 

@@ -71,6 +71,25 @@ const zoneYaml = (letter: string, ...addresses: string[]): string =>
 const peersOf = (at: number): string[] => zones3[at]?.neighbors.map(({ address }) => address) ?? [];
 
 describe('sluice plan and BGP routing', () => {
+  it('announces the restarts on Google Cloud, and a conflict with the other API', async () => {
+    const file = `
+apiVersion: networking.openshift.io/v1beta1
+kind: BGPCloudConfiguration
+metadata: { name: cluster }
+spec:
+  platform: GCP
+  bgp: { localASN: 65001 }
+  routerNodeSelector: { bgp_router: 'true' }
+  gcp:
+    { project: shop, region: us-east1, cloudRouterName: r, ncc: { hubName: h, spokePrefix: p } }
+`;
+    const text = planned(BgpSimulation.withNodes('ab'), file);
+    assert.match(text, /^Nested virtualization restarts .* one at a time: worker-a, worker-b\./);
+    const beside = planned(await field(), file);
+    assert.match(beside, /^bgpcloudconfiguration\/cluster +– → Degraded +spec\.platform differs/m);
+    assert.doesNotMatch(beside, /Nested/);
+  });
+
   it('shows which objects a new network needs', async () => {
     const state = await field();
     state.namespace('app-second', 'second');

@@ -1,4 +1,5 @@
 /** The column beside the map: what is selected, else what happened last. */
+import { isConfigTopic } from '../../../core/events/apis.ts';
 import { Events } from './events.tsx';
 import type { Model } from './data/model.ts';
 import { NamespaceDetails } from './namespace.tsx';
@@ -26,7 +27,7 @@ export function Details({ model, place, go }: Props) {
     <aside class="details chosen" aria-labelledby="chosen">
       <div class="bar">
         <h2 id="chosen" ref={title} tabIndex={-1}>
-          {address ?? (kind === 'cudnbgpconfig' ? 'BGP routing' : name)}
+          {address ?? (isConfigTopic(kind) ? 'BGP routing' : name)}
         </h2>
         <button type="button" onClick={() => go({ on: '' })}>
           Close

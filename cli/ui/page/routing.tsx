@@ -1,4 +1,5 @@
 /** BGP: the routers of each zone with their sessions, and the networks that are advertised. */
+import { configTopic, idOf, routingTopic } from '../../../core/events/apis.ts';
 import type { BgpReport } from '../wire.ts';
 import type { Go } from './data/place.ts';
 import type { PlanAnswer } from './plan.tsx';
@@ -23,7 +24,11 @@ export function Routing({ routing, plan, go }: Props) {
         {config !== undefined && (
           <p>
             ASN {config.localASN}, <Phase phase={config.phase} />{' '}
-            <button type="button" class="quiet" onClick={() => go({ on: 'cudnbgpconfig/cluster' })}>
+            <button
+              type="button"
+              class="quiet"
+              onClick={() => go({ on: `${configTopic(config)}/cluster` })}
+            >
               Why?
             </button>
           </p>
@@ -47,9 +52,12 @@ export function Routing({ routing, plan, go }: Props) {
           <section class="group" aria-label="Networks">
             <h3>Networks</h3>
             <ul class="sessions">
-              {routings.map(({ name, network, subnets, phase }) => (
-                <li key={name}>
-                  <button type="button" onClick={() => go({ on: `cudnbgprouting/${name}` })}>
+              {routings.map(({ name, api, network, subnets, phase }) => (
+                <li key={idOf({ name, api })}>
+                  <button
+                    type="button"
+                    onClick={() => go({ on: `${routingTopic({ api })}/${name}` })}
+                  >
                     {network}
                   </button>{' '}
                   <span class="ip">{subnets.join(', ')}</span> <Phase phase={phase} />

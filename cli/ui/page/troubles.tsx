@@ -1,4 +1,5 @@
 /** What is wrong, before everything else. */
+import { configTopic } from '../../../core/events/apis.ts';
 import type { Go } from './data/place.ts';
 import { keyOf, type Model, type Placed, troublesIn } from './data/model.ts';
 import { useState } from './preact.ts';
@@ -81,7 +82,7 @@ function rowsOf(model: Model): readonly Row[] {
       sinceMs: downMs,
     })),
     ...sessions.map(({ node, address, bgp, state }) => ({
-      on: node === '' ? 'cudnbgpconfig/cluster' : `node/${node}`,
+      on: node === '' ? `${configTopic(model.routing?.config ?? {})}/cluster` : `node/${node}`,
       what: address,
       who: node === '' ? 'BGP, no router node' : `BGP session of ${node}`,
       why: state === 'down' ? bgp : state.replace('missing', 'not reported'),

@@ -1,4 +1,5 @@
 /** Why an address is where it is: the answer of `sluice why`. */
+import { isConfigTopic, resourceKinds } from '../../../core/events/apis.ts';
 import { useAnswer } from './data/cluster.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
@@ -158,14 +159,14 @@ export function Causes({ causes, title, go }: CausesProps) {
 
 /** Names of other objects mean nothing to people, and their summaries say what they are. */
 export function titleOf(kind: string, name: string): string {
-  if (kind === 'cudnbgpconfig') return 'BGP routing';
-  return ['egressip', 'node', 'probe', 'cudnbgprouting'].includes(kind) ? name : '';
+  if (isConfigTopic(kind)) return 'BGP routing';
+  return ['egressip', 'node', 'probe', 'cudnbgprouting', 'bgprouting'].includes(kind) ? name : '';
 }
 
 /** The state right after the event, with its object. */
 export function placeOfEvent(kind: string, name: string, atMs: number): Partial<Place> {
   const kinds: Partial<Record<string, string>> = { probe: 'node', interface: 'node' };
-  const known = ['egressip', 'node', 'cudnbgpconfig', 'cudnbgprouting'];
+  const known = ['egressip', 'node', ...Object.keys(resourceKinds)];
   const object = kinds[kind] ?? kind;
   return { atMs, speed: 0, ...(known.includes(object) && { on: `${object}/${name}` }) };
 }

@@ -65,6 +65,50 @@ metadata:
               ]
             }
           }
+        },
+        {
+          "apiVersion": "networking.openshift.io/v1beta1",
+          "kind": "BGPCloudConfiguration",
+          "metadata": {
+            "name": "cluster"
+          },
+          "spec": {
+            "platform": "Manual",
+            "routerNodeSelector": {
+              "bgp_router": "true"
+            },
+            "bgp": {
+              "localASN": 65001,
+              "peerGroups": [
+                {
+                  "nodeSelector": {
+                    "topology.kubernetes.io/zone": "us-east-1a"
+                  },
+                  "neighbors": [
+                    {
+                      "address": "10.0.1.47",
+                      "remoteASN": 64512
+                    }
+                  ]
+                }
+              ]
+            }
+          }
+        },
+        {
+          "apiVersion": "networking.openshift.io/v1beta1",
+          "kind": "BGPRouting",
+          "metadata": {
+            "name": "prod"
+          },
+          "spec": {
+            "network": {
+              "name": "prod",
+              "subnets": [
+                "10.100.0.0/16"
+              ]
+            }
+          }
         }
       ]
     capabilities: Seamless Upgrades
@@ -119,6 +163,16 @@ spec:
         kind: CUDNBgpRouting
         displayName: CUDNBgpRouting
         description: A pod network that is routed over BGP.
+      - name: bgpcloudconfigurations.networking.openshift.io
+        version: v1beta1
+        kind: BGPCloudConfiguration
+        displayName: BGPCloudConfiguration
+        description: Router nodes and their neighbors, also on Azure or Google Cloud. One object, named `cluster`.
+      - name: bgproutings.networking.openshift.io
+        version: v1beta1
+        kind: BGPRouting
+        displayName: BGPRouting
+        description: A new or existing pod network that is routed over BGP.
     required:
       - name: frrconfigurations.frrk8s.metallb.io
         version: v1beta1
@@ -1138,6 +1192,16 @@ spec:
                 - get
                 - patch
             - apiGroups:
+                - networking.openshift.io
+              resources:
+                - bgpcloudconfigurations
+                - bgpcloudconfigurations/status
+                - bgproutings
+                - bgproutings/status
+              verbs:
+                - get
+                - patch
+            - apiGroups:
                 - k8s.ovn.org
               resources:
                 - clusteruserdefinednetworks
@@ -1228,6 +1292,8 @@ spec:
               resources:
                 - cudnbgpconfigs
                 - cudnbgproutings
+                - bgpcloudconfigurations
+                - bgproutings
               verbs:
                 - get
                 - list

@@ -3,6 +3,7 @@
  * publisher on the one object that it names, and reports the change as the watcher would.
  */
 import { must } from '../../../core/assert.ts';
+import { idOf } from '../../../core/events/apis.ts';
 import type {
   BgpConfig,
   BgpRouting,
@@ -11,7 +12,13 @@ import type {
   ObservedCondition,
 } from '../../../core/events/bgp.ts';
 import { type JsonObject, listOf, parseJson, property, textOf } from '../../../core/json.ts';
-import { CONFIGS, kinds, ROUTINGS } from '../../../core/kinds.ts';
+import {
+  BGP_ROUTINGS,
+  CLOUD_CONFIGURATIONS,
+  CONFIGS,
+  kinds,
+  ROUTINGS,
+} from '../../../core/kinds.ts';
 import { managedOf, observedStatusOf } from '../../../core/kube-object.ts';
 import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
 import { failure, placeOf, type Review, serve } from '../../../simulation/api-server.ts';
@@ -74,13 +81,15 @@ function webhookOf(cluster: BgpSimulation, name: string): Review {
 }
 
 function slotOf(cluster: BgpSimulation, collection: string, name: string): Slot | undefined {
-  if (collection === CONFIGS)
-    return resourceSlot(cluster.configs.get(name), (config) =>
-      config === undefined ? cluster.dropConfig(name) : cluster.config(config),
+  const isBeta = collection === CLOUD_CONFIGURATIONS || collection === BGP_ROUTINGS;
+  const id = idOf({ name, api: isBeta ? 'v1beta1' : undefined });
+  if (collection === CONFIGS || collection === CLOUD_CONFIGURATIONS)
+    return resourceSlot(cluster.configs.get(id), (config) =>
+      config === undefined ? cluster.dropConfig(id) : cluster.config(config),
     );
-  if (collection === ROUTINGS)
-    return resourceSlot(cluster.routings.get(name), (routing) =>
-      routing === undefined ? cluster.dropRouting(name) : cluster.routing(routing),
+  if (collection === ROUTINGS || collection === BGP_ROUTINGS)
+    return resourceSlot(cluster.routings.get(id), (routing) =>
+      routing === undefined ? cluster.dropRouting(id) : cluster.routing(routing),
     );
   const kind = managedKinds.find((one) => kinds[one].collection === collection);
   if (kind === undefined) return undefined;
@@ -102,11 +111,15 @@ function resourceSlot<Resource extends BgpConfig | BgpRouting>(
 ): Slot {
   if (known === undefined) return { uid: '', object: undefined, save: () => undefined };
   const { conditions, aws, ...rest } = known.status;
-  const status = { ...rest, conditions: conditions.map(conditionOf), aws: parseJson(aws) };
+  const status = {
+    ...rest,
+    conditions: conditions.map(conditionOf),
+    ...(known.api === undefined ? { aws: parseJson(aws) } : (parseJson(aws) as object)),
+  };
   const written = (object: KubeObject): Resource => ({
     ...known,
     finalizers: listOf(property(object.metadata, 'finalizers')).map(String),
-    status: observedStatusOf(object['status']),
+    status: observedStatusOf(object['status'], known.api),
   });
   return {
     uid: known.uid,

@@ -1,5 +1,6 @@
 /** The service bgp in a simulated cluster, with the publisher, OVN-Kubernetes and FRR. */
 import assert from 'node:assert/strict';
+import { apiOf, idOf } from '../../../core/events/apis.ts';
 import type {
   BgpConfig,
   BgpRouting,
@@ -20,7 +21,7 @@ import { checkReason } from './operator-reasons.ts';
 const allKinds = [
   ...['cudnbgpconfigs', 'cudnbgproutings', 'networks', 'frrconfigurations'],
   ...['clusteruserdefinednetworks', 'routeadvertisements', 'namespaces', 'frrpods'],
-  'bgpsessionstates',
+  ...['bgpsessionstates', 'bgpcloudconfigurations', 'bgproutings'],
 ];
 
 export class BgpSimulation {
@@ -131,13 +132,13 @@ export class BgpSimulation {
   }
 
   config(config: BgpConfig): this {
-    this.configs.set(config.name, config);
+    this.configs.set(idOf(config), config);
     this.observe({ kind: 'BgpConfigObserved', config });
     return this;
   }
 
   routing(routing: BgpRouting): this {
-    this.routings.set(routing.name, routing);
+    this.routings.set(idOf(routing), routing);
     this.observe({ kind: 'BgpRoutingObserved', routing });
     return this;
   }
@@ -151,10 +152,10 @@ export class BgpSimulation {
     return this;
   }
 
-  dropRouting(name: string): this {
-    const uid = this.routings.get(name)?.uid ?? '';
-    this.routings.delete(name);
-    this.observe({ kind: 'BgpRoutingDeleted', name, uid });
+  dropRouting(id: string): this {
+    const { name = id, uid = '', api } = this.routings.get(id) ?? {};
+    this.routings.delete(id);
+    this.observe({ kind: 'BgpRoutingDeleted', name, uid, ...apiOf({ api }) });
     return this;
   }
 
@@ -165,10 +166,10 @@ export class BgpSimulation {
     return this;
   }
 
-  dropConfig(name: string): this {
-    const uid = this.configs.get(name)?.uid ?? '';
-    this.configs.delete(name);
-    return this.observe({ kind: 'BgpConfigDeleted', name, uid });
+  dropConfig(id: string): this {
+    const { name = id, uid = '', api } = this.configs.get(id) ?? {};
+    this.configs.delete(id);
+    return this.observe({ kind: 'BgpConfigDeleted', name, uid, ...apiOf({ api }) });
   }
 
   newUid(): string {

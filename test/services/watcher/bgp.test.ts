@@ -1,6 +1,7 @@
 /** The facts of the watcher about BGP routing. */
 import assert from 'node:assert/strict';
 import type { Fact } from '../../../core/events/fact.ts';
+import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS } from '../../../core/kinds.ts';
 import { gone, listed, noProbes, notServed, put, Watched } from './bench.ts';
 import {
   ADVERTISEMENTS,
@@ -21,6 +22,11 @@ import {
 } from './bgp-objects.ts';
 
 const watched = (): Watched => new Watched({ ...noProbes, platform: 'None' });
+/** A deletion is reported only when it is known that the object has no twin. */
+const withBothApis = (): Watched =>
+  watched().observe(
+    ...[CONFIGS, ROUTINGS, CLOUD_CONFIGURATIONS, BGP_ROUTINGS].map((one) => listed(one, [])),
+  );
 const factOn = (one: Watched, topic: string): Fact | undefined => one.log.get(topic);
 const bornMs = Date.parse(BORN);
 const seenConditions = ['A', 'B'].map((type) => ({
@@ -82,7 +88,7 @@ describe('the watcher', () => {
   });
 
   it('reports a CUDNBgpRouting, its deletion and its end', () => {
-    const one = watched().observe(listed(ROUTINGS, [routingObject()]));
+    const one = withBothApis().observe(listed(ROUTINGS, [routingObject()]));
     const fact = factOn(one, 'cudnbgprouting/cudn1');
     assert.deepEqual(
       fact?.kind === 'BgpRoutingObserved' && [fact.routing.network, fact.routing.subnets],
@@ -101,7 +107,7 @@ describe('the watcher', () => {
   });
 
   it('reports the deletion of a CUDNBgpConfig, not an edit of its spec', () => {
-    const one = watched().observe(listed(CONFIGS, [configObject()]));
+    const one = withBothApis().observe(listed(CONFIGS, [configObject()]));
     // The API server counts it as another generation.
     const dying = { generation: 4, deletionTimestamp: BORN };
     one.observe(put(CONFIGS, configObject({}, dying)));

@@ -1,0 +1,251 @@
+# A pod network whose subnets are advertised to the BGP neighbors of the cluster.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: bgproutings.networking.openshift.io
+spec:
+  group: networking.openshift.io
+  scope: Cluster
+  names:
+    kind: BGPRouting
+    listKind: BGPRoutingList
+    plural: bgproutings
+    singular: bgprouting
+    shortNames:
+      - bgpr
+    categories:
+      - networking
+  versions:
+    - name: v1beta1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Network
+          type: string
+          jsonPath: .spec.network.name
+        - name: Network Ref
+          type: string
+          jsonPath: .spec.networkRef.name
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Available
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Available")].status
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Available")].reason
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Message
+          type: string
+          priority: 1
+          jsonPath: .status.conditions[?(@.type=="Available")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: >-
+            A pod network whose subnets are advertised to the BGP neighbors of the
+            cluster.
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: API version of the object.
+            kind:
+              type: string
+              description: Kind of the object.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state.
+              x-kubernetes-validations:
+                - rule: has(self.network) != has(self.networkRef)
+                  message: set either network or networkRef
+                - rule: has(self.network) == has(oldSelf.network)
+                  message: >-
+                    network cannot become networkRef or the reverse; create another
+                    BGPRouting
+              properties:
+                network:
+                  type: object
+                  description: A pod network that Sluice creates.
+                  required:
+                    - name
+                    - subnets
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      description: >-
+                        Unique name of the network, a DNS label. It cannot be changed.
+                        The network is used by namespaces with the label cluster-udn=<name>
+                        that were created with the label k8s.ovn.org/primary-user-defined-network.
+                        Its ClusterUserDefinedNetwork is named cluster-udn-<name>.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: >-
+                            the name of a network cannot be changed; create another
+                            BGPRouting
+                    subnets:
+                      type: array
+                      minItems: 1
+                      maxItems: 2
+                      x-kubernetes-list-type: atomic
+                      description: >-
+                        Subnets for the pods: one IPv4 subnet, one IPv6 subnet, or
+                        both. They cannot be changed while the network exists.
+                      x-kubernetes-validations:
+                        - rule: >-
+                            size(self) != 2 || !self.all(subnet, isCIDR(subnet)) ||
+                            cidr(self[0]).ip().family() != cidr(self[1]).ip().family()
+                          message: list at most one IPv4 and one IPv6 subnet
+                      items:
+                        type: string
+                        maxLength: 43
+                        description: >-
+                          A network with its prefix length, such as 10.100.0.0/16.
+                        x-kubernetes-validations:
+                          - rule: isCIDR(self) && string(cidr(self).masked()) == self
+                            message: >-
+                              a subnet must be a network in canonical form, such as
+                              10.100.0.0/16 or 2001:db8::/64
+                networkRef:
+                  type: object
+                  description: >-
+                    An existing primary network. Sluice advertises it, and never changes
+                    or deletes it.
+                  required:
+                    - kind
+                    - name
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: >-
+                        networkRef cannot be changed; create another BGPRouting
+                  properties:
+                    kind:
+                      type: string
+                      description: Its kind.
+                      enum:
+                        - ClusterUserDefinedNetwork
+                    name:
+                      type: string
+                      description: Its name.
+                      minLength: 1
+                      maxLength: 253
+                      pattern: >-
+                        ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+            status:
+              type: object
+              description: Observed state, set by the controller.
+              properties:
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Configuring
+                    - Ready
+                    - Degraded
+                  description: >-
+                    Summary of the conditions. Pending: waits for another object.
+                    Configuring: in progress. Ready: works. Degraded: there is a problem;
+                    see the conditions.
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  minimum: 0
+                  description: >-
+                    Generation of the spec that phase and conditions refer to.
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: Details about the state.
+                  items:
+                    type: object
+                    description: A condition.
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 316
+                        pattern: >-
+                          ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-\w.]*[A-Za-z0-9])?$
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        enum:
+                          - 'True'
+                          - 'False'
+                          - Unknown
+                        description: True, False or Unknown.
+                      reason:
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                        description: Reason as a single word, for programs.
+                      message:
+                        type: string
+                        maxLength: 32768
+                        description: Details for people.
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        description: When the status last changed.
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        description: >-
+                          Generation of the spec that this condition refers to.
+                networkRef:
+                  type: object
+                  description: The network that spec.networkRef names.
+                  required:
+                    - name
+                    - uid
+                    - role
+                    - topology
+                  properties:
+                    name:
+                      type: string
+                      description: Its name.
+                      maxLength: 253
+                    uid:
+                      type: string
+                      description: Its uid.
+                      maxLength: 253
+                    role:
+                      type: string
+                      description: Its role.
+                      maxLength: 253
+                    topology:
+                      type: string
+                      description: Its topology.
+                      maxLength: 253
+                routeAdvertisementsRef:
+                  type: object
+                  description: The RouteAdvertisements for that network.
+                  required:
+                    - name
+                  properties:
+                    name:
+                      type: string
+                      description: Its name.
+                      minLength: 1
+                      maxLength: 253

@@ -1,0 +1,143 @@
+/** What the watcher makes of a BGPCloudConfiguration, and what aws-sync then does. */
+import assert from 'node:assert/strict';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
+import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS } from '../../../core/kinds.ts';
+import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
+import {
+  existingPeer,
+  message,
+  node,
+  peerCalls,
+  scene,
+  seen,
+  standing,
+} from '../aws-sync/cluster.ts';
+import { listed, noProbes, notServed, Watched } from './bench.ts';
+import { configObject, CONFIGS, ROUTINGS } from './bgp-objects.ts';
+
+const aws = { region: 'us-east-1', routeServerIDs: ['rs-1'] };
+const azure = {
+  subscriptionID: '00000000-0000-0000-0000-00000000000A',
+  resourceGroup: 'Net',
+  routeServerName: 'Routes',
+};
+const ncc = { hubName: 'hub', spokePrefix: 'prod' };
+const gcp = { project: 'shop', region: 'europe-west1', cloudRouterName: 'routes', ncc };
+
+function projected(spec: object, localASN = 65_001, annotations: object = {}): BgpConfig {
+  const metadata = {
+    name: 'cluster',
+    uid: 'beta',
+    resourceVersion: '1',
+    generation: 1,
+    annotations,
+  };
+  const base = { routerNodeSelector: { bgp_router: 'true' }, bgp: { localASN } };
+  return cloudConfigurationOf({ metadata, spec: { ...base, ...spec } });
+}
+
+describe('a BGPCloudConfiguration', () => {
+  it('names its place, with the default of Google Cloud', () => {
+    const [first, second] = [
+      projected({ platform: 'Azure', azure }),
+      projected({ platform: 'GCP', gcp }),
+    ];
+    assert.deepEqual(
+      [first.aws?.region, first.aws?.routeServerIDs, first.problem],
+      ['azure:00000000-0000-0000-0000-00000000000a:net:routes', ['routes'], undefined],
+    );
+    assert.deepEqual(
+      [second.aws?.region, second.aws?.nestedVirtualization, second.problem],
+      ['gcp:shop:europe-west1:routes:hub:prod', true, undefined],
+    );
+  });
+
+  it('has its peer groups and the annotations of Sluice', () => {
+    const neighbors = [{ address: '10.0.0.1', remoteASN: 64_512, ebgpMultiHop: true }];
+    const bgp = { localASN: 65_001, peerGroups: [{ nodeSelector: {}, neighbors }] };
+    const { zones, allowedSubnets, connectTime } = projected({ platform: 'Manual', bgp }, 0, {
+      'sluice.dev/allowed-subnets': '10.0.0.0/8, fd00::/8',
+      'sluice.dev/connect-time': '10s',
+    });
+    assert.deepEqual(
+      [zones, allowedSubnets, connectTime],
+      [bgp.peerGroups, ['10.0.0.0/8', 'fd00::/8'], '10s'],
+    );
+  });
+
+  const wrong: readonly (readonly [string, BgpConfig])[] = [
+    ['spec.aws.region', projected({ platform: 'AWS', aws: { ...aws, region: 'US East/1' } })],
+    ['spec.aws.region', projected({ platform: 'AWS', aws: { ...aws, region: 'gcp:a:b:c:d:e' } })],
+    [
+      'spec.aws.routeServerIDs',
+      projected({ platform: 'AWS', aws: { ...aws, routeServerIDs: ['X'] } }),
+    ],
+    ['spec.bgp.localASN: 0', projected({ platform: 'AWS', aws }, 0)],
+    ['spec.bgp.localASN: 65515', projected({ platform: 'Azure', azure }, 65_515)],
+    ['spec.bgp.localASN: 4200000000', projected({ platform: 'Azure', azure }, 4_200_000_000)],
+    ['spec.bgp.localASN: 100', projected({ platform: 'GCP', gcp }, 100)],
+    ['spec.gcp.project', projected({ platform: 'GCP', gcp: { ...gcp, project: '<project>' } })],
+    [
+      'spec.azure: these',
+      projected({
+        platform: 'Azure',
+        azure: { ...azure, resourceGroup: '_'.repeat(90), routeServerName: 'a'.repeat(80) },
+      }),
+    ],
+    [
+      'spec.forwardingNodeSelector',
+      projected({ platform: 'AWS', aws, forwardingNodeSelector: { 'a b': 'c' } }),
+    ],
+    [
+      'the annotation',
+      projected({ platform: 'AWS', aws }, 1, { 'sluice.dev/adoption-policy': 'never' }),
+    ],
+  ];
+
+  it('that is wrong names the field, and no cloud is called, nor for its deletion', async () => {
+    for (const [field, config] of wrong) {
+      assert.ok(config.problem?.startsWith(field), `${field}: ${config.problem}`);
+      const { bench } = scene();
+      bench.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' }, seen(config));
+      await bench.run(60_000);
+      bench.observe(seen({ ...config, deleting: true }));
+      await bench.run(1_000);
+      assert.deepEqual([bench.aws.calls(), bench.last('AwsDecided')?.released], [[], true]);
+    }
+  });
+
+  it('lets further nodes forward without peers, and leaves the peer of a user', async () => {
+    const s = scene();
+    const theirs = existingPeer(s, { asn: 65_099 });
+    const forwardingNodeSelector = { forwards: 'true' };
+    const scope = { ...aws, routeServerIDs: [s.made.server.id] };
+    const [, , third] = s.made.nodes;
+    s.bench.observe(
+      { kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' },
+      node('worker-2', third!, { labels: forwardingNodeSelector }),
+      seen(projected({ platform: 'AWS', aws: scope, forwardingNodeSelector })),
+    );
+    await s.bench.run(600_000);
+    assert.equal(s.bench.aws.calls('ModifyNetworkInterfaceAttribute').length, 3);
+    assert.deepEqual(peerCalls(s), [3, 0]);
+    assert.equal(standing(s.bench), 'False AWSReconcileFailed');
+    assert.ok(message(s.bench).includes(theirs.id), message(s.bench));
+  });
+
+  it('must be listed before the deletion of a CUDNBgpConfig is reported', () => {
+    const others = [listed(ROUTINGS, []), notServed(BGP_ROUTINGS)];
+    const one = new Watched({ ...noProbes, platform: 'None' });
+    one.observe(...others, listed(CONFIGS, [configObject()]));
+    assert.equal(one.log.has('kind/cudnbgpconfigs'), false);
+    one.observe(listed(CLOUD_CONFIGURATIONS, []));
+    assert.equal(one.log.has('kind/cudnbgpconfigs'), true);
+    one.written = [];
+    one.restart().observe(...others, listed(CONFIGS, []));
+    assert.deepEqual(one.written, []);
+    one.observe(listed(CLOUD_CONFIGURATIONS, [configObject()]));
+    assert.deepEqual(
+      one.written.map(([topic]) => topic),
+      ['bgpcloudconfiguration/cluster', 'cudnbgpconfig/cluster'],
+    );
+  });
+});
