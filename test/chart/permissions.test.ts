@@ -31,6 +31,8 @@ const seen: readonly (readonly [group: string, resource: string, place?: Place])
   ['networking.k8s.io', 'servicecidrs'],
   ['networking.openshift.io', 'cudnbgpconfigs'],
   ['networking.openshift.io', 'cudnbgproutings'],
+  ['networking.openshift.io', 'bgpcloudconfigurations'],
+  ['networking.openshift.io', 'bgproutings'],
   ['frrk8s.metallb.io', 'frrconfigurations', frr],
   ['frrk8s.metallb.io', 'bgpsessionstates', frr],
 ];
@@ -50,6 +52,8 @@ const written: readonly Question[] = [
   ['patch', 'operator.openshift.io', 'networks', { name: 'cluster' }],
   ['patch', 'networking.openshift.io', 'cudnbgpconfigs/status', { name: 'cluster' }],
   ['patch', 'networking.openshift.io', 'cudnbgproutings/status'],
+  ['patch', 'networking.openshift.io', 'bgpcloudconfigurations/status'],
+  ['patch', 'networking.openshift.io', 'bgproutings/status'],
   ['delete', 'k8s.ovn.org', 'clusteruserdefinednetworks'],
   ['delete', 'k8s.ovn.org', 'routeadvertisements', { name: 'cudn-bgp-route-advertisements' }],
   ['create', 'frrk8s.metallb.io', 'frrconfigurations', frr],

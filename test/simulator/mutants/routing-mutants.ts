@@ -16,8 +16,8 @@ export const routingMutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/bgp/conditions/routing.ts',
-        'if (owner !== undefined && owner.name !== name)',
-        'if (name === "")',
+        'if (owner !== undefined && idOf(owner) !== idOf(routing))',
+        'if (routing.name === "")',
       ),
     ],
   },
