@@ -16,9 +16,12 @@ export function awsFindings(events: readonly StoredEvent[], nowMs: number): read
   const own = events.filter(
     ({ stream, atMs }) => stream === 'aws-sync' && atMs <= nowMs - GRACE_MS,
   );
+  // Each API has its subject; an earlier report is about a config that no longer counts.
+  const reports = events.filter((one) => isKind(one, 'AwsDecided'));
+  const latest = reports.toSorted((a, b) => a.sequence - b.sequence).slice(-1);
   return [
     ...own.filter(isIntent).flatMap((intent) => withoutResult(intent, own)),
-    ...own.filter((one) => isKind(one, 'AwsDecided')).flatMap((one) => contradicted(one, own)),
+    ...latest.filter((one) => own.includes(one)).flatMap((one) => contradicted(one, own)),
     ...own.filter((one) => isKind(one, 'PeersObserved')).flatMap((one) => unexplained(one, own)),
   ];
 }

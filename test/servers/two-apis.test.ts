@@ -127,6 +127,20 @@ describe('the API v1beta1', function () {
     await system.assertIdle(counts, 1_000);
   });
 
+  it('rests under a CRD that lacks a field of the status', async () => {
+    const name = `${CONFIGS}.networking.openshift.io`;
+    const path = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/peerGroups';
+    const crd = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`;
+    await system.api.call('PATCH', crd, [{ op: 'remove', path }], 'application/json-patch+json');
+    await system.create(beta({ forwardingNodeSelector: { forwards: 'true' } }));
+    await system.until('the edit is Ready without the field', () => {
+      const { metadata, status } = system.get(CONFIGS, 'cluster');
+      const isCurrent = status.observedGeneration === metadata.generation;
+      return isCurrent && status.phase === 'Ready' && status.peerGroups === undefined;
+    });
+    await system.assertIdle(await system.untilIdle(), 2_000);
+  });
+
   it('gives a network to the older of two routings, and then to the other', async () => {
     await system.create(betaRouting('second'));
     await says('bgproutings', 'second', 'DuplicateNetwork');

@@ -22,6 +22,8 @@ export class AwsBench extends SyncBench {
   readonly region: RegionControl;
   readonly network: Network = { latencyMs: 20, isCut: false, onCall: () => {} };
   key: Key;
+  /** The pod was given a login when it started. */
+  hasLogin = true;
 
   constructor({ awsOptions = {}, settings = {}, seed = 1 }: BenchOptions = {}) {
     super(settings);
@@ -37,11 +39,16 @@ export class AwsBench extends SyncBench {
       secretAccessKey: this.key.secret,
       ...(this.key.sessionToken !== '' && { sessionToken: this.key.sessionToken }),
     });
+    const none = (): Promise<never> =>
+      Promise.reject(Object.assign(new Error('none'), { name: 'CredentialsProviderError' }));
     return openAwsCloud({
       clock: this.clock,
       random: () => 0.5,
-      environment: true,
-      connection: { requestHandler: requestHandler as never, credentials },
+      environment: this.hasLogin,
+      connection: {
+        requestHandler: requestHandler as never,
+        credentials: this.hasLogin ? credentials : none,
+      },
     });
   }
 }

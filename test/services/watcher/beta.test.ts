@@ -124,6 +124,22 @@ describe('a BGPCloudConfiguration', () => {
     assert.ok(message(s.bench).includes(theirs.id), message(s.bench));
   });
 
+  it('waits for credentials, and is not Degraded', async () => {
+    const { bench, made } = scene();
+    const scope = { ...aws, routeServerIDs: [made.server.id] };
+    bench.hasLogin = false;
+    bench.observe(
+      { kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' },
+      seen(projected({ platform: 'AWS', aws: scope })),
+    );
+    await bench.run(60_000);
+    assert.equal(standing(bench, 'AWSEndpointsDiscovered'), 'False WaitingForCloudCredentials');
+    assert.equal(bench.last('AwsDecided')?.phase, 'Configuring');
+    bench.hasLogin = true;
+    bench.restart();
+    await bench.until('Ready', 600_000, () => bench.last('AwsDecided')?.phase === 'Ready');
+  });
+
   it('must be listed before the deletion of a CUDNBgpConfig is reported', () => {
     const others = [listed(ROUTINGS, []), notServed(BGP_ROUTINGS)];
     const one = new Watched({ ...noProbes, platform: 'None' });
@@ -133,7 +149,7 @@ describe('a BGPCloudConfiguration', () => {
     assert.equal(one.log.has('kind/cudnbgpconfigs'), true);
     one.written = [];
     one.restart().observe(...others, listed(CONFIGS, []));
-    assert.deepEqual(one.written, []);
+    assert.equal(one.written.length, 0);
     one.observe(listed(CLOUD_CONFIGURATIONS, [configObject()]));
     assert.deepEqual(
       one.written.map(([topic]) => topic),
