@@ -80,7 +80,8 @@ function configSummary(config: ConfigView, nowMs: number): string {
   const { deleting, sinceMs, other } = config;
   const also = other === undefined ? '' : `; ${configTopic(other)}/cluster is ${phaseText(other)}`;
   const since = sinceMs === 0 ? '' : ` for ${age(nowMs - sinceMs)}`;
-  return `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}, ${sessionCount(config)}${also}`;
+  const phase = `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}`;
+  return `${phase}, ${sessionCount(config)}${also}`;
 }
 
 function sessionCount({ zones, sessionsReported }: ConfigView): string {
