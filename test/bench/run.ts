@@ -7,6 +7,7 @@ import { clusterParts } from '../e2e/bench.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
 import { benchBeside } from './beside.ts';
+import { benchCloud } from './clouds.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
@@ -24,6 +25,8 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   probes: benchProbes,
   watcher: benchWatcher,
   aws: benchAws,
+  'clouds-azure': () => benchCloud('azure'),
+  'clouds-gcp': () => benchCloud('gcp'),
   'writes-failing': benchBrokenWrites,
   'writes-slow-few': () => benchSlowWrites(100, 2_000),
   'writes-slow-many': () => benchSlowWrites(1_000),

@@ -221,21 +221,21 @@
     - sum by (namespace) (max by (namespace, state) (sluice_aws_peers{state="available",SCOPE})) > 0
   for: 15m
   severity: warning
-  summary: "AWS Route Server peers are missing ({{ $value }})"
-  description: The nodes that need them have no BGP session with AWS.
+  summary: "BGP peers are missing in the cloud ({{ $value }})"
+  description: The nodes that need them have no BGP session with the cloud.
 - alert: SluiceAwsCallsFail
   expr: >-
     sum by (namespace, action, code) (increase(sluice_aws_calls_total{code!="",SCOPE}[15m])) > 5
   for: 0m
   severity: warning
-  summary: "AWS rejects {{ $labels.action }}: {{ $labels.code }}"
+  summary: "The cloud rejects {{ $labels.action }}: {{ $labels.code }}"
   description: '{{ printf "%.0f" $value }} calls failed within 15 minutes.'
 - alert: SluiceSourceDestCheckReverted
   expr: >-
     sum by (namespace) (increase(sluice_aws_source_dest_check_reverts_total{SCOPE}[1h])) > 3
   for: 0m
   severity: warning
-  summary: Someone keeps enabling source/destination checks in AWS
+  summary: Someone keeps enabling source/destination checks, or disabling IP forwarding
   description: >-
     Sluice disabled them again {{ printf "%.0f" $value }} times within an hour. While a check is
-    on, AWS drops routed pod traffic of the node.
+    on, the cloud drops routed pod traffic of the node.

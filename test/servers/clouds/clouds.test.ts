@@ -1,0 +1,94 @@
+/** BGP on Azure and Google Cloud with the chart's permissions, the real logins, and Machines. */
+import assert from 'node:assert/strict';
+import { MACHINE_HOOK } from '../../../core/events/machine.ts';
+import { openApi } from '../../../dev/controlplane/api.ts';
+import { namespace } from '../../chart/installed.ts';
+import { tokenOf } from '../../chart/pods.ts';
+import { uninstall } from '../../chart/runbook.ts';
+import { CloudSite, CONFIG, MACHINES, OTHER_HOOK } from './site.ts';
+
+const BOTH = `${OTHER_HOOK.name},${MACHINE_HOOK.name}`;
+
+for (const name of ['azure', 'gcp'] as const)
+  describe(`the chart on ${name}`, function () {
+    this.timeout(300_000);
+    let site: CloudSite;
+
+    before(() => (site = new CloudSite()).open(name, 2));
+    after(() => site.stop());
+
+    const established = (): number =>
+      site.system
+        .names('bgpsessionstates')
+        .filter(
+          (one) => site.system.get('bgpsessionstates', one).status?.bgpStatus === 'Established',
+        ).length;
+
+    it('becomes Available with two sessions for each node, and then writes nothing', async () => {
+      await site.configure();
+      await site.system.until('four sessions', () => established() === 4);
+      assert.equal(site.cloud.addresses().length, name === 'azure' ? 2 : 6);
+      assert.equal(await site.hooksOf('worker-1'), BOTH);
+      const [group] = (await site.api.get(CONFIG)).status.peerGroups;
+      assert.deepEqual([group.key.toLowerCase(), group.neighbors.length], ['routes', 2]);
+      const { length } = site.cloud.emulator.writes;
+      const versionOf = async () => (await site.api.get(CONFIG)).metadata.resourceVersion;
+      const frr = () => site.system.watched.get('frrconfigurations')?.history.length;
+      let before: unknown[] = [];
+      await site.until('the status rests', async () => {
+        const last = before;
+        before = [await versionOf(), frr()];
+        await new Promise((resolve) => setTimeout(resolve, 3_000));
+        return last.join() === before.join();
+      });
+      assert.deepEqual(
+        [await versionOf(), frr(), site.cloud.emulator.writes.length],
+        [...before, length],
+      );
+    });
+
+    it('lets the publisher change nothing of a Machine but its hook', async () => {
+      const { server, ca } = site.installed.plane;
+      const token = await tokenOf(site.api, namespace, 'sluice-publisher');
+      const publisher = openApi({ server, token, ca: () => ca });
+      try {
+        for (const patch of [
+          { spec: { providerID: 'other' } },
+          { spec: { lifecycleHooks: { preTerminate: [MACHINE_HOOK] } } },
+          { spec: { lifecycleHooks: { preDrain: [MACHINE_HOOK] } } },
+          { metadata: { finalizers: null } },
+        ])
+          await assert.rejects(publisher.patch(`${MACHINES}/worker-1`, patch), /The publisher may/);
+      } finally {
+        publisher.close();
+      }
+    });
+
+    it('lets a deleted Machine go after its sessions and its peers', async () => {
+      await site.api.delete(`${MACHINES}/worker-1`);
+      await site.until('its hook is gone', async () => (await site.hooksOf('worker-1')) !== BOTH);
+      assert.deepEqual(new Set(site.cloud.addresses()), new Set(['10.0.2.2']));
+      assert.deepEqual([await site.hooksOf('worker-1'), established()], [OTHER_HOOK.name, 2]);
+    });
+
+    if (name === 'azure')
+      it('removes its hooks when it is uninstalled', async () => {
+        // Helm takes the rights first; here no controller ends the pods.
+        await site.installed.components.get('publisher')?.child.stop();
+        await uninstall(site.installed, site.programs);
+        assert.equal(await site.hooksOf('worker-2'), OTHER_HOOK.name);
+      });
+    else
+      it('leaves nothing in the cloud when the config is deleted', async () => {
+        await site.api.delete(CONFIG);
+        await site.until(
+          'it is gone',
+          async () => (await site.api.call('GET', CONFIG)).status === 404,
+        );
+        assert.deepEqual(
+          [site.cloud.addresses(), site.system.names('frrconfigurations')],
+          [[], []],
+        );
+        await site.until('the hook is gone', async () => (await site.hooksOf('worker-2')) !== BOTH);
+      });
+  });
