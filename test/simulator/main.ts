@@ -40,7 +40,7 @@ async function many(): Promise<boolean> {
     console.log(`${tally.fired.get(kind) ?? 0}\t${kind}`);
   console.log(tally.summary());
   console.log(`all traces ${tally.digest()}`);
-  // Those seeds have neither a cloud nor BGP; beside.test.ts says what must occur in them.
+  // Those seeds are of one kind; beside.test.ts and clouds.test.ts say what must occur in them.
   const missing = Number(FROM) >= FIRST_BESIDE_SEED ? [] : tally.missing();
   if (missing.length > 0) console.log(`never happened: ${missing.join(', ')}`);
   await report(tally);

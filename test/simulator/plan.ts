@@ -26,8 +26,8 @@ export interface Shape {
   readonly nodes: number;
   readonly egressIPs: number;
   readonly pageSize: number;
-  /** By BGP: not at all, with neighbours that are named, or with those that AWS offers. */
-  readonly routing: 'none' | 'named' | 'aws';
+  /** By BGP: not at all, with neighbours that are named, or with those that a cloud offers. */
+  readonly routing: 'none' | 'named' | 'aws' | 'azure' | 'gcp';
   /** Absent = the built-in controller does not run. */
   readonly beside?: Beside;
 }
@@ -51,9 +51,12 @@ export interface Plan {
 /** From this seed on the built-in controller runs: even ones use assist, odd ones pools. */
 export const FIRST_BESIDE_SEED = 1_000_000;
 
+/** From this seed on the peers are in another cloud: Azure in even ones, Google in odd ones. */
+export const FIRST_CLOUD_SEED = 2_000_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
-  seed < FIRST_BESIDE_SEED
+  seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED
     ? {}
     : { beside: seed % 2 === 0 ? 'assist' : 'pools', cloud: false, statusSubresource: false };
 
@@ -64,11 +67,13 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const routing = draw(seed, 'routing');
   if (routing.chance(0.4) && shape.beside === undefined)
     shape.routing = shape.cloud ? 'aws' : 'named';
+  if (seed >= FIRST_CLOUD_SEED)
+    Object.assign(shape, { cloud: false, routing: seed % 2 === 0 ? 'azure' : 'gcp' });
   if (shape.routing === 'aws') shape.movesInPlace = false;
   const chaosMs = random.between(4, 20) * 60_000;
   const usualShares = sharesOf(random);
   const usualSteps = stepsOf(random, shape, chaosMs);
-  const isAws = shape.routing === 'aws';
+  const isAws = hasCloudPeers(shape);
   const isRouted = shape.routing !== 'none';
   const sequences: readonly Sequence[] = [
     ...(isRouted ? [sequenceOf(draw(seed, 'turns of events'), chaosMs)] : []),
@@ -99,6 +104,9 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
     steps: steps.filter((_, index) => keep.has(shares.length + index)),
   };
 }
+
+/** The faults that are named after AWS stand for every cloud. */
+const hasCloudPeers = ({ routing }: Shape): boolean => routing !== 'none' && routing !== 'named';
 
 function shapeOf(draw: Draw): Omit<Shape, 'routing' | 'movesInPlace'> & { movesInPlace: boolean } {
   const cloud = draw.chance(0.4);
@@ -155,8 +163,8 @@ function awsShares(draw: Draw): readonly Share[] {
     .map((rate) => ({ rate, share: routingRates[rate] * (0.1 + 0.9 * draw.next()) }));
 }
 
-function routingSteps(draw: Draw, { routing }: Shape, chaosMs: number): readonly Step[] {
-  const isAws = routing === 'aws';
+function routingSteps(draw: Draw, shape: Shape, chaosMs: number): readonly Step[] {
+  const isAws = hasCloudPeers(shape);
   const kinds = draw.some(routingFaults).filter((kind) => isAws || !kind.startsWith('AWS'));
   const blowsMost = kinds.length === 0 ? 0 : draw.one([0, 3, 8]);
   const steps: Step[] = [];

@@ -15,6 +15,7 @@ import { LogPort, type LogReading } from './log-port.ts';
 import { markedLog } from './log-wire.ts';
 import { proberOf, withCutOff } from './probe-port.ts';
 import { cloudOf } from './routing/aws-port.ts';
+import { jsonCloudOf } from './routing/json-port.ts';
 import type { Scheduler } from './scheduler.ts';
 import { type Reach, type Row, rowsOf } from './services.ts';
 import type { Simulation } from './simulation.ts';
@@ -97,7 +98,10 @@ export class Processes {
     process.lease = lease;
     const clock = openClock();
     const wire = this.#state.wireOf(process);
-    const cloud = wire && cloudOf(wire, clock, Math.random);
+    const other = this.#state.external?.other;
+    const cloud = other
+      ? jsonCloudOf(this.#state, other, process, clock)
+      : wire && cloudOf(wire, clock, Math.random);
     const cluster: Cluster = clusterOf(this.#api, process);
     const logger = this.#loggerOf(process);
     return { log, lease, logger, clock, cluster, cloud, shape: plan.shape, stats };

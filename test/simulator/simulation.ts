@@ -145,7 +145,7 @@ export class Simulation {
     this.server.setServed(RECORDS, true);
     this.server.set(RECORDS, RECORD_NAME, { data: {} });
     if (this.plan.shape.cloud) this.#beginCloud();
-    this.external?.begin(this.plan.shape.routing === 'aws');
+    this.external?.begin(this.plan.shape.routing);
     fill();
     if (this.plan.shape.beside !== undefined) new BuiltIn(this).begin();
     this.processes.start();

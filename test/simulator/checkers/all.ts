@@ -21,6 +21,7 @@ import {
   onlyNews,
   replayed,
 } from './log.ts';
+import { otherClouds } from './other-clouds.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
 import { watchValidators } from './watch-validators.ts';
@@ -54,6 +55,7 @@ export const allCheckers = (): readonly Checker[] => [
   claims(),
   finalizer(),
   routed(),
+  otherClouds(),
   leavesBuiltIn(),
   lastLabelStays(),
   labelsAsIntended(),

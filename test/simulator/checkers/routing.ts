@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   ADVERTISEMENTS,
-  CONFIGS,
   CUDNS,
   FRR_CONFIGURATIONS,
   NAMESPACES,
@@ -15,10 +14,12 @@ import { routingCollections } from '../../../simulation/kinds.ts';
 import type { Change } from '../api-server.ts';
 import type { Checker } from '../checker.ts';
 import { windowMs } from '../plan.ts';
+import { isOurPeer as isOurOtherPeer } from '../routing/other-clouds.ts';
 import {
   assignedNodesOf,
   claimsSince,
   configOf,
+  configsOf,
   cudnOf,
   isLive,
   isOurs,
@@ -62,7 +63,7 @@ function ended(state: Simulation): readonly string[] {
 }
 
 function reported(state: Simulation): readonly string[] {
-  const all = [...state.server.list(CONFIGS), ...state.server.list(ROUTINGS)];
+  const all = [...state.server.list(configsOf(state.shape)), ...state.server.list(ROUTINGS)];
   return all.flatMap((object) => {
     const { name, generation } = metaOf(object);
     const { observedGeneration, phase, conditions } = statusOf(object);
@@ -74,6 +75,7 @@ function reported(state: Simulation): readonly string[] {
 
 const neighborsFor = (state: Simulation, config: KubeObject, node: KubeObject): string[] => {
   const { external, shape } = state;
+  if (external?.other !== undefined) return [...external.other.neighbors];
   if (shape.routing === 'named')
     return (specOf(config).bgp.availabilityZones ?? [])
       .filter((zone: { nodeSelector: object }) =>
@@ -236,7 +238,7 @@ export const finalizer = (): Checker => ({
     if (!isService(by) || before === undefined || !holds(before)) return;
     if (type !== 'DELETED' && holds(object)) return;
     const left =
-      collection === CONFIGS
+      collection === configsOf(state.shape)
         ? configLeft(state)
         : collection === ROUTINGS
           ? routingLeft(state, before)
@@ -255,7 +257,7 @@ function configLeft(state: Simulation): string {
       !dying.includes(state) &&
       tags['managed-by']?.startsWith('cudn-bgp-routing-operator') === true,
   );
-  return peer?.id ?? '';
+  return peer?.id ?? state.external?.other?.peers().find(isOurOtherPeer)?.name ?? '';
 }
 
 /** Its network goes to the next requester or is deleted. */
@@ -286,7 +288,7 @@ export const routingOnlyOurs = (): Checker => {
           state.fail('anytime-routing-only-ours', `${what}, which is not ours`);
         return;
       }
-      const mayWrite = [CONFIGS, ROUTINGS, OPERATOR_NETWORKS].includes(collection);
+      const mayWrite = [configsOf(state.shape), ROUTINGS, OPERATOR_NETWORKS].includes(collection);
       if (!mayWrite || before === undefined) return state.fail('anytime-routing-only-ours', what);
       if (collection === OPERATOR_NETWORKS) {
         if (!isDeepStrictEqual(others(before), others(object)))

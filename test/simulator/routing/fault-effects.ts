@@ -7,6 +7,7 @@ import type { RoutingFault } from '../faults.ts';
 import { nodeNames } from '../objects.ts';
 import type { Simulation } from '../simulation.ts';
 import { frrPod, neighborsOf, OWN_LABEL, podName, zoneLetters } from './objects.ts';
+import { isOurPeer } from './other-clouds.ts';
 import type { ExternalSystems } from './systems.ts';
 import { remove } from './workload.ts';
 
@@ -49,7 +50,9 @@ const strikes: Readonly<Record<RoutingFault, Strike>> = {
   'BGP neighbour down': (state, simulation, draw) => {
     const named = neighborsOf(draw.one(zoneLetters));
     const offered = simulation.made.endpoints.map(({ address }) => address);
-    const peer = draw.one(state.shape.routing === 'aws' ? offered : named);
+    const peer = draw.one(
+      simulation.other?.neighbors ?? (state.shape.routing === 'aws' ? offered : named),
+    );
     simulation.silentPeers.add(peer);
     simulation.stir();
     const shown = forAWhile(
@@ -113,7 +116,17 @@ const strikes: Readonly<Record<RoutingFault, Strike>> = {
       const { labels: _, ...metadata } = object.metadata as unknown as JsonObject;
       return { ...object, metadata };
     }),
-  'AWS peer deleted by somebody': (state, { region }, draw) => {
+  'AWS peer deleted by somebody': (state, { region, other }, draw) => {
+    const names =
+      other
+        ?.peers()
+        .filter((one) => isOurPeer(one) && one.neighbors.length > 0)
+        .map(({ name }) => name) ?? [];
+    if (names.length > 0) {
+      const name = draw.one(names);
+      other?.remove(name);
+      return name;
+    }
     const live = region.peers.filter(({ state }) => state === 'available');
     if (live.length === 0) return '';
     const { id, address } = draw.one(live);
@@ -141,7 +154,8 @@ const strikes: Readonly<Record<RoutingFault, Strike>> = {
     const over = (): void => void region.setEndpoint(id, { state: 'available' });
     return `${id} for ${forAWhile(state, draw, over)}`;
   },
-  'AWS credentials expire': (state, { aws }, draw) => {
+  'AWS credentials expire': (state, { aws, other }, draw) => {
+    other?.emulator.tokens.clear();
     const fault = { action: '*', kind: 'expired', times: Infinity } as const;
     aws.fault(fault);
     const over = (): void => aws.clearFaults();

@@ -19,6 +19,7 @@ import { AwsEmulator } from '../../../dev/emulators/aws/control.ts';
 import type { Key, Machine } from '../../../dev/emulators/aws/model.ts';
 import { type RegionControl, type Topology, topology } from '../../../dev/emulators/aws/region.ts';
 import type { FrrConfiguration, Labels } from '../../../dev/emulators/frrk8s/objects.ts';
+import type { Machine as OtherMachine } from '../../../dev/emulators/https.ts';
 import { judge } from '../../../dev/emulators/frrk8s/rules.ts';
 import type {
   Namespace,
@@ -34,6 +35,7 @@ import type { Shape } from '../plan.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { Frr } from './frr.ts';
 import { frrPod, namespaceObject, networkNames, REGION } from './objects.ts';
+import { type OtherCloud, otherCloudOf } from './other-clouds.ts';
 
 /** OVN-Kubernetes and FRR react to changes of these. */
 const stirring = new Set([
@@ -48,6 +50,9 @@ export class ExternalSystems {
   readonly made: Topology;
   /** Node → its machine. */
   readonly machines = new Map<string, Machine>();
+  /** Azure or Google Cloud, in the place of AWS. */
+  readonly other: OtherCloud | undefined;
+  readonly otherMachines = new Map<string, OtherMachine>();
   /** Neighbours that do not answer; `node peer` for one side of a session alone. */
   readonly silentPeers = new Set<string>();
   /** What the webhook refused of what we wrote. */
@@ -60,6 +65,7 @@ export class ExternalSystems {
   readonly #draw: Draw;
   #due = false;
   #peers = '';
+  #serial = 0;
 
   constructor(server: ApiServer, scheduler: Scheduler, draw: Draw, seed: number, shape: Shape) {
     this.#server = server;
@@ -76,14 +82,16 @@ export class ExternalSystems {
       const machine = this.made.nodes[index];
       if (machine !== undefined) this.machines.set(name, machine);
     }
+    this.other = otherCloudOf(shape.routing, now);
+    for (const name of this.other ? nodeNames : []) this.replaceOtherMachine(name, false);
     this.ovnk = new Ovnk(server, now);
     const answers = (node: string, peer: string, asn: number): boolean =>
-      shape.routing === 'aws' ? this.#isUp(node, peer, asn) : !this.silentPeers.has(peer);
+      shape.routing === 'named' ? !this.silentPeers.has(peer) : this.#isUp(node, peer, asn);
     this.frr = new Frr(server, answers);
   }
 
   /** Serves the kinds and creates the objects that exist without BGP routing. */
-  begin(isAws: boolean): void {
+  begin(routing: Shape['routing']): void {
     for (const one of routingCollections) this.#server.setServed(one, true);
     const isDown = (): boolean => this.webhookDownUntilMs > this.#scheduler.nowMs;
     this.#server.review = reviewOf(this.#server, isDown, (why) => this.denials.push(why));
@@ -91,16 +99,24 @@ export class ExternalSystems {
     this.#server.set(OPERATOR_NETWORKS, 'cluster', { spec });
     for (const network of networkNames)
       this.#server.set(NAMESPACES, `in-${network}`, namespaceObject(`in-${network}`, network));
-    if (!isAws) return;
+    if (routing === 'named') return;
     const status = { infrastructureName: 'sim', platformStatus: { type: 'AWS' } };
     const known = this.#server.get(INFRASTRUCTURES, 'cluster');
     this.#server.set(INFRASTRUCTURES, 'cluster', { ...known, status });
     this.#tick();
   }
 
+  replaceOtherMachine(node: string, sameAddress: boolean): string {
+    const known = sameAddress ? this.otherMachines.get(node)?.address : undefined;
+    const address = known ?? `10.0.2.${++this.#serial}`;
+    const machine = this.other?.emulator.machine(`${node}-${++this.#serial}`, address);
+    if (machine !== undefined) this.otherMachines.set(node, machine);
+    return address;
+  }
+
   /** What a Node object has of its machine. */
   nodeParts(name: string): { readonly spec: JsonObject; readonly addresses: readonly object[] } {
-    const machine = this.machines.get(name);
+    const machine = this.otherMachines.get(name) ?? this.machines.get(name);
     const address = machine?.address ?? '';
     return {
       spec: { providerID: machine?.providerID ?? '' },
@@ -111,7 +127,11 @@ export class ExternalSystems {
   /** Both sides of the session agree, and the peer exists. */
   #isUp(node: string, peer: string, asn: number): boolean {
     if (this.silentPeers.has(peer) || this.silentPeers.has(node)) return false;
-    const own = this.machines.get(node)?.address;
+    const own = (this.otherMachines.get(node) ?? this.machines.get(node))?.address;
+    if (this.other !== undefined)
+      return this.other
+        .peers()
+        .some((one) => one.address === own && one.asn === asn && one.neighbors.includes(peer));
     const endpoint = this.region.endpoints.find(({ address }) => address === peer);
     return this.region.peers.some(
       (one) =>
@@ -155,7 +175,9 @@ export class ExternalSystems {
   /** Peers become available by themselves: sessions are looked at now and then. */
   #tick(): void {
     this.#scheduler.after(5_000, undefined, 'sessions', () => {
-      const peers = this.region.peers.map(({ id, state, asn }) => `${id} ${state} ${asn}`).join();
+      const peers = this.other
+        ? JSON.stringify(this.other.peers())
+        : this.region.peers.map(({ id, state, asn }) => `${id} ${state} ${asn}`).join();
       if (peers !== this.#peers) this.frr.turn();
       this.#peers = peers;
       this.#tick();

@@ -1,6 +1,7 @@
 /** Reads the objects of BGP routing for the checks, without code of the services. */
 import {
   ADVERTISEMENTS,
+  CLOUD_CONFIGURATIONS,
   CONFIGS,
   CUDNS,
   FRR_CONFIGURATIONS,
@@ -27,8 +28,12 @@ export const isOurs = (object: KubeObject | undefined): boolean =>
 
 export const networkOf = (routing: KubeObject): string => String(specOf(routing).network?.name);
 
-export const configOf = ({ server }: Simulation): KubeObject | undefined =>
-  server.get(CONFIGS, 'cluster');
+/** Only v1beta1 has Azure and Google Cloud. */
+export const configsOf = ({ routing }: Simulation['shape']): string =>
+  routing === 'azure' || routing === 'gcp' ? CLOUD_CONFIGURATIONS : CONFIGS;
+
+export const configOf = ({ server, shape }: Simulation): KubeObject | undefined =>
+  server.get(configsOf(shape), 'cluster');
 
 /** Our existing objects of a kind. */
 export const assignedNodesOf = (

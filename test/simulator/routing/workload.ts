@@ -1,6 +1,6 @@
 /** What users and machines do where pod networks are routed by BGP. */
 import { isObject, type JsonObject, property } from '../../../core/json.ts';
-import { CONFIGS, FRR_PODS, NAMESPACES, NODES, ROUTINGS } from '../../../core/kinds.ts';
+import { FRR_PODS, NAMESPACES, NODES, ROUTINGS } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import type { ApiServer } from '../api-server.ts';
 import type { Draw } from '../draw.ts';
@@ -18,6 +18,7 @@ import {
   subnetChoices,
 } from './objects.ts';
 import type { ExternalSystems } from './systems.ts';
+import { configsOf } from './truth.ts';
 
 export const routingWorkload = [
   'config applied',
@@ -50,13 +51,13 @@ const applyRouting = ({ server }: Ground, draw: Draw): string => {
 const acts: Readonly<Record<RoutingStep, (land: Ground, draw: Draw) => string>> = {
   'config applied': (land, draw) => applyConfig(land, draw),
   'config edited': (land, draw) => {
-    const known = land.server.get(CONFIGS, 'cluster');
+    const known = land.server.get(configsOf(land.shape), 'cluster');
     if (known === undefined || isDying(known)) return '';
     return applyConfig(land, draw);
   },
-  'config deleted': ({ server }, draw) => {
-    if (server.get(CONFIGS, 'cluster') === undefined || draw.chance(0.5)) return '';
-    return remove(server, CONFIGS, 'cluster');
+  'config deleted': ({ server, shape }, draw) => {
+    if (server.get(configsOf(shape), 'cluster') === undefined || draw.chance(0.5)) return '';
+    return remove(server, configsOf(shape), 'cluster');
   },
   'routing applied': applyRouting,
   'routing applied ': applyRouting,
@@ -66,7 +67,7 @@ const acts: Readonly<Record<RoutingStep, (land: Ground, draw: Draw) => string>> 
     return name === '' ? '' : `${name}; ${applyRouting(land, draw)}`;
   },
   'routing taken down': (land) =>
-    [...removeAll(land, ROUTINGS), ...removeAll(land, CONFIGS)].join(),
+    [...removeAll(land, ROUTINGS), ...removeAll(land, configsOf(land.shape))].join(),
   'every routing deleted': (land) => removeAll(land, ROUTINGS).join(),
   'namespace comes or goes': ({ server }, draw) => {
     const network = draw.one(networkNames);
@@ -87,6 +88,11 @@ const acts: Readonly<Record<RoutingStep, (land: Ground, draw: Draw) => string>> 
     const machine = external?.machines.get(name);
     if (external === undefined || machine === undefined) return '';
     remove(server, NODES, name);
+    if (external.other !== undefined) {
+      const address = external.replaceOtherMachine(name, draw.chance(0.3));
+      server.set(NODES, name, nodeIn(land, name, nodeTraits(draw)));
+      return `${name} is a new machine at ${address} now`;
+    }
     const next = external.region.replace(machine.id, { sameAddress: draw.chance(0.3) });
     external.machines.set(name, next);
     server.set(NODES, name, nodeIn(land, name, nodeTraits(draw)));
@@ -124,11 +130,13 @@ function oneOf(server: ApiServer, draw: Draw): string {
 
 export function applyConfig({ server, external, shape }: Ground, draw: Draw): string {
   if (external === undefined) return '';
-  const known = server.get(CONFIGS, 'cluster');
+  const known = server.get(configsOf(shape), 'cluster');
   const traits = configTraits(draw);
   const servers = shape.routing === 'aws' ? [external.made.server.id] : undefined;
+  const { aws: _, ...usual } = configSpec(traits, []);
+  const spec = external.other ? { ...usual, ...external.other.spec } : configSpec(traits, servers);
   const kept = isObject(known) ? (known as JsonObject) : {};
-  server.set(CONFIGS, 'cluster', { ...kept, spec: configSpec(traits, servers) });
+  server.set(configsOf(shape), 'cluster', { ...kept, spec });
   return JSON.stringify(traits);
 }
 

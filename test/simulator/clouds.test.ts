@@ -1,0 +1,21 @@
+/** The services under faults on Azure and Google Cloud, with a BGPCloudConfiguration. */
+import assert from 'node:assert/strict';
+import { FIRST_CLOUD_SEED } from './plan.ts';
+import { simulateMany } from './threads.ts';
+
+/** `make simulate FROM=2000000` runs more of them. */
+const SEEDS = 10;
+
+describe('the services on Azure and Google Cloud, under simulated faults', function () {
+  this.timeout(600_000);
+
+  it('pass all checks, reach the desired state and then write nothing', async () => {
+    const { failed, fired } = await simulateMany(FIRST_CLOUD_SEED, SEEDS);
+    const traces = failed.map(
+      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
+    );
+    assert.deepEqual(traces, []);
+    for (const cloud of ['azure', 'gcp'])
+      assert.ok(fired.has(`sometimes ${cloud} had peers`), cloud);
+  });
+});
