@@ -30,7 +30,8 @@ async function clientOf(file: string): Promise<AuthClient> {
   const text = file === '' ? '' : await readFile(file, 'utf8').catch(() => '');
   if (text === '') throw failed('environment', ACTION, 'NoCredentials', 'there are no credentials');
   const json = parseJson(text);
-  const { IdentityPoolClient, JWT } = await import('google-auth-library');
+  // In a bundle, a CommonJS package has only its default export.
+  const { IdentityPoolClient, JWT } = (await import('google-auth-library')).default;
   const field = (...path: readonly string[]): string => textOf(property(json, ...path));
   if (field('type') === 'service_account') {
     const client = new JWT({ email: field('client_email'), key: field('private_key'), scopes });

@@ -78,6 +78,8 @@ export class PeerList {
 
   recordChange(peer: CloudPeer, atMs: number): void {
     this.#changed.set(peer.id, { peer, atMs });
+    // A restart reads old deletions again: such a peer is not one that a list has yet to show.
+    if (peer.state === 'deleting' && !this.#shownMs.has(peer.id)) this.#shownMs.set(peer.id, atMs);
     this.#peers.set(peer.id, newer(peer, this.#peers.get(peer.id)));
     this.#invalidate();
   }

@@ -142,6 +142,10 @@ describe('aws-sync on Azure', () => {
     await bench.run(8 * MINUTE);
     assert.deepEqual(bench.connections, ours(2, 3, 7));
     assert.match(bench.peerWrites.join(), /^PUT \S+-7 201,DELETE \S+-1 202$/);
+    const { length } = bench.events;
+    bench.restart();
+    await bench.run(MINUTE);
+    assert.deepEqual(bench.events.slice(length), []);
   });
 
   it('puts back a connection that was deleted by hand', async () => {

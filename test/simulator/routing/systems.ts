@@ -101,6 +101,7 @@ export class ExternalSystems {
       this.#server.set(NAMESPACES, `in-${network}`, namespaceObject(`in-${network}`, network));
     if (routing === 'named') return;
     const status = { infrastructureName: 'sim', platformStatus: { type: 'AWS' } };
+    this.#server.setServed(INFRASTRUCTURES, true);
     const known = this.#server.get(INFRASTRUCTURES, 'cluster');
     this.#server.set(INFRASTRUCTURES, 'cluster', { ...known, status });
     this.#tick();
