@@ -92,9 +92,8 @@ export class DesiredPeerPlan {
       return this.#draft.wait(what, 'the node does not forward yet');
     const { membership, peers } = this.#region;
     const members = membership && peers.atPlace(placeOf({ endpoint: membership.id, address }));
-    const isMember = members?.some(
-      (one) => one.state !== 'deleting' && servingOf(desired, one) === one,
-    );
+    // Only a list names the instance: a write that is still running does not count.
+    const isMember = members?.some((one) => one.state !== 'deleting' && one.instance === instance);
     if (isMember === false && !endpoint.isMembership)
       return this.#draft.wait(what, 'the node is in no spoke yet');
     const count =
