@@ -98,6 +98,18 @@ function summaryConditions(phase: Phase, steps: readonly Condition[]): readonly 
   }));
 }
 
+/** These never make a resource Degraded. */
+const underWay: ReadonlySet<string> = new Set([
+  'Applying',
+  'Creating',
+  'Patching',
+  'Reconciling',
+  'ReplacingSessions',
+  'WaitingForAcceptance',
+  'WaitingForFRR',
+  'WaitingForNetwork',
+]);
+
 /** While the cloud fails, what bgp waits for is only a consequence. */
 function causeOf(phase: Phase, problems: readonly Condition[]): Condition | undefined {
   const ofCloud = problems.find(
@@ -105,7 +117,8 @@ function causeOf(phase: Phase, problems: readonly Condition[]): Condition | unde
       type === 'CloudEndpointsDiscovered' ||
       (phase === 'Degraded' && reason === 'CloudReconcileFailed'),
   );
-  return ofCloud ?? problems[0];
+  const lasting = problems.find(({ reason }) => !underWay.has(reason));
+  return ofCloud ?? (phase === 'Degraded' ? lasting : undefined) ?? problems[0];
 }
 
 /**
