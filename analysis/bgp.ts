@@ -91,6 +91,7 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
     ...statusOf(snapshot, configTopic(shown), shown),
     ...(cloud !== 'aws' && { cloud: name }),
     ...(other && { other }),
+    ...heldStatusOf(snapshot),
     localASN,
     livenessDetection,
     deleting,
@@ -211,6 +212,20 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
   );
 }
 
+/** While bgp-cloud-connector runs, no decision is carried out, and the status is not Sluice's. */
+function heldStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
+  const stored = snapshot.latest('watcher', 'platform', 'cluster');
+  if (stored?.event.kind !== 'PlatformObserved' || stored.event.successor === undefined) return {};
+  const message = `Sluice writes nothing while Deployment ${stored.event.successor} runs`;
+  const condition = {
+    type: 'TakenOver',
+    status: 'False',
+    reason: 'OtherOperatorRuns',
+    message,
+  } as const;
+  return { phase: 'Pending', conditions: [condition], sinceMs: stored.atMs };
+}
+
 // What a person can do about a condition: one sentence for each reason.
 
 const sessionAdvice =
@@ -264,6 +279,8 @@ const advice: Readonly<Record<string, string>> = {
   WaitingForConfig: 'See kubectl get cudnbgpconfig cluster.',
   CUDNFailed: 'Correct what the message names. Sluice retries by itself.',
   RAFailed: 'Check the status of the RouteAdvertisements cudn-bgp-route-advertisements.',
+  OtherOperatorRuns: 'Read sluice diff, then scale that Deployment to 0 to let Sluice take over.',
+  OptInRequired: 'Ask the administrator of the network to run the command in the message.',
   Terminating: 'Delete the pods that still use the network.',
   Deleting: 'Delete the pods that still use the network, if the message names any.',
 };

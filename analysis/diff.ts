@@ -1,7 +1,9 @@
 /** The differences between what the cluster has and what Sluice would write. */
 import { isRoutingTopic } from '../core/events/apis.ts';
 import type { Resource } from '../core/events/bgp.ts';
+import type { HeldChange } from '../core/events/aws.ts';
 import type { StoredEvent } from '../core/events/event.ts';
+import { listOf, parseJson, property, textOf } from '../core/json.ts';
 import {
   allDifferences,
   type Difference,
@@ -17,15 +19,23 @@ export type DiffKind = 'egressip' | Resource;
 
 export class ClusterDiff {
   readonly #state = publisher({ mode: 'shadow' }).initialState();
+  /** By the uid of a config: what aws-sync would change in its cloud. */
+  readonly #held = new Map<string, readonly Difference[]>();
 
   /** `events` are the last ones on each subject, one stream after the other. */
   constructor(events: Iterable<StoredEvent>) {
     const { apply } = publisher({ mode: 'shadow' });
-    for (const stored of events) apply(this.#state, stored);
+    for (const stored of events) {
+      apply(this.#state, stored);
+      const { event } = stored;
+      if (event.kind === 'AwsDecided') this.#held.set(event.uid, heldIn(event.held ?? ''));
+    }
   }
 
   get all(): readonly Difference[] {
-    return allDifferences(this.#state);
+    const configs = [...this.#state.bgpStatuses.all()];
+    const held = configs.flatMap(({ observed }) => this.#held.get(observed?.uid ?? '') ?? []);
+    return [...allDifferences(this.#state), ...held, ...successorIn(this.#state.successor)];
   }
 
   /** The names of the objects of this kind that the cluster has. */
@@ -59,6 +69,24 @@ export class ClusterDiff {
     return new Set(owned.map((one) => `${one.object.toLowerCase()}/${one.name}`));
   }
 }
+
+const heldIn = (held: string): readonly Difference[] =>
+  listOf(parseJson(held)).map((one) => {
+    const field = (key: keyof HeldChange): string => textOf(property(one, key));
+    return {
+      kind: field('kind'),
+      name: field('name'),
+      what: 'change',
+      cluster: '',
+      sluice: field('change'),
+    };
+  });
+
+/** Nothing of BGP routing is written until it is stopped. */
+const successorIn = (name: string | undefined): readonly Difference[] =>
+  name === undefined
+    ? []
+    : [{ kind: 'deployment', name, what: 'BGP routing', cluster: 'running', sluice: 'waits' }];
 
 /** A difference of a CloudPrivateIPConfig names its address in `what`. */
 const keyOf = ({ kind, name, what }: Difference): string =>

@@ -58,6 +58,11 @@ export const egressIPAnnotations: readonly string[] = [
 /** The label and the value that mark managed objects of BGP routing (rule B1). */
 export const MANAGED_BY = 'app.kubernetes.io/managed-by';
 export const BGP_MANAGER = 'cudn-bgp-routing-operator';
+/** The value of bgp-cloud-connector. It counts as ours, and stays on an adopted object. */
+export const SUCCESSOR = 'bgp-cloud-connector';
+
+/** On a network, with its own uid: a BGPRouting may refer to it. Sluice never sets it. */
+export const NETWORK_REF = 'networking.openshift.io/bgp-network-ref';
 
 /** Our label on FRRConfigurations and networks that RouteAdvertisements select, with value true. */
 export const ADVERTISED = 'sluice.dev/advertised';
@@ -83,4 +88,18 @@ export type Labels = Readonly<Record<string, string>>;
 
 /** Whether an object of BGP routing has the label of Sluice (rule B1). */
 export const isManaged = ({ labels }: { readonly labels: Labels }): boolean =>
-  labels[MANAGED_BY] === BGP_MANAGER;
+  hasLabel(labels, MANAGED_BY, BGP_MANAGER);
+
+/** Whether a desired label is there; undefined = it must be missing. */
+export const hasLabel = (labels: Labels, key: string, value: string | undefined): boolean =>
+  labels[key] === value ||
+  (key === MANAGED_BY && value === BGP_MANAGER && labels[key] === SUCCESSOR);
+
+/** Its administrator offers the network for a reference: Sluice never changes or deletes it. */
+export const isOptedIn = ({
+  labels,
+  uid,
+}: {
+  readonly labels: Labels;
+  readonly uid: string;
+}): boolean => labels[NETWORK_REF] === uid;

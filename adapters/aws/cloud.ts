@@ -6,6 +6,7 @@ import type {
   CloudProvider,
   Failure,
 } from '../../core/cloud-port.ts';
+import { isOwnedBy } from '../../core/events/clouds.ts';
 import { property } from '../../core/json.ts';
 import type { Clock } from '../../core/ports.ts';
 import { ApiCaller, CallFailed, Limiter } from './api-caller.ts';
@@ -165,7 +166,7 @@ async function create(api: ApiCaller, ec2: Ec2, change: Of<'create'>): Promise<C
 async function remove(api: ApiCaller, ec2: Ec2, change: Of<'delete'>): Promise<CloudPeer> {
   const peer = await fresh(api, ec2, change.id);
   if (['deleting', 'deleted'].includes(peer.state)) return peer;
-  const isOurs = peer.owner === change.owner || (change.isOurs && peer.owner === '');
+  const isOurs = isOwnedBy(peer.owner, change.owner) || (change.isOurs && peer.owner === '');
   if (!isOurs) throw foreign('ec2:DeleteRouteServerPeer', peer);
   const input = { RouteServerPeerId: change.id };
   const answer = await api.call(ec2, 'DeleteRouteServerPeer', input);
@@ -174,7 +175,7 @@ async function remove(api: ApiCaller, ec2: Ec2, change: Of<'delete'>): Promise<C
 
 async function tag(api: ApiCaller, ec2: Ec2, change: Of<'tag'>): Promise<CloudPeer> {
   const peer = await fresh(api, ec2, change.id);
-  if (peer.owner === change.owner) return peer;
+  if (isOwnedBy(peer.owner, change.owner)) return peer;
   if (peer.owner !== '') throw foreign('ec2:CreateTags', peer);
   await api.call(ec2, 'CreateTags', {
     Resources: [change.id],

@@ -138,6 +138,14 @@ export interface InterfaceChange {
   readonly restarts?: true;
 }
 
+/** A change that waits for the end of shadow mode, or for bgp-cloud-connector to stop. */
+export interface HeldChange {
+  /** As in its topic. */
+  readonly kind: 'peer' | 'interface';
+  readonly name: string;
+  readonly change: PeerChange['change'] | 'forward' | 'stop forwarding' | 'restart';
+}
+
 export type AwsDecision =
   /**
    * The state of a CUDNBgpConfig in AWS. Not emitted without `spec.aws` if nothing is left there.
@@ -155,6 +163,8 @@ export type AwsDecision =
       readonly status: string;
       /** Nothing of Sluice is left in AWS, or it was orphaned: the finalizer can be removed. */
       readonly released: boolean;
+      /** A list of `HeldChange` as canonical JSON. */
+      readonly held?: string;
       readonly kubeEvents: readonly KubeEvent[];
     }
   /** Written before the call. Without an outcome after it, the result of the call is unknown. */

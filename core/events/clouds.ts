@@ -1,4 +1,5 @@
 /** What differs between the clouds, and how their places are spelled in events (ADR 60). */
+import { SUCCESSOR } from '../annotations.ts';
 import { hashOf } from '../names.ts';
 
 export type Cloud = 'aws' | 'azure' | 'gcp';
@@ -166,6 +167,10 @@ const partsOf = (key: string): readonly string[] =>
 /** The owner of the peers of a cluster, as in the tag `managed-by` of AWS (rule B1). */
 export const peerOwnerOf = (infrastructureName: string): string =>
   `cudn-bgp-routing-operator/${infrastructureName}`;
+
+/** The tag that bgp-cloud-connector gives the peers of the same cluster counts as ours. */
+export const isOwnedBy = (tag: string, owner: string): boolean =>
+  tag === owner || tag === `${SUCCESSOR}/${infrastructureNameOf(owner)}`;
 
 /** Where peers have no tags, their names begin with this. */
 export const infrastructureNameOf = (owner: string): string => owner.slice(owner.indexOf('/') + 1);

@@ -149,6 +149,8 @@ export type Fact =
       readonly infrastructureName: string;
       /** Absent = Sluice decides as the only controller. */
       readonly beside?: Beside;
+      /** `namespace/name` of a running Deployment of bgp-cloud-connector: BGP is left to it. */
+      readonly successor?: string;
     }
   /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
   | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }

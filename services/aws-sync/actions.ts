@@ -43,6 +43,7 @@ export interface Settings {
   readonly times: Times;
   /** The quota of AWS, 20 unless it was raised. Peers that are being deleted count, too. */
   readonly peersPerEndpoint: number;
+  readonly isShadow?: boolean;
 }
 
 /** Reads a region, or only its peers. */

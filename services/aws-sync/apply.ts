@@ -7,6 +7,7 @@ import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { traitsOf } from '../../core/events/clouds.ts';
+import { isFrrName } from '../../core/kube-object.ts';
 import { instanceOf } from './discovery/instances.ts';
 import { type ChangeRecord, CONFIG, placeOf, type State, VANISHED } from './state.ts';
 
@@ -31,6 +32,7 @@ export function apply(state: State, stored: StoredEvent): void {
       break;
     case 'PlatformObserved':
       state.infrastructureName = event.infrastructureName;
+      state.successor = event.successor;
       break;
     case 'Synced':
       state.nodesKnown = true;
@@ -81,7 +83,7 @@ function applyBgp(state: State, event: BgpFact): boolean {
       return state.routings.delete(idOf(event));
     case 'ObjectObserved': {
       const { object, name } = event.observed;
-      const isOurs = object === 'FRRConfiguration' && isManaged(event.observed);
+      const isOurs = object === 'FRRConfiguration' && isManaged(event.observed) && isFrrName(name);
       if (!isOurs) return state.frrConfigurations.delete(name);
       state.frrConfigurations.add(name);
       return true;

@@ -19,7 +19,11 @@ await serve('aws-sync', async ({ config, mayWrite }) => {
     gcp: async () => openGcpCloud({ clock, random: Math.random, env: process.env, mayWrite }),
   });
   return {
-    service: awsSync({ times: defaultTimes, peersPerEndpoint: config.awsPeersPerEndpoint }),
+    service: awsSync({
+      times: defaultTimes,
+      peersPerEndpoint: config.awsPeersPerEndpoint,
+      isShadow: config.mode === 'shadow',
+    }),
     adapters: { paceMs: 50, perform: awsPerform(cloud, clock) },
     close: () => cloud.close(),
   };

@@ -38,6 +38,8 @@ export class State {
   /** One of each API at most; `config` is the one that leads. */
   readonly configs = new Map<string, BgpConfig>();
   infrastructureName = '';
+  /** The running Deployment of bgp-cloud-connector. */
+  successor: string | undefined;
   readonly nodes = new Map<string, Node>();
   /** The instance of each node that has one, by the node's name. */
   readonly instances = new Map<string, string>();

@@ -8,9 +8,11 @@ import { type Output, unfinished } from '../../core/service.ts';
 import type { Conclusion } from './conditions/condition.ts';
 import { configConclusion, wrongNameConclusion } from './conditions/config.ts';
 import { followerConclusion } from './conditions/follower.ts';
+import { referenceConclusion } from './conditions/reference.ts';
 import { deletionConclusion, routingConclusion } from './conditions/routing.ts';
 import { orphans } from './desired/cudn.ts';
 import type { DesiredObject } from './desired/object.ts';
+import { desiredReferences } from './desired/references.ts';
 import { desiredRouteAdvertisements } from './desired/route-advertisements.ts';
 import {
   configDecisionEvents,
@@ -69,7 +71,11 @@ function decideRoutings(state: State, snapshot: Snapshot): readonly NewEvent[] {
 function finishCycle(state: State, snapshot: Snapshot): readonly NewEvent[] {
   state.snapshot = undefined;
   const shared = desiredRouteAdvertisements(state, snapshot);
-  const desired = [...orphans(state, snapshot), ...(shared === undefined ? [] : [shared])];
+  const desired = [
+    ...orphans(state, snapshot),
+    ...desiredReferences(state, snapshot),
+    ...(shared === undefined ? [] : [shared]),
+  ];
   return [...decideObjects(state, snapshot, desired), ...forgetResources(state, snapshot.causes)];
 }
 
@@ -104,6 +110,8 @@ function conclusionOf(
   routing: BgpRouting,
   previous: RoutingDecided | undefined,
 ): ReturnType<typeof routingConclusion> {
+  if (routing.networkRef !== undefined)
+    return referenceConclusion(state, snapshot, routing, previous);
   if (routing.deleting) return deletionConclusion(state, snapshot, routing);
   const owner = snapshot.owners.get(routing.network);
   if (owner === undefined || !areTwins(owner, routing))

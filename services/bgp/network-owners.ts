@@ -1,7 +1,7 @@
 /** Which CUDNBgpRouting owns each network: the older one, if several ask for it (rule B7). */
 import { areTwins, idOf, isOurFinalizer } from '../../core/events/apis.ts';
 import type { BgpRouting } from '../../core/events/bgp.ts';
-import { CUDN_PREFIX, decidedOn, ownershipOf } from './desired/object.ts';
+import { CUDN_PREFIX, decidedOn, ownershipOf, ownReferenceObjects } from './desired/object.ts';
 import type { Limits, State } from './state.ts';
 import { specProblemOf } from './subnets.ts';
 
@@ -39,8 +39,9 @@ function wasOwner(state: State, routing: BgpRouting): boolean {
   return decided.ownsNetwork && decided.network === network;
 }
 
-/** Its network exists or is decided on. */
+/** Its network exists or is decided on; for a reference, some such network is advertised. */
 export function hasNetwork(state: State, routing: BgpRouting): boolean {
+  if (routing.networkRef !== undefined) return ownReferenceObjects(state).length > 0;
   const name = cudnOf(routing);
   const isDecided = decidedOn(state, object, name)?.desired === 'present';
   return isDecided || ownershipOf(state, object, name).ours !== undefined;
@@ -51,6 +52,7 @@ export function hasNetwork(state: State, routing: BgpRouting): boolean {
  * its network until that is deleted.
  */
 function canOwn(state: State, limits: Limits, routing: BgpRouting): boolean {
+  if (routing.networkRef !== undefined) return false;
   if (!routing.deleting)
     return specProblemOf(limits, routing) === undefined || isRunning(state, routing);
   return wasOwner(state, routing) && ownershipOf(state, object, cudnOf(routing)).ours !== undefined;

@@ -1,5 +1,5 @@
 /** What all slices of one cycle share: owners of networks, overlaps, namespaces. */
-import { ADVERTISED } from '../../core/annotations.ts';
+import { ADVERTISED, MANAGED_BY, SUCCESSOR } from '../../core/annotations.ts';
 import type { BgpRouting, ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
 import { byName } from '../../core/names.ts';
@@ -7,6 +7,7 @@ import { routingSpecProblem } from './conditions/spec.ts';
 import { type DesiredObject, ownershipOf } from './desired/object.ts';
 import { bySeniority, cudnOf, hasNetwork, networkOwnersOf } from './network-owners.ts';
 import { Subnets } from './overlap.ts';
+import { referencesOf } from './references.ts';
 import { keyOf, type Limits, type Snapshot, type State } from './state.ts';
 import { limitsOf, specProblemOf } from './subnets.ts';
 
@@ -23,6 +24,13 @@ export function takeSnapshot(state: State): Snapshot {
   const namespaces = namespacesOf(state);
   const canRun = (routing: BgpRouting): boolean =>
     namespaces.has(routing.network) && specProblemOf(limits, routing) === undefined;
+  const overlaps = overlapsOf(state, [...owners.values()], canRun);
+  const running = [...owners.values()]
+    .filter(
+      (routing) =>
+        hasNetwork(state, routing) || (canRun(routing) && !overlaps.has(routing.network)),
+    )
+    .map((routing) => asRunning(state, routing));
   return {
     causes: state.takeCauses(),
     config: state.config,
@@ -30,9 +38,13 @@ export function takeSnapshot(state: State): Snapshot {
     isIsolated: false,
     limits,
     owners,
-    overlaps: overlapsOf(state, [...owners.values()], canRun),
+    overlaps,
+    references: referencesOf(state, limits, running),
+    referred: new Map(),
     namespaces,
-    hasLiveRouting: routings.some(({ deleting }) => !deleting),
+    hasLiveRouting: routings.some(
+      ({ deleting, networkRef }) => !deleting && networkRef === undefined,
+    ),
     queue: routings.toReversed(),
     advertised: new Set(),
     ownedCudns: new Set([...owners.values()].map((routing) => keyOf(object, cudnOf(routing)))),
@@ -80,7 +92,8 @@ function asRunning(state: State, routing: BgpRouting): BgpRouting {
   return isSame ? routing : { ...routing, subnets };
 }
 
-const isAdvertised = ({ labels }: ManagedObject): boolean => labels[ADVERTISED] === 'true';
+const isAdvertised = ({ labels }: ManagedObject): boolean =>
+  labels[ADVERTISED] === 'true' || labels[MANAGED_BY] === SUCCESSOR;
 
 /** Network → its subnets, if it exists and counts. */
 function subnetsOfOurs(state: State, counts: (ours: ManagedObject) => boolean): Limits['exempt'] {

@@ -10,6 +10,7 @@ import type {
   FrrPod,
   ManagedKind,
   ManagedObject,
+  ResolvedNetwork,
   Session,
   UdnNamespace,
 } from '../../core/events/bgp.ts';
@@ -200,7 +201,11 @@ export interface Snapshot {
   readonly overlaps: ReadonlyMap<string, string>;
   /** Network → the names of its namespaces, without those that are terminating. */
   readonly namespaces: ReadonlyMap<string, readonly string[]>;
-  /** At least one routing is not being deleted. */
+  /** The routings with `networkRef`. */
+  readonly references: ReadonlyMap<BgpRouting, Reference>;
+  /** The RouteAdvertisements that those decided on so far need, with the uid of the network. */
+  readonly referred: Map<string, { readonly routing: BgpRouting; readonly uid: string }>;
+  /** At least one routing with a network of its own is not being deleted. */
   readonly hasLiveRouting: boolean;
   /** The routings that remain to be decided, the last one first. */
   readonly queue: BgpRouting[];
@@ -210,6 +215,18 @@ export interface Snapshot {
   readonly ownedCudns: ReadonlySet<string>;
   /** A live routing has a network, so the shared RouteAdvertisements is needed. */
   needsAdvertisements: boolean;
+}
+
+/** What `networkRef` leads to. */
+export interface Reference {
+  readonly network: ResolvedNetwork | undefined;
+  readonly subnets: readonly string[];
+  /** The name of our RouteAdvertisements for the network, if that exists or is decided on. */
+  readonly advertisements: string | undefined;
+  /** Why it is not advertised. */
+  readonly problem: { readonly reason: string; readonly message: string } | undefined;
+  /** Why it would be refused if it were new. */
+  readonly warning?: string;
 }
 
 export interface ReservedRange extends Range {

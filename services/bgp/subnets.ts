@@ -75,10 +75,9 @@ export function limitsOf(
   const podSubnets = [...(state.isUpstream ? state.podSubnets : [])].flatMap(([node, all]) =>
     all.flatMap((text) => reservedRangeOf(text, `pods of node ${node}`)),
   );
-  const taken = takenSubnetsOf(state).flatMap(([text, what]) => reservedRangeOf(text, what));
   return {
     allowsGlobal: given.length === 0,
-    taken: { 4: outermost(taken, 4), 6: outermost(taken, 6) },
+    taken: takenOf(state, new Set()),
     running,
     allowed: texts.flatMap((text) => rangeOf(text) ?? []),
     exempt: given.length > 0 ? new Map() : advertised,
@@ -98,6 +97,23 @@ export function limitsOf(
     podSubnets: { 4: ofFamily(podSubnets, 4), 6: ofFamily(podSubnets, 6) },
   };
 }
+
+function takenOf(state: State, except: ReadonlySet<string>): Limits['taken'] {
+  const taken = takenSubnetsOf(state, except).flatMap(([text, what]) =>
+    reservedRangeOf(text, what),
+  );
+  return { 4: outermost(taken, 4), 6: outermost(taken, 6) };
+}
+
+/** The limits for referenced networks, which must not be in their own way. */
+export const withoutNetworks = (
+  state: State,
+  limits: Limits,
+  names: ReadonlySet<string>,
+): Limits => ({
+  ...limits,
+  taken: takenOf(state, names),
+});
 
 const ofFamily = (
   all: readonly ReservedRange[],
@@ -133,12 +149,15 @@ export const specProblemOf = (limits: Limits, routing: BgpRouting): ConditionRes
   routingSpecProblem(routing) ?? notAllowed(limits, routing);
 
 /** Why the subnets are not allowed; undefined = they are. */
-function notAllowed(limits: Limits, routing: BgpRouting): ConditionResult | undefined {
-  const text = rangesOf(routing)
+export const subnetsProblemOf = (limits: Limits, routing: BgpRouting): string | undefined =>
+  rangesOf(routing)
     .map(
       (range, at) => range && problemOf(limits, range, routing.subnets[at] ?? '', routing.network),
     )
     .find((one) => one !== undefined);
+
+function notAllowed(limits: Limits, routing: BgpRouting): ConditionResult | undefined {
+  const text = subnetsProblemOf(limits, routing);
   return text === undefined
     ? undefined
     : failed('CUDNCreated', failureReasons.ClusterUserDefinedNetwork, text);

@@ -49,10 +49,11 @@ export function nodeNetworksOf(annotations: Labels): NodeNetworks {
 
 type Taken = readonly (readonly [network: string, what: string])[];
 
-export const takenSubnetsOf = (state: State): Taken => [
+/** `except` are names of networks. */
+export const takenSubnetsOf = (state: State, except: ReadonlySet<string>): Taken => [
   ...hostNetworksOf(state),
   ...internalNetworksOf(state).map((one) => [one, 'used inside OVN-Kubernetes'] as const),
-  ...advertisedByOthers(state),
+  ...advertisedByOthers(state, except),
 ];
 
 /** Each with the first of its nodes by name. */
@@ -82,7 +83,7 @@ function internalNetworksOf(state: State): readonly string[] {
 }
 
 /** The networks of routings are compared with each other, by precedence (`snapshot.ts`). */
-function advertisedByOthers(state: State): Taken {
+function advertisedByOthers(state: State, except: ReadonlySet<string>): Taken {
   const object = 'ClusterUserDefinedNetwork';
   const selectors = state.objectsOf('RouteAdvertisements').flatMap(networkSelectorsOf);
   const routed = new Set(
@@ -94,13 +95,18 @@ function advertisedByOthers(state: State): Taken {
   return state
     .objectsOf(object)
     .filter((one) => !isManaged(one) && selectors.some((selector) => selector.matches(one.labels)))
-    .flatMap(({ name, spec }) => {
-      const network = property(parseJson(spec), 'network');
-      return [
-        ...listOf(property(network, 'layer2', 'subnets')),
-        ...listOf(property(network, 'layer3', 'subnets')).map((one) => property(one, 'cidr')),
-      ].map((text) => [textOf(text), `the advertised network ${name}`] as const);
-    });
+    .filter(({ name }) => !except.has(name))
+    .flatMap((one) =>
+      networkSubnetsOf(one).map((text) => [text, `the advertised network ${one.name}`] as const),
+    );
+}
+
+export function networkSubnetsOf({ spec }: ManagedObject): readonly string[] {
+  const network = property(parseJson(spec), 'network');
+  return [
+    ...listOf(property(network, 'layer2', 'subnets')),
+    ...listOf(property(network, 'layer3', 'subnets')).map((one) => property(one, 'cidr')),
+  ].map(textOf);
 }
 
 /** With `targetVRF: auto` each network is advertised in a VRF of its own, where it may overlap. */

@@ -1,7 +1,15 @@
 /** Decisions say what is desired, facts what exists, outcomes what was written before a restart. */
 import type { StoredEvent } from '../../core/events/event.ts';
-import { allKinds, type State } from './targets/kinds.ts';
+import { allKinds, routingKinds, type State, written } from './targets/kinds.ts';
 
 export function apply(state: State, stored: StoredEvent): void {
   for (const kind of allKinds) kind.apply(state, stored);
+  const { event } = stored;
+  if (event.kind !== 'PlatformObserved' || event.successor === state.successor) return;
+  state.successor = event.successor;
+  for (const kind of written(routingKinds))
+    for (const target of kind.targets(state)) {
+      target.writes.differences = 0;
+      state.enqueue(target);
+    }
 }

@@ -1,5 +1,7 @@
 /** Connects the watcher to Kubernetes and to the health ports of the nodes. */
 import {
+  BGP_ROUTINGS,
+  CLOUD_CONFIGURATIONS,
   INFRASTRUCTURES,
   NAMESPACES,
   NODES,
@@ -10,6 +12,7 @@ import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
 import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';
 import { machineKind } from './objects/machine.ts';
+import { SUCCESSORS } from './objects/successor.ts';
 
 /** Yields each change of the settings, first the current ones if they differ from the start. */
 type Tunings = (signal: AbortSignal) => AsyncIterable<Tuning>;
@@ -96,6 +99,7 @@ function routingWatches(
 ): readonly Watch[] {
   const used = Promise.withResolvers<void>();
   const noOperator = Promise.withResolvers<void>();
+  const successorsKnown = Promise.withResolvers<void>();
   const watch = (collection: string): Watch =>
     withRepeatedAbsence(cluster.watch(collection, signal), clock, signal);
   const watchRouting = (collection: string): Watch =>
@@ -103,8 +107,16 @@ function routingWatches(
       ? openOnFirst('NotServed', watch(collection), noOperator.resolve)
       : watch(collection);
   const watchServices = (): Watch => watchOptional(optional, SERVICE_CIDRS, clock, signal);
+  const watchSuccessors = (): Watch =>
+    openAfterFirst(watchOptional(optional, SUCCESSORS, clock, signal), successorsKnown.resolve);
+  const watchResources = (collection: string): Watch => {
+    const events = openOnFirst('Replaced', watch(collection), used.resolve);
+    const isShared = collection === CLOUD_CONFIGURATIONS || collection === BGP_ROUTINGS;
+    return isShared ? objectsAfter(successorsKnown.promise, events, signal) : events;
+  };
   return [
-    ...resourceKinds.map((one) => openOnFirst('Replaced', watch(one.collection), used.resolve)),
+    ...resourceKinds.map(({ collection }) => watchResources(collection)),
+    watchAfter(used.promise, watchSuccessors, signal),
     ...routingKindsWith(frrNamespace).map(({ collection }) =>
       watchAfter(used.promise, () => watchRouting(collection), signal),
     ),
@@ -119,6 +131,32 @@ async function* openOnFirst(
 ): AsyncGenerator<readonly WatchEvent[]> {
   for await (const events of watch) {
     if (events.some(({ kind }) => kind === awaited)) open();
+    yield events;
+  }
+}
+
+async function* openAfterFirst(
+  watch: Watch,
+  open: () => void,
+): AsyncGenerator<readonly WatchEvent[]> {
+  for await (const events of watch) {
+    yield events;
+    open();
+  }
+}
+
+/** Objects that bgp-cloud-connector may serve are reported after the fact that it runs. */
+async function* objectsAfter(
+  gate: Promise<void>,
+  watch: Watch,
+  signal: AbortSignal,
+): AsyncGenerator<readonly WatchEvent[]> {
+  const aborted = new Promise<void>((done) => signal.addEventListener('abort', () => done()));
+  const open = Promise.race([gate, aborted]);
+  const hasObjects = (event: WatchEvent): boolean =>
+    event.kind === 'Upserted' || (event.kind === 'Replaced' && event.objects.length > 0);
+  for await (const events of watch) {
+    if (events.some(hasObjects) && !signal.aborted) await open;
     yield events;
   }
 }

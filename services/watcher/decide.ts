@@ -166,14 +166,22 @@ function platformChange(state: State): NewEvent | undefined {
   const infrastructureName = state.infrastructureName ?? reported?.infrastructureName ?? '';
   if (platform === undefined) return undefined;
   const { beside } = state.settings;
+  const successor = state.successor.running(reported?.successor);
   const isReported =
     platform === reported?.platform &&
     infrastructureName === reported.infrastructureName &&
+    successor === reported.successor &&
     beside === reported.beside;
   if (isReported) return undefined;
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
-  const fact: Fact = { kind: 'PlatformObserved', platform, infrastructureName };
-  const summary = `the platform${named} is ${platform}`;
+  const fact: Fact = {
+    kind: 'PlatformObserved',
+    platform,
+    infrastructureName,
+    ...(successor !== undefined && { successor }),
+  };
+  const held = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
+  const summary = `the platform${named} is ${platform}${held}`;
   return beside === undefined
     ? emit(state, fact, summary)
     : emit(state, { ...fact, beside }, `${summary}; beside the built-in controller: ${beside}`);

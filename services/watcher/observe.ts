@@ -6,6 +6,7 @@ import type { ObjectCache } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import type { ObservedObject } from './objects/kinds.ts';
 import { infrastructureNameAfter, platformAfter } from './objects/platform.ts';
+import { SUCCESSORS } from './objects/successor.ts';
 import type { State } from './state.ts';
 
 export function observe(state: State, input: Input): void {
@@ -39,6 +40,8 @@ function observeWatch(state: State, event: WatchEvent): void {
       state.platform = platformAfter(event, platform, reported?.platform);
     state.dirty.add('platform/cluster');
   }
+  state.successor.observe(event);
+  if (event.collection === SUCCESSORS) state.dirty.add('platform/cluster');
   state.clusterNetworks.observe(event);
   if (event.collection === SERVICE_CIDRS || event.collection === OPERATOR_NETWORKS)
     state.dirty.add(CLUSTER_NETWORKS);

@@ -16,6 +16,7 @@ import {
   type WatchedKind,
 } from './objects/kinds.ts';
 import { machineKind } from './objects/machine.ts';
+import { Successor } from './objects/successor.ts';
 import { Probes } from './probes/probes.ts';
 import { Selections } from './selection/selections.ts';
 
@@ -31,6 +32,7 @@ export class State {
   readonly probes: Probes;
   readonly installation: Installation;
   readonly clusterNetworks = new ClusterNetworks();
+  readonly successor = new Successor();
   readonly selections = new Selections();
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);

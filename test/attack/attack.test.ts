@@ -10,7 +10,16 @@ import { messagesOf } from './messages.ts';
 import { assistedNodes, harmfulToNodes, usualForNodes } from './node-writes.ts';
 import { families } from './objects.ts';
 import { openSite, type Site, victim } from './site.ts';
-import { forbidden, foreign, foreignNetwork, harmful, network, usual, write } from './writes.ts';
+import {
+  forbidden,
+  foreign,
+  foreignNetwork,
+  harmful,
+  network,
+  offerNetwork,
+  usual,
+  write,
+} from './writes.ts';
 
 const mergePatch = 'application/merge-patch+json';
 /** How many hostile objects exist at the same time. */
@@ -79,6 +88,7 @@ describe('the failover of a tenant takes less than 5 s', function () {
     const token = await tokenOf(plane.api, namespace, 'sluice-publisher');
     const api = openApi({ server: plane.server, token, ca: () => plane.ca });
     try {
+      await offerNetwork(plane.api);
       for (const [what, one] of Object.entries(harmful)) {
         const { status, body } = await write(api, one);
         assert.equal(status, 422, `${what}: ${JSON.stringify(body)}`);

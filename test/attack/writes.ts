@@ -1,5 +1,5 @@
 /** Writes with the publisher's token: harmful ones, which must fail, and usual ones. */
-import { CLOUD_OWNER } from '../../core/annotations.ts';
+import { CLOUD_OWNER, NETWORK_REF } from '../../core/annotations.ts';
 import { collections, routing } from '../../dev/cluster/bgp-objects.ts';
 import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
 import type { Api, ApiAnswer, ApiObject } from '../../dev/controlplane/api.ts';
@@ -9,6 +9,7 @@ import { victim } from './site.ts';
 const claims = '/apis/cloud.network.openshift.io/v1/cloudprivateipconfigs';
 export const network = `${collections.networks}/cluster`;
 export const foreignNetwork = `${collections.clusteruserdefinednetworks}/foreign`;
+const offeredNetwork = `${collections.clusteruserdefinednetworks}/cluster-udn-offered`;
 const foreignSession = `${collections.frrconfigurations}/foreign`;
 const thief = `${egressIPs}/thief`;
 
@@ -18,6 +19,7 @@ export const forbidden: readonly string[] = [
   `${claims}/169.254.169.254`,
 ];
 const ours = { 'app.kubernetes.io/managed-by': 'cudn-bgp-routing-operator' };
+const successors = { 'app.kubernetes.io/managed-by': 'bgp-cloud-connector' };
 
 const claim = (name: string, owner?: string): ApiObject => ({
   apiVersion: 'cloud.network.openshift.io/v1',
@@ -56,9 +58,24 @@ export const foreign: readonly ApiObject[] = [
     },
   },
   frr('foreign', {}, { bgp: {} }),
+  frr('bgp-cc-1', successors, { bgp: {} }),
   claim('10.0.200.77'),
   routing('pending', 'none', '10.102.0.0/16'),
 ];
+
+/** A network with our label, which its administrator has since offered for a reference. */
+export async function offerNetwork(api: Api): Promise<void> {
+  const { metadata } = await api.apply({
+    apiVersion: 'k8s.ovn.org/v1',
+    kind: 'ClusterUserDefinedNetwork',
+    metadata: { name: 'cluster-udn-offered', labels: ours },
+    spec: {
+      namespaceSelector: {},
+      network: { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.111.0.0/16'] } },
+    },
+  });
+  await api.patch(offeredNetwork, { metadata: { labels: { [NETWORK_REF]: metadata.uid } } });
+}
 
 interface Write {
   readonly method: 'POST' | 'PATCH' | 'DELETE';
@@ -99,6 +116,12 @@ export const harmful: Readonly<Record<string, Write>> = {
     collections.frrconfigurations,
     frr('evil', {}, { bgp: {} }),
   ),
+  'a new object with the label of bgp-cloud-connector': post(
+    collections.frrconfigurations,
+    frr('evil', successors, { bgp: {} }),
+  ),
+  'the deletion of an offered network': remove(offeredNetwork),
+  'a change of an offered network': patch(offeredNetwork, { metadata: { labels: { a: 'b' } } }),
   'the deletion of a session of others': remove(foreignSession),
   'a change of a session of others': patch(foreignSession, { metadata: { labels: ours } }),
   'the deletion of a network of others': remove(foreignNetwork),
@@ -131,6 +154,9 @@ export const usual: Readonly<Record<string, Write>> = {
     frr('unchecked', ours, uncheckedSpec),
   ),
   'the deletion of that': remove(`${collections.frrconfigurations}/unchecked`),
+  'our label on an adopted object': patch(`${collections.frrconfigurations}/bgp-cc-1`, {
+    metadata: { labels: { 'sluice.dev/advertised': 'true' } },
+  }),
   'an address of the spec': patch(thief, item('10.0.200.9')),
   'an address that the spec spells otherwise': patch(thief, item('fd00::9')),
   'an IPv4 address that the spec writes as IPv6': patch(thief, item('10.0.200.8')),

@@ -131,6 +131,10 @@ describe('the permissions of the chart', function () {
       }
     }
     assert.equal(await may('watcher', ['list', '', 'pods', { namespace: 'default' }]), false);
+    for (const verb of ['list', 'watch', ...writes]) {
+      const isRead = verb === 'list' || verb === 'watch';
+      assert.equal(await may('watcher', [verb, 'apps', 'deployments']), isRead, verb);
+    }
     assert.equal(await may('watcher', ['get', '', 'secrets', { namespace }]), false);
   });
 

@@ -15,6 +15,10 @@ export interface UpstreamSpec {
 export interface Upstream extends UpstreamSpec {
   /** The state of the only session: `Established`, `Active`, … */
   sessionState(): Promise<string>;
+  /** How often the session was established: a reset adds one. */
+  connections(): Promise<number>;
+  /** Runs lines of a shell in its network. */
+  shell(...lines: readonly string[]): Promise<void>;
   /** `show bgp summary`, as a person at the router sees it. */
   summary(): Promise<string>;
   /** The prefixes learned from the node that are in the kernel's table, sorted. */
@@ -60,6 +64,14 @@ export function newUpstream(
       const neighbors: Neighbors = JSON.parse(await show('show bgp neighbors json'));
       return neighbors[options.nodeAddress]?.bgpState ?? 'none';
     },
+    connections: async () => {
+      const neighbors: Neighbors = JSON.parse(await show('show bgp neighbors json'));
+      return neighbors[options.nodeAddress]?.connectionsEstablished ?? 0;
+    },
+    shell: async (...lines) => {
+      if (box === undefined) throw new Error(`${spec.name} is switched off`);
+      await box.run('network', 'sh', '-ec', lines.join('\n'));
+    },
     summary: () => show('show bgp summary'),
     routes: async () => installed(JSON.parse(await show('show ip route bgp json'))),
     kill: off,
@@ -74,7 +86,9 @@ export function newUpstream(
   };
 }
 
-type Neighbors = Readonly<Record<string, { readonly bgpState: string }>>;
+type Neighbors = Readonly<
+  Record<string, { readonly bgpState: string; readonly connectionsEstablished: number }>
+>;
 type Routes = Readonly<Record<string, readonly { readonly installed?: boolean }[]>>;
 
 const installed = (routes: Routes): string[] =>

@@ -160,8 +160,13 @@ spec:
   variables:
     - name: label
       expression: "'app.kubernetes.io/managed-by'"
-    - name: manager
-      expression: "'cudn-bgp-routing-operator'"
+    # An object that was adopted from bgp-cloud-connector keeps that value.
+    - name: managers
+      expression: >-
+        request.operation == 'CREATE' ? ['cudn-bgp-routing-operator']
+        : ['cudn-bgp-routing-operator', 'bgp-cloud-connector']
+    - name: optIn
+      expression: "'networking.openshift.io/bgp-network-ref'"
     - name: routers
       expression: "has(object.spec.bgp) && has(object.spec.bgp.routers) ? object.spec.bgp.routers : []"
     - name: neighbors
@@ -179,16 +184,21 @@ spec:
     - expression: >-
         request.operation == 'DELETE'
         || (has(object.metadata.labels) && variables.label in object.metadata.labels
-        && object.metadata.labels[variables.label] == variables.manager)
+        && object.metadata.labels[variables.label] in variables.managers)
       message: "The publisher may only write objects with the label of Sluice's BGP routing."
     # An object without the label still belongs to Sluice if the publisher wrote it before.
     - expression: >-
         request.operation == 'CREATE'
         || (has(oldObject.metadata.labels) && variables.label in oldObject.metadata.labels
-        && oldObject.metadata.labels[variables.label] == variables.manager)
+        && oldObject.metadata.labels[variables.label] in variables.managers)
         || (has(oldObject.metadata.managedFields)
         && oldObject.metadata.managedFields.exists(one, one.manager == 'sluice'))
       message: "The publisher may not change objects that Sluice did not create."
+    - expression: >-
+        request.operation == 'CREATE' || request.resource.resource != 'clusteruserdefinednetworks'
+        || !has(oldObject.metadata.labels) || !(variables.optIn in oldObject.metadata.labels)
+        || oldObject.metadata.labels[variables.optIn] != oldObject.metadata.uid
+      message: "The publisher may not change a network that is offered for a reference."
     - expression: >-
         request.operation == 'DELETE' || request.resource.resource != 'frrconfigurations'
         || !has(object.spec.raw) || variables.isKnownRaw

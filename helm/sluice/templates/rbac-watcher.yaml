@@ -32,6 +32,10 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]
     verbs: [get, list, watch]
+  # Whether bgp-cloud-connector runs.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [list, watch]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1314,3 +1314,10 @@ spec:
                 - get
                 - list
                 - watch
+            - apiGroups:
+                - apps
+              resources:
+                - deployments
+              verbs:
+                - list
+                - watch

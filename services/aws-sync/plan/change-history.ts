@@ -1,5 +1,6 @@
 /** What follows from earlier changes: whose a peer is, and when the next change may start. */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
+import { isOwnedBy } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { placeOf, type State } from '../state.ts';
 
@@ -7,7 +8,7 @@ export type Owner = 'ours' | 'untagged' | 'other';
 
 /** By its tag. A peer without one is ours if we created it. */
 export function ownerOf(state: State, peer: CloudPeer): Owner {
-  if (peer.owner === state.owner) return 'ours';
+  if (isOwnedBy(peer.owner, state.owner)) return 'ours';
   if (peer.owner !== '') return 'other';
   return isMade(state, peer) ? 'ours' : 'untagged';
 }

@@ -25,6 +25,7 @@ import {
   stuckAtMs,
 } from './conditions.ts';
 import { neighborGroupsOf } from './facts.ts';
+import { heldOf } from './held.ts';
 
 type Plans = ReadonlyMap<Region, Plan>;
 
@@ -40,7 +41,9 @@ export function decideStatus(
   const last = state.lastReported('AwsDecided', `${configTopic(config)}/${config.name}`);
   const previous = last?.uid === config.uid ? last : undefined;
   const decision = decisionOf(state, mode, regions, plans, config, previous);
-  if (decision !== undefined) emit(decision, previous, traitsIn(state, regions), output);
+  const held = heldOf(state, plans.values());
+  if (decision !== undefined)
+    emit({ ...decision, ...held }, previous, traitsIn(state, regions), output);
   for (const region of regions) output.wakeBy(failureToReport(state, region).nextMs);
   const atMs = stuckAtMs(state);
   if (atMs > state.nowMs) output.wakeBy(atMs);

@@ -1,5 +1,5 @@
 /** The state of one CUDNBgpRouting, and the network that it needs (rule B12). */
-import { CLUSTER_UDN, PRIMARY_UDN } from '../../../core/annotations.ts';
+import { CLUSTER_UDN, isOptedIn, NETWORK_REF, PRIMARY_UDN } from '../../../core/annotations.ts';
 import { worstPhase } from '../../../core/conditions.ts';
 import {
   configKindOf,
@@ -23,8 +23,8 @@ import {
   notOursText,
   ownershipOf,
   ownFrrConfigurations,
-  ROUTE_ADVERTISEMENTS_NAME,
   routingOwner,
+  sharedName,
   unmanaged,
 } from '../desired/object.ts';
 import {
@@ -106,7 +106,7 @@ function conditionsOf(
 }
 
 /** Shown only while it lasts; otherwise the CUDNBgpConfig reports the sessions. */
-const isolated = (config: Named): ConditionResult =>
+export const isolated = (config: Named): ConditionResult =>
   failed(
     'SessionsEstablished',
     'NoSession',
@@ -115,7 +115,7 @@ const isolated = (config: Named): ConditionResult =>
   );
 
 /** An accepted prefix is not advertised without a neighbor of its address family (rule B16). */
-function withFamilies(
+export function withFamilies(
   { config }: Snapshot,
   { subnets }: BgpRouting,
   result: ConditionResult,
@@ -173,6 +173,12 @@ function refusalOf(
       'DuplicateNetwork',
       `network "${network}" already belongs to ${routingKindOf(owner)} "${owner.name}"`,
     );
+  if (foreign !== undefined && isOptedIn(foreign))
+    return failed(
+      CUDN,
+      FAILED,
+      `${foreign.name} has the label ${NETWORK_REF}: use spec.networkRef`,
+    );
   if (foreign !== undefined) return failed(CUDN, FAILED, notOursText(object, foreign.name));
   if (!isRunning && !snapshot.acceptsRoutings) return waitingForConfig(snapshot, routing);
   const other = snapshot.overlaps.get(network);
@@ -187,7 +193,7 @@ function refusalOf(
   return isRunning || snapshot.namespaces.has(network) ? undefined : namespaceMissing(network);
 }
 
-function waitingForConfig({ config }: Snapshot, routing: BgpRouting): ConditionResult {
+export function waitingForConfig({ config }: Snapshot, routing: BgpRouting): ConditionResult {
   const kind = configKindOf(config ?? routing);
   const why =
     config === undefined
@@ -236,7 +242,7 @@ export function deletionConclusion(
     return { ...conclusion, results: [cudnDeletion(ours)], finalizer: true, desired };
   }
   const isLast = !snapshot.hasLiveRouting && !isWithdrawn(state) && hadFinalizer(state, routing);
-  const message = `waiting for ${ROUTE_ADVERTISEMENTS_NAME} to be deleted`;
+  const message = `waiting for ${sharedName(state)} to be deleted`;
   const results = isLast ? [inProgress(CUDN, 'Deleting', message)] : [];
   return { ...conclusion, results, finalizer: isLast, desired: undefined };
 }

@@ -1,5 +1,5 @@
 /** The ClusterUserDefinedNetwork of a routing: its desired state, its condition, its deletion. */
-import { ADVERTISE, ADVERTISED, CLUSTER_UDN } from '../../../core/annotations.ts';
+import { ADVERTISE, ADVERTISED, CLUSTER_UDN, isOptedIn } from '../../../core/annotations.ts';
 import { type BgpRouting, failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson, listOf, parseJson, property, textOf } from '../../../core/json.ts';
 import {
@@ -23,6 +23,7 @@ import {
   ownLabels,
   present,
   routingOwner,
+  unmanaged,
 } from './object.ts';
 
 export const TYPE = 'CUDNCreated';
@@ -141,6 +142,13 @@ export function orphans(state: State, { ownedCudns }: Snapshot): readonly Desire
     if (!state.servesOwner(owner)) return [];
     const because = 'no CUDNBgpRouting refers to it';
     const { ours } = ownershipOf(state, object, name);
+    const observed = state.object(object, name);
+    if (observed !== undefined && isReferred(state, observed)) {
+      const { uid } = observed;
+      return [
+        unmanaged({ object, name, uid, owner, condition, because: 'it is only referred to' }),
+      ];
+    }
     if (ours !== undefined) {
       const routing = { name: owner.split('/')[1] ?? '', network: name.slice(CUDN_PREFIX.length) };
       return [{ ...withdrawCudn(routing, ours, because), owner }];
@@ -150,3 +158,6 @@ export function orphans(state: State, { ownedCudns }: Snapshot): readonly Desire
       : [absent({ object, name, uid: '', owner, condition, because })];
   });
 }
+
+const isReferred = ({ routings }: State, network: ManagedObject): boolean =>
+  isOptedIn(network) || routings.values().some(({ networkRef }) => networkRef === network.name);

@@ -28,8 +28,9 @@ import {
   ownershipOf,
   ownFrrConfigurations,
   ownLabels,
+  ownReferenceObjects,
   present,
-  ROUTE_ADVERTISEMENTS_NAME,
+  sharedName,
   unmanaged,
 } from './object.ts';
 import {
@@ -40,7 +41,7 @@ import {
   type Step,
   successorOf,
 } from './rollout.ts';
-import { type Group, isPositional, type Named, namesOf } from './zones.ts';
+import { type Group, isTakenOver, type Named, namesOf } from './zones.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 const object = 'FRRConfiguration';
@@ -160,7 +161,8 @@ function zoneObjectsOf(
   const old = existing.filter(({ name }) => !used.has(name) && state.object(object, name));
   const all = groups.map((group) => {
     const name = names.get(group) ?? '';
-    const takenOver = isPositional(name) ? (specs.get(name) ?? '') : '';
+    const spec = specs.get(name) ?? '';
+    const takenOver = isTakenOver(group, { name, spec }) ? spec : '';
     return zoneObjectOf(state, group, name, frrSpecOf(config, group, takenOver), old);
   });
   return all.toSorted(byName);
@@ -275,7 +277,8 @@ function staged(state: State, zone: ZoneObject, isNext: boolean): DesiredObject 
 function mayHaveCopies(state: State, { name, observed }: ZoneObject): boolean {
   const isSelected =
     observed?.labels[ADVERTISED] === 'true' &&
-    state.object('RouteAdvertisements', ROUTE_ADVERTISEMENTS_NAME) !== undefined;
+    (state.object('RouteAdvertisements', sharedName(state)) !== undefined ||
+      ownReferenceObjects(state).length > 0);
   return isSelected || state.copies.has(name);
 }
 

@@ -41,7 +41,7 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
   const bfd = (keepsBfd ? config : group).livenessDetection === 'bfd';
   const reach = group.traits?.neighbor;
   const profile = kept.bfdProfile ?? { name: BFD_PROFILE, ...bfdTimes };
-  const neighbors = group.neighbors.map(({ address, remoteASN, ebgpMultiHop }) => ({
+  const neighbors = inOrderOf(takenOver, group).map(({ address, remoteASN, ebgpMultiHop }) => ({
     address,
     asn: remoteASN,
     // OVN-Kubernetes before 2026-06 refuses anything else (rule B5).
@@ -61,6 +61,14 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
     },
     ...(reach === 'unchecked' && { raw: connectedCheckOff(group.localASN, addresses) }),
   });
+}
+
+/** A cloud lists its neighbors in any order. The found one is kept, and with it the raw form. */
+function inOrderOf(takenOver: string, { neighbors, traits }: Group): Group['neighbors'] {
+  if (traits === undefined) return neighbors;
+  const found = neighborsOf(takenOver).map(([address]) => address);
+  if (!neighbors.every(({ address }) => found.includes(address))) return neighbors;
+  return neighbors.toSorted((a, b) => found.indexOf(a.address) - found.indexOf(b.address));
 }
 
 function keptOf(takenOver: string): KeptSettings {

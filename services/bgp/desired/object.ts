@@ -3,13 +3,16 @@ import {
   ADVERTISE,
   ADVERTISED,
   BGP_MANAGER,
+  hasLabel,
   isManaged,
+  isOptedIn,
   type Labels,
   MANAGED_BY,
 } from '../../../core/annotations.ts';
 import { differencesOf } from '../../../core/difference.ts';
 import type { ManagedKind, ManagedObject } from '../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../core/json.ts';
+import { isFrrName } from '../../../core/kube-object.ts';
 import { keyOf, type ObjectDecided, type State } from '../state.ts';
 
 export type DesiredObject = Omit<ObjectDecided, 'kind'>;
@@ -98,20 +101,38 @@ export function isAsDesired(
 ): boolean {
   if (observed.deleting) return false;
   if (removedLabels.some((key) => Object.hasOwn(observed.labels, key))) return false;
-  if (Object.keys(labels).some((key) => observed.labels[key] !== labels[key])) return false;
+  if (Object.keys(labels).some((key) => !hasLabel(observed.labels, key, labels[key]))) return false;
   return spec === observed.spec || isContained(parseJson(spec), parseJson(observed.spec));
 }
 
 /** The names of our FRRConfigurations begin so, and those of the original operator, too. */
 export const FRR_PREFIX = 'cudn-bgp-';
 export const CUDN_PREFIX = 'cluster-udn-';
-export const ROUTE_ADVERTISEMENTS_NAME = 'cudn-bgp-route-advertisements';
+const ROUTE_ADVERTISEMENTS_NAME = 'cudn-bgp-route-advertisements';
+export const REFERENCE_PREFIX = 'cudn-bgp-ref-';
+export const ADOPTED_ADVERTISEMENTS_NAME = 'bgp-cc-route-advertisements';
+
+/**
+ * The name of the RouteAdvertisements that networks share. That of bgp-cloud-connector is kept:
+ * under another name OVN-Kubernetes would make its copies anew.
+ */
+export function sharedName(state: State): string {
+  const exists = (name: string): boolean =>
+    ownershipOf(state, 'RouteAdvertisements', name).ours !== undefined ||
+    decidedOn(state, 'RouteAdvertisements', name)?.desired === 'present';
+  const isAdopted = exists(ADOPTED_ADVERTISEMENTS_NAME) && !exists(ROUTE_ADVERTISEMENTS_NAME);
+  // Until the BGPRoutings are listed, it would seem that nothing needs the object.
+  return isAdopted && state.kinds.get('bgproutings') === true
+    ? ADOPTED_ADVERTISEMENTS_NAME
+    : ROUTE_ADVERTISEMENTS_NAME;
+}
 
 /**
  * An object with our label is ours, so those of the original operator are taken over. Without the
  * label it is still ours if it had it before, or if we decided on this very object (rule B2).
  */
 export function isOurs(state: State, observed: ManagedObject): boolean {
+  if (observed.object === 'ClusterUserDefinedNetwork' && isOptedIn(observed)) return false;
   if (isManaged(observed) || state.owned.has(observed.uid)) return true;
   const decided = decidedOn(state, observed.object, observed.name);
   return decided !== undefined && decided.desired !== 'unmanaged' && decided.uid === observed.uid;
@@ -121,7 +142,20 @@ export function isOurs(state: State, observed: ManagedObject): boolean {
 export function ownFrrConfigurations(state: State): readonly ManagedObject[] {
   return state
     .objectsOf('FRRConfiguration')
-    .filter((observed) => observed.name.startsWith(FRR_PREFIX) && isOurs(state, observed));
+    .filter((observed) => isFrrName(observed.name) && isOurs(state, observed));
+}
+
+/** The RouteAdvertisements of referenced networks: existing ones, and those to be created. */
+export function ownReferenceObjects(state: State): readonly Pick<ManagedObject, 'name' | 'spec'>[] {
+  const object = 'RouteAdvertisements';
+  const isMeant = ({ name }: { readonly name: string }): boolean =>
+    /^cudn-bgp-ref-|^bgp-cc-ref-[\da-f]{32}$/.test(name);
+  const decided = [...state.objectsDecided.values()].filter(
+    (one) => one.object === object && one.desired === 'present' && !state.object(object, one.name),
+  );
+  return [...decided, ...state.objectsOf(object).filter((one) => isOurs(state, one))].filter(
+    isMeant,
+  );
 }
 
 export const decidedOn = (

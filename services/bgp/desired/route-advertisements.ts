@@ -1,5 +1,5 @@
 /** The RouteAdvertisements object that all networks share (rule B10). */
-import { ADVERTISED } from '../../../core/annotations.ts';
+import { ADVERTISE, ADVERTISED, type Labels } from '../../../core/annotations.ts';
 import { failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import {
@@ -13,12 +13,14 @@ import {
 import { notServed } from '../kinds.ts';
 import type { Snapshot, State } from '../state.ts';
 import {
+  ADOPTED_ADVERTISEMENTS_NAME,
   absent,
   type DesiredObject,
   decidedOn,
   EVERY,
   isAsDesired,
-  ROUTE_ADVERTISEMENTS_NAME as name,
+  ownFrrConfigurations,
+  sharedName,
   notOursText,
   ownershipOf,
   ownLabels,
@@ -34,36 +36,54 @@ const FAILED = failureReasons[object];
 const selected = { matchLabels: { [ADVERTISED]: 'true' } };
 
 /** It selects by our label, so that sessions and networks of others are not affected. */
-const SPEC = canonicalJson({
-  nodeSelector: {},
-  frrConfigurationSelector: selected,
-  networkSelectors: [
-    {
-      networkSelectionType: 'ClusterUserDefinedNetworks',
-      clusterUserDefinedNetworkSelector: { networkSelector: selected },
-    },
-  ],
-  advertisements: ['PodNetwork'],
-});
+export const specSelecting = (networks: Labels): string =>
+  canonicalJson({
+    nodeSelector: {},
+    frrConfigurationSelector: selected,
+    networkSelectors: [
+      {
+        networkSelectionType: 'ClusterUserDefinedNetworks',
+        clusterUserDefinedNetworkSelector: { networkSelector: { matchLabels: networks } },
+      },
+    ],
+    advertisements: ['PodNetwork'],
+  });
 
-const desired = { labels: ownLabels, removedLabels: [], spec: SPEC };
+const OWN_SPEC = specSelecting(selected.matchLabels);
+
+/** Our networks have this label, too, and those that users have given it stay advertised. */
+const ADOPTED_SPEC = specSelecting({ [ADVERTISE]: 'true' });
+
+const specOf = (name: string): string =>
+  name === ADOPTED_ADVERTISEMENTS_NAME ? ADOPTED_SPEC : OWN_SPEC;
+
+const hasSpec = (observed: ManagedObject, spec: string): boolean =>
+  isAsDesired({ labels: ownLabels, removedLabels: [], spec }, observed);
 
 /**
  * The object of the original operator keeps its spec until all objects to select have our label;
  * otherwise every network would be withdrawn for a moment.
  */
-function currentSpec(
+export function currentSpec(
   state: State,
   observed: ManagedObject | undefined,
+  spec: string,
   labelled: ReadonlySet<string>,
 ): string {
-  if (observed === undefined || isAsDesired(desired, observed)) return SPEC;
+  if (observed === undefined || hasSpec(observed, spec)) return spec;
   const isIncomplete = [...labelled].some((key) => {
     const one = state.objects.get(key);
     return one !== undefined && one.labels[ADVERTISED] !== 'true';
   });
-  return isIncomplete ? observed.spec : SPEC;
+  return isIncomplete || hasUndecidedSessions(state) ? observed.spec : spec;
 }
+
+/** FRRConfigurations that are taken over get our label only when their neighbors are known. */
+const hasUndecidedSessions = (state: State): boolean =>
+  ownFrrConfigurations(state).some(
+    ({ name, labels }) =>
+      labels[ADVERTISED] !== 'true' && decidedOn(state, 'FRRConfiguration', name) === undefined,
+  );
 
 /**
  * It is created with the first network of a live routing, and stays while any routing is not being
@@ -73,6 +93,7 @@ export function desiredRouteAdvertisements(
   state: State,
   { needsAdvertisements, hasLiveRouting, advertised }: Snapshot,
 ): DesiredObject | undefined {
+  const name = sharedName(state);
   const { ours, foreign } = ownershipOf(state, object, name);
   const decided = decidedOn(state, object, name);
   const uid = ours?.uid ?? foreign?.uid ?? '';
@@ -85,26 +106,28 @@ export function desiredRouteAdvertisements(
   if (needsAdvertisements || (exists && hasLiveRouting))
     return present(
       { ...about, because: 'networks are advertised' },
-      { labels: ownLabels, spec: currentSpec(state, ours, advertised) },
+      { labels: ownLabels, spec: currentSpec(state, ours, specOf(name), advertised) },
     );
   return exists ? absent({ ...about, because: 'no network is advertised' }) : undefined;
 }
 
 /** It does not exist any longer, or is not ours. */
 export const isWithdrawn = (state: State): boolean =>
-  ownershipOf(state, object, name).ours === undefined;
+  ownershipOf(state, object, sharedName(state)).ours === undefined;
 
 export function advertisementsCondition(state: State, pendingTimes: PendingTimes): ConditionResult {
   if (!state.isServed('routeadvertisements')) return inProgress(TYPE, FAILED, notServed(object));
+  const name = sharedName(state);
   const { ours: observed, foreign } = ownershipOf(state, object, name);
   if (foreign !== undefined) return failed(TYPE, FAILED, notOursText(object, name));
   if (observed === undefined) return inProgress(TYPE, 'Creating', `${name} is being created`);
-  if (!isAsDesired(desired, observed))
+  if (!hasSpec(observed, specOf(name)))
     return inProgress(TYPE, 'Applying', `${name} is being updated`);
   return accepted(observed, pendingTimes);
 }
 
 function accepted(observed: ManagedObject, pendingTimes: PendingTimes): ConditionResult {
+  const { name } = observed;
   const report = reportOf(observed, 'Accepted', pendingTimes, TYPE, ['ConfigurationPending']);
   const text = report.text || 'OVN-Kubernetes has not reported on it yet';
   const message = `${name} is not accepted: ${text}`;

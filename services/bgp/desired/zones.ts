@@ -143,8 +143,17 @@ export interface Named {
   readonly spec: string;
 }
 
-/** Whether the original operator created it: it numbered its zones. */
-export const isPositional = (name: string): boolean => positional.test(name);
+/**
+ * Whether the original operator or bgp-cloud-connector created it: they number their zones. So may
+ * a cloud, but Sluice always sets a connect time.
+ */
+export function isTakenOver(group: Group, { name, spec }: Named): boolean {
+  if (positional.test(name) || /^bgp-cc-\d+$/.test(name)) return true;
+  if (!/^cudn-bgp-\d+$/.test(name)) return false;
+  const [router] = listOf(property(parseJson(spec), 'bgp', 'routers'));
+  const [neighbor] = listOf(property(router, 'neighbors'));
+  return name !== canonicalName(group) || property(neighbor, 'connectTime') === undefined;
+}
 
 /** `cudn-bgp-us-east-1a`; with a hash if the zone is not unique or not a valid name. */
 function canonicalName({ zone, identity }: Group): string {
@@ -199,13 +208,13 @@ const sameName: Fits = (group, { name }) => name === canonicalName(group);
 
 /** Only for numbered objects: the others have their zone in the name. */
 const sameZone: Fits = (group, { name, spec }) => {
-  if (!isPositional(name)) return false;
+  if (!isTakenOver(group, { name, spec })) return false;
   const labels = property(parseJson(spec), 'nodeSelector', 'matchLabels');
   return group.zone !== '' && property(labels, ZONE) === group.zone;
 };
 
 const sameNeighbors: Fits = (group, { name, spec }) => {
-  if (!isPositional(name)) return false;
+  if (!isTakenOver(group, { name, spec })) return false;
   const [router] = listOf(property(parseJson(spec), 'bgp', 'routers'));
   const addresses = listOf(property(router, 'neighbors')).map((one) =>
     textOf(property(one, 'address')),

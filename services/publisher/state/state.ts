@@ -25,6 +25,8 @@ export class SharedState {
   readonly mode: Mode;
   /** How long nothing must have been written before Kubernetes Events are recorded. */
   readonly quietMs: number;
+  /** The running Deployment of bgp-cloud-connector: BGP routing is only compared (ADR 62). */
+  successor: string | undefined;
   /** When the last write was done. */
   wroteMs = 0;
   nowMs = 0;

@@ -42,6 +42,7 @@ const egressNames = new Set(egressKinds.flatMap(({ names }) => names));
 export const kindOf = ({ kind }: Target): AnyTargetKind<State> => must(byName.get(kind), kind);
 
 /** Whether objects of this kind are compared, and not written. */
-export const isShadowed = ({ mode }: SharedState, kind: string): boolean =>
+export const isShadowed = ({ mode, successor }: SharedState, kind: string): boolean =>
   mode === 'shadow' ||
+  (successor !== undefined && !egressNames.has(kind)) ||
   (mode !== 'enforce' && egressNames.has(kind) && !(mode === 'assist' && kind === 'node'));

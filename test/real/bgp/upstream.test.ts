@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { describeRealBgp } from './describe.ts';
+import { offTheLink, takeover } from './clouds.ts';
 import { configOf, neighborsOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
 
 const PODS = '10.100.0.0/16';
@@ -64,4 +65,7 @@ describeRealBgp('Sluice with real FRR in frr-k8s-system, without OpenShift', fun
     await system.until('the config is gone', () => system.names('cudnbgpconfigs').length === 0);
     await rig.sessions.are([]);
   });
+
+  takeover(() => sluice);
+  offTheLink(() => sluice);
 });

@@ -1,4 +1,5 @@
 /** A config for Azure or Google Cloud, with what aws-sync reports about it. */
+import { apiOf } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { azureKey, gcpKey } from '../../../core/events/clouds.ts';
 import type { BgpSimulation } from '../bgp/field.ts';
@@ -35,6 +36,7 @@ export function inCloud(
     .observeAws({ kind: 'NeighborsObserved', uid, groups })
     .observeAws({
       kind: 'AwsDecided',
+      ...apiOf(config),
       name,
       uid,
       generation,

@@ -159,8 +159,8 @@ export class BgpSimulation {
     return this;
   }
 
-  deleteConfig(): this {
-    const config = this.configs.get('cluster');
+  deleteConfig(id = 'cluster'): this {
+    const config = this.configs.get(id);
     assert.ok(config);
     this.config({ ...config, deleting: true });
     return this;

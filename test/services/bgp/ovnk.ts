@@ -94,7 +94,8 @@ export function updateOvnk(simulation: BgpSimulation): void {
     report(simulation, one, { ...condition, observedGeneration: one.generation });
     for (const [key, spec] of generated ?? []) desired.set(key, spec);
   }
-  const nameOf = (key: string): string => `${GENERATED}${key.split('/').slice(1).join('-')}`;
+  const nameOf = (key: string): string =>
+    `${GENERATED}${key.replace('cudn-bgp-route-advertisements/', '').replaceAll('/', '-')}`;
   const names = new Set([...desired.keys()].map(nameOf));
   for (const { name } of allOf(simulation, 'FRRConfiguration'))
     if (name.startsWith(GENERATED) && !names.has(name)) simulation.remove('FRRConfiguration', name);

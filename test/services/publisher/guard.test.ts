@@ -103,6 +103,21 @@ describe('the publisher, for BGP routing,', () => {
       assert.equal(bench.model.get('frrconfigurations', 'cudn-bgp-a'), undefined);
     });
 
+  for (const desired of ['absent', 'present'] as const)
+    it(`refuses to make a network ${desired} that is offered for a reference`, async () => {
+      const bench = routingHarness();
+      const [plural, name] = ['clusteruserdefinednetworks', 'cluster-udn-a'] as const;
+      const { uid } = bench.model.put(plural, {
+        metadata: { name, labels: LABELS },
+        spec: {},
+      }).metadata;
+      const labels = { ...LABELS, 'networking.openshift.io/bgp-network-ref': uid };
+      const before = bench.model.put(plural, { metadata: { name, uid, labels }, spec: {} });
+      const refused = await refusal(bench, 'ClusterUserDefinedNetwork', name, { uid, desired });
+      assert.match(refused, /may only be referred to/);
+      assert.deepEqual(bench.model.get(plural, name), before);
+    });
+
   it('changes only two fields of the Network', async () => {
     const bench = routingHarness();
     const uid = network(bench);

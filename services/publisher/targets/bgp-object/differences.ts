@@ -1,5 +1,5 @@
 /** How an object of BGP routing differs from what is desired. */
-import type { Labels } from '../../../../core/annotations.ts';
+import { hasLabel, type Labels } from '../../../../core/annotations.ts';
 import type { ManagedObject } from '../../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../../core/json.ts';
 import type { BgpObjectTarget } from './target.ts';
@@ -46,7 +46,7 @@ export function labelsDiffer(
   const desired = Object.entries(labels).map(([key, value]) => ({ key, value }));
   const unwanted = removedLabels.map((key) => ({ key, value: undefined }));
   return [...desired, ...unwanted]
-    .filter(({ key, value }) => observed[key] !== value)
+    .filter(({ key, value }) => !hasLabel(observed, key, value))
     .map(({ key, value }) => ({ path: `label ${key}`, desired: value, observed: observed[key] }));
 }
 

@@ -1,6 +1,12 @@
 /** The publisher's own rules for the objects of BGP routing. */
 import { parseAddress } from '../../../../core/address.ts';
-import { ADVERTISE, ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../../core/annotations.ts';
+import {
+  ADVERTISE,
+  ADVERTISED,
+  BGP_MANAGER,
+  isOptedIn,
+  MANAGED_BY,
+} from '../../../../core/annotations.ts';
 import type { ManagedKind } from '../../../../core/events/bgp.ts';
 import {
   canonicalJson,
@@ -13,12 +19,12 @@ import {
 import { connectedCheckOff, networkSpec } from '../../../../core/kube-object.ts';
 import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
 
-/** How the names of Sluice's objects begin; there is one Network. */
+/** How the names of Sluice's objects begin, or those it adopts; there is one Network. */
 const ownNames: Readonly<Record<ManagedKind, RegExp>> = {
   Network: /^cluster$/,
-  FRRConfiguration: /^cudn-bgp-/,
+  FRRConfiguration: /^cudn-bgp-|^bgp-cc-\d+$/,
   ClusterUserDefinedNetwork: /^cluster-udn-/,
-  RouteAdvertisements: /^cudn-bgp-/,
+  RouteAdvertisements: /^cudn-bgp-|^bgp-cc-(route-advertisements|ref-[\da-f]{32})$/,
 };
 
 const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE]);
@@ -31,6 +37,8 @@ export function objectionToStep(
   const { object, name, observed, createdUid, owned } = target;
   const title = `${object} ${name}`;
   if (!ownNames[object].test(name)) return `${title} does not have a name that Sluice uses`;
+  if (object === 'ClusterUserDefinedNetwork' && observed !== undefined && isOptedIn(observed))
+    return `${title} may only be referred to`;
   const { decision } = desired;
   const foreign = [...Object.keys(decision.labels), ...decision.removedLabels].find(
     (key) => !ownLabels.has(key),

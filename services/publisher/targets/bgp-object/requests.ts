@@ -1,4 +1,5 @@
 /** The smallest request that makes an object of BGP routing as desired. */
+import { hasLabel } from '../../../../core/annotations.ts';
 import { parseJson, property } from '../../../../core/json.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
@@ -57,7 +58,8 @@ function operationsOf(target: BgpObjectTarget, uid: string): readonly Operation[
   if (Object.keys(observed.labels).length === 0)
     return [...operations, { op: 'add', path: '/metadata/labels', value: labels }];
   for (const [key, value] of Object.entries(labels))
-    if (observed.labels[key] !== value) operations.push({ op: 'add', path: labelPath(key), value });
+    if (!hasLabel(observed.labels, key, value))
+      operations.push({ op: 'add', path: labelPath(key), value });
   for (const key of removedLabels)
     if (observed.labels[key] !== undefined) operations.push({ op: 'remove', path: labelPath(key) });
   return operations;

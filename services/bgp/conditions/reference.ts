@@ -1,0 +1,134 @@
+/** The state of a BGPRouting with `networkRef`. Nothing is ever decided about its network. */
+import { must } from '../../../core/assert.ts';
+import { worstPhase } from '../../../core/conditions.ts';
+import type { BgpRouting } from '../../../core/events/bgp.ts';
+import {
+  decidedOn,
+  isAsDesired,
+  notOursText,
+  ownershipOf,
+  ownLabels,
+  ownReferenceObjects,
+} from '../desired/object.ts';
+import { referenceName, referenceOwner, referenceSpec, TYPE } from '../desired/references.ts';
+import { notServed } from '../kinds.ts';
+import type { Reference, Snapshot, State } from '../state.ts';
+import {
+  type Conclusion,
+  type ConditionResult,
+  debounce,
+  failed,
+  inProgress,
+  PendingTimes,
+  type PreviousDecision,
+  reportOf,
+  succeeded,
+  waiting,
+} from './condition.ts';
+import { isolated, waitingForConfig, withFamilies } from './routing.ts';
+
+const RESOLVED = 'NetworkResolved';
+const object = 'RouteAdvertisements';
+
+/** Notes in the snapshot which RouteAdvertisements it needs. */
+export function referenceConclusion(
+  state: State,
+  snapshot: Snapshot,
+  routing: BgpRouting,
+  previous: PreviousDecision | undefined,
+): Conclusion & { readonly desired: undefined } {
+  const reference = must(snapshot.references.get(routing), `the reference of ${routing.name}`);
+  const pendingTimes = new PendingTimes(state, previous);
+  const { network, problem } = reference;
+  const conclude = (results: readonly ConditionResult[], name?: string) => {
+    const phase = routing.deleting ? 'Configuring' : worstPhase(results.map((one) => one.phase));
+    const refs = {
+      ...(network !== undefined && { networkRef: network }),
+      ...(name !== undefined && { routeAdvertisementsRef: name }),
+    };
+    const finalizer = name !== undefined || hasLeftover(state, snapshot, routing, reference);
+    const wasReady = previous?.wasReady === true || phase === 'Ready';
+    return { results, phase, finalizer, wasReady, pendingTimes, refs, desired: undefined };
+  };
+  if (routing.deleting) return conclude([inProgress(TYPE, 'Deleting', 'the network is withdrawn')]);
+  if (network === undefined || problem !== undefined) {
+    const { reason, message } = must(problem, 'why there is no network');
+    const unresolved = failed(TYPE, 'NetworkUnresolved', 'the network is not advertised');
+    return conclude([failed(RESOLVED, reason, message), unresolved]);
+  }
+  const resolved = succeeded(RESOLVED, 'Resolved', `${network.name} may be advertised`);
+  const name = referenceName(network.uid, reference.advertisements);
+  const obstacle = obstacleOf(state, snapshot, routing, reference, name);
+  if (obstacle !== undefined) return conclude([resolved, obstacle]);
+  snapshot.referred.set(name, { routing, uid: network.uid });
+  const accepted = acceptance(state, name, network.uid, pendingTimes);
+  const settled = debounce(state, referenceOwner(routing), routing.generation, previous, accepted);
+  return conclude(
+    [
+      resolved,
+      withFamilies(snapshot, { ...routing, subnets: reference.subnets }, settled),
+      ...(snapshot.isIsolated ? [isolated(snapshot.config ?? routing)] : []),
+      ...warningsOf(reference),
+    ],
+    name,
+  );
+}
+
+function warningsOf({ warning }: Reference): readonly ConditionResult[] {
+  if (warning === undefined) return [];
+  const message = `${warning}; the network is advertised already, so it is kept`;
+  return [{ ...failed('SubnetsExclusive', 'SubnetOverlap', message), phase: 'Ready' }];
+}
+
+function obstacleOf(
+  state: State,
+  snapshot: Snapshot,
+  routing: BgpRouting,
+  { advertisements }: Reference,
+  name: string,
+): ConditionResult | undefined {
+  if (advertisements === undefined && !snapshot.acceptsRoutings) {
+    const { message } = waitingForConfig(snapshot, routing).condition;
+    return { ...waiting(TYPE, 'WaitingForPeering', message), phase: 'Pending' };
+  }
+  if (!state.isServed('routeadvertisements'))
+    return inProgress(TYPE, 'RAFailed', notServed(object));
+  const { foreign } = ownershipOf(state, object, name);
+  return foreign && failed(TYPE, 'RAFailed', notOursText(object, name));
+}
+
+function acceptance(
+  state: State,
+  name: string,
+  uid: string,
+  pendingTimes: PendingTimes,
+): ConditionResult {
+  const { ours } = ownershipOf(state, object, name);
+  const desired = { labels: ownLabels, removedLabels: [], spec: referenceSpec(uid) };
+  if (ours === undefined || !isAsDesired(desired, ours))
+    return waiting(TYPE, 'WaitingForOVN', `${name} is being written`);
+  const report = reportOf(ours, 'Accepted', pendingTimes, TYPE, ['ConfigurationPending']);
+  if (report.state === 'accepted') return succeeded(TYPE, 'Accepted', `${name} is accepted`);
+  const reported = ours.conditions.find(({ type }) => type === 'Accepted');
+  if (reported?.status !== 'False')
+    return waiting(TYPE, 'WaitingForOVN', `OVN-Kubernetes has not reported on ${name} yet`);
+  const result = report.state === 'failed' ? failed : inProgress;
+  return result(TYPE, reported.reason || 'RAFailed', `${name} is not accepted: ${report.text}`);
+}
+
+/** An object of the routing is still to be deleted, and no other routing takes it. */
+function hasLeftover(
+  state: State,
+  { references }: Snapshot,
+  routing: BgpRouting,
+  { advertisements }: Reference,
+): boolean {
+  const isTaken = (name: string): boolean =>
+    [...references].some(
+      ([{ deleting }, one]) =>
+        !deleting && one.problem === undefined && one.advertisements === name,
+    );
+  const isIts = (name: string): boolean =>
+    name === advertisements || decidedOn(state, object, name)?.owner === referenceOwner(routing);
+  return ownReferenceObjects(state).some(({ name }) => isIts(name) && !isTaken(name));
+}
