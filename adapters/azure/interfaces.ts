@@ -42,7 +42,10 @@ function instanceOf(id: string, nic: unknown): CloudInstance {
   // After a write that failed, the field has the new value although the network does not.
   const hasFailed = property(properties, 'provisioningState') === 'Failed';
   return {
-    ...{ id, state: 'running', zone: '', subnet: '' },
+    id,
+    state: 'running',
+    zone: '',
+    subnet: '',
     interface: textOf(property(nic, 'id')),
     address: textOf(property(configuration, 'properties', 'privateIPAddress')),
     sourceDestCheck: typeof forwards !== 'boolean' || hasFailed ? '' : forwards ? 'off' : 'on',

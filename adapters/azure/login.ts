@@ -24,7 +24,7 @@ export function loginOf(env: Env, endpoint: string): Login {
   };
 }
 
-/** Never the library's default chain: it would ask the metadata address, which pods cannot reach. */
+/** Never the library's default chain: it would ask the metadata address. */
 async function credentialOf(env: Env): Promise<TokenCredential> {
   const [tenantId = '', clientId = '', secret = '', tokenFilePath = ''] = await Promise.all(
     ['TENANT_ID', 'CLIENT_ID', 'CLIENT_SECRET', 'FEDERATED_TOKEN_FILE'].map((name) =>

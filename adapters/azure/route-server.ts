@@ -72,7 +72,10 @@ export class RouteServer {
       secondAddress !== '' && asn > 0 && property(properties, 'routingState') === 'Provisioned';
     const state = provisioning === 'Deleting' ? 'deleting' : 'available';
     const endpoint = {
-      ...{ id: this.#endpoint, server: this.#name, subnet: '', address },
+      id: this.#endpoint,
+      server: this.#name,
+      subnet: '',
+      address,
       ...(secondAddress !== '' && { secondAddress }),
       state: isReady ? 'available' : 'pending',
       because: isReady ? '' : 'the Route Server is not ready yet',
@@ -143,7 +146,11 @@ export class RouteServer {
     // Real Route Servers may leave the state of the sessions out.
     const session = textOf(property(properties, 'connectionState'));
     return {
-      ...{ id, server: this.#name, endpoint: this.#endpoint, address, asn: asn || 0 },
+      id,
+      server: this.#name,
+      endpoint: this.#endpoint,
+      address,
+      asn: asn || 0,
       liveness: 'bgp-keepalive',
       state: states.get(provisioning) ?? provisioning.toLowerCase(),
       bgp: session === 'Connected' ? 'up' : session === 'NotConnected' ? 'down' : '',

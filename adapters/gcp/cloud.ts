@@ -58,7 +58,9 @@ export function openGcpCloud({ env, random, login: given, ...options }: GcpOptio
       operate(key, signal, async (google, { router, spokes }) => {
         const { servers, endpoints, peers } = await router.read(google, owner);
         return {
-          ...{ servers, subnets: [], endpoints: [...endpoints, spokes.endpoint] },
+          servers,
+          subnets: [],
+          endpoints: [...endpoints, spokes.endpoint],
           peers: [...peers, ...(await spokes.members(google, owner))],
           ...(await readInstances(google, instances)),
         };

@@ -82,5 +82,6 @@ export const instanceIn = (link: unknown): string =>
 
 export function linkOf(instance: string): string {
   const [project, zone, name] = instance.split('/');
-  return `https://www.googleapis.com/compute/v1/projects/${project}/zones/${zone}/instances/${name}`;
+  const path = `projects/${project}/zones/${zone}/instances/${name}`;
+  return `https://www.googleapis.com/compute/v1/${path}`;
 }

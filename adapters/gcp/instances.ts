@@ -50,7 +50,9 @@ function instanceOf(id: string, json: JsonObject): CloudInstance {
   const status = textOf(json['status']);
   const nested = property(json, 'advancedMachineFeatures', 'enableNestedVirtualization');
   return {
-    ...{ id, zone: id.split('/')[1] ?? '', subnet: '' },
+    id,
+    zone: id.split('/')[1] ?? '',
+    subnet: '',
     state: states.get(status) ?? status.toLowerCase(),
     // The instance forwards, not its interface.
     interface: primary === undefined ? '' : id,
@@ -60,7 +62,7 @@ function instanceOf(id: string, json: JsonObject): CloudInstance {
   };
 }
 
-/** The whole instance goes back, with its fingerprint. Only nested virtualization may restart it. */
+/** The whole instance goes back, with its fingerprint. Only `restarts` may restart it. */
 export async function updateInstance(
   google: Google,
   change: Extract<CloudChange, { kind: 'check' }>,
@@ -69,7 +71,7 @@ export async function updateInstance(
   const instance = await google.get(GET, url, name);
   if (instance['fingerprint'] === undefined) throw unreadable(GET);
   const features = {
-    ...(instance['advancedMachineFeatures'] ?? {}),
+    ...(instance['advancedMachineFeatures'] as object | undefined),
     enableNestedVirtualization: true,
   };
   const body = {

@@ -107,10 +107,13 @@ export class Spokes {
     return null;
   }
 
-  /** Takes over the spoke of this member, which openshift/bgp-cloud-connector left without a label. */
+  /** Takes over the spoke of this member, which bgp-cloud-connector left without a label. */
   async tag(google: Google, { id, owner }: Of<'tag'>): Promise<null> {
     const spoke = await this.#spokeOf(google, id, owner, '');
-    const labels = { ...(spoke.json['labels'] ?? {}), [LABEL]: infrastructureNameOf(owner) };
+    const labels = {
+      ...(spoke.json['labels'] as object | undefined),
+      [LABEL]: infrastructureNameOf(owner),
+    };
     if (spoke.owner === '') await this.#patch(google, spoke, 'labels', { labels });
     return null;
   }
@@ -165,7 +168,7 @@ export class Spokes {
     }
   }
 
-  /** Those with the prefix, whoever owns them. */
+  /** Those with the prefix, of any owner. */
   async #list(google: Google, owner: string): Promise<readonly Spoke[]> {
     const [action, first] = [`${SPOKES}.list`, `${google.ncc}/${this.#path}?pageSize=100`];
     const pages = await google.api.pages(action, first, ({ nextPageToken }) =>
@@ -203,7 +206,12 @@ export class Spokes {
       server: this.endpoint.server,
       endpoint: this.endpoint.id,
       address: textOf(property(member, 'ipAddress')),
-      ...{ asn: 0, liveness: '', state, bgp: '', bfd: '', owner },
+      asn: 0,
+      liveness: '',
+      state,
+      bgp: '',
+      bfd: '',
+      owner,
       because: state === 'failing' ? plain(because) : '',
       instance: instanceIn(property(member, 'virtualMachine')),
       siteToSiteDataTransfer: property(json, LINKED, 'siteToSiteDataTransfer') === true,

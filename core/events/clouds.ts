@@ -17,7 +17,7 @@ export interface Traits {
   readonly peersPerEndpoint: number | undefined;
   /** How many peers may be changed at the same time. */
   readonly writesAtOnce: number;
-  /** The cloud refuses a write while any peer is pending or being deleted, whoever owns it. */
+  /** The cloud refuses a write while any peer is pending or being deleted, of any owner. */
   readonly isLockedByPending: boolean;
   /** Writers can undo each other unnoticed. Lists do not lag, and are read again after a write. */
   readonly hasRaces: boolean;

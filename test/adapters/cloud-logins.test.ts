@@ -11,7 +11,7 @@ import { openGcpCloud } from '../../adapters/gcp/cloud.ts';
 import { azureKey, gcpKey } from '../../core/events/clouds.ts';
 import { PLACE } from '../../dev/emulators/azure/azure.ts';
 import { type Azure, openAzure, PROOF } from '../../dev/emulators/azure/open.ts';
-import { PLACE as GOOGLE } from '../../dev/emulators/gcp/common.ts';
+import { PLACE as GOOGLE } from '../../dev/emulators/gcp/conventions.ts';
 import { type Gcp, openGcp } from '../../dev/emulators/gcp/open.ts';
 
 async function addressesOf(cloud: OpenCloud, key: string): Promise<string> {

@@ -16,7 +16,7 @@ interface Props {
 
 export function Details({ model, place, go }: Props) {
   const { on } = place;
-  const [kind, name = '', address] = on.split('/');
+  const [kind = '', name = '', address] = on.split('/');
   const title = useRef<HTMLHeadingElement>(null);
   // Who chose something with the keyboard goes on reading there.
   useEffect(() => {

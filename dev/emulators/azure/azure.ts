@@ -79,9 +79,14 @@ export class AzureEmulator {
     const configuration = { primary: true, privateIPAddress: address };
     const id = `${INTERFACES}/${name}-nic`;
     this.interfaces.set(id.toLowerCase(), {
-      ...{ id, name: `${name}-nic`, etag: this.#etag(), location: 'x' },
+      id,
+      name: `${name}-nic`,
+      etag: this.#etag(),
+      location: 'x',
       properties: {
-        ...{ provisioningState: 'Succeeded', primary: true, enableIPForwarding },
+        provisioningState: 'Succeeded',
+        primary: true,
+        enableIPForwarding,
         // Azure keeps no one case in its IDs.
         virtualMachine: { id: machine.replace('/Nodes/', '/NODES/') },
         ipConfigurations: [
@@ -128,7 +133,9 @@ export class AzureEmulator {
   #hub(): JsonObject {
     const isReady = this.#nowMs() >= this.readyMs;
     const properties = {
-      ...{ provisioningState: 'Succeeded', sku: 'Standard', virtualRouterAsn: 65_515 },
+      provisioningState: 'Succeeded',
+      sku: 'Standard',
+      virtualRouterAsn: 65_515,
       virtualRouterIps: isReady ? ['10.0.1.5', '10.0.1.4'] : [],
       routingState: isReady ? 'Provisioned' : 'Provisioning',
     };

@@ -1,7 +1,7 @@
 /** An emulated Google Cloud: one Cloud Router, instances and spokes, with delays and refusals. */
 import { type JsonObject, listOf, property, textOf } from '../../../core/json.ts';
 import { type Machine, ok, type Reply, type Request } from '../https.ts';
-import { COMPUTE, type Operation, Operations, PLACE, refusal } from './common.ts';
+import { COMPUTE, type Operation, Operations, PLACE, refusal } from './conventions.ts';
 import { Spokes } from './spokes.ts';
 
 const REGION = `${COMPUTE}/regions/${PLACE.region}`;
@@ -37,8 +37,12 @@ export class GcpEmulator {
   machine(name: string, address: string, letter = 'b', canIpForward = false): Machine {
     const zone = `${PLACE.region}-${letter}`;
     this.instances.set(name, {
-      ...{ name, selfLink: `${COMPUTE}/zones/${zone}/instances/${name}`, status: 'RUNNING' },
-      ...{ canIpForward, fingerprint: `${++this.#version}`, disks: [{ boot: true }] },
+      name,
+      selfLink: `${COMPUTE}/zones/${zone}/instances/${name}`,
+      status: 'RUNNING',
+      canIpForward,
+      fingerprint: `${++this.#version}`,
+      disks: [{ boot: true }],
       networkInterfaces: [{ name: 'nic0', networkIP: address }],
     });
     return { providerID: `gce://${PLACE.project}/${zone}/${name}`, address, zone };
@@ -71,7 +75,9 @@ export class GcpEmulator {
     if (request.method === 'PATCH') return this.#patch(request.body, requestId);
     const { interfaces, peers: bgpPeers } = this;
     return ok({
-      ...{ name, network: `${COMPUTE}/global/networks/vpc`, bgp: { asn: 64_512 } },
+      name,
+      network: `${COMPUTE}/global/networks/vpc`,
+      bgp: { asn: 64_512 },
       ...(interfaces.length > 0 && { interfaces }),
       ...(bgpPeers.length > 0 && { bgpPeers }),
     });

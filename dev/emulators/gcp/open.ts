@@ -38,13 +38,14 @@ export async function openGcp(folder: string): Promise<Gcp> {
     return cloud.serve(request);
   });
   const account = 'sluice@shop.iam.gserviceaccount.com';
+  const accounts = `${origin}/v1/projects/-/serviceAccounts`;
   const federation = {
     type: 'external_account',
     audience:
       '//iam.googleapis.com/projects/1/locations/global/workloadIdentityPools/a/providers/b',
     subject_token_type: 'urn:ietf:params:oauth:token-type:jwt',
     token_url: `${origin}/v1/token`,
-    service_account_impersonation_url: `${origin}/v1/projects/-/serviceAccounts/${account}:generateAccessToken`,
+    service_account_impersonation_url: `${accounts}/${account}:generateAccessToken`,
     credential_source: { file: at('token') },
   };
   const pem = privateKey.export({ type: 'pkcs8', format: 'pem' });

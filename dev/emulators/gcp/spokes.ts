@@ -1,7 +1,7 @@
 /** The spokes of the emulated Network Connectivity Center. */
 import { type JsonObject, listOf, property, textOf } from '../../../core/json.ts';
 import { ok, type Reply, type Request } from '../https.ts';
-import { nccRefusal, type Operation, type Operations, PLACE } from './common.ts';
+import { nccRefusal, type Operation, type Operations, PLACE } from './conventions.ts';
 
 const LINKED = 'linkedRouterApplianceInstances';
 /** Replies have the number of the project instead of its ID. */
@@ -122,8 +122,11 @@ export class Spokes {
 
 /** Links come back in their short form, and what is false or empty is left out. */
 const jsonOf = (id: string, { state, labels, members, transfer, etag }: Spoke): JsonObject => ({
-  ...{ name: `${LOCATION}/spokes/${id}`, hub: `${PROJECT}/locations/global/hubs/${PLACE.hub}` },
-  ...{ state, etag, ...(Object.keys(labels).length > 0 && { labels }) },
+  name: `${LOCATION}/spokes/${id}`,
+  hub: `${PROJECT}/locations/global/hubs/${PLACE.hub}`,
+  state,
+  etag,
+  ...(Object.keys(labels).length > 0 && { labels }),
   [LINKED]: {
     ...(transfer && { siteToSiteDataTransfer: true }),
     instances: members.map((member) => ({

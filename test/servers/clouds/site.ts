@@ -8,7 +8,7 @@ import { eventually } from '../../../dev/controlplane/wait.ts';
 import { PLACE as AZURE } from '../../../dev/emulators/azure/azure.ts';
 import { openAzure } from '../../../dev/emulators/azure/open.ts';
 import type { EmulatedCloud } from '../../../dev/emulators/clouds.ts';
-import { PLACE as GOOGLE } from '../../../dev/emulators/gcp/common.ts';
+import { PLACE as GOOGLE } from '../../../dev/emulators/gcp/conventions.ts';
 import { openGcp } from '../../../dev/emulators/gcp/open.ts';
 import type { Machine, Reply, Request } from '../../../dev/emulators/https.ts';
 import { nameCluster } from '../../../dev/sample.ts';
@@ -136,7 +136,9 @@ export class CloudSite {
       spec: { providerID, lifecycleHooks: { preTerminate: [OTHER_HOOK] } },
     });
     await this.api.call('POST', kinds.Node.collection, {
-      ...{ apiVersion: 'v1', kind: 'Node', spec: { providerID } },
+      apiVersion: 'v1',
+      kind: 'Node',
+      spec: { providerID },
       metadata: { name, labels: { bgp_router: 'true', 'kubernetes.io/hostname': name } },
       status: {
         conditions: [{ type: 'Ready', status: 'True' }],

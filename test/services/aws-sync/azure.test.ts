@@ -163,7 +163,7 @@ describe('aws-sync on Azure', () => {
     assert.equal(standing(bench, 'NodeInventoryComplete'), 'False NoRouterNode');
   });
 
-  it('never writes a connection of others: failed, at our address, or named nearly like ours', async () => {
+  it('never writes a connection of others, at our address or named nearly like ours', async () => {
     const bench = new AzureBench(2, true);
     bench.azure.connect('by-hand', '10.0.2.1').state = 'Failed';
     bench.azure.connect('test-cluster-bgp-bgp-10-0-5-5', '10.0.5.5');

@@ -5,7 +5,7 @@ import type { AwsScope } from '../../../core/events/bgp.ts';
 import { gcpKey } from '../../../core/events/clouds.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { textOf } from '../../../core/json.ts';
-import { COMPUTE, PLACE } from '../../../dev/emulators/gcp/common.ts';
+import { COMPUTE, PLACE } from '../../../dev/emulators/gcp/conventions.ts';
 import { GcpEmulator } from '../../../dev/emulators/gcp/gcp.ts';
 import { machineOf } from '../../../dev/emulators/gcp/spokes.ts';
 import { seeded } from '../../../dev/every.ts';
@@ -35,8 +35,12 @@ export class GcpBench extends JsonBench {
     this.gcp.peers = members.flatMap(({ virtualMachine, ipAddress }) =>
       [0, 1].map((index) => ({
         name: `test-cluster-bgp-${ipAddress.replaceAll('.', '-')}-${index}`,
-        ...{ interfaceName: `if-${index}`, ipAddress: `10.0.0.${5 + index}`, peerAsn: 65_001 },
-        ...{ peerIpAddress: ipAddress, routerApplianceInstance: virtualMachine, enableIpv4: true },
+        interfaceName: `if-${index}`,
+        ipAddress: `10.0.0.${5 + index}`,
+        peerAsn: 65_001,
+        peerIpAddress: ipAddress,
+        routerApplianceInstance: virtualMachine,
+        enableIpv4: true,
       })),
     );
     return this;
@@ -66,6 +70,12 @@ export const ours = (...numbers: readonly number[]): string[] =>
   numbers.flatMap((n) => [0, 1].map((index) => `test-cluster-bgp-10-0-2-${n}-${index}`)).sort();
 
 export const foreignPeer = (name: string, peerIpAddress: string) => ({
-  ...{ name, interfaceName: 'if-0', ipAddress: '10.0.0.5', peerIpAddress, peerAsn: 65_900 },
-  ...{ enableIpv4: true, md5AuthenticationKeyName: 'k', futureField: { a: [1] } },
+  name,
+  interfaceName: 'if-0',
+  ipAddress: '10.0.0.5',
+  peerIpAddress,
+  peerAsn: 65_900,
+  enableIpv4: true,
+  md5AuthenticationKeyName: 'k',
+  futureField: { a: [1] },
 });

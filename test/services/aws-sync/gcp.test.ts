@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { gcpKey } from '../../../core/events/clouds.ts';
 import { property } from '../../../core/json.ts';
-import { PLACE, refusal } from '../../../dev/emulators/gcp/common.ts';
+import { PLACE, refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { gone, message } from './cluster.ts';
 import { foreignPeer, GcpBench, ours } from './gcp-bench.ts';
 import { MINUTE } from './json-bench.ts';

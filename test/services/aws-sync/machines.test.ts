@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { ORPHAN_AWS } from '../../../core/annotations.ts';
 import { MACHINE_HOOK } from '../../../core/events/machine.ts';
-import { refusal } from '../../../dev/emulators/gcp/common.ts';
+import { refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { AzureBench } from './azure-bench.ts';
 import { message, scene } from './cluster.ts';
 import { GcpBench, ours } from './gcp-bench.ts';
@@ -51,7 +51,7 @@ describe('the hook of a Machine', () => {
     assert.deepEqual([bench.peers, bench.spokes], [ours(2, 3), ['prod-0: worker-2 worker-3']]);
   });
 
-  it('stays on Google Cloud for as long as the cloud fails, unless the peers are orphaned', async () => {
+  it('stays on Google Cloud while the cloud fails, unless the peers are orphaned', async () => {
     const bench = await onGoogle();
     bench.gcp.fault = () => refusal(503, 'backendError');
     see(bench, true, bench.clock.nowMs());

@@ -1,4 +1,4 @@
-/** Azure and Google Cloud in the simulation: the emulators, as the checks and the faults see them. */
+/** Azure and Google Cloud in the simulation: the emulators, as checks and faults see them. */
 import { openAzureCloud } from '../../../adapters/azure/cloud.ts';
 import type { Login, Transport } from '../../../adapters/cloud/json-client.ts';
 import { openGcpCloud } from '../../../adapters/gcp/cloud.ts';
@@ -6,7 +6,7 @@ import type { CloudProvider } from '../../../core/cloud-port.ts';
 import { type JsonObject, property, textOf } from '../../../core/json.ts';
 import type { Clock } from '../../../core/ports.ts';
 import { PLACE as AZURE, AzureEmulator } from '../../../dev/emulators/azure/azure.ts';
-import { PLACE as GOOGLE } from '../../../dev/emulators/gcp/common.ts';
+import { PLACE as GOOGLE } from '../../../dev/emulators/gcp/conventions.ts';
 import { GcpEmulator } from '../../../dev/emulators/gcp/gcp.ts';
 import type { Machine, Reply, Request } from '../../../dev/emulators/https.ts';
 
@@ -51,12 +51,15 @@ function azure(nowMs: () => number): OtherCloud {
   // So that ten writes fit into the time that a simulation has to come to rest.
   emulator.writeMs = 60_000;
   return {
-    ...{ emulator, neighbors },
+    emulator,
+    neighbors,
     spec: { platform: 'Azure', azure: { subscriptionID, resourceGroup, routeServerName } },
     open: (wiring) => openAzureCloud({ ...wiring, env }),
     peers: () =>
       [...emulator.connections.values()].map(({ name, peerIp, peerAsn, state }) => ({
-        ...{ name, address: peerIp, asn: peerAsn },
+        name,
+        address: peerIp,
+        asn: peerAsn,
         neighbors: state === 'Succeeded' ? neighbors : [],
       })),
     addForeign: (name, address) => void emulator.connect(name, address),
@@ -78,13 +81,17 @@ function google(nowMs: () => number): OtherCloud {
       }),
     );
     const listed = emulator.peers.map((peer) => ({
-      ...{ name: textOf(peer['name']), address: textOf(peer['peerIpAddress']) },
-      ...{ asn: Number(peer['peerAsn']), neighbors: [textOf(peer['ipAddress'])] },
+      name: textOf(peer['name']),
+      address: textOf(peer['peerIpAddress']),
+      asn: Number(peer['peerAsn']),
+      neighbors: [textOf(peer['ipAddress'])],
     }));
     return [...listed, ...members];
   };
   return {
-    ...{ emulator, peers, neighbors: ['10.0.0.5', '10.0.0.6'] },
+    emulator,
+    peers,
+    neighbors: ['10.0.0.5', '10.0.0.6'],
     spec: { platform: 'GCP', gcp: { ...gcp, enableNestedVirtualization: false } },
     open: (wiring) => openGcpCloud({ ...wiring, env, random: Math.random }),
     addForeign: (name, peerIpAddress) => {
