@@ -4,6 +4,7 @@
  */
 import { ADVERTISED } from '../../../core/annotations.ts';
 import { type BgpConfig, failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 import { byName } from '../../../core/names.ts';
 import { count, list } from '../../../core/sentences.ts';
 import {
@@ -86,7 +87,7 @@ export function planFrrConfigurations(
     const why =
       config.aws === undefined
         ? 'the spec names no zone'
-        : 'AWS has not reported any neighbors yet';
+        : `${traitsOf(config.aws.region).name} has not reported any neighbors yet`;
     return { desired: unchanged, result: waiting(TYPE, 'WaitingForNeighbors', why) };
   }
   const own = ownFrrConfigurations(state);
