@@ -1,5 +1,6 @@
 /** BGPCloudConfiguration and BGPRouting on a real API server, alone and beside v1alpha1. */
 import assert from 'node:assert/strict';
+import { CLUSTER_UDN, NETWORK_REF } from '../../core/annotations.ts';
 import { namespace, type Plural, routing } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
@@ -147,6 +148,45 @@ describe('the API v1beta1', function () {
     assert.equal(system.phase('bgproutings', 'prod'), 'Ready');
     await remove('bgproutings', 'prod');
     await says('bgproutings', 'second', 'Ready');
+  });
+
+  it('advertises a network of others once they agree, and never writes it', async () => {
+    const networks = 'clusteruserdefinednetworks';
+    const kind = 'ClusterUserDefinedNetwork';
+    const { metadata } = await system.create({
+      apiVersion: 'k8s.ovn.org/v1',
+      kind,
+      metadata: { name: 'vm-network' },
+      spec: {
+        namespaceSelector: { matchLabels: { [CLUSTER_UDN]: 'vms' } },
+        network: { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.111.0.0/16'] } },
+      },
+    });
+    await system.create(namespace('vms', 'vms'));
+    const networkRef = { kind, name: 'vm-network' };
+    await system.create({ ...betaRouting('vms'), spec: { networkRef } });
+    await says('bgproutings', 'vms', 'OptInRequired');
+    const before = system.names('routeadvertisements');
+
+    const labels = { [NETWORK_REF]: metadata.uid };
+    await system.api.patch(system.path(networks, 'vm-network'), { metadata: { labels } });
+    await says('bgproutings', 'vms', 'Ready');
+    await system.assertIdle(await system.untilIdle(), 1_000);
+    const { status } = system.get('bgproutings', 'vms');
+    assert.equal(status.networkRef.uid, metadata.uid);
+    assert.deepEqual(
+      system.names('routeadvertisements').filter((name) => !before.includes(name)),
+      [status.routeAdvertisementsRef.name],
+    );
+
+    await remove('bgproutings', 'vms');
+    await system.untilIdle();
+    assert.deepEqual(system.names('routeadvertisements'), before);
+    const after = system.get(networks, 'vm-network').metadata;
+    assert.deepEqual(
+      [after.labels, after.generation, after.deletionTimestamp],
+      [labels, 1, undefined],
+    );
   });
 
   it('is deleted after its routings, with all its peers', async () => {
