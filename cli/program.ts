@@ -2,12 +2,13 @@
 import type { CommandSpec, ProgramSpec } from '../adapters/command-line.ts';
 import { version } from '../adapters/version.ts';
 import { check } from './check/command.ts';
+import { convert } from './manifests/convert/command.ts';
 import { diff } from './diff/command.ts';
 import { drain } from './drain/command.ts';
 import { history } from './history/command.ts';
 import { nodes } from './nodes/command.ts';
 import { plan } from './plan/command.ts';
-import { postRender } from './post-render/command.ts';
+import { postRender } from './manifests/post-render/command.ts';
 import { runCommand } from './run/command.ts';
 import { completion } from './shared/completion.ts';
 import {
@@ -38,6 +39,7 @@ export function programOf(terminal: Terminal): ProgramSpec {
     verify(terminal),
     rehearse(terminal),
     check(terminal),
+    convert(terminal),
     postRender(terminal),
     runCommand(terminal),
     versionCommand(terminal, version),

@@ -1,0 +1,31 @@
+/** The objects of some kinds in the files that a command was given. */
+import { parseYamlDocuments, placeText, YamlError } from '../../../adapters/yaml.ts';
+import { printable } from '../../../core/sentences.ts';
+import { exit, Failure } from '../failure.ts';
+import type { Input } from './input.ts';
+import { type KindName, type Manifest, ObjectReader } from './objects.ts';
+
+export interface Parsed<Kind extends KindName> {
+  readonly objects: readonly Manifest<Kind>[];
+  readonly notes: readonly string[];
+}
+
+/** Throws Failure 64 with the file, line and column, or if the files have no object at all. */
+export function parseObjects<Kind extends KindName>(
+  wanted: readonly Kind[],
+  inputs: readonly Input[],
+): Parsed<Kind> {
+  const reader = new ObjectReader(wanted);
+  try {
+    const objects = inputs.flatMap(({ file, text }) =>
+      parseYamlDocuments(text, { file, rules: 'kubectl' }).flatMap((one) => reader.read(one)),
+    );
+    const [first] = inputs;
+    if (first === undefined || objects.length + reader.skipped > 0)
+      return { objects, notes: reader.notes };
+    throw new Failure(exit.usage, `no objects in ${inputs.length > 1 ? 'the files' : first.file}`);
+  } catch (error) {
+    if (!(error instanceof YamlError)) throw error;
+    throw new Failure(exit.usage, printable(`${placeText(error.position)}: ${error.message}`));
+  }
+}
