@@ -44,6 +44,7 @@ describe('the settings', () => {
       probeCaFile: '',
       probeServerName: '',
       awsPeersPerEndpoint: 20,
+      machineApi: 'none',
       frrNamespace: 'openshift-frr-k8s',
       clusterCidrs: [],
       drainOn: [],
