@@ -81,10 +81,12 @@ describe('BGP routing', function () {
       system.condition('cudnbgpconfigs', 'cluster', 'ConflictingWriter');
     await system.until('the condition names it', () => conflict()?.status === 'True');
     assert.match(conflict()?.message ?? '', /their-operator keeps changing FRRConfiguration/);
-    const warnings = [...(system.watched.get('events')?.objects.values() ?? [])].filter(
-      ({ reason, note }) => reason === 'ConflictingWriter' && note.startsWith('their-operator'),
-    );
-    assert.equal(warnings.length, 1);
+    const warnings = (): unknown[] =>
+      [...(system.watched.get('events')?.objects.values() ?? [])].filter(
+        ({ reason, note }) => reason === 'ConflictingWriter' && note.startsWith('their-operator'),
+      );
+    await system.until('an Event names it', () => warnings().length > 0);
+    assert.equal(warnings().length, 1);
     await system.until(
       'it is restored',
       () => isOurs(system.get('frrconfigurations', name)),
