@@ -11,6 +11,7 @@ import {
   type ServicesOptions,
   startServices,
 } from '../controlplane/services.ts';
+import { eventually } from '../controlplane/wait.ts';
 import { Cluster } from './cluster.ts';
 import { assignmentsOf, type EgressIP } from './objects.ts';
 import { untilCountsRest, type WriteCounts } from './watched.ts';
@@ -73,8 +74,16 @@ export class System extends Cluster {
     };
   }
 
-  /** Waits until nothing has been written for `ms`. */
-  untilIdle(ms = 500): Promise<WriteCounts> {
+  /** Waits until this collection or stream of `writeCounts` has had a write since `before`. */
+  async untilWritten(name: string, before: WriteCounts): Promise<void> {
+    const waiting = { withinMs: 30_000, detail: () => this.snapshot() };
+    await eventually(`${name} has a new write`, waiting, async () => {
+      return (await this.writeCounts())[name] !== before[name];
+    });
+  }
+
+  /** Waits until nothing has been written for `ms`. Events follow a status after 500 ms. */
+  untilIdle(ms = 1_000): Promise<WriteCounts> {
     return untilCountsRest(
       () => this.writeCounts(),
       ms,
