@@ -67,11 +67,9 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
     assert.ok(watcher && publisher);
     await system.untilIdle();
     await publisher.stop();
-    const { assigner: decisions } = await system.writeCounts();
+    const before = await system.writeCounts();
     await system.setReady('d2', false);
-    await eventually('the move is decided', { withinMs: 30_000 }, async () => {
-      return (await system.writeCounts())['assigner'] !== decisions;
-    });
+    await system.untilWritten('assigner', before);
     await watcher.stop();
     await hideField(true);
     await publisher.start();

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
+import { frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
 
 const OURS = { 'app.kubernetes.io/managed-by': 'cudn-bgp-routing-operator' };
 const ADVERTISED = { 'sluice.dev/advertised': 'true' };
@@ -18,6 +20,12 @@ describe('BGP routing', function () {
   it('patches the Network and creates an FRRConfiguration per zone for a config', async () => {
     await system.create(config());
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
+    await system.until('the Network and the FRRConfigurations are seen', () => {
+      const { additionalRoutingCapabilities } = system.get('networks', 'cluster').spec;
+      return (
+        additionalRoutingCapabilities !== undefined && system.names('frrconfigurations').length >= 3
+      );
+    });
     const network = system.get('networks', 'cluster').spec;
     assert.deepEqual(network, {
       managementState: 'Managed',
@@ -73,6 +81,11 @@ describe('BGP routing', function () {
   it('creates a network for each routing, and one RouteAdvertisements for all', async () => {
     await system.create(routing('cudn1', 'prod', '10.100.0.0/16'));
     await system.untilPhase('cudnbgproutings', 'cudn1', 'Ready');
+    await system.until('its objects are seen', () =>
+      (['clusteruserdefinednetworks', 'routeadvertisements'] as const).every(
+        (plural) => system.names(plural).length > 0,
+      ),
+    );
     const network = system.get('clusteruserdefinednetworks', 'cluster-udn-prod');
     assert.deepEqual(network.metadata.labels, { ...OURS, ...ADVERTISED, advertise: 'true' });
     assert.deepEqual(network.spec.namespaceSelector, { matchLabels: { 'cluster-udn': 'prod' } });
@@ -148,7 +161,13 @@ describe('BGP routing', function () {
     assert.match(blocked()?.message ?? '', /cudn1/);
     await system.delete('cudnbgproutings', 'cudn1');
     await system.until('the config is gone', () => system.names('cudnbgpconfigs').length === 0);
-    assert.deepEqual(system.names('frrconfigurations'), []);
+    // Not from a watch: they must be gone by now, and the watch may not show it yet.
+    const { items } = await system.api.get(frrConfigurations);
+    const left: string[] = items.map(({ metadata }: ApiObject) => metadata.name);
+    assert.deepEqual(
+      left.filter((name) => !name.startsWith('ovnk-generated-')),
+      [],
+    );
     assert.equal(
       system.get('networks', 'cluster').spec.defaultNetwork.ovnKubernetesConfig.routeAdvertisements,
       'Enabled',
@@ -178,14 +197,21 @@ async function drift(system: BgpSystem): Promise<readonly number[]> {
     for (const [plural, name, edit] of edits) {
       const before = system.get(plural, name);
       const path = system.path(plural, name);
-      if (edit === 'delete') await system.api.delete(path);
-      else await system.api.patch(`${path}?fieldManager=somebody`, edit);
+      const edited =
+        edit === 'delete'
+          ? await system.api.delete(path)
+          : await system.api.patch(`${path}?fieldManager=somebody`, edit);
       const startedMs = performance.now();
       const original = JSON.stringify([before.metadata.labels, before.spec]);
       await system.until(`${plural}/${name} is restored`, () => {
         const now = system.get(plural, name);
-        if (now === undefined || now.metadata.resourceVersion === before.metadata.resourceVersion)
-          return false;
+        if (now === undefined) return false;
+        // The watch may still bring a status that was written before the edit.
+        const isLater =
+          edit === 'delete'
+            ? now.metadata.uid !== before.metadata.uid
+            : Number(now.metadata.resourceVersion) > Number(edited.metadata.resourceVersion);
+        if (!isLater) return false;
         return JSON.stringify([now.metadata.labels, now.spec]) === original;
       });
       took.push(Math.round(performance.now() - startedMs));

@@ -26,8 +26,12 @@ describe('BGP routing', function () {
   it('waits for the webhook of frr-k8s while it is down, without being Degraded', async () => {
     await system.webhook?.down();
     await system.create(config());
-    await system.until('it waits for the webhook', () =>
-      /waits for the admission webhook/.test(applied()?.message ?? ''),
+    // The result of each first attempt may be a write of the status of its own.
+    await system.until(
+      'each zone waits for the webhook, and the Network is patched',
+      () =>
+        applied()?.message.match(/waits for the admission webhook/g)?.length === 3 &&
+        system.condition('cudnbgpconfigs', 'cluster', 'NetworkOperatorPatched')?.status === 'True',
     );
     assert.equal(applied()?.status, 'False');
     assert.match(applied()?.message ?? '', /failed calling webhook/);

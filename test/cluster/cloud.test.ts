@@ -137,12 +137,21 @@ describe('an egress IP on AWS', function () {
     await cloud.node('one', 'f');
     await system.egressIP('web', ['10.0.5.1'], { pool: 'f' });
     await system.untilAssigned('web', '10.0.5.1 on one');
-    const uid = cloud.configs.objects.get('10.0.5.1')?.metadata.uid;
+    await cloud.untilState('10.0.5.1', 'one True');
+    const uidNow = (): string | undefined => cloud.configs.objects.get('10.0.5.1')?.metadata.uid;
+    const uid = uidNow();
     cloud.byHand.add('10.0.5.1');
-    await system.api.delete(`${cloudPrivateIPConfigs}/10.0.5.1`);
-    await system.untilAssigned('web', '');
+    // The status may be filled again before the request is answered.
+    await Promise.all([
+      system.untilAssigned('web', ''),
+      system.api.delete(`${cloudPrivateIPConfigs}/10.0.5.1`),
+    ]);
     await system.untilAssigned('web', '10.0.5.1 on one');
-    assert.notEqual(cloud.configs.objects.get('10.0.5.1')?.metadata.uid, uid);
+    await eventually(
+      'it is a new one',
+      { withinMs: 20_000 },
+      () => ![undefined, uid].includes(uidNow()),
+    );
   });
 
   it('arrives although all services are killed during its move', async () => {
@@ -151,8 +160,7 @@ describe('an egress IP on AWS', function () {
     await system.untilAssigned('web', '10.0.6.1 on one');
     await cloud.node('two', 'g');
     await system.untilIdle();
-    await system.label('one', { pool: 'other' });
-    await system.untilAssigned('web', '');
+    await Promise.all([system.untilAssigned('web', ''), system.label('one', { pool: 'other' })]);
     await system.services.kill();
     await system.services.start();
     await system.untilAssigned('web', '10.0.6.1 on two');
@@ -186,6 +194,7 @@ describe('an egress IP on OpenStack, read from Infrastructure/cluster,', functio
     await cloud.node('two', 'a');
     await system.label('one', { pool: 'b' });
     await system.untilAssigned('web', '10.0.1.1 on two');
+    await cloud.untilState('10.0.1.1', 'two True');
     assert.deepEqual(running.cloud.calls, ['assign 10.0.1.1 on one', 'move 10.0.1.1 on two']);
     assertConfirmedFirst(system.egressIPs, cloud.configs, cloud.byHand);
   });

@@ -61,7 +61,10 @@ describe('the documented drain', function () {
     it(`waits until the node has no address (CRD: ${shape})`, async () => {
       await applyCrds(plane.api, shape);
       await eventually('the status can be written', { withinMs: 20_000 }, async () => {
-        await setNodes(shape, 'worker-2', 'worker-3');
+        // The new subresource is not found for a moment.
+        await setNodes(shape, 'worker-2', 'worker-3').catch((error: unknown) =>
+          assert.match(String(error), /: 404 /),
+        );
         const { status } = await plane.api.get(`${egressIPs}/shop`);
         return status?.items?.[1]?.node === 'worker-3';
       });
@@ -71,6 +74,10 @@ describe('the documented drain', function () {
       await plane.api.patch(`${nodes}/worker-3`, { spec: { unschedulable: null } });
       const drain = run(plane.kubeconfig);
       const ended = once(drain, 'exit');
+      await eventually('the node is annotated', { withinMs: 30_000 }, async () => {
+        const { annotations } = (await plane.api.get(`${nodes}/worker-3`)).metadata;
+        return 'sluice.dev/drain' in annotations;
+      });
       await sleep(3_500);
       const { spec, metadata } = await plane.api.get(`${nodes}/worker-3`);
       assert.equal(metadata.annotations['sluice.dev/drain'], 'true');

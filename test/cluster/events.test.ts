@@ -80,7 +80,10 @@ describe('an Event', function () {
   });
 
   it('is counted up when it occurs again', async () => {
+    const before = await system.writeCounts();
     await system.pool('f', 'f1');
+    // If the EgressIP were seen first, it would lack a node once more.
+    await system.untilWritten('watcher', before);
     await system.egressIP('flapping', ['10.0.4.6'], { pool: 'f' });
     const repeated = (): Series[] => system.eventsOn('flapping', 'NoMatchingNodeFound');
     for (let times = 1; times <= 3; times++) {

@@ -8,6 +8,7 @@ import { applyCrds } from '../../dev/controlplane/crd.ts';
 import { allowWrites, blockWrites, changeFreeze, untilAllowed } from './admission.ts';
 import { egressIPs, type Item, markKey } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 
 const policyFile = new URL('../../helm/sluice/policies/egressip-mark.yaml', import.meta.url);
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';
@@ -23,13 +24,23 @@ describe('the publisher', function () {
   });
   after(() => system?.stop());
 
-  const overwrite = (items: readonly Item[], manager: string): Promise<unknown> =>
-    system.api.patch(`${egressIPs}/web?fieldManager=${manager}`, { status: { items } });
+  /** Waits for the watch, too: the state before the change looks like the restored one. */
+  async function change(body: object, query = ''): Promise<void> {
+    const { metadata } = await system.api.patch(`${egressIPs}/web${query}`, body);
+    await system.until('the change is seen', () =>
+      system.egressIPs.history.some(
+        ({ object }) => object.metadata.resourceVersion === metadata.resourceVersion,
+      ),
+    );
+  }
+
+  const overwrite = (items: readonly Item[], manager: string): Promise<void> =>
+    change({ status: { items } }, `?fieldManager=${manager}`);
 
   it('restores the status and the mark at once after a manual change', async () => {
     await overwrite([{ egressIP: '10.0.8.1', node: 'a2' }], 'somebody');
     await system.untilAssigned('web', '10.0.8.1 on a1');
-    await system.api.patch(`${egressIPs}/web`, { metadata: { annotations: { [markKey]: null } } });
+    await change({ metadata: { annotations: { [markKey]: null } } });
     const mark = (): string | undefined =>
       system.egressIPs.objects.get('web')?.metadata.annotations?.[markKey];
     await system.until('the mark is back', () => mark() !== undefined);
@@ -49,6 +60,10 @@ describe('the publisher', function () {
   for (const shape of ['status', 'plain'] as const)
     it(`keeps conditions that others write into the status (CRD: ${shape})`, async () => {
       await applyCrds(system.api, shape);
+      await eventually('the new CRD is in effect', { withinMs: 30_000 }, async () => {
+        const { status } = await system.api.call('GET', `${egressIPs}/web/status`);
+        return status === (shape === 'status' ? 200 : 404);
+      });
       const sub = shape === 'status' ? '/status' : '';
       const conditions = [{ type: 'Applied', status: 'True' }];
       await system.api.patch(`${egressIPs}/web${sub}?fieldManager=ovnkube`, {
@@ -104,7 +119,10 @@ describe('the publisher', function () {
     const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
     const { body } = await system.api.call('POST', path, review);
     await applyPolicy(system, body.status.userInfo.username);
-    await untilAllowed(system, 'late', mark, true);
+    // Not a dry run: once the publisher has repeated its write, another mark is denied for ever.
+    const isMarked = (): boolean =>
+      markKey in (system.egressIPs.objects.get('late')?.metadata.annotations ?? {});
+    await system.until('the denied mark is written', isMarked, 45_000);
     await system.egressIP('last', ['10.0.8.3'], { pool: 'a' });
     await system.untilAssigned('last', /^10\.0\.8\.3 on a[12]$/);
     assert.match(

@@ -105,7 +105,8 @@ describe('like kubectl', function () {
         else expected.set(`${egressIP} ${address}`, to);
       const isThere = async (): Promise<boolean> => isDeepStrictEqual(await placements(), expected);
       await eventually('the plan comes true', { withinMs: 30_000, detail: () => story }, isThere);
-      await system.untilIdle(300);
+      // The next plan reads the log, which follows the cluster.
+      await system.untilIdle();
       const after = await placements();
       assert.deepEqual(after, expected, story);
       const owners = (all: Map<string, string>): Set<string> =>

@@ -73,8 +73,11 @@ describe('an EgressIP', function () {
     await system.node('new');
     await system.egressIP('first', ['10.0.1.8'], { pool: 'f' });
     await system.untilAssigned('first', '10.0.1.8 on old');
+    await system.untilEvent('first', 'Assigned');
     const before = await system.untilIdle();
     await system.label('new', { pool: 'f' });
+    // Nodes and EgressIPs reach the watcher on different watches.
+    await system.untilWritten('watcher', before);
     await system.egressIP('second', ['10.0.1.9'], { pool: 'f' });
     await system.untilAssigned('second', '10.0.1.9 on new');
     assert.equal(system.assignments('first'), '10.0.1.8 on old');
@@ -90,8 +93,10 @@ describe('an EgressIP', function () {
     await system.node('i2', { labels: { all: '' } });
     await system.egressIP('staying', ['10.0.1.18'], { pool: 'i' });
     await system.untilAssigned('staying', '10.0.1.18 on i1');
+    await system.untilEvent('staying', 'Assigned');
     const before = await system.untilIdle();
     await system.egressIP('staying', ['10.0.1.18'], { all: '' });
+    await system.untilWritten('watcher', before);
     const after = await system.untilIdle();
     // The one write is the operator's own.
     assert.equal(after['egressIPs'], (before['egressIPs'] ?? 0) + 1);

@@ -29,6 +29,10 @@ describe('an EgressIP', function () {
     await system.pool('p', 'one');
     await system.egressIP('web', [address], { pool: 'p' });
     await system.untilAssigned('web', `${address} on one`);
+    const uid = system.egressIPs.objects.get('web')?.metadata.uid;
+    await system.until('it has its Event', () =>
+      system.eventsOn('web', 'Assigned').some(({ regarding }) => regarding.uid === uid),
+    );
     await system.pool('p', 'two');
     await system.untilIdle();
   }

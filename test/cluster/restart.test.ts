@@ -56,6 +56,7 @@ describe('a killed service', function () {
 
   it('is reported by sluice status and sluice why, also when it is only frozen', async () => {
     const env = { NATS_URL: system.plane.natsUrl };
+    await system.services.ready(30_000);
     const before = await finish(start(['status'], env));
     assert.match(before.out, /all 5 components running/);
     service('watcher').freeze();

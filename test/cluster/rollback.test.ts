@@ -77,7 +77,13 @@ describe('an event log', function () {
   for (const [round, how] of (['stop', 'kill', 'stop', 'kill'] as const).entries()) {
     it(`is reset when an older copy is restored; nothing moves (${how} ${round})`, async () => {
       await copyLog();
+      const copied = await checkpoint();
       await move(round);
+      await eventually(
+        'the checkpoint is newer than the copy',
+        { withinMs: 30_000 },
+        async () => (await checkpoint()) !== copied,
+      );
       const before = await checkpoint();
       await system.untilIdle(1_200);
       if (how === 'kill') assert.notEqual(before, '');
@@ -119,7 +125,9 @@ describe('an event log', function () {
   it('has a checkpoint in the cluster that changes only after new events', async () => {
     await system.egressIP('last', ['10.0.5.200'], { pool: 'a' });
     await system.untilAssigned('last', /on ./);
-    await system.untilIdle(1_500);
+    await system.untilEvent('last', 'Assigned');
+    // The checkpoint follows the last write after 1 s.
+    await system.untilIdle(2_000);
     const before = await checkpoint();
     await system.untilIdle(2_500);
     assert.equal(await checkpoint(), before);

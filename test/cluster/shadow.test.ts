@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { bodyOf } from '../../dev/controlplane/http.ts';
 import { egressIPs, type Item, markKey } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 
 const address = '10.0.7.1';
 
@@ -14,14 +15,12 @@ describe('the publisher in shadow mode', function () {
   });
   after(() => system?.stop());
 
-  /** How many events the publisher has written. */
-  const eventCount = async (): Promise<number> => (await system.untilIdle())['publisher'] ?? 0;
-
   it('writes only to the log while nodes fail and EgressIPs change', async () => {
+    const empty = await system.untilIdle();
     await system.pool('a', 'a1', 'a2');
     await system.egressIP('web', [address], { pool: 'a' });
-    const first = await eventCount();
-    assert.ok(first > 0);
+    await system.untilWritten('publisher', empty);
+    const first = await system.untilIdle();
     await system.setReady('a1', false);
     await system.setReady('a2', false);
     await system.untilIdle();
@@ -29,7 +28,9 @@ describe('the publisher in shadow mode', function () {
     await system.egressIP('brief', ['10.0.7.2'], { pool: 'a' });
     await system.untilIdle();
     await system.api.delete(`${egressIPs}/brief`);
-    assert.ok((await eventCount()) > first);
+    await system.untilWritten('publisher', first);
+    await system.until('it is deleted', () => !system.egressIPs.objects.has('brief'));
+    await system.untilIdle();
     // The only writes are those of the test: two creations and a deletion.
     const seen = system.egressIPs.history.map(
       ({ type, object }) => `${type} ${object.metadata.name}`,
@@ -42,9 +43,13 @@ describe('the publisher in shadow mode', function () {
     const items: Item[] = [{ egressIP: address, node: 'a2' }];
     const metadata = { annotations: { [markKey]: '50000' } };
     await system.api.patch(`${egressIPs}/web`, { metadata, status: { items } });
+    const url = `${system.services.service('publisher').healthUrl}/metrics`;
+    const none = /^sluice_shadow_differences 0$/m;
+    await eventually('there is no difference', { withinMs: 30_000, everyMs: 100 }, async () =>
+      none.test(await bodyOf(url)),
+    );
     await system.untilIdle();
-    const page = await bodyOf(`${system.services.service('publisher').healthUrl}/metrics`);
-    assert.match(page, /^sluice_shadow_differences 0$/m);
+    assert.match(await bodyOf(url), none);
   });
 
   it('writes no event after a restart', async () => {

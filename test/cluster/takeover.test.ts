@@ -76,6 +76,12 @@ for (const crd of shapes) {
       await system.untilAssigned('stale', /10\.0\.6\.7 on/);
       await system.untilAssigned('astray', /on a/);
       await system.untilAssigned('partly', /10\.0\.6\.4 on/);
+      // Writes of conditions alone come last.
+      await system.until('all have their conditions', () =>
+        [...system.egressIPs.objects.values()].every(({ status }) =>
+          JSON.stringify(status).includes('"type":"Assigned"'),
+        ),
+      );
       await system.untilIdle();
     });
     after(() => system.stop());
