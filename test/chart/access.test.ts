@@ -65,6 +65,8 @@ describe('with nothing but a kubeconfig', function () {
     await cluster.node('worker-1', { labels: { [assignable]: '' } });
     await cluster.egressIP('web', ['10.0.7.1']);
     await cluster.untilAssigned('web', /worker-1/);
+    // The commands read the log, which learns of the status later than this watch.
+    await cluster.untilEvent('web', 'Assigned');
     cluster.unwatch();
     const status = await sluice('status');
     assert.match(

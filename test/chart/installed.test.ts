@@ -67,15 +67,22 @@ describe('the installed chart', function () {
 
   it('lets only the publisher of this release mark an object', async () => {
     const patch = { metadata: { annotations: { [markKey]: '50001' } } };
-    await cluster.egressIP('idle', ['10.9.9.9'], { nobody: 'has-it' });
-    const { status, body } = await cluster.api.call(
-      'PATCH',
-      `${egressIPs}/idle`,
-      patch,
-      'application/merge-patch+json',
-    );
-    assert.equal(status, 422, JSON.stringify(body));
-    assert.match(body.message, /only be added by the control plane/);
+    // If it marked the object first, the patch would be denied as a change of the mark.
+    const publisher = system.components.get('publisher')?.child;
+    publisher?.freeze();
+    try {
+      await cluster.egressIP('idle', ['10.9.9.9'], { nobody: 'has-it' });
+      const { status, body } = await cluster.api.call(
+        'PATCH',
+        `${egressIPs}/idle`,
+        patch,
+        'application/merge-patch+json',
+      );
+      assert.equal(status, 422, JSON.stringify(body));
+      assert.match(body.message, /only be added by the control plane/);
+    } finally {
+      publisher?.thaw();
+    }
   });
 
   it('lets people read the log and the status with the read-only login', async () => {
