@@ -6,6 +6,7 @@ import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import type { KubeAnswer, KubeRequest, WatchEvent } from '../../../core/ports.ts';
 import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { applyCrds, chartCrds } from '../../../dev/controlplane/crd.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { brief, egressIPs } from '../../adapters/kubernetes-setting.ts';
 
 const patient = new AbortController().signal;
@@ -63,8 +64,15 @@ describe('the Kubernetes adapter, on a real kube-apiserver', function () {
 
   it('reads the default selector even of objects that are older than the field', async () => {
     await applyCrds(plane.api, 'plain');
-    const old = await cluster.get(`${egressIPs}/old`, patient);
-    assert.deepEqual(property(old.body, 'spec', 'egressNodeSelector'), defaultSelector);
+    const selector = await eventually(
+      'the new CRD is in effect',
+      { withinMs: 30_000 },
+      async () => {
+        const old = await cluster.get(`${egressIPs}/old`, patient);
+        return property(old.body, 'spec', 'egressNodeSelector');
+      },
+    );
+    assert.deepEqual(selector, defaultSelector);
   });
 
   it('gets the default selector if none is given, and keeps an empty one', async () => {
@@ -114,9 +122,10 @@ describe('the Kubernetes adapter, on a real kube-apiserver', function () {
   it('detects whether EgressIP has a status subresource', async () => {
     assert.equal(await cluster.hasStatusSubresource(egressIPs, patient), false);
     await applyCrds(plane.api, 'status');
-    const path = `${egressIPs}/web/status`;
-    const found = async (): Promise<number> => (await cluster.get(path, patient)).status;
-    while ((await found()) !== 200) await new Promise((resolve) => setTimeout(resolve, 50));
+    // Discovery is updated apart from the paths that it lists.
+    await eventually('discovery lists it', { withinMs: 30_000 }, async () =>
+      JSON.stringify(await plane.api.get('/apis/k8s.ovn.org/v1')).includes('egressips/status'),
+    );
     assert.equal(await cluster.hasStatusSubresource(egressIPs, patient), true);
     assert.equal(await cluster.hasStatusSubresource('/api/v1/nodes', patient), true);
   });

@@ -43,11 +43,15 @@ for (const [name, open] of [
 
     const subscribe = (...streams: Parameters<Log['subscribe']>[0]) => {
       const batches = opened.log.subscribe(streams, stop.signal)[Symbol.asyncIterator]();
-      return async (): Promise<EventBatch> => {
+      /** All that the stream has: it may come in any number of batches. */
+      const next = async (): Promise<EventBatch> => {
         const { value, done } = await batches.next();
         assert.ok(!done, 'the subscription goes on');
-        return value;
+        if (value.pending === 0) return value;
+        const rest = await next();
+        return { ...rest, events: [...value.events, ...rest.events] };
       };
+      return next;
     };
 
     it('numbers the events of each stream', async () => {

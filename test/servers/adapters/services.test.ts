@@ -8,6 +8,7 @@ import type { ServiceName } from '../../../core/events/event.ts';
 import { synced } from '../../cli/scene.ts';
 import { copy } from '../../cli/stage.ts';
 import { stateOf } from '../../../dev/controlplane/nats-by-hand.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { type NatsServer, startNatsServer } from '../../adapters/nats-server.ts';
 
 const { signal } = new AbortController();
@@ -50,11 +51,18 @@ describe('the request for the running services', function () {
     return found;
   }
 
+  /** After its leader, a standby has only 30 ms to answer. */
+  const replicasOfAssigner = (): Promise<ServiceNow['copies']> =>
+    eventually('the standby answers in time', { withinMs: 20_000 }, async () => {
+      const { copies } = await ask('assigner');
+      return copies.length > 1 && copies;
+    });
+
   it('is answered by all replicas of a service, the leader first', async () => {
     await join('assigner', 'second', false);
     await join('assigner', 'first', true);
     await hold('assigner', 'first');
-    const { copies } = await ask('assigner');
+    const copies = await replicasOfAssigner();
     assert.deepEqual(
       copies.map(({ name, leads, processed }) => [name, leads, processed]),
       [
@@ -67,11 +75,12 @@ describe('the request for the running services', function () {
   it('returns since when a silent service is down', async () => {
     const startMs = Date.now();
     await hold('publisher', 'dead');
+    const heldMs = Date.now();
     const { copies, lease } = await ask('publisher');
     assert.deepEqual(copies, []);
     assert.equal(lease?.holder, 'dead');
     assert.equal(lease.renewed, false);
-    assert.ok(Math.abs(lease.atMs - startMs) < 1_000);
+    assert.ok(lease.atMs >= startMs && lease.atMs <= heldMs, `${lease.atMs - startMs} ms`);
   });
 
   it('distinguishes a dead service from one that may not answer', async () => {
@@ -87,7 +96,7 @@ describe('the request for the running services', function () {
     other.publish('sluice-status.ask', '', { reply: 'sluice.watcher.node.x' });
     await other.flush();
     // An answer to the first request would have arrived before this one.
-    assert.equal((await ask('assigner')).copies.length, 2);
+    assert.equal((await replicasOfAssigner()).length, 2);
     await other.close();
     assert.deepEqual(await stateOf(nats.url, 'SLUICE_WATCHER'), before);
   });
@@ -109,7 +118,7 @@ describe('the request for the running services', function () {
       copies.map(({ name }) => name),
       ['late'],
     );
-    assert.equal((await ask('assigner')).copies.length, 2);
+    assert.equal((await replicasOfAssigner()).length, 2);
     await late.close();
     await hold('aws-sync', '');
   });
@@ -121,14 +130,17 @@ describe('the request for the running services', function () {
         const flood = JSON.stringify(copy('x'.repeat(5_000)));
         for (let index = 0; index < 100; index++) {
           thief.publish(`${reply}.bgp`, flood);
-          thief.publish(`${reply}.bgp`, JSON.stringify(copy(`thief-${index}`)));
+          thief.publish(`${reply}.bgp`, JSON.stringify(copy(`thief-${index}`, { leads: false })));
           thief.publish(`${reply}.bgp`, 'no JSON');
         }
       },
     });
     await thief.flush();
+    // While a leader is missing, the request waits long enough for the whole flood.
+    await hold('bgp', 'dead');
     const { copies } = await ask('bgp');
     await thief.close();
+    await hold('bgp', '');
     assert.equal(copies.length, 20);
     assert.ok(copies.every(({ name }) => name.startsWith('thief-')));
   });

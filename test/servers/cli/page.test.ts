@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Browser, Page } from 'playwright-core';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { finish, start } from '../../cli/process.ts';
 import { lacks } from '../../lacks.ts';
 import { hasBrowser, openBrowser, openPage } from '../../../dev/ui/browser.ts';
@@ -60,12 +61,16 @@ describeInBrowser('the page of sluice ui', function () {
   it('shows each address on its node, and BGP sessions', async function () {
     this.timeout(120_000);
     await assignAddresses(site);
+    await site.cluster.untilAssigned('prod-web', / on .* on /);
     await page.locator(`[data-key="${key}"]`).waitFor();
     assert.equal(await hostOf(), site.cluster.nodeOf('prod-web', IP));
     await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
     await routeNetworks(site);
     await page.getByText('established').nth(5).waitFor();
-    assert.match((await page.getByLabel('Networks').textContent()) ?? '', /prod.*10.100.0.0\/16/);
+    await page
+      .getByLabel('Networks')
+      .filter({ hasText: /prod.*10.100.0.0\/16/ })
+      .waitFor();
   });
 
   it('finds a namespace, and shows its addresses', async () => {
@@ -86,6 +91,10 @@ describeInBrowser('the page of sluice ui', function () {
     await moved.waitFor();
     console.log(`      seen on the map ${Date.now() - beforeMs} ms after the node failed`);
     await page.getByRole('heading', { name: '1 node down' }).waitFor();
+    await site.cluster.until(
+      'it has moved',
+      () => !['', before].includes(site.cluster.nodeOf('prod-web', IP)),
+    );
     assert.equal(await hostOf(), site.cluster.nodeOf('prod-web', IP));
     // A link from the incident channel.
     const link = new URL(`/#at=${new Date(beforeMs).toISOString()}`, site.url).href;
@@ -163,7 +172,11 @@ describeInBrowser('the page of sluice ui', function () {
     await page.keyboard.type(IP);
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: IP }).waitFor();
-    assert.equal(await focused.textContent(), IP);
+    await eventually(
+      'the address has the focus',
+      { withinMs: 30_000 },
+      async () => (await focused.textContent()) === IP,
+    );
     await page.getByText(/is on worker-/).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('heading', { name: 'What happened' }).waitFor();

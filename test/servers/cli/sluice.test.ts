@@ -111,13 +111,15 @@ describe('sluice on a real log', function () {
     const child = start(['tail', '--since', '1h', 'node/worker-9'], { NATS_URL: nats.url });
     const done = finish(child);
     scene.see(seen(node('worker-9', 9)));
-    await flush();
+    const printed = (): Promise<unknown> => once(child.stdout as NodeJS.ReadableStream, 'data');
     // The past came: it listens from here on.
-    await once(child.stdout as NodeJS.ReadableStream, 'data');
+    await Promise.all([printed(), flush()]);
     scene.see(seen(node('worker-9', 9, {}, { ready: false })));
+    // The line may come before NATS has answered the append.
+    const line = printed();
     await flush();
     const startMs = performance.now();
-    await once(child.stdout as NodeJS.ReadableStream, 'data');
+    await line;
     assert.ok(performance.now() - startMs < 1_000);
     child.kill('SIGINT');
     const { code, out } = await done;
