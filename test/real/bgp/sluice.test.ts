@@ -165,6 +165,12 @@ describeRealBgp('Sluice with real FRR', function (ground) {
 
   it('names the node for which the webhook denies an FRRConfiguration', async () => {
     await system.api.apply({ ...theirs });
+    const neighbors = [{ address: '10.0.2.9', asn: 64_601 }];
+    const rival = frrConfiguration('rival', { bgp: { routers: [{ asn: localAsn, neighbors }] } });
+    await eventually('the cache of the webhook has it', soon, async () => {
+      const path = `${frrConfigurations}?dryRun=All`;
+      return (await system.api.call('POST', path, rival)).status === 403;
+    });
     await system.create(configOf({ ...neighborsOf, 'zone-b': [first, second, '10.0.2.9'] }));
     await untilCondition(
       'FRRConfigurationApplied',

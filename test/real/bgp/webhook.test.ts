@@ -50,6 +50,11 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
     await answers(rival, existing.length > 0 ? 403 : 201);
   };
 
+  /** What is left in that cache would refuse the objects of the next case. */
+  const emptied = async (what: 'configurations' | 'nodes'): Promise<void> => {
+    await answers(what === 'nodes' ? faulty({}) : rival, 201);
+  };
+
   before(async () => {
     plane = await startControlPlane({ nats: false, crd: 'none' });
     await applyFrrCrds(plane.api, ground().source, 'mended');
@@ -62,7 +67,7 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
 
   for (const each of table)
     it(`answers as our double does to: ${each.name}`, () =>
-      check(plane, each, { settled: () => settled(each) }));
+      check(plane, each, { settled: () => settled(each), emptied }));
 
   describe('with a node', () => {
     before(async () => {
@@ -97,6 +102,8 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
 export interface Patience {
   /** Called when all objects exist, before the candidate is offered. */
   readonly settled?: () => Promise<void>;
+  /** Called when these were deleted. */
+  readonly emptied?: (what: 'configurations' | 'nodes') => Promise<void>;
   /** How long another answer than the expected one may come, in milliseconds; default none. */
   readonly withinMs?: number;
 }
@@ -129,7 +136,9 @@ export async function check(
     judgeAnswer(answer, each);
   } finally {
     await api.delete(frrConfigurations);
+    await patience.emptied?.('configurations');
     for (const name of Object.keys(each.nodes)) await api.delete(`/api/v1/nodes/${name}`);
+    await patience.emptied?.('nodes');
   }
 }
 
