@@ -73,11 +73,12 @@ describe('a request to the Kubernetes API', () => {
   });
 
   it('is cancelled after its deadline', async () => {
-    const here = await setting({ deadlineMs: 50 });
+    // The request must reach the server within this time.
+    const here = await setting({ deadlineMs: 900 });
     const answer = here.cluster.request(patch, patient);
     await (await here.api.next()).dropped();
     const { status, message } = await answer;
-    assert.deepEqual([status, message], [0, 'no answer within 50 ms']);
+    assert.deepEqual([status, message], [0, 'no answer within 900 ms']);
   });
 
   it('is cancelled when its signal is aborted', async () => {

@@ -4,13 +4,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { lacks } from '../lacks.ts';
 import { type AgentOptions, HealthAgent } from '../../dev/emulators/health-agent.ts';
 import {
   agentOf,
   agents,
   answers,
-  LONG_MS,
   probe,
   prober,
   SHORT_MS,
@@ -29,6 +29,7 @@ describe('a gRPC probe over TLS', () => {
     return { key: readFileSync(path(`${name}.key`)), cert: readFileSync(path(`${name}.crt`)) };
   };
   after(() => rmSync(folder, { recursive: true }));
+  afterEach(() => mock.timers.reset());
   afterEach(stopProbes);
 
   before(function () {
@@ -47,10 +48,10 @@ describe('a gRPC probe over TLS', () => {
     assert.match((await probe({ port: agent.port })).because, /answered SERVING/);
 
     const rotated = await agentOf(second ? { tls: second } : {});
-    const ask = { port: rotated.port, node: 'worker-2', deadlineMs: SHORT_MS };
+    const ask = { port: rotated.port, node: 'worker-2' };
     assert.match((await probe(ask)).because, /failed \(DEPTH_ZERO_SELF_SIGNED_CERT\)/);
     writeFileSync(caFile, readFileSync(path('second.crt')));
-    assert.ok(await answers({ ...ask, deadlineMs: LONG_MS }));
+    assert.ok(await answers(ask));
   });
 
   it('keeps its connection when the CA is rotated, and then uses the new CA', async () => {
@@ -60,10 +61,13 @@ describe('a gRPC probe over TLS', () => {
     startProber({ tls: { caFile, serverName: 'ovncontroller' } });
     writeFileSync(caFile, readFileSync(path('before.crt')));
     const agent = await agentOf(first ? { tls: first } : {});
+    // Time stands still: after a slow handshake of 200 ms, the prober would dial once more.
+    mock.timers.enable({ apis: ['setTimeout'] });
     await probe({ port: agent.port });
     writeFileSync(caFile, readFileSync(path('after.crt')));
     assert.match((await probe({ port: agent.port })).because, /answered SERVING/);
     assert.equal(agent.connections, 1);
+    mock.timers.reset();
     await agent.stop();
     const renewed = new HealthAgent(second ? { tls: second } : {});
     renewed.port = agent.port;
@@ -79,7 +83,7 @@ describe('a gRPC probe over TLS', () => {
     const tls = issue('other', 'somebody-else');
     startProber({ tls: { caFile: path('other.crt'), serverName: 'ovncontroller' } });
     const other = await agentOf(tls ? { tls } : {});
-    const answer = await probe({ port: other.port, deadlineMs: SHORT_MS });
+    const answer = await probe({ port: other.port });
     assert.match(answer.because, /ERR_TLS_CERT_ALTNAME_INVALID/);
     const bare = await agentOf();
     assert.equal(await answers({ node: 'b', port: bare.port, deadlineMs: SHORT_MS }), false);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Child, newChild } from '../../../dev/controlplane/child.ts';
+import { type Child, type ChildSpec, newChild } from '../../../dev/controlplane/child.ts';
 import { answers } from '../../../dev/controlplane/http.ts';
 import { isAlive } from '../../../dev/controlplane/lock.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
@@ -16,7 +16,7 @@ describe('a child process of the tests', function () {
   let child: Child;
 
   /** A child that runs `script`; SERVE stands for an HTTP server. */
-  const make = async (script: string, readyWithinMs = 10_000): Promise<void> => {
+  const make = async (script: string, more: Partial<ChildSpec> = {}): Promise<void> => {
     const port = await freePort();
     const serve = `require('http').createServer((q, r) => r.end('here')).listen(${port});`;
     child = newChild({
@@ -25,7 +25,8 @@ describe('a child process of the tests', function () {
       args: ['-e', script.replace('SERVE', serve)],
       logFile: join(folder, `${port}.log`),
       ready: () => answers(`http://127.0.0.1:${port}`),
-      readyWithinMs,
+      readyWithinMs: 10_000,
+      ...more,
     });
   };
 
@@ -50,7 +51,15 @@ describe('a child process of the tests', function () {
   it('is reported with the end of its log when it ends or does not serve in time', async () => {
     await make('console.error("no port"); process.exit(3)');
     await assert.rejects(child.start(), /ended \(exit code 3\); the end of its log:\nno port/);
-    await make('console.log("thinking"); setInterval(() => {}, 1000)', 500);
+    // Node itself may need longer to start than the child is given.
+    const ready = async (): Promise<boolean> => {
+      await eventually('it has started', { withinMs: 30_000 }, () => child.logTail() !== '');
+      return false;
+    };
+    await make('console.log("thinking"); setInterval(() => {}, 1000)', {
+      ready,
+      readyWithinMs: 500,
+    });
     await assert.rejects(child.start(), /"server serves" is not so after 0.5 s;.*log:\nthinking/s);
   });
 
