@@ -1,4 +1,5 @@
 /** EC2's API (package `@aws-sdk/client-ec2`): one call at a time, answers as plain values. */
+import { existsSync } from 'node:fs';
 import type { EC2Client, EC2ClientConfig } from '@aws-sdk/client-ec2';
 import { StaleWriter } from '../../core/ports.ts';
 import { orAborted, within } from '../deadline.ts';
@@ -83,11 +84,13 @@ function fence(client: EC2Client, mayWrite: () => boolean): void {
 const send = (client: EC2Client, command: never, abortSignal: AbortSignal): Promise<unknown> =>
   client.send(command, { abortSignal }) as Promise<unknown>;
 
-function configOf(connection: Connection): EC2ClientConfig {
+function configOf(connection: Connection): EC2ClientConfig & { readonly ignoreCache: boolean } {
   const { region, requestHandler, credentials, endpoint } = connection;
   return {
     region,
     maxAttempts: 1,
+    // The SDK would keep the first reading of a file with credentials for the life of the process.
+    ignoreCache: true,
     requestHandler: requestHandler ?? transportOf(connection),
     ...(credentials !== undefined && { credentials }),
     ...(endpoint !== undefined && { endpoint }),
@@ -102,14 +105,14 @@ const sources = [
   ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'],
   ['AWS_CONTAINER_CREDENTIALS_FULL_URI'],
   ['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'],
-  ['AWS_SHARED_CREDENTIALS_FILE'],
   ['AWS_CONFIG_FILE'],
   ['AWS_PROFILE'],
 ] as const;
 
 /**
  * The SDK also tries files in the home directory and the instance's metadata; these are not
- * expected here.
+ * expected here. The file of a mounted Secret may appear later.
  */
 export const hasCredentials = (env: Readonly<Record<string, string | undefined>>): boolean =>
+  existsSync(env['AWS_SHARED_CREDENTIALS_FILE'] ?? '') ||
   sources.some((names) => names.every((name) => (env[name] ?? '') !== ''));

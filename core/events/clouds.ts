@@ -52,8 +52,8 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasBfd: true,
     neighbor: 'direct',
     login:
-      'annotate the ServiceAccount with eks.amazonaws.com/role-arn, then restart aws-sync: ' +
-      'they are injected into new pods only',
+      'set awsSync.roleArn or awsSync.credentialsRequest in the chart; or annotate the ' +
+      'ServiceAccount with eks.amazonaws.com/role-arn, then restart aws-sync',
   },
   azure: {
     cloud: 'azure',
@@ -71,7 +71,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hookMs: 600_000,
     hasBfd: false,
     neighbor: 'multi-hop',
-    login: 'set awsSync.azure in the chart (docs/guide/azure.md)',
+    login: 'set awsSync.azure or awsSync.credentialsRequest (docs/guide/azure.md)',
   },
   gcp: {
     cloud: 'gcp',
@@ -89,7 +89,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hookMs: Infinity,
     hasBfd: false,
     neighbor: 'unchecked',
-    login: 'set awsSync.gcp in the chart (docs/guide/google-cloud.md)',
+    login: 'set awsSync.gcp or awsSync.credentialsRequest (docs/guide/google-cloud.md)',
   },
 };
 

@@ -87,6 +87,8 @@ awsSync:
   audience: sts.amazonaws.com
   # -- Lets aws-sync reach the agent of EKS Pod Identity. Use it instead of `roleArn`.
   podIdentity: false
+  # -- `aws`, `azure` or `gcp`: asks OpenShift for a login with a CredentialsRequest. Use it instead of any other login.
+  credentialsRequest: ""
   azure:
     # -- Client ID of the identity that aws-sync uses through its ServiceAccount (workload identity).
     clientID: ""

@@ -12,9 +12,16 @@ import { awsSync } from './service.ts';
 
 await serve('aws-sync', async ({ config, mayWrite }) => {
   const clock = openClock();
-  const environment = hasCredentials(process.env);
+  const aws = {
+    clock,
+    random: Math.random,
+    mayWrite,
+    get environment(): boolean {
+      return hasCredentials(process.env);
+    },
+  };
   const cloud = byPlace({
-    aws: async () => openAwsCloud({ clock, random: Math.random, environment, mayWrite }),
+    aws: async () => openAwsCloud(aws),
     azure: async () => openAzureCloud({ clock, env: process.env, mayWrite }),
     gcp: async () => openGcpCloud({ clock, random: Math.random, env: process.env, mayWrite }),
   });

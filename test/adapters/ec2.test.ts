@@ -250,7 +250,9 @@ describe('the AWS adapter with a web identity', function () {
     openAwsCloud({
       clock: openClock(),
       random: () => 0,
-      environment: hasCredentials(process.env),
+      get environment() {
+        return hasCredentials(process.env);
+      },
     });
   const tokenFile = (): string => join(folder, 'token');
   const environment = (role: string): Record<string, string> => ({
@@ -298,6 +300,22 @@ describe('the AWS adapter with a web identity', function () {
       aws.cloud.expireKeys();
       assert.equal(failureIn(await cloud.list(REGION, signal)).failureClass, 'identity');
       valueIn(await cloud.list(REGION, signal));
+      cloud.close();
+    });
+  });
+
+  it('reads the file of a Secret once it is there, and again after a refusal', async () => {
+    const file = join(folder, 'credentials');
+    const write = (id: string): void =>
+      writeFileSync(file, `[default]\naws_access_key_id=${id}\naws_secret_access_key=secret\n`);
+    const variables = { AWS_ENDPOINT_URL: aws.url, AWS_EC2_METADATA_DISABLED: 'true' };
+    await withEnvironment({ ...variables, AWS_SHARED_CREDENTIALS_FILE: file }, async () => {
+      const cloud = open();
+      assert.equal(failureIn(await cloud.identify(REGION, signal)).failureClass, 'environment');
+      write('AKIAWRONG');
+      assert.equal(failureIn(await cloud.identify(REGION, signal)).failureClass, 'identity');
+      write(aws.key.id);
+      valueIn(await cloud.identify(REGION, signal));
       cloud.close();
     });
   });

@@ -75,6 +75,7 @@ const refusals: readonly (readonly [values: Values, why: RegExp])[] = [
   [{ 'nats.url': 'http://nats' }, /url/],
   [{ 'awsSync.roleArn': 'sluice' }, /roleArn/],
   [{ 'awsSync.azure.clientID': 'c1' }, /needs awsSync\.azure\.tenantID/],
+  [{ 'awsSync.credentialsRequest': 'aws', 'awsSync.podIdentity': true }, /a login of its own/],
   [{ 'image.digest': 'sha256:12' }, /digest/],
   [{ 'image.repository': '' }, /image\.repository is required/],
   [{ 'config.SLUICE_TAKE_OVER': 'yes' }, /SLUICE_TAKE_OVER/],
@@ -332,6 +333,24 @@ describe('the surroundings of the chart', function () {
       [`//iam.googleapis.com/${provider}`, `${mountPath}/token`],
     );
   });
+
+  for (const [cloud, kind, variable, file] of [
+    ['aws', 'AWSProviderSpec', 'AWS_SHARED_CREDENTIALS_FILE', '/credentials'],
+    ['azure', 'AzureProviderSpec', 'AZURE_CREDENTIALS_FOLDER', ''],
+    ['gcp', 'GCPProviderSpec', 'GOOGLE_APPLICATION_CREDENTIALS', '/service_account.json'],
+  ] as const)
+    it(`may ask OpenShift for a login to ${cloud}`, async () => {
+      const rendered = await (await helm3()).objects({ awsSync: { credentialsRequest: cloud } });
+      const { secretRef, providerSpec } = rendered.one('CredentialsRequest', 'sluice-sluice').spec;
+      const { containers, volumes } = rendered.one('Deployment', 'sluice-aws-sync').spec.template
+        .spec;
+      const [{ env, volumeMounts }] = containers;
+      assert.deepEqual(
+        [providerSpec.kind, env.find(({ name }: { name: string }) => name === variable).value],
+        [kind, volumeMounts.at(-1).mountPath + file],
+      );
+      assert.deepEqual(volumes.at(-1).secret, { secretName: secretRef.name, optional: true });
+    });
 
   it('give the size of the store to its alert, in the units of NATS', async () => {
     for (const [size, bytes] of [

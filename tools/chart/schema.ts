@@ -129,6 +129,7 @@ export function valuesSchema(): Schema {
         roleArn: matching(String.raw`^(arn:aws[a-z-]*:iam::\d{12}:role/\S+)?$`),
         audience: text,
         podIdentity: flag,
+        credentialsRequest: { enum: ['', 'aws', 'azure', 'gcp'] },
         azure: closed({
           clientID: matching('^[0-9a-fA-F-]{0,36}$'),
           tenantID: matching('^[0-9a-zA-Z.-]{0,253}$'),

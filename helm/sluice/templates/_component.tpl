@@ -66,6 +66,19 @@
 - name: AZURE_CREDENTIALS_FOLDER
   value: /etc/sluice/azure
 {{- end }}
+{{- if eq (.values.credentialsRequest | default "") "aws" }}
+- name: AWS_SHARED_CREDENTIALS_FILE
+  value: /etc/sluice/cloud/credentials
+# Until the Secret is there, the SDK would ask for the role of the node.
+- name: AWS_EC2_METADATA_DISABLED
+  value: "true"
+{{- else if eq (.values.credentialsRequest | default "") "azure" }}
+- name: AZURE_CREDENTIALS_FOLDER
+  value: /etc/sluice/cloud
+{{- else if .values.credentialsRequest }}
+- name: GOOGLE_APPLICATION_CREDENTIALS
+  value: /etc/sluice/cloud/service_account.json
+{{- end }}
 {{- with .values.env }}
 {{ toYaml . }}
 {{- end }}
@@ -136,6 +149,11 @@
   mountPath: /etc/sluice/gcp
   readOnly: true
 {{- end }}
+{{- if .values.credentialsRequest }}
+- name: cloud
+  mountPath: /etc/sluice/cloud
+  readOnly: true
+{{- end }}
 {{- if .values.caConfigMap }}
 - name: aws-ca
   mountPath: /etc/sluice/aws-ca
@@ -198,6 +216,10 @@
 {{- else if (.values.gcp).secret }}
 - name: gcp
   secret: { secretName: {{ .values.gcp.secret | quote }}, optional: true }
+{{- end }}
+{{- if .values.credentialsRequest }}
+- name: cloud
+  secret: { secretName: {{ include "sluice.fullname" .root }}-cloud, optional: true }
 {{- end }}
 {{- with .values.caConfigMap }}
 - name: aws-ca

@@ -1,0 +1,71 @@
+{{- $sync := .Values.awsSync }}
+{{- if and .Values.bgp.enabled $sync.enabled $sync.credentialsRequest }}
+{{- if or $sync.roleArn $sync.podIdentity ($sync.azure).clientID ($sync.azure).secret ($sync.gcp).provider ($sync.gcp).secret }}
+{{- fail "awsSync.credentialsRequest is a login of its own: unset it, or the other login in awsSync" }}
+{{- end }}
+{{- $full := include "sluice.fullname" . }}
+# OpenShift's Cloud Credential Operator answers with the Secret that aws-sync mounts.
+apiVersion: cloudcredential.openshift.io/v1
+kind: CredentialsRequest
+metadata:
+  name: {{ .Release.Namespace }}-{{ $full }}
+  namespace: openshift-cloud-credential-operator
+  labels: {{- include "sluice.labels" (dict "root" . "component" "aws-sync") | nindent 4 }}
+spec:
+  secretRef: { name: {{ $full }}-cloud, namespace: {{ .Release.Namespace | quote }} }
+  serviceAccountNames: [{{ $full }}-aws-sync]
+  providerSpec:
+    apiVersion: cloudcredential.openshift.io/v1
+    {{- if eq $sync.credentialsRequest "aws" }}
+    kind: AWSProviderSpec
+    statementEntries:
+      - effect: Allow
+        resource: "*"
+        action:
+          - ec2:DescribeRouteServers
+          - ec2:DescribeRouteServerEndpoints
+          - ec2:DescribeRouteServerPeers
+          - ec2:DescribeSubnets
+          - ec2:DescribeInstances
+          - ec2:CreateRouteServerPeer
+          - ec2:DeleteRouteServerPeer
+          - ec2:AuthorizeSecurityGroupIngress
+          - ec2:RevokeSecurityGroupIngress
+      - { effect: Allow, resource: "arn:*:ec2:*:*:route-server-peer/*", action: [ec2:CreateTags] }
+      - effect: Allow
+        resource: "arn:*:ec2:*:*:network-interface/*"
+        action: [ec2:ModifyNetworkInterfaceAttribute]
+    {{- else if eq $sync.credentialsRequest "azure" }}
+    kind: AzureProviderSpec
+    permissions:
+      - Microsoft.Network/virtualHubs/read
+      - Microsoft.Network/virtualHubs/bgpConnections/read
+      - Microsoft.Network/virtualHubs/bgpConnections/write
+      - Microsoft.Network/virtualHubs/bgpConnections/delete
+      - Microsoft.Network/networkInterfaces/read
+      - Microsoft.Network/networkInterfaces/write
+      - Microsoft.Network/virtualNetworks/subnets/join/action
+      - Microsoft.Network/loadBalancers/backendAddressPools/join/action
+      - Microsoft.Network/networkSecurityGroups/join/action
+    {{- else }}
+    kind: GCPProviderSpec
+    # A service that is not enabled is named by the call that needs it.
+    skipServiceCheck: true
+    permissions:
+      - compute.routers.get
+      - compute.routers.update
+      - compute.networks.get
+      - compute.networks.updatePolicy
+      - compute.regionOperations.get
+      - compute.regionOperations.list
+      - compute.instances.get
+      - compute.instances.update
+      - compute.zoneOperations.get
+      - networkconnectivity.spokes.list
+      - networkconnectivity.spokes.create
+      - networkconnectivity.spokes.update
+      - networkconnectivity.spokes.delete
+      - networkconnectivity.hubs.get
+      - networkconnectivity.operations.get
+    {{- end }}
+{{- end }}
