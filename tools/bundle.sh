@@ -13,10 +13,11 @@ done
 needs=$(sed -n 's/.*"node": ">=\(.*\)".*/\1/p' package.json)
 rm -rf "$out"
 # CommonJS packages load Node's modules with `require`. Splitting keeps code for kubeconfig files in
-# separate chunks, which a pod never loads.
+# separate chunks, which a pod never loads. A CommonJS package that is loaded on demand has only its
+# default export there, so packages are taken as ES modules where they have both forms.
 # shellcheck disable=SC2086
 esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts \
-  --bundle --splitting --platform=node --target=node24 \
+  --bundle --splitting --platform=node --target=node24 --main-fields=module,main \
   --format=esm --outdir="$out/bin" --out-extension:.js=.mjs --chunk-names=part-[hash] \
   --legal-comments=external --log-level=warning \
   --banner:js="import { createRequire as requireOf } from 'node:module'; \

@@ -1,7 +1,9 @@
 /** Tokens for Google Cloud (package `google-auth-library`), loaded at the first login. */
 import { readFile } from 'node:fs/promises';
+import { Agent, type AgentOptions } from 'node:https';
 import type { AuthClient } from 'google-auth-library';
 import { isObject, parseJson, property, textOf } from '../../core/json.ts';
+import { proxyEnvOf } from '../aws/transport.ts';
 import { failed, type Login } from '../cloud/json-client.ts';
 import { plain } from './failure.ts';
 
@@ -49,16 +51,21 @@ async function clientOf(file: string): Promise<AuthClient> {
     throw failed('identity', ACTION, 'InvalidCredentials', message);
   }
   const impersonation = field('service_account_impersonation_url');
-  return new IdentityPoolClient({
+  // The library's own agent for proxies cannot be loaded from a bundle.
+  const agent = new Agent({ proxyEnv: proxyEnvOf(), timeout: 20_000 } as AgentOptions);
+  const client = new IdentityPoolClient({
     audience: field('audience'),
     subject_token_type: field('subject_token_type'),
     credential_source: { file: field('credential_source', 'file') },
     ...(field('token_url') !== '' && { token_url: field('token_url') }),
     ...(impersonation !== '' && { service_account_impersonation_url: impersonation }),
     // A call has 30 s, and a request that outlives it would hold up all later ones.
-    transporterOptions: { timeout: 10_000 },
+    transporterOptions: { timeout: 10_000, agent },
     scopes,
   });
+  // The exchange of the token has a transporter of its own, which ignores those options.
+  Object.assign(client['stsCredential'], { transporter: client.transporter });
+  return client;
 }
 
 function refusal(error: unknown): Error {

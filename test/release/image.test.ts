@@ -1,7 +1,7 @@
 /** Builds the image, and runs its containers as the chart does, on a real API server. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { version } from '../../adapters/version.ts';
@@ -90,6 +90,19 @@ describe('the programs of the image', function () {
     removeFolder(folder);
     assert.equal(status, 64);
     assert.match(err, /^Node \d+\.\d+ or newer is needed; this is v[\d.]+\n$/);
+  });
+
+  it('load no CommonJS package on demand that is not known to work so', async () => {
+    const folder = await bundle(temporaryFolder());
+    const lazy = globSync(join(folder, 'bin', '*.mjs'))
+      .map((file) => readFileSync(file, 'utf8'))
+      .filter((text) => /^export default require_/m.test(text))
+      .map(
+        (text) => [...text.matchAll(/^\/\/ .*node_modules\/((?:@[^/]+\/)?[^/]+)/gm)].at(-1)?.[1],
+      );
+    removeFolder(folder);
+    // See adapters/gcp/login.ts.
+    assert.deepEqual(new Set(lazy), new Set(['google-auth-library', 'https-proxy-agent']));
   });
 
   it('run on the version of Node that the tests use', () => {
