@@ -212,6 +212,8 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
   );
 }
 
+export const OTHER_OPERATOR = 'OtherOperatorRuns';
+
 /** While bgp-cloud-connector runs, no decision is carried out, and the status is not Sluice's. */
 function heldStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
   const stored = snapshot.latest('watcher', 'platform', 'cluster');
@@ -220,7 +222,7 @@ function heldStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
   const condition = {
     type: 'TakenOver',
     status: 'False',
-    reason: 'OtherOperatorRuns',
+    reason: OTHER_OPERATOR,
     message,
   } as const;
   return { phase: 'Pending', conditions: [condition], sinceMs: stored.atMs };

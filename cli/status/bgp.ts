@@ -4,6 +4,7 @@ import {
   configView,
   peerKey,
   mainCondition,
+  OTHER_OPERATOR,
   type ResourceStatus,
   type RoutingView,
   routingViews,
@@ -81,7 +82,9 @@ function configSummary(config: ConfigView, nowMs: number): string {
   const also = other === undefined ? '' : `; ${configTopic(other)}/cluster is ${phaseText(other)}`;
   const since = sinceMs === 0 ? '' : ` for ${age(nowMs - sinceMs)}`;
   const phase = `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}`;
-  return `${phase}, ${sessionCount(config)}${also}`;
+  const held = mainCondition(config);
+  const by = held?.reason === OTHER_OPERATOR ? `; ${held.message}` : '';
+  return `${phase}, ${sessionCount(config)}${also}${by}`;
 }
 
 function sessionCount({ zones, sessionsReported }: ConfigView): string {

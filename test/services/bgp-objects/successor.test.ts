@@ -1,6 +1,8 @@
 /** Moving in from bgp-cloud-connector: its objects are adopted in place (ADR 62). */
 import assert from 'node:assert/strict';
 import { ClusterDiff } from '../../../analysis/diff.ts';
+import { Snapshot } from '../../../analysis/snapshot.ts';
+import { bgpReportOf, summaryOf } from '../../../cli/status/bgp.ts';
 import { ADVERTISE, ADVERTISED, NETWORK_REF } from '../../../core/annotations.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { canonicalJson } from '../../../core/json.ts';
@@ -128,7 +130,7 @@ describe('the objects of bgp-cloud-connector', () => {
       assert.deepEqual(names.toSorted(), ['by-hand', 'cluster', 'tenant']);
     });
 
-  it('are only compared while it runs, and sluice diff names its Deployment', async () => {
+  it('are only compared while it runs, and diff and status name its Deployment', async () => {
     const cluster = await left(azure);
     withRoutings(
       inCloud(cluster.observe(platform(DEPLOYMENT)), azure, { api, livenessDetection: 'bfd' }),
@@ -146,6 +148,8 @@ describe('the objects of bgp-cloud-connector', () => {
       rows.filter((row) => /^(frr|deployment)/.test(row)),
       [`frrconfiguration/bgp-cc-1 label ${ADVERTISED}`, `deployment/${DEPLOYMENT} BGP routing`],
     );
+    const report = bgpReportOf(new Snapshot({ excluded: undefined }, cluster.log));
+    assert.ok(report && summaryOf(report, 0).includes(`Deployment ${DEPLOYMENT} runs`));
     await restAdvertising(cluster.observe(platform()));
     assert.equal(cluster.configs.get('v1beta1/cluster')?.status.phase, 'Ready');
     assert.deepEqual(new ClusterDiff(cluster.log).all, []);
