@@ -21,6 +21,8 @@ export interface Traits {
   readonly isLockedByPending: boolean;
   /** Writers can undo each other unnoticed. Lists do not lag, and are read again after a write. */
   readonly hasRaces: boolean;
+  /** A peer stays in lists as `deleted`. Elsewhere its deletion ends when it is missing. */
+  readonly listsDeleted: boolean;
   /** How long after it was accepted a write may still fail, beyond the usual. */
   readonly writeMs: number;
   /** A node gets a new peer only when it forwards. */
@@ -46,6 +48,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     writesAtOnce: 8,
     isLockedByPending: false,
     hasRaces: false,
+    listsDeleted: true,
     writeMs: 0,
     forwardsFirst: false,
     hookMs: 0,
@@ -66,6 +69,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     writesAtOnce: 1,
     isLockedByPending: true,
     hasRaces: false,
+    listsDeleted: false,
     writeMs: 240_000,
     forwardsFirst: true,
     hookMs: 600_000,
@@ -84,6 +88,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     writesAtOnce: 1,
     isLockedByPending: false,
     hasRaces: true,
+    listsDeleted: false,
     writeMs: 0,
     forwardsFirst: true,
     hookMs: Infinity,

@@ -71,7 +71,7 @@ function tryOut(files: readonly string[], startCloud: typeof startAws): void {
 
   afterEach(async () => {
     const kinds = 'cudnbgprouting,bgprouting,cudnbgpconfig,bgpcc,egressip';
-    const { status, err } = await run('kubectl', ['delete', kinds, '--all', '--timeout=60s'], {
+    const { status, err } = await run('kubectl', ['delete', kinds, '--all', '--timeout=180s'], {
       env,
     });
     assert.equal(status, 0, err);

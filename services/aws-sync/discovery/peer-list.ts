@@ -31,9 +31,11 @@ export class PeerList {
   readonly #shownMs = new Map<string, number>();
   #index: Index | undefined;
   readonly #lagMs: number;
+  readonly #listsDeleted: boolean;
 
-  constructor(lagMs: number) {
+  constructor(lagMs: number, listsDeleted: boolean) {
     this.#lagMs = lagMs;
+    this.#listsDeleted = listsDeleted;
   }
 
   get(id: string): CloudPeer | undefined {
@@ -51,12 +53,14 @@ export class PeerList {
   replace(listed: readonly CloudPeer[], startedMs: number): void {
     const all = byId(listed);
     for (const id of all.keys()) this.#shownMs.set(id, startedMs);
+    const hasEnded = ({ id, state }: CloudPeer): boolean =>
+      !this.#listsDeleted && state === 'deleting' && !all.has(id);
     for (const [id, { peer, atMs }] of this.#changed) {
-      if (startedMs >= atMs + this.#lagMs) this.#changed.delete(id);
+      if (startedMs >= atMs + (hasEnded(peer) ? 1 : this.#lagMs)) this.#changed.delete(id);
       else all.set(id, newer(peer, all.get(id)));
     }
     for (const [id, peer] of this.#peers) {
-      if (all.has(id)) continue;
+      if (all.has(id) || hasEnded(peer)) continue;
       const shownMs = this.#shownMs.get(id) ?? startedMs;
       this.#shownMs.set(id, shownMs);
       if (startedMs < shownMs + this.#lagMs) all.set(id, peer);

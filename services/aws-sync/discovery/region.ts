@@ -53,7 +53,7 @@ export class Region {
   constructor(name: string, lagMs: number) {
     this.name = name;
     this.traits = traitsOf(name);
-    this.peers = new PeerList(this.traits.hasRaces ? 0 : lagMs);
+    this.peers = new PeerList(this.traits.hasRaces ? 0 : lagMs, this.traits.listsDeleted);
   }
 
   /** Google's spokes. */

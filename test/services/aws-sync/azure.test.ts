@@ -148,6 +148,14 @@ describe('aws-sync on Azure', () => {
     assert.deepEqual(bench.events.slice(length), []);
   });
 
+  it('starts the next deletion as soon as a list lacks the last connection', async () => {
+    const bench = await ready();
+    bench.azure.writeMs = 3_000;
+    bench.edit({ deleting: true });
+    await bench.run(20_000);
+    assert.deepEqual([bench.connections, bench.peerWrites.length], [[], 3]);
+  });
+
   it('puts back a connection that was deleted by hand', async () => {
     const bench = await ready();
     bench.azure.connections.delete('test-cluster-bgp-10-0-2-2');
