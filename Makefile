@@ -14,7 +14,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test quick e2e check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test quick e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
@@ -31,6 +31,9 @@ quick: proto ## the tests that need no servers, without the long random runs; on
 e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
 	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" CI=true mocha --fail-zero --grep "$${PART:-.}" test/e2e/*.test.ts test/e2e/*.e2e.ts
+
+clouds: proto ## the chart beside emulators of all three clouds, in real time; 40 minutes; some suites: PART=Azure
+	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha --fail-zero --parallel --jobs 5 --grep "$${PART:-.}" test/e2e/clouds/*.e2e.ts
 
 check: proto ## types, lint, format, protobuf lint and compatibility
 	@$(NODE) test/run.ts --checks-only

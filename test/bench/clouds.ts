@@ -2,16 +2,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NODES } from '../../core/kinds.ts';
 import type { EmulatedCloud } from '../../dev/emulators/clouds.ts';
+import type { Reply, Request } from '../../dev/emulators/https.ts';
+import { azure, gcp } from '../servers/clouds/emulated.ts';
 import { CloudSite } from '../servers/clouds/site.ts';
 import { costOf, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 const ROUNDS = 3;
 
+type Site = CloudSite<{ fault: (request: Request) => Reply | undefined }>;
+
 export async function benchCloud(name: EmulatedCloud): Promise<readonly Row[]> {
-  const site = new CloudSite();
+  const site: Site = name === 'azure' ? new CloudSite(azure) : new CloudSite(gcp);
   try {
-    await site.open(name, 3);
+    await site.open({ nodes: 3 });
     await site.configure();
     const seconds: number[] = [];
     for (const round of range(ROUNDS)) seconds.push(await replace(site, round + 1, round + 11));
@@ -27,8 +31,8 @@ export async function benchCloud(name: EmulatedCloud): Promise<readonly Row[]> {
 }
 
 /** Until the first call that reads the instance of the new node, in seconds. */
-async function replace(site: CloudSite, old: number, fresh: number): Promise<number> {
-  const { emulator, addresses } = site.cloud;
+async function replace(site: Site, old: number, fresh: number): Promise<number> {
+  const { emulator } = site.cloud;
   await sleep(Math.random() * 5_000);
   await site.api.delete(`${NODES}/worker-${old}`);
   let calledMs = 0;
@@ -39,6 +43,6 @@ async function replace(site: CloudSite, old: number, fresh: number): Promise<num
   };
   const startMs = performance.now();
   await site.addNode(fresh);
-  await site.until('it has a peer', () => addresses().includes(`10.0.2.${fresh}`));
+  await site.until('it has a peer', () => site.cloud.addresses().includes(`10.0.2.${fresh}`));
   return (calledMs - startMs) / 1_000;
 }

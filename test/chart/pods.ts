@@ -40,7 +40,11 @@ interface Variable {
 
 interface Volume {
   readonly name: string;
-  readonly secret?: { readonly secretName: string; readonly items?: readonly { key: string }[] };
+  readonly secret?: {
+    readonly secretName: string;
+    readonly items?: readonly { key: string }[];
+    readonly optional?: boolean;
+  };
   readonly configMap?: { readonly name: string };
   readonly emptyDir?: object;
 }
@@ -207,6 +211,8 @@ export async function filesOf({ plane, namespace }: PodPlace, volume?: Volume): 
   if (volume?.configMap)
     return (await objectOf(plane.api, namespace, 'configmaps', volume.configMap.name)) ?? {};
   if (!volume?.secret) return {};
+  const path = `/api/v1/namespaces/${namespace}/secrets/${volume.secret.secretName}`;
+  if (volume.secret.optional && (await plane.api.call('GET', path)).status === 404) return {};
   const secret = await secretOf(plane.api, namespace, volume.secret.secretName);
   const keys = volume.secret.items?.map(({ key }) => key) ?? Object.keys(secret);
   return Object.fromEntries(keys.map((key) => [key, secret[key] ?? '']));

@@ -19,6 +19,8 @@ export interface FrrOptions {
   readonly reloadMs?: number;
   /** From then to Established; default 100 (5,000 to 8,000). */
   readonly connectMs?: number;
+  /** Whether the neighbor accepts the session now; default: always. */
+  readonly answers?: (session: Session) => boolean;
 }
 
 export type PodState = 'NotReady' | 'Ready';
@@ -63,7 +65,7 @@ class Frr implements FrrDouble {
 
   constructor(plane: ControlPlane, options: FrrOptions) {
     this.#plane = plane;
-    this.#options = { reloadMs: 50, connectMs: 100, ...options };
+    this.#options = { reloadMs: 50, connectMs: 100, answers: () => true, ...options };
     this.#configs = new Watched(plane, frrConfigurations);
     this.#nodes = new Watched(plane, '/api/v1/nodes');
     void this.#configs.start();
@@ -137,7 +139,8 @@ class Frr implements FrrDouble {
     if (ageMs < 0) return;
     if (reported.name === '') reported.name = await this.#create(session);
     if (ageMs < EMPTY_MS) return;
-    const bgpStatus = ageMs < this.#options.connectMs ? 'Idle' : 'Established';
+    const isUp = ageMs >= this.#options.connectMs && this.#options.answers(session);
+    const bgpStatus = isUp ? 'Established' : 'Idle';
     if (bgpStatus === reported.status) return;
     const { node, peer, vrf, bfd } = session;
     const bfdStatus = bfd ? (bgpStatus === 'Idle' ? 'Down' : 'Up') : 'N/A';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ADVERTISE, ADVERTISED, type Labels, MANAGED_BY } from '../../../core/annotations.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { namespace } from '../../../dev/cluster/bgp-objects.ts';
-import type { ApiObject } from '../../../dev/controlplane/api.ts';
+import type { Api, ApiObject } from '../../../dev/controlplane/api.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { frrConfiguration, type FrrSpec } from '../../../dev/emulators/frrk8s/objects.ts';
 import { localAsn, remoteAsn } from '../../../dev/labs/bgp/rig.ts';
@@ -47,7 +47,7 @@ const manual = (addresses: readonly string[], more: object = {}): ApiObject => (
 });
 
 const app = { 'app.kubernetes.io/name': 'openshift-bgp-cloud-connector' };
-const DEPLOYMENT = '/apis/apps/v1/namespaces/default/deployments/connector';
+export const DEPLOYMENT = '/apis/apps/v1/namespaces/default/deployments/connector';
 const deployment: ApiObject = {
   apiVersion: 'apps/v1',
   kind: 'Deployment',
@@ -57,6 +57,12 @@ const deployment: ApiObject = {
     template: { metadata: { labels: app }, spec: { containers: [{ name: 'a', image: 'a' }] } },
   },
 };
+
+/** As far as Sluice can see it. */
+export async function startSuccessor(api: Api): Promise<void> {
+  await api.apply(deployment);
+  await api.patch(`${DEPLOYMENT}/status`, { status: { replicas: 1, readyReplicas: 1 } });
+}
 
 const neighbors = NEAR.map((address) => ({
   address,
@@ -109,8 +115,7 @@ function advertising(
 export function takeover(sluice: () => SluiceOnFrr): void {
   it('waits for bgp-cloud-connector to stop, then takes over without a reset', async () => {
     const { system, rig } = sluice();
-    await system.create(deployment);
-    await system.api.patch(`${DEPLOYMENT}/status`, { status: { replicas: 1, readyReplicas: 1 } });
+    await startSuccessor(system.api);
     for (const object of made) await system.create(object);
     for (const upstream of rig.upstreams) await routed(upstream);
     const spec = { network: { name: 'blue', subnets: [PODS] } };

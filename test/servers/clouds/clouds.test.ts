@@ -1,37 +1,54 @@
-/** BGP on Azure and Google Cloud with the chart's permissions, the real logins, and Machines. */
+/** The programs of the image on each cloud, with the chart's permissions and the real logins. */
 import assert from 'node:assert/strict';
 import { MACHINE_HOOK } from '../../../core/events/machine.ts';
 import { openApi } from '../../../dev/controlplane/api.ts';
 import { namespace } from '../../chart/installed.ts';
 import { tokenOf } from '../../chart/pods.ts';
 import { uninstall } from '../../chart/runbook.ts';
-import { CloudSite, CONFIG, MACHINES, OTHER_HOOK } from './site.ts';
+import { aws, azure, gcp } from './emulated.ts';
+import { MACHINES } from './platform.ts';
+import { openProxy } from './proxy.ts';
+import { CloudSite, CONFIG, OTHER_HOOK } from './site.ts';
 
 const BOTH = `${OTHER_HOOK.name},${MACHINE_HOOK.name}`;
+
+describe('the chart on aws', function () {
+  this.timeout(300_000);
+  const site = new CloudSite(aws);
+
+  before(() => site.open({ nodes: 1 }));
+  after(() => site.stop());
+
+  it('becomes Available with a role, and has two sessions for a node', async () => {
+    await site.configure();
+    await site.peered([1]);
+    assert.deepEqual(site.cloud.addresses(), ['10.0.2.1', '10.0.2.1']);
+  });
+});
 
 for (const name of ['azure', 'gcp'] as const)
   describe(`the chart on ${name}`, function () {
     this.timeout(300_000);
-    let site: CloudSite;
+    const site = new CloudSite<unknown>({ azure, gcp }[name]);
+    let proxy: Awaited<ReturnType<typeof openProxy>>;
 
-    before(() => (site = new CloudSite()).open(name, 2));
-    after(() => site.stop());
+    before(async () => {
+      proxy = await openProxy();
+      await site.open({ nodes: 2, env: { HTTPS_PROXY: proxy.url } });
+    });
+    after(() => site.stop().finally(proxy.close));
 
-    const established = (): number =>
-      site.system
-        .names('bgpsessionstates')
-        .filter(
-          (one) => site.system.get('bgpsessionstates', one).status?.bgpStatus === 'Established',
-        ).length;
+    const established = (): number => site.sessions().length;
 
     it('becomes Available with two sessions for each node, and then writes nothing', async () => {
       await site.configure();
       await site.system.until('four sessions', () => established() === 4);
+      assert.ok(proxy.tunnels.length > 0);
       assert.equal(site.cloud.addresses().length, name === 'azure' ? 2 : 6);
       assert.equal(await site.hooksOf('worker-1'), BOTH);
       const [group] = (await site.api.get(CONFIG)).status.peerGroups;
       assert.deepEqual([group.key.toLowerCase(), group.neighbors.length], ['routes', 2]);
-      const { length } = site.cloud.emulator.writes;
+      const length = site.cloud.writes();
       const versionOf = async () => (await site.api.get(CONFIG)).metadata.resourceVersion;
       const frr = () => site.system.watched.get('frrconfigurations')?.history.length;
       let before: unknown[] = [];
@@ -41,10 +58,7 @@ for (const name of ['azure', 'gcp'] as const)
         await new Promise((resolve) => setTimeout(resolve, 3_000));
         return last.join() === before.join();
       });
-      assert.deepEqual(
-        [await versionOf(), frr(), site.cloud.emulator.writes.length],
-        [...before, length],
-      );
+      assert.deepEqual([await versionOf(), frr(), site.cloud.writes()], [...before, length]);
     });
 
     it('lets the publisher change nothing of a Machine but its hook', async () => {
@@ -68,6 +82,7 @@ for (const name of ['azure', 'gcp'] as const)
       await site.api.delete(`${MACHINES}/worker-1`);
       await site.until('its hook is gone', async () => (await site.hooksOf('worker-1')) !== BOTH);
       assert.deepEqual(new Set(site.cloud.addresses()), new Set(['10.0.2.2']));
+      await site.until('its sessions are gone', () => established() <= 2);
       assert.deepEqual([await site.hooksOf('worker-1'), established()], [OTHER_HOOK.name, 2]);
     });
 
@@ -85,10 +100,7 @@ for (const name of ['azure', 'gcp'] as const)
           'it is gone',
           async () => (await site.api.call('GET', CONFIG)).status === 404,
         );
-        assert.deepEqual(
-          [site.cloud.addresses(), site.system.names('frrconfigurations')],
-          [[], []],
-        );
+        assert.deepEqual([site.cloud.addresses(), await site.frrConfigurations()], [[], []]);
         await site.until('the hook is gone', async () => (await site.hooksOf('worker-2')) !== BOTH);
       });
   });

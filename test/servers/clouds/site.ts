@@ -1,145 +1,115 @@
-/** The chart on a real API server beside an emulated Azure or Google Cloud, with Machines. */
+/** The chart on a real API server beside an emulated cloud, with Machines. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { kinds } from '../../../core/kinds.ts';
+import { collections } from '../../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import type { Api } from '../../../dev/controlplane/api.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
-import { PLACE as AZURE } from '../../../dev/emulators/azure/azure.ts';
-import { openAzure } from '../../../dev/emulators/azure/open.ts';
-import type { EmulatedCloud } from '../../../dev/emulators/clouds.ts';
-import { PLACE as GOOGLE } from '../../../dev/emulators/gcp/conventions.ts';
-import { openGcp } from '../../../dev/emulators/gcp/open.ts';
-import type { Machine, Reply, Request } from '../../../dev/emulators/https.ts';
 import { nameCluster } from '../../../dev/sample.ts';
 import { bundle, type Installed, openInstalled } from '../../chart/installed.ts';
+import type { Cloud } from './emulated.ts';
+import { MACHINES, serveKinds } from './platform.ts';
 
 export const CONFIG = '/apis/networking.openshift.io/v1beta1/bgpcloudconfigurations/cluster';
-export const MACHINES = kinds.Machine.collection;
 export const OTHER_HOOK = { name: 'backup', owner: 'somebody' };
+export const ROUTER = { bgp_router: 'true' };
 
-interface Cloud {
-  readonly env: Readonly<Record<string, string>>;
-  readonly spec: object;
-  readonly emulator: {
-    readonly writes: readonly string[];
-    fault: (request: Request) => Reply | undefined;
-    machine(name: string, address: string): Machine;
-  };
-  /** Everything in the cloud that belongs to a node, as the text of its address. */
-  addresses(): readonly string[];
-  close(): Promise<void>;
+/** The variables of the emulators that are no login. */
+const isEndpoint = /ENDPOINT|AUTHORITY_HOST|CA_CERTS/;
+
+interface SiteOptions {
+  readonly nodes: number;
+  /** The login comes from a CredentialsRequest, and is missing until `mount`. */
+  readonly requestsLogin?: boolean;
+  /** For aws-sync. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Runs before the chart is installed. */
+  readonly prepare?: () => Promise<unknown>;
 }
 
-const clouds: Record<EmulatedCloud, (folder: string) => Promise<Cloud>> = {
-  azure: async (folder) => {
-    const { cloud, env, close } = await openAzure(folder);
-    cloud.writeMs = 500;
-    const { subscription: subscriptionID, resourceGroup, routeServer: routeServerName } = AZURE;
-    const spec = { platform: 'Azure', azure: { subscriptionID, resourceGroup, routeServerName } };
-    const addresses = () => [...cloud.connections.values()].map(({ peerIp }) => peerIp);
-    return { env, spec, emulator: cloud, addresses, close };
-  },
-  gcp: async (folder) => {
-    const { cloud, env, close } = await openGcp(folder);
-    cloud.writeMs = 200;
-    Object.assign(cloud.spokes, { createMs: 500, updateMs: 500 });
-    const { project, region, router: cloudRouterName, hub: hubName, spokePrefix } = GOOGLE;
-    const gcp = { project, region, cloudRouterName, ncc: { hubName, spokePrefix } };
-    const spec = { platform: 'GCP', gcp: { ...gcp, enableNestedVirtualization: false } };
-    const addresses = () => {
-      cloud.operations.settle();
-      const all = JSON.stringify([cloud.peers, [...cloud.spokes.all.values()]]);
-      return all.match(/10\.0\.2\.\d+/g) ?? [];
-    };
-    return { env, spec, emulator: cloud, addresses, close };
-  },
-};
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
+}
 
-/** As far as hooks need it: they are a list with names as keys. */
-const hooks = {
-  type: 'array',
-  'x-kubernetes-list-type': 'map',
-  'x-kubernetes-list-map-keys': ['name'],
-  items: {
-    type: 'object',
-    required: ['name'],
-    properties: { name: { type: 'string' }, owner: { type: 'string' } },
-  },
-};
-const free = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
-const lifecycleHooks = { type: 'object', properties: { preDrain: hooks, preTerminate: hooks } };
-const properties = { spec: { ...free, properties: { lifecycleHooks } }, status: free };
-const machineCrd = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: { name: 'machines.machine.openshift.io' },
-  spec: {
-    group: 'machine.openshift.io',
-    names: { kind: 'Machine', plural: 'machines' },
-    scope: 'Namespaced',
-    versions: [
-      {
-        name: 'v1beta1',
-        served: true,
-        storage: true,
-        schema: { openAPIV3Schema: { type: 'object', properties } },
-      },
-    ],
-  },
-};
+export const addressOf = (number: number): string => `10.0.2.${number}`;
 
-export class CloudSite {
-  readonly programs = temporaryFolder();
+export class CloudSite<Emulator> {
+  programs = '';
   installed!: Installed;
   system!: BgpSystem;
-  cloud!: Cloud;
+  cloud!: Cloud<Emulator>;
+  readonly #openCloud: (folder: string) => Promise<Cloud<Emulator>>;
+
+  constructor(openCloud: (folder: string) => Promise<Cloud<Emulator>>) {
+    this.#openCloud = openCloud;
+  }
 
   get api(): Api {
     return this.installed.plane.api;
   }
 
-  async open(name: EmulatedCloud, nodes: number): Promise<void> {
+  async open({ nodes, requestsLogin = false, env, prepare }: SiteOptions): Promise<void> {
+    this.programs = temporaryFolder();
     [this.installed] = await Promise.all([
       openInstalled({ platform: 'all' }),
       bundle(this.programs),
     ]);
     const { installed, api } = this;
     this.system = new BgpSystem(installed.plane);
-    this.cloud = await clouds[name](installed.plane.folder);
-    await api.apply(machineCrd);
-    await api.apply({
-      apiVersion: 'v1',
-      kind: 'Namespace',
-      metadata: { name: kinds.Machine.namespace },
-    });
+    const cloud = (this.cloud = await this.#openCloud(installed.plane.folder));
+    await serveKinds(api);
     await nameCluster(api);
-    const env = Object.entries(this.cloud.env).map(([key, value]) => ({ name: key, value }));
-    const values = { 'config.SLUICE_MACHINE_API': 'openshift', 'awsSync.env': env };
-    const { status, err } = await installed.upgrade(values);
-    assert.equal(status, 0, err);
-    await this.system.startDoubles(undefined, true, false);
+    const answers = ({ node, peer }: { node: string; peer: string }): boolean =>
+      cloud.answers(node, addressOf(Number(node.replace('worker-', ''))), peer);
+    await this.system.startDoubles({ answers }, true, false);
     for (let number = 1; number <= nodes; number++) await this.addNode(number);
+    await prepare?.();
+    const { status, err } = await installed.upgrade({
+      'config.SLUICE_MACHINE_API': 'openshift',
+      'awsSync.credentialsRequest': requestsLogin ? cloud.name : '',
+      'awsSync.env': Object.entries({ ...cloud.env, ...env })
+        .filter(([name]) => !requestsLogin || isEndpoint.test(name))
+        .map(([name, value]) => ({ name, value })),
+    });
+    assert.equal(status, 0, err);
     await installed.startNats();
     await installed.startComponents(this.programs);
     await installed.ready();
   }
 
+  /** As the kubelet does with a Secret that appears or changes. */
+  mount(secret: Readonly<Record<string, string>>): void {
+    const folder = join(
+      this.installed.components.get('aws-sync')?.folder ?? '',
+      'etc/sluice/cloud',
+    );
+    for (const [name, text] of Object.entries(secret)) writeFileSync(join(folder, name), text);
+  }
+
   /** worker-N with the address 10.0.2.N, and a Machine of the same name. */
-  async addNode(number: number): Promise<void> {
+  async addNode(number: number, labels: object = ROUTER): Promise<void> {
     const name = `worker-${number}`;
-    const { providerID, address } = this.cloud.emulator.machine(name, `10.0.2.${number}`);
+    const { providerID, address, zone } = this.cloud.machine(name, addressOf(number), number % 3);
     const { apiVersion, namespace } = kinds.Machine;
     await this.api.call('POST', MACHINES, {
-      ...{ apiVersion, kind: 'Machine', status: { nodeRef: { name } } },
+      apiVersion,
+      kind: 'Machine',
       metadata: { name, namespace, finalizers: ['example.com/machine-controller'] },
       spec: { providerID, lifecycleHooks: { preTerminate: [OTHER_HOOK] } },
+      status: { nodeRef: { name } },
     });
+    const own = { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': zone };
     await this.api.call('POST', kinds.Node.collection, {
       apiVersion: 'v1',
       kind: 'Node',
       spec: { providerID },
-      metadata: { name, labels: { bgp_router: 'true', 'kubernetes.io/hostname': name } },
+      metadata: { name, labels: { ...labels, ...own } },
       status: {
         conditions: [{ type: 'Ready', status: 'True' }],
         addresses: [{ type: 'InternalIP', address }],
@@ -148,25 +118,75 @@ export class CloudSite {
     await this.system.frr.pod(name);
   }
 
-  /** Applies the config, and waits until it is Available. */
-  async configure(): Promise<void> {
+  /** Applies the config with these changes to the usual spec. */
+  async apply(changes: object = {}): Promise<void> {
     await this.api.apply({
       apiVersion: 'networking.openshift.io/v1beta1',
       kind: 'BGPCloudConfiguration',
       metadata: { name: 'cluster' },
       spec: {
-        routerNodeSelector: { bgp_router: 'true' },
+        routerNodeSelector: ROUTER,
         bgp: { localASN: 65_001 },
         ...this.cloud.spec,
+        ...changes,
       },
     });
-    await this.until('the config is Available', async () => {
-      const { conditions = [] } = (await this.api.get(CONFIG)).status ?? {};
-      return conditions.some(
-        (one: { type: string; status: string }) =>
-          one.type === 'Available' && one.status === 'True',
-      );
-    });
+  }
+
+  /** Applies the config, and waits until it is Available. */
+  async configure(changes: object = {}): Promise<void> {
+    await this.apply(changes);
+    await this.says('Available True');
+  }
+
+  /** Waits for a condition of the present spec: `TYPE STATUS REASON: MESSAGE`. */
+  async says(pattern: string | RegExp, withinMs?: number): Promise<void> {
+    const isSaid = async (): Promise<boolean> => {
+      const { metadata, status } = await this.api.get(CONFIG);
+      if (status?.observedGeneration !== metadata.generation) return false;
+      return textsOf(status).some((text) => new RegExp(pattern).test(text));
+    };
+    await this.until(`the config says ${String(pattern)}`, isSaid, withinMs);
+  }
+
+  /** Every condition that the config has had, oldest first. */
+  said(): readonly string[] {
+    const history = this.system.watched.get('bgpcloudconfigurations')?.history ?? [];
+    return history.flatMap(({ object }) => textsOf(object.status));
+  }
+
+  /** The established sessions. The text of one changes when it has been down in between. */
+  sessions(): readonly string[] {
+    return [...(this.system.watched.get('bgpsessionstates')?.objects.values() ?? [])]
+      .filter(({ status }) => status?.bgpStatus === 'Established')
+      .map(({ metadata, status }) => `${status.node} ${status.peer} ${metadata.resourceVersion}`)
+      .toSorted();
+  }
+
+  sessionsOf(number: number): readonly string[] {
+    return this.sessions().filter((one) => one.startsWith(`worker-${number} `));
+  }
+
+  /** Waits until each of these nodes has both its sessions. */
+  peered(numbers: readonly number[], withinMs?: number): Promise<void> {
+    const isSo = (): boolean => numbers.every((number) => this.sessionsOf(number).length === 2);
+    return this.until(`the nodes ${numbers.join(', ')} have sessions`, isSo, withinMs);
+  }
+
+  /** Asserts that none of these sessions has been down. */
+  assertKept(sessions: readonly string[]): void {
+    const now = this.sessions();
+    assert.ok(sessions.length > 0);
+    assert.deepEqual(
+      sessions.filter((one) => !now.includes(one)),
+      [],
+    );
+  }
+
+  /** From the API server itself: a watch may lag. */
+  async frrConfigurations(): Promise<readonly string[]> {
+    const { items } = await this.api.get(collections.frrconfigurations);
+    return items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
   }
 
   async hooksOf(name: string): Promise<string> {
@@ -174,17 +194,29 @@ export class CloudSite {
     return preTerminate.map((hook: { name: string }) => hook.name).join();
   }
 
-  async until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-    const logs = (): string =>
-      [...this.installed.components.values()].map(({ child }) => `\n${child.logTail(6)}`).join('');
-    await eventually(what, { withinMs: 180_000, everyMs: 200, detail: logs }, async () => isSo());
+  async until(
+    what: string,
+    isSo: () => boolean | Promise<boolean>,
+    withinMs = 180_000,
+  ): Promise<void> {
+    const detail = (): string => {
+      const status = this.system.get('bgpcloudconfigurations', 'cluster')?.status;
+      const logs = [...this.installed.components.values()].map(({ child }) => child.logTail(4));
+      return ['', ...textsOf(status), ...logs].join('\n');
+    };
+    await eventually(what, { withinMs, everyMs: 200, detail }, async () => isSo());
   }
 
   async stop(): Promise<void> {
     for (const { child } of this.installed?.components.values() ?? []) await child.stop();
     await Promise.all((this.installed?.servers ?? []).map(({ child }) => child.stop()));
-    await this.cloud?.close();
     await this.system?.stop();
+    await this.cloud?.close();
     removeFolder(this.programs);
   }
 }
+
+const textsOf = (status?: { readonly conditions?: readonly Condition[] }): readonly string[] =>
+  (status?.conditions ?? []).map(
+    (one) => `${one.type} ${one.status} ${one.reason}: ${one.message}`,
+  );

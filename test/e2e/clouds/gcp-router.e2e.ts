@@ -1,0 +1,94 @@
+/** A Cloud Router that has other users, a second cluster, and in the end all its peers. */
+import assert from 'node:assert/strict';
+import { property } from '../../../core/json.ts';
+import { gcp } from '../../servers/clouds/emulated.ts';
+import { addressOf, CloudSite, CONFIG } from '../../servers/clouds/site.ts';
+import { MINUTE, upTo } from './any-cloud.ts';
+
+const INFRASTRUCTURE = '/apis/config.openshift.io/v1/infrastructures/cluster/status';
+
+describe('at a shared Cloud Router, Sluice', function () {
+  this.timeout(20 * MINUTE);
+  const site = new CloudSite(gcp);
+  const others = upTo(204, 201).map(addressOf);
+  let theirs: readonly unknown[];
+
+  const assertTheirs = (): void =>
+    assert.deepEqual(
+      site.cloud.emulator.peers.filter(({ peerAsn }) => peerAsn === 65_900),
+      theirs,
+    );
+
+  before(async () => {
+    await site.open({ nodes: 3 });
+    for (const address of others) site.cloud.addPeer(address);
+    theirs = structuredClone(site.cloud.emulator.peers);
+  });
+  after(() => site.stop());
+
+  it('adds and changes its peers, and keeps every field of four others', async () => {
+    await site.configure({ bgp: { localASN: 65_111 } });
+    await site.peered(upTo(3));
+    assertTheirs();
+    await site.apply();
+    const changed = () => site.cloud.emulator.peers.filter(({ peerAsn }) => peerAsn === 65_001);
+    await site.until('six peers have the new ASN', () => changed().length === 6, 15 * MINUTE);
+    await site.says('Available True');
+    assertTheirs();
+  });
+
+  it('restarts three nodes for nested virtualization one after another', async () => {
+    const { instances } = Object.assign(site.cloud.emulator, { restartMs: MINUTE });
+    await site.peered(upTo(3));
+    const place = site.cloud.spec['gcp'] as object;
+    await site.apply({ gcp: { ...place, enableNestedVirtualization: true } });
+    const isDone = (): boolean => {
+      const all = [...instances.values()];
+      assert.ok(all.filter(({ status }) => status === 'RUNNING').length >= 2);
+      assert.ok(site.sessions().length > 0);
+      return all.every((one) =>
+        property(one, 'advancedMachineFeatures', 'enableNestedVirtualization'),
+      );
+    };
+    await site.until('all have restarted', isDone, 15 * MINUTE);
+    await site.configure();
+    await site.peered(upTo(3));
+  });
+
+  it('ends with the peers of two clusters that write at the same moment', async () => {
+    const second = new CloudSite(async () => ({ ...site.cloud, close: async () => {} }));
+    const status = { infrastructureName: 'second' };
+    try {
+      await second.open({ nodes: 0, prepare: () => second.api.patch(INFRASTRUCTURE, { status }) });
+      await second.addNode(101);
+      await second.configure();
+      site.cloud.emulator.writeMs = 4_000;
+      const startMs = Date.now();
+      await Promise.all([site.addNode(4), second.addNode(102)]);
+      for (const [one, nodes] of [
+        [site, upTo(4)],
+        [second, [101, 102]],
+      ] as const)
+        await one.peered(nodes, 5 * MINUTE);
+      await site.until('all peers are there', () => site.cloud.emulator.peers.length === 16);
+      console.log(`      both clusters have their peers after ${Date.now() - startMs} ms`);
+      site.cloud.emulator.writeMs = 200;
+      await second.api.delete(CONFIG);
+      await second.until(
+        'its config is gone',
+        async () => (await second.api.call('GET', CONFIG)).status === 404,
+      );
+    } finally {
+      await second.stop();
+    }
+    await site.peered(upTo(4));
+    assert.equal(site.cloud.emulator.peers.length, 12);
+    assertTheirs();
+  });
+
+  it('removes its peers, and keeps those of others', async () => {
+    await site.api.delete(CONFIG);
+    await site.until('ours are gone', () => site.cloud.addresses().length === others.length);
+    assertTheirs();
+  });
+});
