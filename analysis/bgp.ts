@@ -241,6 +241,7 @@ const routerAdvice =
 const advice: Readonly<Record<string, string>> = {
   Conflict: 'Make both configs ask for the same, or delete one; the other then takes over.',
   WaitingForCloudCredentials: 'Give aws-sync a login, as the message says.',
+  RouteServerNotFound: 'Correct spec.aws.routeServerIDs or spec.aws.region.',
   InvalidName: 'Delete it and create one named "cluster".',
   PatchFailed:
     'Check that Network.operator.openshift.io/cluster exists and that the publisher may patch it.',

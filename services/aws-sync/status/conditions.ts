@@ -175,11 +175,12 @@ export function discovered(
       message: `${placeText(scope.region)} has not been read yet`,
     };
   const missing = missingServers(scope, region);
+  const isAws = region.traits.cloud === 'aws';
   if (missing.length > 0)
     return {
       type: TYPE,
       status: 'False',
-      reason: DISCOVERY_FAILED,
+      reason: state.config?.api !== undefined && isAws ? 'RouteServerNotFound' : DISCOVERY_FAILED,
       message:
         `not found in ${placeText(scope.region)}: ${list(missing, 10)}; ` +
         `check the region and the account of the ${region.traits.server}`,

@@ -53,9 +53,9 @@ export const seedReasons: Readonly<Record<string, Reasons>> = {
 /** Throws when a condition of the original operator has a reason that dashboards do not know. */
 export function checkReason({ type, status, reason, message }: Condition): void {
   const known = seedReasons[type];
-  // These two need an object of v1beta1, which the original operator does not have.
-  if (known === undefined || reason === 'Conflict' || reason === 'WaitingForCloudCredentials')
-    return;
+  // These need an object of v1beta1, which the original operator does not have.
+  const ofBeta = ['Conflict', 'WaitingForCloudCredentials', 'RouteServerNotFound'];
+  if (known === undefined || ofBeta.includes(reason)) return;
   const { good, failed, underWay } = known;
   const allowed = status === 'True' ? [good] : [...failed, ...underWay];
   assert.ok(allowed.includes(reason), `${type} is ${status} because of ${reason}: ${message}`);

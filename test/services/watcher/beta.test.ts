@@ -124,6 +124,18 @@ describe('a BGPCloudConfiguration', () => {
     assert.ok(message(s.bench).includes(theirs.id), message(s.bench));
   });
 
+  it('has a reason of its own for a Route Server that does not exist', async () => {
+    const { bench } = scene();
+    const scope = { ...aws, routeServerIDs: ['rs-0123456789abcdef0'] };
+    bench.observe(
+      { kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' },
+      seen(projected({ platform: 'AWS', aws: scope })),
+    );
+    await bench.run(60_000);
+    assert.equal(standing(bench, 'AWSEndpointsDiscovered'), 'False RouteServerNotFound');
+    assert.equal(bench.last('AwsDecided')?.phase, 'Degraded');
+  });
+
   it('waits for credentials, and is not Degraded', async () => {
     const { bench, made } = scene();
     const scope = { ...aws, routeServerIDs: [made.server.id] };
