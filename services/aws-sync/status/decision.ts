@@ -117,14 +117,13 @@ function conditionsOf(
     const others = previous?.conditions.filter(({ type }) => type !== first.type) ?? [];
     return [first, ...others.map((one) => unknown(one, region.traits))];
   }
-  const wasReconciled = previous?.conditions.some(
-    ({ type, status }) => type === 'AWSResourcesReconciled' && status === 'True',
-  );
+  // Without endpoints there were no peers to make, so their first ones are no small change.
+  const wasReconciled = previous !== undefined && phaseOf(previous.conditions) === 'Ready';
   const items = [...plans.values()].flatMap((one) => one.items);
   const selector = state.config?.routerNodeSelector ?? {};
   return [
     first,
-    reconciled(state, items, wasReconciled === true),
+    reconciled(state, items, wasReconciled),
     inventory(plan, selector),
     coverage(plan),
   ];

@@ -91,6 +91,7 @@ describe('aws-sync on Azure', () => {
     assert.match(message(bench, DISCOVERED), /the Route Server is not ready yet/);
     assert.deepEqual(bench.peerWrites, []);
     await bench.until('Ready', 5 * MINUTE, () => bench.phase === 'Ready');
+    assert.deepEqual(bench.connections, ours(1));
   });
 
   const linked =
