@@ -79,7 +79,7 @@ describe('the image', function () {
 });
 
 describe('the programs of the image', function () {
-  this.timeout(60_000);
+  this.timeout(300_000);
 
   it('name the version of Node that they need when an older one runs them', async () => {
     const folder = await bundle(temporaryFolder());

@@ -5,6 +5,7 @@ import { openClock } from '../../../adapters/clock.ts';
 import { openLog } from '../../../adapters/nats/connect.ts';
 import type { Read } from '../../../adapters/nats/history-reader.ts';
 import type { NatsLog } from '../../../adapters/nats/log.ts';
+import { EGRESSIP_MARK } from '../../../core/annotations.ts';
 import { must } from '../../../core/assert.ts';
 import type { NewEvent } from '../../../core/events/event.ts';
 import type { Fact } from '../../../core/events/fact.ts';
@@ -81,6 +82,12 @@ describe('sluice verify and history on a real log', function () {
     await append(probe('worker-1', true), probe('worker-2', false));
     kill = await assignerAt(nats.url);
     await decided(3);
+    // There is no publisher, and after ten seconds verify would miss its write.
+    const items = [{ egressIP: '203.0.113.100', node: 'worker-1' }];
+    const written = egressIP('prod-web', ['203.0.113.100'], where({}), items);
+    assert.ok(written.kind === 'EgressIPObserved');
+    const annotations = { [EGRESSIP_MARK]: '50000' };
+    await append({ ...written, egressIP: { ...written.egressIP, annotations } });
   });
 
   after(async () => {

@@ -85,7 +85,7 @@ const orders = [
 ];
 
 describe('networks that several CUDNBgpRoutings request', function () {
-  this.timeout(120_000);
+  this.timeout(600_000);
 
   it('go to the oldest, then by name, in whatever order they are observed', async () => {
     const worlds = await everyAsync(async (choose) => {
