@@ -50,6 +50,8 @@ export type Answer<T> = {
   readonly calls: readonly Call[];
   /** How long the rate limiter held it back. */
   readonly queuedMs: number;
+  /** The users who wrote between its reading and its write, which may have undone theirs. */
+  readonly otherWriters?: readonly string[];
 } & ({ readonly value: T } | { readonly failure: Failure });
 
 export interface CloudServer {

@@ -35,19 +35,22 @@ export function openGcpCloud({ env, random, login: given, ...options }: GcpOptio
   const { token } = login;
   const client = new JsonClient({ ...options, origins: Object.values(origins), token, failureOf });
   const places = new Map<string, Place>();
-  const operate = <T>(
+  const operate = async <T>(
     key: string,
     signal: AbortSignal,
     work: (google: Google, place: Place) => Promise<T>,
   ): Promise<Answer<T>> => {
     const place = places.get(key) ?? { router: new Router(key, random), spokes: new Spokes(key) };
     places.set(key, place);
-    const sleep = (ms: number): Promise<void> => options.clock.sleep(ms, signal);
-    return client.operate(signal, async (api) => {
-      if (origins.ncc.startsWith('https://')) return work(new Google(api, origins, sleep), place);
+    let otherWriters: readonly string[] = [];
+    const answer = await client.operate(signal, async (api) => {
+      const google = new Google(api, origins, options.clock, signal);
+      otherWriters = google.otherWriters;
+      if (origins.ncc.startsWith('https://')) return work(google, place);
       const message = 'GOOGLE_API_ENDPOINT is not an HTTPS URL';
       throw failed('configuration', 'login', 'InvalidEnvironment', message);
     });
+    return otherWriters.length === 0 ? answer : { ...answer, otherWriters };
   };
   return {
     identify: (key, signal) => {

@@ -1,6 +1,7 @@
 /** The conventions of Google's APIs: request IDs, operations, and what "not found" looks like. */
 import { randomUUID } from 'node:crypto';
 import { type JsonObject, property, textOf } from '../../core/json.ts';
+import type { Clock } from '../../core/ports.ts';
 import { CallFailed } from '../aws/api-caller.ts';
 import { failed, type JsonApi, type JsonRequest } from '../cloud/json-client.ts';
 import { failureOf } from './failure.ts';
@@ -20,13 +21,17 @@ export const pathOf = (...parts: readonly string[]): string =>
 export class Google {
   readonly api: JsonApi;
   readonly sleep: (ms: number) => Promise<void>;
+  readonly nowMs: () => number;
   /** The URLs to which a path `projects/…` is appended. */
   readonly compute: string;
   readonly ncc: string;
+  /** Those whose change this operation may have undone. */
+  readonly otherWriters: string[] = [];
 
-  constructor(api: JsonApi, { compute, ncc }: Origins, sleep: Google['sleep']) {
+  constructor(api: JsonApi, { compute, ncc }: Origins, clock: Clock, signal: AbortSignal) {
     this.api = api;
-    this.sleep = sleep;
+    this.sleep = (ms) => clock.sleep(ms, signal);
+    this.nowMs = () => clock.nowMs();
     this.compute = `${compute}/compute/v1`;
     this.ncc = `${ncc}/v1`;
   }
@@ -48,7 +53,10 @@ export class Google {
 
   /** A write to Compute Engine. Only its operation shows whether it has failed. */
   async write(request: JsonRequest, scope: string): Promise<void> {
-    const name = await this.start(request);
+    await this.finish(request, scope, await this.start(request));
+  }
+
+  async finish(request: JsonRequest, scope: string, name: string): Promise<void> {
     const action = `compute.${scope.includes('/zones/') ? 'zone' : 'region'}Operations.get`;
     for (let polls = 0; polls < MOST_POLLS; polls++) {
       await this.sleep(1_000);

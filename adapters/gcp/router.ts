@@ -10,6 +10,7 @@ import { endpointID, gcpPlaceOf, infrastructureNameOf } from '../../core/events/
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
 import { failed } from '../cloud/json-client.ts';
 import { type Google, instanceIn, isOf, linkOf, pathOf, unreadable } from './google.ts';
+import { otherWritersOf } from './other-writers.ts';
 
 const GET = 'compute.routers.get';
 const UPDATE = 'compute.routers.update';
@@ -41,6 +42,8 @@ export class Router {
   readonly #name: string;
   readonly #scope: string;
   readonly #random: () => number;
+  /** The name of our last operation. */
+  #operation = '';
 
   constructor(key: string, random: () => number) {
     const { project, region, router } = gcpPlaceOf(key);
@@ -82,7 +85,7 @@ export class Router {
 
   async create(google: Google, change: Of<'create'>): Promise<CloudPeer> {
     const { endpoint, address, asn, owner, instance = '' } = change;
-    const router = await this.#getToWrite(google);
+    const { router, readMs } = await this.#getToWrite(google);
     const faces = listOf(router['interfaces']);
     const index = faces.findIndex((face) => this.#endpointOf(property(face, 'name')) === endpoint);
     if (index < 0) throw failed('gone', UPDATE, 'NoInterface', 'the interface no longer exists');
@@ -103,23 +106,25 @@ export class Router {
       peerAsn: asn,
       routerApplianceInstance: linkOf(instance),
     };
-    await this.#replace(google, [...peers, peer]);
+    await this.#replace(google, [...peers, peer], readMs);
     return this.#peerOf(peer, router, owner);
   }
 
   async delete(google: Google, { id, owner }: Of<'delete'>): Promise<null> {
     if (!isOurs(id, owner)) throw failed('foreign', UPDATE, 'NotOurs', `${id} is not ours`);
-    const peers = listOf((await this.#getToWrite(google))['bgpPeers']);
+    const { router, readMs } = await this.#getToWrite(google);
+    const peers = listOf(router['bgpPeers']);
     const rest = peers.filter((peer) => property(peer, 'name') !== id);
     if (rest.length === peers.length)
       throw failed('gone', UPDATE, 'NotFound', `${id} does not exist`);
-    await this.#replace(google, rest);
+    await this.#replace(google, rest, readMs);
     return null;
   }
 
-  async #getToWrite(google: Google): Promise<JsonObject> {
+  async #getToWrite(google: Google): Promise<{ router: JsonObject; readMs: number }> {
     await google.sleep(this.#random() * SPREAD_MS);
-    return this.#get(google);
+    const readMs = google.nowMs();
+    return { router: await this.#get(google), readMs };
   }
 
   async #get(google: Google): Promise<JsonObject> {
@@ -131,9 +136,19 @@ export class Router {
   }
 
   /** The peers of others go back as they were read, with fields that Sluice does not know. */
-  #replace(google: Google, bgpPeers: readonly unknown[]): Promise<void> {
+  async #replace(google: Google, bgpPeers: readonly unknown[], readMs: number): Promise<void> {
     const url = this.#urlAt(google);
-    return google.write({ action: UPDATE, method: 'PATCH', url, body: { bgpPeers } }, this.#scope);
+    const request = { action: UPDATE, method: 'PATCH', url, body: { bgpPeers } } as const;
+    const [scope, router, previous] = [this.#scope, this.#name, this.#operation];
+    const operation = await google.start(request);
+    const write = { scope, router, operation, previous, gapMs: google.nowMs() - readMs };
+    this.#operation = operation;
+    try {
+      await google.finish(request, scope, operation);
+    } finally {
+      // A patch whose result is unknown may have been made, too.
+      google.otherWriters.push(...(await otherWritersOf(google, write)));
+    }
   }
 
   #urlAt(google: Google): string {

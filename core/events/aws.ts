@@ -184,5 +184,10 @@ export interface CallResult {
 }
 
 export type AwsOutcome =
-  | ({ readonly kind: 'PeerChanged' } & PeerChange & CallResult)
+  | ({
+      readonly kind: 'PeerChanged';
+      /** The users whose change of the same router this one may have undone. */
+      readonly otherWriters?: readonly string[];
+    } & PeerChange &
+      CallResult)
   | ({ readonly kind: 'InterfaceChanged' } & InterfaceChange & CallResult);

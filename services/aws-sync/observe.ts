@@ -53,7 +53,13 @@ function observeChange(state: State, { action, answer }: Applied): void {
   const peer = 'value' in answer ? answer.value : null;
   const isGone = peer?.state === 'deleted' && change === 'delete';
   const result = { ...resultOf(failure, change), ...(isGone && { result: 'gone' as const }) };
-  const event = { kind: 'PeerChanged' as const, ...afterChange(action.change, peer), ...result };
+  const { otherWriters } = answer;
+  const event = {
+    kind: 'PeerChanged' as const,
+    ...afterChange(action.change, peer),
+    ...result,
+    ...(otherWriters && { otherWriters }),
+  };
   state.outcomes.push({ event, causes: [], summary: peerChangeSummary(event) });
 }
 

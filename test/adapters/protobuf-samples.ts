@@ -151,7 +151,7 @@ function aws(values: Values) {
     },
     PeerIntended: of(`${peer} because`),
     InterfaceIntended: of(`${check} because`),
-    PeerChanged: of(`${peer} ${result}`),
+    PeerChanged: { ...of(`${peer} ${result}`), otherWriters: values.later(() => values.text()) },
     InterfaceChanged: of(`${check} ${result}`),
   };
 }

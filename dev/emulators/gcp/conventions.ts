@@ -33,6 +33,8 @@ export interface Operation {
   /** Runs at the end. */
   effect: (() => void) | undefined;
   readonly error: JsonObject | undefined;
+  /** Of Compute Engine: the link of what it changes, and who asked for it. */
+  origin?: { readonly targetLink: string; readonly user: string };
 }
 
 export class Operations {
@@ -54,6 +56,10 @@ export class Operations {
 
   get(name: string): Operation | undefined {
     return this.#all.get(name);
+  }
+
+  all(): readonly Operation[] {
+    return [...this.#all.values()];
   }
 
   /** Ends those that are due. */

@@ -6,11 +6,15 @@ import { Spokes } from './spokes.ts';
 
 const REGION = `${COMPUTE}/regions/${PLACE.region}`;
 const subnetwork = `${REGION}/subnetworks/nodes`;
+const ROUTER = `${REGION}/routers/${PLACE.router}`;
+const SLUICE = `sluice@${PLACE.project}.iam.gserviceaccount.com`;
 
 export class GcpEmulator {
   writeMs = 4_000;
   restartMs = 60_000;
   mostPeers = 128;
+  /** Of the list of operations. */
+  pageSize = 20;
   /** The next write to the router is accepted, and its operation ends with this error. */
   nextError: { readonly code: string; readonly message: string } | undefined;
   /** Answers in the place of Google where it returns a reply. */
@@ -48,6 +52,11 @@ export class GcpEmulator {
     return { providerID: `gce://${PLACE.project}/${zone}/${name}`, address, zone };
   }
 
+  /** Another user starts a patch of the router, which takes as long as any. */
+  patchAs(user: string, bgpPeers: readonly JsonObject[]): Reply {
+    return this.#patch({ bgpPeers }, '', user);
+  }
+
   serve(request: Request): Reply {
     this.operations.settle();
     const url = new URL(request.url);
@@ -62,12 +71,13 @@ export class GcpEmulator {
 
   #route(request: Request, url: URL): Reply {
     if (url.pathname.startsWith('/v1/')) return this.spokes.serve(request, url);
+    if (url.pathname.endsWith(`/regions/${PLACE.region}/operations`)) return this.#page(url);
     const [collection, name = ''] = url.pathname.split('/').slice(-2);
     const requestId = url.searchParams.get('requestId') ?? '';
     const known = this.operations.get(
       collection === 'operations' ? name : `operation-${requestId}`,
     );
-    if (known !== undefined) return this.#reply(known);
+    if (known !== undefined) return ok(this.#jsonOf(known));
     const instance = collection === 'instances' ? this.instances.get(name) : undefined;
     if (instance !== undefined)
       return request.method === 'GET' ? ok(instance) : this.#update(instance, request.body, url);
@@ -84,7 +94,7 @@ export class GcpEmulator {
   }
 
   /** The list is replaced, and nothing notices that it has changed since it was read. */
-  #patch(body: unknown, requestId: string): Reply {
+  #patch(body: unknown, requestId: string, user = SLUICE): Reply {
     const peers = listOf(property(body, 'bgpPeers') ?? this.peers) as readonly JsonObject[];
     const places = peers.map(
       (peer) => `${textOf(peer['interfaceName'])} ${textOf(peer['peerIpAddress'])}`,
@@ -101,7 +111,7 @@ export class GcpEmulator {
     this.nextError = undefined;
     const effect = (): unknown =>
       (this.peers = peers.map((peer) => ({ enableIpv4: true, ...peer })));
-    return this.#reply(this.operations.start(requestId, this.writeMs, effect, error));
+    return this.#reply(this.operations.start(requestId, this.writeMs, effect, error), ROUTER, user);
   }
 
   #update(instance: JsonObject, body: unknown, { searchParams }: URL): Reply {
@@ -118,11 +128,37 @@ export class GcpEmulator {
     const effect = (): unknown =>
       this.instances.set(name, { ...sent, fingerprint: `${++this.#version}` });
     const ms = restarts ? this.restartMs : this.writeMs;
-    return this.#reply(this.operations.start(searchParams.get('requestId') ?? '', ms, effect));
+    const operation = this.operations.start(searchParams.get('requestId') ?? '', ms, effect);
+    return this.#reply(operation, textOf(instance['selfLink']), SLUICE);
   }
 
-  #reply({ name, startMs, effect, error }: Operation): Reply {
-    if (effect === undefined) return ok({ name, status: 'DONE', ...(error && { error }) });
-    return ok({ name, status: this.operations.nowMs() === startMs ? 'PENDING' : 'RUNNING' });
+  /** The operations of the region. Of the filters it knows only an expression for the link. */
+  #page({ searchParams }: URL): Reply {
+    const filter = searchParams.get('filter') ?? 'targetLink eq ".*"';
+    const pattern = /^targetLink eq "(.*)"$/.exec(filter)?.[1];
+    if (pattern === undefined) return refusal(400, 'invalid', 'The filter is invalid.');
+    const matches = (link = ''): boolean =>
+      link.startsWith(`${REGION}/`) && new RegExp(`^${pattern}$`).test(link);
+    const all = this.operations.all().filter(({ origin }) => matches(origin?.targetLink));
+    const from = Number(searchParams.get('pageToken'));
+    const to = from + this.pageSize;
+    const items = all.slice(from, to).map((one) => this.#jsonOf(one));
+    return ok({
+      ...(items.length > 0 && { items }),
+      ...(to < all.length && { nextPageToken: `${to}` }),
+    });
+  }
+
+  #reply(operation: Operation, targetLink: string, user: string): Reply {
+    operation.origin = { targetLink, user };
+    return ok(this.#jsonOf(operation));
+  }
+
+  #jsonOf({ name, startMs, endMs, effect, error, origin }: Operation): JsonObject {
+    const base = { name, ...origin, insertTime: new Date(startMs).toISOString() };
+    if (effect !== undefined)
+      return { ...base, status: this.operations.nowMs() === startMs ? 'PENDING' : 'RUNNING' };
+    const endTime = new Date(endMs).toISOString();
+    return { ...base, status: 'DONE', endTime, ...(error && { error }) };
   }
 }

@@ -26,6 +26,7 @@ import {
 } from './conditions.ts';
 import { neighborGroupsOf } from './facts.ts';
 import { heldOf } from './held.ts';
+import { undoneText } from './sentences.ts';
 
 type Plans = ReadonlyMap<Region, Plan>;
 
@@ -163,14 +164,24 @@ function emit(
   traits: Traits,
   output: OutputDraft,
 ): void {
-  if (previous !== undefined && same({ ...previous, kubeEvents: [] }, decision)) return;
+  const warnings = otherWritersIn(output);
+  const isSame = previous !== undefined && same({ ...previous, kubeEvents: [] }, decision);
+  if (isSame && warnings.length === 0) return;
   const { conditions, phase, released } = decision;
   const problems = conditions.filter(({ status }) => status !== 'True');
   const why = problems.map(({ message }) => message).join('; ');
   const summary = problems.length === 0 ? phase : `${phase}: ${why}`;
-  const kubeEvents = kubeEventsOf(decision, previous);
+  const kubeEvents = [...kubeEventsOf(decision, previous), ...warnings];
   output.emit({ ...decision, kubeEvents }, released ? allDeleted(traits) : summary);
 }
+
+/** One for each write that has just ended, and may have undone another's. */
+const otherWritersIn = ({ events }: OutputDraft): readonly KubeEvent[] =>
+  events.flatMap(({ event }): KubeEvent[] =>
+    event.kind === 'PeerChanged' && event.otherWriters?.length
+      ? [{ reason: 'ConflictingWriter', type: 'Warning', note: undoneText(event) }]
+      : [],
+  );
 
 /** One for each condition that begins or ceases to report a problem. */
 const kubeEventsOf = (

@@ -8,7 +8,7 @@ import type {
   ObservedRouteServer,
   PeerChange,
 } from '../../../core/events/aws.ts';
-import { count } from '../../../core/sentences.ts';
+import { count, list } from '../../../core/sentences.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 
 type Of<E extends { kind: string }, Kind extends E['kind']> = Extract<E, { kind: Kind }>;
@@ -63,8 +63,18 @@ const endings = {
   unknown: 'result unknown',
 };
 
-export const peerChangeSummary = (event: Of<AwsOutcome, 'PeerChanged'>): string =>
-  `${peerText(event)}: ${endings[event.result]}${why(event)}`;
+export function peerChangeSummary(event: Of<AwsOutcome, 'PeerChanged'>): string {
+  const summary = `${peerText(event)}: ${endings[event.result]}${why(event)}`;
+  return event.otherWriters?.length ? `${summary}; ${undoneText(event)}` : summary;
+}
+
+export const undoneText = ({
+  region,
+  server,
+  otherWriters = [],
+}: Of<AwsOutcome, 'PeerChanged'>): string =>
+  `Sluice may have undone a change by ${list(otherWriters)}, who wrote to the ` +
+  `${traitsOf(region).server} ${server} at the same moment: repeat that change if it is missing`;
 
 const checkText = ({
   sourceDestCheck,

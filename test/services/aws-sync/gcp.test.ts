@@ -84,6 +84,116 @@ describe('aws-sync on Google Cloud', () => {
     assert.deepEqual(bench.peers, ['other', ...ours(1, 2)]);
   });
 
+  it('reads the router within 5 s after a write, and again until 15 s have passed', async () => {
+    const bench = await ready(2);
+    const readsMs: number[] = [];
+    bench.gcp.fault = ({ method, url }) => {
+      if (method === 'GET' && url.endsWith('/routers/routes')) readsMs.push(bench.clock.nowMs());
+      return undefined;
+    };
+    bench.gcp.peers = bench.gcp.peers.slice(1);
+    await bench.until('repaired', 2 * MINUTE, () => bench.last('PeerChanged')?.change === 'create');
+    const doneMs = bench.clock.nowMs();
+    await bench.run(MINUTE / 2);
+    const seconds = readsMs.map((ms) => (ms - doneMs) / 1_000).filter((one) => one > -1);
+    for (const from of [-1, 5, 10, 15])
+      assert.ok(
+        seconds.some((one) => one >= from && one < from + 6),
+        `after ${from} s: ${seconds.join(' ')}`,
+      );
+  });
+
+  const OTHER = 'terraform@shop.example';
+  const otherPatch = ({ gcp }: GcpBench): unknown =>
+    gcp.patchAs(OTHER, [...gcp.peers, foreignPeer('vpn', '10.0.9.1')]);
+
+  /** Calls `act` once, before Google serves such a request. */
+  function before(bench: GcpBench, method: string, part: string, act = otherPatch): void {
+    const { gcp } = bench;
+    const { fault } = gcp;
+    gcp.fault = (request) => {
+      if (request.method !== method || !request.url.includes(part)) return fault(request);
+      gcp.fault = fault;
+      act(bench);
+      return undefined;
+    };
+  }
+
+  /** Two peers are deleted. Returns the warnings, and the users in the outcomes. */
+  async function raced(arrange: (bench: GcpBench) => unknown) {
+    const bench = await ready(2);
+    bench.gcp.pageSize = 1;
+    arrange(bench);
+    bench.observe(gone('worker-2'));
+    await bench.run(4 * MINUTE);
+    const events = bench.events.map(({ event }) => event);
+    const changes = events.filter((event) => event.kind === 'PeerChanged');
+    const warnings = events
+      .flatMap((event) => (event.kind === 'AwsDecided' ? event.kubeEvents : []))
+      .filter(({ reason }) => reason === 'ConflictingWriter');
+    assert.equal(bench.phase, 'Ready');
+    assert.deepEqual(
+      bench.peers.filter((name) => name !== 'vpn'),
+      ours(1),
+    );
+    return { bench, changes, warnings, users: changes.flatMap((one) => one.otherWriters ?? []) };
+  }
+
+  const races: Record<string, (bench: GcpBench) => unknown> = {
+    'began between its reading and its patch': (bench) => before(bench, 'PATCH', 'routers'),
+    'was still running when it read': (bench) => {
+      const { gcp, clock } = bench;
+      gcp.fault = () => {
+        if (bench.last('PeerIntended')?.change !== 'delete') return undefined;
+        const startMs = clock.nowMs() - 1_000;
+        gcp.fault = () => undefined;
+        otherPatch(bench);
+        Object.assign(gcp.operations.all().at(-1)!, { startMs });
+        return undefined;
+      };
+    },
+  };
+  for (const [when, arrange] of Object.entries(races))
+    it(`warns once, and names the user, if it has undone a write that ${when}`, async () => {
+      const { bench, warnings, users } = await raced(arrange);
+      assert.deepEqual([bench.peers, users, warnings.length], [ours(1), [OTHER], 1]);
+      assert.equal(warnings[0]?.type, 'Warning');
+      assert.match(warnings[0]?.note ?? '', /by terraform@shop\.example, .* Cloud Router routes/);
+      assert.ok(bench.events.some(({ summary }) => /done; .*by terraform@/.test(summary)));
+    });
+
+  const harmless: Record<string, (bench: GcpBench) => unknown> = {
+    'had ended before its reading': otherPatch,
+    'began after its last patch': (bench) =>
+      before(bench, 'GET', '/operations?', () => before(bench, 'GET', '/operations?')),
+    failed: (bench) =>
+      before(bench, 'PATCH', 'routers', () => {
+        bench.gcp.nextError = { code: 'INVALID_USAGE', message: 'No.' };
+        return otherPatch(bench);
+      }),
+  };
+  for (const [when, arrange] of Object.entries(harmless))
+    it(`does not warn of a write that ${when}`, async () => {
+      const { bench, warnings, users } = await raced(arrange);
+      assert.ok(bench.gcp.operations.all().some(({ origin }) => origin?.user === OTHER));
+      assert.deepEqual([users, warnings], [[], []]);
+    });
+
+  for (const reply of [refusal(403, 'forbidden'), refusal(503, 'backendError')])
+    it(`writes as usual if the list of operations answers ${reply.status}`, async () => {
+      const { bench, changes } = await raced(({ gcp }) => {
+        gcp.fault = ({ url }) => (url.includes('/operations?') ? reply : undefined);
+      });
+      assert.deepEqual(
+        changes.filter(({ id }) => id.includes('-bgp-')).map(({ result }) => result),
+        ['done', 'done'],
+      );
+      const counted = bench.metrics.find(
+        ({ labels }) => labels?.['action'] === 'compute.regionOperations.list',
+      );
+      assert.notEqual(counted?.labels?.['code'] ?? '', '');
+    });
+
   it('says that a router has no interfaces, or does not exist', async () => {
     const bench = new GcpBench(1, true);
     bench.gcp.interfaces = [];
