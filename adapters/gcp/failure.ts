@@ -7,7 +7,8 @@ import type { JsonReply } from '../cloud/json-client.ts';
 function classOf(status: number, code: string): FailureClass {
   const word = code.toLowerCase().replaceAll('_', '');
   if (word.endsWith('ratelimitexceeded') || status === 429) return 'throttled';
-  if (['quotaexceeded', 'limitexceeded'].includes(word) || status === 413) return 'quota';
+  if (['quotaexceeded', 'limitexceeded', 'resourceexhausted'].includes(word) || status === 413)
+    return 'quota';
   if (['resourcenotready', 'aborted', 'conditionnotmet'].includes(word) || status === 412)
     return 'state';
   if (word === 'alreadyexists') return 'exists';
@@ -18,6 +19,18 @@ function classOf(status: number, code: string): FailureClass {
   return status >= 500 || status === 408 ? 'server' : 'refused';
 }
 
+/** An operation of the Network Connectivity Center has only the number of its status. */
+const statuses: ReadonlyMap<unknown, string> = new Map([
+  [3, 'INVALID_ARGUMENT'],
+  [5, 'NOT_FOUND'],
+  [7, 'PERMISSION_DENIED'],
+  [8, 'RESOURCE_EXHAUSTED'],
+  [9, 'FAILED_PRECONDITION'],
+  [10, 'ABORTED'],
+  [13, 'INTERNAL'],
+  [14, 'UNAVAILABLE'],
+]);
+
 export function failureOf(
   { status, body }: Pick<JsonReply, 'status' | 'body'>,
   called: string,
@@ -26,7 +39,7 @@ export function failureOf(
   const [first] = listOf(property(error, 'errors'));
   const code =
     textOf(property(first, 'reason') ?? property(first, 'code') ?? property(error, 'status')) ||
-    `HTTP${status}`;
+    (statuses.get(property(error, 'code')) ?? `HTTP${status}`);
   const text = textOf(property(error, 'message') ?? property(first, 'message'));
   const failureClass = classOf(status, code);
   const named = /'((?:compute|networkconnectivity|iam)\.\w+\.\w+)'/.exec(text)?.[1];

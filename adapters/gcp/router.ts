@@ -77,7 +77,11 @@ export class Router {
       };
     });
     const asn = Number(property(router, 'bgp', 'asn')) || 0;
-    const problem = 'has no interfaces, like a router for NAT: check spec.gcp.cloudRouterName';
+    const lack =
+      listOf(router['interfaces']).length === 0
+        ? 'interfaces, like a router for NAT'
+        : 'interface in a subnet, like a router for a VPN';
+    const problem = `has no ${lack}: check spec.gcp.cloudRouterName`;
     const server = { id: this.#name, state: 'available', asn, persistRoutes: false };
     const peers = listOf(router['bgpPeers']).map((peer) => this.#peerOf(peer, router, owner));
     return { servers: [{ ...server, ...(faces.length === 0 && { problem }) }], endpoints, peers };

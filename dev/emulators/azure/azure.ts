@@ -45,7 +45,7 @@ export class AzureEmulator {
   mostPeers = 16;
   pageSize = 3;
   exists = true;
-  /** Until then the Route Server is Succeeded, but has no addresses. */
+  /** Until then the Route Server is Succeeded, but has neither addresses nor an ASN. */
   readyMs = 0;
   /** The next write is accepted, and fails in the end with this message. */
   nextFailure: string | undefined;
@@ -120,6 +120,8 @@ export class AzureEmulator {
     const path = decodeURIComponent(url.pathname).toLowerCase();
     const name = url.pathname.split('/').at(-1) ?? '';
     const is = (start: string): boolean => path.startsWith(start.toLowerCase());
+    if (is(`${OPERATIONS}/operationResults/`))
+      return ok(undefined, this.connections.has(name) ? 202 : 204);
     if (is(OPERATIONS)) return this.#operation(name);
     if (is(`${INTERFACES}/`)) return this.#interface(request, path);
     if (is(INTERFACES)) return this.#page([...this.interfaces.values()], url);
@@ -135,11 +137,12 @@ export class AzureEmulator {
     const properties = {
       provisioningState: 'Succeeded',
       sku: 'Standard',
-      virtualRouterAsn: 65_515,
+      virtualRouterAsn: isReady ? 65_515 : 0,
       virtualRouterIps: isReady ? ['10.0.1.5', '10.0.1.4'] : [],
-      routingState: isReady ? 'Provisioned' : 'Provisioning',
+      routingState: isReady ? 'Provisioned' : 'None',
     };
-    return { name: PLACE.routeServer, id: HUB, type: 'Microsoft.Network/virtualHubs', properties };
+    const type = 'Microsoft.Network/virtualHubs';
+    return { name: PLACE.routeServer, id: HUB, type, location: 'x', properties };
   }
 
   #page(all: readonly unknown[], url: URL): Reply {
@@ -161,7 +164,8 @@ export class AzureEmulator {
       if (known === undefined) return ok(undefined, 204);
       if (isLocked) return refusal(429, 'RetryableErrorDueToAnotherOperation');
       Object.assign(known, { state: 'Deleting', atMs });
-      return ok(undefined, 202, { ...headers, location: operation });
+      const location = operation.replace('/operations/', '/operationResults/');
+      return ok(undefined, 202, { ...headers, location });
     }
     const peerIp = textOf(property(body, 'properties', 'peerIp'));
     const peerAsn = Number(property(body, 'properties', 'peerAsn'));

@@ -8,6 +8,8 @@ const REGION = `${COMPUTE}/regions/${PLACE.region}`;
 const subnetwork = `${REGION}/subnetworks/nodes`;
 const ROUTER = `${REGION}/routers/${PLACE.router}`;
 const SLUICE = `sluice@${PLACE.project}.iam.gserviceaccount.com`;
+/** A new peer comes back with fields that were not sent. */
+const DEFAULTS = { bfd: { sessionInitializationMode: 'DISABLED', multiplier: 5 } };
 
 export class GcpEmulator {
   writeMs = 4_000;
@@ -109,8 +111,14 @@ export class GcpEmulator {
       return refusal(400, 'invalid', 'The instance is in no spoke.');
     const error = this.nextError && { errors: [this.nextError] };
     this.nextError = undefined;
-    const effect = (): unknown =>
-      (this.peers = peers.map((peer) => ({ enableIpv4: true, ...peer })));
+    const isNew = ({ name }: JsonObject): boolean =>
+      !this.peers.some((one) => one['name'] === name);
+    const stored = peers.map((peer) => ({
+      enableIpv4: true,
+      ...(isNew(peer) && DEFAULTS),
+      ...peer,
+    }));
+    const effect = (): unknown => (this.peers = stored);
     return this.#reply(this.operations.start(requestId, this.writeMs, effect, error), ROUTER, user);
   }
 

@@ -26,9 +26,12 @@ export class Spokes {
   updateMs = 30_000;
   pageSize = 2;
   isUnreachable = false;
+  /** The next creation is accepted, and ends with this error and without a spoke. */
+  nextError: { readonly code: number; readonly message: string } | undefined;
   readonly all = new Map<string, Spoke>();
   readonly #operations: Operations;
   readonly #forwards: (machine: string) => boolean;
+  readonly #errors = new Map<string, unknown>();
   #version = 0;
 
   constructor(operations: Operations, forwards: (machine: string) => boolean) {
@@ -52,11 +55,11 @@ export class Spokes {
     const requestId = searchParams.get('requestId') ?? '';
     const known = this.#operations.get(collection === 'operations' ? id : `operation-${requestId}`);
     if (known !== undefined) return this.#reply(known);
-    if (method === 'GET')
-      return id === '' ? this.#page(searchParams) : nccRefusal(404, 'NOT_FOUND');
+    if (method === 'GET' && id === '') return this.#page(searchParams);
     if (method === 'POST') return this.#create(searchParams.get('spokeId') ?? '', body, requestId);
     const spoke = this.all.get(id);
     if (spoke === undefined) return nccRefusal(404, 'NOT_FOUND');
+    if (method === 'GET') return ok(jsonOf(id, spoke));
     if (spoke.state !== 'ACTIVE') return nccRefusal(409, 'ABORTED');
     if (method === 'PATCH') return this.#update(id, spoke, searchParams, body);
     spoke.state = 'DELETING';
@@ -73,9 +76,12 @@ export class Spokes {
     const transfer = property(body, LINKED, 'siteToSiteDataTransfer') === true;
     const spoke = this.add(id, members, (property(body, 'labels') ?? {}) as JsonObject, transfer);
     spoke.state = 'CREATING';
-    return this.#reply(
-      this.#operations.start(requestId, this.createMs, () => (spoke.state = 'ACTIVE')),
-    );
+    const error = this.nextError;
+    this.nextError = undefined;
+    const effect = (): unknown => (error ? this.all.delete(id) : (spoke.state = 'ACTIVE'));
+    const operation = this.#operations.start(requestId, this.createMs, effect);
+    this.#errors.set(operation.name, error);
+    return this.#reply(operation);
   }
 
   /** The change shows only when its operation is done. */
@@ -115,7 +121,7 @@ export class Spokes {
   #reply({ name, effect }: Operation): Reply {
     return ok({
       name: `${LOCATION}/operations/${name}`,
-      ...(effect === undefined && { done: true }),
+      ...(effect === undefined && { done: true, error: this.#errors.get(name) }),
     });
   }
 }

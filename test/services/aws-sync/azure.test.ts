@@ -92,6 +92,11 @@ describe('aws-sync on Azure', () => {
     assert.deepEqual(bench.peerWrites, []);
     await bench.until('Ready', 5 * MINUTE, () => bench.phase === 'Ready');
     assert.deepEqual(bench.connections, ours(1));
+    // Until then its ASN was 0, which no neighbor may get.
+    const neighbors = bench.events.flatMap(({ event }) =>
+      event.kind === 'NeighborsObserved' ? event.groups.flatMap((one) => one.neighbors) : [],
+    );
+    assert.deepEqual(new Set(neighbors.map(({ remoteASN }) => remoteASN)), new Set([65_515]));
   });
 
   const linked =

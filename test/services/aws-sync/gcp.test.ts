@@ -211,6 +211,14 @@ describe('aws-sync on Google Cloud', () => {
     assert.deepEqual([bench.gcp.writes, other.gcp.writes], [[], []]);
   });
 
+  it('says that the interfaces of a router for tunnels are in no subnet', async () => {
+    const bench = new GcpBench(1, true);
+    bench.gcp.interfaces = [{ name: 'tunnel', ipRange: '169.254.7.1/30' }];
+    await bench.run(MINUTE);
+    assert.match(message(bench, DISCOVERED), /routes has no interface in a subnet, like .* VPN/);
+    assert.deepEqual(bench.gcp.writes, []);
+  });
+
   it('takes a node out of its spoke after its peers, and moves no other', async () => {
     const bench = await ready(9);
     bench.observe(gone('worker-2'));
@@ -301,6 +309,11 @@ describe('aws-sync on Google Cloud', () => {
     'an operation that is done with an error': [
       ({ gcp }) => (gcp.nextError = { code: 'INVALID_USAGE', message: 'The ASN conflicts.' }),
       /The ASN conflicts/,
+    ],
+    'a quota that the operation of a spoke reports by number': [
+      ({ gcp }) =>
+        Object.assign(gcp.spokes, { createMs: 20_000, nextError: { code: 8, message: 'Full.' } }),
+      /: Full\. \(raise the quota/,
     ],
     'a peer by hand at its address': [
       ({ gcp }) => (gcp.peers = [foreignPeer('by-hand', '10.0.2.1')]),
