@@ -14,7 +14,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test quick e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test quick e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
@@ -69,6 +69,9 @@ chaos: proto ## kills, freezes, restores and corrupts real servers: ROUNDS=200 S
 
 attack: proto ## hostile objects and stolen logins, with the chart's permissions
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/attack/attack.test.ts
+
+shapes: proto ## the calls to Azure and Google Cloud, compared with the clouds' own descriptions; needs pip
+	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/shapes/clouds.shapes.ts
 
 bench: proto ## measures the speed with many objects; writes .bench/latest.json; one part: PART=egress
 	@$(NODE) --min-semi-space-size=8 --max-semi-space-size=8 test/bench/run.ts
