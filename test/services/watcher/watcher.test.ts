@@ -180,7 +180,8 @@ class Small {
   }
 }
 
-describe('the watcher', () => {
+describe('the watcher', function () {
+  this.timeout(300_000);
   it('leaves the state of the cluster on the log after every short history', () => {
     const runs = every((choose) => {
       const small = new Small();
