@@ -21,6 +21,7 @@ export async function openPage(
   options: Parameters<Browser['newPage']>[0] = {},
 ): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ...options });
+  page.setDefaultTimeout(60_000);
   const { origin } = new URL(url);
   page.on('request', (request) => {
     if (!request.url().startsWith(origin)) complaints.push(`a request to ${request.url()}`);

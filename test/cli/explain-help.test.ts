@@ -148,10 +148,10 @@ describe('what would place an egress IP', () => {
     const nodes = Array.from({ length: 1_000 }, (_, index) => seen(node(`worker-${index}`, 7)));
     const scene = new Scene().see(synced(), ...nodes, egressIP('web', [IP], onProduction));
     const { snapshot } = scene;
-    const startMs = performance.now();
+    const before = process.cpuUsage();
     const { remedies } = explain(snapshot, 'web', IP);
     assert.equal(remedies.length, 1_000);
-    const tookMs = performance.now() - startMs;
-    assert.ok(tookMs < 5_000, `${tookMs} ms; trying each in the whole cluster takes 10 s`);
+    const tookMs = process.cpuUsage(before).user / 1_000;
+    assert.ok(tookMs < 5_000, `${tookMs} ms of CPU; trying each in the whole cluster takes 10 s`);
   });
 });

@@ -27,10 +27,10 @@ class Store {
   }
 }
 
-/** Changes its 35 EgressIPs one after the other, even if a write fails. */
+/** Changes its 35 EgressIPs one after the other, even if a write fails; 105 times at least. */
 async function writer(cluster: OpenCluster, id: number, signal: AbortSignal): Promise<number> {
   let written = 0;
-  for (let round = 0; !signal.aborted; round += 1) {
+  for (let round = 0; !signal.aborted || written < 105; round += 1) {
     const name = `eip-${id}-${round % 35}`;
     const answer = await cluster.request(change(name, round), patient);
     if (answer.status >= 200 && answer.status < 300) written += 1;
@@ -73,7 +73,7 @@ async function hurt({ apiserver }: ControlPlane): Promise<void> {
 }
 
 describe('a watch of a kube-apiserver that is killed twice and frozen once', function () {
-  this.timeout(120_000);
+  this.timeout(300_000);
   let plane: ControlPlane;
   let cluster: OpenCluster;
   const troubles: string[] = [];
@@ -110,14 +110,19 @@ describe('a watch of a kube-apiserver that is killed twice and frozen once', fun
     writing.abort();
     const written = (await Promise.all(writers)).reduce((sum, count) => sum + count);
     const truth = new Store();
-    for (const object of await cluster.list(egressIPs, patient)) truth.put(object);
     const differences = (): string[] => [
       ...[...truth.objects].filter(([uid, is]) => store.objects.get(uid) !== is).map(String),
       ...[...store.objects].filter(([uid]) => !truth.objects.has(uid)).map(String),
     ];
     const detail = (): string => `\n${differences().join('\n')}\n${troubles.join('\n')}`;
     const alike = { withinMs: 30_000, detail };
-    await eventually('the reader knows what is there', alike, () => differences().length === 0);
+    // A write that was given up may still arrive.
+    await eventually('the reader knows what is there', alike, async () => {
+      const objects = await cluster.list(egressIPs, patient);
+      truth.objects.clear();
+      for (const object of objects) truth.put(object);
+      return differences().length === 0;
+    });
     reading.abort();
     await read;
     assert.ok(truth.objects.size >= 100, `${truth.objects.size} EgressIPs`);

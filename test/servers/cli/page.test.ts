@@ -50,7 +50,6 @@ describeInBrowser('the page of sluice ui', function () {
     this.timeout(300_000);
     [site, browser] = await Promise.all([openSite(), openBrowser()]);
     page = await openPage(browser, site.url, complaints);
-    page.setDefaultTimeout(60_000);
   });
   after(async function () {
     this.timeout(60_000);
