@@ -114,8 +114,11 @@ describeInBrowser('the page of sluice ui', function () {
     await other.reload();
     await other.locator('.node').first().waitFor();
     await other.route('**/api/live*', () => {});
-    await other.clock.fastForward(10_000);
-    await other.getByText('The server does not answer').waitFor();
+    // The route holds only new connections, and a heartbeat during a jump keeps the old one open.
+    await eventually('the page notices', { withinMs: 60_000, everyMs: 500 }, async () => {
+      await other.clock.fastForward(10_000);
+      return other.getByText('The server does not answer').isVisible();
+    });
     assert.match((await other.locator('h1').textContent()) ?? '', /No data since \d\d:/);
     assert.match(await other.title(), /^▲ No data since/);
     await other.getByText('Not live').waitFor();
