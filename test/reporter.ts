@@ -1,4 +1,5 @@
 /** Prints tests as sentences, then the failures in full, and last `N passed, N failed`. */
+import { inspect } from 'node:util';
 
 interface Suite {
   readonly title: string;
@@ -79,7 +80,8 @@ export default class SentenceReporter {
 
 /** The whole story of an error: its stack, then what caused it. */
 function explained(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  // With --parallel, errors come as plain objects.
+  if (!(error instanceof Error)) return typeof error === 'string' ? error : inspect(error);
   const cause = error.cause === undefined ? '' : `\ncaused by ${explained(error.cause)}`;
   return `${error.stack ?? error.message}${cause}`;
 }

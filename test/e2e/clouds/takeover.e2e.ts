@@ -166,8 +166,10 @@ describe('beside bgp-cloud-connector on Google Cloud, Sluice', function () {
     await site.peered(upTo(8));
     await site.says('Available True');
     const sessions = site.sessions();
+    // Google adds it to each peer that is written.
+    const peers = emulator.peers.map(({ bfd: _, ...peer }) => peer);
     assert.deepEqual(
-      [new Set(emulator.peers), [...emulator.spokes.all.keys()]],
+      [new Set(peers), [...emulator.spokes.all.keys()]],
       [new Set(upTo(8).flatMap(peersOf)), ['prod-0']],
     );
     await startSuccessor(site.api);
