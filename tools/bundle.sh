@@ -1,10 +1,11 @@
 #!/bin/sh
-# Bundles the components and the command line, with their packages, for the image. The argument is the
-# output folder (default: dist). Needs the generated code (`make proto`), and leaves it alone: tests
-# that run at the same time import it.
+# Bundles the components and the command line, with their packages, for the image. The first argument is
+# the output folder (default: dist); further ones go to esbuild. Needs the generated code (`make proto`),
+# and leaves it alone: tests that run at the same time import it.
 set -eu
 cd "$(dirname "$0")/.."
 out=${1:-dist}
+[ $# -eq 0 ] || shift
 PATH="$PWD/node_modules/.bin:$PATH"
 components=''
 for main in services/*/main.ts; do
@@ -16,7 +17,7 @@ rm -rf "$out"
 # separate chunks, which a pod never loads. A CommonJS package that is loaded on demand has only its
 # default export there, so packages are taken as ES modules where they have both forms.
 # shellcheck disable=SC2086
-esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts \
+esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts "$@" \
   --bundle --splitting --platform=node --target=node24 --main-fields=module,main \
   --format=esm --outdir="$out/bin" --out-extension:.js=.mjs --chunk-names=part-[hash] \
   --legal-comments=external --log-level=warning \

@@ -1,7 +1,7 @@
 /** Builds the image, and runs its containers as the chart does, on a real API server. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { version } from '../../adapters/version.ts';
@@ -16,6 +16,10 @@ import { projectPath } from '../../dev/controlplane/services.ts';
 import { lacks } from '../lacks.ts';
 import { baseImage, obstacle } from './base-image.ts';
 import { newContainer, podman, sizeOf } from './containers.ts';
+
+interface Metafile {
+  readonly inputs: Record<string, { format?: string; imports: { kind: string; path: string }[] }>;
+}
 
 const image = 'localhost/sluice-test:latest';
 
@@ -93,13 +97,16 @@ describe('the programs of the image', function () {
   });
 
   it('load no CommonJS package on demand that is not known to work so', async () => {
-    const folder = await bundle(temporaryFolder());
-    const lazy = globSync(join(folder, 'bin', '*.mjs'))
-      .map((file) => readFileSync(file, 'utf8'))
-      .filter((text) => /^export default require_/m.test(text))
-      .map(
-        (text) => [...text.matchAll(/^\/\/ .*node_modules\/((?:@[^/]+\/)?[^/]+)/gm)].at(-1)?.[1],
-      );
+    const folder = temporaryFolder();
+    const file = join(folder, 'inputs.json');
+    const script = join(repository, 'tools', 'bundle.sh');
+    const { status, err } = await run('sh', [script, folder, `--metafile=${file}`]);
+    assert.equal(status, 0, err);
+    const { inputs } = JSON.parse(readFileSync(file, 'utf8')) as Metafile;
+    const lazy = Object.values(inputs)
+      .flatMap(({ imports }) => imports)
+      .filter(({ kind, path }) => kind === 'dynamic-import' && inputs[path]?.format === 'cjs')
+      .map(({ path }) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1]);
     removeFolder(folder);
     // See adapters/gcp/login.ts.
     assert.deepEqual(new Set(lazy), new Set(['google-auth-library', 'https-proxy-agent']));
