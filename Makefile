@@ -32,8 +32,8 @@ e2e: proto ## the chart on real kubelets, with losses of power; needs root; some
 	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" CI=true mocha --fail-zero --grep "$${PART:-.}" test/e2e/*.test.ts test/e2e/*.e2e.ts
 
-clouds: proto ## the chart beside emulators of all three clouds, in real time; 40 minutes; some suites: PART=Azure
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha --fail-zero --parallel --jobs 5 --grep "$${PART:-.}" test/e2e/clouds/*.e2e.ts
+clouds: proto ## the chart beside emulators of all three clouds, in real time; 35 minutes; one file: PART=azure
+	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha --parallel --jobs 5 test/e2e/clouds/$${PART:-*}.e2e.ts
 
 check: proto ## types, lint, format, protobuf lint and compatibility
 	@$(NODE) test/run.ts --checks-only

@@ -1,6 +1,6 @@
 /** Sluice is installed where bgp-cloud-connector runs. CRDS= names a folder with its own CRDs. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseYaml } from '../../../adapters/yaml.ts';
 import { ADVERTISED } from '../../../core/annotations.ts';
@@ -13,6 +13,7 @@ import { azure, gcp } from '../../servers/clouds/emulated.ts';
 import { addressOf, CloudSite, ROUTER } from '../../servers/clouds/site.ts';
 import { theirs } from '../../services/bgp-objects/networks.ts';
 import { MINUTE, upTo } from './any-cloud.ts';
+import { crdFilesOf } from './settings.ts';
 
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const names = ['bgpcloudconfigurations', 'bgproutings'].map(
@@ -21,8 +22,7 @@ const names = ['bgpcloudconfigurations', 'bgproutings'].map(
 
 /** Without CRDS, ours with a schema that the chart does not have. */
 async function installCrds({ api }: CloudSite<unknown>): Promise<void> {
-  const folder = process.env['CRDS'];
-  for (const file of folder ? globSync(`${folder}/*.yaml`) : []) {
+  for (const file of crdFilesOf(process.env)) {
     const { metadata, spec } = parseYaml(readFileSync(file, 'utf8')) as ApiObject;
     const path = `${CRDS}/${metadata.name}`;
     assert.equal((await api.call('PUT', path, { ...(await api.get(path)), spec })).status, 200);

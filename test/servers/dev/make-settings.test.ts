@@ -7,6 +7,7 @@ import { scheduleOf } from '../../chaos/kinds.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
 import { emulatorOf, settingsOf as upSettingsOf } from '../../../dev/up-settings.ts';
 import { settingsOf } from '../../../tools/release/settings.ts';
+import { crdFilesOf } from '../../e2e/clouds/settings.ts';
 
 /** What is typed after `make`, and what must be printed then. */
 const commands: readonly (readonly [readonly string[], RegExp])[] = [
@@ -31,6 +32,7 @@ const parsed: Readonly<
   KIND: ['one server k', (env) => scheduleOf(env).plan, ['one server killed']],
   AWS_TOPOLOGY: ['{"nodes":5}', (env) => emulatorOf(env).size, { nodes: 5 }],
   CLOUD: ['azure', (env) => upSettingsOf(env).cloud, 'azure'],
+  CRDS: ['helm/sluice/crds', (env) => crdFilesOf(env).length > 0, true],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],

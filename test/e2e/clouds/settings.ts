@@ -1,0 +1,11 @@
+/** What `make clouds` takes from its command line. */
+import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
+
+/** The files in the folder CRDS; none without that setting. */
+export function crdFilesOf({ CRDS: folder }: NodeJS.ProcessEnv): readonly string[] {
+  if (!folder) return [];
+  const files = globSync(`${folder}/*.yaml`);
+  assert.ok(files.length > 0, `CRDS=${folder} has no YAML file`);
+  return files;
+}
