@@ -167,7 +167,9 @@ describe('beside bgp-cloud-connector on Google Cloud, Sluice', function () {
     await site.says('Available True');
     const sessions = site.sessions();
     // Google adds it to each peer that is written.
-    const peers = emulator.peers.map(({ bfd: _, ...peer }) => peer);
+    const peers = emulator.peers.map((peer) =>
+      Object.fromEntries(Object.entries(peer).filter(([field]) => field !== 'bfd')),
+    );
     assert.deepEqual(
       [new Set(peers), [...emulator.spokes.all.keys()]],
       [new Set(upTo(8).flatMap(peersOf)), ['prod-0']],
