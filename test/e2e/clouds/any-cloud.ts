@@ -23,13 +23,6 @@ export function withoutLogin(site: CloudSite<unknown>): void {
   });
 }
 
-const gone = (site: CloudSite<unknown>): Promise<void> =>
-  site.until(
-    'the config is gone',
-    async () => (await site.api.call('GET', CONFIG)).status === 404,
-    10 * MINUTE,
-  );
-
 /** Needs the sessions of worker-2, and no write under way. Ends with Sluice uninstalled. */
 export function untilTheEnd(site: CloudSite<unknown>): void {
   it('puts back the peers that were deleted by hand', async () => {
@@ -50,7 +43,7 @@ export function untilTheEnd(site: CloudSite<unknown>): void {
   it('deletes its own with the config, and nothing of others', async () => {
     site.cloud.addPeer(FOREIGN);
     await site.api.delete(CONFIG);
-    await gone(site);
+    await site.gone(10 * MINUTE);
     assert.deepEqual([site.cloud.addresses(), await site.frrConfigurations()], [[FOREIGN], []]);
   });
 
@@ -64,7 +57,7 @@ export function untilTheEnd(site: CloudSite<unknown>): void {
     await site.says(/CleanupBlocked True .*remaining: /, 6 * MINUTE);
     await site.says('refuses the credentials');
     await site.api.patch(CONFIG, { metadata: { annotations: { [ORPHAN_AWS]: 'true' } } });
-    await gone(site);
+    await site.gone(10 * MINUTE);
     assert.deepEqual(site.cloud.addresses(), before);
   });
 

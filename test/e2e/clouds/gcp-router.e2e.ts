@@ -74,10 +74,7 @@ describe('at a shared Cloud Router, Sluice', function () {
       console.log(`      both clusters have their peers after ${Date.now() - startMs} ms`);
       site.cloud.emulator.writeMs = 200;
       await second.api.delete(CONFIG);
-      await second.until(
-        'its config is gone',
-        async () => (await second.api.call('GET', CONFIG)).status === 404,
-      );
+      await second.gone();
     } finally {
       await second.stop();
     }

@@ -96,10 +96,7 @@ for (const name of ['azure', 'gcp'] as const)
     else
       it('leaves nothing in the cloud when the config is deleted', async () => {
         await site.api.delete(CONFIG);
-        await site.until(
-          'it is gone',
-          async () => (await site.api.call('GET', CONFIG)).status === 404,
-        );
+        await site.gone();
         assert.deepEqual([site.cloud.addresses(), await site.frrConfigurations()], [[], []]);
         await site.until('the hook is gone', async () => (await site.hooksOf('worker-2')) !== BOTH);
       });

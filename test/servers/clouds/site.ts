@@ -149,6 +149,12 @@ export class CloudSite<Emulator> {
     await this.until(`the config says ${String(pattern)}`, isSaid, withinMs);
   }
 
+  /** Waits until the config is gone. */
+  gone(withinMs?: number): Promise<void> {
+    const isSo = async (): Promise<boolean> => (await this.api.call('GET', CONFIG)).status === 404;
+    return this.until('the config is gone', isSo, withinMs);
+  }
+
   /** Every condition that the config has had, oldest first. */
   said(): readonly string[] {
     const history = this.system.watched.get('bgpcloudconfigurations')?.history ?? [];
