@@ -28,15 +28,17 @@ export class Watched<T extends KubeObject> {
   readonly objects = new Map<string, T>();
   /** Every change since the first list, oldest first. */
   readonly history: Change<T>[] = [];
+  readonly path: string;
   readonly #plane: ControlPlane;
-  readonly #path: string;
   readonly #stop = new AbortController();
   readonly #listeners = new Set<() => void>();
   #listed = false;
+  /** Of the last list or change. */
+  #version = 0;
 
   constructor(plane: ControlPlane, path: string) {
     this.#plane = plane;
-    this.#path = path;
+    this.path = path;
   }
 
   /** Resolves after the first list; watches until `stop`. */
@@ -49,6 +51,11 @@ export class Watched<T extends KubeObject> {
 
   stop(): void {
     this.#stop.abort();
+  }
+
+  /** Whether it runs, and has not reached this version of its collection yet. */
+  isBehind(resourceVersion: string): boolean {
+    return this.#listed && !this.#stop.signal.aborted && this.#version < Number(resourceVersion);
   }
 
   /** Calls back after each change; the result unsubscribes. */
@@ -69,7 +76,7 @@ export class Watched<T extends KubeObject> {
   }
 
   async #list(): Promise<string> {
-    const list = await this.#plane.api.get(this.#path);
+    const list = await this.#plane.api.get(this.path);
     const names = new Set<string>();
     for (const object of list.items as T[]) {
       names.add(object.metadata.name);
@@ -81,6 +88,7 @@ export class Watched<T extends KubeObject> {
     for (const [name, object] of this.objects)
       if (!names.has(name)) this.#record({ type: 'DELETED', object });
     this.#listed = true;
+    this.#version = Number(list.metadata.resourceVersion);
     this.#notify();
     return list.metadata.resourceVersion;
   }
@@ -98,7 +106,7 @@ export class Watched<T extends KubeObject> {
 
   #watch(version: string): Promise<void> {
     const { server, token, ca } = this.#plane;
-    const url = new URL(`${this.#path}?watch=1&resourceVersion=${version}`, server);
+    const url = new URL(`${this.path}?watch=1&resourceVersion=${version}`, server);
     const headers = { authorization: `Bearer ${token}` };
     return new Promise((resolve, reject) => {
       const sent = request(url, { ca, headers, signal: this.#stop.signal }, (response) => {
@@ -117,6 +125,7 @@ export class Watched<T extends KubeObject> {
     const { type, object } = JSON.parse(line);
     if (!['ADDED', 'MODIFIED', 'DELETED'].includes(type)) return;
     this.#record({ type, object });
+    this.#version = Number(object.metadata.resourceVersion);
     this.#notify();
   }
 }

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { Cluster } from '../../../dev/cluster/cluster.ts';
 import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { toolSources, versionOf } from '../../../dev/controlplane/go-module.ts';
 import { isAlive } from '../../../dev/controlplane/lock.ts';
@@ -27,6 +28,22 @@ describe('a control plane of the tests', function () {
       await plane.stop();
     }
     assert.equal(existsSync(plane.folder), false);
+  });
+
+  it('shows a new object in its watch as soon as it is created', async () => {
+    const cluster = new Cluster(await startControlPlane({ nats: false }));
+    try {
+      await cluster.watch();
+      for (let count = 1; count <= 30; count++) {
+        await cluster.node(`node-${count}`);
+        assert.equal(cluster.nodes.objects.size, count);
+        await cluster.egressIP(`web-${count}`, [`10.0.1.${count}`]);
+        assert.equal(cluster.egressIPs.objects.size, count);
+      }
+    } finally {
+      cluster.unwatch();
+      await cluster.plane.stop();
+    }
   });
 
   it('names the server that does not start, with the end of its log', async () => {
