@@ -92,7 +92,7 @@ describe('a watch of a failing Kubernetes API', () => {
   });
 
   it('resets its back-off after a stable watch', async () => {
-    const here = await watching({ backoffMs: 80, steadyMs: 200, silenceMs: 300 });
+    const here = await watching({ backoffMs: 250, steadyMs: 200, silenceMs: 300 });
     let { watch } = here;
     for (let failures = 0; failures < 3; failures += 1) {
       watch.end();
@@ -102,7 +102,7 @@ describe('a watch of a failing Kubernetes API', () => {
     const atMs = performance.now();
     await here.api.next();
     const waitedMs = performance.now() - atMs;
-    assert.ok(waitedMs < 300, `${waitedMs} ms, as if it were the fourth failure in a row`);
+    assert.ok(waitedMs < 990, `${waitedMs} ms, as if it were the fourth failure in a row`);
   });
 
   it('backs off when lists expire at once', async () => {

@@ -43,12 +43,10 @@ describe('the watcher', function () {
     assert.equal(probes(), 0);
   });
 
-  it('lets EgressIPs be assigned evenly within 2 s to nodes never probed before', async () => {
-    const began = Date.now();
+  it('lets EgressIPs be assigned evenly to nodes never probed before', async () => {
     for (let index = 1; index <= 6; index++)
       await system.egressIP(`a-${index}`, [`10.0.13.${index}`], { pool: 'a' });
     for (let index = 1; index <= 6; index++) await system.untilAssigned(`a-${index}`, /on a[123]$/);
-    assert.ok(Date.now() - began < 2_000, `${Date.now() - began} ms`);
     const hosts = [1, 2, 3, 4, 5, 6].map((index) =>
       system.nodeOf(`a-${index}`, `10.0.13.${index}`),
     );

@@ -1,6 +1,8 @@
 /** Which nodes are probed, when, and what a changed node or a takeover means for it. */
 import assert from 'node:assert/strict';
 import type { Action } from '../../../services/watcher/actions.ts';
+import { egressServices, usualSettings } from '../../../simulation/services.ts';
+import { BuiltInScene } from '../../simulation/built-in-scene.ts';
 import { Timeline } from './probes-timeline.ts';
 import {
   EGRESSIPS,
@@ -56,6 +58,22 @@ describe('probes', () => {
     }
     assert.deepEqual([asked.size, new Set(asked.values())], [5000, new Set([1])]);
   }).timeout(60_000);
+
+  it('let EgressIPs be assigned evenly within 2 s to nodes never probed before', async () => {
+    const scene = new BuiltInScene({ services: egressServices(usualSettings) });
+    try {
+      for (const name of ['a', 'b', 'c']) scene.node(name);
+      scene.start();
+      await scene.advance(30_000);
+      const names = [1, 2, 3, 4, 5, 6].map(String);
+      for (const name of names) scene.egressIP(name, [`10.0.1.${name}`]);
+      await scene.advance(2_000);
+      const hosts = names.map((name) => scene.nodesOf(name));
+      assert.equal(hosts.sort().join(), 'a,a,b,b,c,c');
+    } finally {
+      await scene.end();
+    }
+  });
 
   it('go on after an answer that came late', () => {
     for (let lateMs = 100; lateMs < 1200; lateMs += 100) {
