@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { openCluster } from '../../../adapters/kubernetes/cluster.ts';
 import { pluginLogin } from '../../../adapters/kubernetes/kubeconfig/plugin.ts';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
@@ -128,6 +128,8 @@ describe('a real API server whose open connections fall silent', () => {
       // Fills the pool. A path that was slow once gets its own connection, so each is used once.
       for (let round = 0, statuses = [0]; statuses.includes(0); round++)
         statuses = await Promise.all(['x', 'y', 'z'].map((name) => write(`${name}${round}`)));
+      // A connection returns to the pool one turn of the event loop after its answer.
+      await nextTurn();
       relay.silence();
       assert.deepEqual([await write('a'), await write('b'), await write('a')], [0, 200, 200]);
       const watch = cluster.watch(NODES, signal)[Symbol.asyncIterator]();
