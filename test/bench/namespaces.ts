@@ -67,12 +67,7 @@ async function writeLog(log: NatsLog): Promise<void> {
   });
   const listed: Fact = { kind: 'NamespaceListObserved', listed: true, tooComplex: false };
   await appendTo(log, 'watcher', [...namespaces, listed].map(plain));
-  allRun(log);
-  // The command waits only for components that hold a lease.
-  for (const name of ['watcher', 'assigner', 'publisher'] as const) {
-    const lease = log.leaseOf(name);
-    await lease.put({ holder: `${name}-0`, instance: '', term: '' }, (await lease.read()).revision);
-  }
+  await allRun(log);
 }
 
 /** The 5,000 EgressIPs that move select every namespace; 5,000 others select one each. */

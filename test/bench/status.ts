@@ -74,15 +74,7 @@ async function onLog<Result>(
   };
   try {
     await writeLongLog(log, nodes);
-    allRun(log);
-    // The command waits only for components that hold a lease.
-    for (const name of ['watcher', 'assigner', 'publisher'] as const) {
-      const lease = log.leaseOf(name);
-      await lease.put(
-        { holder: `${name}-0`, instance: '', term: '' },
-        (await lease.read()).revision,
-      );
-    }
+    await allRun(log);
     return await measure(time, log);
   } finally {
     await log.close();

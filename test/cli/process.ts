@@ -29,8 +29,15 @@ export async function textOf(stream: ChildProcess['stdout']): Promise<string> {
   return Buffer.concat(parts).toString();
 }
 
-/** Answers for the components that every cluster has, as if they ran. */
-export function allRun(log: NatsLog): void {
-  for (const service of ['watcher', 'assigner', 'publisher'] as const)
-    log.answerFor(service, () => copy(`${service}-0`));
+/**
+ * Answers for the components that every cluster has, as if they ran. Each holds its lease:
+ * a command waits only for those that do.
+ */
+export async function allRun(log: NatsLog): Promise<void> {
+  for (const service of ['watcher', 'assigner', 'publisher'] as const) {
+    const holder = `${service}-0`;
+    log.answerFor(service, () => copy(holder));
+    const lease = log.leaseOf(service);
+    await lease.put({ holder, instance: '', term: '' }, (await lease.read()).revision);
+  }
 }

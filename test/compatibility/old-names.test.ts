@@ -104,13 +104,8 @@ describe('a command, in a cluster without a Helm release', function () {
   before(async () => {
     plane = await startControlPlane();
     log = await openLog({ servers: [plane.natsUrl], name: 'test' });
-    allRun(log);
+    await allRun(log);
     await log.append('watcher', [{ event: synced(), causes: [], summary: 'synced' }], 0, forever);
-    const lease = log.leaseOf('publisher');
-    await lease.put(
-      { holder: 'publisher-0', instance: '', term: '' },
-      (await lease.read()).revision,
-    );
   });
   after(async () => {
     await log?.close();

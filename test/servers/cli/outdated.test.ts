@@ -15,7 +15,7 @@ describe('a check that finds no problem', function () {
   before(async () => {
     nats = await startNatsServer();
     log = await openLog({ servers: [nats.url], name: 'test' });
-    allRun(log);
+    await allRun(log);
     const facts = [synced(), seen(node('worker-1', 1))];
     const events = facts.map((event) => ({ event, causes: [], summary: event.kind }));
     await log.append('watcher', events, 0, forever);

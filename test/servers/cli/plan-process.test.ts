@@ -27,7 +27,7 @@ describe('sluice plan on a real log', function () {
   before(async () => {
     nats = await startNatsServer();
     log = await openLog({ servers: [nats.url], name: 'test' });
-    allRun(log);
+    await allRun(log);
     const written: { service: ServiceName; event: NewEvent }[] = [];
     new Scene((service, event) => written.push({ service, event })).see(
       synced('grpc'),

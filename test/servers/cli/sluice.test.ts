@@ -42,7 +42,7 @@ describe('sluice on a real log', function () {
   before(async () => {
     nats = await startNatsServer();
     log = await openLog({ servers: [nats.url], name: 'test' });
-    allRun(log);
+    await allRun(log);
     scene = new Scene((service, event) => written.push({ service, event }));
     scene.see(
       synced('grpc'),

@@ -69,7 +69,7 @@ describe('sluice verify and history on a real log', function () {
   before(async () => {
     nats = await startNatsServer();
     log = await openLog({ servers: [nats.url], name: 'test' });
-    allRun(log);
+    await allRun(log);
     kill = await assignerAt(nats.url);
     const nodes = [seen(node('worker-1', 1)), seen(node('worker-2', 2))];
     await append(synced('grpc'), ...nodes, probe('worker-1', true), probe('worker-2', true));
