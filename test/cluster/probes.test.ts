@@ -12,7 +12,12 @@ describe('the watcher', function () {
   const agents = new Map<string, HealthAgent>();
   before(async () => {
     port = await freePort();
-    const env = { SLUICE_PROBE_INTERVAL: '0.2', SLUICE_PROBE_GRACE: '1' };
+    const env = {
+      SLUICE_PROBE_INTERVAL: '0.2',
+      SLUICE_PROBE_GRACE: '1',
+      // All agents live in this process. When it is held up, the watcher would report isolation.
+      SLUICE_PROBE_ISOLATION_SHARE: '100',
+    };
     system = await openSystem({ probes: 'grpc', probePort: port, env });
     for (const pool of ['a', 'b', 'c']) {
       for (const name of [`${pool}1`, `${pool}2`, `${pool}3`])
