@@ -12,7 +12,8 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { assertAssigns } from './running.ts';
 
 describe('the command line as a single file', function () {
-  this.timeout(300_000);
+  // Beside other tests, Node needs over three minutes to write the program for macOS.
+  this.timeout(900_000);
   let folder = '';
 
   const build = (platform: string): string => {
