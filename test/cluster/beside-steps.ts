@@ -5,8 +5,14 @@ import { pathOf } from '../../dev/controlplane/api.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
 import type { Site } from './beside-site.ts';
 
-/** On a busy machine, a late answer must not look like the death of a node. */
-export const patientProbes: Values = { 'config.SLUICE_PROBE_TIMEOUT': 3 };
+/**
+ * On a busy machine, a late answer must not look like the death of a node. Nor like isolation:
+ * all nodes share one agent.
+ */
+export const patientProbes: Values = {
+  'config.SLUICE_PROBE_TIMEOUT': 3,
+  'config.SLUICE_PROBE_ISOLATION_SHARE': 100,
+};
 
 /** No address moves during the step, or until both controllers are at rest after it. */
 export async function assertNoMove(site: Site, step: () => Promise<unknown>): Promise<void> {
