@@ -89,7 +89,7 @@ export class ProbedNode {
   /** Returns whether anything changed that is reported. */
   observe(path: ProbePath, answer: ProbeAnswer, settings: Settings): boolean {
     const { startedMs } = this.pathOf(path);
-    this.pathOf(path).end(answer);
+    this.pathOf(path).end(answer, settings);
     if (answer.result !== 'silent') this.#endSilence(startedMs);
     if (path === 'host') return this.#observeHost(answer);
     if (answer.result === 'answered') return this.#succeed(answer.because, settings);

@@ -1,5 +1,6 @@
 /** One way to reach a node or the API server: when it was asked, and when it answered. */
 import type { ProbeAnswer, ProbeResult } from '../../../core/ports.ts';
+import type { Settings } from '../actions.ts';
 
 /** All times are those of `Probes`: they stand still while the process is frozen. */
 interface Reply {
@@ -7,6 +8,13 @@ interface Reply {
   /** Infinity until the time is known: inputs arrive before the time of their cycle. */
   answeredMs: number;
 }
+
+/** Bounds the memory where the timeout is very many intervals long. */
+const MOST_KEPT = 32;
+
+/** A silent probe is judged at its end, by the replies of others from before its start. */
+const olderKept = ({ deadlineMs, intervalMs }: Settings): number =>
+  Math.min(Math.ceil(deadlineMs / intervalMs) + 1, MOST_KEPT);
 
 export class Path {
   /** Of the running or the last probe. */
@@ -17,7 +25,7 @@ export class Path {
   result: ProbeResult | undefined;
   /** When that probe sent its last question. */
   lastAskedMs = -Infinity;
-  /** The last three probes that something answered. */
+  /** The last probes that something answered. */
   replies: readonly Reply[] = [];
 
   start(probeId: number, nowMs: number): void {
@@ -26,12 +34,12 @@ export class Path {
     this.startedMs = nowMs;
   }
 
-  end({ result, repeatedMs = 0 }: Omit<ProbeAnswer, 'because'>): void {
+  end({ result, repeatedMs = 0 }: Omit<ProbeAnswer, 'because'>, settings: Settings): void {
     this.busy = false;
     this.result = result;
     this.lastAskedMs = this.startedMs + repeatedMs;
     const reply = { askedMs: this.startedMs, answeredMs: Infinity };
-    if (result !== 'silent') this.replies = [reply, ...this.replies.slice(0, 2)];
+    if (result !== 'silent') this.replies = [reply, ...this.replies.slice(0, olderKept(settings))];
   }
 
   /** The answer to a running probe will never come, so the next one is due. */

@@ -199,7 +199,7 @@ export class Probes {
   }
 
   observeApiServer(answered: boolean): void {
-    this.#apiServer.end({ result: answered ? 'answered' : 'silent' });
+    this.#apiServer.end({ result: answered ? 'answered' : 'silent' }, this.settings);
     this.#ended.push(this.#apiServer);
     this.#isStale = true;
   }

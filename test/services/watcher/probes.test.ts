@@ -24,6 +24,16 @@ describe('a node that dies', () => {
     assert.deepEqual(timeline.run(12_050).lost, ['worker-1']);
   });
 
+  it('is detected before the grace time after an isolation, also with a long timeout', () => {
+    for (const from of phases(250)) {
+      const to = from + 4_500;
+      const timeline = new Timeline(6, { ...usualProbes, deadlineMs: 3_000 });
+      timeline.cutOff({ from, to }).fail(['worker-1'], { from, to: Infinity });
+      // The probe that runs at the end of the isolation, and two more.
+      assert.deepEqual(timeline.run(to + 9_000).lost, ['worker-1']);
+    }
+  });
+
   it('is detected while the watcher restarts', () => {
     const timeline = new Timeline(3).fail(['worker-1'], { from: 10_000, to: Infinity });
     assert.deepEqual(timeline.run(10_300).restart().run(12_500).lost, ['worker-1']);
