@@ -68,19 +68,19 @@ export class Cluster {
 
   async egressIP(name: string, addresses: readonly string[], selector?: Labels): Promise<void> {
     const applied = await this.api.apply(egressIPObject(name, addresses, selector));
-    await this.#untilSeen(this.egressIPs, applied);
+    await this.untilSeen(this.egressIPs, applied);
   }
 
   async post(collection: string, object: ApiObject): Promise<ApiAnswer['body']> {
     const { status, body } = await this.api.call('POST', collection, object);
     assert.equal(status, 201, body?.message);
     const watched = this.#watches.find(({ path }) => path === collection);
-    if (watched !== undefined) await this.#untilSeen(watched, body);
+    if (watched !== undefined) await this.untilSeen(watched, body);
     return body;
   }
 
-  /** Otherwise a wait for all objects can end before the watch has brought the newest. */
-  #untilSeen(watched: Watched<KubeObject>, { metadata }: KubeObject): Promise<void> {
+  /** Waits until the watch shows this write. Otherwise a wait can end on the state before it. */
+  untilSeen(watched: Watched<KubeObject>, { metadata }: KubeObject): Promise<void> {
     const isSeen = (): boolean => !watched.isBehind(metadata.resourceVersion);
     return this.until(`the watch shows ${metadata.name}`, isSeen);
   }

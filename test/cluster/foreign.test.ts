@@ -26,12 +26,8 @@ describe('the publisher', function () {
 
   /** Waits for the watch, too: the state before the change looks like the restored one. */
   async function change(body: object, query = ''): Promise<void> {
-    const { metadata } = await system.api.patch(`${egressIPs}/web${query}`, body);
-    await system.until('the change is seen', () =>
-      system.egressIPs.history.some(
-        ({ object }) => object.metadata.resourceVersion === metadata.resourceVersion,
-      ),
-    );
+    const changed = await system.api.patch(`${egressIPs}/web${query}`, body);
+    await system.untilSeen(system.egressIPs, changed);
   }
 
   const overwrite = (items: readonly Item[], manager: string): Promise<void> =>
