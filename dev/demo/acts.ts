@@ -1,5 +1,6 @@
 /** The parts of the demo on one control plane, with the same components and one tail. */
 import type { Aws } from '../emulators/aws/open.ts';
+import { followSpeakers } from '../emulators/aws/speakers.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import type { Services } from '../controlplane/services.ts';
 import { openFrr } from '../emulators/frrk8s/daemon.ts';
@@ -8,7 +9,6 @@ import { region, replaceNode } from './aws.ts';
 import { advertise } from './bgp.ts';
 import { openRouters } from './routers.ts';
 import { bgpStatus, heading, note, type Step } from './screen.ts';
-import { followSpeakers } from './speakers.ts';
 import { type DemoCluster, runNodeSteps } from './steps.ts';
 
 export interface Stage {

@@ -1,13 +1,13 @@
 /** Simulates the BGP sessions from the nodes to AWS, as the FRRConfigurations define them. */
-import type { Aws } from '../emulators/aws/open.ts';
-import { type KubeObject, Watched } from '../cluster/watched.ts';
-import type { ControlPlane } from '../controlplane/controlplane.ts';
+import type { Aws } from './open.ts';
+import { type KubeObject, Watched } from '../../cluster/watched.ts';
+import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import {
   type FrrConfiguration,
   frrConfigurations,
   type Labels,
-} from '../emulators/frrk8s/objects.ts';
-import { sessionsOf } from '../emulators/frrk8s/rules.ts';
+} from '../frrk8s/objects.ts';
+import { sessionsOf } from '../frrk8s/rules.ts';
 
 interface Node extends KubeObject {
   readonly metadata: KubeObject['metadata'] & { readonly labels?: Labels };
