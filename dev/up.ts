@@ -94,9 +94,7 @@ async function startAws() {
 }
 
 const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptions => ({
-  folder: plane.folder,
-  kubeconfig: plane.kubeconfig,
-  natsUrl: plane.natsUrl,
+  plane,
   probes: settings.probes,
   probePort: settings.probePort,
   env: {

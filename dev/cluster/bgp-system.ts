@@ -1,5 +1,4 @@
 /** All services on a real control plane, with BGP routing and doubles of frr-k8s and OVN-K. */
-import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf } from '../controlplane/nats-by-hand.ts';
 import type { Api, ApiAnswer, ApiObject } from '../controlplane/api.ts';
@@ -11,7 +10,13 @@ import { FRR_NAMESPACE, within } from '../emulators/frrk8s/objects.ts';
 import { openWebhook, type WebhookDouble } from '../emulators/frrk8s/webhook.ts';
 import { openOvnk, type OvnkDouble } from '../emulators/ovnk/ovnk.ts';
 import { collections, networkOperator, node, type Plural, plurals, zones } from './bgp-objects.ts';
-import { untilChanged, untilCountsRest, Watched, type WriteCounts } from './watched.ts';
+import {
+  assertSameCounts,
+  untilChanged,
+  untilCountsRest,
+  Watched,
+  type WriteCounts,
+} from './watched.ts';
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are read here, by tests
 type Any = any;
@@ -76,8 +81,7 @@ export class BgpSystem {
   }
 
   async startServices(options: Partial<ServicesOptions> = {}): Promise<void> {
-    const { folder, kubeconfig, natsUrl } = this.plane;
-    this.services = await startServices({ folder, kubeconfig, natsUrl, ...options });
+    this.services = await startServices({ plane: this.plane, ...options });
     await this.services.ready(60_000);
   }
 
@@ -154,7 +158,7 @@ export class BgpSystem {
   /** Asserts that nothing has been written since `before`, nor is for `ms`. */
   async assertIdle(before: WriteCounts, ms = 2_000): Promise<void> {
     await sleep(ms);
-    assert.deepEqual(await this.writeCounts(), before, this.snapshot());
+    assertSameCounts(await this.writeCounts(), before, this.snapshot());
   }
 
   /** What an error message shows. */

@@ -14,11 +14,13 @@ import {
 import { eventually } from '../controlplane/wait.ts';
 import { Cluster } from './cluster.ts';
 import { assignmentsOf, type EgressIP } from './objects.ts';
-import { untilCountsRest, type WriteCounts } from './watched.ts';
+import { assertSameCounts, untilCountsRest, type WriteCounts } from './watched.ts';
 
 export interface SystemOptions extends Partial<ServicesOptions> {
   readonly crd?: CrdShape;
   readonly natsServers?: 1 | 3;
+  /** For benchmarks, which compare Sluice with an administrator who meets no policy. */
+  readonly asAdministrator?: boolean;
   /** What exists before the services start. */
   readonly before?: (system: System) => Promise<void>;
 }
@@ -28,6 +30,7 @@ export async function openSystem({
   crd,
   before,
   natsServers = 1,
+  asAdministrator = false,
   ...options
 }: SystemOptions = {}): Promise<System> {
   const plane = await startControlPlane({ crd: crd ?? 'plain', natsServers });
@@ -35,9 +38,9 @@ export async function openSystem({
   try {
     await system.watch();
     await before?.(system);
-    const { folder, kubeconfig, natsUrl } = plane;
+    const login = asAdministrator ? { kubeconfig: plane.kubeconfig } : {};
     const env = { SLUICE_LOG_REPLICAS: String(natsServers), ...options.env };
-    system.services = await startServices({ folder, kubeconfig, natsUrl, ...options, env });
+    system.services = await startServices({ plane, ...login, ...options, env });
     await system.services.ready(30_000);
     return system;
   } catch (error) {
@@ -94,12 +97,13 @@ export class System extends Cluster {
   /** Asserts that nothing has been written since `before`, nor is for `ms`. */
   async assertIdle(before: WriteCounts, ms = 1_500): Promise<void> {
     await sleep(ms);
-    assert.deepEqual(await this.writeCounts(), before, this.snapshot());
+    assertSameCounts(await this.writeCounts(), before, this.snapshot());
   }
 
-  /** For an `afterEach`: a failure must never end a process. */
+  /** For `afterEachTest`: a failure must never end a process. */
   assertServicesRun(): void {
-    for (const service of this.services.all) assert.notEqual(service.pid, 0, service.logTail());
+    for (const { name, pid, logTail } of this.services.all)
+      assert.notEqual(pid, 0, `the ${name} has ended; the end of its log:\n${logTail()}`);
   }
 
   /** Replays the history: after each write, every address is in one status at most. */
@@ -111,7 +115,11 @@ export class System extends Cluster {
       const items = [...now.values()].flatMap(({ status }) => status?.items ?? []);
       const addresses = items.map(({ egressIP }) => egressIP);
       const all = [...now.values()].map((one) => `${one.metadata.name}: ${assignmentsOf(one)}`);
-      assert.equal(new Set(addresses).size, addresses.length, all.join('\n'));
+      assert.equal(
+        new Set(addresses).size,
+        addresses.length,
+        `an address is in two statuses:\n${all.join('\n')}`,
+      );
     }
   }
 

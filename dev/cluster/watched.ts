@@ -171,3 +171,12 @@ export async function untilCountsRest(
   }
   return assert.fail(`something is still being written: ${JSON.stringify(before)}${snapshot()}`);
 }
+
+/** Throws an error that says what was written, followed by the snapshot. */
+export function assertSameCounts(now: WriteCounts, before: WriteCounts, snapshot: string): void {
+  const names = [...new Set([...Object.keys(before), ...Object.keys(now)])];
+  const changes = names
+    .filter((name) => now[name] !== before[name])
+    .map((name) => `${name} from ${before[name]} to ${now[name]}`);
+  if (changes.length > 0) throw new Error(`there were writes: ${changes.join(', ')}${snapshot}`);
+}

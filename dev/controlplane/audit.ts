@@ -1,6 +1,7 @@
 /** The audit log of the API server: who changed what, and when. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type AuditEvent, RELEASE_NAMESPACE, SLUICE_USER } from './refusals.ts';
 
 /** A request that was answered. */
 export interface Audited {
@@ -13,48 +14,46 @@ export interface Audited {
   readonly status: number;
 }
 
-interface AuditEvent {
-  readonly user: { readonly username: string };
-  readonly verb: string;
-  readonly requestURI: string;
-  readonly requestReceivedTimestamp: string;
-  readonly stageTimestamp: string;
-  readonly responseStatus?: { readonly code?: number };
-}
+const reads: readonly string[] = ['get', 'list', 'watch'];
 
-/** Flags by which kube-apiserver audits what these users change; no flags without a user. */
+/** Flags by which kube-apiserver audits all requests of Sluice, and what these users change. */
 export function auditArgs(folder: string, users: readonly string[]): string[] {
-  if (users.length === 0) return [];
   const policy = {
     apiVersion: 'audit.k8s.io/v1',
     kind: 'Policy',
-    omitStages: ['RequestReceived'],
+    omitStages: ['RequestReceived', 'ResponseStarted'],
     rules: [
-      { level: 'None', verbs: ['get', 'list', 'watch'] },
-      { level: 'Metadata', users },
+      { level: 'Metadata', userGroups: [`system:serviceaccounts:${RELEASE_NAMESPACE}`] },
+      { level: 'Metadata', users: [`${SLUICE_USER}sluice-publisher`] },
+      { level: 'None', verbs: reads },
+      ...(users.length === 0 ? [] : [{ level: 'Metadata', users }]),
       { level: 'None' },
     ],
   };
   const file = join(folder, 'audit-policy.json');
   writeFileSync(file, JSON.stringify(policy));
-  return [`--audit-policy-file=${file}`, `--audit-log-path=${fileIn(folder)}`];
+  return [`--audit-policy-file=${file}`, `--audit-log-path=${auditLogIn(folder)}`];
 }
 
-const fileIn = (folder: string): string => join(folder, 'audit.log');
+export const auditLogIn = (folder: string): string => join(folder, 'audit.log');
 
-/** All audited requests so far, in the order of their answers. */
+/** All audited writes so far, in the order of their answers. */
 export function auditedIn({ folder }: { readonly folder: string }): Audited[] {
   // The last line may be half written.
-  const lines = readFileSync(fileIn(folder), 'utf8').split('\n').slice(0, -1);
-  return lines.map((line) => {
-    const event = JSON.parse(line) as AuditEvent;
-    return {
-      user: event.user.username,
+  const lines = readFileSync(auditLogIn(folder), 'utf8').split('\n').slice(0, -1);
+  return lines
+    .map((line) => JSON.parse(line) as AuditEvent)
+    .filter(({ verb }) => !reads.includes(verb))
+    .map((event) => ({
+      user: nameOf(event.user),
       atMs: Date.parse(event.requestReceivedTimestamp),
       doneMs: Date.parse(event.stageTimestamp),
       verb: event.verb,
       path: event.requestURI,
       status: event.responseStatus?.code ?? 0,
-    };
-  });
+    }));
 }
+
+/** A `User` that acts as another one keeps its own name as its uid. */
+const nameOf = ({ username, uid = username, groups = [] }: AuditEvent['user']): string =>
+  groups.includes('system:serviceaccounts') ? username : uid;

@@ -2,7 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Api } from './api.ts';
+import { BUILT_IN_USER } from '../../simulation/built-in/requests.ts';
+import { type Api, openApi } from './api.ts';
 import type { Progress } from './build.ts';
 import type { Child } from './child.ts';
 import {
@@ -15,6 +16,7 @@ import {
 } from './crd.ts';
 import { removeFolder, temporaryFolder } from './leftovers.ts';
 import { startNatsCluster } from './nats-cluster.ts';
+import type { Refusals } from './refusals.ts';
 import { etcd, kubeApiserver, kubeconfigText, nats, type Server, type User } from './server.ts';
 import { findTools, type Tools } from './tools.ts';
 
@@ -33,7 +35,7 @@ export interface ControlPlaneOptions {
   readonly cloud?: boolean;
   /** More users than the administrator. */
   readonly users?: readonly User[];
-  /** The users whose changes are written to the audit log: see `audit.ts`. */
+  /** The users, beside Sluice, whose changes are written to the audit log: see `audit.ts`. */
   readonly audit?: readonly string[];
   /** More text for the configuration file of nats-server, such as accounts. */
   readonly natsConfig?: string;
@@ -54,6 +56,13 @@ export interface ControlPlane {
   readonly kubeconfig: string;
   readonly natsUrl: string;
   readonly api: Api;
+  /** A client and a kubeconfig of the built-in controller, which may write statuses and marks. */
+  readonly builtIn: Api;
+  readonly builtInKubeconfig: string;
+  /** The forbidden requests of Sluice since the last call, as `user verb path: message`. */
+  readonly refusals: () => string[];
+  /** Until `stop`, refusals whose line matches fail no test, and `refusals` leaves them out. */
+  readonly expectRefusal: (pattern: RegExp) => void;
   readonly etcd: Child;
   readonly etcdUrl: string;
   readonly apiserver: Child;
@@ -64,10 +73,7 @@ export interface ControlPlane {
   stop(): Promise<void>;
 }
 
-type KubernetesPart = Pick<
-  ControlPlane,
-  'server' | 'token' | 'ca' | 'kubeconfig' | 'api' | 'etcd' | 'etcdUrl' | 'apiserver'
->;
+type KubernetesPart = Omit<ControlPlane, 'folder' | 'natsUrl' | 'nats' | 'children' | 'stop'>;
 
 /**
  * Starts the servers on free ports of 127.0.0.1 with data of their own, in about 3 s once the tools
@@ -78,12 +84,15 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   const tools = await findTools(namesOf(options), options.progress);
   const folder = temporaryFolder();
   const children: Child[] = [];
+  let refusals: Refusals | undefined;
   const stop = async (): Promise<void> => {
     // The API server before etcd: without etcd, it would not stop for a minute.
     for (const child of children.toReversed()) await child.stop();
+    refusals?.close();
     removeFolder(folder);
   };
   const start = async <S extends Server>(server: S): Promise<S> => {
+    refusals ??= server.refusals;
     children.push(server.child);
     await server.child.start();
     return server;
@@ -127,7 +136,8 @@ async function startKubernetes(
 ): Promise<KubernetesPart> {
   const token = randomBytes(16).toString('hex');
   const admin: User = { name: 'admin', token, groups: ['system:masters'] };
-  const users = [admin, ...(options.users ?? [])];
+  const builtIn: User = { ...admin, name: BUILT_IN_USER, token: randomBytes(16).toString('hex') };
+  const users = [admin, builtIn, ...(options.users ?? [])];
   const store = await start(await etcd(pathOf(tools, 'etcd'), folder));
   const command = pathOf(tools, 'kube-apiserver');
   const kube = await start(await kubeApiserver(command, folder, store.url, users, options.audit));
@@ -135,12 +145,25 @@ async function startKubernetes(
   const { platform = [], cloud = false } = options;
   if (cloud) await applyCloudCrds(kube.api);
   await applyPlatformCrds(kube.api, platform === 'all' ? platformKinds : platform);
-  const kubeconfig = join(folder, 'kubeconfig');
-  const text = kubeconfigText({ server: kube.url, token, ca: kube.ca() });
-  writeFileSync(kubeconfig, text, { mode: 0o600 });
-  const { api, child } = kube;
-  const parts = { server: kube.url, token, ca: kube.ca(), kubeconfig, api };
-  return { ...parts, etcd: store.child, etcdUrl: store.url, apiserver: child };
+  const kubeconfigFor = (user: User, name: string): string => {
+    const text = kubeconfigText({ server: kube.url, token: user.token, ca: kube.ca() });
+    writeFileSync(join(folder, name), text, { mode: 0o600 });
+    return join(folder, name);
+  };
+  return {
+    server: kube.url,
+    token,
+    ca: kube.ca(),
+    kubeconfig: kubeconfigFor(admin, 'kubeconfig'),
+    api: kube.api,
+    builtIn: openApi({ server: kube.url, token: builtIn.token, ca: kube.ca }),
+    builtInKubeconfig: kubeconfigFor(builtIn, 'kubeconfig-of-built-in'),
+    refusals: () => kube.refusals.take(),
+    expectRefusal: (pattern) => kube.refusals.expect(pattern),
+    etcd: store.child,
+    etcdUrl: store.url,
+    apiserver: kube.child,
+  };
 }
 
 function joined(

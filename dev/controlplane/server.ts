@@ -4,28 +4,33 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringifyYaml } from '../../adapters/yaml.ts';
 import { type Api, openApi } from './api.ts';
-import { auditArgs } from './audit.ts';
+import { auditArgs, auditLogIn } from './audit.ts';
 import { type Child, newChild } from './child.ts';
 import { answers } from './http.ts';
 import { freePort } from './port.ts';
+import { Refusals } from './refusals.ts';
 
 /** A user of the API server, known by a bearer token. */
 export interface User {
   readonly name: string;
   readonly token: string;
   readonly groups: readonly string[];
+  /** The user name that roles and policies see; default `name`. */
+  readonly actsAs?: string;
 }
 
 /** A server, started or not. */
 export interface Server {
   readonly url: string;
   readonly child: Child;
+  readonly refusals?: Refusals;
 }
 
 export interface KubeServer extends Server {
   /** PEM; readable once the server has started. */
   readonly ca: () => string;
   readonly api: Api;
+  readonly refusals: Refusals;
 }
 
 /** etcd without fsync: its data need not survive a power cut. */
@@ -67,14 +72,14 @@ export async function kubeApiserver(
     ...apiserverArgs(folder, users),
     ...auditArgs(folder, audit),
   ];
+  const refusals = new Refusals(auditLogIn(folder));
   const ready = async (): Promise<boolean> => {
-    try {
-      return (await api.call('GET', '/readyz')).status === 200;
-    } catch {
-      return false;
-    }
+    const askedAtMs = Date.now();
+    const answer = await api.call('GET', '/readyz').catch(() => undefined);
+    refusals.noteReadiness(answer?.status === 200, askedAtMs);
+    return answer?.status === 200;
   };
-  return { url, ca, api, child: server('kube-apiserver', command, args, folder, ready) };
+  return { url, ca, api, refusals, child: server('kube-apiserver', command, args, folder, ready) };
 }
 
 function apiserverArgs(folder: string, users: readonly User[]): string[] {
@@ -84,8 +89,8 @@ function apiserverArgs(folder: string, users: readonly User[]): string[] {
   writeFileSync(secret, keys.privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
   writeFileSync(publicKey, keys.publicKey.export({ type: 'spki', format: 'pem' }));
   const tokens = join(folder, 'tokens.csv');
-  const rows = users.map(({ name, token, groups }) => {
-    return `${token},${name},${name},"${groups.join(',')}"\n`;
+  const rows = users.map(({ name, token, groups, actsAs = name }) => {
+    return `${token},${actsAs},${name},"${groups.join(',')}"\n`;
   });
   writeFileSync(tokens, rows.join(''), { mode: 0o600 });
   return [

@@ -2,9 +2,12 @@
 import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type Child, newChild } from './child.ts';
+import type { ControlPlane } from './controlplane.ts';
 import { repository } from './go-module.ts';
+import type { Values } from './helm.ts';
 import { answers, bodyOf } from './http.ts';
 import { freePort } from './port.ts';
+import { installRights, kubeconfigOf } from './rights.ts';
 import { eventually } from './wait.ts';
 
 export const sluiceProgram = join(repository, 'cli', 'sluice.ts');
@@ -19,10 +22,16 @@ export type ServiceName = (typeof serviceNames)[number];
 const heap = ['--min-semi-space-size=8', '--max-semi-space-size=8'];
 
 export interface ServicesOptions {
-  /** Where the logs go: a folder `log` is made in it. */
-  readonly folder: string;
-  readonly kubeconfig: string;
-  readonly natsUrl: string;
+  /** Gets the chart's roles and admission policies for `env`; each service has its own account. */
+  readonly plane?: ControlPlane;
+  /** More values of the chart, for those roles and policies. */
+  readonly values?: Values;
+  /** Where the logs go: a folder `log` is made in it. Default that of the plane. */
+  readonly folder?: string;
+  /** One login for all services, instead of the chart's accounts. No rights are installed then. */
+  readonly kubeconfig?: string;
+  /** Default that of the plane. */
+  readonly natsUrl?: string;
   /** Whose components run; default this checkout. */
   readonly checkout?: string;
   /** How nodes are probed; default `off`. */
@@ -71,9 +80,9 @@ export interface Services {
  * moment when all have caught up.
  */
 export async function startServices(options: ServicesOptions): Promise<Services> {
-  mkdirSync(join(options.folder, 'log'), { recursive: true });
   const all: ServiceProcess[] = [];
-  for (const name of options.names ?? serviceNames) all.push(await newService(name, options));
+  for (const name of options.names ?? serviceNames)
+    all.push(await newService(name, { ...options, ...(await placeOf(name, options)) }));
   let stopping = false;
   const stop = async (): Promise<void> => {
     stopping = true;
@@ -108,6 +117,20 @@ export async function startServices(options: ServicesOptions): Promise<Services>
   };
 }
 
+type Place = Required<Pick<ServicesOptions, 'folder' | 'kubeconfig' | 'natsUrl'>>;
+
+async function placeOf(name: ServiceName, options: ServicesOptions): Promise<Place> {
+  const { plane, folder = plane?.folder, natsUrl = plane?.natsUrl, kubeconfig } = options;
+  if (folder === undefined || natsUrl === undefined) throw new Error('a control plane is needed');
+  mkdirSync(join(folder, 'log'), { recursive: true });
+  if (kubeconfig !== undefined || plane === undefined)
+    return { folder, natsUrl, kubeconfig: kubeconfig ?? '' };
+  await installRights(plane, options.env, options.values);
+  // The pods of the other components have no token.
+  const usesApi = name === 'watcher' || name === 'publisher';
+  return { folder, natsUrl, kubeconfig: usesApi ? await kubeconfigOf(plane, name, folder) : '' };
+}
+
 function named(all: readonly ServiceProcess[], name: ServiceName): ServiceProcess {
   const service = all.find((candidate) => candidate.name === name);
   if (service === undefined) throw new Error(`the ${name} was not started`);
@@ -118,7 +141,10 @@ function named(all: readonly ServiceProcess[], name: ServiceName): ServiceProces
 export const projectPath = (): string =>
   [join(repository, 'node_modules', '.bin'), process.env['PATH'] ?? ''].join(delimiter);
 
-async function newService(name: ServiceName, options: ServicesOptions): Promise<ServiceProcess> {
+async function newService(
+  name: ServiceName,
+  options: ServicesOptions & Place,
+): Promise<ServiceProcess> {
   const port = await freePort();
   const healthUrl = `http://127.0.0.1:${port}`;
   const node = join(repository, 'node_modules', '.bin', 'node');

@@ -1,12 +1,13 @@
-/** Hostile objects and stolen logins: none may delay the failover of another tenant. */
+/** Hostile objects and stolen logins: none may stop the failover of another tenant. */
 import assert from 'node:assert/strict';
 import { namespace } from '../chart/installed.ts';
-import { tokenOf } from '../chart/pods.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { egressIPs, type Item, nodes } from '../../dev/cluster/objects.ts';
-import { type ApiObject, openApi, pathOf } from '../../dev/controlplane/api.ts';
+import { openApi } from '../../dev/controlplane/api.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { logins, steal } from './logins.ts';
-import { messagesOf } from './messages.ts';
+import { fixture } from '../fixture.ts';
+import { sendHostileEvents } from './hostile-events.ts';
+import { logins } from './logins.ts';
 import { assistedNodes, harmfulToNodes, usualForNodes } from './node-writes.ts';
 import { families } from './objects.ts';
 import { openSite, type Site, victim } from './site.ts';
@@ -22,53 +23,33 @@ import {
 } from './writes.ts';
 
 const mergePatch = 'application/merge-patch+json';
-/** How many hostile objects exist at the same time. */
-const TOGETHER = 20;
 
-describe('the failover of a tenant takes less than 5 s', function () {
+describe('the address of a tenant fails over', function () {
   this.timeout(170_000);
   let site: Site;
-  let tried = 0;
+  const rows = [`${'attack'.padEnd(44)} tried accepted   failover`];
 
-  before(async () => {
-    site = await openSite();
-    await site.begin();
-  });
-  after(async () => {
-    if (site !== undefined) console.log(site.table());
-    await site?.end();
-  });
+  fixture(
+    async () => {
+      site = await openSite();
+      await site.begin();
+    },
+    () => site?.end(),
+  );
+  after(() => console.log(rows.map((row) => `    ${row}`).join('\n')));
 
-  /** Creates the object under a name of its own; returns its path when it was accepted. */
-  async function attack(object: ApiObject): Promise<string | undefined> {
-    tried++;
-    const { metadata } = object;
-    const name = metadata.name === 'x' ? `x-${tried}` : metadata.name;
-    const own = { ...object, metadata: { ...metadata, name } };
-    const path = pathOf(own);
-    const collection = path.slice(0, path.lastIndexOf('/'));
-    const { api } = site.cluster;
-    const { status } = await api.call('POST', collection, own);
-    if (status !== 409) return status === 201 ? path : undefined;
-    const patched = await api.call('PATCH', path, own, mergePatch);
-    return patched.status === 200 ? path : undefined;
+  /** Adds a row to the table at the end. */
+  function count(attack: string, tried: number, accepted: number, tookMs: number): void {
+    const cells = [String(tried).padStart(6), String(accepted).padStart(9)];
+    rows.push(`${attack.padEnd(44)}${cells.join('')}${tookMs.toFixed(0).padStart(9)} ms`);
   }
 
   for (const [family, objects] of Object.entries(families))
     it(`during an attack with ${family}`, async () => {
       const all = [...objects()];
       assert.ok(all.length >= 50);
-      let accepted = 0;
-      let slowest = 0;
-      for (let from = 0; from < all.length; from += TOGETHER) {
-        const made = await Promise.all(all.slice(from, from + TOGETHER).map(attack));
-        const paths = made.filter((path) => path !== undefined);
-        accepted += paths.length;
-        slowest = Math.max(slowest, await site.failsOver());
-        for (const path of new Set(paths)) await site.cluster.api.call('DELETE', path);
-      }
-      slowest = Math.max(slowest, await site.failsOver());
-      site.count(family, all.length, accepted, slowest);
+      const { accepted, slowestMs } = await site.failsOverBeside(all);
+      count(family, all.length, accepted, slowestMs);
     });
 
   it('when another tenant writes the address into its own status', async () => {
@@ -79,7 +60,7 @@ describe('the failover of a tenant takes less than 5 s', function () {
     const { status, body } = await api.call('PATCH', path, { status: { items } }, mergePatch);
     assert.equal(status, 422, JSON.stringify(body));
     assert.match(body.message, /can only be written by the control plane/);
-    site.count('a status with the address of another', 1, 0, await site.failsOver());
+    count('a status with the address of another', 1, 0, await site.failsOver());
   });
 
   it('when the token of the publisher is stolen', async () => {
@@ -102,29 +83,21 @@ describe('the failover of a tenant takes less than 5 s', function () {
       api.close();
     }
     const tried = Object.keys(harmful).length;
-    site.count('writes with the token of the publisher', tried, 0, await site.failsOver());
+    count('writes with the token of the publisher', tried, 0, await site.failsOver());
   });
 
   for (const login of logins)
     it(`when the login ${login} is used for hostile events`, async () => {
       const { api } = site.cluster;
-      const uidOf = async (path: string): Promise<string> => (await api.get(path)).metadata.uid;
       const before = await api.get(network);
-      const messages = messagesOf(login, {
-        network: before.metadata.uid,
-        foreignCudn: await uidOf(foreignNetwork),
-        thief: await uidOf(`${egressIPs}/thief`),
-      });
-      assert.ok(messages.length >= 50);
-      const attacker = await steal(site.installed, login);
-      await attacker.send(messages);
-      await attacker.close();
+      const sent = await sendHostileEvents(site.installed, login);
+      assert.ok(sent >= 50);
       const tookMs = await site.failsOver();
       assert.deepEqual((await api.get(network)).spec, before.spec);
-      await uidOf(foreignNetwork);
+      await api.get(foreignNetwork);
       for (const path of forbidden) assert.equal((await api.call('GET', path)).status, 404, path);
       assert.ok(!site.cluster.assignments('thief').includes(victim.address));
-      site.count(`messages with the login ${login}`, messages.length, 0, tookMs);
+      count(`messages with the login ${login}`, sent, 0, tookMs);
     });
 
   // Last, because it stops the publisher, which would restore the labels of these nodes.

@@ -22,7 +22,7 @@ export const benchSlowWrites = (count: number, limitMs?: number): Promise<readon
   onSystem((system) => behindSlow(system, count, limitMs));
 
 async function onSystem<Result>(measure: (system: System) => Promise<Result>): Promise<Result> {
-  const system = await openSystem({ natsServers: 3 });
+  const system = await openSystem({ natsServers: 3, asAdministrator: true });
   try {
     return await measure(system);
   } finally {

@@ -27,7 +27,7 @@ export async function benchLargeMove(
   nodes: number,
   prepare?: (system: System) => Promise<void>,
 ): Promise<readonly Row[]> {
-  const system = await openSystem({ natsServers: 3 });
+  const system = await openSystem({ natsServers: 3, asAdministrator: true });
   try {
     await prepare?.(system);
     for (const index of range(nodes)) await system.node(`worker-${index}`);

@@ -16,6 +16,7 @@ export async function benchWatcher(): Promise<readonly Row[]> {
   const env = { SLUICE_PROBE_HOST_PORT: String(port) };
   const system = await openSystem({
     natsServers: 3,
+    asAdministrator: true,
     probes: 'grpc',
     probePort: port,
     env,

@@ -22,7 +22,7 @@ const ROUNDS = 5;
 const LIMIT = 1.5;
 
 export async function benchYear(): Promise<readonly Row[]> {
-  const system = await openSystem();
+  const system = await openSystem({ asAdministrator: true });
   try {
     for (const name of ['worker-1', 'worker-2'])
       await system.node(name, { labels: { [assignable]: '' } });

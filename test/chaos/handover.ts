@@ -60,7 +60,9 @@ export function judgeHandovers(
   twins: readonly Twin[],
   fromMs: number,
 ): string {
-  const requests = auditedIn(stage.site.plane).filter(({ atMs }) => atMs >= fromMs);
+  const requests = auditedIn(stage.site.plane).filter(
+    ({ user, atMs }) => atMs >= fromMs && twins.some((twin) => twin.user === user),
+  );
   const first: Term = { by: twins[0]?.user ?? '', fromMs };
   const later = twins
     .flatMap(({ user, service }) => termsOf(user, service.logFile))

@@ -13,7 +13,7 @@ export async function silentNode(stage: Stage): Promise<string> {
   const { judge, plane, services } = site;
   const server = oneOf(stage);
   const silent = [server.child, ...services];
-  const place = { folder: join(plane.folder, 'standby'), kubeconfig: plane.kubeconfig };
+  const place = { folder: join(plane.folder, 'standby') };
   const standbys = await site.newServices(
     services.map(({ name }) => name),
     place,

@@ -5,7 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assignmentsOf } from '../../dev/cluster/objects.ts';
 import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { type NatsCluster, startNatsCluster } from '../../dev/controlplane/nats-cluster.ts';
-import { type ServiceName, type Services, startServices } from '../../dev/controlplane/services.ts';
+import { SLUICE_USER } from '../../dev/controlplane/refusals.ts';
+import { LOG_RECORD } from '../../dev/controlplane/rights.ts';
+import {
+  type ServiceName,
+  type Services,
+  type ServicesOptions,
+  startServices,
+} from '../../dev/controlplane/services.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { watchEtcd } from './etcd-watch.ts';
@@ -15,18 +22,18 @@ import { Traffic } from './traffic.ts';
 const names = ['watcher', 'assigner', 'publisher'] as const;
 export const streams = names.map((name) => `SLUICE_${name.toUpperCase()}`);
 const record = 'sluice-log';
-const configMaps = '/api/v1/namespaces/default/configmaps';
+const configMaps = '/api/v1/namespaces/sluice/configmaps';
 /** Longer than the time until the checkpoint that follows a write. */
 const quietMs = 2_000;
-type Place = Pick<ControlPlane, 'folder' | 'kubeconfig'>;
+type Place = Pick<ServicesOptions, 'folder' | 'kubeconfig'>;
 /** The checkpoints of the log that the publisher keeps in the cluster. */
 interface LogRecord {
   readonly checkpoints?: Readonly<Record<string, { readonly sequence: number }>>;
 }
 
-/** Two publishers run as different users, so that the audit log distinguishes them. */
+/** Two publishers have logins of their own, so that the audit log distinguishes them. */
 export const publisherUsers = ['left', 'right'].map((name) => {
-  return { name, token: `token-of-${name}`, groups: ['system:masters'] };
+  return { name, token: `token-of-${name}`, groups: [], actsAs: `${SLUICE_USER}sluice-publisher` };
 });
 
 export class Site {
@@ -52,7 +59,6 @@ export class Site {
     const plane = await startControlPlane({
       nats: false,
       users: publisherUsers,
-      audit: publisherUsers.map(({ name }) => name),
     });
     let site: Site | undefined;
     try {
@@ -71,22 +77,20 @@ export class Site {
     const observe = judge.observe.bind(judge);
     const broke = (why: string): void => void deaths.push(`the watch of etcd broke: ${why}`);
     this.#endWatch = await watchEtcd(plane.etcdUrl, observe, broke);
-    const metadata = { name: record, namespace: 'default' };
-    await plane.api.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
     await this.traffic.open();
     await nats.quorum(streams, 60_000);
-    this.#services = await this.newServices(names, plane);
+    this.#services = await this.newServices(names, {});
     await this.settled(90_000);
   }
 
   /** Starts services that the caller must stop; `folder` receives their logs. */
   newServices(of: readonly ServiceName[], at: Place): Promise<Services> {
     return startServices({
-      folder: at.folder,
-      kubeconfig: at.kubeconfig,
+      plane: this.plane,
+      ...at,
       natsUrl: this.nats.urls,
       names: of,
-      env: { SLUICE_LOG_RECORD: `default/${record}`, SLUICE_LOG_REPLICAS: '3' },
+      env: { SLUICE_LOG_RECORD: LOG_RECORD, SLUICE_LOG_REPLICAS: '3' },
       supervisor: (line) => void this.deaths.push(line),
     });
   }

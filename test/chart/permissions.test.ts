@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Api, type ApiObject, openApi } from '../../dev/controlplane/api.ts';
 import { type Installed, namespace, openInstalled } from './installed.ts';
 import { openPeer, type Peer } from './peer.ts';
-import { tokenOf } from './pods.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 
 /** A question for `kubectl auth can-i`. */
 type Question = readonly [verb: string, group: string, resource: string, place?: Place | undefined];

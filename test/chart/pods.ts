@@ -9,6 +9,7 @@ import { type Child, newChild } from '../../dev/controlplane/child.ts';
 import type { ControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { answers } from '../../dev/controlplane/http.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { projectPath } from '../../dev/controlplane/services.ts';
 import { type Ran, run } from '../../dev/controlplane/helm.ts';
@@ -256,13 +257,4 @@ async function identity(place: PodPlace, pod: PodSpec, folder: string): Promise<
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, kubeconfigText({ server, token, ca }), { mode: 0o600 });
   return { KUBECONFIG: file };
-}
-
-/** Requests a token of a ServiceAccount. */
-export async function tokenOf(api: Api, namespace: string, account: string): Promise<string> {
-  const path = `/api/v1/namespaces/${namespace}/serviceaccounts/${account}/token`;
-  const request = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} };
-  const { status, body } = await api.call('POST', path, request);
-  if (status !== 201) throw new Error(`no token for ${account}: ${status} ${body?.message}`);
-  return body.status.token as string;
 }

@@ -9,7 +9,7 @@ import { asArgs, chart, objectsIn, run, type Values } from '../../dev/controlpla
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
-import { tokenOf } from './pods.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { runHook, uninstall } from './runbook.ts';
 
 const admission = '/apis/admissionregistration.k8s.io/v1';

@@ -8,15 +8,12 @@ import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { NODES } from '../../core/kinds.ts';
 import { brief } from '../adapters/kubernetes-setting.ts';
 import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
-import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { startServices } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { assignmentsOf, egressIPs } from '../../dev/cluster/objects.ts';
 import { System } from '../../dev/cluster/system.ts';
 
 const { signal } = new AbortController();
-/** An administrator is never throttled. */
-const user = { name: 'sluice', token: 'token-of-sluice', groups: [] };
 const metadata = { name: 'sluice' };
 
 describe('Sluice on a control plane', function () {
@@ -26,19 +23,10 @@ describe('Sluice on a control plane', function () {
   const at = (name: string): string => join(plane.folder, name);
 
   before(async () => {
-    plane = await startControlPlane({ users: [user] });
+    plane = await startControlPlane();
     system = new System(plane);
-    await plane.api.apply({
-      apiVersion: 'rbac.authorization.k8s.io/v1',
-      kind: 'ClusterRoleBinding',
-      metadata,
-      roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
-      subjects: [{ kind: 'User', name: user.name }],
-    });
-    const { folder, natsUrl, server, ca } = plane;
-    writeFileSync(at('sluice'), kubeconfigText({ server, ca, token: user.token }));
     const names = ['watcher', 'assigner', 'publisher'] as const;
-    system.services = await startServices({ folder, natsUrl, names, kubeconfig: at('sluice') });
+    system.services = await startServices({ plane, names });
     await system.services.ready(60_000);
   });
   after(() => system.stop());
@@ -93,7 +81,7 @@ describe('Sluice on a control plane', function () {
     const shares = { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 };
     const spec = { type: 'Limited', limited: { ...shares, limitResponse: { type: 'Reject' } } };
     await plane.api.apply({ apiVersion, kind: 'PriorityLevelConfiguration', metadata, spec });
-    const subjects = [{ kind: 'User', user: metadata }];
+    const subjects = [{ kind: 'Group', group: { name: 'system:serviceaccounts:sluice' } }];
     const writes = { verbs: ['patch'], apiGroups: ['*'], resources: ['*'], clusterScope: true };
     const rules = [{ subjects, resourceRules: [writes] }];
     const flow = { priorityLevelConfiguration: metadata, rules };

@@ -5,7 +5,7 @@ import { egressIPs, markKey } from '../../dev/cluster/objects.ts';
 import { openApi } from '../../dev/controlplane/api.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
-import { tokenOf } from '../chart/pods.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { uninstall } from '../chart/runbook.ts';
 import { assignable, PUBLISHER, Site } from './beside-site.ts';
 import {
@@ -16,13 +16,14 @@ import {
   patientProbes,
   upgradePlatform,
 } from './beside-steps.ts';
+import { steps } from '../hooks.ts';
 
 const dmz = { pool: 'dmz' };
 const pooled = ['p1', 'p2', 'p3', 'p4'];
 
 describe('Sluice with node pools beside the built-in controller', function () {
   this.timeout(240_000);
-  this.bail(true);
+  steps();
   let site: Site;
 
   before(async () => {

@@ -29,7 +29,7 @@ import {
   BUILT_IN_USER,
 } from '../../simulation/built-in/requests.ts';
 import { bundle, type Installed, openInstalled } from '../chart/installed.ts';
-import { tokenOf } from '../chart/pods.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 
 export const PUBLISHER = 'system:serviceaccount:sluice:sluice-publisher';
 

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { pathOf } from '../../dev/controlplane/api.ts';
 import { chart, objectsIn } from '../../dev/controlplane/helm.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
+import { LOG_RECORD as record } from '../../dev/controlplane/rights.ts';
 import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 
-const record = 'default/sluice-log';
 const address = '10.0.31.1';
 
 /** The Deployment of OVN-Kubernetes; no kubelet runs it here. */
@@ -44,9 +44,6 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
     const namespace = { name: 'ovn-kubernetes' };
     await system.api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: namespace });
     await system.api.apply(manager);
-    const [place, name] = record.split('/') as [string, string];
-    const metadata = { namespace: place, name };
-    await system.api.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
     await system.pool('a', 'one');
     await system.pool('a', 'two');
     await system.egressIP('web', [address], { pool: 'a' });
@@ -58,10 +55,9 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
 
   async function start(env: Readonly<Record<string, string>> = {}): Promise<string> {
     await publisher?.stop();
-    const { folder, kubeconfig, natsUrl } = system.plane;
     const names = ['publisher'] as const;
     const all = { SLUICE_LOG_RECORD: record, ...env };
-    publisher = await startServices({ folder, kubeconfig, natsUrl, names, env: all });
+    publisher = await startServices({ plane: system.plane, names, env: all });
     const url = `${publisher.service('publisher').healthUrl}/readyz`;
     let page = '';
     await eventually('the publisher has read the log', { withinMs: 30_000 }, async () => {

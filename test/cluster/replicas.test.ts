@@ -7,6 +7,7 @@ import {
   type ServiceProcess,
   startServices,
 } from '../../dev/controlplane/services.ts';
+import { kubeconfigOf } from '../../dev/controlplane/rights.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 
@@ -37,7 +38,8 @@ describe('a standby replica', function () {
   };
 
   it('of the watcher is not ready before it knows the cluster', async () => {
-    const { folder, kubeconfig, natsUrl, apiserver } = system.plane;
+    const { folder, natsUrl, apiserver } = system.plane;
+    const kubeconfig = await kubeconfigOf(system.plane, 'watcher');
     const where = { folder: join(folder, 'cold'), kubeconfig, natsUrl };
     apiserver.freeze();
     const other = await startServices({ ...where, names: ['watcher'] });
@@ -57,9 +59,9 @@ describe('a standby replica', function () {
 
   for (const [index, name] of serviceNames.entries())
     it(`of the ${name} takes over without a write`, async () => {
-      const { folder, kubeconfig, natsUrl } = system.plane;
+      const { plane } = system;
       const first = system.services.service(name);
-      const others = { folder: join(folder, `second-${name}`), kubeconfig, natsUrl, names: [name] };
+      const others = { plane, folder: join(plane.folder, `second-${name}`), names: [name] };
       const other = await startServices(others);
       try {
         const second = other.service(name);

@@ -3,25 +3,24 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bodyOf } from '../../dev/controlplane/http.ts';
+import { LOG_RECORD } from '../../dev/controlplane/rights.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { steps } from '../hooks.ts';
 
-const configMaps = '/api/v1/namespaces/default/configmaps';
+const configMaps = '/api/v1/namespaces/sluice/configmaps';
 const record = 'sluice-log';
 
 describe('an event log', function () {
   this.timeout(240_000);
+  steps();
   let system: System;
   let found = 0;
   before(async () => {
-    const env = { SLUICE_LOG_RECORD: `default/${record}` };
-    const recorded = async (opened: System): Promise<void> => {
-      const metadata = { name: record, namespace: 'default' };
-      await opened.post(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata });
-    };
+    const env = { SLUICE_LOG_RECORD: LOG_RECORD };
     const names = ['watcher', 'assigner', 'publisher'] as const;
-    system = await openSystem({ names, env, before: recorded });
+    system = await openSystem({ names, env });
     await system.pool('a', 'a1', 'a2', 'a3');
     for (let index = 1; index <= 4; index++)
       await system.egressIP(`e-${index}`, [`10.0.5.${index}`], { pool: 'a' });

@@ -174,9 +174,8 @@ describe('a takeover from the built-in controller, and the way back', function (
 
   async function runSluice(env: Readonly<Record<string, string>>): Promise<void> {
     await sluice?.stop();
-    const { folder, kubeconfig, natsUrl } = system.plane;
     const names = ['watcher', 'assigner', 'publisher'] as const;
-    sluice = await startServices({ folder, kubeconfig, natsUrl, names, env });
+    sluice = await startServices({ plane: system.plane, names, env });
     await sluice.ready(30_000);
   }
 

@@ -5,17 +5,11 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  environment,
-  filesOf,
-  type Pod,
-  type PodPlace,
-  type PodSpec,
-  tokenOf,
-} from '../chart/pods.ts';
+import { environment, filesOf, type Pod, type PodPlace, type PodSpec } from '../chart/pods.ts';
 import { newChild } from '../../dev/controlplane/child.ts';
 import { answers } from '../../dev/controlplane/http.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
+import { tokenOf } from '../../dev/controlplane/rights.ts';
 
 export const podman = join(import.meta.dirname, 'podman.sh');
 

@@ -3,12 +3,13 @@ import assert from 'node:assert/strict';
 import { MACHINE_HOOK } from '../../../core/events/machine.ts';
 import { openApi } from '../../../dev/controlplane/api.ts';
 import { namespace } from '../../chart/installed.ts';
-import { tokenOf } from '../../chart/pods.ts';
+import { tokenOf } from '../../../dev/controlplane/rights.ts';
 import { uninstall } from '../../chart/runbook.ts';
 import { aws, azure, gcp } from './emulated.ts';
 import { MACHINES } from './platform.ts';
 import { openProxy } from './proxy.ts';
 import { CloudSite, CONFIG, OTHER_HOOK } from './site.ts';
+import { steps } from '../../hooks.ts';
 
 const BOTH = `${OTHER_HOOK.name},${MACHINE_HOOK.name}`;
 
@@ -29,6 +30,7 @@ describe('the chart on aws', function () {
 for (const name of ['azure', 'gcp'] as const)
   describe(`the chart on ${name}`, function () {
     this.timeout(300_000);
+    steps();
     const site = new CloudSite<unknown>({ azure, gcp }[name]);
     let proxy: Awaited<ReturnType<typeof openProxy>>;
 
