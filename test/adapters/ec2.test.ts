@@ -30,18 +30,21 @@ describe('the AWS adapter', function () {
   let cloud: AwsCloud;
   let region: RegionControl;
   let made: Topology;
+  const connect = (requestTimeout: number): AwsCloud => {
+    const { endpoint, credentials } = aws.client;
+    const connection = { endpoint, credentials, requestTimeout };
+    return openAwsCloud({ clock: openClock(), random: () => 0, environment: true, connection });
+  };
+  /** For a test that waits until a call has timed out. */
+  const shortenTimeout = (): void => {
+    cloud.close();
+    cloud = connect(1_000);
+  };
   beforeEach(async () => {
     aws = await openAws({ options: { pendingMs: 0, deletingMs: 0, invariants: [] } });
     region = aws.cloud.region(REGION);
     made = topology(region);
-    const { endpoint, credentials } = aws.client;
-    const connection = { endpoint, credentials, requestTimeout: 1_000 };
-    cloud = openAwsCloud({
-      clock: openClock(),
-      random: () => 0,
-      environment: true,
-      connection,
-    });
+    cloud = connect(30_000);
   });
   afterEach(async () => {
     cloud.close();
@@ -152,6 +155,7 @@ describe('the AWS adapter', function () {
 
   for (const kind of ['fail-after-apply', 'lost-reply'] as const)
     it(`does not send a create twice when the reply is missing: ${kind}`, async () => {
+      shortenTimeout();
       aws.cloud.fault({ action: 'CreateRouteServerPeer', kind, times: Infinity });
       const { failureClass } = failureIn(await cloud.apply(REGION, create(), signal));
       assert.ok(failureClass === 'server' || failureClass === 'network', failureClass);
@@ -159,6 +163,7 @@ describe('the AWS adapter', function () {
     });
 
   it('reports a missing answer as a network failure', async () => {
+    shortenTimeout();
     aws.cloud.fault({ action: 'DescribeRouteServerPeers', kind: 'hang' });
     assert.equal(failureIn(await cloud.list(REGION, signal)).failureClass, 'network');
   });

@@ -1,5 +1,6 @@
 /** What a watch returns while the Kubernetes API fails. */
 import assert from 'node:assert/strict';
+import { RelistBackoff } from '../../adapters/kubernetes/reflector.ts';
 import { object } from './apiserver-double.ts';
 import { brief, setting, watching, closeSettings } from './kubernetes-setting.ts';
 
@@ -92,17 +93,23 @@ describe('a watch of a failing Kubernetes API', () => {
   });
 
   it('resets its back-off after a stable watch', async () => {
-    const here = await watching({ backoffMs: 250, steadyMs: 200, silenceMs: 300 });
-    let { watch } = here;
-    for (let failures = 0; failures < 3; failures += 1) {
-      watch.end();
+    const here = await watching({ ...atOnceOrNever, steadyMs: 0 });
+    let { watch, observed } = here;
+    // Without the reset, the second list in a row would wait.
+    for (const version of ['20', '30']) {
+      watch.event('ERROR', { code: 410 });
+      (await here.api.next()).list(version, []);
+      assert.deepEqual(brief(await observed), ['Listed 0']);
+      observed = here.next();
       watch = (await here.api.next()).open();
     }
-    await watch.dropped();
-    const atMs = performance.now();
-    await here.api.next();
-    const waitedMs = performance.now() - atMs;
-    assert.ok(waitedMs < 990, `${waitedMs} ms, as if it were the fourth failure in a row`);
+  });
+
+  it('begins with its shortest pause again after a reset', () => {
+    const pace = new RelistBackoff({ backoffMs: 250, backoffCapMs: 60_000 }, () => 0);
+    const [first = 0, second, third] = [1, 2, 3].map(() => pace.failed(0));
+    pace.steady();
+    assert.deepEqual([second, third, pace.failed(0)], [2 * first, 4 * first, first]);
   });
 
   it('backs off when lists expire at once', async () => {
@@ -142,8 +149,8 @@ describe('a watch of a failing Kubernetes API', () => {
     assert.deepEqual(brief(await seen), ['Put web 12']);
   });
 
-  it('renews an idle watch without a report', async () => {
-    const here = await watching({ silenceMs: 500 });
+  it('renews an idle watch at once, without a report', async () => {
+    const here = await watching({ ...atOnceOrNever, silenceMs: 500 });
     await here.watch.dropped();
     const again = await here.api.next();
     assert.equal(again.query.get('resourceVersion'), '10');

@@ -139,11 +139,12 @@ describe('a kubeconfig file', function () {
   });
 
   it('does not wait for a program that the plugin leaves running', async () => {
-    const script = `sleep 3 >/dev/null & echo '{"status":{"token":"early"}}'`;
+    const untilTestsEnd = `while [ -d '${folder}' ]; do sleep 1; done`;
+    const script = `${untilTestsEnd} >/dev/null & echo '{"status":{"token":"early"}}'`;
     const login = pluginLogin(
       { name: 'u', exec: { command: 'sh', args: ['-c', script] } },
       {},
-      2_500,
+      30_000,
     );
     assert.equal((await login(false)).headers['Authorization'], 'Bearer early');
   });

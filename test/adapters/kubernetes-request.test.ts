@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { tokenFile } from '../../adapters/kubernetes/in-cluster.ts';
 import type { KubeRequest } from '../../core/ports.ts';
@@ -18,6 +19,7 @@ const patch: KubeRequest = {
 const patient = new AbortController().signal;
 
 describe('a request to the Kubernetes API', () => {
+  afterEach(() => mock.timers.reset());
   afterEach(closeSettings);
 
   it('is sent as it was given, and answered in full', async () => {
@@ -73,10 +75,12 @@ describe('a request to the Kubernetes API', () => {
   });
 
   it('is cancelled after its deadline', async () => {
-    // The request must reach the server within this time.
     const here = await setting({ deadlineMs: 900 });
+    mock.timers.enable({ apis: ['setTimeout'] });
     const answer = here.cluster.request(patch, patient);
-    await (await here.api.next()).dropped();
+    const sent = await here.api.next();
+    mock.timers.tick(900);
+    await sent.dropped();
     const { status, message } = await answer;
     assert.deepEqual([status, message], [0, 'no answer within 900 ms']);
   });

@@ -14,9 +14,8 @@ async function closedPort(): Promise<number> {
 }
 
 describe('sluice without a server', () => {
-  it('reports a failed connection within seconds, and what to do', async () => {
+  it('reports a failed connection, and what to do', async () => {
     const url = `nats://127.0.0.1:${await closedPort()}`;
-    const startMs = performance.now();
     const { code, err, out } = await finish(start(['status', '--server', url], {}));
     assert.deepEqual([code, out], [69, '']);
     assert.equal(
@@ -24,7 +23,20 @@ describe('sluice without a server', () => {
       `sluice: cannot reach NATS at ${url} (connection refused). Without --server and NATS_URL, ` +
         'sluice finds NATS in the cluster of your kubeconfig\n',
     );
-    assert.ok(performance.now() - startMs < 20_000);
+  });
+
+  it('repeats a failed connection only a few times', async () => {
+    let attempts = 0;
+    const server = createServer((socket) => {
+      attempts++;
+      socket.destroy();
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = server.address() as { port: number };
+    const { code } = await finish(start(['status', '--server', `127.0.0.1:${port}`], {}));
+    server.close();
+    assert.equal(code, 69);
+    assert.ok(attempts >= 1 && attempts <= 6, `${attempts} attempts`);
   });
 
   it('gives up after two seconds on a silent server', async () => {

@@ -96,10 +96,20 @@ describe('the health server', () => {
     };
     for (const [what, text] of Object.entries(unfinished))
       it(`cuts off a client that ${what}`, async () => {
-        await send(text);
-        const startMs = performance.now();
-        await once(client.resume(), 'close');
-        assert.ok(performance.now() - startMs < 4_000);
+        const usual = await openHealth({ port: 0, host: '127.0.0.1', checks: () => [] });
+        const earlier = connect(usual.port, '127.0.0.1').on('error', () => {});
+        try {
+          earlier.write(text);
+          await send(text);
+          const first = await Promise.race([
+            once(earlier.resume(), 'close').then(() => 'the default limit'),
+            once(client.resume(), 'close').then(() => 'this limit'),
+          ]);
+          assert.equal(first, 'this limit');
+        } finally {
+          earlier.destroy();
+          await usual.close();
+        }
       });
 
     it('cuts off a client that stops reading the answer', async () => {

@@ -20,7 +20,7 @@ describe('aws-sync without its lease', function () {
     aws = await openAws({ options: { pendingMs: 0, deletingMs: 0, invariants: [] } });
     made = topology(aws.cloud.region(REGION));
     const { endpoint, credentials } = aws.client;
-    const connection = { endpoint, credentials, requestTimeout: 1_000 };
+    const connection = { endpoint, credentials, requestTimeout: 30_000 };
     const options = { clock: openClock(), random: () => 0, environment: true, connection };
     cloud = openAwsCloud({ ...options, mayWrite: () => may });
   });

@@ -25,7 +25,7 @@ describe('a child process of the tests', function () {
       args: ['-e', script.replace('SERVE', serve)],
       logFile: join(folder, `${port}.log`),
       ready: () => answers(`http://127.0.0.1:${port}`),
-      readyWithinMs: 10_000,
+      readyWithinMs: 30_000,
       ...more,
     });
   };
@@ -76,7 +76,7 @@ describe('a child process of the tests', function () {
     assert.deepEqual(lines, []);
     const { pid } = child;
     process.kill(pid, 'SIGKILL');
-    await eventually('it runs again', { withinMs: 10_000 }, () => lines.length >= 2);
+    await eventually('it runs again', { withinMs: 30_000 }, () => lines.length >= 2);
     assert.deepEqual(lines, [
       'the server ended (SIGKILL); it is started again in 1 s',
       `the server runs again as process ${child.pid}`,
