@@ -1,8 +1,7 @@
 /** The emulated AWS behind TLS and a proxy, and replies that are not from AWS. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -13,7 +12,7 @@ import { openClock } from '../../adapters/clock.ts';
 import type { Answer } from '../../core/cloud-port.ts';
 import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
-import { lacks } from '../lacks.ts';
+import { loopbackCertificate } from '../../dev/emulators/frrk8s/webhook.ts';
 
 const { signal } = new AbortController();
 const REGION = 'us-east-1';
@@ -40,16 +39,12 @@ describe('the way to AWS', function () {
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   };
 
-  before(async function () {
+  before(async () => {
     folder = temporaryFolder();
     aws = await openAws();
-    if (spawnSync('openssl', ['version']).error !== undefined) lacks(this, 'there is no openssl');
-    const request = 'req -x509 -newkey ed25519 -nodes -addext subjectAltName=IP:127.0.0.1';
-    for (const name of ['old', 'aws']) {
-      const args = `${request} -subj /CN=${name} -keyout ${name}.key -out ${name}.crt`;
-      execFileSync('openssl', args.split(' '), { cwd: folder, stdio: 'pipe' });
-    }
-    const pair = { key: readFileSync(at('aws.key')), cert: readFileSync(at('aws.crt')) };
+    const { ca, ...pair } = loopbackCertificate();
+    writeFileSync(at('aws.crt'), ca);
+    writeFileSync(at('old.crt'), loopbackCertificate().ca);
     secure = `https://${await listen(createTlsServer(pair, (near) => relay(near, aws.url)))}`;
     const tunneller = createServer().on('connect', ({ headers }, near: Duplex) => {
       if (headers['proxy-authorization'] !== `Basic ${btoa('me:secret')}`)
@@ -108,7 +103,7 @@ describe('the way to AWS', function () {
     set({ AWS_CA_BUNDLE: at('bundle') });
     assert.match(await list(), /^configuration: AWS_CA_BUNDLE cannot be used: ENOENT/);
     copyFileSync(at('old.crt'), at('bundle'));
-    assert.match(await list(), /^network: self-signed certificate/);
+    assert.match(await list(), /^network: certificate signature failure/);
     copyFileSync(at('aws.crt'), at('bundle'));
     assert.equal(await list(), 'ok');
   });

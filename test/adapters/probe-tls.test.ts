@@ -1,11 +1,10 @@
 /** Health probes over TLS, against health servers on the loopback (rule E20). */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
-import { lacks } from '../lacks.ts';
+import { loopbackCertificate } from '../../dev/emulators/frrk8s/webhook.ts';
 import { type AgentOptions, HealthAgent } from '../../dev/emulators/health-agent.ts';
 import {
   agentOf,
@@ -22,19 +21,13 @@ describe('a gRPC probe over TLS', () => {
   const folder = mkdtempSync(join(tmpdir(), 'sluice-probe-'));
   const path = (name: string): string => join(folder, name);
   const issue = (name: string, host: string): AgentOptions['tls'] => {
-    const subject = ['-subj', `/CN=${host}`, '-addext', `subjectAltName=DNS:${host}`];
-    const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '2'];
-    const files = ['-keyout', path(`${name}.key`), '-out', path(`${name}.crt`)];
-    execFileSync('openssl', ['req', '-x509', ...kind, ...subject, ...files], { stdio: 'pipe' });
-    return { key: readFileSync(path(`${name}.key`)), cert: readFileSync(path(`${name}.crt`)) };
+    const { ca, key, cert } = loopbackCertificate(host);
+    writeFileSync(path(`${name}.crt`), ca);
+    return { key: Buffer.from(key), cert: Buffer.from(cert) };
   };
   after(() => rmSync(folder, { recursive: true }));
   afterEach(() => mock.timers.reset());
   afterEach(stopProbes);
-
-  before(function () {
-    if (spawnSync('openssl', ['version']).error !== undefined) lacks(this, 'there is no openssl');
-  });
 
   it('checks the name in the certificate, and follows a rotated CA', async () => {
     const caFile = path('ca.crt');
@@ -49,7 +42,7 @@ describe('a gRPC probe over TLS', () => {
 
     const rotated = await agentOf(second ? { tls: second } : {});
     const ask = { port: rotated.port, node: 'worker-2' };
-    assert.match((await probe(ask)).because, /failed \(DEPTH_ZERO_SELF_SIGNED_CERT\)/);
+    assert.match((await probe(ask)).because, /failed \(CERT_SIGNATURE_FAILURE\)/);
     writeFileSync(caFile, readFileSync(path('second.crt')));
     assert.ok(await answers(ask));
   });

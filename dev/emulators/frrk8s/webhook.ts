@@ -185,8 +185,8 @@ export interface ServerCertificate {
   readonly key: string;
 }
 
-/** For 127.0.0.1 and localhost, good for a day. */
-export function loopbackCertificate(): ServerCertificate {
+/** For 127.0.0.1 and `host`, good for a day. */
+export function loopbackCertificate(host = 'localhost'): ServerCertificate {
   const authority = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const server = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const name = 'Sluice test authority';
@@ -195,7 +195,7 @@ export function loopbackCertificate(): ServerCertificate {
     certificate({ issuer: name, subject, subjectKey, signer: authority.privateKey, extensions });
   return {
     ca: issue(name, authority.publicKey, isAuthority),
-    cert: issue('Sluice test webhook', server.publicKey, isAtLoopback),
+    cert: issue('Sluice test webhook', server.publicKey, isAtLoopback(host)),
     key: String(key),
   };
 }
@@ -227,8 +227,11 @@ const basicConstraints = identifier('551d13');
 const subjectAltName = identifier('551d11');
 
 const isAuthority = sequence(sequence(basicConstraints, yes, octets(sequence(yes))));
-const names = sequence(der(0x82, Buffer.from('localhost')), der(0x87, Buffer.from([127, 0, 0, 1])));
-const isAtLoopback = sequence(sequence(subjectAltName, octets(names)));
+
+function isAtLoopback(host: string): Buffer {
+  const names = sequence(der(0x82, Buffer.from(host)), der(0x87, Buffer.from([127, 0, 0, 1])));
+  return sequence(sequence(subjectAltName, octets(names)));
+}
 
 /** A distinguished name of nothing but a common name. */
 const named = (name: string): Buffer =>
