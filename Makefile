@@ -9,24 +9,31 @@ PAGE := cli/ui/gen/page.js
 
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
-	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT
+	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
+	WAY PLAY
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test quick e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test test-all test-shipped quick e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
-	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9]+):.*## /  make \1\t/' | expand -t 18
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /  make \1\t/' | expand -t 21
 
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
 	@$(NODE) dev/demo/main.ts
 
-test: proto ## all checks and tests; the last line is `N passed, N failed`
-	@$(NODE) test/run.ts
+test: proto ## the checks, the tests without servers, and each feature once on real servers; under ten minutes
+	@$(NODE) test/run.ts test
+
+test-all: proto ## all checks and tests; the last lines count what this machine had to skip
+	@$(NODE) test/run.ts test-all
+
+test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
+	@$(NODE) test/run.ts test-shipped
 
 quick: proto ## the tests that need no servers, without the long random runs; one to two minutes
-	@$(NODE) test/run.ts --quick
+	@$(NODE) test/run.ts quick
 
 e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
 	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl
@@ -36,9 +43,9 @@ clouds: proto ## the chart beside emulators of all three clouds, in real time; 3
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha --parallel --jobs 5 test/e2e/clouds/$${PART:-*}.e2e.ts
 
 check: proto ## types, lint, format, protobuf lint and compatibility
-	@$(NODE) test/run.ts --checks-only
+	@$(NODE) test/run.ts check
 
-up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp
+up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never PLAY=frr-k8s,ovn-kubernetes
 	@$(NODE) dev/up.ts
 
 tools: deps ## builds missing servers and prints the path of each
@@ -113,6 +120,7 @@ deps: node ## installs the npm packages if the lock file has changed
 # On an older Node, npm would print a warning for each package. Meanwhile Go downloads the modules of
 # servers that are not built yet.
 $(INSTALLED): package-lock.json
+	$(if $(filter demo,$(MAKECMDGOALS)),@echo 'The demo starts in about a minute. With the first build of its servers it takes about ten.')
 	@echo 'installing Node 24 and the npm packages' >&2
 	@sh tools/prefetch.sh & npm ci --no-progress --loglevel=error >&2 && touch $@
 

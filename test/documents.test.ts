@@ -133,8 +133,8 @@ describe('the documents', () => {
   });
 
   it('name only targets of the Makefile', () => {
-    const targets = new Set([...read('Makefile').matchAll(/^(\w+):/gm)].map(([, name]) => name));
-    const named = documents.flatMap((file) => [...read(file).matchAll(/(?:`|^)make (\w+)/gm)]);
+    const targets = new Set([...read('Makefile').matchAll(/^([\w-]+):/gm)].map(([, name]) => name));
+    const named = documents.flatMap((file) => [...read(file).matchAll(/(?:`|^)make ([\w-]+)/gm)]);
     assert.ok(named.length > 20);
     assert.deepEqual(
       named.flatMap(([, name]) => (targets.has(name) ? [] : [name])),

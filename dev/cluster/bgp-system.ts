@@ -2,9 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf } from '../controlplane/nats-by-hand.ts';
 import type { Api, ApiAnswer, ApiObject } from '../controlplane/api.ts';
-import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
+import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { applyPlatformCrds, type PlatformKind } from '../controlplane/crd.ts';
 import { type Services, type ServicesOptions, startServices } from '../controlplane/services.ts';
+import { borrowControlPlane } from '../controlplane/shared.ts';
 import { type FrrDouble, type FrrOptions, openFrr } from '../emulators/frrk8s/daemon.ts';
 import { FRR_NAMESPACE, within } from '../emulators/frrk8s/objects.ts';
 import { openWebhook, type WebhookDouble } from '../emulators/frrk8s/webhook.ts';
@@ -33,7 +34,7 @@ export interface BgpSystemOptions extends Partial<ServicesOptions> {
  */
 export async function openBgpSystem(options: BgpSystemOptions = {}): Promise<BgpSystem> {
   const { platform = 'all', frr, nodes = true, ...services } = options;
-  const plane = await startControlPlane({ platform });
+  const plane = await borrowControlPlane({ platform });
   const system = new BgpSystem(plane);
   try {
     await system.startDoubles(frr, platform === 'all', nodes);

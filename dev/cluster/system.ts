@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf } from '../controlplane/nats-by-hand.ts';
-import { startControlPlane } from '../controlplane/controlplane.ts';
 import type { CrdShape } from '../controlplane/crd.ts';
 import { bodyOf } from '../controlplane/http.ts';
 import {
@@ -11,6 +10,7 @@ import {
   type ServicesOptions,
   startServices,
 } from '../controlplane/services.ts';
+import { borrowControlPlane } from '../controlplane/shared.ts';
 import { eventually } from '../controlplane/wait.ts';
 import { Cluster } from './cluster.ts';
 import { assignmentsOf, type EgressIP } from './objects.ts';
@@ -33,7 +33,7 @@ export async function openSystem({
   asAdministrator = false,
   ...options
 }: SystemOptions = {}): Promise<System> {
-  const plane = await startControlPlane({ crd: crd ?? 'plain', natsServers });
+  const plane = await borrowControlPlane({ crd: crd ?? 'plain', natsServers });
   const system = new System(plane);
   try {
     await system.watch();

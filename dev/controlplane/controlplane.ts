@@ -63,6 +63,8 @@ export interface ControlPlane {
   readonly refusals: () => string[];
   /** Until `stop`, refusals whose line matches fail no test, and `refusals` leaves them out. */
   readonly expectRefusal: (pattern: RegExp) => void;
+  /** Ends all that `expectRefusal` began. */
+  readonly forgetExpectations: () => void;
   readonly etcd: Child;
   readonly etcdUrl: string;
   readonly apiserver: Child;
@@ -160,6 +162,7 @@ async function startKubernetes(
     builtInKubeconfig: kubeconfigFor(builtIn, 'kubeconfig-of-built-in'),
     refusals: () => kube.refusals.take(),
     expectRefusal: (pattern) => kube.refusals.expect(pattern),
+    forgetExpectations: () => kube.refusals.endUse(),
     etcd: store.child,
     etcdUrl: store.url,
     apiserver: kube.child,

@@ -1,4 +1,4 @@
-/** The short run on real kubelets, which is part of `make test`. */
+/** The short run on real kubelets, which is part of `make test-shipped`. */
 import assert from 'node:assert/strict';
 import { until } from './cluster/cluster.ts';
 import { podsOf } from './release.ts';

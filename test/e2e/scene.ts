@@ -1,5 +1,6 @@
 /** Describes tests that share one cluster, each beginning where the one before has ended. */
 import assert from 'node:assert/strict';
+import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
 import { Addresses } from './addresses.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
@@ -97,7 +98,6 @@ export function describeCluster(title: string, shape: Shape, body: (scene: Scene
   describe(title, function () {
     this.timeout(900_000);
     const scene = new Scene();
-    let hasFailed = false;
 
     before(async function () {
       const why = obstacle();
@@ -106,13 +106,10 @@ export function describeCluster(title: string, shape: Shape, body: (scene: Scene
     });
 
     // Each later test would only wait for its deadline.
-    beforeEach(function () {
-      if (hasFailed) this.skip();
-    });
+    steps();
 
     afterEach(async function () {
       if (this.currentTest?.state !== 'failed') return;
-      hasFailed = true;
       console.log(`    the logs are in ${saveLogs(scene.cluster, title.replace(/\W+/g, '-'))}`);
       console.log(await scene.cluster.shell('kubectl -n sluice get nodes,pods -o wide'));
     });

@@ -10,8 +10,9 @@ import { seeded } from '../../../dev/every.ts';
 import { Bench, egressIP, node, nodeObserved } from '../../services/assigner/bench.ts';
 import { withCapacity } from '../../services/assigner/capacity-bench.ts';
 import { Cluster, gone, randomChange, randomCluster, ZONE, zoneOf } from '../plan-worlds.ts';
+import { seeds } from '../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 120);
+const SEEDS = seeds(120);
 const CHANGES = 6;
 
 type Losses = Readonly<Record<string, readonly string[]>>;

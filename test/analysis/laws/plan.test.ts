@@ -4,8 +4,9 @@ import { type Plan, planOf } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { seeded } from '../../../dev/every.ts';
 import { type Cluster, randomChange, randomCluster } from '../plan-worlds.ts';
+import { seeds } from '../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 600);
+const SEEDS = seeds(600);
 
 function snapshotOf({ bench }: Cluster): Snapshot {
   const snapshot = new Snapshot({ excluded: undefined });

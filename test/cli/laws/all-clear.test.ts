@@ -10,8 +10,9 @@ import { simulate } from '../../simulator/simulate.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { askAll } from '../all-commands.ts';
 import { copy, logOf } from '../stage.ts';
+import { seeds } from '../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 8);
+const SEEDS = seeds(8);
 const FIRST = Number(process.env['FIRST'] ?? 1);
 const MOMENTS = 12;
 

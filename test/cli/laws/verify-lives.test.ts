@@ -4,8 +4,9 @@ import { seeded } from '../../../dev/every.ts';
 import { Bench } from '../verify-bench.ts';
 import { routedFacts } from '../verify-routed.ts';
 import { beginning, randomLife } from '../verify-steps.ts';
+import { seeds } from '../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 6);
+const SEEDS = seeds(6);
 const FIRST = Number(process.env['FIRST'] ?? 1);
 const STEPS = 200;
 

@@ -20,8 +20,9 @@ import { watcher } from '../../../services/watcher/service.ts';
 import { oneOfEach, type Values } from '../../adapters/protobuf-samples.ts';
 import { seeded } from '../../../dev/every.ts';
 import { usualProbes } from '../watcher/bench.ts';
+import { seeds } from '../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 60);
+const SEEDS = seeds(60);
 const NOW_MS = Date.UTC(2026, 0, 5, 10);
 
 const texts = [

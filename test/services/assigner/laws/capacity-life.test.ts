@@ -5,8 +5,9 @@ import { seeded } from '../../../../dev/every.ts';
 import { Bench, egressIP, on, nodeObserved } from '../bench.ts';
 import { capacityOf, configObserved, cloudNode, isIPv6 } from '../capacity-bench.ts';
 import { Observed, selects } from '../ownership.ts';
+import { seeds } from '../../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 300);
+const SEEDS = seeds(300);
 const STEPS = 100;
 const PATIENCE_MS = 5_000;
 const COOLDOWN_MS = 15 * 60_000;

@@ -5,8 +5,9 @@ import { seeded } from '../../../../dev/every.ts';
 import { Bench, egressIP, on, nodeObserved } from '../bench.ts';
 import { type Capacity, capacityOf, cloudNode, isIPv6 } from '../capacity-bench.ts';
 import { selects } from '../ownership.ts';
+import { seeds } from '../../../seeds.ts';
 
-const WORLDS = Number(process.env['SEEDS'] ?? 1_500);
+const WORLDS = seeds(1_500);
 
 type Draw = ReturnType<typeof seeded>;
 

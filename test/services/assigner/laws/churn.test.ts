@@ -4,8 +4,9 @@ import type { EgressIP, Fact, Node } from '../../../../core/events/fact.ts';
 import { seeded } from '../../../../dev/every.ts';
 import { Bench, egressIP, node, on, nodeObserved } from '../bench.ts';
 import { hostCidrs, isNear, Observed, selects } from '../ownership.ts';
+import { seeds } from '../../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 400);
+const SEEDS = seeds(400);
 const STEPS = 60;
 const names = ['a', 'b', 'c', 'd', 'e'];
 const objects = ['w', 'x', 'y', 'z'];

@@ -5,8 +5,9 @@ import { defaultTimes } from '../../../../services/aws-sync/actions.ts';
 import type { CloudOptions, Machine } from '../../../../dev/emulators/aws/model.ts';
 import { seeded } from '../../../../dev/every.ts';
 import { gone, node, OWNER, type Scene, scene, standing } from '../cluster.ts';
+import { seeds } from '../../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 10);
+const SEEDS = seeds(10);
 const STEPS = 25;
 const MINUTE = 60_000;
 const LATER_MS = 40_000;

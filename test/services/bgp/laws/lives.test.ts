@@ -6,8 +6,9 @@ import { givenConfig, givenRouting, neighbor, zones3 } from '../givens.ts';
 import { advertised } from '../ovnk.ts';
 import type { FrrSpec } from '../../../../dev/emulators/frrk8s/objects.ts';
 import { seeded } from '../../../../dev/every.ts';
+import { seeds } from '../../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 40);
+const SEEDS = seeds(40);
 const STEPS = 60;
 const letters = ['a', 'b', 'c'];
 const names = ['prod', 'second', 'third', 'rival'];

@@ -6,8 +6,9 @@ import { routingHarness } from '../harness.ts';
 import type { Json } from '../cluster-model.ts';
 import { answer } from '../harness.ts';
 import { condition, config, configDecided, decided, frrSpec, LABELS } from '../bgp-scene.ts';
+import { seeds } from '../../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 60);
+const SEEDS = seeds(60);
 const STEPS = 60;
 const names = ['cudn-bgp-a', 'cudn-bgp-b', 'cudn-bgp-c'];
 const PLURAL = 'frrconfigurations';

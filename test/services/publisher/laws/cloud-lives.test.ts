@@ -8,8 +8,9 @@ import { ClusterModel } from '../cluster-model.ts';
 import { PublisherHarness } from '../harness.ts';
 import { nodeSeen } from '../scene.ts';
 import { cloudStep, judge } from '../cloud-judge.ts';
+import { seeds } from '../../../seeds.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 150);
+const SEEDS = seeds(150);
 const STEPS = 120;
 const objects = ['w', 'x', 'y'];
 const nodes = ['n1', 'n2', 'n3'];

@@ -1,0 +1,38 @@
+/** A lane of the runner: it runs each test file that a line of stdin names, and prints its result. */
+import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import Mocha from 'mocha';
+import { shareControlPlanes } from '../../dev/controlplane/shared.ts';
+import { mochaHooks } from '../hooks.ts';
+import SentenceReporter, { exitIfLingering } from '../reporter.ts';
+import { RESULT_MARK } from './lanes.ts';
+import { failed, type Result } from './result.ts';
+
+const { timeout } = JSON.parse(readFileSync('.mocharc.json', 'utf8')) as { timeout: number };
+
+async function runFile(file: string): Promise<Result> {
+  const { promise, resolve: onResult } = Promise.withResolvers<Result>();
+  const mocha = new Mocha({
+    timeout,
+    rootHooks: mochaHooks,
+    reporter: SentenceReporter as unknown as Mocha.ReporterConstructor,
+    reporterOptions: { onResult },
+  });
+  try {
+    await mocha.addFile(file).loadFilesAsync();
+    if (mocha.suite.total() === 0) return failed(`${file}\nit has no test`);
+    await new Promise((done) => mocha.run(done));
+    return await promise;
+  } catch (error) {
+    console.log(error);
+    return failed(`${file}\nit cannot be loaded: ${String(error)}`);
+  } finally {
+    mocha.dispose();
+  }
+}
+
+const stopShared = shareControlPlanes();
+for await (const file of createInterface({ input: process.stdin }))
+  console.log(`\n${RESULT_MARK}${JSON.stringify(await runFile(file))}`);
+await stopShared();
+exitIfLingering(console.log);

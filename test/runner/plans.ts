@@ -1,0 +1,119 @@
+/** Which test files each target of the Makefile runs, and which of them may run side by side. */
+import { globSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { matchesGlob } from 'node:path';
+
+export interface Phase {
+  readonly name: 'compute' | 'real time' | 'alone';
+  readonly lanes: number;
+  readonly files: readonly string[];
+}
+
+export interface Plan {
+  readonly hasChecks: boolean;
+  /** Patterns below `test/`. Files start in this order, so the long ones come first. */
+  readonly patterns: readonly string[];
+  readonly without?: readonly string[];
+  /** What is built before the first test in real time; default all that is of use. */
+  readonly tools?: readonly string[];
+  /** Whether a test may be skipped where the machine lacks something. */
+  readonly maySkip: boolean;
+  /** The share of their seeds that the laws run. */
+  readonly seedShare: number;
+}
+
+/** These fill a processor and use virtual time. Nothing in real time runs beside them. */
+const computing: readonly string[] = [
+  'simulator/**',
+  '{analysis,cli,core,services,simulation}/**',
+  '*',
+  'chart/{alerts,olm,placement,post-render,routing,template}.test.ts',
+];
+
+/**
+ * These fill the processors and also use real time: they build programs, or run kubelets. And on a
+ * busy machine a restart of Open vSwitch can take so long that its node counts as dead.
+ */
+const alone: readonly string[] = ['{e2e,release,real/egress}/**', 'servers/dev/demo.test.ts'];
+
+/** The tests at the top, and in the folders that mirror the source. They need no server. */
+const withoutServers: readonly string[] = [
+  '{services,cli,analysis,core,simulation}/**',
+  '*',
+  '{adapters,runtime,dev}/**',
+];
+
+/** Each feature once on real servers. A new file is in `make test-all` alone until it is here. */
+const onceOnServers: readonly string[] = [
+  'cluster/beside-{assist,pools}.test.ts',
+  'chart/{installed,permissions,references,without-bgp}.test.ts',
+  'cluster/{bgp-ready,cloud,first-write,placement,probes,shadow}.test.ts',
+  'servers/two-apis.test.ts',
+  'servers/cli/sluice.test.ts',
+  'servers/adapters/{kubernetes,nats}.test.ts',
+];
+
+const servers: readonly string[] = ['kube-apiserver', 'etcd', 'nats-server', 'helm'];
+
+export const plans: Readonly<Record<string, Plan>> = {
+  check: { hasChecks: true, patterns: [], tools: [], maySkip: false, seedShare: 1 },
+  quick: {
+    hasChecks: false,
+    patterns: withoutServers,
+    without: ['**/laws/**'],
+    tools: [],
+    maySkip: true,
+    seedShare: 1,
+  },
+  test: {
+    hasChecks: true,
+    patterns: [
+      'simulator/sample.test.ts',
+      'chart/{olm,placement,post-render,routing,template}.test.ts',
+      ...onceOnServers,
+      ...withoutServers,
+    ],
+    tools: servers,
+    maySkip: false,
+    seedShare: 0.1,
+  },
+  'test-shipped': {
+    hasChecks: false,
+    patterns: [
+      'chart/upgrade.test.ts',
+      '{real/bgp,compatibility,e2e}/**',
+      'release/{image,package}.test.ts',
+    ],
+    tools: [...servers, 'kubectl'],
+    maySkip: true,
+    seedShare: 1,
+  },
+  'test-all': {
+    hasChecks: true,
+    patterns: ['{simulator,chaos,attack,chart,real}/**', '**'],
+    maySkip: true,
+    seedShare: 1,
+  },
+};
+
+const matches = (file: string, patterns: readonly string[]): boolean =>
+  patterns.some((pattern) => matchesGlob(file, `test/${pattern}`));
+
+export function filesOf({ patterns, without = [] }: Plan): string[] {
+  const all = globSync('test/**/*.test.ts').sort();
+  const chosen = patterns.flatMap((pattern) => all.filter((file) => matches(file, [pattern])));
+  return [...new Set(chosen)].filter((file) => !matches(file, without));
+}
+
+/** The phases run one after the other. Tests in real time wait most of the time. */
+export function phasesOf(files: readonly string[]): Phase[] {
+  const nameOf = (file: string): Phase['name'] => {
+    if (matches(file, alone)) return 'alone';
+    return matches(file, computing) ? 'compute' : 'real time';
+  };
+  const cores = Math.min(availableParallelism(), 4);
+  const lanes = { compute: cores, 'real time': cores + 1, alone: 1 };
+  return (['compute', 'real time', 'alone'] as const)
+    .map((name) => ({ name, lanes: lanes[name], files: files.filter((f) => nameOf(f) === name) }))
+    .filter((phase) => phase.files.length > 0);
+}

@@ -1,0 +1,27 @@
+/** A few seeds of the simulation for `make test`: each way, and each cloud. */
+import assert from 'node:assert/strict';
+import { FIRST_BESIDE_SEED, FIRST_CLOUD_SEED, planOf } from './plan.ts';
+import { simulate } from './simulate.ts';
+
+const samples = {
+  'alone, with and without BGP and AWS': [1, 2, 3, 4, 5, 6],
+  'in assist': [FIRST_BESIDE_SEED],
+  'in pools': [FIRST_BESIDE_SEED + 1],
+  'on Azure': [FIRST_CLOUD_SEED],
+  'on Google Cloud': [FIRST_CLOUD_SEED + 1],
+};
+
+describe('the services under simulated faults pass all checks', function () {
+  this.timeout(300_000);
+
+  for (const [title, seeds] of Object.entries(samples))
+    it(title, async () => {
+      for (const seed of seeds) {
+        const { failure } = await simulate(planOf(seed));
+        assert.ok(
+          !failure,
+          `make simulate SEED=${seed} → ${failure?.checker}: ${failure?.sentence}`,
+        );
+      }
+    });
+});
