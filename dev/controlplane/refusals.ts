@@ -5,6 +5,9 @@ export const RELEASE_NAMESPACE = 'sluice';
 /** How the user names of all ServiceAccounts of the chart begin. */
 export const SLUICE_USER = `system:serviceaccount:${RELEASE_NAMESPACE}:`;
 
+/** For tests that edit EgressIPs quickly: the policy stops a status that an edit has overtaken. */
+export const OVERTAKEN_STATUS = /may only assign addresses that the spec of the EgressIP lists/;
+
 export interface AuditEvent {
   readonly user: {
     readonly username: string;

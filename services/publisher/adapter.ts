@@ -138,14 +138,30 @@ async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal)
   for (const request of requests) {
     answer = await cluster.request(request, signal);
     const classified = classify(answer, request.method);
-    if (classified.result !== 'done')
-      return checkCrd(cluster, action, { ...classified, answer }, signal);
+    if (classified.result === 'done') continue;
+    if (await cameTooLate(cluster, action, answer, signal))
+      return { result: 'stale', failing: '', answer };
+    return checkCrd(cluster, action, { ...classified, answer }, signal);
   }
   if (expected === undefined || expected.isIn(answer.body))
     return { result: 'done', failing: '', answer };
   const message = 'the API server accepted the write, but did not store the status as written';
   const dropped: Attempt = { result: 'failed', failing: 'invalid', answer: { ...answer, message } };
   return checkCrd(cluster, action, dropped, signal);
+}
+
+const OWN_POLICY = /ValidatingAdmissionPolicy '[^']*-publisher-/;
+
+/** The chart's policies judge a write by the object as it is now, which no fact may show yet. */
+async function cameTooLate(
+  cluster: Cluster,
+  { isOutdated, target }: WriteAction,
+  { message }: KubeAnswer,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (isOutdated === undefined || !OWN_POLICY.test(message)) return false;
+  const { status, body } = await cluster.request(getRequest(target.path), signal);
+  return status === 200 && isOutdated(body);
 }
 
 /**

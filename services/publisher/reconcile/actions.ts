@@ -24,6 +24,8 @@ export interface WriteRequests {
    * `requests`; undefined = the facts are late.
    */
   readonly requestsFor?: (current: unknown) => readonly KubeRequest[] | undefined;
+  /** The object is read after a policy of the chart has refused: true = it has changed meanwhile. */
+  readonly isOutdated?: (current: unknown) => boolean;
   /** Reads what exists under the name of an object to be created: no fact may show it yet. */
   readonly readExisting?: KubeRequest;
   /** For a status whose CRD may get or lose its subresource. */

@@ -1,8 +1,9 @@
 /** The requests that write an EgressIP (rule E16), and what must be true before them. */
+import { canonicalAddress } from '../../../../core/address.ts';
 import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
 import { must } from '../../../../core/assert.ts';
 import type { Item } from '../../../../core/events/fact.ts';
-import { isObject, property } from '../../../../core/json.ts';
+import { isObject, listOf, property, textOf } from '../../../../core/json.ts';
 import { EGRESSIPS } from '../../../../core/kinds.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { Precondition, WriteRequests } from '../../reconcile/actions.ts';
@@ -28,8 +29,16 @@ export function egressIPWrite(
     requests: egressIP.selector === 'stored' ? requests.map(keepingSelector) : requests,
     preconditions: preconditionsOf(state, egressIP, items),
     ...(writesStatus && { expected: { collection: EGRESSIPS, statusSubresource, isIn } }),
+    isOutdated: (current) => hasLostAddress(current, items),
     overlaps,
   };
+}
+
+function hasLostAddress(current: unknown, items: readonly Item[]): boolean {
+  const listed = listOf(property(current, 'spec', 'egressIPs'))
+    .map(textOf)
+    .map(canonicalAddress);
+  return items.some(({ egressIP }) => !listed.includes(egressIP));
 }
 
 /**
