@@ -1,5 +1,6 @@
 /** Lists all objects of an API server, and brings it back to such a list. */
 import type { Api } from './api.ts';
+import { LOADING_POLICY } from './policies.ts';
 
 /** The path of each object, with its resource version. */
 export type Inventory = ReadonlyMap<string, string>;
@@ -17,12 +18,13 @@ interface Listed {
   };
 }
 
-/** What the API server creates and changes by itself, some of it only after it is ready. */
+/** What no test has made. The API server creates some of it only after it is ready. */
 const itsOwn = new RegExp(
   [
     '/namespaces/(kube-system|kube-public|kube-node-lease)(/|$)',
     '/namespaces/default/services/kubernetes$',
     '^/apis/apiregistration.k8s.io/',
+    `/${LOADING_POLICY}$`,
     '/(ipaddresses/10.0.0.1|servicecidrs/kubernetes)$',
   ].join('|'),
 );

@@ -4,7 +4,9 @@ import type { Api } from './api.ts';
 import { eventually } from './wait.ts';
 
 const apiVersion = 'admissionregistration.k8s.io/v1';
-const metadata = { name: 'test-policies-are-loaded' };
+/** The name of the policy that shows the loading, and of its binding. It limits nothing else. */
+export const LOADING_POLICY = 'test-policies-are-loaded';
+const metadata = { name: LOADING_POLICY };
 
 /**
  * Resolves when all earlier changes of validating policies are in force. It changes a policy of its

@@ -20,9 +20,10 @@ let idle: Map<string, Shared> | undefined;
 /** From now on, `borrowControlPlane` keeps servers for the next caller. Returns how to stop them. */
 export function shareControlPlanes(): () => Promise<void> {
   const kept = new Map<string, Shared>();
+  const outer = idle;
   idle = kept;
   return async () => {
-    idle = undefined;
+    idle = outer;
     await Promise.all([...kept.values()].map(({ plane }) => plane.stop()));
   };
 }

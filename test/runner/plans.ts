@@ -2,6 +2,7 @@
 import { globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { matchesGlob } from 'node:path';
+import { toolsOfUse } from '../../dev/controlplane/tools.ts';
 
 export interface Phase {
   readonly name: 'compute' | 'real time' | 'alone';
@@ -48,7 +49,7 @@ const onceOnServers: readonly string[] = [
   'cluster/beside-{assist,pools}.test.ts',
   'chart/{installed,permissions,references,without-bgp}.test.ts',
   'cluster/{bgp-ready,cloud,first-write,placement,probes,shadow}.test.ts',
-  'servers/two-apis.test.ts',
+  'servers/{two-apis,dev/rights}.test.ts',
   'servers/cli/sluice.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',
 ];
@@ -84,7 +85,7 @@ export const plans: Readonly<Record<string, Plan>> = {
       '{real/bgp,compatibility,e2e}/**',
       'release/{image,package}.test.ts',
     ],
-    tools: [...servers, 'kubectl'],
+    tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),
     maySkip: true,
     seedShare: 1,
   },

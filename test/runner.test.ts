@@ -1,0 +1,100 @@
+/** The runner of the tests: which files it takes, and what it makes of each way to fail. */
+import assert from 'node:assert/strict';
+import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runInLanes } from './runner/lanes.ts';
+import { filesOf, phasesOf, plans } from './runner/plans.ts';
+import { countLines, withoutSkips } from './runner/result.ts';
+
+describe('the plans of the runner', () => {
+  it('have no pattern that matches nothing', () => {
+    for (const plan of Object.values(plans))
+      for (const pattern of plan.patterns.flatMap(alternativesIn))
+        assert.notDeepEqual(filesOf({ ...plan, patterns: [pattern], without: [] }), [], pattern);
+  });
+
+  it('run each file once in `make test-all`', () => {
+    const plan = plans['test-all'];
+    assert.ok(plan);
+    const files = phasesOf(filesOf(plan)).flatMap((phase) => phase.files);
+    assert.deepEqual(files.toSorted(), globSync('test/**/*.test.ts').sort());
+  });
+
+  it('keep the simulator, real servers and builds in different phases', () => {
+    const files = ['release/a', 'new/a', 'simulator/a'].map((name) => `test/${name}.test.ts`);
+    assert.deepEqual(
+      phasesOf(files).map((phase) => phase.files),
+      files.toReversed().map((file) => [file]),
+    );
+  });
+});
+
+/** `a/{b,c}` is `a/b` and `a/c`. */
+function alternativesIn(pattern: string): string[] {
+  const [group, names = ''] = /\{(.*?)\}/.exec(pattern) ?? [];
+  return group ? names.split(',').map((name) => pattern.replace(group, name)) : [pattern];
+}
+
+describe('a lane of the runner', () => {
+  const good = "it('passes', () => {});";
+  const imports = (name: string, file: string): string =>
+    `import { ${name} } from ${JSON.stringify(join(import.meta.dirname, file))};`;
+
+  async function run(...texts: readonly string[]) {
+    const folder = mkdtempSync(join(tmpdir(), 'sluice-lane-'));
+    const files = texts.map((_, index) => join(folder, `${index}.mjs`));
+    for (const [index, file] of files.entries()) writeFileSync(file, texts[index] ?? '');
+    let output = '';
+    const print = (text: string): void => void (output += text);
+    try {
+      return { ...(await runInLanes(files, { lanes: 1, env: { CI: undefined }, print })), output };
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  }
+
+  it('prints the seconds of each file, and keeps its process while they pass', async () => {
+    const later = "it('sees it', () => { if (!globalThis.left) throw new Error('new process'); });";
+    const { passed, failures, output } = await run(`${good} globalThis.left = true;`, later);
+    assert.deepEqual([passed, failures], [2, []]);
+    assert.match(output, /✓ \S+0\.mjs: \d+\.\d s\n[^]*✓ \S+1\.mjs: \d+\.\d s/);
+  });
+
+  const broken = {
+    'fails a test': ["it('fails', () => { throw new Error('why'); });", /^fails\nError: why/],
+    'ends its process': ["it('exits', () => process.exit(0));", /ended \(exit code 0\)/],
+    'cannot be loaded': ['it(', /cannot be loaded: SyntaxError/],
+    'has no test': ['', /has no test/],
+  } as const;
+  for (const [what, [text, why]] of Object.entries(broken))
+    it(`counts one failure for a file that ${what}, and the next file is not affected`, async () => {
+      const next = "it('is clean', () => { if (globalThis.left) throw new Error('left'); });";
+      const { passed, failures } = await run(`globalThis.left = true; ${text}`, next);
+      assert.deepEqual([passed, failures.length], [1, 1]);
+      assert.match(failures[0] ?? '', why);
+    });
+
+  it('counts a failure after the last test', async () => {
+    const { failures } = await run(`${good} process.exitCode = 3;`);
+    assert.match(failures.join(), /ended \(exit code 3\) after its last test/);
+  });
+
+  it('counts skipped tests by their reason, which fail a run that may skip nothing', async () => {
+    const suite = `before(function () { lacks(this, 'no FRR'); }); ${good} ${good}`;
+    const result = await run(`${imports('lacks', 'lacks.ts')} describe('a', () => { ${suite} });`);
+    const lines = ['  2 skipped: no FRR', '2 skipped', '0 passed, 0 failed'];
+    assert.deepEqual(countLines(result), lines);
+    assert.equal(withoutSkips(result).failures.length, 1);
+  });
+
+  it('fails one test for a failed check after it, and one for a failed step', async () => {
+    const check = "let n = 0; afterEachTest(() => { if (n++ === 0) throw new Error('check'); });";
+    const story = `steps(); it('fails', () => { throw new Error('step'); }); ${good} ${good}`;
+    const { passed, failures, notRun, skipped } = await run(`
+      ${imports('afterEachTest, steps', 'hooks.ts')}
+      describe('checked', () => { ${check} ${good} ${good} });
+      describe('story', () => { ${story} });`);
+    assert.deepEqual([passed, failures.length, notRun, skipped], [1, 2, 2, []]);
+  });
+});
