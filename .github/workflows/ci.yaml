@@ -1,10 +1,9 @@
-# CONTRIBUTING.md says what the runner needs, and why a hosted one cannot pass.
 name: CI
 
-# The tests run as root on a machine of your own, so pull requests from forks do not start them.
 on:
   push:
     branches: ['**']
+  pull_request:
   workflow_dispatch:
 
 permissions:
@@ -16,8 +15,31 @@ concurrency:
 
 jobs:
   test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: tools/kube-apiserver/go.mod
+          cache: false
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/sluice/tools
+          key: tools-${{ runner.os }}-${{ hashFiles('tools/*/go.sum', 'dev/controlplane/go-module.ts') }}
+      - run: make test
+
+  # The kubelets need root and cgroup v1 on a machine of your own (CONTRIBUTING.md), so only a person starts it.
+  shipped:
+    if: github.event_name == 'workflow_dispatch'
     runs-on: [self-hosted, linux, x64, cgroup-v1]
-    timeout-minutes: 180
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,5 +53,3 @@ jobs:
           go-version-file: tools/kube-apiserver/go.mod
           cache: false
       - run: .ci/run
-        env:
-          CI: 'true'
