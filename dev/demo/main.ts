@@ -4,11 +4,12 @@ import { openAws } from '../emulators/aws/open.ts';
 import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
 import { repository } from '../controlplane/go-module.ts';
 import { freePort } from '../controlplane/port.ts';
+import { takeAllRefusals } from '../controlplane/refusals.ts';
 import { sluiceAlias, startServices } from '../controlplane/services.ts';
-import { findTools } from '../controlplane/tools.ts';
 import { playAll } from './acts.ts';
 import { packetsPart } from './packets.ts';
 import { detail, heading, note, openTour, sluice, verbose } from './screen.ts';
+import { prepareServers } from './servers.ts';
 import { makeCluster } from './steps.ts';
 import { findGround } from '../labs/bgp/ground.ts';
 
@@ -26,24 +27,30 @@ try {
 }
 
 async function demo(): Promise<number> {
-  const needed = ['kube-apiserver', 'etcd', 'nats-server'];
-  await findTools(keeps ? [...needed, 'kubectl'] : needed);
+  const needed = ['kube-apiserver', 'etcd', 'nats-server', 'helm'];
+  await prepareServers(keeps ? [...needed, 'kubectl'] : needed);
   console.log('Sluice on a real API server. Each step says what happens, what Sluice does, and');
   console.log(`how long it takes.${verbose ? '' : ' VERBOSE=1 prints the whole event log.'}`);
   // Where FRR is installed, this builds frr-k8s during the first parts. Part 3 waits for it.
   findGround().catch(() => {});
-  await packetsPart(started);
+  await packetsPart(started).finally(failIfForbidden);
   heading('Part 2: two tenants with their own egress nodes');
   note('Three nodes have the label tier=staging, three tier=production.');
   const plane = await startControlPlane({ platform: 'all', progress: detail });
   started.push(plane);
   const env = { ...process.env, KUBECONFIG: plane.kubeconfig, NATS_URL: plane.natsUrl };
-  await play(plane, env);
+  await play(plane, env).finally(failIfForbidden);
   heading('At the end: sluice status');
   const status = await sluice(['status'], env);
   interrupted = status;
   if (keeps) await keep(plane);
   return status;
+}
+
+/** This error replaces that of a step, because it is the likely cause. */
+function failIfForbidden(): void {
+  const lines = takeAllRefusals().map((line) => `forbidden: ${line}`);
+  if (lines.length > 0) throw new Error(lines.join('\n'));
 }
 
 /** Starts the components, then runs the parts that share them. */

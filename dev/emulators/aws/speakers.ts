@@ -2,11 +2,7 @@
 import type { Aws } from './open.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
-import {
-  type FrrConfiguration,
-  frrConfigurations,
-  type Labels,
-} from '../frrk8s/objects.ts';
+import { type FrrConfiguration, frrConfigurations, type Labels } from '../frrk8s/objects.ts';
 import { sessionsOf } from '../frrk8s/rules.ts';
 
 interface Node extends KubeObject {
