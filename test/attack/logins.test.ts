@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { openLog } from '../../adapters/nats/connect.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { forever, gone } from '../adapters/nats-words.ts';
@@ -12,12 +13,13 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { freePort } from '../../dev/controlplane/port.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { logins, openThief } from './logins.ts';
+import { fixture } from '../fixture.ts';
 
 const password = 'stolen';
 
 describe('a NATS login of the chart', function () {
   this.timeout(60_000);
-  const folder = temporaryFolder();
+  let folder = '';
   let server: ReturnType<typeof spawn> | undefined;
   let url = '';
 
@@ -27,35 +29,37 @@ describe('a NATS login of the chart', function () {
     return openLog({ servers: [url], name: `sluice-${name}`, user, password, makes });
   };
 
-  before(async () => {
-    const rendered = await (await helm3()).objects({ 'nats.replicas': 1 });
-    const port = await freePort();
-    url = `nats://127.0.0.1:${port}`;
-    const conf = (rendered.one('ConfigMap', 'sluice-nats').data['nats.conf'] as string)
-      .replace(/^tls \{[^}]*\}/m, '')
-      .replace(/^http: .*$/m, '')
-      .replace(/^pid_file: .*$/m, '')
-      .replace('0.0.0.0:4222', `127.0.0.1:${port}`)
-      .replace('"/data"', JSON.stringify(join(folder, 'data')));
-    writeFileSync(join(folder, 'nats.conf'), conf);
-    const variables = logins.map(
-      (login) => `NATS_PASSWORD_${login.toUpperCase().replace('-', '_')}`,
-    );
-    const env = Object.fromEntries(variables.map((name) => [name, password]));
-    const program = (await findTools(['nats-server'])).get('nats-server') ?? '';
-    const args = ['-c', join(folder, 'nats.conf')];
-    server = spawn(program, args, { env: { ...env, POD_NAME: 'one' }, stdio: 'ignore' });
-    const publisher = await open('publisher');
-    for await (const { pending } of publisher.subscribe(['publisher'], forever))
-      if (pending === 0) break;
-    await publisher.close();
-  });
-
-  after(async () => {
-    server?.kill();
-    if (server !== undefined) await once(server, 'exit');
-    removeFolder(folder);
-  });
+  fixture(
+    async () => {
+      folder = temporaryFolder();
+      const rendered = await (await helm3()).objects({ 'nats.replicas': 1 });
+      const port = await freePort();
+      url = `nats://127.0.0.1:${port}`;
+      const conf = (rendered.one('ConfigMap', 'sluice-nats').data['nats.conf'] as string)
+        .replace(/^tls \{[^}]*\}/m, '')
+        .replace(/^http: .*$/m, '')
+        .replace(/^pid_file: .*$/m, '')
+        .replace('0.0.0.0:4222', `127.0.0.1:${port}`)
+        .replace('"/data"', JSON.stringify(join(folder, 'data')));
+      writeFileSync(join(folder, 'nats.conf'), conf);
+      const variables = logins.map(
+        (login) => `NATS_PASSWORD_${login.toUpperCase().replace('-', '_')}`,
+      );
+      const env = Object.fromEntries(variables.map((name) => [name, password]));
+      const program = (await findTools(['nats-server'])).get('nats-server') ?? '';
+      const args = ['-c', join(folder, 'nats.conf')];
+      server = spawn(program, args, { env: { ...env, POD_NAME: 'one' }, stdio: 'ignore' });
+      const publisher = await open('publisher');
+      for await (const { pending } of publisher.subscribe(['publisher'], forever))
+        if (pending === 0) break;
+      await publisher.close();
+    },
+    async () => {
+      server?.kill();
+      if (server !== undefined) await once(server, 'exit');
+      removeFolder(folder);
+    },
+  );
 
   it('lets each service write its events, and read those of others', async () => {
     for (const service of serviceNames) {
@@ -96,13 +100,20 @@ describe('a NATS login of the chart', function () {
     await thief.send(subjects.map((subject) => ({ subject, data: new Uint8Array() })));
     await thief.close();
     const publisher = await open('publisher');
-    const beganMs = performance.now();
-    for await (const { pending } of publisher.subscribe(['assigner'], forever))
-      if (pending === 0) break;
-    const tookMs = performance.now() - beganMs;
-    await publisher.close();
-    // A reader that notices only the silence takes 3 s for each.
-    assert.ok(tookMs < 2_500, `${tookMs} ms`);
+    // The reader's check for silence never runs, so a reader that needs it does not catch up.
+    mock.timers.enable({ apis: ['setInterval'] });
+    let left = Infinity;
+    try {
+      for await (const { pending } of publisher.subscribe(
+        ['assigner'],
+        AbortSignal.timeout(30_000),
+      ))
+        if ((left = pending) === 0) break;
+    } finally {
+      mock.timers.reset();
+      await publisher.close();
+    }
+    assert.equal(left, 0, 'the reader has stopped at an empty message');
   });
 
   for (const login of logins)

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { bundle, type Installed, openInstalled } from '../chart/installed.ts';
 import { networkOperator } from '../../dev/cluster/bgp-objects.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
+import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
 import { applyCloudCrds } from '../../dev/controlplane/crd.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 
-/** The longest allowed failover. */
-const FAILOVER_MS = 5_000;
+/** How many hostile objects exist at the same time. */
+const TOGETHER = 20;
 
 export const victim = { name: 'victim', address: '10.0.200.1' } as const;
 
@@ -15,7 +16,7 @@ export class Site {
   readonly installed: Installed;
   readonly cluster: Cluster;
   readonly #programs: string;
-  readonly #rows: string[] = [];
+  #tried = 0;
 
   constructor(installed: Installed, programs: string) {
     this.installed = installed;
@@ -48,28 +49,47 @@ export class Site {
     await cluster.label(lost, { pool: null });
     const isThere = (): boolean =>
       cluster.assignments(victim.name) === `${victim.address} on ${other}`;
-    try {
-      await cluster.until(`the victim's address is on ${other}`, isThere, FAILOVER_MS);
-    } catch (error) {
+    await cluster.until(`the victim's address is on ${other}`, isThere).catch((error: unknown) => {
       const logs = [...this.installed.components].map(([name, { child }]) => {
-        return `${name}: ${child.logTail(5)}`;
+        return `${name}:\n${child.logTail(5)}`;
       });
-      throw new Error(logs.join('\n'), { cause: error });
-    }
+      throw new Error([(error as Error).message, ...logs].join('\n'));
+    });
     const tookMs = performance.now() - beganMs;
     await cluster.label(lost, { pool: 'safe' });
     return tookMs;
   }
 
-  /** A line of the table at the end. */
-  count(attack: string, tried: number, accepted: number, tookMs: number): void {
-    const cells = [String(tried).padStart(6), String(accepted).padStart(9)];
-    this.#rows.push(`${attack.padEnd(44)}${cells.join('')}${tookMs.toFixed(0).padStart(9)} ms`);
+  /** Fails over beside each group of these objects, and once more when all are deleted. */
+  async failsOverBeside(
+    objects: readonly ApiObject[],
+  ): Promise<{ readonly accepted: number; readonly slowestMs: number }> {
+    let accepted = 0;
+    const times: number[] = [];
+    for (let from = 0; from < objects.length; from += TOGETHER) {
+      const group = objects.slice(from, from + TOGETHER);
+      const made = await Promise.all(group.map((object) => this.#create(object)));
+      const paths = made.filter((path) => path !== undefined);
+      accepted += paths.length;
+      times.push(await this.failsOver());
+      for (const path of new Set(paths)) await this.cluster.api.call('DELETE', path);
+    }
+    return { accepted, slowestMs: Math.max(...times, await this.failsOver()) };
   }
 
-  table(): string {
-    const head = `${'attack'.padEnd(44)} tried accepted   failover`;
-    return [head, ...this.#rows].map((line) => `    ${line}`).join('\n');
+  /** Creates the object under a name of its own; returns its path when it was accepted. */
+  async #create(object: ApiObject): Promise<string | undefined> {
+    this.#tried++;
+    const { metadata } = object;
+    const name = metadata.name === 'x' ? `x-${this.#tried}` : metadata.name;
+    const own = { ...object, metadata: { ...metadata, name } };
+    const path = pathOf(own);
+    const collection = path.slice(0, path.lastIndexOf('/'));
+    const { api } = this.cluster;
+    const { status } = await api.call('POST', collection, own);
+    if (status !== 409) return status === 201 ? path : undefined;
+    const patched = await api.call('PATCH', path, own, 'application/merge-patch+json');
+    return patched.status === 200 ? path : undefined;
   }
 
   async end(): Promise<void> {
