@@ -32,7 +32,12 @@ export class ClusterDiff {
     }
   }
 
+  get isBgpOff(): boolean {
+    return this.#state.isBgpOff;
+  }
+
   get all(): readonly Difference[] {
+    if (this.isBgpOff) return allDifferences(this.#state);
     const configs = [...this.#state.bgpStatuses.all()];
     const held = configs.flatMap(({ observed }) => this.#held.get(observed?.uid ?? '') ?? []);
     return [...allDifferences(this.#state), ...held, ...successorIn(this.#state.successor)];

@@ -70,11 +70,17 @@ export class Snapshot {
     return this.#decided;
   }
 
-  /** The state of bgp as of the log. Do not change it. */
+  /** BGP routing is switched off, so what the log has about it is out of date. */
+  get isBgpOff(): boolean {
+    const event = this.latest('watcher', 'platform', 'cluster')?.event;
+    return event?.kind === 'PlatformObserved' && event.bgp === 'off';
+  }
+
+  /** The state of bgp as of the log; empty if it is switched off. Do not change it. */
   get bgp(): BgpState {
     if (this.#bgp === undefined) {
       const state = new BgpState();
-      const streams = ['watcher', 'aws-sync', 'bgp'] as const;
+      const streams = this.isBgpOff ? [] : (['watcher', 'aws-sync', 'bgp'] as const);
       for (const stored of inOrder(this, streams)) applyToBgp(state, stored);
       this.#bgp = state;
     }

@@ -34,13 +34,13 @@ export function checkStatus(snapshot: PublisherSnapshot, nowMs: number): StatusC
   const all = [...unexplainedObjects(snapshot), ...allDifferences(state)].filter(isOurs);
   const late = all.filter((one) => snapshot.latestMs(one) <= nowMs - GRACE_MS);
   const egressIPs = [...state.egressIPs.values()].filter(({ uid }) => uid !== '');
-  const bgpObjects = [...state.bgpObjects.all(), ...state.bgpStatuses.all()];
+  const bgpObjects = state.isBgpOff ? [] : [...state.bgpObjects.all(), ...state.bgpStatuses.all()];
   const hasDecision = (one: (typeof bgpObjects)[number]): boolean =>
     one.observed !== undefined && ('desired' in one ? one.desired : one.current) !== undefined;
   return {
     findings: [
       ...late.map((one) => findingOf(snapshot, one)),
-      ...awsFindings(snapshot.stored, nowMs),
+      ...(state.isBgpOff ? [] : awsFindings(snapshot.stored, nowMs)),
     ],
     egressIPs: egressIPs.filter(({ name }) => !shadow.has(`egressip/${name}`)).length,
     cloudPrivateIPConfigs: [...state.cloudConfigs.all()].filter(
@@ -73,7 +73,7 @@ function unexplainedObjects({ state, stored }: PublisherSnapshot): readonly Diff
     .filter(({ uid, desired, items }) => uid !== '' && desired === undefined && items.length > 0)
     .map(({ kind, name }) => unexplained(kind, name, STATUS));
   // Without events of bgp, another controller manages BGP routing.
-  if (!stored.some(({ stream }) => stream === 'bgp')) return found;
+  if (state.isBgpOff || !stored.some(({ stream }) => stream === 'bgp')) return found;
   return [
     ...found,
     ...[...state.bgpObjects.all()]

@@ -4,7 +4,7 @@ import { isResource } from '../../core/events/apis.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { count, NONE } from '../../core/sentences.ts';
-import { exit, Failure } from '../shared/failure.ts';
+import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
@@ -57,6 +57,7 @@ function targetOf(cluster: ClusterDiff, text: string): Target {
     const form = 'the NAME of an EgressIP, cudnbgpconfig/NAME or cudnbgprouting/NAME';
     throw new Failure(exit.usage, `invalid object "${text}": use ${form}`);
   }
+  if (kind !== 'egressip' && cluster.isBgpOff) throw bgpIsOff(exit.usage);
   const title = kind === 'egressip' ? `EgressIP ${name}` : `${kind}/${name}`;
   const names = cluster.names(kind);
   if (names.includes(name)) return { kind, name, title };

@@ -25,12 +25,14 @@ export class Draft {
   readonly #facts = new Map<string, Fact>();
 
   constructor(snapshot: Snapshot) {
+    const { isBgpOff } = snapshot;
     for (const { event } of snapshot) {
       if (event.kind === 'NodeObserved') this.#nodes.set(event.node.name, event.node);
       if (event.kind === 'EgressIPObserved')
         this.#egressIPs.set(event.egressIP.name, event.egressIP);
       if (event.kind === 'NamespaceLabelsObserved')
         this.#namespaces.set(event.namespace.name, event.namespace);
+      if (isBgpOff) continue;
       if (event.kind === 'BgpConfigObserved') this.#configs.set(idOf(event.config), event.config);
       if (event.kind === 'BgpRoutingObserved')
         this.#routings.set(idOf(event.routing), event.routing);

@@ -5,7 +5,7 @@ import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-p
 import { canPlan, namespacePlanOf, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { list, printable } from '../../core/sentences.ts';
-import { exit, Failure } from '../shared/failure.ts';
+import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
@@ -126,6 +126,7 @@ async function draftOf(
 }
 
 function planBgp(snapshot: Snapshot, { facts }: Draft, nowMs: number): BgpPlan {
+  if (snapshot.isBgpOff) throw bgpIsOff(exit.unavailable);
   const missing = missingForBgpPlan(snapshot);
   if (missing !== '')
     throw incomplete(`bgp has not read the whole cluster yet: waiting for ${missing}`);

@@ -48,9 +48,11 @@ export async function componentsNow(
   signal: AbortSignal,
 ): Promise<Components> {
   const services = await log.servicesNow(signal);
-  const needed = await neededOf(log, services, signal);
+  const { needed, disabled } = await expectationOf(log, services, signal);
   const relevant = services.filter(({ service, copies, lease }) => {
-    return needed.has(service) || copies.length > 0 || (lease?.holder ?? '') !== '';
+    // A replica that was killed has not given its lease back.
+    const hasLease = (lease?.holder ?? '') !== '' && !disabled.has(service);
+    return needed.has(service) || copies.length > 0 || hasLease;
   });
   const checkedMs = nowMs();
   // While NATS elects a leader, no lease can be read.
@@ -109,22 +111,31 @@ function judged(all: readonly ComponentNow[], checkedMs: number): Components {
   };
 }
 
-/** The components that this cluster needs: bgp and aws-sync only if a CUDNBgpConfig exists. */
-async function neededOf(
+interface Expectation {
+  /** bgp and aws-sync only if a CUDNBgpConfig exists, and BGP routing is not switched off. */
+  readonly needed: ReadonlySet<ServiceName>;
+  /** Those that the installation leaves out. */
+  readonly disabled: ReadonlySet<ServiceName>;
+}
+
+async function expectationOf(
   log: Readable,
   services: readonly ServiceNow[],
   signal: AbortSignal,
-): Promise<ReadonlySet<ServiceName>> {
+): Promise<Expectation> {
   const needed = new Set<ServiceName>(['watcher', 'assigner', 'publisher']);
+  const disabled = new Set<ServiceName>();
   const isMissing = ({ copies }: ServiceNow): boolean => copies.length === 0;
   // If no component has ever run, there is no log to read.
   if (!services.some(isMissing) || services.every(({ lease }) => lease === undefined))
-    return needed;
+    return { needed, disabled };
   const last = { streams: ['watcher'], from: 'last-per-subject' } as const;
   try {
-    for (const filter of ['cudnbgpconfig.*', 'bgpcloudconfiguration.*'])
+    for (const filter of ['platform.cluster', 'cudnbgpconfig.*', 'bgpcloudconfiguration.*'])
       for await (const { event } of readToEnd(log, { ...last, filter }, signal, LOG_MS)) {
-        if (event.kind !== 'BgpConfigObserved') continue;
+        if (event.kind === 'PlatformObserved' && event.bgp !== undefined) disabled.add('aws-sync');
+        if (event.kind === 'PlatformObserved' && event.bgp === 'off') disabled.add('bgp');
+        if (event.kind !== 'BgpConfigObserved' || disabled.has('bgp')) continue;
         needed.add('bgp');
         if (event.config.aws !== undefined) needed.add('aws-sync');
       }
@@ -132,7 +143,7 @@ async function neededOf(
     // Without a log there is no CUDNBgpConfig either.
     if (!(error instanceof Failure) || signal.aborted) throw error;
   }
-  return needed;
+  return { needed, disabled };
 }
 
 /** Whether a watcher has ever listed the cluster, as far as the log shows at once. */

@@ -19,3 +19,7 @@ export class Failure extends Error {
     this.problem = problem;
   }
 }
+
+/** For a question about BGP routing, of which the log then knows nothing current. */
+export const bgpIsOff = (exitCode: number): Failure =>
+  new Failure(exitCode, 'BGP routing is switched off', 'To use it, upgrade with bgp.enabled=true');

@@ -20,7 +20,7 @@ import {
 import type { Condition, Resource } from '../../core/events/bgp.ts';
 import { didYouMean } from '../../core/names.ts';
 import { printable } from '../../core/sentences.ts';
-import { exit, Failure } from '../shared/failure.ts';
+import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
@@ -52,6 +52,7 @@ export async function whyBgp(
   const { kind, name } = target;
   const streams = ['watcher', 'aws-sync', 'bgp', 'publisher'] as const;
   const snapshot = new Snapshot(settings, await readLatest(log, streams, terminal.signal));
+  if (snapshot.isBgpOff) throw bgpIsOff(exit.notFine);
   const view = isRoutingTopic(kind)
     ? routingNamed(snapshot, target)
     : configNamed(snapshot, target);

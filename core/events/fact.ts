@@ -122,6 +122,12 @@ export type Probing = 'off' | 'tcp' | 'grpc';
  */
 export type Beside = 'assist' | 'pools';
 
+/**
+ * `without-cloud`: aws-sync is not installed. `off`: neither is bgp, and the events about BGP
+ * routing on the log are out of date (ADR 63).
+ */
+export type BgpLimit = 'without-cloud' | 'off';
+
 /** The fields of an EgressIP's spec that Sluice reads. */
 export type SpecField = 'egressIPs' | 'egressNodeSelector';
 
@@ -151,6 +157,8 @@ export type Fact =
       readonly beside?: Beside;
       /** `namespace/name` of a running Deployment of bgp-cloud-connector: BGP is left to it. */
       readonly successor?: string;
+      /** Absent = all components of BGP routing are installed. */
+      readonly bgp?: BgpLimit;
     }
   /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
   | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }

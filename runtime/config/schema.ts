@@ -197,6 +197,12 @@ export const environment = {
     'The server name for TLS to the agents; needs SLUICE_PROBE_CA_FILE.',
     text('the name in the certificate'),
   ),
+  bgp: setting(
+    'SLUICE_BGP',
+    'Tells the watcher that aws-sync is not installed, or with off, that bgp is not either.',
+    oneOf('on', 'without-cloud', 'off'),
+    'on',
+  ),
   frrNamespace: setting(
     'SLUICE_FRR_NAMESPACE',
     'The namespace in which frr-k8s runs and reads its FRRConfigurations.',

@@ -1,5 +1,5 @@
 /** The settings of the watcher, the same for a cluster and for a rehearsal. */
-import type { Beside, Probing } from '../../core/events/fact.ts';
+import type { Beside, BgpLimit, Probing } from '../../core/events/fact.ts';
 import { readSelector, type Selector } from '../../core/selector.ts';
 import type { Config } from './config.ts';
 import { type ProbeSettings, tuningOf } from './probe-file.ts';
@@ -16,6 +16,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly slotMs: number;
   readonly platform: string | undefined;
   readonly beside: Beside | undefined;
+  readonly bgp: BgpLimit | undefined;
   readonly watchesMachines: boolean;
   readonly frrNamespace: string;
   readonly clusterCidrs: readonly string[];
@@ -29,6 +30,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   excluded: readSelector(config.noHostSubnetNodes),
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
+  bgp: config.bgp === 'on' ? undefined : config.bgp,
   watchesMachines: config.machineApi === 'openshift',
   frrNamespace: config.frrNamespace,
   clusterCidrs: config.clusterCidrs.map(({ address, bits }) => `${address.text}/${bits}`),

@@ -5,8 +5,11 @@ import { allKinds, routingKinds, type State, written } from './targets/kinds.ts'
 export function apply(state: State, stored: StoredEvent): void {
   for (const kind of allKinds) kind.apply(state, stored);
   const { event } = stored;
-  if (event.kind !== 'PlatformObserved' || event.successor === state.successor) return;
+  if (event.kind !== 'PlatformObserved') return;
+  const isBgpOff = event.bgp === 'off';
+  if (event.successor === state.successor && isBgpOff === state.isBgpOff) return;
   state.successor = event.successor;
+  state.isBgpOff = isBgpOff;
   for (const kind of written(routingKinds))
     for (const target of kind.targets(state)) {
       target.writes.differences = 0;

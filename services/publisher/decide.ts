@@ -6,7 +6,7 @@ import { startWrite } from './reconcile/engine.ts';
 import { startLoadCheck } from './reconcile/load-check.ts';
 import { startRead } from './reconcile/unobserved.ts';
 import type { Work, WorkClass } from './state/queue.ts';
-import { isShadowed, kindOf, type State } from './targets/kinds.ts';
+import { isShadowed, isSwitchedOff, kindOf, type State } from './targets/kinds.ts';
 
 /** Objects looked at in one cycle: some milliseconds at most. */
 const SLICE = 200;
@@ -43,7 +43,7 @@ function start(state: State, work: Work): Action | undefined {
 /** Shadow mode: nothing is written; what would have been is reported once for each decision. */
 function shadow(state: State, work: Work): void {
   if (work.class === 'record') return dropEvents(state, work.item);
-  if (work.class === 'read') return;
+  if (work.class === 'read' || isSwitchedOff(state, work.item.kind)) return;
   const { differences, report } = kindOf(work.item).compare(state, work.item);
   work.item.writes.differences = differences.length;
   report?.();

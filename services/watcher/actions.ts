@@ -1,5 +1,5 @@
 /** The settings, inputs and actions of the watcher. */
-import type { Beside, Probing } from '../../core/events/fact.ts';
+import type { Beside, BgpLimit, Probing } from '../../core/events/fact.ts';
 import type { ProbeAnswer, ProbePath, ProbeRequest, WatchEvent } from '../../core/ports.ts';
 import type { Selector } from '../../core/selector.ts';
 
@@ -32,6 +32,8 @@ export interface Settings extends Tuning {
   /** The platform type, if it is configured and not read from the cluster. */
   readonly platform?: string | undefined;
   readonly beside?: Beside | undefined;
+  /** With `off`, no kind of BGP routing is read, and the facts about them stay as they are. */
+  readonly bgp?: BgpLimit | undefined;
   readonly watchesMachines?: boolean;
   /** Absent = that of OpenShift. */
   readonly frrNamespace?: string | undefined;

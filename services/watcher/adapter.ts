@@ -94,9 +94,10 @@ const STARTUP_MS = 30_000;
  */
 function routingWatches(
   { cluster, optional, clock }: Ports,
-  { frrNamespace }: Settings,
+  { frrNamespace, bgp }: Settings,
   signal: AbortSignal,
 ): readonly Watch[] {
+  if (bgp === 'off') return [];
   const used = Promise.withResolvers<void>();
   const noOperator = Promise.withResolvers<void>();
   const successorsKnown = Promise.withResolvers<void>();

@@ -1,6 +1,6 @@
 /** Emits a fact for each difference between the observed cluster and the last facts on the log. */
 import type { NewEvent } from '../../core/events/event.ts';
-import type { Fact } from '../../core/events/fact.ts';
+import type { BgpLimit, Fact } from '../../core/events/fact.ts';
 import { same } from '../../core/json.ts';
 import { OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { list } from '../../core/sentences.ts';
@@ -160,17 +160,23 @@ function evaluateProbes(state: State): readonly NewEvent[] {
 
 // The cluster as a whole.
 
+const bgpLimits: Readonly<Record<BgpLimit, string>> = {
+  'without-cloud': 'aws-sync is switched off',
+  off: 'BGP routing is switched off',
+};
+
 function platformChange(state: State): NewEvent | undefined {
   const { platform } = state;
   const reported = state.reportedPlatform();
   const infrastructureName = state.infrastructureName ?? reported?.infrastructureName ?? '';
   if (platform === undefined) return undefined;
-  const { beside } = state.settings;
+  const { beside, bgp } = state.settings;
   const successor = state.successor.running(reported?.successor);
   const isReported =
     platform === reported?.platform &&
     infrastructureName === reported.infrastructureName &&
     successor === reported.successor &&
+    bgp === reported.bgp &&
     beside === reported.beside;
   if (isReported) return undefined;
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
@@ -179,9 +185,11 @@ function platformChange(state: State): NewEvent | undefined {
     platform,
     infrastructureName,
     ...(successor !== undefined && { successor }),
+    ...(bgp !== undefined && { bgp }),
   };
   const held = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
-  const summary = `the platform${named} is ${platform}${held}`;
+  const limit = bgp === undefined ? '' : `; ${bgpLimits[bgp]}`;
+  const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : held}${limit}`;
   return beside === undefined
     ? emit(state, fact, summary)
     : emit(state, { ...fact, beside }, `${summary}; beside the built-in controller: ${beside}`);

@@ -1,4 +1,5 @@
 /** The chart, installed by Helm into a real API server, and its pods started as processes. */
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type ControlPlane,
@@ -35,7 +36,7 @@ export const namespace = 'sluice';
  * One NATS server, because three would not test more, and no probes, because the nodes of these
  * tests have no health port.
  */
-const trial: Values = { 'nats.replicas': 1, 'config.SLUICE_PROBES': 'off' };
+export const trial: Values = { 'nats.replicas': 1, 'config.SLUICE_PROBES': 'off' };
 
 export class Installed {
   readonly plane: ControlPlane;
@@ -49,10 +50,10 @@ export class Installed {
   }
 
   /** `helm upgrade --install`; creates the namespace if it is missing. */
-  upgrade(values: Values = {}): Promise<Ran> {
+  upgrade(values: Values = {}, ...flags: readonly string[]): Promise<Ran> {
     const what = ['upgrade', '--install', 'sluice', chart, '-n', namespace, '--create-namespace'];
     const env = { KUBECONFIG: this.plane.kubeconfig };
-    return this.helm.run([...what, ...asArgs({ ...trial, ...values })], env);
+    return this.helm.run([...what, ...flags, ...asArgs({ ...trial, ...values })], env);
   }
 
   get place(): PodPlace {
@@ -124,9 +125,21 @@ export class Installed {
     );
   }
 
+  /** Before an upgrade: the next `startComponents` starts those that the chart has then. */
+  async stopComponents(): Promise<void> {
+    await Promise.all([...this.components.values()].map(({ child }) => child.stop()));
+    this.components.clear();
+  }
+
+  /** Stops all pods, and removes their files with the event log. */
+  async removePods(): Promise<void> {
+    await this.stopComponents();
+    await Promise.all(this.servers.splice(0).map(({ child }) => child.stop()));
+    rmSync(join(this.plane.folder, 'pods'), { recursive: true, force: true });
+  }
+
   async stop(): Promise<void> {
-    for (const { child } of this.components.values()) await child.stop();
-    await Promise.all(this.servers.map(({ child }) => child.stop()));
+    await this.removePods();
     await this.plane.stop();
   }
 }

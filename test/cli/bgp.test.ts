@@ -1,6 +1,7 @@
 /** What `sluice status` and `sluice why` say of BGP routing. */
 import assert from 'node:assert/strict';
 import { adviceOn } from '../../analysis/bgp.ts';
+import { ClusterDiff } from '../../analysis/diff.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
 import { BgpSimulation } from '../services/bgp/field.ts';
@@ -34,6 +35,27 @@ async function explain(
   const code = await why(logOf(made.log), { target, ...more }, screen);
   return { code, text: screen.text() };
 }
+
+describe('with BGP routing switched off', () => {
+  const platform = { kind: 'PlatformObserved', platform: 'None', infrastructureName: '' } as const;
+
+  it('nothing of it is shown, compared or written, until it is switched on', async () => {
+    const made = await field();
+    made.observe({ ...platform, bgp: 'off' });
+    made.namespace('app2', 'late');
+    made.routing(givenRouting('late', { subnets: ['10.101.0.0/16'] }));
+    await made.rest();
+    assert.equal(made.object('ClusterUserDefinedNetwork', 'cluster-udn-late'), undefined);
+    assert.deepEqual(new ClusterDiff(made.log).all, []);
+    const { code, text } = await show(made);
+    assert.equal(code, 0, text);
+    assert.doesNotMatch(text, /BGP|prod/);
+    await assert.rejects(explain(made, 'cudnbgprouting/prod'), /BGP routing is switched off/);
+
+    await made.observe(platform).rest();
+    assert.equal((await explain(made, 'cudnbgprouting/late')).code, 0);
+  });
+});
 
 describe('sluice status with BGP routing', () => {
   it('shows zones, neighbors, sessions and routings', async () => {

@@ -45,6 +45,7 @@ describe('the settings', () => {
       probeServerName: '',
       awsPeersPerEndpoint: 20,
       machineApi: 'none',
+      bgp: 'on',
       frrNamespace: 'openshift-frr-k8s',
       clusterCidrs: [],
       drainOn: [],

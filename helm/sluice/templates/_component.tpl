@@ -31,6 +31,10 @@
 {{- if eq .component "watcher" }}
 - name: SLUICE_PODS
   value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}
+{{- if not (and .root.Values.bgp.enabled .root.Values.awsSync.enabled) }}
+- name: SLUICE_BGP
+  value: {{ ternary "without-cloud" "off" .root.Values.bgp.enabled | quote }}
+{{- end }}
 - name: SLUICE_PROBE_SETTINGS
   value: /etc/sluice/probes/probes.yaml
 {{- if .values.probeCaSecret }}

@@ -10,7 +10,7 @@ export function allDifferences(state: State): readonly Difference[] {
     [...kind.targets(state)].flatMap((target) => kind.compare(state, target).differences);
   return [
     ...written(egressKinds).flatMap((kind) => sorted(of(kind))),
-    ...sorted(written(routingKinds).flatMap(of)),
+    ...(state.isBgpOff ? [] : sorted(written(routingKinds).flatMap(of))),
   ];
 }
 

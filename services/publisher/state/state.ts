@@ -27,6 +27,8 @@ export class SharedState {
   readonly quietMs: number;
   /** The running Deployment of bgp-cloud-connector: BGP routing is only compared (ADR 62). */
   successor: string | undefined;
+  /** BGP routing is switched off: its objects are neither written nor compared (ADR 63). */
+  isBgpOff = false;
   /** When the last write was done. */
   wroteMs = 0;
   nowMs = 0;

@@ -41,8 +41,12 @@ const egressNames = new Set(egressKinds.flatMap(({ names }) => names));
 
 export const kindOf = ({ kind }: Target): AnyTargetKind<State> => must(byName.get(kind), kind);
 
-/** Whether objects of this kind are compared, and not written. */
-export const isShadowed = ({ mode, successor }: SharedState, kind: string): boolean =>
+/** Whether the log is out of date about objects of this kind, so that comparing them is wrong. */
+export const isSwitchedOff = ({ isBgpOff }: SharedState, kind: string): boolean =>
+  isBgpOff && !egressNames.has(kind);
+
+/** Whether objects of this kind are at most compared, and not written. */
+export const isShadowed = ({ mode, successor, isBgpOff }: SharedState, kind: string): boolean =>
   mode === 'shadow' ||
-  (successor !== undefined && !egressNames.has(kind)) ||
+  ((successor !== undefined || isBgpOff) && !egressNames.has(kind)) ||
   (mode !== 'enforce' && egressNames.has(kind) && !(mode === 'assist' && kind === 'node'));

@@ -1,5 +1,6 @@
 /** Which collections are watched for BGP routing, and when. */
 import assert from 'node:assert/strict';
+import type { BgpLimit } from '../../../core/events/fact.ts';
 import type { Cluster, WatchEvent } from '../../../core/ports.ts';
 import { watcherSources } from '../../../services/watcher/adapter.ts';
 import { round as yieldToEventLoop } from '../../../simulation/activity.ts';
@@ -29,9 +30,9 @@ class Door {
   readonly #feeds = new Map<string, (events: readonly WatchEvent[]) => void>();
   readonly #clock = new SimulatedClock();
 
-  constructor() {
+  constructor(bgp?: BgpLimit) {
     const cluster: Pick<Cluster, 'watch'> = { watch: (collection) => this.#watch(collection) };
-    const settings = { ...noProbes, platform: 'None' };
+    const settings = { ...noProbes, platform: 'None', bgp };
     const all = watcherSources(cluster as Cluster, this.#clock, settings)(this.stop.signal);
     for (const one of all) void this.#read(one as AsyncIterable<readonly WatchEvent[]>);
   }
@@ -92,6 +93,19 @@ describe('the watches of BGP routing', () => {
       await port.deliver(notServed(CONFIGS), notServed(ROUTINGS), listed(resource, []));
       assert.deepEqual(watchedOf(), routingCollections);
     });
+
+  it('do not exist while BGP routing is switched off', async () => {
+    const without = new Door('off');
+    await without.pass(600_000);
+    without.stop.abort();
+    assert.deepEqual([...without.watched].map((path) => path.split('/').at(-1) ?? '').toSorted(), [
+      'cloudprivateipconfigs',
+      'egressips',
+      'infrastructures',
+      'namespaces',
+      'nodes',
+    ]);
+  });
 
   it('confirm a missing kind once after 30 s', async () => {
     await port.deliver(listed(CONFIGS, []), notServed(CUDNS));
