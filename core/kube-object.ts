@@ -72,6 +72,9 @@ export function conditionsOf(status: unknown): readonly ObservedCondition[] {
 /** Prefix of the FRRConfigurations that OVN-Kubernetes generates. */
 export const GENERATED = 'ovnk-generated-';
 
+/** How the names of the RouteAdvertisements that Sluice makes for a `networkRef` begin. */
+export const REFERENCE_PREFIX = 'cudn-bgp-ref-';
+
 /** Whether Sluice makes or adopts FRRConfigurations of such a name (rule B2). */
 export const isFrrName = (name: string): boolean => /^cudn-bgp-|^bgp-cc-\d+$/.test(name);
 

@@ -38,6 +38,9 @@ const bgpRights: readonly Right[] = [
   ['publisher', 'create', kinds.FRRConfiguration],
 ];
 
+/** An installation may do without it (ADR 63). */
+const referenceRight: Right = ['publisher', 'delete', kinds.RouteAdvertisements];
+
 export async function rightsFinding(
   cluster: Cluster,
   release: Release,
@@ -51,8 +54,9 @@ export async function rightsFinding(
     return { check, state: 'unknown', detail: `the ${absent} has no pod`, advice: '' };
   const egressRights = egressRightsOf(setup);
   const rights = userOf(release, 'bgp') === '' ? egressRights : [...egressRights, ...bgpRights];
+  const asked = rights === egressRights ? rights : [...rights, referenceRight];
   const answers = await Promise.all(
-    rights.map((right) => cluster.request(reviewOf(release, right, frrNamespace), signal)),
+    asked.map((right) => cluster.request(reviewOf(release, right, frrNamespace), signal)),
   );
   const failed = answers.find(({ status }) => status !== 201);
   if (failed !== undefined) return unread(check, failed);
@@ -61,8 +65,12 @@ export async function rightsFinding(
     .map(([component, verb, { plural }, subresource]) => {
       return `the ${component} may not ${verb} ${plural}${subresource ? `/${subresource}` : ''}`;
     });
-  if (missing.length === 0) return ok(check, 'the watcher may read, the publisher may write');
-  return problem(check, list(missing), 'run helm upgrade, which restores the roles and bindings');
+  if (missing.length > 0)
+    return problem(check, list(missing), 'run helm upgrade, which restores the roles and bindings');
+  if (answers.every(({ body }) => property(body, 'status', 'allowed') === true))
+    return ok(check, 'the watcher may read, the publisher may write');
+  const detail = 'the publisher may not withdraw a networkRef, so it advertises none';
+  return { check, state: 'warning', detail, advice: 'give it that right (docs/guide/bgp.md)' };
 }
 
 /** A SubjectAccessReview is a question: the API server stores nothing. */

@@ -203,6 +203,11 @@ publisherPolicy:
   # -- Installs admission policies that limit the publisher to the writes that Sluice needs.
   enabled: true
 
+advertisementsPolicy:
+  # -- Lets the publisher change RouteAdvertisements of any name, with an admission policy that limits it to
+  # its own. A BGPRouting with `networkRef` needs this. It does not depend on `publisherPolicy`.
+  enabled: true
+
 # -- Network policies that allow only the connections that Sluice needs.
 networkPolicies:
   # -- Installs the network policies.

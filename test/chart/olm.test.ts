@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
-import { helm3, type Rendered } from '../../dev/controlplane/helm.ts';
+import { helm3, objectsIn, type Rendered } from '../../dev/controlplane/helm.ts';
 import { type BundleFiles, bundleOf, values } from '../../tools/chart/olm.ts';
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are read here
@@ -61,6 +61,35 @@ describe('the bundle for OLM', function () {
       permissions.flatMap(({ rules }: Any) => rules.flatMap(({ resources }: Any) => resources)),
       ['configmaps', 'pods'],
     );
+  });
+
+  it('reaches any RouteAdvertisements only with the file that has the policy first', () => {
+    const changes = ({ resources, verbs }: Any): boolean =>
+      resources.includes('routeadvertisements') && verbs.includes('delete');
+    const own = csv.spec.install.spec.clusterPermissions.flatMap(({ rules }: Any) => rules);
+    assert.deepEqual(
+      own.filter(changes).map(({ resourceNames }: Any) => resourceNames),
+      [['cudn-bgp-route-advertisements', 'bgp-cc-route-advertisements']],
+    );
+    const added = objectsIn(files['publisher-policies.yaml'] ?? '').filter(
+      ({ metadata }) => metadata.name === 'sluice-publisher-advertisements',
+    );
+    assert.deepEqual(
+      added.map(({ kind }) => kind),
+      [
+        'ValidatingAdmissionPolicy',
+        'ValidatingAdmissionPolicyBinding',
+        'ClusterRole',
+        'ClusterRoleBinding',
+      ],
+    );
+    assert.deepEqual(added[2]?.['rules'], [
+      {
+        apiGroups: ['k8s.ovn.org'],
+        resources: ['routeadvertisements'],
+        verbs: ['get', 'patch', 'delete'],
+      },
+    ]);
   });
 
   it('has every account that OLM does not create itself', () => {

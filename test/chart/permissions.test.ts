@@ -50,12 +50,13 @@ const written: readonly Question[] = [
   ['patch', 'events.k8s.io', 'events', { namespace: 'default' }],
   ['delete', 'cloud.network.openshift.io', 'cloudprivateipconfigs'],
   ['patch', 'operator.openshift.io', 'networks', { name: 'cluster' }],
-  ['patch', 'networking.openshift.io', 'cudnbgpconfigs/status', { name: 'cluster' }],
+  ['patch', 'networking.openshift.io', 'cudnbgpconfigs/status'],
   ['patch', 'networking.openshift.io', 'cudnbgproutings/status'],
   ['patch', 'networking.openshift.io', 'bgpcloudconfigurations/status'],
   ['patch', 'networking.openshift.io', 'bgproutings/status'],
   ['delete', 'k8s.ovn.org', 'clusteruserdefinednetworks'],
-  ['delete', 'k8s.ovn.org', 'routeadvertisements', { name: 'cudn-bgp-route-advertisements' }],
+  // references.test.ts has the limits of this right.
+  ['delete', 'k8s.ovn.org', 'routeadvertisements'],
   ['create', 'frrk8s.metallb.io', 'frrconfigurations', frr],
 ];
 
@@ -71,8 +72,8 @@ const unwritable: readonly Question[] = [
   ['patch', 'apps', 'deployments', { namespace: 'ovn-kubernetes', name: 'ovnkube-control-plane' }],
   ['patch', 'operator.openshift.io', 'networks', { name: 'other' }],
   ['delete', 'operator.openshift.io', 'networks', { name: 'cluster' }],
-  ['patch', 'networking.openshift.io', 'cudnbgpconfigs', { name: 'other' }],
-  ['delete', 'k8s.ovn.org', 'routeadvertisements', { name: 'default' }],
+  ['delete', 'networking.openshift.io', 'cudnbgpconfigs', { name: 'cluster' }],
+  ['deletecollection', 'k8s.ovn.org', 'routeadvertisements'],
   ['create', 'frrk8s.metallb.io', 'frrconfigurations', { namespace: 'default' }],
   ['create', 'events.k8s.io', 'events', { namespace: 'kube-system' }],
   ['get', '', 'secrets', { namespace }],

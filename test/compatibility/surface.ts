@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProgramSpec } from '../../adapters/command-line.ts';
-import { isObject, property } from '../../core/json.ts';
+import { isObject, property, textOf } from '../../core/json.ts';
 
 /** A message as NATS stores it; `data` is base64. */
 export interface StoredMessage {
@@ -116,6 +116,7 @@ function reasonsOf(checkout: string): string[] {
 /** The part of the surface that needs no running component. */
 export async function declaredIn(checkout: string): Promise<string[]> {
   return [
+    `version ${textOf(property(JSON.parse(textIn(checkout, 'package.json')), 'version'))}`,
     ...(await commandsOf(checkout)),
     ...(await settingsOf(checkout)),
     ...reasonsOf(checkout),

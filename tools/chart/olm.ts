@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYaml, parseYamlDocuments, stringifyYaml } from '../../adapters/yaml.ts';
+import { same } from '../../core/json.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { chart, type Helm, type Rendered, type Values } from '../../dev/controlplane/helm.ts';
@@ -23,6 +24,7 @@ export const values: Values = {
   'statusPolicy.enabled': false,
   'specPolicy.enabled': false,
   'publisherPolicy.enabled': false,
+  'advertisementsPolicy.enabled': false,
   // The same bundle must work on ROSA, which rejects pods that tolerate the control plane.
   'placement.controlPlane': false,
   runAsUser: null,
@@ -37,6 +39,9 @@ const mediaTypes = {
   'operators.operatorframework.io.bundle.channel.default.v1': 'alpha',
   'com.redhat.openshift.versions': 'v4.21',
 };
+
+/** The version of the last released bundle. */
+const PREVIOUS_VERSION: string = '0.2.0';
 
 const crds = ['cudnbgpconfigs', 'cudnbgproutings', 'bgpcloudconfigurations', 'bgproutings'];
 
@@ -67,7 +72,30 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
     ...Object.fromEntries(plain.map((object) => [fileOf(object), yaml(withoutHelm(object))])),
     'bundle/metadata/annotations.yaml': yaml({ annotations: mediaTypes }),
     'bundle.Dockerfile': dockerfile(),
+    'publisher-policies.yaml': await publisherPolicies(helm, rendered),
   };
+}
+
+/**
+ * What an administrator applies beside the bundle: the policies that limit the publisher, and after
+ * them the rights that it may have only under these (ADR 63).
+ */
+async function publisherPolicies(helm: Helm, bundled: Rendered): Promise<string> {
+  const enabled = { 'publisherPolicy.enabled': true, 'advertisementsPolicy.enabled': true };
+  const limited = await helm.objects({ ...values, ...enabled });
+  const account = 'sluice-publisher';
+  const rulesIn = (rendered: Rendered): Rule[] => rendered.one('ClusterRole', account).rules;
+  const rules = rulesIn(limited).filter((rule) => !rulesIn(bundled).some((one) => same(one, rule)));
+  const name = `${account}-advertisements`;
+  const binding = limited.one('ClusterRoleBinding', account);
+  const objects: readonly ApiObject[] = [
+    ...limited.all.filter(({ kind }) => kind.startsWith('ValidatingAdmissionPolicy')),
+    { ...limited.one('ClusterRole', account), metadata: { name }, rules },
+    { ...binding, metadata: { name }, roleRef: { ...binding.roleRef, name } },
+  ];
+  return objects
+    .map((one) => yaml({ ...one, metadata: { name: one.metadata.name } }))
+    .join('---\n');
 }
 
 /** The examples of these kinds in `docs/guide/bgp.md`. */
@@ -120,6 +148,8 @@ egress IPs to nodes and keeps pod networks routed over BGP, on bare metal and on
 * the Secrets \`sluice-nats-watcher\`, \`-assigner\`, \`-bgp\`, \`-aws-sync\` and \`-publisher\`,
   with the keys \`username\` and \`password\`
 * the Secret \`sluice-nats-ca\` with the key \`ca.crt\`
+* the objects in \`olm/publisher-policies.yaml\` of Sluice's repository: the admission policies
+  that limit the publisher, and the right that a BGPRouting with \`networkRef\` needs
 
 Set the address of NATS in \`spec.config.env\` of the Subscription, as \`NATS_URL\`. The Helm chart
 of Sluice includes NATS.
@@ -168,6 +198,8 @@ export function clusterServiceVersion(
         capabilities: 'Seamless Upgrades',
         categories: 'Networking',
         containerImage: imageOf(rendered.of('Deployment')[0]),
+        // Earlier versions are upgraded directly, whichever of them a catalog has.
+        'olm.skipRange': `<${version}`,
         'operatorframework.io/suggested-namespace': 'sluice',
       },
     },
@@ -175,6 +207,7 @@ export function clusterServiceVersion(
       displayName: 'Sluice',
       description,
       version,
+      replaces: `sluice.v${PREVIOUS_VERSION}`,
       maturity: 'alpha',
       minKubeVersion: '1.31.0',
       keywords: ['egress', 'egressip', 'ovn-kubernetes', 'bgp', 'frr', 'networking'],

@@ -10,6 +10,7 @@ const owned = new Set([
   'NATS_PASSWORD',
   'NATS_CA',
   'KUBECONFIG',
+  'SLUICE_BGP',
   'SLUICE_HEALTH_PORT',
   'SLUICE_INSTANCE',
   'SLUICE_LOG_RECORD',
@@ -152,6 +153,7 @@ export function valuesSchema(): Schema {
       statusPolicy: closed({ enabled: flag }),
       specPolicy: closed({ enabled: flag }),
       publisherPolicy: closed({ enabled: flag }),
+      advertisementsPolicy: closed({ enabled: flag }),
       networkPolicies,
       runbookUrl: matching(String.raw`^(https?://\S+)?$`),
       serviceMonitor: closed({

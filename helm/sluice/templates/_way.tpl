@@ -121,3 +121,8 @@ true
 {{- define "sluice.watchesMachines" -}}
 {{- if eq (dig "SLUICE_MACHINE_API" "" (.Values.config | default dict)) "openshift" }}true{{ end }}
 {{- end -}}
+
+{{/* Not empty if a policy limits the publisher to its own RouteAdvertisements, so that its role need not (ADR 63). */}}
+{{- define "sluice.limitsAdvertisements" -}}
+{{- if and .Values.bgp.enabled (dig "enabled" true (.Values.advertisementsPolicy | default dict)) }}true{{ end }}
+{{- end -}}

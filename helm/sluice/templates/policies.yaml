@@ -31,11 +31,17 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- $texts := list }}
 {{- if dig "enabled" true (.Values.publisherPolicy | default dict) }}
-{{- $texts := list (.Files.Get "policies/publisher.yaml") (.Files.Get (printf "policies/publisher-%s.yaml" $way)) }}
+{{- $texts = list (.Files.Get "policies/publisher.yaml") (.Files.Get (printf "policies/publisher-%s.yaml" $way)) }}
 {{- if include "sluice.watchesMachines" . }}
 {{- $texts = append $texts (.Files.Get "policies/publisher-machine.yaml") }}
 {{- end }}
+{{- end }}
+{{- if include "sluice.limitsAdvertisements" . }}
+{{- $texts = append $texts (.Files.Get "policies/advertisements.yaml") }}
+{{- end }}
+{{- if $texts }}
 {{- $text := compact $texts | join "---\n" | replace "system:serviceaccount:sluice:sluice-publisher" $user }}
 {{- if semverCompare "<1.31-0" .Capabilities.KubeVersion.Version }}
 {{- /* Kubernetes 1.30 cannot compare IP addresses in expressions, so IPv6 addresses are not checked. */}}

@@ -37,14 +37,10 @@ rules:
     resources: [networks]
     resourceNames: [cluster]
     verbs: [get, patch]
+  # Under the CRDs of the original operators a config may have any name; its status then says that it is wrong.
   - apiGroups: [networking.openshift.io]
-    resources: [cudnbgpconfigs, cudnbgpconfigs/status]
-    resourceNames: [cluster]
+    resources: [cudnbgpconfigs, cudnbgpconfigs/status, cudnbgproutings, cudnbgproutings/status]
     verbs: [get, patch]
-  - apiGroups: [networking.openshift.io]
-    resources: [cudnbgproutings, cudnbgproutings/status]
-    verbs: [get, patch]
-  # A BGPCloudConfiguration may have any name; its status then says that it is wrong.
   - apiGroups: [networking.openshift.io]
     resources:
       [bgpcloudconfigurations, bgpcloudconfigurations/status, bgproutings, bgproutings/status]
@@ -59,7 +55,10 @@ rules:
     verbs: [create]
   - apiGroups: [k8s.ovn.org]
     resources: [routeadvertisements]
-    resourceNames: [cudn-bgp-route-advertisements]
+    {{- if not (include "sluice.limitsAdvertisements" .) }}
+    # Without policies/advertisements.yaml, only the names keep the objects of others out of reach.
+    resourceNames: [cudn-bgp-route-advertisements, bgp-cc-route-advertisements]
+    {{- end }}
     verbs: [get, patch, delete]
   {{- end }}
 ---

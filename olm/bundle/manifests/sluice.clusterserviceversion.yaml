@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.2.0
+  name: sluice.v0.3.0
   annotations:
     alm-examples: |-
       [
@@ -113,7 +113,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.2.0
+    containerImage: sluice:0.3.0
+    olm.skipRange: <0.3.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -127,10 +128,13 @@ spec:
     * the Secrets `sluice-nats-watcher`, `-assigner`, `-bgp`, `-aws-sync` and `-publisher`,
       with the keys `username` and `password`
     * the Secret `sluice-nats-ca` with the key `ca.crt`
+    * the objects in `olm/publisher-policies.yaml` of Sluice's repository: the admission policies
+      that limit the publisher, and the right that a BGPRouting with `networkRef` needs
 
     Set the address of NATS in `spec.config.env` of the Subscription, as `NATS_URL`. The Helm chart
     of Sluice includes NATS.
-  version: 0.2.0
+  version: 0.3.0
+  replaces: sluice.v0.2.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
@@ -196,7 +200,7 @@ spec:
         description: EgressIP, provided by the platform.
   relatedImages:
     - name: sluice
-      image: sluice:0.2.0
+      image: sluice:0.3.0
   install:
     strategy: deployment
     spec:
@@ -226,7 +230,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.2.0
+                  app.kubernetes.io/version: 0.3.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
@@ -288,7 +292,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.2.0
+                    image: sluice:0.3.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -392,7 +396,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.2.0
+                  app.kubernetes.io/version: 0.3.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
@@ -454,7 +458,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.2.0
+                    image: sluice:0.3.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -558,7 +562,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.2.0
+                  app.kubernetes.io/version: 0.3.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
@@ -620,7 +624,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.2.0
+                    image: sluice:0.3.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -724,7 +728,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.2.0
+                  app.kubernetes.io/version: 0.3.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
@@ -786,7 +790,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.2.0
+                    image: sluice:0.3.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -896,7 +900,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.2.0
+                  app.kubernetes.io/version: 0.3.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
@@ -958,7 +962,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.2.0
+                    image: sluice:0.3.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -1178,14 +1182,6 @@ spec:
               resources:
                 - cudnbgpconfigs
                 - cudnbgpconfigs/status
-              resourceNames:
-                - cluster
-              verbs:
-                - get
-                - patch
-            - apiGroups:
-                - networking.openshift.io
-              resources:
                 - cudnbgproutings
                 - cudnbgproutings/status
               verbs:
@@ -1222,6 +1218,7 @@ spec:
                 - routeadvertisements
               resourceNames:
                 - cudn-bgp-route-advertisements
+                - bgp-cc-route-advertisements
               verbs:
                 - get
                 - patch

@@ -109,7 +109,6 @@ export function isAsDesired(
 export const FRR_PREFIX = 'cudn-bgp-';
 export const CUDN_PREFIX = 'cluster-udn-';
 const ROUTE_ADVERTISEMENTS_NAME = 'cudn-bgp-route-advertisements';
-export const REFERENCE_PREFIX = 'cudn-bgp-ref-';
 export const ADOPTED_ADVERTISEMENTS_NAME = 'bgp-cc-route-advertisements';
 
 /**

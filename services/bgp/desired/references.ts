@@ -2,6 +2,7 @@
 import { NETWORK_REF } from '../../../core/annotations.ts';
 import type { BgpRouting } from '../../../core/events/bgp.ts';
 import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
+import { REFERENCE_PREFIX } from '../../../core/kube-object.ts';
 import type { Snapshot, State } from '../state.ts';
 import {
   absent,
@@ -11,7 +12,6 @@ import {
   ownLabels,
   ownReferenceObjects,
   present,
-  REFERENCE_PREFIX,
 } from './object.ts';
 import { currentSpec, specSelecting } from './route-advertisements.ts';
 

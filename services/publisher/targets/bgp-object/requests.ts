@@ -1,6 +1,7 @@
 /** The smallest request that makes an object of BGP routing as desired. */
 import { hasLabel } from '../../../../core/annotations.ts';
 import { parseJson, property } from '../../../../core/json.ts';
+import { REFERENCE_PREFIX } from '../../../../core/kube-object.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
 import {
@@ -16,11 +17,19 @@ import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
 
 export function objectWrite(target: BgpObjectTarget, step: BgpObjectStep): WriteRequests {
   const requests = [requestOf(target, step)];
-  if (step.verb === 'create') return { requests, readExisting: getRequest(target.path) };
+  if (step.verb === 'create')
+    return { requests, readExisting: getRequest(target.path), ...reachOf(target) };
   const overlaps = (fields: unknown): boolean =>
     (property(fields, 'f:spec') ?? property(fields, 'f:metadata', 'f:labels')) !== undefined;
   return { requests, overlaps };
 }
+
+/**
+ * A role may allow the creation of any RouteAdvertisements, and everything else only for fixed
+ * names. A network that could not be withdrawn is not advertised: the read is refused (ADR 63).
+ */
+const reachOf = ({ name, path }: BgpObjectTarget): Pick<WriteRequests, 'preconditions'> =>
+  name.startsWith(REFERENCE_PREFIX) ? { preconditions: [{ path, holds: () => true }] } : {};
 
 function requestOf(target: BgpObjectTarget, { verb, uid }: BgpObjectStep): KubeRequest {
   const { object, path, desired } = target;

@@ -1,0 +1,316 @@
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-egressip
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - k8s.ovn.org
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - egressips
+          - egressips/status
+  validations:
+    - expression: object.spec == oldObject.spec
+      message: The publisher may not change the spec of an EgressIP.
+    - expression: variables.now.all(key, key == 'k8s.ovn.org/egressip-mark' || (key in variables.before && variables.before[key] == variables.now[key])) && variables.before.all(key, key in variables.now)
+      message: The publisher may only change the mark among the annotations of an EgressIP.
+    - expression: "(has(object.metadata.labels) ? object.metadata.labels : {}) == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}) && (has(object.metadata.finalizers) ? object.metadata.finalizers : []) == (has(oldObject.metadata.finalizers) ? oldObject.metadata.finalizers : [])"
+      message: The publisher may not change labels or finalizers of an EgressIP.
+    - expression: variables.items.all(item, item.egressIP in variables.addresses || item in variables.oldItems)
+      message: The publisher may only assign addresses that the spec of the EgressIP lists.
+    - expression: variables.conditions == variables.oldConditions
+      message: The publisher may only write the conditions Assigned and Ready of an EgressIP.
+  variables:
+    - expression: "has(object.metadata.annotations) ? object.metadata.annotations : {}"
+      name: now
+    - expression: "has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}"
+      name: before
+    - expression: "has(object.status) && has(object.status.items) ? object.status.items : []"
+      name: items
+    - expression: "has(oldObject.status) && has(oldObject.status.items) ? oldObject.status.items : []"
+      name: oldItems
+    - expression: "has(object.status) && has(object.status.conditions) ? object.status.conditions.filter(one, !(one.type in ['Assigned', 'Ready'])) : []"
+      name: conditions
+    - expression: "has(oldObject.status) && has(oldObject.status.conditions) ? oldObject.status.conditions.filter(one, !(one.type in ['Assigned', 'Ready'])) : []"
+      name: oldConditions
+    - expression: "object.spec.egressIPs.map(one, isIP(one) ? string(ip(one)) : one.lowerAscii().replace('::ffff:', ''))"
+      name: addresses
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-cloud
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - cloud.network.openshift.io
+        apiVersions:
+          - "*"
+        operations:
+          - CREATE
+          - UPDATE
+          - DELETE
+        resources:
+          - cloudprivateipconfigs
+  validations:
+    - expression: request.operation == 'DELETE' || !object.metadata.name.matches( '^(0|127|169[.]254|22[4-9]|23[0-9]|24[0-9]|25[0-5])[.]' + '|^(100[.]100[.]100[.]200|168[.]63[.]129[.]16|192[.]0[.]0[.]192)$' + '|^(0000[.]){5}ffff[.]|^(0000[.]){7}000[01]$|^fe[89ab]|^ff|^fd00[.]0ec2[.](0000[.]){5}0254$')
+      message: The publisher may not request link-local, loopback, multicast or metadata addresses.
+    - expression: request.operation == 'DELETE' || (has(object.metadata.annotations) && variables.owner in object.metadata.annotations && object.metadata.annotations[variables.owner] != '')
+      message: The publisher may only write CloudPrivateIPConfigs that name the EgressIP they belong to.
+    - expression: request.operation == 'CREATE' || (has(oldObject.metadata.annotations) && variables.owner in oldObject.metadata.annotations)
+      message: The publisher may not change CloudPrivateIPConfigs that belong to no EgressIP.
+  variables:
+    - expression: "'k8s.ovn.org/egressip-owner-ref'"
+      name: owner
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-network
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - operator.openshift.io
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - networks
+  validations:
+    - expression: variables.now.all(key, key in ['additionalRoutingCapabilities', 'defaultNetwork'] || (key in variables.before && variables.before[key] == variables.now[key])) && variables.before.all(key, key in variables.now) && variables.network.all(key, key == 'ovnKubernetesConfig' || (key in variables.oldNetwork && variables.oldNetwork[key] == variables.network[key])) && variables.oldNetwork.all(key, key in variables.network) && variables.ovn.all(key, key == 'routeAdvertisements' || (key in variables.oldOvn && variables.oldOvn[key] == variables.ovn[key])) && variables.oldOvn.all(key, key in variables.ovn)
+      message: The publisher may only switch on FRR and route advertisements in the Network.
+  variables:
+    - expression: "has(object.spec) ? object.spec : {}"
+      name: now
+    - expression: "has(oldObject.spec) ? oldObject.spec : {}"
+      name: before
+    - expression: "'defaultNetwork' in variables.now ? variables.now.defaultNetwork : {}"
+      name: network
+    - expression: "'defaultNetwork' in variables.before ? variables.before.defaultNetwork : {}"
+      name: oldNetwork
+    - expression: "'ovnKubernetesConfig' in variables.network ? variables.network.ovnKubernetesConfig : {}"
+      name: ovn
+    - expression: "'ovnKubernetesConfig' in variables.oldNetwork ? variables.oldNetwork.ovnKubernetesConfig : {}"
+      name: oldOvn
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-routing
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - k8s.ovn.org
+        apiVersions:
+          - "*"
+        operations:
+          - CREATE
+          - UPDATE
+          - DELETE
+        resources:
+          - clusteruserdefinednetworks
+          - routeadvertisements
+      - apiGroups:
+          - frrk8s.metallb.io
+        apiVersions:
+          - "*"
+        operations:
+          - CREATE
+          - UPDATE
+          - DELETE
+        resources:
+          - frrconfigurations
+  validations:
+    - expression: request.operation == 'DELETE' || (has(object.metadata.labels) && variables.label in object.metadata.labels && object.metadata.labels[variables.label] in variables.managers)
+      message: The publisher may only write objects with the label of Sluice's BGP routing.
+    - expression: request.operation == 'CREATE' || (has(oldObject.metadata.labels) && variables.label in oldObject.metadata.labels && oldObject.metadata.labels[variables.label] in variables.managers) || (has(oldObject.metadata.managedFields) && oldObject.metadata.managedFields.exists(one, one.manager == 'sluice'))
+      message: The publisher may not change objects that Sluice did not create.
+    - expression: request.operation == 'CREATE' || request.resource.resource != 'clusteruserdefinednetworks' || !has(oldObject.metadata.labels) || !(variables.optIn in oldObject.metadata.labels) || oldObject.metadata.labels[variables.optIn] != oldObject.metadata.uid
+      message: The publisher may not change a network that is offered for a reference.
+    - expression: request.operation == 'DELETE' || request.resource.resource != 'frrconfigurations' || !has(object.spec.raw) || variables.isKnownRaw || (request.operation == 'UPDATE' && has(oldObject.spec.raw) && object.spec.raw == oldObject.spec.raw)
+      message: The publisher may not write raw FRR configuration.
+  variables:
+    - expression: "'app.kubernetes.io/managed-by'"
+      name: label
+    - expression: "request.operation == 'CREATE' ? ['cudn-bgp-routing-operator'] : ['cudn-bgp-routing-operator', 'bgp-cloud-connector']"
+      name: managers
+    - expression: "'networking.openshift.io/bgp-network-ref'"
+      name: optIn
+    - expression: "has(object.spec.bgp) && has(object.spec.bgp.routers) ? object.spec.bgp.routers : []"
+      name: routers
+    - expression: "size(variables.routers) == 1 && !has(variables.routers[0].vrf) && has(variables.routers[0].neighbors) ? variables.routers[0].neighbors : []"
+      name: neighbors
+    - expression: size(variables.neighbors) > 0 && variables.neighbors.all(one, has(one.address) && isIP(one.address)) && has(object.spec.raw.priority) && object.spec.raw.priority == 20 && has(object.spec.raw.rawConfig) && object.spec.raw.rawConfig == '      router bgp ' + string(variables.routers[0].asn) + '\n' + variables.neighbors.map(one, '       neighbor ' + one.address + ' disable-connected-check\n').join('')
+      name: isKnownRaw
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-resources
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - networking.openshift.io
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - cudnbgpconfigs
+          - cudnbgproutings
+          - bgpcloudconfigurations
+          - bgproutings
+  validations:
+    - expression: "object.spec == oldObject.spec && (has(object.metadata.labels) ? object.metadata.labels : {}) == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}) && (has(object.metadata.annotations) ? object.metadata.annotations : {}) == (has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {})"
+      message: The publisher may only change the finalizer and the status.
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-advertisements
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - k8s.ovn.org
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+          - DELETE
+        resources:
+          - routeadvertisements
+  validations:
+    - expression: oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') in ['cudn-bgp-routing-operator', 'bgp-cloud-connector'] || (has(oldObject.metadata.managedFields) && oldObject.metadata.managedFields.exists(one, one.manager == 'sluice'))
+      message: The publisher may not change objects that Sluice did not create.
+    - expression: oldObject.metadata.name.matches('^cudn-bgp-|^bgp-cc-(route-advertisements|ref-[0-9a-f]{32})$')
+      message: The publisher may only change RouteAdvertisements with a name that Sluice uses.
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-egressip
+spec:
+  policyName: sluice-publisher-egressip
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-cloud
+spec:
+  policyName: sluice-publisher-cloud
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-network
+spec:
+  policyName: sluice-publisher-network
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-routing
+spec:
+  policyName: sluice-publisher-routing
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-resources
+spec:
+  policyName: sluice-publisher-resources
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-advertisements
+spec:
+  policyName: sluice-publisher-advertisements
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: sluice-publisher-advertisements
+rules:
+  - apiGroups:
+      - k8s.ovn.org
+    resources:
+      - routeadvertisements
+    verbs:
+      - get
+      - patch
+      - delete
+---
+# Made by `make chart`.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: sluice-publisher-advertisements
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: sluice-publisher-advertisements
+subjects:
+  - kind: ServiceAccount
+    name: sluice-publisher
+    namespace: sluice
