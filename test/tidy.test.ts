@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
-import './documents.test.ts';
 
 const layers = ['core', 'runtime', 'adapters', 'services', 'analysis', 'simulation', 'cli'];
 
@@ -120,6 +119,18 @@ const leaksNothing: Rule = (_, text) => [
   ...lines(text, registry, 'names a registry'),
 ];
 
+/** `Date.now() - startMs`, `process.cpuUsage(before)`: how long something took on this machine. */
+const elapsed = String.raw`(?:Date|performance)\.now\(\) - \w|cpuUsage\(\w|hrtime`;
+
+/** A busy machine breaks such a limit. It finds `<` after the time, or after a name for it. */
+const hasNoTimeLimit: Rule = (_, text) => {
+  const code = codeOf(text);
+  const names = [...code.matchAll(new RegExp(String.raw`(\w+) = .*(?:${elapsed})`, 'g'))];
+  const times = [`(?:${elapsed})[^,]*`, ...names.map(([, name]) => String.raw`\b${name}`)];
+  const complaint = 'limits real time: assert it in virtual time, or in test/bench';
+  return lines(code, new RegExp(`assert.*(?:${times.join('|')}) <=? `), complaint);
+};
+
 /** These compute and do no I/O, so they need no adapter. */
 const computing = /^package:(zod|yaml|jsonpath-plus|rfc6902|tar-stream|preact)$/;
 
@@ -165,6 +176,8 @@ describe('the project', function () {
   follows('begins each file with a sentence', startsWithSentence, all);
   follows('gives each file a name that says what is in it', isNamed, all);
   follows('uses the words of the field', usesVocabulary, texts);
+  const suites = tests.filter((file) => file.endsWith('.test.ts') && file !== 'test/tidy.test.ts');
+  follows('has no test with an upper limit on real time', hasNoTimeLimit, suites);
   follows('has no unfinished part, machine path or registry', leaksNothing, texts);
 
   it('has no cycle through a dynamic import, which oxlint does not follow', () => {
@@ -249,6 +262,13 @@ describe('a rule for source files', () => {
     refuses(isPureCode, 'services/bgp/a.ts', 'await x();\n', /waits/);
     assert.deepEqual(isPureCode('services/bgp/main.ts', 'await x();\nprocess.exit(1);\n'), []);
     assert.deepEqual(isPureCode('core/a.ts', '// Not new Date().\n'), []);
+  });
+
+  it('finds upper limits on real time, and allows lower ones', () => {
+    const took = 'const tookMs = performance.now() - startMs;\n';
+    refuses(hasNoTimeLimit, 'a', `${took}assert.ok(tookMs < 500);`, /2: limits real time/);
+    refuses(hasNoTimeLimit, 'a', 'assert.ok(Date.now() - startMs <= 500);', /1: limits real time/);
+    assert.deepEqual(hasNoTimeLimit('a', `${took}assert.ok(tookMs >= 500);`), []);
   });
 
   it('finds wide lines, vague names, literals that are spread, and leaks', () => {

@@ -7,6 +7,7 @@ import { runService } from '../../runtime/service-run.ts';
 import { initialStats } from '../../runtime/stats.ts';
 import { assigner } from '../../services/assigner/service.ts';
 import { egressIPAt, nodeAt, sees, synced, ZONES } from './cluster.ts';
+import { timed } from './measure.ts';
 import { MemoryLog } from './memory-log.ts';
 import type { Row } from './row.ts';
 
@@ -90,10 +91,4 @@ function placedIn(log: MemoryLog): number {
     .map(({ event }) => event)
     .filter((event) => event.kind === 'EgressIPDecided');
   return decisions.reduce((sum, { placements }) => sum + placements.length, 0);
-}
-
-async function timed(work: () => Promise<unknown>): Promise<number> {
-  const started = performance.now();
-  await work();
-  return performance.now() - started;
 }

@@ -25,7 +25,7 @@ async function eachCase(sluice: LabSystem): Promise<readonly Row[]> {
   for (const { name, moves, run } of cases) {
     await prepare(sluice);
     const { outMs, path } = await run(sluice);
-    rows.push({ name: `no egress: ${name}`, value: outMs, unit: 'ms' });
+    rows.push({ name: `no egress: ${name}`, value: outMs, unit: 'ms', limit: 30_000 });
     if (!moves) rows.push({ name: `moves: ${name}`, value: path.length, unit: '', limit: 0 });
   }
   return rows;

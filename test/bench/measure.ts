@@ -36,3 +36,10 @@ export function costOf(pid: number): Readonly<Record<'memoryMb' | 'peakMb' | 'cp
     cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS,
   };
 }
+
+/** In milliseconds. */
+export async function timed(work: () => Promise<unknown>): Promise<number> {
+  const started = performance.now();
+  await work();
+  return performance.now() - started;
+}

@@ -12,7 +12,9 @@ import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
+import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
+import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
 import { isMissed, type Row } from './row.ts';
 import { benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
@@ -22,6 +24,7 @@ import { benchYear } from './year.ts';
 // The assigner is first, because its peak of memory is that of this process.
 const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   assigner: benchAssigner,
+  'one-egressip': benchOneEgressIP,
   probes: benchProbes,
   watcher: benchWatcher,
   aws: benchAws,
@@ -37,6 +40,10 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'move-2000': () => benchLargeMove(2_000),
   'namespaces-why': benchWhyPod,
   'namespaces-move': benchMoveWithNamespaces,
+  'reaction-standby': benchStandby,
+  'reaction-nats': benchNats,
+  'reaction-drift': benchDrift,
+  'reaction-attack': benchAttack,
   egress: benchEgress,
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),

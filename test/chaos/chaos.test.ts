@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { playRound } from './round.ts';
 import { Site } from './site.ts';
 import { lineOf } from './table.ts';
+import { fixture } from '../fixture.ts';
 
 /** The number of the round decides what is random in it. */
 const rounds = {
@@ -20,20 +21,22 @@ const rounds = {
 
 describe('Sluice', function () {
   this.timeout(240_000);
-  let site: Site | undefined;
-  const open = async (): Promise<Site> => (site ??= await Site.open());
-  before(open);
-  after(() => site?.stop());
+  let site: Site;
+  fixture(
+    async () => {
+      site = await Site.open();
+    },
+    () => site?.stop(),
+  );
 
   for (const [kind, round] of Object.entries(rounds))
     it(`recovers after this failure: ${kind}`, async () => {
-      const result = await playRound(await open(), { seed: 1, round, kind, longestMs: 2_000 });
-      assert.deepEqual(result.violations, [], lineOf(result));
+      const result = await playRound(site, { seed: 1, round, kind, longestMs: 2_000 });
+      assert.deepEqual(result.violations, [], [...result.violations, lineOf(result)].join('\n'));
       assert.ok(result.handovers.every(({ takeoverMs }) => takeoverMs >= 0));
     });
 
   it('writes nothing for 5 s after all failures', async () => {
-    const here = await open();
-    assert.ok(await here.isIdle(5_000), here.snapshot());
+    assert.ok(await site.isIdle(5_000), `something is still being written:${site.snapshot()}`);
   });
 });

@@ -15,7 +15,8 @@ const results: Result[] = [];
 let site: Site | undefined;
 for (const [index, kind] of plan.entries()) {
   site ??= await Site.open();
-  const result = await playRound(site, { seed, round: index + 1, kind, longestMs: 20_000 });
+  const options = { seed, round: index + 1, kind, longestMs: 20_000, goalS: 30 };
+  const result = await playRound(site, options);
   results.push(result);
   console.log(lineOf(result));
   for (const sentence of result.violations) console.log(`  ${sentence}`);

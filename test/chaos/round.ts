@@ -6,8 +6,7 @@ import { type Kind, kinds } from './kinds.ts';
 import { ServiceLogs } from './service-logs.ts';
 import { type Site, streams } from './site.ts';
 
-/** How long the recovery may take, and when a round is aborted. */
-export const goalS = 30;
+/** When a round is aborted. */
 const givenUpMs = 90_000;
 
 export interface RoundOptions {
@@ -15,6 +14,8 @@ export interface RoundOptions {
   readonly round: number;
   readonly kind: string;
   readonly longestMs: number;
+  /** How long the recovery may take; default no limit. */
+  readonly goalS?: number;
 }
 
 export interface Result {
@@ -42,7 +43,7 @@ export interface Result {
  * is `wrong`, too; then the site is not fit for another round.
  */
 export async function playRound(site: Site, options: RoundOptions): Promise<Result> {
-  const { seed, round, kind: name, longestMs } = options;
+  const { seed, round, kind: name, longestMs, goalS = Infinity } = options;
   const kind = kinds[name];
   if (kind === undefined) throw new Error(`no such kind of round: ${name}`);
   const findingsSince = listen(site);
@@ -60,7 +61,8 @@ export async function playRound(site: Site, options: RoundOptions): Promise<Resu
     violations.push(error instanceof Error ? error.message : String(error));
   }
   const findings = findingsSince();
-  violations.push(...violationsOf(kind, came.convergedS, findings));
+  violations.push(...violationsOf(kind, findings));
+  if (came.convergedS > goalS) violations.push(`it took ${came.convergedS} s to converge`);
   const { restarts, resets } = findings;
   const counts = {
     moves: findings.moves.length,
@@ -93,10 +95,9 @@ function listen(site: Site): () => Findings {
   });
 }
 
-function violationsOf(kind: Kind, convergedS: number, findings: Findings): string[] {
+function violationsOf(kind: Kind, findings: Findings): string[] {
   const { moves, doubles, restarts, resets, deaths } = findings;
   const violations = [...doubles, ...deaths];
-  if (convergedS > goalS) violations.push(`it took ${convergedS} s to converge`);
   if (kind.loses === 'older' && restarts.length + resets.length === 0)
     violations.push('the older copy of the log was not detected');
   if (kind.loses === 'none' && resets.length > 0) violations.push('a log without losses was reset');

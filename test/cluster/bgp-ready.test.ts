@@ -4,12 +4,15 @@ import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
+import { steps } from '../hooks.ts';
+import { drift } from './bgp-drift.ts';
 
 const OURS = { 'app.kubernetes.io/managed-by': 'cudn-bgp-routing-operator' };
 const ADVERTISED = { 'sluice.dev/advertised': 'true' };
 
 describe('BGP routing', function () {
   this.timeout(240_000);
+  steps();
   let system: BgpSystem;
   before(async () => {
     system = await openBgpSystem();
@@ -114,12 +117,7 @@ describe('BGP routing', function () {
     await system.assertIdle(before, 4_000);
   });
 
-  it('restores its objects within two seconds after a manual change', async () => {
-    const took = await drift(system);
-    const late = took.toSorted((a, b) => b - a)[Math.floor(took.length / 100)] ?? 0;
-    console.log(`      ${took.length} changes undone, p99 ${late} ms`);
-    assert.ok(late < 2_000, `p99 ${late} ms`);
-  });
+  it('restores its objects after a manual change', () => drift(system, 1));
 
   it('keeps all FRRConfigurations when the node selector matches no node', async () => {
     const specs = (): unknown[] =>
@@ -175,46 +173,3 @@ describe('BGP routing', function () {
     );
   });
 });
-
-/** Changes and deletes each kind of object six times; returns how long each repair took. */
-async function drift(system: BgpSystem): Promise<readonly number[]> {
-  const [frr = ''] = system.names('frrconfigurations');
-  const edits = [
-    ['frrconfigurations', frr, { metadata: { labels: { 'sluice.dev/advertised': null } } }],
-    ['frrconfigurations', frr, { spec: { nodeSelector: { matchLabels: { extra: 'yes' } } } }],
-    ['frrconfigurations', frr, 'delete'],
-    ['clusteruserdefinednetworks', 'cluster-udn-prod', { metadata: { labels: { advertise: '' } } }],
-    [
-      'routeadvertisements',
-      'cudn-bgp-route-advertisements',
-      { spec: { frrConfigurationSelector: { matchLabels: { extra: 'yes' } } } },
-    ],
-    ['routeadvertisements', 'cudn-bgp-route-advertisements', 'delete'],
-    ['networks', 'cluster', { spec: { defaultNetwork: { ovnKubernetesConfig: null } } }],
-  ] as const;
-  const took: number[] = [];
-  for (let round = 0; round < 6; round++)
-    for (const [plural, name, edit] of edits) {
-      const before = system.get(plural, name);
-      const path = system.path(plural, name);
-      const edited =
-        edit === 'delete'
-          ? await system.api.delete(path)
-          : await system.api.patch(`${path}?fieldManager=somebody`, edit);
-      const startedMs = performance.now();
-      const original = JSON.stringify([before.metadata.labels, before.spec]);
-      await system.until(`${plural}/${name} is restored`, () => {
-        const now = system.get(plural, name);
-        if (now === undefined) return false;
-        // The watch may still bring a status that was written before the edit.
-        const isLater =
-          edit === 'delete'
-            ? now.metadata.uid !== before.metadata.uid
-            : Number(now.metadata.resourceVersion) > Number(edited.metadata.resourceVersion);
-        if (!isLater) return false;
-        return JSON.stringify([now.metadata.labels, now.spec]) === original;
-      });
-      took.push(Math.round(performance.now() - startedMs));
-    }
-  return took;
-}

@@ -67,7 +67,9 @@ describe('an Event', function () {
 
   it('refers to its object by uid, and has one of the documented reasons', async () => {
     await system.untilIdle();
-    const all: KubeEvent[] = [...system.events.objects.values()];
+    // A starting API server may record an Event on its own Service.
+    const isOurs = ({ regarding }: KubeEvent): boolean => regarding.kind !== 'Service';
+    const all = [...system.events.objects.values()].filter(isOurs);
     assert.ok(all.length >= 6, `${all.length} events`);
     for (const { reason, type, regarding } of all) {
       assert.ok(reasons.includes(reason), reason);
@@ -86,8 +88,10 @@ describe('an Event', function () {
     await system.untilWritten('watcher', before);
     await system.egressIP('flapping', ['10.0.4.6'], { pool: 'f' });
     const repeated = (): Series[] => system.eventsOn('flapping', 'NoMatchingNodeFound');
+    let lostMs = 0;
     for (let times = 1; times <= 3; times++) {
       await system.untilAssigned('flapping', '10.0.4.6 on f1');
+      lostMs = Date.now();
       await system.label('f1', { pool: null });
       await system.untilAssigned('flapping', '');
       const count = (): number => (repeated()[0] ? (repeated()[0]?.series?.count ?? 1) : 0);
@@ -97,7 +101,7 @@ describe('an Event', function () {
     const [event, ...others] = repeated();
     assert.deepEqual(others, []);
     const lastMs = Date.parse(event?.series?.lastObservedTime ?? '');
-    assert.ok(Math.abs(Date.now() - lastMs) < 30_000);
+    assert.ok(lostMs <= lastMs && lastMs <= Date.now(), `${lastMs - lostMs} ms after the loss`);
   });
 
   it('is written once for each transition', async () => {

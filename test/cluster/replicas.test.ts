@@ -1,6 +1,7 @@
 /** Two replicas of each service: one leads, the other is on standby and takes over. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { openLog } from '../../adapters/nats/connect.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
 import {
   serviceNames,
@@ -10,32 +11,37 @@ import {
 import { kubeconfigOf } from '../../dev/controlplane/rights.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
+import { untilRole } from './roles.ts';
 
 describe('a standby replica', function () {
   this.timeout(240_000);
   let system: System;
-  const figures: string[] = [];
-  before(async () => {
-    system = await openSystem();
-    await system.pool('a', 'a1', 'a2');
-    await system.egressIP('web', ['10.0.2.1'], { pool: 'a' });
-    await system.untilAssigned('web', /10\.0\.2\.1 on a./);
-  });
-  after(async () => {
-    system.assertAddressesUnique();
-    await system.stop();
-    process.stdout.write(figures.map((line) => `    ${line}\n`).join(''));
-  });
+  fixture(
+    async () => {
+      system = await openSystem();
+      await system.pool('a', 'a1', 'a2');
+      await system.egressIP('web', ['10.0.2.1'], { pool: 'a' });
+      await system.untilAssigned('web', /10\.0\.2\.1 on a./);
+    },
+    () => system?.stop(),
+  );
+  afterEachTest(() => system.assertAddressesUnique());
 
-  /** Waits for this role; returns how many milliseconds that took. */
-  const untilRole = async (service: ServiceProcess, role: string): Promise<number> => {
-    const startedMs = Date.now();
-    const waiting = { withinMs: 30_000, everyMs: 10, detail: () => `\n${service.logTail()}` };
-    await eventually(`the ${service.name} is ${role}`, waiting, async () => {
-      return (await service.role()) === role;
-    });
-    return Date.now() - startedMs;
-  };
+  /** The standby is frozen meanwhile, so that the lease stays as the leader has left it. */
+  async function assertReleases(leader: ServiceProcess, standby: ServiceProcess): Promise<void> {
+    const log = await openLog({ servers: [system.plane.natsUrl], name: 'test' });
+    standby.freeze();
+    try {
+      await leader.stop();
+      const { holder } = await log.leaseOf(leader.name).read();
+      assert.equal(holder, '', 'the leader has not released its lease at SIGTERM');
+    } finally {
+      standby.thaw();
+      await log.close();
+    }
+  }
 
   it('of the watcher is not ready before it knows the cluster', async () => {
     const { folder, natsUrl, apiserver } = system.plane;
@@ -67,16 +73,12 @@ describe('a standby replica', function () {
         const second = other.service(name);
         await untilRole(second, 'standby');
         const before = await system.untilIdle();
-        const stopping = first.stop();
-        const politeMs = await untilRole(second, 'leader');
-        await stopping;
+        await assertReleases(first, second);
+        await untilRole(second, 'leader');
         await first.start();
         await untilRole(first, 'standby');
         await second.kill();
-        const killedMs = await untilRole(first, 'leader');
-        figures.push(`${name}: ${politeMs} ms after SIGTERM, ${killedMs} ms after kill -9`);
-        // The goals are 1 s and 4 s on an idle machine.
-        assert.ok(politeMs < 5_000 && killedMs < 9_000, figures.at(-1));
+        await untilRole(first, 'leader');
         await system.assertIdle(before);
         await system.egressIP(`after-${index}`, [`10.0.2.${10 + index}`], { pool: 'a' });
         await system.untilAssigned(`after-${index}`, /on a./);

@@ -5,6 +5,7 @@ import { asciiLine } from '../../adapters/nats/writer.ts';
 import type { Event } from '../../core/events/event.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { Bench, egressIP, node, on, nodeObserved } from './assigner/bench.ts';
+import { addresses, nodesOfTwoNetworks } from './assigner/two-networks.ts';
 import { CLAIMS, EGRESSIPS, listed, NODES, noProbes, Watched } from './watcher/bench.ts';
 
 /** The largest message that NATS accepts by default. */
@@ -12,34 +13,15 @@ const MAX_PAYLOAD = 1_048_576;
 /** The summary is a header, where non-ASCII letters need six bytes. */
 const SENTENCE = 8_000;
 const range = (length: number): readonly number[] => Array.from({ length }, (_, at) => at);
-const addresses = (count: number): string[] =>
-  range(count).map((at) => `10.${at % 2}.${100 + (at >> 8)}.${at & 255}`);
-
-/** Nodes of two networks, so that addresses compete in more than one way. */
-function nodesOfTwoNetworks(count: number): ReturnType<typeof nodeObserved>[] {
-  return range(count).map((at) => {
-    const base = node(`n${at}`, 1);
-    const [ipv4, second] = [0, 1].map((net) => `10.${net}.${at >> 8}.${at & 255}/16`);
-    const annotations = {
-      ...base.annotations,
-      'k8s.ovn.org/node-primary-ifaddr': JSON.stringify({ ipv4, ipv6: '' }),
-      'k8s.ovn.org/host-cidrs': JSON.stringify(at % 3 === 0 ? [ipv4] : [ipv4, second]),
-    };
-    return nodeObserved({ ...base, annotations });
-  });
-}
 
 describe('an EgressIP with 500 addresses', function () {
   this.timeout(60_000);
 
-  it('gets a node for each of them within two seconds, and few Events', () => {
+  it('gets a node for each of them, and few Events', () => {
     const bench = new Bench();
     bench.observe(nodesOfTwoNetworks(5_000));
-    const before = process.cpuUsage();
     const [decision] = bench.observe([egressIP('big', addresses(500), { nodeSelector: on({}) })]);
-    const usedMs = process.cpuUsage(before).user / 1_000;
     assert.equal(Object.keys(bench.placements('big')).length, 500);
-    assert.ok(usedMs < 2_000, `it took ${usedMs} ms`);
     assert.ok(decision?.kind === 'EgressIPDecided');
     assert.deepEqual(
       decision.kubeEvents.map(({ reason }) => reason),

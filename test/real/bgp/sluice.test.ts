@@ -9,6 +9,7 @@ import { applyFrrCrds } from '../../../dev/labs/bgp/crds.ts';
 import { describeRealBgp } from './describe.ts';
 import { localAsn, type Rig } from '../../../dev/labs/bgp/rig.ts';
 import { configOf, neighborsOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
+import { steps } from '../../hooks.ts';
 
 const pods = '10.100.0.0/16';
 const soon = { withinMs: 90_000, everyMs: 200 };
@@ -26,6 +27,7 @@ const theirs = frrConfiguration('theirs', {
 
 describeRealBgp('Sluice with real FRR', function (ground) {
   this.timeout(240_000);
+  steps();
   let sluice: SluiceOnFrr;
   let system: BgpSystem;
   let rig: Rig;
@@ -102,7 +104,7 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     for (const { name } of rig.upstreams) await routed(name, true);
   });
 
-  it('names a neighbor that is down, and reconnects within a minute', async () => {
+  it('names a neighbor that is down, and reconnects', async () => {
     const upstream = rig.upstream('upstream-b1');
     await upstream.kill();
     await untilSessions(
@@ -111,11 +113,9 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     );
     assert.equal(system.phase('cudnbgpconfigs', 'cluster'), 'Ready');
     await upstream.start();
-    const began = Date.now();
+    // With FRR's own connectTime of 120 s, this wait would fail.
+    await rig.sessions.are(are([...ofA, ...ofB], 'Established Up'), 60_000);
     await untilSessions('Established', /^4 sessions established$/);
-    const seconds = (Date.now() - began) / 1000;
-    // FRR's own connectTime is 120 s.
-    assert.ok(seconds < 60, `back after ${seconds} s`);
     await routed('upstream-b1', true);
   });
 

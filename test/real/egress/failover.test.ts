@@ -4,18 +4,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cases, prepare } from './cases.ts';
 import { describeRealEgress } from './describe.ts';
 import { type LabSystem, lineOf, openLabSystem } from '../../../dev/labs/egress/lab-system.ts';
-
-/** Generous, since the machine may be busy: `make bench` has the exact figures. */
-const mostMs = 30_000;
+import { fixture } from '../../fixture.ts';
 
 describeRealEgress('the egress IP of a pod that talks to the outside', function (ground) {
   this.timeout(180_000);
   let sluice: LabSystem;
-  before(async () => {
-    sluice = await openLabSystem(ground());
-  });
+  fixture(
+    async () => {
+      sluice = await openLabSystem(ground());
+    },
+    () => sluice?.stop(),
+  );
   beforeEach(() => prepare(sluice));
-  after(() => sluice?.stop());
 
   for (const { name, moves, run } of cases)
     it(`${moves ? 'moves' : 'stays'} when ${name}`, async () => {
@@ -24,7 +24,6 @@ describeRealEgress('the egress IP of a pod that talks to the outside', function 
       const outcome = await run(sluice);
       console.log(`      ${lineOf(outcome)}`);
       assert.equal(outcome.path.length, moves ? 1 : 0);
-      assert.ok(outcome.outMs < mostMs);
       const others = egressIPs.history.slice(before).map(({ object }) => object.metadata.name);
       assert.ok(!others.includes('green'), 'the other pool notices nothing');
     });
@@ -39,6 +38,7 @@ describeRealEgress('the egress IP of a pod that talks to the outside', function 
         await sleep(ms);
         await sluice.lab.repair('control');
       });
-    assert.equal(egressIPs.history.length, before, sluice.system.snapshot());
+    const writes = egressIPs.history.length - before;
+    assert.equal(writes, 0, `EgressIPs were written ${writes} times:${sluice.system.snapshot()}`);
   });
 });

@@ -60,16 +60,23 @@ function change(name: string, round: number): KubeRequest {
   };
 }
 
-async function hurt({ apiserver }: ControlPlane): Promise<void> {
-  await sleep(2_000);
+/** Each fault lasts until the watch has reported it, and begins while the watch delivers. */
+async function hurt({ apiserver }: ControlPlane, store: Store, troubles: string[]): Promise<void> {
+  const waiting = { withinMs: 60_000, detail: () => `\n${troubles.join('\n')}` };
+  const untilGrown = (what: string, count: () => number, by: number): Promise<unknown> => {
+    const before = count();
+    return eventually(what, waiting, () => count() >= before + by);
+  };
+  const untilDelivering = () => untilGrown('the watch delivers', () => store.seen.Upserted, 100);
+  await untilDelivering();
   await apiserver.restart();
-  await sleep(2_000);
+  await untilDelivering();
   apiserver.freeze();
-  await sleep(6_000);
+  await untilGrown('the watch reports the frozen server', () => troubles.length, 1);
   apiserver.thaw();
-  await sleep(2_000);
+  await untilDelivering();
   await apiserver.restart();
-  await sleep(2_000);
+  await untilDelivering();
 }
 
 describe('a watch of a kube-apiserver that is killed twice and frozen once', function () {
@@ -85,7 +92,7 @@ describe('a watch of a kube-apiserver that is killed twice and frozen once', fun
       ca: plane.ca,
       authorization: async () => `Bearer ${plane.token}`,
       deadlineMs: 3_000,
-      silenceMs: 4_000,
+      silenceMs: 2_000,
       backoffCapMs: 1_000,
       pageSize: 30,
       onTrouble: (sentence) => void troubles.push(sentence),
@@ -106,8 +113,7 @@ describe('a watch of a kube-apiserver that is killed twice and frozen once', fun
       }
     })();
     const writers = [1, 2, 3, 4].map((id) => writer(cluster, id, writing.signal));
-    await hurt(plane);
-    writing.abort();
+    await hurt(plane, store, troubles).finally(() => writing.abort());
     const written = (await Promise.all(writers)).reduce((sum, count) => sum + count);
     const truth = new Store();
     const differences = (): string[] => [

@@ -36,11 +36,8 @@ describe('the event log, when NATS fails,', function () {
       await until(kill - 50);
       await server.kill();
       await server.restart();
-      const since = performance.now();
       await talking;
       await until(kill);
-      const backMs = performance.now() - since;
-      assert.ok(backMs < 3_000, `back after ${backMs} ms`);
     }
     assert.deepEqual(
       sequences,

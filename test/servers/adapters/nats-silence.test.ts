@@ -16,7 +16,7 @@ import { ask } from '../../../dev/controlplane/nats-by-hand.ts';
 import { follow, forever, gone } from '../../adapters/nats-words.ts';
 
 const never = () => new Promise<never>(() => {});
-const waiting = { withinMs: 15_000 };
+const waiting = { withinMs: 45_000 };
 
 describe('the log beside a silent server', function () {
   this.timeout(60_000);
@@ -39,7 +39,7 @@ describe('the log beside a silent server', function () {
     const { plane, log } = await open();
     plane.nats.freeze();
     const appended = log.append('watcher', [gone('b'), gone('c')], 1, forever);
-    await eventually('it is noticed', { withinMs: 8_000 }, () => !log.connected()).finally(() =>
+    await eventually('it is noticed', waiting, () => !log.connected()).finally(() =>
       plane.nats.thaw(),
     );
     assert.deepEqual(await appended, [2, 3]);

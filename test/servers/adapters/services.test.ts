@@ -1,5 +1,6 @@
 /** Which services are running, frozen or dead, on a real nats-server. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'nats';
 import { openLog } from '../../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../../adapters/nats/log.ts';
@@ -85,7 +86,8 @@ describe('the request for the running services', function () {
 
   it('distinguishes a dead service from one that may not answer', async () => {
     const asked = ask('publisher');
-    setTimeout(() => void hold('publisher', 'mute'), 1_000);
+    do await hold('publisher', 'mute');
+    while (!(await Promise.race([asked, sleep(100, false)])));
     assert.equal((await asked).lease?.renewed, true);
     await hold('publisher', '');
   });
