@@ -48,7 +48,7 @@ describe('the command line in assist', function () {
     await cut('a');
     const removed = /a is unreachable \(.*\); Sluice has removed its label/;
     const { code, text } = await statusNow();
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
     assert.match(text, /ASSIST +OVN-Kubernetes chooses the nodes/);
     assert.match(text, removed);
     assert.equal(JSON.parse((await statusNow('json')).text).chosenBy, 'OVN-Kubernetes');

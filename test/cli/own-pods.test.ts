@@ -149,7 +149,7 @@ describe('an address on a node that is dead, or may be', () => {
     [{ kind: 'NodeDeleted', name: 'a', uid: 'uid-a' }, 'a is gone'],
   ];
   const isNotFine = ([code, text]: Ran, expected: string): void => {
-    assert.ok(text.includes(expected), text);
+    assert.ok(text.includes(expected), `"${expected}" is missing:\n${text}`);
     assert.doesNotMatch(
       text,
       /all on their|1 on their nodes$|N\+1 ok|Placed|web is on|never started/m,

@@ -274,7 +274,7 @@ prod-web  203.0.113.100  worker-1  72s    Placed
   it('fits one screen: problems first, and the others are only counted', async () => {
     const { text } = await run(large(100));
     const lines = text.trimEnd().split('\n');
-    assert.ok(lines.length < 10, text);
+    assert.ok(lines.length < 10, `${lines.length} lines:\n${text}`);
     assert.equal(lines[0], 'ADDRESSES  99 of 100 on their nodes, 1 without a node');
     assert.match(text, /^lost +203\.0\.113\.250 +– .* NoMatchingNode$/m);
     assert.equal(lines.at(-1), '99 addresses without a problem: sluice status --all');

@@ -66,7 +66,7 @@ describe('sluice verify and the cluster', () => {
   it('finds nothing when every write and every status follows from a decision', async () => {
     const { code, text } = await bench.verify();
     assert.match(text, /^publisher +1 write compared with the decisions$/m);
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 
   it('finds a status that was not decided', async () => {
@@ -117,7 +117,7 @@ describe('sluice verify and the cluster', () => {
     await bench.see({ kind: 'EgressIPObserved', egressIP: inCluster(on('b')) });
     const { code, text } = await bench.verify();
     assert.match(text, /1 skipped \(shadow mode\)$/m);
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 
   it('finds a write that does not follow from its decision, or has none', async () => {

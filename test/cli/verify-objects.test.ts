@@ -48,7 +48,7 @@ describe('sluice verify and the objects of BGP routing', () => {
     const { code, text } = await verify(bench);
     assert.match(text, /^publisher +1 write compared with the decisions$/m);
     assert.match(text, /^cluster +0 EgressIPs, 2 BGP objects as the watcher last/m);
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 
   it('finds each field that is not as decided, after the time for its restoration', async () => {
@@ -164,7 +164,7 @@ describe('sluice verify and the objects of BGP routing', () => {
     });
     const { code, text } = await verify(bench);
     assert.match(text, /1 skipped \(shadow mode\)$/m);
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 });
 
@@ -258,7 +258,7 @@ describe('sluice verify with a kubeconfig', () => {
     let paused = 0;
     const pause = async (ms: number): Promise<void> => void (paused += ms);
     const { code, text } = await verify(bench, 11, { ...looks([], [found]), pause });
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
     assert.equal(paused, 10_000);
     const { code: late } = await verify(bench, 11, { ...looks([found], []), pause });
     assert.equal(late, 0, 'a first look that finds nothing is enough');
@@ -271,7 +271,7 @@ describe('sluice verify with a kubeconfig', () => {
     changed.spec.bgp.routers[0].asn = 1;
     const { code, text } = await verify(bench, 11, looks([], [changed]));
     assert.match(text, /; 1 write may still be in progress$/m);
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 });
 

@@ -95,7 +95,11 @@ describe('sluice verify', () => {
     const changed = withByte(bench.events, nth(bench, 1), 'worker-2', 'worker-3');
     const { code, text } = await bench.verify(changed);
     assert.match(text, /^assigner 2 .* changed +its data differ from what the rules lead to/m);
-    assert.equal(text.match(/changed|unexplained|missing/g)?.length, 1, text);
+    assert.equal(
+      text.match(/changed|unexplained|missing/g)?.length,
+      1,
+      `not one finding:\n${text}`,
+    );
     assert.equal(code, 1);
   });
 
@@ -173,7 +177,7 @@ describe('sluice verify', () => {
     const sinceMs = nth(bench, 2).atMs - 10;
     const { code, text } = await bench.verify(bench.events, { sinceMs });
     assert.match(text, /^assigner +2 decisions replayed since .* \(assigner 3\)/m);
-    assert.equal(code, 0, text);
+    assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 
   it('writes every finding as JSON', async () => {

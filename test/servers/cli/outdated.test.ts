@@ -35,7 +35,7 @@ describe('a check that finds no problem', function () {
       ] as const) {
         await lease.put({ holder, instance: '', term: '' }, (await lease.read()).revision);
         const { code, out, err } = await run();
-        assert.equal(code, expected, `${out}${err}`);
+        assert.equal(code, expected, `it exits with ${code}, not ${expected}:\n${out}${err}`);
       }
     });
 });

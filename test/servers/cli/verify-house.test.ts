@@ -32,7 +32,7 @@ describe('sluice verify on a cluster that routes by BGP', function () {
     // Three zones, the network, its advertisement, the Network operator, and two resources.
     assert.match(out, /^cluster +0 EgressIPs, 8 BGP objects as they are in the cluster$/m);
     assert.match(out, /^OK: \d+ decisions, \d+ writes, \d+ EgressIPs verified\.$/m);
-    assert.equal(code, 0, out);
+    assert.equal(code, 0, `it exits with ${code}:\n${out}`);
   });
 
   it('finds objects that were changed or created while the publisher is stopped', async () => {
@@ -55,6 +55,6 @@ describe('sluice verify on a cluster that routes by BGP', function () {
     const { code, out } = ran;
     assert.match(out, /clusteruserdefinednetwork\/cluster-udn-prod +status +object: the cluster/m);
     assert.match(out, new RegExp(`frrconfiguration/${zone} +status +`));
-    assert.equal(code, 1, out);
+    assert.equal(code, 1, `it exits with ${code}:\n${out}`);
   });
 });

@@ -101,7 +101,7 @@ describe('sluice verify and history on a real log', function () {
     const { code, out, err } = await run('verify');
     assert.equal(err, '');
     assert.match(out, /^assigner +3 decisions replayed since .* \(assigner 1\), 2 runs$/m);
-    assert.equal(code, 0, out);
+    assert.equal(code, 0, `it exits with ${code}:\n${out}`);
   });
 
   it('history shows each event with its causes', async () => {
