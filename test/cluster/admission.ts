@@ -1,5 +1,6 @@
 /** Admission control that stops all changes of EgressIPs. The EgressIP `web` must exist. */
 import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
+import { untilPoliciesApply } from '../../dev/controlplane/policies.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { egressIPs } from '../../dev/cluster/objects.ts';
 import type { System } from '../../dev/cluster/system.ts';
@@ -46,6 +47,7 @@ export const deadWebhook: readonly ApiObject[] = [
 const anyChange = { metadata: { labels: { changed: 'true' } } };
 
 export async function blockWrites(system: System, blocker: readonly ApiObject[]): Promise<void> {
+  system.plane.expectRefusal(/sluice-publisher .*change freeze until Monday/);
   for (const object of blocker) await system.api.apply(object);
   await untilAllowed(system, 'web', anyChange, false);
 }
@@ -56,8 +58,14 @@ export async function allowWrites(system: System): Promise<void> {
   await untilAllowed(system, 'web', anyChange, true);
 }
 
+/** As in a cluster without the chart's policy, anybody may then write any mark. */
+export async function allowAnyMark({ api }: System): Promise<void> {
+  await api.delete(`/apis/${apiVersion}/validatingadmissionpolicies/sluice-egressip-mark`);
+  await untilPoliciesApply(api);
+}
+
 /** Waits until the server has compiled a policy, and allows or denies this patch. */
-export async function untilAllowed(
+async function untilAllowed(
   { api }: System,
   name: string,
   patch: object,

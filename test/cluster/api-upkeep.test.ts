@@ -12,6 +12,7 @@ import { startServices } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { assignmentsOf, egressIPs } from '../../dev/cluster/objects.ts';
 import { System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
 
 const { signal } = new AbortController();
 const metadata = { name: 'sluice' };
@@ -22,14 +23,16 @@ describe('Sluice on a control plane', function () {
   let system: System;
   const at = (name: string): string => join(plane.folder, name);
 
-  before(async () => {
-    plane = await startControlPlane();
-    system = new System(plane);
-    const names = ['watcher', 'assigner', 'publisher'] as const;
-    system.services = await startServices({ plane, names });
-    await system.services.ready(60_000);
-  });
-  after(() => system.stop());
+  fixture(
+    async () => {
+      plane = await startControlPlane();
+      system = new System(plane);
+      const names = ['watcher', 'assigner', 'publisher'] as const;
+      system.services = await startServices({ plane, names });
+      await system.services.ready(60_000);
+    },
+    () => system.stop(),
+  );
 
   /** Asks the server: a watch of the test would not survive the restore. */
   const until = (name: string, wanted: string): Promise<true> =>

@@ -4,17 +4,21 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 const soon = { withinMs: 40_000 };
 
 describe('Sluice', function () {
   this.timeout(120_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-  });
-  after(() => system.stop());
-  afterEach(() => system.assertServicesRun());
+  fixture(
+    async () => {
+      system = await openSystem();
+    },
+    () => system.stop(),
+  );
+  afterEachTest(() => system.assertServicesRun());
 
   const failures = {
     'the API server is killed': () => system.plane.apiserver.restart(),

@@ -12,12 +12,13 @@ import {
   patientProbes,
   upgradePlatform,
 } from './beside-steps.ts';
+import { steps } from '../hooks.ts';
 
 const workers = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 
 describe('Sluice that assists the built-in controller', function () {
   this.timeout(240_000);
-  this.bail(true);
+  steps();
   let site: Site;
 
   before(async () => {

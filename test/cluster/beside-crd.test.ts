@@ -8,13 +8,15 @@ import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { platformCrd, sluiceCrd } from '../../dev/emulators/network-operator.ts';
+import { steps } from '../hooks.ts';
+import { allowAnyMark } from './admission.ts';
 
 const address = '10.0.1.1';
 const web = `${egressIPs}/web`;
 
 describe('an egressNodeSelector that vanishes with the CRD', function () {
   this.timeout(180_000);
-  this.bail(true);
+  steps();
   let system: System;
 
   before(async () => {
@@ -108,6 +110,7 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
 
   it('is counted apart from marks that were given twice', async () => {
     await untilGauge('duplicate_marks', 0);
+    await allowAnyMark(system);
     for (const name of ['one', 'two']) {
       const metadata = { name, annotations: { [markKey]: '54000' } };
       await system.post(egressIPs, { ...egressIPObject(name, []), metadata });

@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { steps } from '../hooks.ts';
 
 const LABEL = 'sluice.dev/advertised';
 
 describe('BGP routing', function () {
   this.timeout(240_000);
+  steps();
   let system: BgpSystem;
   before(async () => {
     system = await openBgpSystem();

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { config } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { fixture } from '../fixture.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 
@@ -15,13 +16,22 @@ interface Condition {
 describe('BGP routing', function () {
   this.timeout(240_000);
   let system: BgpSystem;
-  before(async () => {
-    system = await openBgpSystem();
-  });
-  after(() => system?.stop());
+  fixture(
+    async () => {
+      system = await openBgpSystem();
+    },
+    () => system?.stop(),
+  );
 
   const applied = (): Condition | undefined => system.condition('cudnbgpconfigs', 'cluster', TYPE);
   const frr = (): string => system.names('frrconfigurations')[0] ?? '';
+
+  /** Changes nothing if the config exists. */
+  async function configure(): Promise<void> {
+    await system.create(config());
+    await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
+    await system.until('its objects are seen', () => frr() !== '');
+  }
 
   it('waits for the webhook of frr-k8s while it is down, without being Degraded', async () => {
     await system.webhook?.down();
@@ -46,6 +56,7 @@ describe('BGP routing', function () {
   });
 
   it('names the node for which the webhook denies an FRRConfiguration', async () => {
+    await configure();
     await system.api.apply({
       apiVersion: 'frrk8s.metallb.io/v1beta1',
       kind: 'FRRConfiguration',
@@ -68,6 +79,7 @@ describe('BGP routing', function () {
   });
 
   it('names another writer that keeps changing its objects, and slows down', async () => {
+    await configure();
     const name = frr();
     const path = system.path('frrconfigurations', name);
     const history = system.watched.get('frrconfigurations')?.history ?? [];

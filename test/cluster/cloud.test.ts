@@ -11,6 +11,8 @@ import {
 import { egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { Watched } from '../../dev/cluster/watched.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 /** How long each call to the cloud takes, in milliseconds. */
 const DELAY_MS = 150;
@@ -22,6 +24,7 @@ class CloudSystem {
   readonly running: RunningCloud;
   /** CloudPrivateIPConfigs that the test deleted itself. */
   readonly byHand = new Set<string>();
+  #checked = { entered: 0, released: 0, byHand: 0 };
 
   constructor(system: System, seen: Watched<CloudPrivateIPConfig>, running: RunningCloud) {
     this.system = system;
@@ -62,6 +65,16 @@ class CloudSystem {
     await eventually('the cloud is empty', { withinMs: 20_000 }, gone);
   }
 
+  /** The cloud had confirmed each address while a status listed it. Call it after `clear`. */
+  assertAlwaysConfirmed(): void {
+    const before = this.#checked;
+    const counts = assertConfirmedFirst(this.system.egressIPs, this.configs, this.byHand);
+    this.#checked = { ...counts, byHand: this.byHand.size };
+    assert.ok(this.#checked.entered > before.entered, 'no address has entered a status');
+    const isReleased = this.#checked.released > before.released || this.byHand.size > before.byHand;
+    assert.ok(isReleased, 'no address was released');
+  }
+
   async stop(): Promise<void> {
     this.configs.stop();
     await this.running.stop();
@@ -87,12 +100,17 @@ describe('an egress IP on AWS', function () {
   this.timeout(90_000);
   let cloud: CloudSystem;
   let system: System;
-  before(async () => {
-    cloud = await openCloudSystem({ SLUICE_PLATFORM_TYPE: 'AWS' }, '');
-    ({ system } = cloud);
+  fixture(
+    async () => {
+      cloud = await openCloudSystem({ SLUICE_PLATFORM_TYPE: 'AWS' }, '');
+      ({ system } = cloud);
+    },
+    () => cloud?.stop(),
+  );
+  afterEachTest(async () => {
+    await cloud.clear();
+    cloud.assertAlwaysConfirmed();
   });
-  after(() => cloud?.stop());
-  afterEach(() => cloud.clear());
 
   it('enters the status after the cloud assigned it, and is released with its object', async () => {
     await cloud.node('one', 'a');
@@ -165,15 +183,6 @@ describe('an egress IP on AWS', function () {
     await system.services.start();
     await system.untilAssigned('web', '10.0.6.1 on two');
     await system.assertIdle(await system.untilIdle());
-  });
-
-  it('was always confirmed by the cloud while a status listed it', () => {
-    const { entered, released } = assertConfirmedFirst(
-      system.egressIPs,
-      cloud.configs,
-      cloud.byHand,
-    );
-    assert.ok(entered >= 8 && released >= 5, `${entered} entries, ${released} releases`);
   });
 });
 

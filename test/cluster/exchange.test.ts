@@ -2,16 +2,22 @@
 import assert from 'node:assert/strict';
 import { assignmentsOf, egressIPs, markKey, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { OVERTAKEN_STATUS } from '../../dev/controlplane/refusals.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 describe('an egress IP', function () {
   this.timeout(90_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-    await system.pool('a', 'a1', 'a2', 'a3');
-  });
-  after(() => system.stop());
-  afterEach(() => system.assertAddressesUnique());
+  fixture(
+    async () => {
+      system = await openSystem();
+      system.plane.expectRefusal(OVERTAKEN_STATUS);
+      await system.pool('a', 'a1', 'a2', 'a3');
+    },
+    () => system.stop(),
+  );
+  afterEachTest(() => system.assertAddressesUnique());
 
   const addressesOf = (name: string, addresses: readonly string[]): Promise<unknown> =>
     system.api.patch(`${egressIPs}/${name}`, { spec: { egressIPs: addresses } });

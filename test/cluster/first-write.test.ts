@@ -9,7 +9,9 @@ import { LOG_RECORD as record } from '../../dev/controlplane/rights.ts';
 import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { steps } from '../hooks.ts';
 
+const others = ['watcher', 'assigner'] as const;
 const address = '10.0.31.1';
 
 /** The Deployment of OVN-Kubernetes; no kubelet runs it here. */
@@ -36,11 +38,12 @@ const manager = {
 
 describe('the publisher beside a running ovnkube-cluster-manager', function () {
   this.timeout(150_000);
+  steps();
   let system: System;
   let publisher: Services | undefined;
 
   before(async () => {
-    system = await openSystem({ names: ['watcher', 'assigner'] });
+    system = await openSystem({ names: others });
     const namespace = { name: 'ovn-kubernetes' };
     await system.api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: namespace });
     await system.api.apply(manager);
@@ -123,8 +126,15 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
 
   it('in pools writes only while the policy keeps the status', async () => {
     await setReplicas(1);
-    assert.match(await start({ SLUICE_TAKE_OVER: 'pools' }), /sluice-keeps-status is missing/);
+    // The watcher tells the publisher to write no marks. Its start installs the policies for pools.
+    await publisher?.stop();
+    await system.services.stop();
+    const env = { SLUICE_TAKE_OVER: 'pools' };
+    system.services = await startServices({ plane: system.plane, names: others, env });
+    await system.services.ready(30_000);
     const policy = readFileSync(join(chart, 'policies/keeps-status.yaml'), 'utf8');
+    for (const object of objectsIn(policy)) await system.api.delete(pathOf(object));
+    assert.match(await start({ SLUICE_TAKE_OVER: 'pools' }), /sluice-keeps-status is missing/);
     for (const object of objectsIn(policy)) await system.api.apply(object);
     assert.match(await start({ SLUICE_TAKE_OVER: 'pools' }), /\+ other controllers: the policy/);
     await system.egressIP('pooled', ['10.0.31.3'], { pool: 'a' });

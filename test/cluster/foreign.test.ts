@@ -5,10 +5,12 @@ import { parseYamlDocuments } from '../../adapters/yaml.ts';
 import { finish, start } from '../cli/process.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { applyCrds } from '../../dev/controlplane/crd.ts';
-import { allowWrites, blockWrites, changeFreeze, untilAllowed } from './admission.ts';
+import { untilPoliciesApply } from '../../dev/controlplane/policies.ts';
+import { allowAnyMark, allowWrites, blockWrites, changeFreeze } from './admission.ts';
 import { egressIPs, type Item, markKey } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { fixture } from '../fixture.ts';
 
 const policyFile = new URL('../../helm/sluice/policies/egressip-mark.yaml', import.meta.url);
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';
@@ -16,17 +18,19 @@ const publisher = 'system:serviceaccount:sluice:sluice-publisher';
 describe('the publisher', function () {
   this.timeout(90_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-    await system.pool('a', 'a1', 'a2');
-    await system.egressIP('web', ['10.0.8.1'], { pool: 'a' });
-    await system.untilAssigned('web', '10.0.8.1 on a1');
-  });
-  after(() => system?.stop());
+  fixture(
+    async () => {
+      system = await openSystem();
+      await system.pool('a', 'a1', 'a2');
+      await system.egressIP('web', ['10.0.8.1'], { pool: 'a' });
+      await system.untilAssigned('web', '10.0.8.1 on a1');
+    },
+    () => system?.stop(),
+  );
 
   /** Waits for the watch, too: the state before the change looks like the restored one. */
   async function change(body: object, query = ''): Promise<void> {
-    const changed = await system.api.patch(`${egressIPs}/web${query}`, body);
+    const changed = await system.plane.builtIn.patch(`${egressIPs}/web${query}`, body);
     await system.untilSeen(system.egressIPs, changed);
   }
 
@@ -36,6 +40,7 @@ describe('the publisher', function () {
   it('restores the status and the mark at once after a manual change', async () => {
     await overwrite([{ egressIP: '10.0.8.1', node: 'a2' }], 'somebody');
     await system.untilAssigned('web', '10.0.8.1 on a1');
+    await allowAnyMark(system);
     await change({ metadata: { annotations: { [markKey]: null } } });
     const mark = (): string | undefined =>
       system.egressIPs.objects.get('web')?.metadata.annotations?.[markKey];
@@ -101,21 +106,14 @@ describe('the publisher', function () {
     await system.label(from, { pool: 'a' });
   });
 
-  it('writes the status although a policy denies the mark', async () => {
-    await applyPolicy(system, publisher);
-    await untilAllowed(system, 'web', mark, false);
+  it('writes the status although a policy denies the mark, and the mark later', async () => {
+    system.plane.expectRefusal(/sluice-publisher patch .*late.*only be added by the control plane/);
+    await applyPolicy(system, 'somebody-else');
     await system.egressIP('late', ['10.0.8.2'], { pool: 'a' });
     await system.untilAssigned('late', /^10\.0\.8\.2 on a[12]$/);
     const annotations = system.egressIPs.objects.get('late')?.metadata.annotations ?? {};
     assert.ok(!(markKey in annotations));
-  });
-
-  it('may write the mark when the policy names its user', async () => {
-    const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
-    const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
-    const { body } = await system.api.call('POST', path, review);
-    await applyPolicy(system, body.status.userInfo.username);
-    // Not a dry run: once the publisher has repeated its write, another mark is denied for ever.
+    await applyPolicy(system, publisher);
     const isMarked = (): boolean =>
       markKey in (system.egressIPs.objects.get('late')?.metadata.annotations ?? {});
     await system.until('the denied mark is written', isMarked, 45_000);
@@ -128,8 +126,6 @@ describe('the publisher', function () {
   });
 });
 
-const mark = { metadata: { annotations: { [markKey]: '54000' } } };
-
 const isTo =
   (node: string) =>
   ({ note }: { readonly note: string }): boolean =>
@@ -139,4 +135,5 @@ const isTo =
 async function applyPolicy(system: System, user: string): Promise<void> {
   const text = readFileSync(policyFile, 'utf8').replaceAll(publisher, user);
   for (const { value } of parseYamlDocuments(text)) await system.api.apply(value as ApiObject);
+  await untilPoliciesApply(system.api);
 }

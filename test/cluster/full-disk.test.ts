@@ -11,10 +11,12 @@ import { lacks } from '../lacks.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { mountSmallDisk, type SmallDisk, smallDiskRefusal } from './small-disk.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { steps } from '../hooks.ts';
 
 for (const natsServers of [1, 3] as const)
   describe(`a full disk under ${natsServers} of ${natsServers} servers`, function () {
     this.timeout(240_000);
+    steps();
     const words = /NATS stores nothing: .*the log of NATS says why, such as a full disk/;
     const disks: SmallDisk[] = [];
     const servers: Child[] = [];

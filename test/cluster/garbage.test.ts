@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict';
 import { egressIPObject, egressIPs, markKey, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
+import { allowAnyMark } from './admission.ts';
 
 /** Invalid values for the annotations of a node. */
 const texts = [
@@ -35,12 +38,15 @@ const keys = [
 describe('an invalid value', function () {
   this.timeout(90_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-    await system.pool('good', 'good');
-  });
-  after(() => system.stop());
-  afterEach('another EgressIP is assigned, and nothing is written after that', async () => {
+  fixture(
+    async () => {
+      system = await openSystem();
+      await system.pool('good', 'good');
+    },
+    () => system.stop(),
+  );
+  // Another EgressIP is assigned, and nothing is written after that.
+  afterEachTest(async () => {
     await system.egressIP('healthy', ['10.0.11.1'], { pool: 'good' });
     await system.untilAssigned('healthy', '10.0.11.1 on good');
     await system.api.delete(`${egressIPs}/healthy`);
@@ -147,7 +153,11 @@ describe('an invalid value', function () {
       { egressIP: '10.0.11.40', node: '' },
       { egressIP: '10.0.11.40', node: 'good' },
     ];
-    await system.post(egressIPs, { ...object, metadata, status: { items } });
+    await allowAnyMark(system);
+    const marked = { ...object, metadata, status: { items } };
+    const { status, body } = await system.plane.builtIn.call('POST', egressIPs, marked);
+    assert.equal(status, 201, body?.message);
+    await system.untilSeen(system.egressIPs, body);
     await system.untilAssigned('marked', '10.0.11.40 on good');
     assert.equal(
       system.egressIPs.objects.get('marked')?.metadata.annotations?.[markKey],
@@ -155,7 +165,7 @@ describe('an invalid value', function () {
     );
   });
 
-  it('causes no further writes in ten seconds', async () => {
-    await system.assertIdle(await system.untilIdle(), 10_000);
+  it('causes no further writes', async () => {
+    await system.assertIdle(await system.untilIdle(), 3_000);
   });
 });

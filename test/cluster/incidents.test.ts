@@ -12,6 +12,8 @@ import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { NAMESPACES } from '../../core/kinds.ts';
 import { namespaceObject, podObject, tenantEgressIP } from './tenants.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 interface Incident {
   readonly what: string;
@@ -101,7 +103,7 @@ const incidents: readonly Incident[] = [
       const { history } = system.egressIPs;
       for (let times = 0; times < 8; times++) {
         const before = history.length;
-        await system.api.patch(`${web}?fieldManager=other`, { status: { items } });
+        await system.plane.builtIn.patch(`${web}?fieldManager=other`, { status: { items } });
         await system.until('Sluice restores it', () => history.length >= before + 2);
       }
     },
@@ -161,17 +163,19 @@ async function untilNamed(plane: System['plane'], command: string, cause: RegExp
 describe('one command names the cause when', function () {
   this.timeout(120_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-  });
-  after(() => system?.stop());
+  fixture(
+    async () => {
+      system = await openSystem();
+    },
+    () => system?.stop(),
+  );
   beforeEach(async () => {
     await system.pool('a', 'one');
     await system.egressIP('web', ['10.0.40.1'], { pool: 'a' });
     await system.untilAssigned('web', '10.0.40.1 on one');
     await system.pool('a', 'two');
   });
-  afterEach(async () => {
+  afterEachTest(async () => {
     system.plane.nats.thaw();
     const watcher = system.services.service('watcher');
     if (watcher.pid === 0) await system.services.restart();

@@ -7,23 +7,28 @@ import { serviceNames } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 const soon = { withinMs: 30_000 };
 
 describe('Sluice', function () {
   this.timeout(120_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-    await system.pool('a', 'a1', 'a2', 'a3');
-    for (let index = 1; index <= 5; index++)
-      await system.egressIP(`a-${index}`, [at(index)], { pool: 'a' });
-    for (let index = 1; index <= 5; index++) await system.untilAssigned(`a-${index}`, /on a[123]$/);
-    await system.egressIP('nowhere', ['10.0.7.9'], { pool: 'none' });
-    await system.untilEvent('nowhere', 'NoMatchingNodeFound');
-  });
-  after(() => system.stop());
-  afterEach(() => system.assertServicesRun());
+  fixture(
+    async () => {
+      system = await openSystem();
+      await system.pool('a', 'a1', 'a2', 'a3');
+      for (let index = 1; index <= 5; index++)
+        await system.egressIP(`a-${index}`, [at(index)], { pool: 'a' });
+      for (let index = 1; index <= 5; index++)
+        await system.untilAssigned(`a-${index}`, /on a[123]$/);
+      await system.egressIP('nowhere', ['10.0.7.9'], { pool: 'none' });
+      await system.untilEvent('nowhere', 'NoMatchingNodeFound');
+    },
+    () => system.stop(),
+  );
+  afterEachTest(() => system.assertServicesRun());
 
   const at = (index: number): string => `10.0.7.${index}`;
   const loseStore = async (): Promise<void> => {

@@ -2,15 +2,19 @@
 import assert from 'node:assert/strict';
 import { assignable, egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 describe('an EgressIP', function () {
   this.timeout(90_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-  });
-  after(() => system.stop());
-  afterEach(() => system.clear());
+  fixture(
+    async () => {
+      system = await openSystem();
+    },
+    () => system.stop(),
+  );
+  afterEachTest(() => system.clear());
 
   it('is assigned only to nodes that its selector matches', async () => {
     await system.node('in', { labels: { zone: 'dmz' } });

@@ -3,18 +3,22 @@ import assert from 'node:assert/strict';
 import { egressIPObject, egressIPs, type Labels, nodes } from '../../dev/cluster/objects.ts';
 import type { WriteCounts } from '../../dev/cluster/watched.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
+import { afterEachTest } from '../hooks.ts';
 
 const OUT = 'node.kubernetes.io/out-of-service';
 
 describe('an EgressIP', function () {
   this.timeout(120_000);
   let system: System;
-  before(async () => {
-    system = await openSystem({ env: { SLUICE_DRAIN_ON: `cordon, ${OUT}` } });
-  });
-  after(() => system.stop());
-  afterEach(() => system.assertAddressesUnique());
-  afterEach(() => system.clear());
+  fixture(
+    async () => {
+      system = await openSystem({ env: { SLUICE_DRAIN_ON: `cordon, ${OUT}` } });
+    },
+    () => system.stop(),
+  );
+  afterEachTest(() => system.assertAddressesUnique());
+  afterEachTest(() => system.clear());
 
   const change = (node: string, body: object): Promise<unknown> =>
     system.api.patch(`${nodes}/${node}`, body);

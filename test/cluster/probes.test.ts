@@ -4,30 +4,33 @@ import { HealthAgent } from '../../dev/emulators/health-agent.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
 import { egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
 
 describe('the watcher', function () {
   this.timeout(90_000);
   let system: System;
   let port = 0;
   const agents = new Map<string, HealthAgent>();
-  before(async () => {
-    port = await freePort();
-    const env = {
-      SLUICE_PROBE_INTERVAL: '0.2',
-      SLUICE_PROBE_GRACE: '1',
-      // All agents live in this process. When it is held up, the watcher would report isolation.
-      SLUICE_PROBE_ISOLATION_SHARE: '100',
-    };
-    system = await openSystem({ probes: 'grpc', probePort: port, env });
-    for (const pool of ['a', 'b', 'c']) {
-      for (const name of [`${pool}1`, `${pool}2`, `${pool}3`])
-        agents.set(name, await healthy(name, pool));
-    }
-  });
-  after(async () => {
-    await system.stop();
-    await Promise.all([...agents.values()].map((agent) => agent.stop()));
-  });
+  fixture(
+    async () => {
+      port = await freePort();
+      const env = {
+        SLUICE_PROBE_INTERVAL: '0.2',
+        SLUICE_PROBE_GRACE: '1',
+        // All agents live in this process. When it is held up, the watcher would report isolation.
+        SLUICE_PROBE_ISOLATION_SHARE: '100',
+      };
+      system = await openSystem({ probes: 'grpc', probePort: port, env });
+      for (const pool of ['a', 'b', 'c']) {
+        for (const name of [`${pool}1`, `${pool}2`, `${pool}3`])
+          agents.set(name, await healthy(name, pool));
+      }
+    },
+    async () => {
+      await system.stop();
+      await Promise.all([...agents.values()].map((agent) => agent.stop()));
+    },
+  );
 
   const healthy = async (name: string, pool: string): Promise<HealthAgent> => {
     const number = await system.node(name, { labels: { pool } });
@@ -48,10 +51,15 @@ describe('the watcher', function () {
     assert.equal(probes(), 0);
   });
 
-  it('lets EgressIPs be assigned evenly to nodes never probed before', async () => {
+  /** Changes nothing if they exist. */
+  async function placeSix(): Promise<void> {
     for (let index = 1; index <= 6; index++)
       await system.egressIP(`a-${index}`, [`10.0.13.${index}`], { pool: 'a' });
     for (let index = 1; index <= 6; index++) await system.untilAssigned(`a-${index}`, /on a[123]$/);
+  }
+
+  it('lets EgressIPs be assigned evenly to nodes never probed before', async () => {
+    await placeSix();
     const hosts = [1, 2, 3, 4, 5, 6].map((index) =>
       system.nodeOf(`a-${index}`, `10.0.13.${index}`),
     );
@@ -59,12 +67,14 @@ describe('the watcher', function () {
       assert.equal(hosts.filter((host) => host === name).length, 2, hosts.join());
   });
 
-  it('probes only nodes that an EgressIP selects', () => {
+  it('probes only nodes that an EgressIP selects', async () => {
+    await placeSix();
     assert.ok(agentOf('a1').connections > 0);
     assert.equal(agentOf('b1').connections + agentOf('c1').connections, 0);
   });
 
   it('reports a node whose health server stops: its addresses move and do not return', async () => {
+    await placeSix();
     await system.untilIdle();
     await agentOf('a1').stop();
     const homes = (): string[] =>
@@ -113,12 +123,14 @@ describe('the watcher', function () {
   });
 
   it('writes nothing when all services restart', async () => {
+    await placeSix();
     const before = await system.untilIdle(1_000);
     await system.services.restart();
     await system.assertIdle(before);
   });
 
   it('stops probing when the last EgressIP is deleted', async () => {
+    await placeSix();
     await system.api.delete(egressIPs);
     await system.untilIdle();
     await Promise.all([...agents.values()].map((agent) => agent.empty()));

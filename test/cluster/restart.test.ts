@@ -4,26 +4,29 @@ import { finish, start } from '../cli/process.ts';
 import { type ServiceName, serviceNames } from '../../dev/controlplane/services.ts';
 import { nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { fixture } from '../fixture.ts';
 
 describe('a killed service', function () {
   this.timeout(120_000);
   let system: System;
-  before(async () => {
-    system = await openSystem();
-    await system.pool('a', 'a1', 'a2');
-    await system.node('broken', { annotations: { 'k8s.ovn.org/host-cidrs': 'nonsense' } });
-    await system.egressIP('placed', ['10.0.2.1', '10.0.2.2'], { pool: 'a' });
-    await system.egressIP('partly', ['10.0.2.3', '10.0.2.4', '10.0.2.5', 'text'], { pool: 'a' });
-    await system.egressIP('nowhere', ['10.0.2.6'], { pool: 'none' });
-    await system.untilAssigned('placed', /10\.0\.2\.1 on a., 10\.0\.2\.2 on a./);
-    await system.untilEvent('nowhere', 'NoMatchingNodeFound');
-    await system.label('a1', { pool: null });
-    await system.untilEvent('placed', 'Released');
-    await system.label('a1', { pool: 'a' });
-    await system.untilAssigned('placed', /10\.0\.2\.1 on a., 10\.0\.2\.2 on a./);
-    await system.untilEvent('broken', 'InvalidNodeAnnotation');
-  });
-  after(() => system.stop());
+  fixture(
+    async () => {
+      system = await openSystem();
+      await system.pool('a', 'a1', 'a2');
+      await system.node('broken', { annotations: { 'k8s.ovn.org/host-cidrs': 'nonsense' } });
+      await system.egressIP('placed', ['10.0.2.1', '10.0.2.2'], { pool: 'a' });
+      await system.egressIP('partly', ['10.0.2.3', '10.0.2.4', '10.0.2.5', 'text'], { pool: 'a' });
+      await system.egressIP('nowhere', ['10.0.2.6'], { pool: 'none' });
+      await system.untilAssigned('placed', /10\.0\.2\.1 on a., 10\.0\.2\.2 on a./);
+      await system.untilEvent('nowhere', 'NoMatchingNodeFound');
+      await system.label('a1', { pool: null });
+      await system.untilEvent('placed', 'Released');
+      await system.label('a1', { pool: 'a' });
+      await system.untilAssigned('placed', /10\.0\.2\.1 on a., 10\.0\.2\.2 on a./);
+      await system.untilEvent('broken', 'InvalidNodeAnnotation');
+    },
+    () => system.stop(),
+  );
 
   const service = (name: ServiceName) => system.services.service(name);
 

@@ -7,26 +7,28 @@ import { LOG_RECORD } from '../../dev/controlplane/rights.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
-import { steps } from '../hooks.ts';
+import { fixture } from '../fixture.ts';
 
 const configMaps = '/api/v1/namespaces/sluice/configmaps';
 const record = 'sluice-log';
 
 describe('an event log', function () {
   this.timeout(240_000);
-  steps();
   let system: System;
   let found = 0;
-  before(async () => {
-    const env = { SLUICE_LOG_RECORD: LOG_RECORD };
-    const names = ['watcher', 'assigner', 'publisher'] as const;
-    system = await openSystem({ names, env });
-    await system.pool('a', 'a1', 'a2', 'a3');
-    for (let index = 1; index <= 4; index++)
-      await system.egressIP(`e-${index}`, [`10.0.5.${index}`], { pool: 'a' });
-    for (let index = 1; index <= 4; index++) await system.untilAssigned(`e-${index}`, /on ./);
-  });
-  after(() => system.stop());
+  fixture(
+    async () => {
+      found = 0;
+      const env = { SLUICE_LOG_RECORD: LOG_RECORD };
+      const names = ['watcher', 'assigner', 'publisher'] as const;
+      system = await openSystem({ names, env });
+      await system.pool('a', 'a1', 'a2', 'a3');
+      for (let index = 1; index <= 4; index++)
+        await system.egressIP(`e-${index}`, [`10.0.5.${index}`], { pool: 'a' });
+      for (let index = 1; index <= 4; index++) await system.untilAssigned(`e-${index}`, /on ./);
+    },
+    () => system.stop(),
+  );
 
   const stop = (how: 'kill' | 'stop') =>
     Promise.all(system.services.all.map((service) => service[how]()));

@@ -4,11 +4,13 @@ import { bodyOf } from '../../dev/controlplane/http.ts';
 import { egressIPs, type Item, markKey } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { steps } from '../hooks.ts';
 
 const address = '10.0.7.1';
 
 describe('the publisher in shadow mode', function () {
   this.timeout(90_000);
+  steps();
   let system: System;
   before(async () => {
     system = await openSystem({ env: { SLUICE_MODE: 'shadow' } });
@@ -42,7 +44,7 @@ describe('the publisher in shadow mode', function () {
   it('reports no difference once the other controller has written the same', async () => {
     const items: Item[] = [{ egressIP: address, node: 'a2' }];
     const metadata = { annotations: { [markKey]: '50000' } };
-    await system.api.patch(`${egressIPs}/web`, { metadata, status: { items } });
+    await system.plane.builtIn.patch(`${egressIPs}/web`, { metadata, status: { items } });
     const url = `${system.services.service('publisher').healthUrl}/metrics`;
     const none = /^sluice_shadow_differences 0$/m;
     await eventually('there is no difference', { withinMs: 30_000, everyMs: 100 }, async () =>

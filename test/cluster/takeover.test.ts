@@ -12,6 +12,7 @@ import {
   nodes,
 } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { steps } from '../hooks.ts';
 
 /** An EgressIP of the other controller. */
 interface Existing {
@@ -153,7 +154,7 @@ for (const crd of shapes) {
 
 describe('a takeover from the built-in controller, and the way back', function () {
   this.timeout(120_000);
-  this.bail(true);
+  steps();
   let system: System;
   let builtIn: ClusterManager;
   let sluice: Services | undefined;
@@ -161,7 +162,7 @@ describe('a takeover from the built-in controller, and the way back', function (
 
   before(async () => {
     system = await openSystem({ names: [] });
-    builtIn = new ClusterManager(system.plane.kubeconfig, { probing: 'off' });
+    builtIn = new ClusterManager(system.plane.builtInKubeconfig, { probing: 'off' });
     await system.node('lan-1', { labels });
     await system.node('lan-2');
     await system.pool('dmz', 'dmz-1');
@@ -192,7 +193,9 @@ describe('a takeover from the built-in controller, and the way back', function (
     await system.untilIdle();
     // Sluice has chosen lan-1. The built-in controller adopts another choice at its start.
     await system.label('lan-2', labels);
-    await system.api.patch(`${egressIPs}/old`, { status: { items: [item('10.0.6.30', 'lan-2')] } });
+    await system.plane.builtIn.patch(`${egressIPs}/old`, {
+      status: { items: [item('10.0.6.30', 'lan-2')] },
+    });
     await builtIn.restart();
     await runSluice({ SLUICE_MODE: 'shadow', SLUICE_TAKE_OVER: 'assist' });
     await system.untilIdle();

@@ -7,6 +7,7 @@ import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
 import { topology } from '../../dev/emulators/aws/region.ts';
 import { nameCluster, startSample } from '../../dev/sample.ts';
+import { steps } from '../hooks.ts';
 
 const apiVersion = 'networking.openshift.io/v1beta1';
 const ROUTER = { bgp_router: 'true' };
@@ -14,6 +15,7 @@ const CONFIGS = 'bgpcloudconfigurations';
 
 describe('the API v1beta1', function () {
   this.timeout(240_000);
+  steps();
   let aws: Aws;
   let system: BgpSystem;
   let spec: object;

@@ -5,11 +5,13 @@ import { eventually } from '../../../dev/controlplane/wait.ts';
 import { describeRealBgp } from './describe.ts';
 import { offTheLink, takeover } from './clouds.ts';
 import { configOf, neighborsOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
+import { steps } from '../../hooks.ts';
 
 const PODS = '10.100.0.0/16';
 
 describeRealBgp('Sluice with real FRR in frr-k8s-system, without OpenShift', function (ground) {
   this.timeout(240_000);
+  steps();
   let sluice: SluiceOnFrr;
   before(async () => {
     const upstream = { frrNamespace: 'frr-k8s-system', clusterCidrs: '10.244.0.0/16' };

@@ -75,7 +75,10 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
       await plane.api.apply({ apiVersion: 'v1', kind: 'Node', metadata });
       await answers(faulty({ zone: 'a' }), 403);
     });
-    afterEach(() => plane.api.delete(frrConfigurations));
+    afterEach(async () => {
+      if (webhook.child.pid === 0) await webhook.child.start();
+      await plane.api.delete(frrConfigurations);
+    });
 
     it('lets every write fail with 500 while it is down, and none after that', async () => {
       await webhook.child.kill();

@@ -8,6 +8,7 @@ import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/
 import { applyCrds, chartCrds } from '../../../dev/controlplane/crd.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { brief, egressIPs } from '../../adapters/kubernetes-setting.ts';
+import { steps } from '../../hooks.ts';
 
 const patient = new AbortController().signal;
 const merge = 'application/merge-patch+json';
@@ -17,6 +18,7 @@ const defaultSelector = {
 
 describe('the Kubernetes adapter, on a real kube-apiserver', function () {
   this.timeout(60_000);
+  steps();
   let plane: ControlPlane;
   let cluster: OpenCluster;
   const stop = new AbortController();

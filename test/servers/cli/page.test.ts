@@ -81,11 +81,21 @@ describeInBrowser('the page of sluice ui', function () {
     await details.getByRole('button', { name: 'Close' }).click();
   });
 
+  let failed: string | undefined;
+  afterEach(async () => {
+    if (failed === undefined) return;
+    await site.cluster.setReady(failed, true);
+    failed = undefined;
+    await page.goto('about:blank');
+    await page.goto(site.url);
+  });
+
   it('shows an address moving away from a node that fails, and the time before', async function () {
     this.timeout(120_000);
     const before = await hostOf();
     const beforeMs = Date.now();
     await site.cluster.setReady(before, false);
+    failed = before;
     const moved = page.locator(`[data-key="${key}"].moved`, { hasText: `← ${before}` });
     await moved.waitFor();
     console.log(`      seen on the map ${Date.now() - beforeMs} ms after the node failed`);
@@ -104,6 +114,7 @@ describeInBrowser('the page of sluice ui', function () {
     await page.getByText('Live', { exact: true }).waitFor();
     assert.notEqual(await hostOf(), before);
     await site.cluster.setReady(before, true);
+    failed = undefined;
     await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
   });
 
