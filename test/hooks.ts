@@ -6,8 +6,8 @@ import { takeAllRefusals } from '../dev/controlplane/refusals.ts';
 type Body = (this: Context) => unknown;
 
 /**
- * For a `beforeEach`: lets `around` run the coming test. A hook that fails would make mocha drop all
- * later tests of its suite; this way only one test fails.
+ * For a `beforeEach`: lets `around` run the coming test. A hook that fails would make mocha drop
+ * all later tests of its suite; this way only one test fails.
  */
 function wrapTest(hook: Context, around: (run: () => Promise<void>) => Promise<void>): void {
   const test = hook.currentTest;

@@ -68,7 +68,7 @@ describe('a lane of the runner', () => {
     'has no test': ['', /has no test/],
   } as const;
   for (const [what, [text, why]] of Object.entries(broken))
-    it(`counts one failure for a file that ${what}, and the next file is not affected`, async () => {
+    it(`counts one failure for a file that ${what}, and none for the next file`, async () => {
       const next = "it('is clean', () => { if (globalThis.left) throw new Error('left'); });";
       const { passed, failures } = await run(`globalThis.left = true; ${text}`, next);
       assert.deepEqual([passed, failures.length], [1, 1]);

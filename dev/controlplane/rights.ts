@@ -1,4 +1,4 @@
-/** Gives components that run as processes the accounts, roles and admission policies of the chart. */
+/** Gives the processes of components the accounts, roles and admission policies of the chart. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Api, type ApiObject, pathOf } from './api.ts';

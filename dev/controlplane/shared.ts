@@ -17,7 +17,7 @@ const servers: readonly (string | symbol)[] = ['apiserver', 'etcd', 'etcdUrl', '
 /** Those that nobody uses, by their kinds; undefined while nothing is shared. */
 let idle: Map<string, Shared> | undefined;
 
-/** From now on, `borrowControlPlane` keeps servers for the next caller. Returns how to stop them. */
+/** From now on, `borrowControlPlane` keeps its servers. Returns how to stop them. */
 export function shareControlPlanes(): () => Promise<void> {
   const kept = new Map<string, Shared>();
   const outer = idle;

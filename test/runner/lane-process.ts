@@ -1,4 +1,4 @@
-/** A lane of the runner: it runs each test file that a line of stdin names, and prints its result. */
+/** A lane: it runs each test file that a line of stdin names, and prints its result. */
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import Mocha from 'mocha';

@@ -28,7 +28,7 @@ const computing: readonly string[] = [
   'simulator/**',
   '{analysis,cli,core,services,simulation}/**',
   '*',
-  'chart/{alerts,olm,placement,post-render,routing,template}.test.ts',
+  'chart/{alerts,olm,post-render,template}.test.ts',
 ];
 
 /**
@@ -69,8 +69,8 @@ export const plans: Readonly<Record<string, Plan>> = {
   test: {
     hasChecks: true,
     patterns: [
+      'chart/{olm,post-render,template}.test.ts',
       'simulator/sample.test.ts',
-      'chart/{olm,placement,post-render,routing,template}.test.ts',
       ...onceOnServers,
       ...withoutServers,
     ],

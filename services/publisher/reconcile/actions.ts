@@ -24,7 +24,7 @@ export interface WriteRequests {
    * `requests`; undefined = the facts are late.
    */
   readonly requestsFor?: (current: unknown) => readonly KubeRequest[] | undefined;
-  /** The object is read after a policy of the chart has refused: true = it has changed meanwhile. */
+  /** The object is read after a refusal by the chart's policy: true = it has changed since. */
   readonly isOutdated?: (current: unknown) => boolean;
   /** Reads what exists under the name of an object to be created: no fact may show it yet. */
   readonly readExisting?: KubeRequest;

@@ -12,7 +12,8 @@ import { askAll } from '../all-commands.ts';
 import { copy, logOf } from '../stage.ts';
 import { seeds } from '../../seeds.ts';
 
-const SEEDS = seeds(8);
+/** The first three seeds do not reach every situation that the test requires. */
+const SEEDS = seeds(8, 4);
 const FIRST = Number(process.env['FIRST'] ?? 1);
 const MOMENTS = 12;
 
