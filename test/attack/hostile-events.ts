@@ -18,6 +18,10 @@ export async function sendHostileEvents(installed: Installed, login: Login): Pro
     thief: await uidOf(`${egressIPs}/thief`),
   });
   const attacker = await steal(installed, login);
-  await attacker.send(messages).finally(() => attacker.close());
+  try {
+    await attacker.send(messages);
+  } finally {
+    await attacker.close();
+  }
   return messages.length;
 }
