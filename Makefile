@@ -120,7 +120,7 @@ deps: node ## installs the npm packages if the lock file has changed
 # On an older Node, npm would print a warning for each package. Meanwhile Go downloads the modules of
 # servers that are not built yet.
 $(INSTALLED): package-lock.json
-	$(if $(filter demo,$(MAKECMDGOALS)),@echo 'The demo starts in about a minute. With the first build of its servers it takes about ten.')
+	$(if $(filter demo,$(MAKECMDGOALS)),@echo 'The demo starts in one to two minutes. With the first build of its servers it takes 10 to 15.')
 	@echo 'installing Node 24 and the npm packages' >&2
 	@sh tools/prefetch.sh & npm ci --no-progress --loglevel=error >&2 && touch $@
 

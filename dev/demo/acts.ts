@@ -30,6 +30,7 @@ export async function playAll(stage: Stage): Promise<void> {
 
 async function bgpPart({ plane, env, step }: Stage): Promise<void> {
   heading('Part 3: a pod network, advertised over BGP');
+  // This may build frr-k8s. Beside a compiler, OVN would lose the packets of part 1.
   const routers = await openRouters(plane, await findGround());
   note(`The routers: ${routers.what}.`);
   try {

@@ -11,7 +11,6 @@ import { packetsPart } from './packets.ts';
 import { detail, heading, note, openTour, sluice, verbose } from './screen.ts';
 import { prepareServers } from './servers.ts';
 import { makeCluster } from './steps.ts';
-import { findGround } from '../labs/bgp/ground.ts';
 
 const started: { stop(): Promise<void> }[] = [];
 const keeps = process.env['KEEP'] === '1';
@@ -31,8 +30,6 @@ async function demo(): Promise<number> {
   await prepareServers(keeps ? [...needed, 'kubectl'] : needed);
   console.log('Sluice on a real API server. Each step says what happens, what Sluice does, and');
   console.log(`how long it takes.${verbose ? '' : ' VERBOSE=1 prints the whole event log.'}`);
-  // Where FRR is installed, this builds frr-k8s during the first parts. Part 3 waits for it.
-  findGround().catch(() => {});
   await packetsPart(started).finally(failIfForbidden);
   heading('Part 2: two tenants with their own egress nodes');
   note('Three nodes have the label tier=staging, three tier=production.');

@@ -12,13 +12,16 @@ describe('the first run of the demo', function () {
   before(async () => {
     // Without Go in PATH no build starts, so what is printed needs no server.
     const empty = temporaryFolder();
-    const env = { PATH: empty, XDG_CACHE_HOME: empty };
+    const env = { PATH: empty, XDG_CACHE_HOME: empty, FRR: 'off' };
     ran = await finish(spawn(process.execPath, ['dev/demo/main.ts'], { cwd: repository, env }));
     removeFolder(empty);
   });
 
   it('says first what must be built, and how long that takes', () => {
-    assert.match(ran.out, /^Go must first build kube-apiserver, .*helm, once\.\n.* about \d+ min /);
+    assert.match(
+      ran.out,
+      /^Go must first build kube-apiserver, .*helm, once\.\n.* \d+ to \d+ min /,
+    );
   });
 
   it('shows an address move with its reason, and says that the cluster is simulated', () => {
