@@ -199,7 +199,7 @@ export const environment = {
   ),
   bgp: setting(
     'SLUICE_BGP',
-    'Tells the watcher that aws-sync is not installed, or with off, that bgp is not either.',
+    'With without-cloud, aws-sync is not installed. With off, bgp is not installed either.',
     oneOf('on', 'without-cloud', 'off'),
     'on',
   ),

@@ -6,7 +6,7 @@ export function apply(state: State, stored: StoredEvent): void {
   for (const kind of allKinds) kind.apply(state, stored);
   const { event } = stored;
   if (event.kind !== 'PlatformObserved') return;
-  const isBgpOff = event.bgp === 'off';
+  const isBgpOff = state.staysWithoutBgp || event.bgp === 'off';
   if (event.successor === state.successor && isBgpOff === state.isBgpOff) return;
   state.successor = event.successor;
   state.isBgpOff = isBgpOff;

@@ -50,6 +50,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
       mode,
       quietMs: 500,
       frrNamespace: config.frrNamespace,
+      isBgpOff: config.bgp === 'off',
       hold: () => firstWrite.hold,
     }),
     adapters: {

@@ -15,20 +15,25 @@ export interface Settings {
   /** Events are recorded when nothing was written for this long: statuses come first. */
   readonly quietMs?: number;
   readonly frrNamespace?: string;
+  /** Its own setting: after an upgrade it may start before the watcher has reported this. */
+  readonly isBgpOff?: boolean;
   /** Read when the service starts, and for its metrics. */
   readonly hold?: () => Hold | undefined;
 }
 
 /** In shadow mode it performs no action: nothing is written to the cluster. */
 export function publisher(settings: Settings = { mode: 'enforce' }): Service<State, Input, Action> {
-  const { mode, quietMs = 0, frrNamespace, hold = () => undefined } = settings;
+  const { mode, quietMs = 0, frrNamespace, isBgpOff = false, hold = () => undefined } = settings;
   return {
     name: 'publisher',
     subscribes: ['watcher', 'assigner', 'bgp', 'aws-sync', 'publisher'],
     ignores: ['namespacelabels'],
     eager: true,
-    initialState: () =>
-      initialState(hold() === undefined ? mode : 'routing', quietMs, frrNamespace),
+    initialState() {
+      const state = initialState(hold() === undefined ? mode : 'routing', quietMs, frrNamespace);
+      state.isBgpOff = state.staysWithoutBgp = isBgpOff;
+      return state;
+    },
     apply,
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),

@@ -28,13 +28,13 @@
 {{- end }}
 - name: SLUICE_HEALTH_PORT
   value: "8080"
-{{- if eq .component "watcher" }}
-- name: SLUICE_PODS
-  value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}
-{{- if not (and .root.Values.bgp.enabled .root.Values.awsSync.enabled) }}
+{{- if and (include "sluice.usesApi" .component) (not (and .root.Values.bgp.enabled .root.Values.awsSync.enabled)) }}
 - name: SLUICE_BGP
   value: {{ ternary "without-cloud" "off" .root.Values.bgp.enabled | quote }}
 {{- end }}
+{{- if eq .component "watcher" }}
+- name: SLUICE_PODS
+  value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}
 - name: SLUICE_PROBE_SETTINGS
   value: /etc/sluice/probes/probes.yaml
 {{- if .values.probeCaSecret }}

@@ -29,6 +29,8 @@ export class SharedState {
   successor: string | undefined;
   /** BGP routing is switched off: its objects are neither written nor compared (ADR 63). */
   isBgpOff = false;
+  /** The publisher's own setting says so, whatever the log has. */
+  staysWithoutBgp = false;
   /** When the last write was done. */
   wroteMs = 0;
   nowMs = 0;
