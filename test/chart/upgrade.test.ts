@@ -7,6 +7,7 @@ import { connect, type NatsConnection } from 'nats';
 import { json } from '../../adapters/nats/api.ts';
 import { openLog } from '../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
+import { version } from '../../adapters/version.ts';
 import { forever, gone } from '../adapters/nats-words.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
@@ -23,7 +24,7 @@ import {
 import { type Installed, namespace, openInstalled } from './installed.ts';
 import { type NatsPorts, natsPorts, newNats, podOf } from './pods.ts';
 
-const releases = ['d081064', '7d24fca'] as const;
+const releases = ['d081064', '7d24fca', '2639ebb'] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
 const markPolicy = [
@@ -145,6 +146,34 @@ describe('an upgrade of the chart', function () {
     assert.equal(await helm('get', 'manifest', 'sluice'), installed);
   });
 
+  it('from 2639ebb changes the image, and lets the publisher withdraw a networkRef', async () => {
+    const { api } = system.plane;
+    const found = async (): Promise<[image: string, names: unknown]> => {
+      const deployment = await api.get(
+        `/apis/apps/v1/namespaces/${namespace}/deployments/sluice-publisher`,
+      );
+      const role = await api.get(
+        '/apis/rbac.authorization.k8s.io/v1/clusterroles/sluice-publisher',
+      );
+      const rules = role.rules as Record<string, string[]>[];
+      const deletion = rules.find(
+        ({ resources, verbs }) =>
+          resources?.includes('routeadvertisements') && verbs?.includes('delete'),
+      );
+      assert.ok(deletion);
+      return [deployment.spec.template.spec.containers[0].image, deletion['resourceNames']];
+    };
+    const policy = `${admission}/validatingadmissionpolicybindings/sluice-publisher-advertisements`;
+    const old = ['sluice:0.2.0', ['cudn-bgp-route-advertisements']];
+    await helm('install', 'sluice', chartOf('2639ebb'), '--create-namespace', ...asArgs({}));
+    assert.deepEqual(await found(), old);
+    await helm('upgrade', 'sluice', chart, '--reset-then-reuse-values');
+    assert.deepEqual(await found(), [`sluice:${version}`, undefined]);
+    assert.equal((await api.call('GET', policy)).status, 200);
+    await helm('rollback', 'sluice');
+    assert.deepEqual(await found(), old);
+  });
+
   for (const owner of ['sluice', 'ovn-kubernetes'])
     it(`neither changes nor deletes the policy for marks, last applied by ${owner}`, async () => {
       const { api } = system.plane;
@@ -165,6 +194,7 @@ describe('an upgrade of the chart', function () {
   for (const [commit, replicas] of [
     ['d081064', 1],
     ['7d24fca', 3],
+    ['2639ebb', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

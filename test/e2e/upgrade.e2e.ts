@@ -11,6 +11,7 @@ import { describeCluster } from './scene.ts';
 const upgrades = [
   ['d081064', '--reuse-values'],
   ['7d24fca', '--reset-then-reuse-values'],
+  ['2639ebb', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
@@ -91,7 +92,7 @@ for (const [commit, flag] of upgrades)
         await untilHealthy(cluster);
       });
 
-      if (commit === '7d24fca')
+      if (commit !== 'd081064')
         it('loses nothing in a rollback', () =>
           assertLosesNothing(documentedBlock('docs/install/upgrade.md', 'helm rollback')));
       else
