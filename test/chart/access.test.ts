@@ -40,6 +40,14 @@ describe('with nothing but a kubeconfig', function () {
     kubelet = await playKubelet(identity, new Map([['sluice-nats-0:4222', port]]));
     await runningPods(system.place, kubelet.port);
     await system.ready();
+    const cluster = new Cluster(system.plane);
+    await cluster.watch();
+    await cluster.node('worker-1', { labels: { [assignable]: '' } });
+    await cluster.egressIP('web', ['10.0.7.1']);
+    await cluster.untilAssigned('web', /worker-1/);
+    // The commands read the log, which learns of the status later than this watch.
+    await cluster.untilEvent('web', 'Assigned');
+    cluster.unwatch();
   });
 
   after(async () => {
@@ -60,14 +68,6 @@ describe('with nothing but a kubeconfig', function () {
   };
 
   it('shows the status and explains an address', async () => {
-    const cluster = new Cluster(system.plane);
-    await cluster.watch();
-    await cluster.node('worker-1', { labels: { [assignable]: '' } });
-    await cluster.egressIP('web', ['10.0.7.1']);
-    await cluster.untilAssigned('web', /worker-1/);
-    // The commands read the log, which learns of the status later than this watch.
-    await cluster.untilEvent('web', 'Assigned');
-    cluster.unwatch();
     const status = await sluice('status');
     assert.match(
       status.out,
@@ -123,6 +123,14 @@ describe('with nothing but a kubeconfig', function () {
     const { status, out } = await sluice('check --release other');
     assert.match(out, /^PROBLEM +release +no release other /m);
     assert.equal(status, 1);
+  });
+
+  it('warns if the publisher may not withdraw a networkRef', async () => {
+    const upgraded = await system.upgrade({ 'advertisementsPolicy.enabled': false });
+    assert.equal(upgraded.status, 0, upgraded.err);
+    const { status, out } = await sluice('check');
+    assert.match(out, /^WARNING +rights +the publisher may not withdraw a networkRef/m);
+    assert.equal(status, 0);
   });
 
   it('names a right that the publisher has lost', async () => {

@@ -9,6 +9,7 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { projectPath } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { chart, run } from '../../dev/controlplane/helm.ts';
+import { steps } from '../hooks.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
 import { commandsWith, shell, uninstall } from './runbook.ts';
 
@@ -17,6 +18,7 @@ const secrets = `/api/v1/namespaces/${namespace}/secrets`;
 
 describe('the installed chart', function () {
   this.timeout(240_000);
+  steps();
   let system: Installed;
   let cluster: Cluster;
   let programs = '';

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { asArgs, chart, objectsIn, Rendered, type Values } from '../../dev/controlplane/helm.ts';
+import { steps } from '../hooks.ts';
 import { type Installed, namespace, openInstalled } from './installed.ts';
 
 interface Placed {
@@ -25,6 +26,7 @@ const tolerated = ({ tolerations }: Placed): string[] =>
 
 describe('the placement of the chart', function () {
   this.timeout(120_000);
+  steps();
   let system: Installed;
   let usual: Rendered;
 

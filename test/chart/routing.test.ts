@@ -5,11 +5,13 @@ import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { steps } from '../hooks.ts';
 import { bundle, type Installed, openInstalled } from './installed.ts';
 import { commandsWith, shell, uninstall } from './runbook.ts';
 
 describe('BGP routing with the permissions of the chart', function () {
   this.timeout(240_000);
+  steps();
   let installed: Installed;
   let system: BgpSystem;
   let programs = '';

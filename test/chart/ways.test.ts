@@ -8,6 +8,7 @@ import { type Api, openApi, pathOf } from '../../dev/controlplane/api.ts';
 import { asArgs, chart, objectsIn, run, type Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { steps } from '../hooks.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { runHook, uninstall } from './runbook.ts';
@@ -28,6 +29,7 @@ const lease = {
 
 describe('the chart beside the built-in controller', function () {
   this.timeout(120_000);
+  steps();
   let system: Installed;
   let api: Api;
   let programs = '';
