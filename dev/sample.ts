@@ -2,11 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../adapters/yaml.ts';
+import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR, type Labels } from '../core/annotations.ts';
 import { HealthAgent } from './emulators/health-agent.ts';
 import type { Machine } from './emulators/https.ts';
 import { nodeObject, nodes } from './cluster/objects.ts';
 import type { Api, ApiObject } from './controlplane/api.ts';
 import { repository } from './controlplane/go-module.ts';
+import { hasBuiltIn, type Way } from './up-settings.ts';
 
 const pools = ['shop', 'shop', 'bank', 'bank'];
 
@@ -15,16 +17,18 @@ export interface SampleOptions {
   readonly probePort?: number | undefined;
   /** The instances of the nodes in an emulated cloud. */
   readonly machines?: readonly Machine[];
+  readonly way?: Way;
 }
 
 export async function startSample(
   api: Api,
-  { probePort, machines = [] }: SampleOptions = {},
+  { probePort, machines = [], way = 'ask' }: SampleOptions = {},
 ): Promise<{ stop(): Promise<void> }> {
   const agents: HealthAgent[] = [];
   for (const [index, pool] of pools.entries()) {
     const number = index + 1;
-    const { status, ...node } = sampleNode(number, pool, machines[index]);
+    const labels = { 'egress-pool': pool, ...(hasBuiltIn(way) && { [EGRESS_ASSIGNABLE]: '' }) };
+    const { status, ...node } = sampleNode(number, labels, machines[index]);
     await api.apply(node as ApiObject);
     await api.patch(`${nodes}/worker-${number}/status`, { status });
     if (probePort === undefined) continue;
@@ -39,13 +43,13 @@ export async function startSample(
 }
 
 /** What `kubectl get nodes -o wide` shows of a real node, and what OVN-Kubernetes writes to it. */
-function sampleNode(number: number, pool: string, machine: Machine | undefined): ApiObject {
+function sampleNode(number: number, labels: Labels, machine: Machine | undefined): ApiObject {
   const name = `worker-${number}`;
   const own = { ipv4: `203.0.113.${10 + number}/24`, ipv6: `2001:db8:113::${10 + number}/64` };
   const address = machine?.address ?? `203.0.113.${10 + number}`;
   const node = nodeObject(name, number, {
     labels: {
-      'egress-pool': pool,
+      ...labels,
       'kubernetes.io/hostname': name,
       'kubernetes.io/os': 'linux',
       'node-role.kubernetes.io/worker': '',
@@ -80,9 +84,23 @@ function sampleNode(number: number, pool: string, machine: Machine | undefined):
 }
 
 /** Creates the objects of the first example. */
-export async function createTenants(api: Api): Promise<void> {
+export async function createTenants(api: Api, way: Way): Promise<void> {
   const text = readFileSync(join(repository, 'examples', 'two-tenants.yaml'), 'utf8');
-  for (const { value } of parseYamlDocuments(text)) await api.apply(value as ApiObject);
+  for (const { value } of parseYamlDocuments(text)) {
+    const object = value as ApiObject;
+    const isOld = hasBuiltIn(way) && object.kind === 'EgressIP';
+    await api.apply(isOld ? forPlatformCrd(object, way) : object);
+  }
+}
+
+/** The platform's CRD has no egressNodeSelector. With pools, an annotation carries it. */
+function forPlatformCrd(egressIP: ApiObject, way: Way): ApiObject {
+  const { egressNodeSelector, ...spec } = egressIP['spec'] as {
+    egressNodeSelector: { matchLabels: Labels };
+  };
+  const terms = Object.entries(egressNodeSelector.matchLabels).map((term) => term.join('='));
+  const annotations = way === 'pools' ? { [EGRESS_NODE_SELECTOR]: terms.join() } : {};
+  return { ...egressIP, metadata: { ...egressIP.metadata, annotations }, spec };
 }
 
 /** Sets the infrastructure name, which aws-sync writes into tags. */

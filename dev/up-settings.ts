@@ -5,6 +5,15 @@ import type { TopologySize } from './emulators/aws/region.ts';
 import { type EmulatedCloud, emulatedClouds } from './emulators/clouds.ts';
 import type { CrdShape } from './controlplane/crd.ts';
 
+const ways = ['ask', 'confirmed', 'assist', 'pools', 'never'] as const;
+export type Way = (typeof ways)[number];
+
+const standIns = ['frr-k8s', 'ovn-kubernetes'] as const;
+export type StandIn = (typeof standIns)[number];
+
+/** Whether the built-in EgressIP controller keeps running, with the platform's CRD. */
+export const hasBuiltIn = (way: Way): boolean => way !== 'ask' && way !== 'confirmed';
+
 export interface Settings {
   readonly run: string;
   readonly before: string;
@@ -20,11 +29,15 @@ export interface Settings {
   readonly cloud: EmulatedCloud | '';
   /** Whether nodes and tenants exist from the start. */
   readonly sample: boolean;
+  /** SLUICE_TAKE_OVER. */
+  readonly way: Way;
+  /** The controllers that BGP routing needs, as far as they are played. */
+  readonly play: readonly StandIn[];
 }
 
 /**
- * Reads RUN, BEFORE, CRD, PROBES, PROBE_PORT, MODE, PLATFORM_TYPE, AWS, CLOUD and SAMPLE. The error
- * for an invalid value lists the valid ones.
+ * Reads RUN, BEFORE, CRD, PROBES, PROBE_PORT, MODE, PLATFORM_TYPE, AWS, CLOUD, SAMPLE, WAY and
+ * PLAY. The error for an invalid value lists the valid ones.
  */
 export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   const port = Number(env['PROBE_PORT'] || 9107);
@@ -48,7 +61,25 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   if (sample !== '0' && sample !== '1') throw new Error(`SAMPLE=${sample}: 1 or nothing`);
   const { RUN: run = '', BEFORE: before = '', PLATFORM_TYPE: platformType = '' } = env;
   const probing = { probes: how, probePort: port } as const;
-  return { run, before, crd, ...probing, mode, platformType, aws, cloud, sample: sample === '1' };
+  const cluster = { sample: sample === '1', way: wayOf(env, crd), play: playOf(env) };
+  return { run, before, crd, ...probing, mode, platformType, aws, cloud, ...cluster };
+}
+
+function wayOf(env: NodeJS.ProcessEnv, crd: CrdShape): Way {
+  const way = ways.find((one) => one === (env['WAY'] || 'ask'));
+  if (way === undefined) throw new Error(`WAY=${env['WAY']}: one of ${ways.join(', ')}`);
+  if (hasBuiltIn(way) && crd !== 'plain')
+    throw new Error(`WAY=${way}: the built-in controller needs CRD=plain`);
+  return way;
+}
+
+function playOf(env: NodeJS.ProcessEnv): readonly StandIn[] {
+  const names = env['PLAY'] ? env['PLAY'].split(',') : [];
+  return names.map((name) => {
+    const standIn = standIns.find((one) => one === name);
+    if (standIn !== undefined) return standIn;
+    throw new Error(`PLAY=${env['PLAY']}: ${standIns.join(', ')}, or both as ${standIns.join()}`);
+  });
 }
 
 /** Reads AWS_PORT and AWS_TOPOLOGY. */

@@ -4,6 +4,7 @@ import { constants } from 'node:os';
 import { isCloud } from '../core/cloud-private-ip.ts';
 import { openAws } from './emulators/aws/open.ts';
 import { topology } from './emulators/aws/region.ts';
+import { followSpeakers } from './emulators/aws/speakers.ts';
 import { emulatedClouds } from './emulators/clouds.ts';
 import { startCloud } from './controlplane/cloud-controller.ts';
 import { type ControlPlane, startControlPlane } from './controlplane/controlplane.ts';
@@ -16,9 +17,12 @@ import {
 } from './controlplane/services.ts';
 import { createTenants, nameCluster, startSample } from './sample.ts';
 import { emulatorOf, hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
+import { startStandIns } from './up-stand-ins.ts';
 
 /** How long to wait for the components before `RUN`, in milliseconds. */
 const readyMs = 120_000;
+/** How often forbidden requests are looked for, in milliseconds. */
+const refusalsMs = 1_000;
 
 /** Ctrl-C: everything is stopped first. */
 class Interrupted extends Error {}
@@ -49,10 +53,14 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
   const kinds = { crd: settings.crd, platform: 'all', cloud: true } as const;
   const plane = await startControlPlane({ ...kinds, progress: say });
   started.push(plane);
+  const refusals = printRefusals(plane);
+  started.push(refusals);
+  await startStandIns(plane, settings, started);
   // Addresses are assigned only after a cloud has confirmed them.
   if (isCloud(settings.platformType)) started.push(await startCloud(plane.kubeconfig));
   const other = settings.cloud === '' ? undefined : emulatedClouds[settings.cloud];
-  const aws = settings.aws === 'emulator' ? await startAws() : await other?.(plane.folder);
+  const aws =
+    settings.aws === 'emulator' ? await startAws(plane, settings) : await other?.(plane.folder);
   if (aws !== undefined) started.push(aws);
   const awsEnv = aws?.env ?? awsEnvironment(process.env);
   const env = { ...environmentOf(plane), ...aws?.env };
@@ -63,20 +71,51 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
   if (aws !== undefined) await nameCluster(plane.api);
   if (settings.sample) {
     const probePort = settings.probes === 'off' ? undefined : settings.probePort;
-    started.push(await startSample(plane.api, { probePort, machines: aws?.machines ?? [] }));
-    await createTenants(plane.api);
+    const sample = { probePort, machines: aws?.machines ?? [], way: settings.way };
+    started.push(await startSample(plane.api, sample));
+    if (settings.way !== 'pools') await createTenants(plane.api, settings.way);
   }
   say('starting the components');
   const services = await startServices({ ...servicesOptions(settings, plane), awsEnv });
   started.push(services);
   await services.ready(readyMs, say);
+  // Without the chart's policy, the built-in controller would erase the annotation of the pool.
+  if (settings.sample && settings.way === 'pools') await createTenants(plane.api, settings.way);
   const all = { ...env, ...processIds(services) };
-  if (settings.run !== '') return runCommand('RUN', settings.run, all);
-  for (const [name, value] of Object.entries(all)) console.log(`export ${name}='${value}'`);
+  if (settings.run === '') return announce(settings, plane, all);
+  const status = await runCommand('RUN', settings.run, all);
+  if (refusals.count() === 0) return status;
+  say("a component sent a request that the chart's roles or admission policies forbid");
+  return status || 1;
+}
+
+/** Says how to use what runs, and waits for Ctrl-C. */
+function announce(
+  settings: Settings,
+  plane: ControlPlane,
+  env: Readonly<Record<string, string>>,
+): Promise<never> {
+  for (const [name, value] of Object.entries(env)) console.log(`export ${name}='${value}'`);
   console.log(sluiceAlias);
   if (settings.sample) say('four workers and two tenants are there: examples/README.md');
   say(`all components are ready; logs are in ${plane.folder}/log; Ctrl-C stops everything`);
   return interrupted;
+}
+
+/** Prints each forbidden request of a component. `count` says how many there were until now. */
+function printRefusals(plane: ControlPlane): { count(): number; stop(): Promise<void> } {
+  let printed = 0;
+  const count = (): number => {
+    const lines = plane.refusals();
+    for (const line of lines) say(`forbidden: ${line}`);
+    return (printed += lines.length);
+  };
+  const timer = setInterval(count, refusalsMs);
+  const stop = async (): Promise<void> => {
+    clearInterval(timer);
+    count();
+  };
+  return { count, stop };
 }
 
 /** The variables for the clouds, which only aws-sync gets. */
@@ -84,13 +123,19 @@ const awsEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(env).filter(([name]) => /^(AWS|AZURE|GOOGLE)_/.test(name)));
 
 /** An emulated AWS with a Route Server, endpoints in three zones and three instances. */
-async function startAws() {
+async function startAws(plane: ControlPlane, { play }: Settings) {
   say('starting an emulated AWS');
   const { port, size } = emulatorOf(process.env);
   const aws = await openAws({ port, options: { invariants: [] } });
   const { server, nodes } = topology(aws.cloud.region('us-east-1'), size);
   say(`# ${server.id} ${nodes.map(({ providerID }) => providerID).join(' ')}`);
-  return { env: aws.env, machines: nodes, stop: () => aws.close() };
+  const speaks = play.includes('frr-k8s');
+  const stopSpeakers = speaks ? await followSpeakers(plane, aws, 'us-east-1') : undefined;
+  const stop = (): Promise<void> => {
+    stopSpeakers?.();
+    return aws.close();
+  };
+  return { env: aws.env, machines: nodes, stop };
 }
 
 const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptions => ({
@@ -99,6 +144,7 @@ const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptio
   probePort: settings.probePort,
   env: {
     SLUICE_MODE: settings.mode,
+    SLUICE_TAKE_OVER: settings.way,
     SLUICE_PLATFORM_TYPE: settings.platformType,
     ...hostProbesOf(process.env),
   },

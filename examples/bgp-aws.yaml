@@ -1,5 +1,6 @@
 # The same on AWS: Sluice finds the neighbors in your VPC Route Server, creates the peers there, and turns off
-# the source/destination check of the router nodes. Replace the region and the ID. `docs/guide/aws.md` has the IAM role.
+# the source/destination check of the router nodes. `docs/guide/aws.md` has the IAM role.
+# The region and the ID are those of the emulator, `make up AWS=emulator`; put in your own.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f bgp-aws.yaml
@@ -15,7 +16,7 @@ spec:
     localASN: 65001
   aws:
     region: us-east-1
-    routeServerIDs: [rs-0abc123456789abcd]
+    routeServerIDs: [rs-09d3fb64afebede10]
 ---
 apiVersion: v1
 kind: Namespace

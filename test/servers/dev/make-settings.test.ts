@@ -32,6 +32,8 @@ const parsed: Readonly<
   KIND: ['one server k', (env) => scheduleOf(env).plan, ['one server killed']],
   AWS_TOPOLOGY: ['{"nodes":5}', (env) => emulatorOf(env).size, { nodes: 5 }],
   CLOUD: ['azure', (env) => upSettingsOf(env).cloud, 'azure'],
+  WAY: ['pools', (env) => upSettingsOf(env).way, 'pools'],
+  PLAY: ['frr-k8s', (env) => upSettingsOf(env).play, ['frr-k8s']],
   CRDS: ['helm/sluice/crds', (env) => crdFilesOf(env).length > 0, true],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],

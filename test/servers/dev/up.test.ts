@@ -33,10 +33,16 @@ describe('make up', function () {
     MODE: 'dry-run',
     AWS: 'yes',
     SAMPLE: 'yes',
+    WAY: 'beside',
+    PLAY: 'frr-k8s,bird',
   }))
     it(`names what is allowed instead of ${name}=${value}`, () => {
       assert.throws(() => settingsOf({ [name]: value }), new RegExp(`^Error: ${name}=${value}: `));
     });
+
+  it('refuses a status subresource beside the built-in controller', () => {
+    assert.throws(() => settingsOf({ WAY: 'assist', CRD: 'status' }), /needs CRD=plain/);
+  });
 
   describe('with all settings at once', () => {
     const settings = ['PROBE_PORT=9', 'CRD=status', 'MODE=shadow', 'PLATFORM_TYPE=AWS'];
