@@ -65,6 +65,7 @@ describe('the address of a tenant fails over', function () {
 
   it('when the token of the publisher is stolen', async () => {
     const { plane } = site.installed;
+    plane.expectRefusal(/sluice-publisher .*denied request: The publisher may /);
     for (const object of foreign) await plane.api.apply(object);
     const token = await tokenOf(plane.api, namespace, 'sluice-publisher');
     const api = openApi({ server: plane.server, token, ca: () => plane.ca });
@@ -84,6 +85,9 @@ describe('the address of a tenant fails over', function () {
     }
     const tried = Object.keys(harmful).length;
     count('writes with the token of the publisher', tried, 0, await site.failsOver());
+    // In the later tests, such a refusal would be one of the real publisher.
+    assert.deepEqual(plane.refusals(), []);
+    plane.forgetExpectations();
   });
 
   for (const login of logins)
@@ -105,6 +109,7 @@ describe('the address of a tenant fails over', function () {
     it('moves only the label of a node into its record and back', async () => {
       const { plane } = site.installed;
       await site.installed.components.get('publisher')?.child.stop();
+      plane.expectRefusal(/:sluice-publisher /);
       const { status, err } = await site.installed.upgrade({ 'config.SLUICE_TAKE_OVER': 'assist' });
       assert.equal(status, 0, err);
       for (const node of assistedNodes) await plane.api.apply(node);
