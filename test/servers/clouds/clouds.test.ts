@@ -64,6 +64,7 @@ for (const name of ['azure', 'gcp'] as const)
     });
 
     it('lets the publisher change nothing of a Machine but its hook', async () => {
+      site.installed.plane.expectRefusal(/machines\/worker-1: .*The publisher may/);
       const { server, ca } = site.installed.plane;
       const token = await tokenOf(site.api, namespace, 'sluice-publisher');
       const publisher = openApi({ server, token, ca: () => ca });
