@@ -203,6 +203,12 @@ export const environment = {
     oneOf('on', 'without-cloud', 'off'),
     'on',
   ),
+  restoreLabels: setting(
+    'SLUICE_RESTORE_LABELS',
+    'When the publisher gives back a label that assist has removed. In the chart it is in-assist.',
+    oneOf('always', 'in-assist'),
+    'always',
+  ),
   frrNamespace: setting(
     'SLUICE_FRR_NAMESPACE',
     'The namespace in which frr-k8s runs and reads its FRRConfigurations.',

@@ -51,6 +51,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
       quietMs: 500,
       frrNamespace: config.frrNamespace,
       isBgpOff: config.bgp === 'off',
+      restoresAlways: config.restoreLabels === 'always',
       hold: () => firstWrite.hold,
     }),
     adapters: {

@@ -17,6 +17,8 @@ export interface Settings {
   readonly frrNamespace?: string;
   /** Its own setting: after an upgrade it may start before the watcher has reported this. */
   readonly isBgpOff?: boolean;
+  /** false = outside of assist it has no right on nodes, as in the chart (ADR 53). */
+  readonly restoresAlways?: boolean;
   /** Read when the service starts, and for its metrics. */
   readonly hold?: () => Hold | undefined;
 }
@@ -32,6 +34,7 @@ export function publisher(settings: Settings = { mode: 'enforce' }): Service<Sta
     initialState() {
       const state = initialState(hold() === undefined ? mode : 'routing', quietMs, frrNamespace);
       state.isBgpOff = state.staysWithoutBgp = isBgpOff;
+      state.restoresAlways = settings.restoresAlways ?? true;
       return state;
     },
     apply,

@@ -46,6 +46,7 @@ describe('the settings', () => {
       awsPeersPerEndpoint: 20,
       machineApi: 'none',
       bgp: 'on',
+      restoreLabels: 'always',
       frrNamespace: 'openshift-frr-k8s',
       clusterCidrs: [],
       drainOn: [],

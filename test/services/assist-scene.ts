@@ -14,9 +14,9 @@ import { logOf, screenAt } from '../cli/stage.ts';
 import { BuiltInScene } from '../simulation/built-in-scene.ts';
 
 export class AssistScene extends BuiltInScene {
-  constructor(mode: Mode = 'assist', cloud?: SimulatedCloud) {
+  constructor(mode: Mode = 'assist', cloud?: SimulatedCloud, restoresAlways = true) {
     const others = egressServices({ ...usualSettings, beside: 'assist' }).slice(0, 2);
-    const publishing = simulated(publisher({ mode }), ({ cluster, clock }) => ({
+    const publishing = simulated(publisher({ mode, restoresAlways }), ({ cluster, clock }) => ({
       sources: publisherSources(cluster, clock),
       perform: publisherPerform(cluster, clock),
     }));

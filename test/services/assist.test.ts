@@ -261,6 +261,21 @@ describe('assist', function () {
     });
   });
 
+  for (const [mode, restoresAlways, labels] of [
+    ['assist', false, 'a b c'],
+    ['enforce', true, 'a b c'],
+    ['enforce', false, 'a b (c)'],
+  ] as const)
+    it(`ends with ${labels} in the mode ${mode}, restoring always: ${restoresAlways}`, async () => {
+      scene = new AssistScene(mode, undefined, restoresAlways);
+      scene.node('c', { annotations: { [REMOVED_LABEL]: '' } });
+      await begin('a', 'b');
+      const isLeft = labels.includes('(');
+      assert.deepEqual([scene.labels, scene.writes], [labels, isLeft ? [] : ['nodes/c']]);
+      const summaries = scene.log.events('publisher').map(({ summary }) => summary);
+      assert.equal(/no right on nodes; set the label yourself/.test(summaries.join()), isLeft);
+    });
+
   for (const mode of ['shadow', 'routing', 'enforce'] as const)
     it(`writes nothing with a publisher in the mode ${mode}, as during a rollout`, async () => {
       scene = new AssistScene(mode);

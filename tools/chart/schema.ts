@@ -19,6 +19,7 @@ const owned = new Set([
   'SLUICE_PODS',
   'SLUICE_PROBE_SETTINGS',
   'SLUICE_PROBE_CA_FILE',
+  'SLUICE_RESTORE_LABELS',
 ]);
 
 const text: Schema = { type: 'string' };

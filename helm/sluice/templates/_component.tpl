@@ -25,6 +25,9 @@
 {{- if eq .component "publisher" }}
 - name: SLUICE_LOG_RECORD
   value: {{ .root.Release.Namespace }}/{{ $full }}-log
+# In the other ways it has no right on nodes, and a hook restores the labels (ADR 53).
+- name: SLUICE_RESTORE_LABELS
+  value: in-assist
 {{- end }}
 - name: SLUICE_HEALTH_PORT
   value: "8080"

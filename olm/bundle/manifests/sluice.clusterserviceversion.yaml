@@ -829,6 +829,8 @@ spec:
                             fieldPath: metadata.namespace
                       - name: SLUICE_LOG_RECORD
                         value: $(POD_NAMESPACE)/sluice-log
+                      - name: SLUICE_RESTORE_LABELS
+                        value: in-assist
                       - name: SLUICE_HEALTH_PORT
                         value: "8080"
                     ports:

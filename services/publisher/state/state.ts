@@ -31,6 +31,8 @@ export class SharedState {
   isBgpOff = false;
   /** The publisher's own setting says so, whatever the log has. */
   staysWithoutBgp = false;
+  /** Whether it may give a node its label back also when it does not assist. */
+  restoresAlways = true;
   /** When the last write was done. */
   wroteMs = 0;
   nowMs = 0;

@@ -20,9 +20,13 @@ export function labelStep(target: NodeTarget): LabelStep | undefined {
   return { uid, content, verb, value, decision };
 }
 
+const NO_RIGHT =
+  'outside of assist it has no right on nodes; ' +
+  `set the label yourself, and remove the annotation ${REMOVED_LABEL}`;
+
 /** The publisher's own rules. */
 export function objectionTo(state: NodeState, target: NodeTarget, { verb }: LabelStep): string {
-  if (verb === 'restore') return '';
+  if (verb === 'restore') return state.mode === 'assist' || state.restoresAlways ? '' : NO_RIGHT;
   if (state.mode !== 'assist') return 'labels are removed only with SLUICE_TAKE_OVER=assist';
   const keepsLabel = (other: NodeTarget): boolean =>
     other !== target && other.known.label !== undefined && other.writes.inFlight?.verb !== 'remove';
