@@ -7,9 +7,11 @@ import { openLogger } from '../../runtime/logger.ts';
 import { type NatsServer, startNatsServer } from '../adapters/nats-server.ts';
 import { type Cluster, type KubeRequest, StaleWriter } from '../../core/ports.ts';
 import { follow, forever, gone } from '../adapters/nats-words.ts';
+import { steps } from '../hooks.ts';
 
 describe('an event log that is restored from an older copy', function () {
   this.timeout(60_000);
+  steps();
   let server: NatsServer;
   let log: NatsLog;
   before(async () => {

@@ -8,6 +8,7 @@ import { type ControlPlane, startControlPlane } from '../../dev/controlplane/con
 import { applyPlatformCrds } from '../../dev/controlplane/crd.ts';
 import { frrConfigurations, frrNamespace } from '../../dev/emulators/frrk8s/objects.ts';
 import { advertisements } from '../../dev/emulators/ovnk/objects.ts';
+import { steps } from '../hooks.ts';
 
 const jsonPatch = 'application/json-patch+json';
 const merge = 'application/merge-patch+json';
@@ -21,6 +22,7 @@ const frr = (name: string, asn: unknown = 65_001): object => ({
 
 describe('the publisher', function () {
   this.timeout(90_000);
+  steps();
   let plane: ControlPlane;
   let api: Api;
   let cluster: OpenCluster;

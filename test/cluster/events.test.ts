@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import type { KubeEvent } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { steps } from '../hooks.ts';
 
 /** All reasons. */
 const reasons = [
@@ -27,6 +28,7 @@ interface Series extends KubeEvent {
 
 describe('an Event', function () {
   this.timeout(90_000);
+  steps();
   let system: System;
   before(async () => {
     system = await openSystem();
