@@ -74,7 +74,9 @@ for (const [commit, flag] of upgrades)
       });
 
       it(`loses nothing with ${flag}`, async () => {
-        const commands = documentedBlock('docs/install/upgrade.md', 'helm upgrade');
+        const commands = ['k8s.ovn.org_egressips', 'helm upgrade']
+          .map((words) => documentedBlock('docs/install/upgrade.md', words))
+          .join('');
         await assertLosesNothing(
           commands.replace(/--reset\S+/, flag).replace('IMAGE', workTree.image),
         );
