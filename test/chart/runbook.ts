@@ -26,8 +26,11 @@ export async function shell({ plane }: Installed, commands: string): Promise<Ran
   return run('sh', ['-e', '-c', commands], { env: { KUBECONFIG: plane.kubeconfig, PATH } });
 }
 
-export const uninstall = (system: Installed, programs: string): Promise<void> =>
-  runHook(system, programs, 'uninstall', shell(system, commandsWith('helm uninstall')));
+export function uninstall(system: Installed, programs: string): Promise<void> {
+  // No kubelet ends the processes, so they outlive their roles.
+  system.plane.expectRefusal(/:sluice-(watcher|publisher) .* is forbidden: User /);
+  return runHook(system, programs, 'uninstall', shell(system, commandsWith('helm uninstall')));
+}
 
 /** There is no Job controller here, so this runs the hook of Helm and reports its end. */
 export async function runHook(
