@@ -7,6 +7,7 @@ import { type Evidence, FirstWrite } from './adapters/first-write.ts';
 import { serve } from '../../runtime/serve.ts';
 import { publisherPerform, publisherSources } from './adapter.ts';
 import type { Action } from './reconcile/actions.ts';
+import { allowingForStarts } from './adapters/starting-server.ts';
 import { FailureLog } from './report/failures.ts';
 import { evidencePaths, objectionsOf } from './report/objections.ts';
 import { poolsPaths, poolsRefusals, takeOverRefusals } from './report/refusals.ts';
@@ -23,10 +24,8 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   const answers = async (within: AbortSignal): Promise<boolean> =>
     (await cluster.get('/readyz', within)).status === 200;
   const kubernetesHealth = watchDependency('the Kubernetes API', answers, logger, signal);
-  const cluster = await clusterOf(
-    config,
-    (sentence) => kubernetesHealth.trouble(sentence),
-    mayWrite,
+  const cluster = allowingForStarts(
+    await clusterOf(config, (sentence) => kubernetesHealth.trouble(sentence), mayWrite),
   );
   const clock = openClock();
   // In shadow mode nothing is written, so no write can rest on an older copy of the log.
