@@ -43,6 +43,7 @@ export class Installed {
   readonly helm: Helm;
   readonly components = new Map<string, Pod>();
   readonly servers: Pod[] = [];
+  #natsPod = '';
 
   constructor(plane: ControlPlane, helm: Helm) {
     this.plane = plane;
@@ -72,6 +73,15 @@ export class Installed {
       this.servers.push(await newNats(this.place, pod, server, ports, ordinal));
     await Promise.all(this.servers.map(({ child }) => child.start()));
     return this.nats;
+  }
+
+  /** Like the StatefulSet controller: replaces servers whose pod template has changed. */
+  async rollNats(): Promise<void> {
+    const pod = JSON.stringify(await podOf(this.place, 'statefulsets', 'sluice-nats'));
+    if (this.servers.length > 0 && pod === this.#natsPod) return;
+    this.#natsPod = pod;
+    await Promise.all(this.servers.splice(0).map(({ child }) => child.stop()));
+    await this.startNats();
   }
 
   /** The first server. */

@@ -57,8 +57,7 @@ export class Site {
     const { installed } = this;
     for (const name of ['watcher', 'assigner', 'publisher', 'bgp', 'aws-sync'])
       writeFileSync(join(installed.plane.folder, 'log', `pod-${name}.log`), '');
-    const needsNats = installed.servers.length === 0;
-    await Promise.all([untilPoliciesApply(this.api), needsNats && installed.startNats()]);
+    await Promise.all([untilPoliciesApply(this.api), installed.rollNats()]);
     await installed.startComponents(this.#programs);
     await installed.ready();
   }
