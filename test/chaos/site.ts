@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assignmentsOf } from '../../dev/cluster/objects.ts';
 import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { type NatsCluster, startNatsCluster } from '../../dev/controlplane/nats-cluster.ts';
-import { SLUICE_USER } from '../../dev/controlplane/refusals.ts';
+import { OVERTAKEN_STATUS, SLUICE_USER } from '../../dev/controlplane/refusals.ts';
 import { LOG_RECORD } from '../../dev/controlplane/rights.ts';
 import {
   type ServiceName,
@@ -74,6 +74,7 @@ export class Site {
 
   async #begin(): Promise<void> {
     const { plane, nats, judge, deaths } = this;
+    plane.expectRefusal(OVERTAKEN_STATUS);
     const observe = judge.observe.bind(judge);
     const broke = (why: string): void => void deaths.push(`the watch of etcd broke: ${why}`);
     this.#endWatch = await watchEtcd(plane.etcdUrl, observe, broke);

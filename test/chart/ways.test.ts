@@ -108,6 +108,7 @@ describe('the chart beside the built-in controller', function () {
 
   it('in pools takes only the mark from it, and everything else from the publisher', async () => {
     await upgrade(way('pools'));
+    system.plane.expectRefusal(/sluice-publisher patch \S+dryRun=All: .*mark/);
     const account = { name: 'ovnkube-cluster-manager', namespace: 'ovn-kubernetes' };
     const rbac = 'rbac.authorization.k8s.io';
     await api.apply({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: account });
