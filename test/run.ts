@@ -41,13 +41,14 @@ async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
   const results: Result[] = [];
   if (plan.hasChecks && files.length === 0) results.push(...(await timed('checks', runChecks)));
   const env = { SEED_SHARE: String(plan.seedShare) };
+  const { titles = {} } = plan;
   for (const phase of phasesOf(files.length > 0 ? files : filesOf(plan))) {
     const unbuilt = phase.name === 'compute' ? undefined : await building;
     if (unbuilt !== undefined) {
       console.log(unbuilt.failures.join('\n'));
       return sum([...results, unbuilt]);
     }
-    results.push(await timed(phase.name, () => runInLanes(phase.files, { ...phase, env })));
+    results.push(await timed(phase.name, () => runInLanes(phase.files, { ...phase, env, titles })));
   }
   return plan.maySkip ? sum(results) : withoutSkips(sum(results));
 }

@@ -41,14 +41,20 @@ describe('a lane of the runner', () => {
   const imports = (name: string, file: string): string =>
     `import { ${name} } from ${JSON.stringify(join(import.meta.dirname, file))};`;
 
-  async function run(...texts: readonly string[]) {
+  const run = (...texts: readonly string[]) => runOnly(/(?:)/, ...texts);
+
+  async function runOnly(only: RegExp, ...texts: readonly string[]) {
     const folder = mkdtempSync(join(tmpdir(), 'sluice-lane-'));
     const files = texts.map((_, index) => join(folder, `${index}.mjs`));
     for (const [index, file] of files.entries()) writeFileSync(file, texts[index] ?? '');
+    const titles = Object.fromEntries(files.map((file) => [file, only]));
     let output = '';
     const print = (text: string): void => void (output += text);
     try {
-      return { ...(await runInLanes(files, { lanes: 1, env: { CI: undefined }, print })), output };
+      return {
+        ...(await runInLanes(files, { lanes: 1, titles, env: { CI: undefined }, print })),
+        output,
+      };
     } finally {
       rmSync(folder, { recursive: true });
     }
@@ -74,6 +80,13 @@ describe('a lane of the runner', () => {
       assert.deepEqual([passed, failures.length], [1, 1]);
       assert.match(failures[0] ?? '', why);
     });
+
+  it('runs only the titles of the plan, and fails if one of them is gone', async () => {
+    const text = `${good} it('is long', () => { throw new Error('ran'); });`;
+    const { passed, failures, skipped } = await runOnly(/passes/, text);
+    assert.deepEqual([passed, failures, skipped], [1, [], []]);
+    assert.match((await runOnly(/passes|reworded/, text)).failures.join(), /has no test reworded/);
+  });
 
   it('counts a failure after the last test', async () => {
     const { failures } = await run(`${good} process.exitCode = 3;`);

@@ -8,15 +8,20 @@ import { failed, type Result, secondsSince, sum } from './result.ts';
 /** Begins the line with which a lane ends the output of a file. */
 export const RESULT_MARK = 'result of the file: ';
 
+/** A line that a lane reads: a file, and a regular expression for the titles of its tests. */
+export type Order = readonly [file: string, titles: string];
+
 export interface LaneOptions {
   readonly lanes: number;
+  /** By file, which of its tests run; default all. */
+  readonly titles?: Readonly<Record<string, RegExp>>;
   readonly env?: NodeJS.ProcessEnv;
   /** Receives the output of each file in one piece, when the file has ended. */
   readonly print?: (text: string) => void;
 }
 
 export async function runInLanes(files: readonly string[], options: LaneOptions): Promise<Result> {
-  const { lanes, env = {}, print = console.log } = options;
+  const { lanes, titles = {}, env = {}, print = console.log } = options;
   const rest = files.values();
   const results: Result[] = [];
   const work = async (): Promise<void> => {
@@ -24,7 +29,7 @@ export async function runInLanes(files: readonly string[], options: LaneOptions)
     for (const file of rest) {
       lane ??= new Lane(env);
       const begunMs = performance.now();
-      const result = await lane.run(file);
+      const result = await lane.run([file, titles[file]?.source ?? '']);
       results.push(result);
       const isGood = result.failures.length === 0;
       print(`${lane.takeOutput()}\n${isGood ? '✓' : '✗'} ${file}: ${secondsSince(begunMs)} s\n`);
@@ -74,9 +79,10 @@ class Lane {
     return this.#output.splice(0).join('\n').trimEnd();
   }
 
-  run(file: string): Promise<Result> {
+  run(order: Order): Promise<Result> {
+    const [file] = order;
     this.#files.push(file);
-    this.#process.stdin.write(`${file}\n`);
+    this.#process.stdin.write(`${JSON.stringify(order)}\n`);
     return Promise.race([
       new Promise<Result>((resolve) => (this.#onResult = resolve)),
       this.#ended.then((how) => failed(`${file}\nits process ended (${how}) before its tests`)),

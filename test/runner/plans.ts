@@ -15,6 +15,8 @@ export interface Plan {
   /** Patterns below `test/`. Files start in this order, so the long ones come first. */
   readonly patterns: readonly string[];
   readonly without?: readonly string[];
+  /** By file, which titles of tests are a part of the plan; default all. */
+  readonly titles?: Readonly<Record<string, RegExp>>;
   /** What is built before the first test in real time; default all that is of use. */
   readonly tools?: readonly string[];
   /** Whether a test may be skipped where the machine lacks something. */
@@ -46,13 +48,24 @@ const withoutServers: readonly string[] = [
 
 /** Each feature once on real servers. A new file is in `make test-all` alone until it is here. */
 const onceOnServers: readonly string[] = [
-  'cluster/beside-{assist,pools}.test.ts',
-  'chart/{installed,permissions,references,without-bgp}.test.ts',
-  'cluster/{bgp-ready,cloud,first-write,placement,probes,shadow}.test.ts',
-  'servers/{two-apis,dev/rights}.test.ts',
-  'servers/cli/sluice.test.ts',
+  'servers/clouds/clouds.test.ts',
+  'chart/{references,without-bgp,permissions}.test.ts',
+  'cluster/{beside-assist,beside-pools,bgp-ready,cloud,drain,first-write}.test.ts',
+  'cluster/{nats,placement,probes,replicas,shadow}.test.ts',
+  'servers/{cli/sluice,dev/rights}.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',
 ];
+
+/** Of files that vary one feature, the tests that show it once. Stories are cut only at the end. */
+const firstCases: Readonly<Record<string, RegExp>> = {
+  'test/servers/clouds/clouds.test.ts': /becomes Available/,
+  'test/cluster/beside-assist.test.ts': /is installed|of a dead node|unlabelled|label back/,
+  'test/cluster/beside-pools.test.ts': /is installed|places new|invalid selector|of a dead node/,
+  'test/cluster/cloud.test.ts': /enters the status|leaves the status/,
+  'test/cluster/first-write.test.ts': /writes nothing|after the confirmation/,
+  'test/cluster/nats.test.ts': /NATS is down|all streams are deleted/,
+  'test/cluster/replicas.test.ts': /of the publisher takes over/,
+};
 
 const servers: readonly string[] = ['kube-apiserver', 'etcd', 'nats-server', 'helm'];
 
@@ -74,7 +87,8 @@ export const plans: Readonly<Record<string, Plan>> = {
       ...onceOnServers,
       ...withoutServers,
     ],
-    tools: servers,
+    titles: firstCases,
+    tools: [...servers, 'kubectl'],
     maySkip: false,
     seedShare: 0.1,
   },
