@@ -25,6 +25,7 @@ import { freePort } from '../../../dev/controlplane/port.ts';
 import { toolCache } from '../../../dev/controlplane/tools.ts';
 import type { Machine } from '../../../dev/emulators/aws/model.ts';
 import { type Aws, openAws } from '../../../dev/emulators/aws/open.ts';
+import { lacks } from '../../lacks.ts';
 
 const VERSION = '5.2.5';
 
@@ -230,47 +231,47 @@ async function answerTo(send: Send, pair: Pair, side: 'ours' | 'theirs') {
 /** Installing moto takes minutes, so it is done in CI or with MOTO=1 only. */
 const isWanted = motoIsThere() || process.env['MOTO'] === '1' || process.env['CI'] !== undefined;
 
-if (isWanted)
-  describe('the emulated EC2 and moto', function () {
-    this.timeout(600_000);
-    let logs = '';
-    let pair: Pair;
-    before(async () => {
-      logs = mkdtempSync(join(tmpdir(), 'sluice-moto-'));
-      await installMoto();
-      pair = await openPair(logs);
-    });
-    after(async () => {
-      for (const clients of [pair?.ours, pair?.theirs]) {
-        clients?.ec2.destroy();
-        clients?.sts.destroy();
-      }
-      await pair?.moto.child.stop();
-      await pair?.aws.close();
-      rmSync(logs, { recursive: true });
-    });
-
-    for (const [name, send] of calls)
-      it(`give the same answer to ${name}`, async () => {
-        const ours = await answerTo(send, pair, 'ours');
-        const theirs = await answerTo(send, pair, 'theirs');
-        assert.equal(ours.refused, theirs.refused);
-        assert.deepEqual(shared(ours.answer, ours.answer), shared(ours.answer, theirs.answer));
-      });
-
-    it('give the same identity, and the same role for a token', async () => {
-      const ask = new AssumeRoleWithWebIdentityCommand({
-        RoleArn: pair.aws.cloud.role(),
-        RoleSessionName: 'sluice',
-        WebIdentityToken: pair.aws.cloud.token(),
-      });
-      const identity = async ({ sts }: Clients) => {
-        const { AssumedRoleUser, Credentials } = await sts.send(ask);
-        const { AccessKeyId = '', SessionToken, Expiration } = Credentials ?? {};
-        const given = [SessionToken, Expiration].map((value) => value !== undefined);
-        const { Account } = await sts.send(new GetCallerIdentityCommand({}));
-        return [AssumedRoleUser?.Arn, AccessKeyId.slice(0, 4), ...given, Account];
-      };
-      assert.deepEqual(await identity(pair.ours), await identity(pair.theirs));
-    });
+describe('the emulated EC2 and moto', function () {
+  this.timeout(600_000);
+  let logs = '';
+  let pair: Pair;
+  before(async function () {
+    logs = mkdtempSync(join(tmpdir(), 'sluice-moto-'));
+    if (!isWanted) lacks(this, 'moto is not installed; MOTO=1 installs it with pip');
+    await installMoto();
+    pair = await openPair(logs);
   });
+  after(async () => {
+    for (const clients of [pair?.ours, pair?.theirs]) {
+      clients?.ec2.destroy();
+      clients?.sts.destroy();
+    }
+    await pair?.moto.child.stop();
+    await pair?.aws.close();
+    rmSync(logs, { recursive: true });
+  });
+
+  for (const [name, send] of calls)
+    it(`give the same answer to ${name}`, async () => {
+      const ours = await answerTo(send, pair, 'ours');
+      const theirs = await answerTo(send, pair, 'theirs');
+      assert.equal(ours.refused, theirs.refused);
+      assert.deepEqual(shared(ours.answer, ours.answer), shared(ours.answer, theirs.answer));
+    });
+
+  it('give the same identity, and the same role for a token', async () => {
+    const ask = new AssumeRoleWithWebIdentityCommand({
+      RoleArn: pair.aws.cloud.role(),
+      RoleSessionName: 'sluice',
+      WebIdentityToken: pair.aws.cloud.token(),
+    });
+    const identity = async ({ sts }: Clients) => {
+      const { AssumedRoleUser, Credentials } = await sts.send(ask);
+      const { AccessKeyId = '', SessionToken, Expiration } = Credentials ?? {};
+      const given = [SessionToken, Expiration].map((value) => value !== undefined);
+      const { Account } = await sts.send(new GetCallerIdentityCommand({}));
+      return [AssumedRoleUser?.Arn, AccessKeyId.slice(0, 4), ...given, Account];
+    };
+    assert.deepEqual(await identity(pair.ours), await identity(pair.theirs));
+  });
+});
