@@ -34,8 +34,9 @@ const mostToRemove = 500;
 
 export async function inventoryOf(api: Api): Promise<Inventory> {
   const { groups } = await api.get('/apis');
-  const versions = (groups as { preferredVersion: { groupVersion: string } }[])
-    .map(({ preferredVersion }) => `/apis/${preferredVersion.groupVersion}`)
+  // A group may have kinds that its preferred version lacks.
+  const versions = (groups as { versions: { groupVersion: string }[] }[])
+    .flatMap((group) => group.versions.map(({ groupVersion }) => `/apis/${groupVersion}`))
     // The same objects as the Events of the core group.
     .filter((root) => !root.startsWith('/apis/events.k8s.io/'));
   const all = await Promise.all(['/api/v1', ...versions].map((root) => objectsBelow(api, root)));

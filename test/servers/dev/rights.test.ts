@@ -1,8 +1,9 @@
 /** The rights that tests give to components, and the control plane that test files share. */
 import assert from 'node:assert/strict';
+import { config } from '../../../dev/cluster/bgp-objects.ts';
 import { egressIPs, nodes } from '../../../dev/cluster/objects.ts';
 import { openSystem } from '../../../dev/cluster/system.ts';
-import { openApi } from '../../../dev/controlplane/api.ts';
+import { openApi, pathOf } from '../../../dev/controlplane/api.ts';
 import type { ControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { inventoryOf } from '../../../dev/controlplane/inventory.ts';
 import { takeAllRefusals } from '../../../dev/controlplane/refusals.ts';
@@ -70,11 +71,14 @@ describe('the control plane of a test', function () {
     const before = await inventoryOf(first.api);
     await installRights(first);
     const metadata = { name: 'held', namespace: 'sluice', finalizers: ['example.com/hold'] };
-    await first.api.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+    const made = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, config()];
+    for (const object of made) await first.api.apply(object);
     await first.stop();
     const second = await borrowControlPlane({ nats: false });
     assert.equal(second.server, first.server);
     assert.deepEqual(await inventoryOf(second.api), before);
+    for (const path of made.map(pathOf))
+      assert.equal((await second.api.call('GET', path)).status, 404, path);
     const { apiserver } = second;
     await second.stop();
     assert.equal(apiserver.pid, 0);
