@@ -196,7 +196,8 @@ describe('RouteAdvertisements with the rights of the chart', function () {
     const routings = [routing('prod', { network: { name: 'prod', subnets } }), reference('blue')];
     const uids = (): Promise<string[]> =>
       Promise.all(left.map(async (one) => (await site.api.get(pathOf(one))).metadata.uid));
-    await site.installed.stopComponents();
+    // As in the manual, they exist before Sluice has a log: it then lists all before it decides.
+    await site.installed.removePods();
     for (const object of [tenant('app', 'prod'), ...left, config, ...routings])
       await bgp.create(object);
     const before = await uids();
