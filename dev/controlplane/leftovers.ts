@@ -1,6 +1,6 @@
 /** Ends all servers with the run that started them, even after a `kill -9`. */
 import type { ChildProcess } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isAlive } from './lock.ts';
@@ -62,7 +62,8 @@ function killAll(): void {
 function sweep(): void {
   const orphans = listing(tmpdir())
     .map((entry) => ({ entry, owner: /^sluice-run-(\d+)-/.exec(entry)?.[1] }))
-    .filter(({ owner }) => owner !== undefined && !isAlive(Number(owner)));
+    .filter(({ owner }) => owner !== undefined && !isAlive(Number(owner)))
+    .filter(({ entry }) => isOwnFile(join(tmpdir(), entry)));
   if (orphans.length === 0) return;
   for (const pid of processIds()) {
     const owner = ownerOf(pid);
@@ -70,6 +71,10 @@ function sweep(): void {
   }
   for (const { entry } of orphans) removeFolder(join(tmpdir(), entry));
 }
+
+/** What a killed run of another user has left can be neither changed nor removed. */
+export const isOwnFile = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.uid === process.getuid?.();
 
 const processIds = (): number[] =>
   listing('/proc')

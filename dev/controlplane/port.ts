@@ -3,6 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isOwnFile } from './leftovers.ts';
 import { isAlive } from './lock.ts';
 
 /**
@@ -31,7 +32,7 @@ function reserve(port: number): boolean {
   try {
     writeFileSync(file, String(process.pid), { flag: 'wx' });
   } catch {
-    if (isInUse(file)) return false;
+    if (isInUse(file) || !isOwnFile(file)) return false;
     writeFileSync(file, String(process.pid));
   }
   if (reserved.size === 0) process.on('exit', release);
