@@ -31,10 +31,10 @@ const lineOf = ({ user, verb, requestURI, responseStatus }: AuditEvent): string 
   `${user.username} ${verb} ${requestURI}: ${responseStatus?.message ?? 'forbidden'}`;
 
 const open = new Set<Refusals>();
-/** Those of API servers that have stopped since the last question. */
+/** Unreported refusals from API servers that were stopped or given back. */
 const left: string[] = [];
 
-/** The refusals on all API servers of this process that nobody has expected or taken yet. */
+/** Returns the new, unexpected refusals on all API servers of this process. */
 export const takeAllRefusals = (): string[] => [
   ...new Set([...left.splice(0), ...[...open].flatMap((refusals) => refusals.take())]),
 ];

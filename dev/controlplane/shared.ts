@@ -11,10 +11,10 @@ interface Shared {
   readonly inventory: Inventory;
 }
 
-/** Who reads one of these may break the server, or looks at more than objects. */
+/** A test that reads one of these properties may break the server, so it is not reused. */
 const servers: readonly (string | symbol)[] = ['apiserver', 'etcd', 'etcdUrl', 'children'];
 
-/** Those that nobody uses, by their kinds; undefined while nothing is shared. */
+/** Unused control planes, by their CRDs; undefined while sharing is off. */
 let idle: Map<string, Shared> | undefined;
 
 /** From now on, `borrowControlPlane` keeps its servers. Returns how to stop them. */
