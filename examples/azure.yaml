@@ -1,5 +1,6 @@
 # Pod networks over BGP on Azure, through a Route Server (docs/guide/azure.md).
-# The place is that of the emulator, `make up CLOUD=azure`; put in your own.
+# Works in every way. Replace the subscription, resource group and Route Server with yours; the values here
+# fit the emulator of `make up CLOUD=azure`.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f azure.yaml

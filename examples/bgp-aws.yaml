@@ -1,6 +1,7 @@
-# The same on AWS: Sluice finds the neighbors in your VPC Route Server, creates the peers there, and turns off
-# the source/destination check of the router nodes. `docs/guide/aws.md` has the IAM role.
-# The region and the ID are those of the emulator, `make up AWS=emulator`; put in your own.
+# A pod network over BGP on AWS. Sluice finds the neighbors in your VPC Route Server, creates the peers there,
+# and turns off the source/destination check of the router nodes. `docs/guide/aws.md` has the IAM role.
+# Works in every way. Replace the region and the Route Server's ID with yours; the values here fit the
+# emulator of `make up AWS=emulator`.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f bgp-aws.yaml

@@ -1,5 +1,8 @@
 # Maintenance of a node: its addresses leave while it still works.
 #
+# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. For assist and pools, change the
+# file as examples/README.md says.
+#
 #   kubectl label node worker-1 worker-2 egress-pool=shop
 #   kubectl apply -f drain.yaml
 #   kubectl wait egressip/shop-api --for=jsonpath='{.status.items[*].node}'=worker-1

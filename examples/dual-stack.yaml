@@ -1,6 +1,9 @@
 # An IPv4 and an IPv6 address for the same pods. Addresses of one EgressIP are always on different nodes, so
 # two nodes are needed.
 #
+# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. For assist and pools, change the
+# file as examples/README.md says.
+#
 #   kubectl label node worker-3 worker-4 egress-pool=bank
 #   kubectl apply -f dual-stack.yaml
 #   kubectl wait egressip/bank-dual --for=jsonpath='{.status.items[?(@.egressIP=="203.0.113.210")].node}'

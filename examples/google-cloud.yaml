@@ -1,5 +1,6 @@
 # Pod networks over BGP on Google Cloud, through a Cloud Router (docs/guide/google-cloud.md).
-# The place is that of the emulator, `make up CLOUD=gcp`; put in your own.
+# Works in every way. Replace the project, region, Cloud Router and hub with yours; the values here fit the
+# emulator of `make up CLOUD=gcp`.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f google-cloud.yaml

@@ -1,5 +1,8 @@
 # Two tenants, each with its own egress IPs on its own nodes.
 #
+# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. For assist and pools, change the
+# file as examples/README.md says.
+#
 #   kubectl label node worker-1 worker-2 egress-pool=shop
 #   kubectl label node worker-3 worker-4 egress-pool=bank
 #   kubectl apply -f two-tenants.yaml
