@@ -3,9 +3,11 @@ import type { Fact } from '../core/events/fact.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { isComplete } from '../services/assigner/decide.ts';
 import type { State } from '../services/assigner/state/state.ts';
+import { isIsolatedBy } from '../services/watcher/probes/isolation.ts';
 import { podsOf, stoppedWithout } from './installation.ts';
 import { finish, settle, type Steps } from './plan/settle.ts';
 import { type Snapshot, supposed } from './snapshot.ts';
+import { isHostSilent } from './status.ts';
 import { explainState, stateOf } from './why/address-state.ts';
 
 export { namespaceLabelsOf } from '../services/watcher/objects/project.ts';
@@ -61,6 +63,23 @@ export function planOf(snapshot: Snapshot, changes: readonly Fact[], nowMs = 0):
 export function stoppedBy(snapshot: Snapshot, changes: readonly Fact[]): readonly string[] {
   const lost = new Set(changes.flatMap((fact) => (fact.kind === 'NodeDeleted' ? [fact.name] : [])));
   return stoppedWithout(snapshot.assigner, podsOf(snapshot), (node) => lost.has(node));
+}
+
+/** Whether the prober would count as isolated if these nodes fell silent together. */
+export function isolatesProber(snapshot: Snapshot, silent: ReadonlySet<string>): boolean {
+  const synced = snapshot.latest('watcher', 'sync', 'cluster')?.event;
+  if (synced?.kind !== 'Synced' || synced.probing === 'off') return false;
+  const probed = [...snapshot.assigner.nodes.values()]
+    .filter(({ exists, ready, reachable }) => exists && ready && reachable === true)
+    .map(({ name }) => name);
+  const failing = probed.filter((name) => silent.has(name));
+  const census = {
+    probed: probed.length,
+    failing: failing.length,
+    down: failing.filter((name) => !isHostSilent(snapshot, name)).length,
+    answering: probed.filter((name) => !silent.has(name)),
+  };
+  return isIsolatedBy(census, synced.isolationShare, podsOf(snapshot));
 }
 
 /** A plan in steps; changes `state`. */

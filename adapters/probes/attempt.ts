@@ -8,7 +8,7 @@ const LATE_MS = 20;
  * How long a question may stay unanswered before it is asked again. The kernel repeats a lost SYN
  * only after a second.
  */
-const REPEAT_MS = 200;
+export const repeatMs = (deadlineMs: number): number => Math.min(200, Math.max(20, deadlineMs / 5));
 
 class Deadline implements End {
   aborted = false;
@@ -39,11 +39,11 @@ export class Attempt {
    * Calls `repeat` now and then until the deadline, when `end` aborts; not while the event loop is
    * busy, because then the answer may be late for that reason.
    */
-  begin(deadlineMs: number, repeat?: () => void): void {
-    const waitMs = repeat === undefined ? deadlineMs : Math.min(REPEAT_MS, deadlineMs);
+  begin(deadlineMs: number, repeat?: () => void, everyMs: number = repeatMs(deadlineMs)): void {
+    const waitMs = repeat === undefined ? deadlineMs : Math.min(everyMs, deadlineMs);
     this.#wait(waitMs, (isBusy) => {
       if (deadlineMs - waitMs < 1) return this.end.abort();
-      this.begin(deadlineMs - waitMs, repeat);
+      this.begin(deadlineMs - waitMs, repeat, everyMs);
       if (!isBusy) repeat?.();
     });
   }

@@ -81,9 +81,12 @@ function remove(draft: Draft, word: string): void {
 function loseNodes(draft: Draft, word: string): void {
   const full = word.includes('/') ? word : `node/${word}`;
   const { kind, name } = target(full, '--lose', 'node/NAME or zone/NAME');
-  if (kind === 'node') draft.loseNode(draft.node(name));
-  else if (kind === 'zone') for (const node of draft.zone(name)) draft.loseNode(node);
-  else throw usage(`invalid --lose ${word}; use node/NAME or zone/NAME`);
+  if (kind !== 'node' && kind !== 'zone')
+    throw usage(`invalid --lose ${word}; use node/NAME or zone/NAME`);
+  for (const node of kind === 'node' ? [draft.node(name)] : draft.zone(name)) {
+    draft.loseNode(node);
+    draft.silent.add(node.name);
+  }
 }
 
 function target(text: string, option: string, form: string): ObjectName {

@@ -23,6 +23,8 @@ export class Draft {
   readonly #routings = new Map<string, BgpRouting>();
   /** By object: only its last change counts. */
   readonly #facts = new Map<string, Fact>();
+  /** The lost nodes that fall silent, and are not just deleted. */
+  readonly silent = new Set<string>();
 
   constructor(snapshot: Snapshot) {
     const { isBgpOff } = snapshot;

@@ -2,7 +2,14 @@
 import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
-import { canPlan, namespacePlanOf, type Plan, planOf, stoppedBy } from '../../analysis/plan.ts';
+import {
+  canPlan,
+  isolatesProber,
+  namespacePlanOf,
+  type Plan,
+  planOf,
+  stoppedBy,
+} from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { list, printable } from '../../core/sentences.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
@@ -16,7 +23,15 @@ import { Draft } from './draft.ts';
 import { type Files, parseFiles } from './file.ts';
 import type { ReadLive } from './live.ts';
 import { namespaceFields, namespaceText } from './namespaces.ts';
-import { ASSIST_TEXT, bgpText, changesBgp, recordOf, stopText, textOf } from './text.ts';
+import {
+  ASSIST_TEXT,
+  bgpText,
+  changesBgp,
+  isolationText,
+  recordOf,
+  stopText,
+  textOf,
+} from './text.ts';
 
 export interface PlanAsk extends Changes {
   readonly files: readonly string[];
@@ -54,6 +69,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const assists = snapshot.assigner.follows;
   const isStranded =
     !assists && stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
+  const isolates = isolatesProber(snapshot, draft.silent);
   const unwritten = strandedBy(snapshot, facts);
   const tenants = namespacePlanOf(snapshot, facts, found.addresses);
   const doubt = doubtAbout({ ...found, deselected: tenants.deselected, cutOff: bgp?.cutOff ?? [] });
@@ -70,6 +86,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     const own = {
       safe,
       ...(stopped.length > 0 && { stopsSluice: stopped }),
+      ...(isolates && { isolatesProber: true }),
       ...(unwritten.length > 0 && { unwritten }),
       ...namespaceFields(tenants),
       ...(notes.length > 0 && { notes }),
@@ -81,6 +98,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     );
   } else {
     if (stopped.length > 0) terminal.out(stopText(stopped, assists));
+    if (isolates) terminal.out(isolationText(assists));
     if (unwritten.length > 0) terminal.out(unwrittenText(unwritten));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     terminal.out(namespaceText(tenants));

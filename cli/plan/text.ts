@@ -23,6 +23,12 @@ export const stopText = (components: readonly string[], assists: boolean): strin
     ? `${BUILT_IN} fails over without it, more slowly:\n`
     : 'No address moves until it runs again. Then:\n');
 
+export const isolationText = (assists: boolean): string =>
+  'If these nodes fail together, the prober counts as isolated. ' +
+  (assists
+    ? `${BUILT_IN} fails over without Sluice, more slowly:\n`
+    : 'No address moves until they are NotReady, which takes up to a minute. Then:\n');
+
 export const ASSIST_TEXT = `${BUILT_IN} chooses the nodes, and may choose others than these.\n`;
 
 function headLine(addresses: readonly AddressChange[], statusWrites: number): string {

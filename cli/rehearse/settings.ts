@@ -30,6 +30,7 @@ const variables: Readonly<Record<string, readonly [Setting, z.ZodType<string>]>>
   interval: [environment.probeIntervalMs, seconds],
   grace: [environment.probeGraceMs, seconds],
   recoveries: [environment.probeRecoveries, digits],
+  isolationShare: [environment.probeIsolationShare, digits],
   [oldProbeCount.key]: [environment.probeCount, digits],
   noHostSubnetNodes: [environment.noHostSubnetNodes, selector],
   drainOn: [environment.drainOn, form.listOf(form.text).transform((keys) => keys.join())],

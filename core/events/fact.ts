@@ -179,4 +179,10 @@ export type Fact =
   /** The node is no longer probed: no EgressIP selects it, or it is not Ready. */
   | { readonly kind: 'ReachabilityForgotten'; readonly name: string }
   /** All objects of these kinds are on the log. No service decides before that. */
-  | { readonly kind: 'Synced'; readonly kinds: readonly string[]; readonly probing: Probing };
+  | {
+      readonly kind: 'Synced';
+      readonly kinds: readonly string[];
+      readonly probing: Probing;
+      /** More failing nodes isolate the prober; in percent. Absent = a lost rack does not. */
+      readonly isolationShare?: number;
+    };

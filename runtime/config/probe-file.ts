@@ -13,7 +13,9 @@ import type { Config } from './config.ts';
 import { probeFile, readTable } from './schema.ts';
 
 /** What may be changed without a restart. */
-export type ProbeSettings = Readonly<Record<Exclude<keyof typeof probeFile, 'count'>, number>>;
+export type ProbeSettings = Readonly<
+  Record<Exclude<keyof typeof probeFile, 'count' | 'isolationShare'>, number>
+> & { readonly isolationShare: number | undefined };
 
 export const tuningOf = (config: Config): ProbeSettings => ({
   deadlineMs: config.probeDeadlineMs,

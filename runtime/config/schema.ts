@@ -176,11 +176,11 @@ export const environment = {
     countText(1, 100),
     '1',
   ),
-  probeIsolationShare: setting(
+  probeIsolationShare: optional(
     'SLUICE_PROBE_ISOLATION_SHARE',
-    'When more of the probed nodes than this fail together, the prober counts as isolated.',
+    'When more of the probed nodes than this fail together, the prober counts as isolated; ' +
+      'without it, more than half, unless they are a lost rack.',
     countText(1, 100, ' percent, 100 = off'),
-    '50',
   ),
   probeSettings: setting(
     'SLUICE_PROBE_SETTINGS',

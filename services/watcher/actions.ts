@@ -13,8 +13,11 @@ export interface Tuning {
   readonly graceMs: number;
   /** How many probes in a row must succeed before an unreachable node is reachable again. */
   readonly recoveries: number;
-  /** If more nodes than this fail together, the prober is isolated; in percent. */
-  readonly isolationShare: number;
+  /**
+   * If more nodes than this fail together, the prober is isolated; in percent. Undefined = more
+   * than half, unless they are a lost rack.
+   */
+  readonly isolationShare: number | undefined;
 }
 
 export interface Settings extends Tuning {

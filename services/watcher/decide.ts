@@ -9,6 +9,7 @@ import type { Action } from './actions.ts';
 import { servedChange } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import { isHeld, releaseHeld } from './objects/held.ts';
+import { fixedShareOf } from './probes/isolation.ts';
 import type { Reported } from './probes/node.ts';
 import type { State } from './state.ts';
 
@@ -149,7 +150,9 @@ function describe({ reachable, suspect, hostSilent }: Reported, because: string)
 
 function evaluateProbes(state: State): readonly NewEvent[] {
   if (!state.isListed && !state.isWarm) return [];
-  for (const name of state.probes.judge(state.takingOver)) state.dirty.add(`probe/${name}`);
+  const installation = state.reported.get('installation/cluster');
+  const pods = installation?.kind === 'InstallationObserved' ? installation.pods : [];
+  for (const name of state.probes.judge(state.takingOver, pods)) state.dirty.add(`probe/${name}`);
   const { isolated, because } = state.probes.isolation;
   if (isolated === state.reportedIsolated()) return [];
   const summary = isolated
@@ -226,7 +229,13 @@ function syncedChange(state: State): readonly NewEvent[] {
   if (platform === undefined || !probes.complete) return [];
   if (!needed.every(({ listed }) => listed)) return [];
   const kinds = needed.map(({ kind }) => kind.plural);
-  const fact: Fact = { kind: 'Synced', kinds, probing: state.settings.probing };
+  const isolationShare = fixedShareOf(state.settings);
+  const fact: Fact = {
+    kind: 'Synced',
+    kinds,
+    probing: state.settings.probing,
+    ...(isolationShare !== undefined && { isolationShare }),
+  };
   if (same(state.reported.get('sync/cluster'), fact)) return [];
   return [emit(state, fact, `listed all ${list(kinds, kinds.length)}; probes: ${fact.probing}`)];
 }

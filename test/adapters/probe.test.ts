@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { repeatMs } from '../../adapters/probes/attempt.ts';
 import { Silent } from '../../adapters/probes/connect.ts';
 import { provesAlive } from '../../adapters/probes/tcp.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
@@ -311,8 +312,8 @@ describe('health probes', () => {
         });
         await Promise.all(asked.filter((_, i) => nodes[i]?.dead === false));
         // The prober grants the deadline once more if its timer is late in real time.
-        for (const ms of [deadlineMs, deadlineMs]) {
-          mock.timers.tick(ms);
+        for (let ms = 0; ms < 2 * deadlineMs; ms += repeatMs(deadlineMs)) {
+          mock.timers.tick(repeatMs(deadlineMs));
           await nextTurn();
         }
         const expected = nodes.map(({ dead }) => !dead);

@@ -39,7 +39,7 @@ describe('the settings', () => {
       probeIntervalMs: 1000,
       probeGraceMs: 10_000,
       probeRecoveries: 1,
-      probeIsolationShare: 50,
+      probeIsolationShare: undefined,
       probeSettings: '',
       probeCaFile: '',
       probeServerName: '',

@@ -1,4 +1,5 @@
 /** The ways to the nodes, and what a prober learns of them. */
+import { repeatMs } from '../../adapters/probes/attempt.ts';
 import type {
   Cluster,
   ProbeAnswer,
@@ -21,9 +22,6 @@ export interface Outage {
   readonly refused?: boolean;
 }
 
-/** How the prober repeats a question (`adapters/probes/attempt.ts`). */
-const REPEAT_MS = 200;
-
 /**
  * The first question that reaches the node decides. Like the real prober, it does not repeat the
  * question on a path that was silent the last time.
@@ -35,8 +33,9 @@ export function ask(
   deadlineMs: number,
   last?: ProbeResult,
 ): Omit<ProbeAnswer, 'because'> & { readonly afterMs: number } {
-  const repeatedMs = last === 'silent' ? 0 : (Math.ceil(deadlineMs / REPEAT_MS) - 1) * REPEAT_MS;
-  for (let afterMs = 0; afterMs <= repeatedMs; afterMs += REPEAT_MS) {
+  const everyMs = repeatMs(deadlineMs);
+  const repeatedMs = last === 'silent' ? 0 : (Math.ceil(deadlineMs / everyMs) - 1) * everyMs;
+  for (let afterMs = 0; afterMs <= repeatedMs; afterMs += everyMs) {
     const atMs = nowMs + afterMs;
     const outage = outages.find(
       ({ from, to, path: only }) => atMs >= from && atMs < to && (only ?? path) === path,

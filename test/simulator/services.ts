@@ -103,7 +103,7 @@ function settingsOf({ probing, cloud, beside }: Shape): Settings {
     intervalMs: 1_000,
     graceMs: 10_000,
     recoveries: 1,
-    isolationShare: 50,
+    isolationShare: undefined,
     excluded: undefined,
     slotMs: 200,
     ...(beside !== undefined && { beside }),

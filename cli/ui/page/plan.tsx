@@ -16,6 +16,8 @@ export interface PlanAnswer {
   }[];
   /** The components that would stop; absent = none. */
   readonly stopsSluice?: readonly string[];
+  /** The addresses would move only when the lost nodes are NotReady. */
+  readonly isolatesProber?: true;
   /** Absent where BGP routing is not used. */
   readonly routing?: {
     readonly sessions: readonly { readonly node: string; readonly neighbor: string }[];
@@ -67,6 +69,11 @@ export function PlanBanner({ plan: { answer, error }, place, go }: Props) {
         <p class="warning">
           This would also stop Sluice ({answer.stopsSluice.join(', ')}). No address moves until it
           runs again.
+        </p>
+      )}
+      {answer?.isolatesProber === true && (
+        <p class="warning">
+          The prober would count as isolated. Sluice moves no address until the nodes are NotReady.
         </p>
       )}
       <p class="note">This is a plan. Nothing is changed.</p>

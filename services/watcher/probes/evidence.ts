@@ -6,11 +6,20 @@ import type { Path } from './path.ts';
 /** `suspect`: its agent is away, or nobody knows yet. `unknown`: the watcher may be cut off. */
 export type Verdict = 'unreachable' | 'suspect' | 'unknown';
 
+/** What a silent node is compared with. */
+export interface Evidence {
+  readonly nodes: readonly ProbedNode[];
+  readonly apiServer: Path;
+  readonly nowMs: number;
+  /** Two other nodes do not replace the answer of the API server. */
+  readonly needsApiServer: boolean;
+  /** Of the nodes that seem to work, each has answered a probe that began then or later. */
+  readonly checkedMs: number;
+}
+
 export function judge(
   node: ProbedNode,
-  all: Iterable<ProbedNode>,
-  apiServer: Path,
-  nowMs: number,
+  { nodes: all, apiServer, nowMs, needsApiServer, checkedMs }: Evidence,
   { graceMs }: Settings,
 ): Verdict {
   const isOverdue = nowMs - (node.failingMs ?? nowMs) >= graceMs;
@@ -18,9 +27,12 @@ export function judge(
   if (silentMs === undefined) return isOverdue ? 'unreachable' : 'suspect';
   const others = witnesses(node, silentMs, all);
   const api = isWitness(apiServer, silentMs, node.agent.lastAskedMs);
-  if ((others < 2 && !api) || node.isHostAwaited) return 'unknown';
+  if (((others < 2 || needsApiServer) && !api) || node.isHostAwaited) return 'unknown';
+  if (isOverdue) return 'unreachable';
   // Without another node that answers, there is nowhere to go, and no hurry.
-  return isOverdue || (node.isSilent && others > 0) ? 'unreachable' : 'suspect';
+  if (!node.isSilent || others === 0) return 'suspect';
+  // Its addresses must not move before it is known which nodes have failed with it.
+  return checkedMs >= silentMs ? 'unreachable' : 'unknown';
 }
 
 /**
@@ -40,6 +52,6 @@ function witnesses(silent: ProbedNode, sinceMs: number, all: Iterable<ProbedNode
  * Whether something was asked after the silence had begun, and answered before the last question to
  * the silent node. A later answer may only show that the watcher's own network is back.
  */
-function isWitness({ replies }: Path, sinceMs: number, untilMs: number): boolean {
+export function isWitness({ replies }: Path, sinceMs: number, untilMs: number): boolean {
   return replies.some(({ askedMs, answeredMs }) => askedMs >= sinceMs && answeredMs <= untilMs);
 }

@@ -1,29 +1,89 @@
 /**
  * Distinguishes an isolated prober from unreachable nodes: if most nodes fail together although
- * they are Ready in Kubernetes, the fault is probably in the network of the prober.
+ * they are Ready in Kubernetes, the fault is in the network of the prober, unless the others and
+ * the API server show that a rack is lost (ADR 66).
  */
+import type { InstallationPod } from '../../../core/events/fact.ts';
 import { count, list } from '../../../core/sentences.ts';
 import type { Settings } from '../actions.ts';
+import { isWitness } from './evidence.ts';
 import type { ProbedNode } from './node.ts';
+import type { Path } from './path.ts';
 
 /** Two nodes may well fail together. */
 const MIN_NODES = 3;
+
+/** In percent, unless a share is configured. */
+const USUAL_SHARE = 50;
+
+/** A firewall may spare a few nodes, so a larger share than this never counts as a rack. */
+const RACK_SHARE = 80;
+
+/** The probed nodes, without those that have been unreachable for a while. */
+export interface Census {
+  readonly probed: number;
+  readonly failing: number;
+  /** Those of the failing nodes that are silent on both paths while the API server answers. */
+  readonly down: number;
+  /** The nodes whose agents answer. */
+  readonly answering: readonly string[];
+}
+
+/**
+ * The share that alone decides; undefined = a lost rack is recognized. Without probes of the hosts,
+ * a rack looks like a broken pod network.
+ */
+export const fixedShareOf = ({ isolationShare, hostPort }: Settings): number | undefined =>
+  isolationShare ?? (hostPort === 0 ? USUAL_SHARE : undefined);
+
+const exceeds = (failing: number, probed: number, share: number, least: number): boolean =>
+  failing >= least && failing * 100 > share * probed;
+
+/** `least`: fewer failing nodes than this isolate no prober. */
+export function isIsolatedBy(
+  { probed, failing, down, answering }: Census,
+  fixedShare: number | undefined,
+  pods: readonly InstallationPod[],
+  least: number = MIN_NODES,
+): boolean {
+  if (!exceeds(failing, probed, fixedShare ?? USUAL_SHARE, least)) return false;
+  if (fixedShare !== undefined || exceeds(failing, probed, RACK_SHARE, least)) return true;
+  // A network policy does not keep a pod from its own node.
+  const isOwn = (name: string): boolean =>
+    pods.some(({ component, node }) => component === 'watcher' && node === name);
+  if (answering.length < 2 && answering.every(isOwn)) return true;
+  return exceeds(failing - down, probed - down, USUAL_SHARE, least);
+}
+
+/** What the probes have found. */
+export interface Findings {
+  readonly nodes: readonly ProbedNode[];
+  readonly apiServer: Path;
+  readonly pods: readonly InstallationPod[];
+  readonly nowMs: number;
+}
 
 export class Isolation {
   /** While it is true, no other node is reported as unreachable. */
   isolated = false;
   because = '';
+  /** Most nodes fail, so the answers of other nodes may all come from the watcher's own rack. */
+  needsApiServer = false;
 
   /** Returns whether the prober has just stopped being isolated. */
-  update(nodes: Iterable<ProbedNode>, nowMs: number, settings: Settings): boolean {
-    const { silent, probed, unknown } = countNodes(nodes, nowMs, settings);
-    const failing = silent.length;
-    const areMostFailing = failing * 100 > settings.isolationShare * probed;
+  update(findings: Findings, settings: Settings): boolean {
+    const { nodes, pods } = findings;
+    const { silent, ...census } = this.#count(findings, settings);
+    const { failing, probed } = census;
+    const share = fixedShareOf(settings);
     // It does not end because nodes are deleted and few are left, but when enough of them answer.
-    const isIsolated = areMostFailing && (this.isolated || failing >= MIN_NODES);
+    const isIsolated = isIsolatedBy(census, share, pods, this.isolated ? 1 : MIN_NODES);
+    this.needsApiServer = share === undefined && exceeds(failing, probed, USUAL_SHARE, MIN_NODES);
     if (isIsolated === this.isolated) return false;
+    // Answers that are only late may be the fault of a busy watcher.
+    if (isIsolated && nodes.every((node) => !node.isFailing)) return false;
     // After a restart the reported isolation lasts until every node was probed.
-    if (this.isolated && unknown) return false;
+    if (this.isolated && nodes.some(({ agent }) => agent.result === undefined)) return false;
     this.isolated = isIsolated;
     this.because = isIsolated
       ? `${failing} of ${count(probed, 'probed node')} stopped answering together: ` +
@@ -31,31 +91,38 @@ export class Isolation {
       : `${probed - failing} of ${count(probed, 'probed node')} answer`;
     return !isIsolated;
   }
-}
 
-interface NodeCounts {
-  readonly silent: readonly string[];
-  readonly probed: number;
-  /** At least one node has not been probed since the watcher started. */
-  readonly unknown: boolean;
-}
-
-/** Nodes that have been unreachable for longer than one interval and one probe do not count. */
-function countNodes(
-  nodes: Iterable<ProbedNode>,
-  nowMs: number,
-  { intervalMs, deadlineMs }: Settings,
-): NodeCounts {
-  const silent: string[] = [];
-  let probed = 0;
-  let unknown = false;
-  for (const node of nodes) {
-    unknown ||= node.agent.result === undefined;
-    const isUnreachable = node.reachable === false;
-    if (isUnreachable && nowMs - node.unreachableMs > intervalMs + deadlineMs) continue;
-    probed++;
-    if (isUnreachable || node.failingMs !== undefined || node.doubtMs(nowMs) !== undefined)
-      silent.push(node.name);
+  /** Nodes that have been unreachable for longer than one interval and one probe do not count. */
+  #count(
+    { nodes, apiServer, nowMs }: Findings,
+    settings: Settings,
+  ): Census & { readonly silent: readonly string[] } {
+    const silent: string[] = [];
+    const answering: string[] = [];
+    let probed = 0;
+    let down = 0;
+    for (const node of nodes) {
+      const isUnreachable = node.reachable === false;
+      if (isUnreachable && nowMs - node.unreachableMs > settings.intervalMs + settings.deadlineMs)
+        continue;
+      probed++;
+      const sinceMs = node.silentMs ?? node.failingMs ?? node.doubtMs(nowMs, settings);
+      if (isUnreachable || sinceMs !== undefined) silent.push(node.name);
+      else if (node.agent.result === 'answered') answering.push(node.name);
+      if (isUnreachable ? node.wasSilent : this.#isDown(node, sinceMs, apiServer)) down++;
+    }
+    return { silent, answering, probed, down, failing: silent.length };
   }
-  return { silent, probed, unknown };
+
+  /**
+   * Isolation ends only with proof. It does not begin while the host and the API server are still
+   * being asked, because no node is declared unreachable without their results.
+   */
+  #isDown(node: ProbedNode, sinceMs: number | undefined, apiServer: Path): boolean {
+    const { agent, host, hostAnswers, hostAddresses } = node;
+    if (sinceMs === undefined || hostAnswers !== true || hostAddresses.length === 0) return false;
+    if (host.hasReplySince(sinceMs) || apiServer.result === 'silent') return false;
+    if (!this.isolated) return true;
+    return host.result === 'silent' && isWitness(apiServer, sinceMs, agent.lastAskedMs);
+  }
 }

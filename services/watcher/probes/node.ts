@@ -1,10 +1,7 @@
 /** One probed node: what its agent and its host answered, and whether it counts as reachable. */
 import type { ProbeAnswer, ProbePath } from '../../../core/ports.ts';
 import type { Settings } from '../actions.ts';
-import { Path } from './path.ts';
-
-/** A working node answers within a few milliseconds. After this, its host is asked, too. */
-export const DOUBT_MS = 300;
+import { Path, patienceMs } from './path.ts';
 
 /** So many probes of a host in a row without an answer, while its agent answers: a firewall. */
 const BLOCKED = 2;
@@ -40,6 +37,8 @@ export class ProbedNode {
   silentMs: number | undefined;
   /** When it became unreachable; -Infinity = before the watcher started. */
   unreachableMs = -Infinity;
+  /** It became unreachable because both paths were silent, and not after the grace time. */
+  wasSilent = false;
   #recovering = 0;
   #blocked = 0;
 
@@ -71,8 +70,13 @@ export class ProbedNode {
   }
 
   /** Its first answer may still come. */
-  isAwaited(nowMs: number): boolean {
-    return this.agent.result === undefined && this.doubtMs(nowMs) === undefined;
+  isAwaited(nowMs: number, settings: Settings): boolean {
+    return this.agent.result === undefined && this.doubtMs(nowMs, settings) === undefined;
+  }
+
+  /** A probe has failed, and the node has not been declared unreachable. */
+  get isFailing(): boolean {
+    return this.failingMs !== undefined && this.reachable !== false;
   }
 
   pathOf(path: ProbePath): Path {
@@ -80,9 +84,9 @@ export class ProbedNode {
   }
 
   /** The start of the agent's probe that nothing answers; undefined = there is no doubt. */
-  doubtMs(nowMs: number): number | undefined {
+  doubtMs(nowMs: number, settings: Settings): number | undefined {
     const { busy, startedMs } = this.agent;
-    if (busy && nowMs - startedMs >= DOUBT_MS) return startedMs;
+    if (busy && nowMs - startedMs >= patienceMs(settings)) return startedMs;
     return this.silentMs;
   }
 
@@ -153,6 +157,7 @@ export class ProbedNode {
     this.reachable = false;
     this.suspect = false;
     this.unreachableMs = nowMs;
+    this.wasSilent = this.isSilent;
     this.resetFailures();
   }
 

@@ -9,12 +9,22 @@ interface Reply {
   answeredMs: number;
 }
 
+/** A working node answers within a few milliseconds. After this, its host is asked, too. */
+export const patienceMs = ({ deadlineMs }: Settings): number =>
+  Math.min(300, Math.ceil((deadlineMs * 3) / 10));
+
 /** Bounds the memory where the timeout is very many intervals long. */
 const MOST_KEPT = 32;
 
-/** A silent probe is judged at its end, by the replies of others from before its start. */
-const olderKept = ({ deadlineMs, intervalMs }: Settings): number =>
-  Math.min(Math.ceil(deadlineMs / intervalMs) + 1, MOST_KEPT);
+/**
+ * A silent probe is judged at its end, by the replies of others from before its start. Meanwhile
+ * they are asked in each interval, and because of each node that is late.
+ */
+function olderKept(settings: Settings): number {
+  const { deadlineMs, intervalMs } = settings;
+  const asked = deadlineMs / intervalMs + deadlineMs / patienceMs(settings);
+  return Math.min(Math.ceil(asked) + 1, MOST_KEPT);
+}
 
 export class Path {
   /** Of the running or the last probe. */

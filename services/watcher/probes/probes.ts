@@ -1,6 +1,6 @@
 /** Which nodes are probed, and which of them are unreachable (rule E19). */
 import { EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
-import type { Node } from '../../../core/events/fact.ts';
+import type { InstallationPod, Node } from '../../../core/events/fact.ts';
 import { hashOf } from '../../../core/names.ts';
 import {
   labelsWithRemoved,
@@ -9,10 +9,10 @@ import {
 } from '../../../core/node-annotations.ts';
 import type { ProbePath } from '../../../core/ports.ts';
 import type { Action, Input, Settings } from '../actions.ts';
-import { judge, type Verdict } from './evidence.ts';
+import { type Evidence, judge, type Verdict } from './evidence.ts';
 import { Isolation } from './isolation.ts';
-import { DOUBT_MS, ProbedNode, type Reported } from './node.ts';
-import { Path } from './path.ts';
+import { ProbedNode, type Reported } from './node.ts';
+import { Path, patienceMs } from './path.ts';
 import { Schedule, sweepPauseMs } from './schedule.ts';
 import { SelectorIndex } from './selectors.ts';
 
@@ -22,7 +22,13 @@ type Probed = Extract<Input, { readonly kind: 'Probed' }>;
 const MOST_FIRST = 50;
 
 /** How long a host may take to answer before all other nodes are probed. */
-const HOST_MS = 100;
+const hostPatienceMs = (settings: Settings): number => Math.ceil(patienceMs(settings) / 3);
+
+/** The pause between two groups of hosts that are probed for the first time. */
+const FIRST_MS = 100;
+
+/** The API server reads from etcd, so a short timeout of the probes does not apply to it. */
+const API_SERVER_MS = 1_000;
 
 /** Where its egress traffic leaves the node. */
 const hostAddressesOf = ({ annotations }: Node): readonly string[] =>
@@ -137,9 +143,9 @@ export class Probes {
       active.push(node);
       if (this.#isDue(node, 'agent', schedule.agentDueMs(node)))
         actions.push(this.#probe(node, 'agent'));
-      if (node.agent.busy) this.#wakeBy(node.agent.startedMs + DOUBT_MS);
+      if (node.agent.busy) this.#wakeBy(node.agent.startedMs + patienceMs(this.settings));
       const isFirst = node.host.result === undefined;
-      if (isFirst && firstHosts >= MOST_FIRST) this.#wakeBy(this.#nowMs + HOST_MS);
+      if (isFirst && firstHosts >= MOST_FIRST) this.#wakeBy(this.#nowMs + FIRST_MS);
       else if (this.#isDue(node, 'host', schedule.hostDueMs(node))) {
         actions.push(this.#probe(node, 'host'));
         if (isFirst) firstHosts++;
@@ -167,25 +173,31 @@ export class Probes {
    */
   #investigate(active: readonly ProbedNode[], schedule: Schedule): readonly Action[] {
     const actions: Action[] = [];
+    const { settings } = this;
+    const hostMs = hostPatienceMs(settings);
     let silentMs = -Infinity;
     for (const node of active) {
-      const sinceMs = node.reachable === true ? node.doubtMs(this.#nowMs) : undefined;
+      const sinceMs = node.reachable === true ? node.doubtMs(this.#nowMs, settings) : undefined;
       if (sinceMs === undefined || node.host.hasReplySince(sinceMs)) continue;
       if (sinceMs > this.#apiServer.startedMs && !this.#apiServer.busy)
         actions.push(this.#askApiServer(node));
       if (node.hostAnswers === false || !schedule.hasHost(node)) continue;
       if (node.host.startedMs < sinceMs && !node.host.busy) actions.push(this.#probe(node, 'host'));
-      if (node.host.busy) this.#wakeBy(node.host.startedMs + HOST_MS);
-      if (!node.host.busy || this.#nowMs - node.host.startedMs >= HOST_MS)
+      if (node.host.busy) this.#wakeBy(node.host.startedMs + hostMs);
+      if (!node.host.busy || this.#nowMs - node.host.startedMs >= hostMs)
         silentMs = Math.max(silentMs, sinceMs);
     }
-    return [...actions, ...this.#sweep(silentMs)];
+    // The nodes of a rack do not fail in the same millisecond, so an early answer is not enough.
+    return [...actions, ...this.#sweep(Math.min(this.#nowMs, silentMs + patienceMs(settings)))];
+  }
+
+  get #maySweep(): boolean {
+    return this.#nowMs - this.#sweptMs >= sweepPauseMs(this.nodes.size);
   }
 
   /** Probes all nodes that were not probed since then. */
   #sweep(sinceMs: number): readonly Action[] {
-    const isTooSoon = this.#nowMs - this.#sweptMs < sweepPauseMs(this.nodes.size);
-    if (sinceMs === -Infinity || isTooSoon) return [];
+    if (sinceMs === -Infinity || !this.#maySweep) return [];
     const due = [...this.nodes.values()].filter(
       ({ agent }) => !agent.busy && agent.startedMs < sinceMs,
     );
@@ -195,7 +207,8 @@ export class Probes {
 
   #askApiServer({ name }: ProbedNode): Action {
     this.#apiServer.start(0, this.#nowMs);
-    return { kind: 'AskApiServer', node: name, deadlineMs: this.settings.deadlineMs };
+    const deadlineMs = Math.max(this.settings.deadlineMs, API_SERVER_MS);
+    return { kind: 'AskApiServer', node: name, deadlineMs };
   }
 
   observeApiServer(answered: boolean): void {
@@ -210,13 +223,13 @@ export class Probes {
     const probeId = ++this.#lastProbeId;
     probed.pathOf(path).start(probeId, this.#nowMs);
     probed.restUntilMs = 0;
-    this.#wakeBy(this.#nowMs + DOUBT_MS);
+    this.#wakeBy(this.#nowMs + patienceMs(this.settings));
     if (path === 'agent') {
       const mode = probing === 'tcp' ? 'tcp' : 'grpc';
       return { kind: 'Probe', probeId, request: { node, path, addresses, mode, port, deadlineMs } };
     }
     // When the agent is silent, both probes end together.
-    const sinceMs = probed.doubtMs(this.#nowMs) ?? this.#nowMs;
+    const sinceMs = probed.doubtMs(this.#nowMs, this.settings) ?? this.#nowMs;
     const leftMs = Math.max(deadlineMs / 2, sinceMs + deadlineMs - this.#nowMs);
     const target = { addresses: hostAddresses, port: hostPort, deadlineMs: leftMs };
     return { kind: 'Probe', probeId, request: { node, path, mode: 'tcp', ...target } };
@@ -234,7 +247,7 @@ export class Probes {
     // What follows from the answer may be due at once.
     if (!isUsual) this.#dueMs = this.#nowMs;
     else if (node.host.result === undefined) {
-      const pauseMs = this.nodes.size > MOST_FIRST ? HOST_MS : 0;
+      const pauseMs = this.nodes.size > MOST_FIRST ? FIRST_MS : 0;
       this.#dueMs = Math.min(this.#dueMs, this.#nowMs + pauseMs);
     }
     this.#ended.push(probed);
@@ -248,34 +261,61 @@ export class Probes {
    * isolated, no reachable node does; with `takingOver`, not even one that has never answered,
    * because a wrong port would cost a running cluster all its addresses.
    */
-  judge(takingOver: boolean): readonly string[] {
+  judge(takingOver: boolean, pods: readonly InstallationPod[]): readonly string[] {
     if (!this.#isStale) return [];
+    const { settings, isolation } = this;
+    const nowMs = this.#nowMs;
     const nodes = [...this.nodes.values()];
-    const hasRecovered = this.isolation.update(nodes, this.#nowMs, this.settings);
+    const found = { nodes, apiServer: this.#apiServer, nowMs };
+    const hasRecovered = isolation.update({ ...found, pods }, settings);
     if (hasRecovered) for (const node of nodes) node.resetFailures();
-    const failing = nodes.filter(
-      ({ failingMs, reachable }) => failingMs !== undefined && reachable !== false,
-    );
+    const failing = nodes.filter(({ isFailing }) => isFailing);
     // The first answers show together whether the prober works at all.
-    const isFirstRound = nodes.some((node) => node.isAwaited(this.#nowMs));
-    const verdicts = failing.map((node) => this.#verdictOn(node, isFirstRound, takingOver));
-    const changed = failing.filter((node, index) => this.#apply(node, verdicts[index]));
+    const isFirstRound = nodes.some((node) => node.isAwaited(nowMs, settings));
+    const { needsApiServer } = isolation;
+    const evidence = { ...found, needsApiServer, checkedMs: this.#checkedMs(nodes) };
+    const verdicts = failing.map((one) => this.#verdictOn(one, evidence, isFirstRound, takingOver));
     this.#hasFailing = failing.length > 0;
+    const lost = failing.filter((_, index) => verdicts[index] === 'unreachable');
+    // An address must not move to a node that is about to be declared unreachable, too. The
+    // assigner may read the facts one by one, so these nodes are reported first.
+    const warned = this.#doomedWith(lost, nodes).filter((node) => this.#apply(node, 'suspect'));
+    if (warned.length > 0) return warned.map(({ name }) => name);
     this.#isStale = isFirstRound && this.#hasFailing;
-    if (!verdicts.includes('unreachable')) return changed.map(({ name }) => name);
-    // An address must not move to a node that is about to be declared unreachable, too.
-    const doubtful = nodes.filter(
-      (node) => node.doubtMs(this.#nowMs) !== undefined && this.#apply(node, 'suspect'),
-    );
-    return [...changed, ...doubtful].map(({ name }) => name);
+    return failing.filter((node, at) => this.#apply(node, verdicts[at])).map(({ name }) => name);
   }
 
-  #verdictOn(node: ProbedNode, isFirstRound: boolean, takingOver: boolean): Verdict {
+  /** The nodes that must not get the addresses of one of the lost nodes. */
+  #doomedWith(lost: readonly ProbedNode[], nodes: readonly ProbedNode[]): readonly ProbedNode[] {
+    if (lost.length === 0) return [];
+    const doubtful = nodes.filter(
+      (node) => node.isFailing || node.doubtMs(this.#nowMs, this.settings) !== undefined,
+    );
+    return lost.length > 1 ? doubtful : doubtful.filter((node) => node !== lost[0]);
+  }
+
+  /** See `Evidence`. A node that cannot be probed again so soon is not waited for. */
+  #checkedMs(nodes: readonly ProbedNode[]): number {
+    let checkedMs = Infinity;
+    for (const node of nodes) {
+      const { agent, reachable, isFailing } = node;
+      if (reachable !== true || isFailing || !(agent.busy || this.#maySweep)) continue;
+      if (node.doubtMs(this.#nowMs, this.settings) === undefined)
+        checkedMs = Math.min(checkedMs, agent.replies[0]?.askedMs ?? -Infinity);
+    }
+    return checkedMs;
+  }
+
+  #verdictOn(
+    node: ProbedNode,
+    evidence: Evidence,
+    isFirstRound: boolean,
+    takingOver: boolean,
+  ): Verdict {
     const { isolated } = this.isolation;
     if (node.reachable === undefined)
       return isFirstRound || (isolated && takingOver) ? 'unknown' : 'unreachable';
-    if (isolated) return 'unknown';
-    return judge(node, this.nodes.values(), this.#apiServer, this.#nowMs, this.settings);
+    return isolated ? 'unknown' : judge(node, evidence, this.settings);
   }
 
   /** Returns whether the node has changed. */

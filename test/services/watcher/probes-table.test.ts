@@ -1,8 +1,10 @@
 /** How long each failure takes: the table in docs/guide/failover.md. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import type { Settings } from '../../../services/watcher/actions.ts';
 import type { Outage } from '../../simulator/probe-port.ts';
-import { Timeline } from './probes-timeline.ts';
+import { usualProbes } from './bench.ts';
+import { fastProbes, Timeline } from './probes-timeline.ts';
 
 /** What happens from a moment on; absent nodes = one. */
 interface Failure {
@@ -18,6 +20,11 @@ const dies = (from: number): readonly Outage[] => [{ from, to: Infinity }];
 const failures: readonly Failure[] = [
   { what: 'a node dies: power, cable or kernel', outages: dies },
   { what: 'two nodes die together', outages: dies, nodes: 2 },
+  { what: 'a rack with three of four nodes loses power', outages: dies, nodes: 3 },
+  {
+    what: 'the network of a node is gone for 0.3 s',
+    outages: (from) => [{ from, to: from + 300 }],
+  },
   {
     what: '`ovnkube-node` restarts and is back within 8 s',
     outages: (from) => [{ from, to: from + 8000, path: 'agent', refused: true }],
@@ -42,10 +49,11 @@ const failures: readonly Failure[] = [
 ];
 
 /** From the failure until all failed nodes are unreachable, for each moment of the interval. */
-function timesOf({ outages, before = [], nodes = 1, isCutOff }: Failure): readonly number[] {
+function timesOf(failure: Failure, settings: Settings): readonly number[] {
+  const { outages, before = [], nodes = 1, isCutOff } = failure;
   return Array.from({ length: 20 }, (_, index) => {
-    const from = 20_000 + index * 50;
-    const timeline = new Timeline(4);
+    const from = 5000 + (index * settings.intervalMs) / 20;
+    const timeline = new Timeline(4, settings, Math.min(25, settings.intervalMs / 20));
     const failing = timeline.names(1, 1 + nodes);
     timeline
       .fail(failing, ...before)
@@ -53,8 +61,8 @@ function timesOf({ outages, before = [], nodes = 1, isCutOff }: Failure): readon
       .run(from);
     if (isCutOff === true) timeline.cutOff({ from, to: Infinity });
     else timeline.fail(failing, ...before, ...outages(from));
-    const tookMs = timeline.until(() => timeline.lost.length === nodes, from + 30_000) - from;
-    return tookMs < 30_000 ? tookMs : Infinity;
+    const tookMs = timeline.until(() => timeline.lost.length === nodes, from + 20_000) - from;
+    return tookMs < 20_000 ? tookMs : Infinity;
   });
 }
 
@@ -62,14 +70,18 @@ function describeTimes(times: readonly number[]): string {
   const least = Math.min(...times);
   const most = Math.max(...times);
   if (least === Infinity) return 'never';
-  return `after ${Math.floor(least / 1000)} to ${Math.round(most / 1000)} s`;
+  if (most < 1000)
+    return `after ${Math.floor(least / 100) / 10} to ${Math.round(most / 100) / 10} s`;
+  const [from, to] = [Math.floor(least / 1000), Math.round(most / 1000)];
+  return from === to ? `after ${to} s` : `after ${from} to ${to} s`;
 }
 
 describe('the table of failures in docs/guide/failover.md', () => {
   const page = readFileSync(new URL('../../../docs/guide/failover.md', import.meta.url), 'utf8');
   for (const failure of failures)
     it(failure.what, () => {
-      const row = `| ${failure.what} | ${describeTimes(timesOf(failure))}`;
-      assert.ok(page.includes(row), `docs/guide/failover.md must have: ${row} …`);
+      const cells = [usualProbes, fastProbes].map((one) => describeTimes(timesOf(failure, one)));
+      const row = `| ${failure.what} | ${cells.join(' | ')} |`;
+      assert.ok(page.includes(row), `docs/guide/failover.md must have: ${row}`);
     }).timeout(60_000);
 });

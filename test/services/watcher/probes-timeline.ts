@@ -1,5 +1,9 @@
 /** Nodes that fall silent and come back, a watcher that probes them, and the time for all that. */
+import { readFileSync } from 'node:fs';
+import { parseYaml } from '../../../adapters/yaml.ts';
+import { property } from '../../../core/json.ts';
 import type { ProbePath, ProbeRequest, ProbeResult } from '../../../core/ports.ts';
+import { readProbeSettings } from '../../../runtime/config/probe-file.ts';
 import type { Input, Settings } from '../../../services/watcher/actions.ts';
 import { ask, type Outage } from '../../simulator/probe-port.ts';
 import {
@@ -20,7 +24,16 @@ interface Pending {
   readonly input: Input;
 }
 
-const API_SERVER = 'the API server';
+export const API_SERVER = 'the API server';
+
+const fastValues = new URL('../../../examples/values/fast-failover.yaml', import.meta.url);
+const fastFile = property(parseYaml(readFileSync(fastValues, 'utf8')), 'probeSettings');
+
+/** The settings that the chart makes of the values for a stable network. */
+export const fastProbes: Settings = {
+  ...usualProbes,
+  ...readProbeSettings(JSON.stringify(fastFile), usualProbes),
+};
 
 export class Timeline {
   readonly watched: Watched;
