@@ -35,7 +35,7 @@ interface PhaseChange {
   readonly because: string;
 }
 
-/** A session that is established now and would no longer be needed. */
+/** A session that is or may be established now, and would no longer be needed. */
 interface ClosedSession {
   readonly zone: string;
   readonly node: string;
@@ -99,8 +99,11 @@ function closedSessions(
       .flatMap(({ sessions }) => sessions.map(({ node, address }) => `${node} ${address}`)),
   );
   const isLeft = ({ node, address }: SessionState): boolean => left.has(`${node} ${address}`);
+  // Where sessions are not reported, each of them may be established.
+  const isOpen = ({ state }: SessionState): boolean =>
+    before.isServed('bgpsessionstates') ? state === 'established' : state !== 'no-node';
   const open = zonesBefore.map(({ title: zone, sessions }) => {
-    return { zone, sessions: sessions.filter(({ state }) => state === 'established') };
+    return { zone, sessions: sessions.filter(isOpen) };
   });
   const all = open.flatMap(({ sessions }) => sessions);
   const isLast = all.length > 0 && !all.some(isLeft);

@@ -35,7 +35,12 @@ export interface NodeReport {
   readonly capacity: number | undefined;
   /** How many EgressIPs select it. */
   readonly egressIPs: number;
-  readonly sessions: readonly { readonly neighbor: string; readonly established: boolean }[];
+  readonly sessions: readonly {
+    readonly neighbor: string;
+    readonly established: boolean;
+    /** The cluster does not report sessions, so it may be established; absent = it does. */
+    readonly isUnknown?: true;
+  }[];
 }
 
 /** By name: those that an EgressIP selects, that have an address, or that are BGP routers. */
@@ -81,7 +86,8 @@ export function maintenanceOf({ assigner }: Snapshot): readonly Maintenance[] {
 type Sessions = NodeReport['sessions'];
 
 function sessionsByNode(snapshot: Snapshot): ReadonlyMap<string, Sessions> {
-  const all = (configView(snapshot)?.zones ?? []).flatMap((zone) => zone.sessions);
+  const config = configView(snapshot);
+  const all = (config?.zones ?? []).flatMap((zone) => zone.sessions);
   const byNode = Map.groupBy(all, ({ node }) => node);
   return new Map(
     [...byNode].map(([node, those]) => [
@@ -89,6 +95,7 @@ function sessionsByNode(snapshot: Snapshot): ReadonlyMap<string, Sessions> {
       those.map(({ address, state }) => ({
         neighbor: address,
         established: state === 'established',
+        ...(config?.sessionsReported === false && { isUnknown: true as const }),
       })),
     ]),
   );

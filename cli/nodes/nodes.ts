@@ -56,7 +56,7 @@ export function requireNode(all: readonly NodeReport[], name: string): NodeRepor
 export const isFine = ({ problem, addresses, sessions }: NodeReport): boolean =>
   problem === '' &&
   addresses.every(({ unwritten }) => unwritten === undefined) &&
-  sessions.every(({ established }) => established);
+  sessions.every(({ established, isUnknown }) => established || isUnknown);
 
 /** `the status still has 203.0.113.1 here`, or '' where all is as decided. */
 export function unwrittenText({ addresses }: NodeReport): string {
@@ -105,6 +105,7 @@ export const loadText = ({ addresses, capacity }: NodeReport): string =>
 
 /** `2 of 2`: how many BGP sessions are established; '' = the node is no router. */
 export function sessionsText({ sessions }: NodeReport): string {
+  if (sessions.some(({ isUnknown }) => isUnknown)) return 'not reported';
   const up = sessions.filter(({ established }) => established).length;
   return sessions.length === 0 ? '' : `${up} of ${sessions.length}`;
 }

@@ -78,7 +78,10 @@ function textOf(answer: Answer, terminal: Terminal): string {
   const { node, addresses, sessions, events } = answer;
   const nowMs = terminal.nowMs();
   const { columns: width } = terminal;
-  const bgp = sessions.length === 0 ? '' : `BGP: ${sessionsText(answer)} sessions established.\n`;
+  const counted = sessions.some(({ isUnknown }) => isUnknown)
+    ? 'sessions not reported'
+    : `${sessionsText(answer)} sessions established`;
+  const bgp = sessions.length === 0 ? '' : `BGP: ${counted}.\n`;
   const label = answer.label === undefined ? '' : `${printable(answer.label.text)}.\n`;
   const rows = addresses.map(({ egressIP, address, unwritten }) => {
     const change = answer.ifLost.find((one) => one.address === address);

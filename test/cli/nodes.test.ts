@@ -4,7 +4,7 @@ import { nodes } from '../../cli/nodes/nodes.ts';
 import { why } from '../../cli/why/why.ts';
 import type { NodeReport } from '../../analysis/nodes.ts';
 import { BgpSimulation } from '../services/bgp/field.ts';
-import { givenConfig, zones3 } from '../services/bgp/givens.ts';
+import { givenConfig, givenNode, zones3 } from '../services/bgp/givens.ts';
 import { egressIP, node, probe, Scene, seen, synced, where } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -41,7 +41,10 @@ async function list({ events, nowMs }: Scene, output: 'table' | 'json' = 'table'
   return { code: await nodes(logOf(events), ask, screen), text: screen.text() };
 }
 
-async function explain({ events, nowMs }: Scene, target: string): Promise<Answer> {
+async function explain(
+  { events, nowMs }: Pick<Scene, 'events' | 'nowMs'>,
+  target: string,
+): Promise<Answer> {
   const screen = screenAt(nowMs);
   const ask = { target, address: undefined, output: 'text', all: false, settings } as const;
   return { code: await why(logOf(events), ask, screen), text: screen.text() };
@@ -109,6 +112,20 @@ worker-2  yes    yes        cordoned  1          –    –
     const all = JSON.parse(screen.text()) as readonly NodeReport[];
     const up = all.map(({ sessions }) => sessions.filter((one) => one.established).length);
     assert.deepEqual(up, [2, 1]);
+  });
+
+  it('does not count sessions as down that the cluster does not report', async () => {
+    const made = BgpSimulation.withNodes('a', ['bgpsessionstates']);
+    made.observe(seen(node('worker-a', 1, givenNode('worker-a', 'a').labels)));
+    await made.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
+    const events = made.log.filter(({ event }) => event.kind !== 'SessionObserved');
+    const screen = screenAt(made.nowMs);
+    const ask = { names: [], rows: 'all', output: 'table', settings } as const;
+    assert.equal(await nodes(logOf(events), ask, screen), 0);
+    assert.match(screen.text(), /^worker-a .* not reported /m);
+    const { code, text } = await explain({ events, nowMs: made.nowMs }, 'node/worker-a');
+    assert.match(text, /^BGP: sessions not reported\.$/m);
+    assert.equal(code, 0);
   });
 });
 

@@ -28,7 +28,7 @@ async function field(): Promise<BgpSimulation> {
 }
 
 async function run(
-  { log, nowMs }: BgpSimulation,
+  { log, nowMs }: Pick<BgpSimulation, 'log' | 'nowMs'>,
   more: Partial<PlanAsk>,
 ): Promise<{ code: number; text: string }> {
   const screen = screenAt(nowMs);
@@ -219,5 +219,17 @@ spec:
     const young = new BgpSimulation();
     young.observe({ kind: 'KindObserved', plural: 'cudnbgpconfigs', served: true });
     assert.notEqual(missingForBgpPlan(snapshotOf(young)), '');
+  });
+});
+
+describe('sluice plan where sessions are not reported', () => {
+  it('does not call it safe to lose the last router of a zone', async () => {
+    const made = BgpSimulation.withNodes('abc', ['bgpsessionstates']);
+    made.config(givenConfig({ zones: zones3 }));
+    await made.rest();
+    const log = made.log.filter(({ event }) => event.kind !== 'SessionObserved');
+    const { code, text } = await run({ log, nowMs: made.nowMs }, { lose: ['worker-b'] });
+    assert.match(text, /2 BGP sessions of 1 node would be closed; no session is left in /);
+    assert.equal(code, 2);
   });
 });

@@ -43,7 +43,8 @@ export function Routing({ routing, plan, go }: Props) {
             <ul class="sessions">
               {sessions.map((one) => {
                 const key = `${one.node} ${one.address}`;
-                return <SessionRow key={key} session={one} closes={closing.has(key)} go={go} />;
+                const row = { closes: closing.has(key), isReported: config.sessionsReported, go };
+                return <SessionRow key={key} session={one} {...row} />;
               })}
             </ul>
           </section>
@@ -78,15 +79,19 @@ interface SessionProps {
   readonly session: Session;
   /** The plan would close it. */
   readonly closes: boolean;
+  /** The cluster reports the states of sessions. */
+  readonly isReported: boolean;
   readonly go: Go;
 }
 
-function SessionRow({ session, closes, go }: SessionProps) {
+function SessionRow({ session, closes, isReported, go }: SessionProps) {
   const { node, address, state, bgp } = session;
   const isUp = state === 'established' && !closes;
+  const isFine = isUp || (!isReported && state === 'missing' && !closes);
+  const fine = isUp ? 'established' : 'not reported';
   const trouble = state === 'down' ? bgp : state;
   return (
-    <li class={isUp ? '' : 'bad'}>
+    <li class={isFine ? '' : 'bad'}>
       {node === '' ? (
         'no router node'
       ) : (
@@ -95,7 +100,7 @@ function SessionRow({ session, closes, go }: SessionProps) {
         </button>
       )}{' '}
       <span aria-hidden="true">{isUp ? '━━' : '╍ ╍'}</span> <span class="ip">{address}</span>{' '}
-      {isUp ? 'established' : <b>▲ {closes ? 'would close' : trouble}</b>}
+      {isFine ? fine : <b>▲ {closes ? 'would close' : trouble}</b>}
     </li>
   );
 }

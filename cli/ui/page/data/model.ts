@@ -119,7 +119,9 @@ export const isTrouble = ({ troubleMs }: MapAddress, atMs: number): boolean =>
 export function troublesIn({ atMs, nodes, addresses, routing, components }: Model) {
   const lists = [...addresses.values()];
   const troubled = lists.flatMap((list) => list.filter((one) => isTrouble(one, atMs)));
-  const sessions = routing?.config?.zones.flatMap((zone) => zone.sessions) ?? [];
+  const sessions = (routing?.config?.zones.flatMap((zone) => zone.sessions) ?? []).filter(
+    ({ state }) => routing?.config?.sessionsReported === true || state === 'no-node',
+  );
   return {
     all: lists.reduce((sum, { length }) => sum + length, 0),
     nowhere: troubled.filter(({ node }) => node === ''),
