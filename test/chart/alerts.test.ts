@@ -44,6 +44,7 @@ const well: readonly Series[] = [
   of('publisher', 'sluice_log_rollbacks_total', '2x120'),
   of('watcher', 'sluice_kubernetes_silent_seconds', '5x120'),
   of('watcher', 'sluice_prober_isolated', '0x120'),
+  of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="zone/a"'),
   of('watcher', 'sluice_unreachable_nodes', '0x120'),
   of('assigner', 'sluice_headroom_unassigned_addresses', '0x120', 'lost="node",selector="a=b"'),
   of('publisher', 'sluice_unassigned_addresses', '0x120', 'reason="NoMatch"'),
@@ -89,6 +90,7 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   SluiceAddressesUnassigned: [
     of('publisher', 'sluice_unassigned_addresses', '4x120', 'reason="NoMatch"'),
   ],
+  SluiceOneLossFromStopping: [of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="node/a"')],
   SluiceNoHeadroom: [
     of('assigner', 'sluice_headroom_unassigned_addresses', '1x120', 'lost="node",selector="a=b"'),
   ],

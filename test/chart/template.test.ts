@@ -227,8 +227,20 @@ describe('the chart', function () {
     assert.match(conf, /verify: true/);
     assert.ok(!/password: (?!\$NATS_PASSWORD_)/.test(conf), 'a password stands in a ConfigMap');
     const [nats] = set.template.spec.containers;
-    assert.deepEqual(nats.lifecycle.preStop.exec.command.slice(0, 2), ['nats-server', '--signal']);
+    assert.deepEqual(nats.lifecycle.preStop.exec.command.slice(1, 3), ['/etc/nats/stop.sh', '3']);
   });
+
+  for (const values of [{}, { 'nats.tls.existingSecret': 'own' }])
+    it(`leaves the pods of NATS alone in a new version: ${JSON.stringify(values)}`, async () => {
+      const helm = await helm3();
+      const podOf = async (tag: string) =>
+        (await helm.objects({ ...values, 'image.tag': tag })).one('StatefulSet', 'sluice-nats').spec
+          .template;
+      const pod = await podOf('1');
+      assert.deepEqual(await podOf('2'), pod);
+      const { labels } = usual.one('StatefulSet', 'sluice-nats').metadata;
+      assert.ok(!JSON.stringify(pod).includes(labels['app.kubernetes.io/version']));
+    });
 
   it('lets its own publisher write marks in any namespace', async () => {
     const [helm] = tools;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { connect, type NatsConnection } from 'nats';
 import { json } from '../../adapters/nats/api.ts';
 import { openLog } from '../../adapters/nats/connect.ts';
@@ -12,6 +12,7 @@ import { forever, gone } from '../adapters/nats-words.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { lacks } from '../lacks.ts';
+import { projectPath } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import {
   asArgs,
@@ -242,27 +243,39 @@ describe('an upgrade of the chart', function () {
       assert.deepEqual(same, ['']);
     });
 
-  it('is not needed for a renewed certificate', async () => {
-    await helm('install', 'sluice', chart, '--create-namespace', ...asArgs({ 'nats.replicas': 1 }));
-    await restartNats(1);
-    await logOf('publisher');
-    const watcher = await logOf('watcher');
-    const assertReceived = await tail();
-    const own = await system.helm.objects({ 'nats.tls.existingSecret': 'own' });
-    const [, { command }] = own.one('StatefulSet', 'sluice-nats').spec.template.spec.containers;
-    const paths = command.slice(-2).map((path: string) => join(system.nats.folder, path));
-    const reloader = spawn(process.execPath, [...command.slice(1, -2), ...paths], {
-      stdio: 'ignore',
+  for (const tag of ['2.15.2-alpine', '2.15.2-scratch'])
+    it(`is not needed for a renewed certificate: ${tag}`, async () => {
+      await helm(
+        'install',
+        'sluice',
+        chart,
+        '--create-namespace',
+        ...asArgs({ 'nats.replicas': 1 }),
+      );
+      await restartNats(1);
+      await logOf('publisher');
+      const watcher = await logOf('watcher');
+      const assertReceived = await tail();
+      const own = await system.helm.objects({
+        'nats.tls.existingSecret': 'own',
+        'nats.image.tag': tag,
+      });
+      const [, { command }] = own.one('StatefulSet', 'sluice-nats').spec.template.spec.containers;
+      const paths = command.slice(-2).map((path: string) => join(system.nats.folder, path));
+      const server = (await findTools(['nats-server'])).get('nats-server') ?? '';
+      const reloader = spawn(command[0], [...command.slice(1, -2), ...paths], {
+        stdio: 'ignore',
+        env: { PATH: `${dirname(server)}:${projectPath()}` },
+      });
+      clients.push({ close: async () => void reloader.kill() });
+      for (const last of [0, 100]) {
+        const { data } = (await system.helm.objects()).one('Secret', 'sluice-nats-tls');
+        for (const [file, text] of Object.entries<string>(data))
+          writeFileSync(join(certificates(), file), text, 'base64');
+        await until('a client that trusts only the new CA connects', () => login('sre'));
+        await assertReceived(watcher, last);
+      }
     });
-    clients.push({ close: async () => void reloader.kill() });
-    for (const last of [0, 100]) {
-      const { data } = (await system.helm.objects()).one('Secret', 'sluice-nats-tls');
-      for (const [file, text] of Object.entries<string>(data))
-        writeFileSync(join(certificates(), file), text, 'base64');
-      await until('a client that trusts only the new CA connects', () => login('sre'));
-      await assertReceived(watcher, last);
-    }
-  });
 
   for (const commit of releases)
     it(`gives each key that ${commit} lacks its default`, async () => {

@@ -20,8 +20,17 @@
   expr: sluice_log_connected{SCOPE} == 0
   for: 2m
   severity: critical
-  summary: "{{ $labels.job }} is not connected to NATS"
-  description: It makes no decisions until it is connected again. Addresses stay where they are.
+  summary: "{{ $labels.job }} cannot use NATS"
+  description: >-
+    It has no connection, or its server has no majority. It makes no decisions until that ends.
+    Addresses stay where they are.
+- alert: SluiceOneLossFromStopping
+  expr: count by (namespace) (max by (namespace, lost) (sluice_stopped_if_lost{lost=~"node/.*",SCOPE})) > 0
+  for: 15m
+  severity: warning
+  summary: "Sluice would stop if one more node failed ({{ $value }} such nodes)"
+  description: >-
+    NATS would lose its majority, or a component its last replica. `sluice status` names the nodes.
 - alert: SluiceLogAlmostFull
   # STORE_BYTES = nats.storage.maxFileStore. Each server has a copy of every stream.
   expr: max by (namespace) (sluice_log_stored_bytes{SCOPE}) / STORE_BYTES > 0.8

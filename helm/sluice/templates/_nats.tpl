@@ -122,8 +122,6 @@ server_name: $POD_NAME
 listen: "0.0.0.0:4222"
 http: "0.0.0.0:8222"
 pid_file: "/data/nats.pid"
-lame_duck_grace_period: "10s"
-lame_duck_duration: "30s"
 jetstream {
   store_dir: "/data"
   max_memory_store: 64MB

@@ -56,7 +56,8 @@ weights, so small ones count in full when they are alone, and give way to those 
 {{- with $without -}}
 {{- $terms = append $terms (dict "weight" 2 "preference" (dict "matchExpressions" .)) -}}
 {{- end -}}
-{{- range .placement.roles -}}
+{{- /* The API server warns of the old label in an affinity. */ -}}
+{{- range without .placement.roles "node-role.kubernetes.io/master" -}}
 {{- $expressions := append $without (dict "key" . "operator" "Exists") -}}
 {{- $terms = append $terms (dict "weight" 2 "preference" (dict "matchExpressions" $expressions)) -}}
 {{- end -}}

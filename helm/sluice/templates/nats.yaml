@@ -15,6 +15,8 @@ metadata:
 data:
   nats.conf: |
     {{- include "sluice.nats.conf" . | nindent 4 }}
+  stop.sh: |
+    {{- .Files.Get "files/stop-nats.sh" | trim | nindent 4 }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -68,7 +70,8 @@ spec:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "sluice.labels" $names | nindent 8 }}
+      # Without versions, so that a new version of Sluice does not restart NATS.
+      labels: {{- omit (include "sluice.labels" $names | fromYaml) "app.kubernetes.io/version" "helm.sh/chart" | toYaml | nindent 8 }}
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         kubectl.kubernetes.io/default-container: nats
@@ -83,8 +86,8 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      # Longer than lame_duck_grace_period and lame_duck_duration together.
-      terminationGracePeriodSeconds: 60
+      # For so long a server waits for a missing one. Otherwise it stops within seconds.
+      terminationGracePeriodSeconds: 900
       securityContext: {{- include "sluice.podSecurity" . | nindent 8 }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
@@ -125,21 +128,25 @@ spec:
           lifecycle:
             preStop:
               exec:
-                # Moves clients and leaders to the other servers, then stops the server.
-                command: [nats-server, --signal, ldm=/data/nats.pid]
+                # In an image without a shell this fails, and the server is stopped at once.
+                command: [sh, /etc/nats/stop.sh, {{ .Values.nats.replicas | int | quote }}, /data/nats.pid]
           # Until the server has caught up on every stream, a rollout or a drain must not stop the next one.
           startupProbe:
             httpGet: { path: /healthz, port: monitor }
             periodSeconds: 1
             timeoutSeconds: 5
             failureThreshold: 600
+            terminationGracePeriodSeconds: 20
           livenessProbe:
             httpGet: { path: "/healthz?js-enabled-only=true", port: monitor }
             periodSeconds: 30
             timeoutSeconds: 5
+            terminationGracePeriodSeconds: 20
+          # A server that is cut off from the majority is not ready. An election is over sooner.
           readinessProbe:
-            httpGet: { path: "/healthz?js-server-only=true", port: monitor }
+            httpGet: { path: "/healthz?js-meta-only=true", port: monitor }
             periodSeconds: 2
+            failureThreshold: 7
             timeoutSeconds: 5
           resources: {{- toYaml .Values.nats.resources | nindent 12 }}
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
@@ -148,8 +155,19 @@ spec:
             - { name: certs, mountPath: /etc/nats-certs, readOnly: true }
             - { name: data, mountPath: /data }
         {{- if .Values.nats.tls.existingSecret }}
-        # NATS reads a renewed certificate only on SIGHUP. Its own image may have no shell.
+        # NATS reads a renewed certificate only on SIGHUP.
         - name: reloader
+          {{- if contains "alpine" (toString .Values.nats.image.tag) }}
+          image: {{ include "sluice.image" (dict "image" .Values.nats.image "appVersion" "") }}
+          imagePullPolicy: {{ .Values.nats.image.pullPolicy }}
+          command:
+            - sh
+            - -c
+            - |
+              {{- .Files.Get "files/reloader.sh" | trim | nindent 14 }}
+            - reloader
+          {{- else }}
+          # This image of NATS may have no shell. So each new image of Sluice restarts NATS.
           image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command:
@@ -158,6 +176,7 @@ spec:
             - --eval
             - |
               {{- .Files.Get "files/reloader.ts" | trim | nindent 14 }}
+          {{- end }}
             - /etc/nats-certs
             - /data/nats.pid
           resources:

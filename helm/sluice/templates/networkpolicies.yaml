@@ -98,6 +98,7 @@ spec:
     {{- include "sluice.natsEgress" . | nindent 4 }}
     {{- include "sluice.apiEgress" . | nindent 4 }}
 {{- if .Values.nats.enabled }}
+{{- $amongServers := "[{ protocol: TCP, port: 6222 }, { protocol: TCP, port: 8222 }, { protocol: TCP, port: 8223 }]" }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -118,7 +119,8 @@ spec:
         - podSelector:
             matchLabels:
               sluice.dev/reads-log: "true"
-    - ports: [{ protocol: TCP, port: 6222 }]
+    # Routes, and what a stopping server asks the others.
+    - ports: {{ $amongServers }}
       from:
         - podSelector:
             matchLabels: {{- toYaml $nats | nindent 14 }}
@@ -126,7 +128,7 @@ spec:
       from:
         - namespaceSelector: {{- toYaml .Values.networkPolicies.monitoringNamespaces | nindent 12 }}
   egress:
-    - ports: [{ protocol: TCP, port: 6222 }]
+    - ports: {{ $amongServers }}
       to:
         - podSelector:
             matchLabels: {{- toYaml $nats | nindent 14 }}
