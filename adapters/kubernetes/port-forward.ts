@@ -2,6 +2,7 @@
  * A TCP connection to a port of a pod, through the API server and the kubelet: what `kubectl
  * port-forward` does, without a port on this machine.
  */
+import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import { sleep } from '../clock.ts';
 import { orAborted, within } from '../deadline.ts';
@@ -14,6 +15,8 @@ export interface PodPort {
   readonly namespace: string;
   readonly pod: string;
   readonly port: number;
+  /** Sent first, to a server that does not greet. */
+  readonly opening?: string;
 }
 
 /**
@@ -56,6 +59,25 @@ export async function forwardPort(
   }
 }
 
+/** The status of the answer to a GET request. @throws without one. */
+export async function statusOfPod(
+  options: ClusterOptions,
+  to: PodPort,
+  path: string,
+  signal: AbortSignal,
+): Promise<number> {
+  const opening = `GET ${path} HTTP/1.0\r\n\r\n`;
+  const stream = await forwardPort(options, [{ ...to, opening }], signal);
+  try {
+    const head: unknown = stream.read() ?? (await once(stream, 'data', { signal }));
+    const [, status] = /^HTTP\/1\.\d (\d{3})/.exec(String(head)) ?? [];
+    if (status === undefined) throw new Error(`${to.pod} does not speak HTTP`);
+    return Number(status);
+  } finally {
+    stream.destroy();
+  }
+}
+
 async function forward(options: ClusterOptions, to: PodPort, signal: AbortSignal): Promise<Duplex> {
   const path = `/api/v1/namespaces/${to.namespace}/pods/${to.pod}/portforward?ports=${to.port}`;
   const authorization = await orAborted(Promise.resolve(options.authorization?.(false)), signal);
@@ -63,7 +85,10 @@ async function forward(options: ClusterOptions, to: PodPort, signal: AbortSignal
   const stream = streamOver(socket, release);
   let opened = false;
   const greeted = new Promise<void>((resolve, reject) => {
-    socket.addEventListener('open', () => (opened = true));
+    socket.addEventListener('open', () => {
+      opened = true;
+      if (to.opening !== undefined) stream.write(to.opening);
+    });
     socket.addEventListener('message', () => stream.readableLength > 0 && resolve());
     socket.addEventListener('error', () => stream.destroy());
     stream.on('error', reject).on('close', () => reject(new Error('the connection was closed')));

@@ -73,7 +73,9 @@ export async function openLog(options: LogOptions): Promise<NatsLog> {
   if (options.servers.length > 1) refreshAddresses(connection, options.servers);
   const { prefix = 'sluice', replicas = 1, makes = true, trace, onIgnored } = options;
   const place = { prefix, replicas, makes, trace, onIgnored };
-  return logOn(wireOver(connection, inboxPrefixOf(options)), place, () => connection.close());
+  const log = logOn(wireOver(connection, inboxPrefixOf(options)), place, () => connection.close());
+  const changeServer = (): void => void connection.reconnect().catch(() => {});
+  return options.servers.length > 1 ? { ...log, changeServer } : log;
 }
 
 async function connected(options: LogOptions): Promise<NatsConnection> {
@@ -165,6 +167,7 @@ function connectionOptions(options: LogOptions): ConnectionOptions {
   return {
     ...patience,
     servers: [...servers],
+    noRandomize: options.isOrdered === true,
     name,
     inboxPrefix: inboxPrefixOf(options),
     noAsyncTraces: true,

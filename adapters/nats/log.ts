@@ -25,6 +25,8 @@ export interface NatsLog extends Log, CheckpointLog {
   connected(): boolean;
   /** Why NATS has not stored the waiting events for a while, in its own words; else ''. */
   refusal?(): string;
+  /** Connects to the next server; absent if there is only one. */
+  changeServer?(): void;
   /** How many messages were ignored: not decoded, or not accepted (`core/events/accept.ts`). */
   unreadable(): number;
   /** For people. A stream that does not exist is waited for when following. */

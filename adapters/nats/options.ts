@@ -5,6 +5,8 @@ import type { TraceHook } from '../otlp/tracing.ts';
 export interface LogOptions {
   /** `nats://host:4222`, one or several of the same cluster. */
   readonly servers: readonly string[];
+  /** The servers are tried in their order, not in a random one. */
+  readonly isOrdered?: boolean;
   /** The name of the connection on the server, and the prefix of its inboxes. */
   readonly name: string;
   /** The first token of every subject; `sluice` by default. */

@@ -4,7 +4,12 @@ import { Snapshot } from '../../analysis/snapshot.ts';
 import { version } from '../../adapters/version.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { count, list } from '../../core/sentences.ts';
-import { componentsNow, stateText, type ComponentNow } from '../shared/components.ts';
+import {
+  componentsNow,
+  stateText,
+  type ComponentNow,
+  withoutOldPods,
+} from '../shared/components.ts';
 import { readLatest } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
@@ -25,7 +30,9 @@ export async function logFindings(
   // Without the watcher, the results of its probes are out of date.
   const isWatched = all.some((one) => one.component === 'watcher' && one.copies.length > 0);
   const isCurrent = streams.state === 'ok' && isWatched;
-  const facts = isCurrent ? await readLatest(log, ['watcher'], signal) : [];
+  const facts = isCurrent
+    ? withoutOldPods(await readLatest(log, ['watcher'], signal), { all })
+    : [];
   return [
     streams,
     ...all.map(componentFinding),

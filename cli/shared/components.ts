@@ -2,7 +2,7 @@
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { CopyStatus, ServiceNow } from '../../adapters/nats/services.ts';
 import { ISOLATED, isolationIn } from '../../analysis/account.ts';
-import type { ServiceName } from '../../core/events/event.ts';
+import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { moment, printable } from '../../core/sentences.ts';
 import { Failure } from './failure.ts';
 import { type Readable, readLatest, readToEnd } from './read.ts';
@@ -35,7 +35,7 @@ export interface Components {
   readonly canMove: boolean;
 }
 
-/** The watcher and the publisher check the API server every 5 s. */
+/** The watcher and the publisher check the API server every second. */
 const API_SILENCE_MS = 15_000;
 
 /** If the log does not answer within this time, it does not exist. */
@@ -62,6 +62,22 @@ export async function componentsNow(
   const unleased = hasRun ? 'no answer' : 'never started';
   const all = relevant.map((service) => componentOf(service, checkedMs, unleased));
   return judged(all, checkedMs);
+}
+
+/**
+ * Without a report of Sluice's pods that lacks the leading watcher. After a rollback, a watcher
+ * that reports no pods leaves the last report of its predecessor on the log.
+ */
+export function withoutOldPods<Stored extends StoredEvent>(
+  events: readonly Stored[],
+  { all }: Pick<Components, 'all'>,
+): readonly Stored[] {
+  const leader = all.find(({ component }) => component === 'watcher')?.copies[0];
+  if (leader?.leads !== true) return events;
+  return events.filter(
+    ({ event }) =>
+      event.kind !== 'InstallationObserved' || event.pods.some(({ name }) => name === leader.name),
+  );
 }
 
 /** `isolation` = why results of probes are ignored, or ''. */

@@ -8,6 +8,7 @@ import { compile, parseSelector } from '../../core/selector.ts';
 import { list } from '../../core/sentences.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { warned, warningLines } from './components.ts';
+import { majorityOf } from './majority.ts';
 import { exit, Failure } from './failure.ts';
 import { checkFiles, logOptionsOf } from './login.ts';
 import type { Terminal } from './terminal.ts';
@@ -99,7 +100,7 @@ async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
   const { env } = terminal;
   const isNamed = ['kubeconfig', 'context', 'namespace', 'release'].some((name) => options[name]);
   const server = options['server'] || (isNamed ? '' : env['NATS_URL']);
-  if (server) return serverWay({ ...options, server }, env);
+  if (server) return serverWay({ ...options, server }, terminal);
   const { releaseOf } = await import('./release-log.ts');
   try {
     return await releaseOf(options, terminal);
@@ -107,7 +108,7 @@ async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
     if (!(error instanceof Failure)) throw error;
     const other = await fallbackOf(options, env);
     if (other === undefined) throw error;
-    const way = await serverWay({ ...options, server: other }, env);
+    const way = await serverWay({ ...options, server: other }, terminal);
     terminal.err(warningLines([`reading ${way.place}, because ${error.message}`]));
     return way;
   }
@@ -131,15 +132,25 @@ export async function fallbackOf(
 /** For commands whose `--kubeconfig` may be meant for the cluster's objects alone. */
 export const readingCluster = (options: Options): Options => ({ ...options, readsCluster: true });
 
-async function serverWay(options: Options, env: Terminal['env']): Promise<Way> {
+async function serverWay(options: Options, { env, err, signal }: Terminal): Promise<Way> {
   const settings = logOptionsOf(options, env);
   checkFiles(env);
-  const [servers] = await Promise.all([
+  const [greeting] = await Promise.all([
     withoutSilent(settings.servers),
     reachAny(settings.servers),
   ]);
+  const ask = (server: string, within: AbortSignal): Promise<boolean> =>
+    hasMajority({ ...settings, servers: [server], signal: within });
+  const { servers, warnings } = await majorityOf(
+    greeting,
+    ask,
+    AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+  );
+  if (warnings.length > 0) err(warningLines(warnings));
+  // The others are left for a later connection.
+  const ordered = [...new Set([...servers, ...greeting])];
   return {
-    settings: { ...settings, servers },
+    settings: { ...settings, servers: ordered, isOrdered: servers.length > 0 },
     place: `${settings.servers.join(',')}/${settings.prefix}`,
   };
 }
@@ -203,6 +214,23 @@ function unreachable(place: string, why: string): Failure {
     ? '. Without --server and NATS_URL, sluice finds NATS in the cluster of your kubeconfig'
     : '';
   return new Failure(exit.unavailable, `cannot reach NATS at ${place} (${why})${hint}`);
+}
+
+async function hasMajority(settings: LogOptions): Promise<boolean> {
+  const { openLog } = await import('../../adapters/nats/connect.ts');
+  const { ApiError, isTransient } = await import('../../adapters/nats/api.ts');
+  const log = await openLog(settings);
+  settings.signal?.addEventListener('abort', () => void log.close());
+  try {
+    settings.signal?.throwIfAborted();
+    return (await log.streamHealth()).some(({ state }) => state !== 'no leader');
+  } catch (error) {
+    // JetStream says that it is unavailable.
+    if (error instanceof ApiError && isTransient(error)) return false;
+    throw error;
+  } finally {
+    await log.close();
+  }
 }
 
 async function opened(settings: LogOptions, place: string): Promise<NatsLog> {

@@ -6,15 +6,18 @@ import type { Duplex } from 'node:stream';
 import type { Options } from '../../adapters/command-line.ts';
 import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import type { Kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
-import { forwardPort } from '../../adapters/kubernetes/port-forward.ts';
+import { forwardPort, statusOfPod } from '../../adapters/kubernetes/port-forward.ts';
 import type { LogOptions } from '../../adapters/nats/options.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { clusterOf } from './cluster.ts';
+import { warningLines } from './components.ts';
 import { exit, Failure } from './failure.ts';
+import { majorityOf } from './majority.ts';
 import { findRelease, labelOf, refusal, type Release } from './release.ts';
 import type { Terminal } from './terminal.ts';
 
 const NATS_PORT = 4222;
+const MONITOR_PORT = 8222;
 
 /** How to reach the log, and what to call its place in messages. */
 interface ReleaseLog {
@@ -24,13 +27,14 @@ interface ReleaseLog {
 }
 
 /** Throws Failure with what is missing: a cluster, a release, a right, or a running pod. */
-export async function releaseOf(options: Options, { signal }: Terminal): Promise<ReleaseLog> {
+export async function releaseOf(options: Options, terminal: Terminal): Promise<ReleaseLog> {
+  const { signal } = terminal;
   const config = await clusterOf(options);
   const cluster = openCluster(config);
   const wanted = { namespace: textOf(options['namespace']), release: textOf(options['release']) };
   try {
     const release = await findRelease(cluster, wanted, config.namespace, signal);
-    const settings = await settingsOf(cluster, config, release, signal);
+    const settings = await settingsOf(cluster, config, release, terminal);
     const place = `${release.name} in namespace ${release.namespace}`;
     return { settings, place, close: () => cluster.close() };
   } catch (error) {
@@ -43,19 +47,24 @@ async function settingsOf(
   cluster: OpenCluster,
   config: Kubeconfig,
   release: Release,
-  signal: AbortSignal,
+  { signal, err }: Terminal,
 ): Promise<LogOptions> {
   const { namespace, name } = release;
-  const forward = (to: readonly unknown[]): Promise<Duplex> =>
-    forwardPort(
-      config,
-      to.map((one) => ({ namespace, pod: nameOf(one), port: NATS_PORT })),
-      signal,
-    );
-  const pods = readyNats(release);
-  const [pod] = pods;
+  const forward = async (of: Release, warn: Terminal['err']): Promise<Duplex> => {
+    const running = runningNats(of).map(nameOf);
+    const hasMajority = async (pod: string, within: AbortSignal): Promise<boolean> => {
+      const to = { namespace, pod, port: MONITOR_PORT };
+      return (await statusOfPod(config, to, '/healthz?js-meta-only=true', within)) === 200;
+    };
+    const { servers, warnings } = await majorityOf(running, hasMajority, signal);
+    if (warnings.length > 0) warn(warningLines(warnings));
+    const pods = servers.length > 0 ? servers : running;
+    const ports = pods.map((pod) => ({ namespace, pod, port: NATS_PORT }));
+    return forwardPort(config, ports, signal);
+  };
+  const [pod] = runningNats(release);
   // Side by side, because each of them takes a round trip or more.
-  const opening = forward(pods);
+  const opening = forward(release, err);
   // It may fail before the login is read.
   opening.catch(() => {});
   const login = await loginOf(cluster, namespace, pod, signal).catch(async (error: unknown) => {
@@ -70,7 +79,7 @@ async function settingsOf(
   });
   /** A later connection may need another pod. */
   const again = async (): Promise<Duplex> =>
-    forward(readyNats(await findRelease(cluster, { namespace, release: name }, '', signal)));
+    forward(await findRelease(cluster, { namespace, release: name }, '', signal), () => {});
   const service = textOf(property(pod, 'spec', 'serviceAccountName'));
   return {
     // The streams lead there anyway, but the certificate must be for this name.
@@ -88,11 +97,15 @@ async function settingsOf(
 
 const nameOf = (object: unknown): string => textOf(property(object, 'metadata', 'name'));
 
-/** The pods of NATS that are ready. Without one, throws Failure with the state of each. */
-function readyNats({ namespace, name, pods }: Release): readonly unknown[] {
+/**
+ * The pods of NATS that are ready, and then those that have started but lack a majority. Without
+ * one, throws Failure with the state of each.
+ */
+function runningNats({ namespace, name, pods }: Release): readonly unknown[] {
   const servers = pods.filter((pod) => labelOf(pod, 'component') === 'nats');
   const ready = servers.filter((pod) => conditionOf(pod, 'Ready')?.status === 'True');
-  if (ready.length > 0) return ready;
+  const started = servers.filter((pod) => !ready.includes(pod) && hasStarted(pod));
+  if (ready.length + started.length > 0) return [...ready, ...started];
   if (servers.length === 0) throw new Failure(exit.unavailable, withoutNats(namespace, name, pods));
   const states = servers.map((pod) => `${nameOf(pod)}: ${stateOf(pod)}`);
   throw new Failure(
@@ -101,6 +114,11 @@ function readyNats({ namespace, name, pods }: Release): readonly unknown[] {
       `See: kubectl -n ${namespace} describe pod ${nameOf(servers[0])}`,
   );
 }
+
+const hasStarted = (pod: unknown): boolean =>
+  listOf(property(pod, 'status', 'containerStatuses')).some(
+    (one) => property(one, 'name') === 'nats' && property(one, 'started') === true,
+  );
 
 /** The address of an external NATS is in the pods of the components. */
 function withoutNats(namespace: string, name: string, pods: readonly unknown[]): string {

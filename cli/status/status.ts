@@ -9,6 +9,7 @@ import {
   componentsNow,
   noneAnswers,
   warningLines,
+  withoutOldPods,
 } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { readLatest } from '../shared/read.ts';
@@ -52,7 +53,7 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   // The log can be read while NATS elects leaders and the components reconnect.
   let components = asked.status === 'fulfilled' ? asked.value : noneAnswers(terminal.nowMs());
   const screen = new Screen(ask, terminal);
-  for (const read of reading.value) reader.add(read);
+  for (const read of withoutOldPods(reading.value, components)) reader.add(read);
   const show = async (): Promise<void> =>
     screen.show(await datedReport(log, reader, components, ask, terminal));
   await show();
