@@ -165,6 +165,17 @@ export interface StoredLease {
   readonly instance: string;
   /** Unique for each time that a process becomes the leader. */
   readonly term: string;
+  /** Its holder would give it away. */
+  readonly offer?: LeaseOffer | undefined;
+  /** Stands for the standby that has accepted the offer, and gets the lease next. */
+  readonly successor?: string | undefined;
+}
+
+export interface LeaseOffer {
+  /** The names of the dependencies that the leader cannot reach. */
+  readonly lacks: readonly string[];
+  /** The pod that may accept it; '' = any. */
+  readonly to: string;
 }
 
 /** Stores the lease. It is replaced only if `revision` is the stored one. */

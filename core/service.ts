@@ -73,3 +73,17 @@ export interface Service<State, Input, Action> {
   /** Read when Prometheus asks. */
   metrics?(state: State): Iterable<Metric>;
 }
+
+/**
+ * Something that one replica may fail to reach while another one reaches it (ADR 65). The state is
+ * undefined while the service does not run in this replica.
+ */
+export type Dependency<State> = {
+  /** `the Kubernetes API`. Replicas of all versions compare it, and it has no comma. */
+  readonly name: string;
+  isLost(state: State | undefined): boolean;
+} & (
+  | { isReached(state: State | undefined): boolean }
+  /** For what a standby does not use: one read, given the state of the log. Never throws. */
+  | { test(state: State, signal: AbortSignal): Promise<boolean> }
+);

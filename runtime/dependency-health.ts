@@ -1,12 +1,15 @@
 /** Whether a server that a service depends on answers, for `/readyz` and the log. */
 import { sleep } from '../adapters/clock.ts';
+import type { Dependency } from '../core/service.ts';
 import type { Check } from './health.ts';
 import type { Logger } from './logger.ts';
 
 /** How often a server that does not answer is asked. */
 const RETRY_MS = 500;
 /** How often a server that answers is asked. */
-const ASK_MS = 5_000;
+const ASK_MS = 1_000;
+/** The API server has missed a question or two. */
+const SILENT_MS = 2_500;
 
 export const NOT_CONNECTED = 'not connected';
 
@@ -57,12 +60,20 @@ export function silenceOf(
   let answeredMs = performance.now();
   const ask = async (): Promise<void> => {
     while (!signal.aborted) {
-      if (await answers(signal)) answeredMs = performance.now();
-      await sleep(ASK_MS, signal);
+      // A late answer still counts, but the next question does not wait for it.
+      const asked = answers(signal).then((yes) => yes && (answeredMs = performance.now()));
+      await Promise.all([sleep(ASK_MS, signal), Promise.race([asked, sleep(2 * ASK_MS, signal)])]);
     }
   };
   void ask();
   return () => Math.round(performance.now() - answeredMs);
+}
+
+/** For a component that uses the Kubernetes API, given the result of `silenceOf`. */
+export function apiDependency(silentMs?: () => number): readonly Dependency<unknown>[] {
+  if (silentMs === undefined) return [];
+  const isLost = (): boolean => silentMs() >= SILENT_MS;
+  return [{ name: 'the Kubernetes API', isLost, isReached: () => !isLost() }];
 }
 
 /** Logs each loss of a connection, and its return, until `signal` aborts. */
@@ -80,6 +91,26 @@ export async function logConnection(
     else if (is !== was) logger.warn(`${what} is not connected: reconnecting`);
     was = is;
     await sleep(RETRY_MS, signal);
+  }
+}
+
+/** Longer than an election, so that a replica does not change its server in the middle of each. */
+const SERVER_MS = 15_000;
+
+/** A server that is cut off from the other servers keeps its clients, and stores nothing. */
+export async function leaveServerWithoutMajority(
+  log: { changeServer?(): void },
+  lease: { readonly refusal: string },
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted && log.changeServer !== undefined) {
+    const because = lease.refusal;
+    if (because !== '') {
+      logger.warn('trying another NATS server', { because });
+      log.changeServer();
+    }
+    await sleep(because === '' ? RETRY_MS : SERVER_MS, signal);
   }
 }
 

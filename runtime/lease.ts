@@ -4,6 +4,7 @@
 import { sleep } from '../adapters/clock.ts';
 import {
   type LeaseCandidate,
+  type LeaseOffer,
   type LeaseStore,
   StaleWriter,
   type StoredLease,
@@ -24,6 +25,8 @@ const ELECTION_MS = 12_000;
  * lease was given back, or the holder was this very instance before it was restarted.
  */
 export class Lease {
+  /** Set by the leader; it is stored with each renewal. */
+  offer: LeaseOffer | undefined;
   readonly #store: LeaseStore;
   readonly #me: LeaseCandidate;
   readonly #clock: LeaseClock;
@@ -34,6 +37,12 @@ export class Lease {
   #renewed = { monotonicMs: -Infinity, nowMs: -Infinity };
   #over = new AbortController();
   #renewing: Promise<void> = Promise.resolve();
+  /** The standby that has accepted the offer of this leader. */
+  #successor: string | undefined;
+  /** What this standby has read last. */
+  #held: StoredLease | undefined;
+  /** Since when this standby has not been able to read the lease. */
+  #unreadMs = Infinity;
 
   constructor(store: LeaseStore, me: LeaseCandidate, clock: LeaseClock = usualClock) {
     this.#store = store;
@@ -56,10 +65,40 @@ export class Lease {
     return this.#trouble;
   }
 
-  /** Why its holder has been unable to renew it for longer than an election takes, or ''. */
+  /** Why it could not be renewed, or on standby read, for longer than an election takes, or ''. */
   get refusal(): string {
-    const agoMs = this.#clock.monotonicMs() - this.#renewed.monotonicMs;
-    return this.leads && agoMs >= ELECTION_MS ? this.#trouble : '';
+    const sinceMs = this.leads ? this.#renewed.monotonicMs : this.#unreadMs;
+    return this.#clock.monotonicMs() - sinceMs >= ELECTION_MS ? this.#trouble : '';
+  }
+
+  /** Whether a standby has accepted the offer that this leader still makes. */
+  get hasSuccessor(): boolean {
+    return this.leads && this.offer !== undefined && this.#successor !== undefined;
+  }
+
+  /** The offer of the leader, if this standby may accept it. */
+  get openOffer(): LeaseOffer | undefined {
+    const { holder = '', offer, successor } = this.#held ?? {};
+    const isOpen = holder !== '' && successor === undefined;
+    return isOpen && (offer?.to === '' || offer?.to === this.#me.holder) ? offer : undefined;
+  }
+
+  /**
+   * Writes itself into the lease as the successor. Holder and term stay, so the leader goes on
+   * until it has stopped its service and released the lease.
+   */
+  async accept(): Promise<void> {
+    if (this.#held === undefined || this.openOffer === undefined) return;
+    const { revision, ...words } = this.#held;
+    this.#held = undefined;
+    const successor = (this.#patience.successor ??= this.#store.unique());
+    // After a failure the next read shows the offer again.
+    await this.#store.put({ ...words, successor }, revision).catch(() => undefined);
+  }
+
+  /** The clock by which the lease runs out. */
+  get clock(): LeaseClock {
+    return this.#clock;
   }
 
   /** Aborts when another replica leads. */
@@ -91,7 +130,9 @@ export class Lease {
       try {
         await this.#tryToLead();
         this.#trouble = '';
+        this.#unreadMs = Infinity;
       } catch (error) {
+        this.#unreadMs = Math.min(this.#unreadMs, this.#clock.monotonicMs());
         this.#trouble = error instanceof Error ? error.message : String(error);
       }
       if (!this.leads) await this.#clock.sleep(READ_MS, signal);
@@ -101,11 +142,12 @@ export class Lease {
   /** Gives the lease back, so that another need not wait for its end; gives up after 1 s. */
   async release(): Promise<void> {
     if (!this.leads) return;
-    const term = this.#term;
+    const successor = this.hasSuccessor && { successor: this.#successor };
+    const words = { holder: '', instance: '', term: this.#term, ...successor };
     this.#end();
     const waited = new AbortController();
     const given = this.#renewing
-      .then(() => this.#store.put({ holder: '', instance: '', term }, this.#revision))
+      .then(() => this.#store.put(words, this.#revision))
       .catch(() => undefined);
     await Promise.race([given, this.#clock.sleep(1_000, waited.signal)]);
     waited.abort();
@@ -113,6 +155,7 @@ export class Lease {
 
   async #tryToLead(): Promise<void> {
     const held = await this.#store.read();
+    this.#held = held;
     if (this.#patience.isFree(held, this.#clock.monotonicMs())) await this.#take(held.revision);
   }
 
@@ -124,6 +167,9 @@ export class Lease {
     if (taken === undefined) return;
     // From now on it has no predecessor.
     this.#patience = new StandbyTimer('');
+    this.#held = undefined;
+    this.offer = undefined;
+    this.#successor = undefined;
     this.#term = term;
     this.#revision = taken;
     this.#renewed = asked;
@@ -151,9 +197,15 @@ export class Lease {
     }
   }
 
-  /** False when an earlier attempt without an answer was stored after all: then it is repeated. */
+  /**
+   * False when an earlier attempt without an answer was stored after all, or a standby has accepted
+   * the offer: then it is repeated.
+   */
   async #renewOnce(): Promise<boolean> {
-    const words = { ...this.#me, term: this.#term };
+    const { offer } = this;
+    if (offer === undefined) this.#successor = undefined;
+    const offered = offer && { offer, successor: this.#successor };
+    const words = { ...this.#me, term: this.#term, ...offered };
     const asked = this.#time();
     const revision = await this.#store.put(words, this.#revision);
     if (revision !== undefined) {
@@ -164,6 +216,7 @@ export class Lease {
     const held = await this.#store.read();
     if (held.term === words.term && held.holder !== '') this.#revision = held.revision;
     else this.#end();
+    this.#successor = held.successor;
     return false;
   }
 
@@ -178,7 +231,7 @@ export class Lease {
 }
 
 /** Both clocks count: one stops while the machine is suspended, the other can be set. */
-interface LeaseClock {
+export interface LeaseClock {
   monotonicMs(): number;
   nowMs(): number;
   sleep(ms: number, signal: AbortSignal): Promise<void>;
@@ -198,6 +251,8 @@ const BLIND_MS = 1_000;
 const GRACE_MS = 750;
 
 class StandbyTimer {
+  /** What stands for this replica in a lease whose offer it has accepted. */
+  successor: string | undefined;
   readonly #instance: string;
   #seen: { readonly revision: number; readonly sinceMs: number; readonly lastMs: number };
   #graceEndMs = 0;
@@ -222,7 +277,7 @@ class StandbyTimer {
   }
 
   /** `nowMs` = when the answer arrived, by a monotonic clock. */
-  isFree({ revision, holder, instance, term }: StoredLease, nowMs: number): boolean {
+  isFree({ revision, holder, instance, term, successor }: StoredLease, nowMs: number): boolean {
     const { revision: before, sinceMs, lastMs } = this.#seen;
     const first = this.#first;
     this.#first = false;
@@ -237,6 +292,7 @@ class StandbyTimer {
     }
     if (!first && revision > before) this.#alive = holder;
     if (term !== '' && term === this.#tried) return true;
+    if (holder === '' && successor !== undefined) return successor === this.successor;
     // A lease that was lost says nothing about its holder.
     if (holder === '') return revision > 0 || first;
     return first && instance !== '' && instance === this.#instance;

@@ -7,9 +7,14 @@ import type { LogOptions } from '../adapters/nats/options.ts';
 import { openTracing } from '../adapters/otlp/open.ts';
 import type { Tracing } from '../adapters/otlp/tracing.ts';
 import type { ServiceName } from '../core/events/event.ts';
-import type { Service } from '../core/service.ts';
+import type { Dependency, Service } from '../core/service.ts';
 import { type Config, ConfigError, deprecationsOf, readConfig } from './config/config.ts';
-import { logConnection, logProgress } from './dependency-health.ts';
+import {
+  apiDependency,
+  logConnection,
+  leaveServerWithoutMajority,
+  logProgress,
+} from './dependency-health.ts';
 import { type Check, type Health, openHealth } from './health.ts';
 import { Lease } from './lease.ts';
 import { LogUpkeep } from './log-upkeep.ts';
@@ -43,6 +48,8 @@ interface ServiceSetup<State, Input, Action> {
   readonly checkLog?: (log: NatsLog, signal: AbortSignal) => Promise<number>;
   /** Checks besides those of NATS, for `/readyz`. */
   readonly checks?: () => readonly Check[];
+  /** What another replica may reach while this one does not, besides the Kubernetes API. */
+  readonly dependencies?: readonly Dependency<State>[];
   /** For how long the Kubernetes API has not answered, in milliseconds. */
   readonly apiSilentMs?: () => number;
   /** Runs at the end, while this replica still leads. */
@@ -84,14 +91,16 @@ export async function serve<State, Input, Action>(
     void logProgress(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
     lease = new Lease(log.leaseOf(name), { holder: hostname(), instance: config.instance });
+    void leaveServerWithoutMajority(log, lease, logger, stop.signal);
     // The watcher writes what it sees, and decides nothing.
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
     const { begin, checkLog } = opened;
-    const placement = new Placement(hostname(), { sleep }, logger);
+    const dependencies = [...apiDependency(opened.apiSilentMs), ...(opened.dependencies ?? [])];
+    const placement = new Placement({ name: hostname(), component: name }, { sleep }, logger);
     const upkeep = name === 'publisher' ? new LogUpkeep(log, logger) : undefined;
     const replica = { log, lease, stats, logger, begin, checkLog, print, placement, upkeep };
-    await supervise(opened.service, opened.adapters, replica, stop.signal);
+    await supervise(opened.service, opened.adapters, { ...replica, dependencies }, stop.signal);
     await opened.last?.();
     await lease.release();
     await opened.close?.();

@@ -2,18 +2,19 @@
 import { openClock, sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
 import { type Log, StaleWriter } from '../core/ports.ts';
-import type { Metric, Service } from '../core/service.ts';
+import type { Dependency, Metric, Service } from '../core/service.ts';
 import type { Lease } from './lease.ts';
 import type { LogUpkeep } from './log-upkeep.ts';
 import type { Logger } from './logger.ts';
 import type { PrintEvents } from './print-events.ts';
 import { type Adapters, runService } from './service-run.ts';
+import { HandOver } from './standby/hand-over.ts';
 import type { Placement } from './standby/placement.ts';
 import { type Runnable, Standby } from './standby/standby.ts';
 import type { RuntimeStats } from './stats.ts';
 
 /** What a replica has besides its service. */
-export interface Replica {
+export interface Replica<State = never> {
   readonly log: NatsLog;
   readonly lease: Lease;
   readonly stats: RuntimeStats;
@@ -24,6 +25,7 @@ export interface Replica {
   readonly checkLog: ((log: NatsLog, signal: AbortSignal) => Promise<number>) | undefined;
   readonly print?: PrintEvents | undefined;
   readonly placement?: Placement;
+  readonly dependencies?: readonly Dependency<State>[] | undefined;
   readonly upkeep?: LogUpkeep | undefined;
 }
 
@@ -31,22 +33,22 @@ export interface Replica {
 const RESTART_MS = 250;
 /** A replica that starts alone leads sooner, and needs neither a standby nor a line in its log. */
 const STANDBY_AFTER_MS = 1_000;
-/** How long a lease that was given away is left to the other replica. */
-const HAND_OVER_MS = 1_000;
 
 /** Runs until `signal` aborts. */
 export async function supervise<State, Input, Action>(
   service: Service<State, Input, Action>,
   adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>,
-  replica: Replica,
+  replica: Replica<State>,
   signal: AbortSignal,
 ): Promise<void> {
   const { lease, stats, logger } = replica;
   const cold = runnable(service, adapters, replica);
+  const handOver = new HandOver(lease, replica.dependencies ?? [], logger);
   while (!signal.aborted) {
     const leave = new AbortController();
+    const within = AbortSignal.any([signal, leave.signal]);
     try {
-      await runOnce(cold, replica, () => leave.abort(), AbortSignal.any([signal, leave.signal]));
+      await runOnce(cold, { ...replica, handOver }, () => leave.abort(), within);
     } catch (error) {
       if (error instanceof StaleWriter) {
         logger.warn('starting again from the event log', { because: error.message });
@@ -60,18 +62,19 @@ export async function supervise<State, Input, Action>(
     // The leader shows them now.
     stats.metrics = () => [];
     stats.refreshMetrics = () => false;
-    if (leave.signal.aborted) await sleep(HAND_OVER_MS, signal);
-    else logger.warn('another replica is now the leader');
+    if (!leave.signal.aborted) logger.warn('another replica is now the leader');
   }
 }
 
 /** Stands by until this replica leads, then runs the service until it no longer does. */
 async function runOnce<State, Input, Action>(
   cold: Runnable<State, Input, Action>,
-  { log, lease, stats, logger, begin, checkLog, placement, upkeep }: Replica,
-  handOver: () => void,
+  replica: Replica<State> & { readonly handOver: HandOver<State> },
+  leave: () => void,
   signal: AbortSignal,
 ): Promise<void> {
+  const { log, lease, stats, logger, begin, checkLog, placement, upkeep, handOver } = replica;
+  let state: State | undefined;
   const end = new AbortController();
   const running = AbortSignal.any([signal, end.signal]);
   let standby: Standby<State, Input, Action> | undefined;
@@ -79,6 +82,7 @@ async function runOnce<State, Input, Action>(
   const timer = setTimeout(() => {
     logger.info('standby', { leads: lease.standsBy, failureClass: lease.trouble });
     standby = new Standby(cold, log, (error) => end.abort(error));
+    void handOver.standBy(standby, running);
   }, STANDBY_AFTER_MS);
   try {
     await lease.lead(running);
@@ -86,6 +90,8 @@ async function runOnce<State, Input, Action>(
     stats.leads = lease.leads;
     const within = AbortSignal.any([running, lease.over]);
     if (standby !== undefined && lease.leads) logger.info('this replica is now the leader');
+    // Each of the next steps may wait for something that this replica cannot reach.
+    void handOver.lead(() => state, leave, within);
     // Without a valid lease, each start would list the cluster and fail at its first event.
     while (lease.leads && !lease.mayWrite() && !within.aborted) await sleep(RESTART_MS, within);
     if (!within.aborted) await begin?.(within);
@@ -95,9 +101,10 @@ async function runOnce<State, Input, Action>(
     if (checkLog !== undefined) await standby?.catchUp(within);
     const { service, adapters } = (await standby?.takeOver()) ?? cold;
     const gatherLeaders = service.name === 'publisher' ? log.gatherLeaders : undefined;
-    void placement?.run({ handOver, gatherLeaders }, within);
+    void placement?.run({ handOver: (pod) => handOver.invite(pod), gatherLeaders }, within);
     void upkeep?.run(within);
-    if (!within.aborted) await runService(service, adapters, stats, within);
+    const initialState = (): State => (state = service.initialState());
+    if (!within.aborted) await runService({ ...service, initialState }, adapters, stats, within);
     end.signal.throwIfAborted();
   } finally {
     end.abort();
@@ -109,7 +116,7 @@ async function runOnce<State, Input, Action>(
 function runnable<State, Input, Action>(
   service: Service<State, Input, Action>,
   adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>,
-  { log, lease, stats, checkLog, print, placement, upkeep }: Replica,
+  { log, lease, stats, checkLog, print, placement, upkeep }: Replica<State>,
 ): Runnable<State, Input, Action> {
   // The log may be restored after the first check. Its readers notice that only once they read it.
   const onCaughtUp = async (within: AbortSignal): Promise<void> => {

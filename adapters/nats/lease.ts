@@ -27,7 +27,10 @@ export function leaseStore(connection: Connection, place: Place, service: Servic
       const header = (name: string): string => found?.header(name) ?? '';
       const revision = found?.sequence ?? 0;
       const term = header('Term');
-      return { revision, holder: header('Holder'), instance: header('Instance'), term };
+      const stored = { revision, holder: header('Holder'), instance: header('Instance'), term };
+      const [lacks, to, successor] = [header('Lacks'), header('Offered-To'), header('Successor')];
+      const offer = { lacks: lacks === '' ? [] : lacks.split(', '), to };
+      return { ...stored, ...(lacks + to !== '' && { offer }), ...(successor && { successor }) };
     },
     put: (words, revision) => put(connection, subject, words, revision),
     unique: () => connection.unique(),
@@ -37,7 +40,7 @@ export function leaseStore(connection: Connection, place: Place, service: Servic
 async function put(
   connection: Connection,
   subject: string,
-  { holder, instance, term }: Omit<StoredLease, 'revision'>,
+  { holder, instance, term, offer, successor }: Omit<StoredLease, 'revision'>,
   revision: number,
 ): Promise<number | undefined> {
   const headers = {
@@ -45,6 +48,8 @@ async function put(
     Holder: asciiLine(holder),
     Instance: asciiLine(instance),
     Term: term,
+    ...(offer && { Lacks: asciiLine(offer.lacks.join(', ')), 'Offered-To': asciiLine(offer.to) }),
+    ...(successor && { Successor: successor }),
     'Nats-Expected-Last-Subject-Sequence': String(revision),
   };
   try {

@@ -12,14 +12,15 @@ const STABLE_CHECKS = 8;
 const HAND_OVER_CHECKS = 300;
 
 export interface PlacementActions {
-  /** Gives the lease to the standby. */
-  readonly handOver: () => void;
+  /** Offers the lease to this pod. */
+  readonly handOver: (pod: string) => void;
   /** Only the publisher's login may do that. */
   readonly gatherLeaders: ((server: string) => Promise<readonly string[]>) | undefined;
 }
 
 export class Placement {
   readonly #pod: string;
+  readonly #component: string;
   readonly #clock: Pick<Clock, 'sleep'>;
   readonly #logger: Logger;
   readonly #failing = new Set<string>();
@@ -28,9 +29,10 @@ export class Placement {
   #sinceHandOver = HAND_OVER_CHECKS;
   #refusal = '';
 
-  /** `pod` = the name of this replica's pod. */
-  constructor(pod: string, clock: Pick<Clock, 'sleep'>, logger: Logger) {
-    this.#pod = pod;
+  /** `me` is this replica's pod. */
+  constructor(me: Pick<Pod, 'name' | 'component'>, clock: Pick<Clock, 'sleep'>, logger: Logger) {
+    this.#pod = me.name;
+    this.#component = me.component;
     this.#clock = clock;
     this.#logger = logger;
   }
@@ -57,12 +59,21 @@ export class Placement {
       if (server !== undefined && gatherLeaders !== undefined)
         await this.#gather(gatherLeaders(server.name), server);
       const me = this.#pods.find(({ name }) => name === this.#pod);
+      if (me === undefined) this.#leaveIfDeleted(handOver);
       const other = me?.hostsAddresses === true ? this.#safest(me.component) : undefined;
       if (other?.hostsAddresses !== false || this.#sinceHandOver < HAND_OVER_CHECKS) continue;
       this.#sinceHandOver = 0;
       this.#logger.info('handing over to a node without egress IPs', { node: other.node });
-      handOver();
+      handOver(other.name);
     }
+  }
+
+  /** A kubelet without the API server does not stop a pod that was deleted by force. */
+  #leaveIfDeleted(handOver: PlacementActions['handOver']): void {
+    const other = this.#safest(this.#component);
+    if (other === undefined) return;
+    this.#logger.info('this pod is not in the cluster: offering the lease', { to: other.name });
+    handOver(other.name);
   }
 
   /** The pods of a dead node look ready for most of a minute, and it has no addresses left. */

@@ -46,6 +46,22 @@ export class Standby<State, Input, Action> {
     return this.#cold.service.inherit === undefined ? '' : this.#stats.notReadyReason;
   }
 
+  get isWarm(): boolean {
+    return this.coldReason === '';
+  }
+
+  get dryState(): State | undefined {
+    return this.#state;
+  }
+
+  stateOfLog(): State {
+    const { service } = this.#cold;
+    const state = service.initialState();
+    for (const { events } of this.#follower.snapshot())
+      for (const stored of events) service.apply(state, stored);
+    return state;
+  }
+
   /** The watcher lists, watches and probes as the leader does, and stores no event. */
   async #runDry(signal: AbortSignal): Promise<void> {
     const { service, adapters } = this.#cold;

@@ -1,7 +1,10 @@
 /** Carries out the actions of aws-sync: each is one discovery or one change. */
 import type { Answer, CloudProvider } from '../../core/cloud-port.ts';
 import type { Clock } from '../../core/ports.ts';
+import type { Dependency } from '../../core/service.ts';
 import type { Action, Discovery, DiscoveryResult, Input } from './actions.ts';
+import { recordedPeers } from './discovery/scope.ts';
+import type { State } from './state.ts';
 
 /** Never throws: failures are part of the answer. */
 export function awsPerform(
@@ -61,3 +64,29 @@ async function read(
   const answer = await cloud.list(region, signal, owner);
   return 'failure' in answer ? answer : { ...answer, value: { what, peers: answer.value } };
 }
+
+/** These may be the fault of one pod: of its network, or of the credentials that it was given. */
+const ofOnePod: ReadonlySet<string> = new Set(['network', 'identity', 'environment']);
+
+/** The place in an invalid spec is never called. */
+function regionOf(state: State): string | undefined {
+  const { config } = state;
+  const wanted = config?.problem === undefined ? config?.aws?.region : undefined;
+  return wanted ?? recordedPeers(state)[0]?.region;
+}
+
+/** A leader that cannot reach its cloud gives way to a standby that can (ADR 65). */
+export const theCloud = (cloud: CloudProvider): Dependency<State> => ({
+  name: 'the cloud',
+  isLost: (state) => {
+    const failure = state?.regions.get(regionOf(state) ?? '')?.failure;
+    return failure !== undefined && ofOnePod.has(failure.failureClass);
+  },
+  test: async (state, signal) => {
+    const region = regionOf(state);
+    if (region === undefined) return false;
+    // The calls of a discovery: a standby that passed an easier test might fail as the leader.
+    const answer = await cloud.discover(region, [], signal, state.owner);
+    return 'value' in answer && 'value' in (await cloud.identify(region, signal));
+  },
+});

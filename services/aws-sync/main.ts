@@ -7,7 +7,7 @@ import { byPlace } from '../../adapters/cloud/by-place.ts';
 import { openGcpCloud } from '../../adapters/gcp/cloud.ts';
 import { serve } from '../../runtime/serve.ts';
 import { defaultTimes } from './actions.ts';
-import { awsPerform } from './adapter.ts';
+import { awsPerform, theCloud } from './adapter.ts';
 import { awsSync } from './service.ts';
 
 await serve('aws-sync', async ({ config, mayWrite }) => {
@@ -32,6 +32,7 @@ await serve('aws-sync', async ({ config, mayWrite }) => {
       isShadow: config.mode === 'shadow',
     }),
     adapters: { paceMs: 50, perform: awsPerform(cloud, clock) },
+    dependencies: [theCloud(cloud)],
     close: () => cloud.close(),
   };
 });

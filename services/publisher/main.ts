@@ -22,11 +22,13 @@ const evidenceOf = (way: string, platform: string): Evidence =>
 
 await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => {
   const answers = async (within: AbortSignal): Promise<boolean> =>
-    (await cluster.get('/readyz', within)).status === 200;
+    (await healthCluster.get('/readyz', within)).status === 200;
   const kubernetesHealth = watchDependency('the Kubernetes API', answers, logger, signal);
   const cluster = allowingForStarts(
     await clusterOf(config, (sentence) => kubernetesHealth.trouble(sentence), mayWrite),
   );
+  // A client of its own, so that the question never waits behind slow writes.
+  const healthCluster = await clusterOf(config, (sentence) => kubernetesHealth.trouble(sentence));
   const clock = openClock();
   // In shadow mode nothing is written, so no write can rest on an older copy of the log.
   const name = config.mode === 'shadow' ? '' : config.logRecord;
@@ -72,6 +74,6 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
     last: () => record.close(),
     checks: () => [kubernetesHealth.check(), ...firstWrite.checks()],
     apiSilentMs: silenceOf(answers, signal),
-    close: () => cluster.close(),
+    close: async () => void (await Promise.all([cluster.close(), healthCluster.close()])),
   };
 });

@@ -9,6 +9,7 @@ import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
 import { watcherPerform, watcherSources, watchOptional } from './adapter.ts';
 import { podsOfRelease } from './objects/installation.ts';
+import { theNodes } from './probes/dependency.ts';
 import { watcher } from './service.ts';
 
 await serve('watcher', async ({ config, logger, signal }) => {
@@ -43,6 +44,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
       ],
       perform: watcherPerform(prober, cluster),
     },
+    dependencies: [theNodes],
     checks: () => [kubernetesHealth.check()],
     apiSilentMs: silenceOf(answers, signal),
     close: async () => {

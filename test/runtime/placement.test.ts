@@ -19,6 +19,8 @@ function installation(hosting: string, unready = ''): Event {
   return { kind: 'InstallationObserved', pods };
 }
 
+const me = { name: 'publisher-a', component: 'publisher' };
+
 /** What the leading publisher-a does in so many seconds. */
 async function movesIn(seconds: number, eventsAt: (second: number) => readonly Event[]) {
   const stop = new AbortController();
@@ -28,7 +30,7 @@ async function movesIn(seconds: number, eventsAt: (second: number) => readonly E
     for (const event of eventsAt(second)) placement.apply(event);
     if (++second > seconds) stop.abort();
   };
-  const placement = new Placement('publisher-a', { sleep }, openLogger('publisher', 'silent'));
+  const placement = new Placement(me, { sleep }, openLogger('publisher', 'silent'));
   const gatherLeaders = async (server: string) => {
     if (moves.servers.at(-1) !== server) moves.servers.push(server);
     return [];
@@ -42,6 +44,14 @@ const after = (...events: Event[]) => movesIn(200, (second) => (second === 0 ? e
 describe('the leaders of Sluice', () => {
   it('go to a node without addresses, and hand over only once in minutes', async () => {
     assert.deepEqual(await after(installation('ac')), { handOvers: 1, servers: ['nats-b'] });
+  });
+
+  it('leave a pod that was deleted by force and still runs', async () => {
+    const { pods } = installation('abc') as Extract<Event, { kind: 'InstallationObserved' }>;
+    const without: Event = { kind: 'InstallationObserved', pods: pods.slice(1) };
+    const { handOvers } = await movesIn(10, (second) => (second === 0 ? [without] : []));
+    assert.equal(handOvers, 1);
+    assert.equal((await after()).handOvers, 0);
   });
 
   it('stay where no node is better, with all streams on one server', async () => {

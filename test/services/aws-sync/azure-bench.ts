@@ -29,7 +29,7 @@ export class AzureBench extends JsonBench {
     return this.azure.writes.filter((one) => one.includes('bgpConnections'));
   }
 
-  protected open(): CloudProvider {
+  open(): CloudProvider {
     const env = { AZURE_RESOURCE_MANAGER_ENDPOINT: 'https://arm.test' };
     return openAzureCloud({ ...this.wiringTo(this.azure), env });
   }

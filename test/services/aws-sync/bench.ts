@@ -32,7 +32,7 @@ export class AwsBench extends SyncBench {
     this.key = this.aws.key();
   }
 
-  protected open(): AwsCloud {
+  open(): AwsCloud {
     const requestHandler = transportOf(this.aws, this.clock, this.network);
     const credentials = async () => ({
       accessKeyId: this.key.id,

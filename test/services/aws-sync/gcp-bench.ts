@@ -59,7 +59,7 @@ export class GcpBench extends JsonBench {
     );
   }
 
-  protected open(): CloudProvider {
+  open(): CloudProvider {
     const env = { GOOGLE_API_ENDPOINT: 'https://google.test' };
     return openGcpCloud({ ...this.wiringTo(this.gcp), env, random: seeded(1).next });
   }

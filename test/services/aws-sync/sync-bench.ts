@@ -42,7 +42,7 @@ export abstract class SyncBench {
   }
 
   /** The adapter of one life of the process. */
-  protected abstract open(): CloudProvider;
+  abstract open(): CloudProvider;
 
   get state(): State {
     return this.#awsSync.state;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { canonicalJson } from '../../../core/json.ts';
 import { ACCOUNT } from '../../../dev/emulators/aws/control.ts';
+import { theCloud } from '../../../services/aws-sync/adapter.ts';
 import {
   calls,
   condition,
@@ -115,6 +116,29 @@ describe('aws-sync', function () {
     s.bench.network.isCut = false;
     await s.bench.run(90_000);
     assert.equal(s.bench.last('AwsDecided')?.phase, 'Ready');
+  });
+
+  it('offers its lease without a network, to a standby whose discovery succeeds', async () => {
+    const { bench } = scene();
+    const dependency = theCloud(bench.open());
+    assert.ok('test' in dependency);
+    const isPassed = async () => {
+      let result: boolean | undefined;
+      const { signal } = new AbortController();
+      void dependency.test(bench.state, signal).then((passed) => (result = passed));
+      await bench.until('the standby has an answer', 5 * MINUTE, () => result !== undefined);
+      return result;
+    };
+    bench.network.isCut = true;
+    await bench.until('the cloud is lost', MINUTE, () => dependency.isLost(bench.state));
+    assert.equal(await isPassed(), false);
+    bench.network.isCut = false;
+    assert.equal(await isPassed(), true);
+    await bench.until('the cloud is back', 2 * MINUTE, () => !dependency.isLost(bench.state));
+    // Another replica has the same permissions.
+    bench.aws.deny('DescribeRouteServers');
+    await bench.run(10 * MINUTE);
+    assert.equal(dependency.isLost(bench.state), false);
   });
 
   it('reports a region without Route Servers at once', async () => {

@@ -1,0 +1,20 @@
+/** A watcher that reaches few nodes gives way to a standby that reaches most of them (ADR 65). */
+import type { Dependency } from '../../../core/service.ts';
+import type { State } from '../state.ts';
+import type { ProbedNode } from './node.ts';
+
+function shareOf({ probes }: State, has: (node: ProbedNode) => boolean): number {
+  let nodes = 0;
+  for (const node of probes.nodes.values()) if (has(node)) nodes++;
+  return nodes / Math.max(1, probes.nodes.size);
+}
+
+const fails = ({ failingMs }: ProbedNode): boolean => failingMs !== undefined;
+const answers = (node: ProbedNode): boolean => node.agent.result !== undefined && !fails(node);
+
+export const theNodes: Dependency<State> = {
+  name: 'most nodes',
+  isLost: (state) =>
+    state !== undefined && (state.probes.isolation.isolated || shareOf(state, fails) > 0.5),
+  isReached: (state) => state !== undefined && shareOf(state, answers) > 0.5,
+};
