@@ -9,7 +9,7 @@ import { eventually } from './wait.ts';
 
 const size = 3;
 /** As in the chart. */
-const pings = 'ping_interval: "2s", ping_max: 4';
+const options = 'ping_interval: "2s", ping_max: 4, no_advertise: true';
 
 export interface NatsMember {
   readonly name: string;
@@ -82,7 +82,7 @@ async function member(
     `listen: "127.0.0.1:${port}"`,
     `http: "127.0.0.1:${monitor}"`,
     `server_name: "${name}"`,
-    `cluster { name: "chaos", listen: "${listen}", routes: ${others}, ${pings} }`,
+    `cluster { name: "chaos", listen: "${listen}", routes: ${others}, ${options} }`,
     `jetstream { store_dir: "${store}", sync_interval: always, max_mem: 64MB, max_file: 2GB }`,
   ];
   writeFileSync(file, lines.join('\n'));

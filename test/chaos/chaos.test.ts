@@ -17,6 +17,8 @@ const rounds = {
   // Freezes the leader for 9 s and 6 s: longer than its lease.
   'leading publisher frozen before slow answers': 20,
   'a node with everything on it stays silent': 21,
+  'cut: each leader from each of its peers': 26,
+  'a rack loses power': 28,
 };
 
 describe('Sluice', function () {

@@ -12,6 +12,8 @@ export interface Nodes {
   isGood(node: string): boolean;
   /** Whether it has been so since the round began. */
   stayedGood(node: string): boolean;
+  /** Whether it has no power. */
+  isDark?(node: string): boolean;
 }
 
 export class Judge {
@@ -50,6 +52,13 @@ export class Judge {
   }
 
   #compare(before: EgressIP, now: EgressIP): void {
+    for (const { egressIP, node } of itemsOf(now)) {
+      const wasThere = itemsOf(before).some(
+        (old) => old.egressIP === egressIP && old.node === node,
+      );
+      if (!wasThere && this.#nodes.isDark?.(node))
+        this.moves.push(`${now.metadata.name}: ${egressIP} went to ${node}, which has no power`);
+    }
     for (const { egressIP, node } of itemsOf(before)) {
       if (!now.spec.egressIPs.includes(egressIP) || !this.#nodes.stayedGood(node)) continue;
       const homes = itemsOf(now).filter((item) => item.egressIP === egressIP);

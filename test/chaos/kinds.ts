@@ -17,6 +17,7 @@ import {
   traffic,
   truncateFile,
 } from './harm.ts';
+import { cutEach, loseRack } from './cuts.ts';
 import { twoPublishers } from './publishers.ts';
 import { silentNode } from './silent-node.ts';
 import { streams } from './site.ts';
@@ -147,6 +148,9 @@ export const kinds = {
     run: (s) => twoPublishers(s, { how: 'killed', slow: true }),
   },
   'a node with everything on it stays silent': { loses: 'none', run: silentNode },
+  'cut: each leader from each of its peers': { loses: 'none', run: (s) => cutEach(s, 'leader') },
+  'cut: each standby from each of its peers': { loses: 'none', run: (s) => cutEach(s, 'standby') },
+  'a rack loses power': { loses: 'none', run: loseRack },
 } satisfies Record<string, Kind> as Readonly<Record<string, Kind>>;
 
 /** Each kind once in random order, then again. */

@@ -25,7 +25,7 @@ const record = 'sluice-log';
 const configMaps = '/api/v1/namespaces/sluice/configmaps';
 /** Longer than the time until the checkpoint that follows a write. */
 const quietMs = 2_000;
-type Place = Pick<ServicesOptions, 'folder' | 'kubeconfig'>;
+type Place = Omit<ServicesOptions, 'plane' | 'names' | 'supervisor'>;
 /** The checkpoints of the log that the publisher keeps in the cluster. */
 interface LogRecord {
   readonly checkpoints?: Readonly<Record<string, { readonly sequence: number }>>;
@@ -88,10 +88,10 @@ export class Site {
   newServices(of: readonly ServiceName[], at: Place): Promise<Services> {
     return startServices({
       plane: this.plane,
-      ...at,
       natsUrl: this.nats.urls,
+      ...at,
       names: of,
-      env: { SLUICE_LOG_RECORD: LOG_RECORD, SLUICE_LOG_REPLICAS: '3' },
+      env: { SLUICE_LOG_RECORD: LOG_RECORD, SLUICE_LOG_REPLICAS: '3', ...at.env },
       supervisor: (line) => void this.deaths.push(line),
     });
   }

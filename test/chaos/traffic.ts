@@ -1,4 +1,5 @@
 /** Random changes of nodes and EgressIPs from a seed, and which nodes match because of them. */
+import { HOST_CIDRS, PRIMARY_IFADDR } from '../../core/annotations.ts';
 import {
   egressIPObject,
   egressIPs,
@@ -11,7 +12,9 @@ import { eventually } from '../../dev/controlplane/wait.ts';
 import type { Draw } from '../simulator/draw.ts';
 import type { Nodes } from './judge.ts';
 
-const hosts = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+export const hosts = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+/** Of its agent and of its host, on loopback. */
+export const addressOf = (node: string): string => `127.64.${hosts.indexOf(node) + 1}.2`;
 /** At least this many nodes match, so that every address can be assigned. */
 const atLeast = 3;
 const pool = { pool: 'a' };
@@ -23,13 +26,28 @@ export class Traffic implements Nodes {
   readonly #api: Api;
   readonly #good = new Set(hosts);
   #touched = new Set<string>();
+  #dark: readonly string[] = [];
 
   constructor(api: Api) {
     this.#api = api;
   }
 
   isGood(node: string): boolean {
-    return this.#good.has(node);
+    return this.#good.has(node) && !this.isDark(node);
+  }
+
+  isDark(node: string): boolean {
+    return this.#dark.includes(node);
+  }
+
+  /** These nodes have no power now; their objects do not show it. */
+  darken(dark: readonly string[]): void {
+    this.#dark = dark;
+    for (const node of dark) this.#touched.add(node);
+  }
+
+  async restoreAll(draw: Draw): Promise<void> {
+    while (this.#good.size < hosts.length) await this.#comfort(draw);
   }
 
   stayedGood(node: string): boolean {
@@ -103,7 +121,12 @@ export class Traffic implements Nodes {
   }
 
   #putNode(name: string): Promise<void> {
-    const object = nodeObject(name, hosts.indexOf(name) + 1, { labels: pool });
+    const [number, host] = [hosts.indexOf(name) + 1, `${addressOf(name)}/16`];
+    const annotations = {
+      [PRIMARY_IFADDR]: JSON.stringify({ ipv4: host }),
+      [HOST_CIDRS]: JSON.stringify([host, `10.0.0.${number}/16`]),
+    };
+    const object = nodeObject(name, number, { labels: pool, annotations });
     return this.#insist(() => this.#api.call('POST', nodes, object), [409]);
   }
 

@@ -81,20 +81,23 @@ export class Addresses {
   }
 
   /** Waits until all addresses are on other nodes; returns when the last one arrived. */
-  async untilGoneFrom(node: string, withinMs?: number): Promise<number> {
+  async untilGoneFrom(...lost: readonly string[]): Promise<number> {
+    const isLost = (node: string): boolean => lost.includes(node);
     const isGone = (): boolean =>
-      [...this.#nodes.values()].every((nodes) => nodes.length > 0 && !nodes.includes(node));
-    await until(`the addresses of ${node} are on other nodes`, isGone, withinMs);
+      [...this.#nodes.values()].every((nodes) => nodes.length > 0 && !nodes.some(isLost));
+    await until(`the addresses of ${lost.join()} are on other nodes`, isGone);
     return this.changes.at(-1)?.atMs ?? Number.NaN;
   }
 
   /** Wrong changes since the last call: to two nodes, or away from any node but `lost`. */
-  faults(lost?: string): string[] {
+  faults(...lost: readonly (string | undefined)[]): string[] {
     assert.equal(this.#watch.exitCode ?? this.#watch.signalCode, null, 'the watch has ended');
     const recent = this.changes.slice(this.#judged);
     this.#judged = this.changes.length;
     const isWrong = ({ from, to }: Change): boolean =>
-      to.length > 1 || from.some((node) => node !== lost) || to.some((node) => node === lost);
+      to.length > 1 ||
+      from.some((node) => !lost.includes(node)) ||
+      to.some((node) => lost.includes(node));
     return recent.filter(isWrong).map(describeChange);
   }
 }

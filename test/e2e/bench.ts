@@ -5,17 +5,20 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Row } from '../bench/row.ts';
 import { Addresses, describeChange } from './addresses.ts';
+import { measureCutLeader, measureRack, measureRestart, measureUpgrade } from './bench-faults.ts';
+import { countFaults, rest, type Site } from './bench-site.ts';
 import type { Cluster } from './cluster/cluster.ts';
+import { workTree } from './cluster/images.ts';
+import type { Shape } from './cluster/layout.ts';
 import { saveLogs, startCluster, stopCluster } from './cluster/lifecycle.ts';
 import { powerOff, powerOn } from './cluster/power.ts';
 import { obstacle } from './cluster/programs.ts';
-import { describeRoles, install, podsOf, rolesOf, untilHealthy } from './release.ts';
+import { describeRoles, install, podsOf, rolesOf } from './release.ts';
 import { count } from './settings.ts';
 
-interface Site {
-  readonly name: string;
-  readonly cluster: Cluster;
-  readonly addresses: Addresses;
+interface Setup extends Omit<Shape, 'storage'> {
+  /** More words for `helm install`. */
+  readonly options?: string;
 }
 
 type Measure = (site: Site) => Promise<Row[]>;
@@ -23,18 +26,26 @@ type Part = () => Promise<Row[]>;
 
 const losses = count('LOSSES', 12, 1, 100);
 const busySeconds = count('BUSY_SECONDS', 600, 1, 840);
-/** Sluice moves its leaders some time after all is healthy. */
-const restMs = 15_000;
+const workersOnly: Setup = { workers: 3, controlPlanes: 0 };
+const apart: Setup = { workers: 3, controlPlanes: 3 };
+const fast: Setup = { ...apart, options: '-f examples/values/fast-failover.yaml' };
 
-/** Each has three egress workers. */
 export const clusterParts: Readonly<Record<string, Part>> = Object.fromEntries([
-  part('e2e-control-planes', 3, (site) => measureLosses(site, 2, 3)),
-  part('e2e-workers', 0, (site) => measureLosses(site, 6, 10)),
-  part('e2e-one-control-plane', 1, (site) => measureLosses(site, 2, 3)),
-  part('e2e-busy', 0, measureBusy),
+  part('e2e-control-planes', apart, (site) => measureLosses(site, 2, 3)),
+  part('e2e-workers', workersOnly, (site) => measureLosses(site, 6, 10)),
+  part('e2e-one-control-plane', { ...apart, controlPlanes: 1 }, (site) =>
+    measureLosses(site, 2, 3),
+  ),
+  part('e2e-busy', workersOnly, measureBusy),
+  part('e2e-fault-leader', workersOnly, measureCutLeader),
+  part('e2e-fault-upgrade', workersOnly, measureUpgrade),
+  part('e2e-fault-restart', workersOnly, measureRestart),
+  part('e2e-rack', { ...apart, workers: 5 }, measureRack),
+  part('e2e-fast-losses', fast, (site) => measureLosses(site, 0.9, 3)),
+  part('e2e-fast-busy', fast, measureBusy),
 ]);
 
-function part(name: string, controlPlanes: number, measure: Measure): [string, Part] {
+function part(name: string, { options, ...shape }: Setup, measure: Measure): [string, Part] {
   const run: Part = async () => {
     const why = obstacle();
     // A part that was asked for by name fails instead.
@@ -42,9 +53,9 @@ function part(name: string, controlPlanes: number, measure: Measure): [string, P
       console.log(`${name} is skipped: ${why}`);
       return [];
     }
-    const cluster = await startCluster({ workers: 3, controlPlanes, storage: true });
+    const cluster = await startCluster({ ...shape, storage: true });
     try {
-      await install(cluster);
+      await install(cluster, workTree, options);
       const site: Site = { name, cluster, addresses: new Addresses(cluster) };
       await rest(site);
       return (await measure(site)).map((row) => ({ ...row, name: `${name}: ${row.name}` }));
@@ -54,19 +65,6 @@ function part(name: string, controlPlanes: number, measure: Measure): [string, P
     }
   };
   return [name, run];
-}
-
-async function rest({ cluster, addresses }: Site): Promise<void> {
-  await untilHealthy(cluster);
-  await addresses.cover();
-  // The random part spreads the cuts over the interval of the probes.
-  await sleep(restMs + Math.random() * 1_000);
-}
-
-function countFaults({ addresses }: Site, lost?: string): number {
-  const faults = addresses.faults(lost);
-  for (const fault of faults) console.log(`  WRONG ${fault}`);
-  return faults.length;
 }
 
 async function measureLosses(site: Site, median: number, worst: number): Promise<Row[]> {
@@ -153,7 +151,7 @@ async function measureBusy(site: Site): Promise<Row[]> {
   const active = new Map<string, string>();
   let takeovers = 0;
   const loop = `timeout ${busySeconds} sh -c 'while :; do :; done'; [ $? = 124 ]`;
-  const loops = cluster.workers.flatMap((node) =>
+  const loops = cluster.nodes.flatMap(({ name: node }) =>
     Array.from({ length: availableParallelism() }, () => cluster.run(['sh', '-c', loop], '', node)),
   );
   const watch = async (endMs: number): Promise<void> => {

@@ -22,6 +22,8 @@ export interface Build {
 
 export const workTree: Build = { image: 'localhost/sluice', chart: 'helm/sluice' };
 
+const builtWorkTree = 'localhost/sluice-test:e2e';
+
 /** Builds the work tree or a commit. Pods that start afterwards run the new image. */
 export async function loadSluice(cluster: Cluster, commit?: string): Promise<Build> {
   const { source, image } =
@@ -30,7 +32,7 @@ export async function loadSluice(cluster: Cluster, commit?: string): Promise<Bui
   const read = (file: string): unknown => parseYaml(fs.readFileSync(join(chart, file), 'utf8'));
   const { appVersion } = read('Chart.yaml') as { appVersion: string };
   const { nats } = read('values.yaml') as { nats: { image: { repository: string; tag: string } } };
-  const built = `localhost/sluice-test:${commit === undefined ? 'e2e' : 'e2e-commit'}`;
+  const built = commit === undefined ? builtWorkTree : `${builtWorkTree}-commit`;
   const packages = join(homedir(), '.npm');
   const build = ['sh', join(source, 'tools/image.sh'), built, `--volume=${packages}:${packages}`];
   await output([...joining(cluster.cgroupOf(hub)), ...build], {
@@ -45,6 +47,10 @@ export async function loadSluice(cluster: Cluster, commit?: string): Promise<Bui
   if (commit === undefined) await installCommandLine(cluster);
   return { image, chart };
 }
+
+/** Hands the image of the work tree to the nodes again, as another version. */
+export const retagSluice = (cluster: Cluster, version: string): Promise<void> =>
+  deliver(cluster, builtWorkTree, `${workTree.image}:${version}`);
 
 export async function loadPause(cluster: Cluster): Promise<void> {
   await busyboxImage(cluster, pauseImage, ['sleep', '3650d']);

@@ -94,10 +94,14 @@ export async function importImages(cluster: Cluster, name: string): Promise<void
  * Cuts the link before it kills the processes: the kernel closes their sockets, and no peer may
  * learn of that. Returns the time just before the cut.
  */
-export async function powerOff(cluster: Cluster, name: string): Promise<number> {
-  const init = cluster.initOf(cluster.node(name).name);
-  if (init === undefined) throw new Error(`${name} is already off`);
-  const cutMs = Number(await cluster.shell(`date +%s%3N; ip link set ${name} nomaster`));
-  process.kill(init, 'SIGKILL');
+export async function powerOff(cluster: Cluster, ...names: readonly string[]): Promise<number> {
+  const inits = names.map((name) => {
+    const init = cluster.initOf(cluster.node(name).name);
+    if (init === undefined) throw new Error(`${name} is already off`);
+    return init;
+  });
+  const cuts = names.map((name) => `link set ${name} nomaster`).join('\n');
+  const cutMs = Number(await cluster.run(['sh', '-ec', 'date +%s%3N; ip -batch -'], cuts));
+  for (const init of inits) process.kill(init, 'SIGKILL');
   return cutMs;
 }
