@@ -37,15 +37,12 @@ export const clusterParts: Readonly<Record<string, Part>> = Object.fromEntries([
     measureLosses(site, 2, 3),
   ),
   part('e2e-busy', workersOnly, measureBusy),
-  part('e2e-fault-leader', workersOnly, measureCutLeader),
-  part('e2e-fault-upgrade', workersOnly, measureUpgrade),
-  part('e2e-fault-restart', workersOnly, measureRestart),
+  part('e2e-second-fault', workersOnly, measureRestart, measureCutLeader, measureUpgrade),
   part('e2e-rack', { ...apart, workers: 5 }, measureRack),
-  part('e2e-fast-losses', fast, (site) => measureLosses(site, 0.9, 3)),
-  part('e2e-fast-busy', fast, measureBusy),
+  part('e2e-fast', fast, (site) => measureLosses(site, 0.9, 3), measureBusy),
 ]);
 
-function part(name: string, { options, ...shape }: Setup, measure: Measure): [string, Part] {
+function part(name: string, { options, ...shape }: Setup, ...measures: Measure[]): [string, Part] {
   const run: Part = async () => {
     const why = obstacle();
     // A part that was asked for by name fails instead.
@@ -58,7 +55,9 @@ function part(name: string, { options, ...shape }: Setup, measure: Measure): [st
       await install(cluster, workTree, options);
       const site: Site = { name, cluster, addresses: new Addresses(cluster) };
       await rest(site);
-      return (await measure(site)).map((row) => ({ ...row, name: `${name}: ${row.name}` }));
+      const rows: Row[] = [];
+      for (const measure of measures) rows.push(...(await measure(site)));
+      return rows.map((row) => ({ ...row, name: `${name}: ${row.name}` }));
     } finally {
       console.log(`  the logs are in ${saveLogs(cluster, `${name}/end`)}, and beside it`);
       await stopCluster(cluster);
