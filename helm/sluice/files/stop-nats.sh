@@ -3,7 +3,7 @@
 servers=$1 pid_file=$2
 monitor=8222 stopping=8223 patience=60
 
-get() { wget -q -Y off -T 2 -O - "http://$1:$monitor/$2" 2>/dev/null; }
+get() { timeout 2 wget -q -Y off -O - "http://$1:$monitor/$2" 2>/dev/null; }
 
 # Whether the majority would end with this server, and the others that are left will stay.
 is_needed() {
