@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { generators, pageWith } from '../tools/reference/pages.ts';
+import { documented } from './e2e/documented.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
   encoding: 'utf8',
@@ -139,6 +140,14 @@ describe('the documents', () => {
     assert.deepEqual(
       named.flatMap(([, name]) => (targets.has(name) ? [] : [name])),
       [],
+    );
+  });
+
+  it('README.md installs with the command of the manual, in assist', () => {
+    const command = documented('docs/install/install.md', 'helm install sluice');
+    assert.equal(
+      documented('README.md', 'helm install').trim(),
+      `${command} --set config.SLUICE_TAKE_OVER=assist`,
     );
   });
 

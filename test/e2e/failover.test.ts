@@ -7,7 +7,7 @@ import { describeCluster } from './scene.ts';
 describeCluster('three real kubelets', { workers: 3, controlPlanes: 0, storage: true }, (scene) => {
   let lost = '';
 
-  it('run Sluice after the `helm install` of the README', async () => {
+  it('run Sluice after the `helm install` of the manual', async () => {
     assert.doesNotMatch(await scene.install(), /without volumes/i);
     const restarted = (await podsOf(scene.cluster)).filter(({ restarts }) => restarts > 0);
     assert.deepEqual(restarted, []);

@@ -9,7 +9,7 @@ import { count } from './settings.ts';
 
 const usage = `Usage: test/e2e/ctl COMMAND
   up                 starts a cluster; WORKERS=3 CONTROL_PLANES=0 STORAGE=1
-  install [COMMIT]   the README's helm install, of the work tree or a commit
+  install [COMMIT]   the manual's helm install, of the work tree or a commit
   load [COMMIT]      builds the image again and puts it on the nodes; restarts no pod
   run COMMAND…       runs it as the administrator, with kubectl, helm and sluice
   wait               waits until all pods are ready and all streams are current

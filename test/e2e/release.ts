@@ -29,13 +29,14 @@ interface PodObject {
   };
 }
 
-/** Runs the `helm install` of the README; returns what it prints. */
+/** Runs the `helm install` of the manual; returns what it prints. */
 export async function install(
   cluster: Cluster,
   build: Build = workTree,
   options = '',
 ): Promise<string> {
-  const command = documented('README.md', 'helm install').replace(workTree.chart, build.chart);
+  const printed = documented('docs/install/install.md', 'helm install sluice');
+  const command = printed.replace(workTree.chart, build.chart);
   const notes = await cluster.shell(`${command.replace('IMAGE', build.image)} ${options} 2>&1`);
   await untilHealthy(cluster);
   return notes;

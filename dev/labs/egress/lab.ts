@@ -27,6 +27,8 @@ export interface Lab {
   readonly traffic: Traffic;
   /** Runs the watcher in a pod; all else stays in the host's network. */
   readonly enter: NonNullable<ServicesOptions['enter']>;
+  /** The command line that runs a program in the network of a pod, or of the outside host. */
+  within(name: Talker | 'outside', command: readonly string[]): [string, ...string[]];
   /** Cuts or repairs the cables of nodes, all at the same moment. */
   cut(...names: readonly NodeName[]): Promise<void>;
   repair(...names: readonly NodeName[]): Promise<void>;
@@ -90,6 +92,7 @@ export async function startLab(ground: Entrance, cluster: Cluster): Promise<Lab>
       await startAgent(name, resolve);
       await promise;
     },
+    within: (name, command) => boxOf(name).command('wire', command),
     stopAgent: async (name) => programs.get(name)?.kill(),
     cut: (...names) => setCables(router, names, 'down'),
     repair: (...names) => setCables(router, names, 'up'),

@@ -221,7 +221,8 @@ export async function startPod(
  * It knows the datapath as soon as `ovn-controller` has worked.
  */
 export async function keepConnections(box: Box): Promise<void> {
-  const times = ['udp_first', 'udp_single', 'udp_multiple', 'icmp_first', 'icmp_reply'];
+  const tcp = ['tcp_syn_sent', 'tcp_syn_recv', 'tcp_fin_wait', 'tcp_time_wait', 'tcp_close'];
+  const times = ['udp_first', 'udp_single', 'udp_multiple', 'icmp_first', 'icmp_reply', ...tcp];
   const policy = times.map((time) => `${time}=86400`).join(' ');
   const zones = Array.from(
     { length: 41 },
