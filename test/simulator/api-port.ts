@@ -119,6 +119,8 @@ class ApiPort implements Api {
     if (isWrite) await this.#fence(what);
     const sentMs = this.#process.scheduler.nowMs;
     await network.go(this.#process, what, harm === 'delay' ? HARM_MS : 0);
+    // Only the deadline of the caller ends the wait.
+    if (this.#process.cutMs('API server') > 0) return await new Promise(() => undefined);
     const lost = isWrite && this.#happens('reply lost after the write');
     const answer = this.#serve(call, sentMs);
     if (harm === 'crash') this.#process.crash();
@@ -207,7 +209,7 @@ class ApiPort implements Api {
     if (signal.aborted) return { open: false, answer: noAnswer('cut off') };
     await network.go(this.#process, 'WATCH');
     const away = server.awayUntilMs > this.#process.scheduler.nowMs && !this.#spared;
-    const lost = away || this.#happens('request lost');
+    const lost = away || this.#process.cutMs('API server') > 0 || this.#happens('request lost');
     const place = new URL(path, 'http://api');
     const version = Number(place.searchParams.get('resourceVersion'));
     const timeoutMs = Number(place.searchParams.get('timeoutSeconds')) * 1_000;

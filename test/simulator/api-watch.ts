@@ -80,6 +80,8 @@ export class ApiWatch {
   }
 
   #flush(): void {
+    const cutMs = this.#process.cutMs('API server');
+    if (cutMs > 0) return this.#later(cutMs, () => this.deliver());
     const { frozen } = this.#server;
     const nowMs = this.#process.scheduler.nowMs;
     if (frozen !== undefined && frozen.untilMs > nowMs)
@@ -156,7 +158,7 @@ export class ApiWatch {
   #bookmark(): void {
     this.#later(BOOKMARK_MS, () => this.#bookmark());
     if (this.#stalledUntilMs > this.#process.scheduler.nowMs && !this.#faults.healed) return;
-    if (this.#delivering) return;
+    if (this.#delivering || this.#process.cutMs('API server') > 0) return;
     const { frozen, version } = this.#server;
     const inPast = frozen !== undefined && frozen.untilMs > this.#process.scheduler.nowMs;
     const shown = Math.max(this.#sent, inPast ? frozen.version : version);

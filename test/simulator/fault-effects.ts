@@ -4,6 +4,7 @@ import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS } from '../../core/kinds.ts
 import type { Draw } from './draw.ts';
 import { NODE_LOSS, type TimedFault } from './faults.ts';
 import { addresses, nodeNames } from './objects.ts';
+import { partitionEffects } from './partitions.ts';
 import { probeEffects } from './probe-effects.ts';
 import { routingEffects } from './routing/fault-effects.ts';
 import { servicesOf } from './services.ts';
@@ -72,6 +73,7 @@ const effects: Readonly<Record<TimedFault, (state: Simulation, draw: Draw) => st
   'reader starts anew': (state, draw) =>
     state.processes.cutReadings(draw.one(servicesOf(state.shape))),
   ...probeEffects,
+  ...partitionEffects,
   [NODE_LOSS]: loseNode,
   'status meddled with': ({ server, meddled, scheduler }, draw) => {
     const objects = server.list(EGRESSIPS);

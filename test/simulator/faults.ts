@@ -93,6 +93,17 @@ export const refusals = ['writes denied by a policy', 'webhook of all writes awa
 /** A power loss: the leaders and the NATS server on the node close no connection. */
 export const NODE_LOSS = 'node lost with everything on it';
 
+/** Only in the seeds from `FIRST_PARTITION_SEED` on. */
+export const partitions = [
+  'rack lost',
+  'prober cut off with its rack',
+  'replica cut from the API server',
+  'replica cut from the log',
+  'replica cut from the nodes',
+  'replica cut from the cloud',
+] as const;
+
+export type Partition = (typeof partitions)[number];
 type Constant = keyof typeof constantRates;
 export type Rate = keyof typeof rates | keyof typeof routingRates | Constant;
 export type RoutingFault = (typeof routingFaults)[number];
@@ -100,6 +111,7 @@ export type TimedFault =
   | (typeof timedFaults)[number]
   | (typeof refusals)[number]
   | RoutingFault
+  | Partition
   | typeof NODE_LOSS;
 export type Fault = Rate | TimedFault;
 

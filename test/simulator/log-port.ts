@@ -63,9 +63,9 @@ export class LogPort implements Log {
   async #connect(signal: AbortSignal): Promise<void> {
     const { server, network } = this.#processes;
     do {
-      const waitMs = Math.max(0, server.awayUntilMs - this.#process.scheduler.nowMs);
+      const waitMs = server.awayMs(this.#process);
       await abortable(network.back(this.#process, 'connect', waitMs), signal);
-    } while (server.awayUntilMs > this.#process.scheduler.nowMs);
+    } while (server.awayMs(this.#process) > 0);
   }
 
   async append(
@@ -111,9 +111,9 @@ export class LogPort implements Log {
     const slowMs = faults.happens('log publish slow') ? draw.between(500, 20_000) : 0;
     const lateMs = harm === 'delay' ? HARM_MS : slowMs;
     do {
-      const waitMs = Math.max(0, server.awayUntilMs - this.#process.scheduler.nowMs);
+      const waitMs = server.awayMs(this.#process);
       await abortable(network.go(this.#process, `append ${service}`, waitMs + lateMs), signal);
-    } while (server.awayUntilMs > this.#process.scheduler.nowMs);
+    } while (server.awayMs(this.#process) > 0);
     const added = this.#land(service, events, last);
     if (harm === 'crash') this.#process.crash();
     const lost = faults.happens('log acknowledgement lost') || harm === 'lose the answer';
@@ -230,8 +230,7 @@ export class LogReading {
     if (reader === undefined || reader.fetching || this.#closed) return;
     if (!this.#isNew(reader)) return;
     reader.fetching = true;
-    const nowMs = this.#process.scheduler.nowMs;
-    const awayMs = Math.max(0, this.#server.awayUntilMs - nowMs);
+    const awayMs = this.#server.awayMs(this.#process);
     const lateMs = this.#faults.happens('log stream late')
       ? this.#process.draw.between(500, 30_000)
       : 0;

@@ -7,6 +7,7 @@ import {
 } from '../../core/events/event.ts';
 import { SKIPPED_SEQUENCES } from '../../core/ports.ts';
 import { type Stream, Streams } from '../../simulation/streams.ts';
+import type { Process } from './processes.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** A writer: the process, and when it began to read the log. */
@@ -53,6 +54,11 @@ export class LogServer extends Streams {
     super(() => scheduler.nowMs);
     this.#scheduler = scheduler;
     this.leases = new LeaseStream(() => scheduler.nowMs);
+  }
+
+  /** How much longer the process cannot reach the log; 0 = it can. */
+  awayMs(process: Process): number {
+    return Math.max(this.awayUntilMs - process.scheduler.nowMs, process.cutMs('log'));
   }
 
   /** How often something that was acknowledged was lost. */

@@ -77,7 +77,7 @@ async function request(
   // Renewals are the most frequent requests: they take no time unless another process competes.
   const isQuick = !contested && subject.startsWith(leaseSubject);
   if (!isQuick) await network.go(process, subject);
-  const away = server.awayUntilMs > scheduler.nowMs;
+  const away = server.awayMs(process) > 0;
   const answer = away ? undefined : serve(server, subject, textOf(data), headers);
   const lost = faults.happens('log acknowledgement lost');
   const isLate = answer === undefined || lost;

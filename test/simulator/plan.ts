@@ -6,6 +6,7 @@ import {
   timedFaults,
   constantShares,
   NODE_LOSS,
+  partitions,
   rates,
   refusals,
   routingFaults,
@@ -48,6 +49,12 @@ export interface Plan {
   readonly chaosMs: number;
 }
 
+/** From this seed until the next kind, racks are lost and replicas are cut from their peers. */
+export const FIRST_PARTITION_SEED = 500_000;
+
+export const hasPartitions = (seed: number): boolean =>
+  seed >= FIRST_PARTITION_SEED && seed < FIRST_BESIDE_SEED;
+
 /** From this seed on the built-in controller runs: even ones use assist, odd ones pools. */
 export const FIRST_BESIDE_SEED = 1_000_000;
 
@@ -64,6 +71,7 @@ const besideOf = (seed: number): Partial<Shape> =>
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
+  if (hasPartitions(seed)) Object.assign(shape, { nodes: 5, egressIPs: 5, probing: 'grpc' });
   const routing = draw(seed, 'routing');
   if (routing.chance(0.4) && shape.beside === undefined)
     shape.routing = shape.cloud ? 'aws' : 'named';
@@ -92,6 +100,7 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
     ...usualSteps,
     ...refused,
     ...nodeLossesOf(draw(seed, 'node losses'), chaosMs),
+    ...(hasPartitions(seed) ? partitionsOf(draw(seed, 'partitions'), chaosMs) : []),
     ...rest,
     ...sequences.flatMap((sequence) => sequence.steps),
   ].sort(byTime);
@@ -152,6 +161,11 @@ function refusalsOf(draw: Draw, chaosMs: number): readonly Step[] {
 function nodeLossesOf(draw: Draw, chaosMs: number): readonly Step[] {
   const many = draw.one([0, 0, 0, 0, 1, 2]);
   return Array.from({ length: many }, () => stepOf(draw, NODE_LOSS, chaosMs));
+}
+
+function partitionsOf(draw: Draw, chaosMs: number): readonly Step[] {
+  const many = draw.between(3, 10);
+  return Array.from({ length: many }, () => stepOf(draw, draw.one(partitions), chaosMs));
 }
 
 const byTime = (a: Step, b: Step): number => a.afterMs - b.afterMs;

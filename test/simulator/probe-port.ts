@@ -53,10 +53,15 @@ const PAUSE_MS = 15_000;
 export class Ports {
   readonly #dead = new Set<string>();
   readonly #outages = new Map<string, readonly Outage[]>();
-  /** The prober's own network is gone, also the one to the API server. */
-  cutOff: Outage = { from: 0, to: 0 };
+  /** The prober has no network to the API server, nor to these nodes; absent = to all. */
+  cutOff: Outage & { readonly nodes?: readonly string[] } = { from: 0, to: 0 };
   /** When a probe of a dead node failed last. */
   readonly failedMs = new Map<string, number>();
+  readonly hasFewNodes: () => boolean;
+
+  constructor(hasFewNodes: () => boolean) {
+    this.hasFewNodes = hasFewNodes;
+  }
 
   setReachable(node: string, reachable: boolean): void {
     if (reachable) this.#dead.delete(node);
@@ -83,7 +88,8 @@ export class Ports {
 
   outagesOf(node: string): readonly Outage[] {
     const dead = this.answers(node) ? [] : [{ from: 0, to: Infinity }];
-    return [...dead, this.cutOff, ...(this.#outages.get(node) ?? [])];
+    const cutOff = this.cutOff.nodes?.includes(node) === false ? [] : [this.cutOff];
+    return [...dead, ...cutOff, ...(this.#outages.get(node) ?? [])];
   }
 }
 
@@ -111,14 +117,15 @@ async function probe(
 ): Promise<ProbeAnswer> {
   await network.go(process, `probe ${node}`);
   const { nowMs } = process.scheduler;
-  const outages = ports.outagesOf(node);
+  const outages = [...ports.outagesOf(node), { from: 0, to: nowMs + process.cutMs('nodes') }];
   // Never on the path that alone works: that would be the death of the node.
   const isHostUp = ask(outages, 'host', nowMs, deadlineMs).result === 'answered';
   const isLost = path === 'agent' && isHostUp && faults.happens('probe lost');
   const lost = isLost ? [{ from: 0, to: Infinity }] : [];
   const { afterMs, ...answer } = ask([...outages, ...lost], path, nowMs, deadlineMs, last);
   const { result } = answer;
-  if (!ports.answers(node)) ports.failedMs.set(node, nowMs);
+  const looksDead = process.cutMs('nodes') > 0 && ports.hasFewNodes();
+  if (!ports.answers(node) || looksDead) ports.failedMs.set(node, nowMs);
   await network.back(process, `probe ${path} of ${node}: ${result}`, afterMs);
   if (addresses.length === 0) return { result: 'silent', because: 'no address is known' };
   const answered = result === 'silent' ? `did not answer within ${deadlineMs} ms` : result;

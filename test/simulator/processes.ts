@@ -13,12 +13,16 @@ import { draw, type Draw } from './draw.ts';
 import { NODE_LOSS } from './faults.ts';
 import { LogPort, type LogReading } from './log-port.ts';
 import { markedLog } from './log-wire.ts';
+import { hasPartitions } from './plan.ts';
 import { proberOf, withCutOff } from './probe-port.ts';
 import { cloudOf } from './routing/aws-port.ts';
 import { jsonCloudOf } from './routing/json-port.ts';
 import type { Scheduler } from './scheduler.ts';
 import { type Reach, type Row, rowsOf } from './services.ts';
 import type { Simulation } from './simulation.ts';
+
+/** What a process talks to. */
+export type Peer = 'API server' | 'log' | 'nodes' | 'cloud';
 
 interface SimulatedProcess {
   readonly row: Row;
@@ -80,7 +84,9 @@ export class Processes {
   #reachOf({ process, row, stats, isRival }: SimulatedProcess): Omit<Reach, 'prober' | 'asked'> {
     const { faults, network, plan } = this.#state;
     const server = this.#state.log;
-    const contested = plan.steps.some(({ kind }) => kind === 'rival process' || kind === NODE_LOSS);
+    const contested =
+      hasPartitions(plan.seed) ||
+      plan.steps.some(({ kind }) => kind === 'rival process' || kind === NODE_LOSS);
     const surroundings = { server, faults, network, readings: this.readings };
     const onRead = this.#state.read.bind(this.#state);
     const port = new LogPort({ ...surroundings, onRead }, process);
@@ -104,7 +110,8 @@ export class Processes {
       : wire && cloudOf(wire, clock, Math.random);
     const cluster: Cluster = clusterOf(this.#api, process);
     const logger = this.#loggerOf(process);
-    return { log, lease, logger, clock, cluster, cloud, shape: plan.shape, stats };
+    const handsOver = hasPartitions(plan.seed);
+    return { log, lease, logger, clock, cluster, cloud, shape: plan.shape, stats, handsOver };
   }
 
   #loggerOf({ name }: Process): Logger {
@@ -221,6 +228,15 @@ export class Processes {
     };
   }
 
+  /** No packet passes between one replica and one peer, and no connection is closed. */
+  cut(name: ServiceName, isStandby: boolean, peer: Peer, ms: number): void {
+    const replicas = this.#running.filter(({ row, ended }) => row.name === name && !ended);
+    const { process } = replicas.find((one) => one.process.mayWrite() !== isStandby) ?? {};
+    if (process === undefined) return;
+    process.cutUntilMs.set(peer, this.#state.scheduler.nowMs + Math.max(ms, process.cutMs(peer)));
+    this.#state.note(process.name, `is cut from the ${peer}`);
+  }
+
   cutWatches(): void {
     for (const watch of this.watches) watch.cut(new Error('connection reset by peer'));
     this.watches.clear();
@@ -256,6 +272,7 @@ export class Processes {
 
   heal(): void {
     this.#healed = true;
+    for (const { process } of this.#running) process.cutUntilMs.clear();
     for (const running of this.#running) if (running.isRival) this.#end(running);
     this.cutWatches();
   }
@@ -284,6 +301,7 @@ export class Process {
   offsetMs = 0;
   /** Undefined = no other process competes. */
   lease: Lease | undefined;
+  readonly cutUntilMs = new Map<Peer, number>();
 
   constructor(name: string, scheduler: Scheduler, draw: Draw) {
     this.name = name;
@@ -293,6 +311,11 @@ export class Process {
 
   nowMs(): number {
     return Math.floor(this.scheduler.nowMs + this.offsetMs);
+  }
+
+  /** How much longer it is cut from the peer; 0 = it is not. */
+  cutMs(peer: Peer): number {
+    return Math.max(0, (this.cutUntilMs.get(peer) ?? 0) - this.scheduler.nowMs);
   }
 
   /** Checked by the adapters right before each write. */

@@ -5,22 +5,25 @@ import type { NatsLog } from '../../adapters/nats/log.ts';
 import { must } from '../../core/assert.ts';
 import type { CloudProvider } from '../../core/cloud-port.ts';
 import type { ServiceName } from '../../core/events/event.ts';
+import { NODES } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober } from '../../core/ports.ts';
-import type { Service } from '../../core/service.ts';
+import type { Dependency, Service } from '../../core/service.ts';
 import { CheckpointWriter } from '../../services/publisher/adapters/checkpoint.ts';
+import { apiDependency, silenceOf } from '../../runtime/dependency-health.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { Adapters } from '../../runtime/service-run.ts';
 import type { RuntimeStats } from '../../runtime/stats.ts';
 import { type Replica, supervise } from '../../runtime/supervisor.ts';
 import { assigner } from '../../services/assigner/service.ts';
-import { awsPerform } from '../../services/aws-sync/adapter.ts';
+import { awsPerform, theCloud } from '../../services/aws-sync/adapter.ts';
 import { awsSync } from '../../services/aws-sync/service.ts';
 import { bgp } from '../../services/bgp/service.ts';
 import { publisherSources } from '../../services/publisher/adapter.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import type { Settings } from '../../services/watcher/actions.ts';
 import { watcherPerform, watcherSources } from '../../services/watcher/adapter.ts';
+import { theNodes } from '../../services/watcher/probes/dependency.ts';
 import { watcher } from '../../services/watcher/service.ts';
 import type { Shape } from './plan.ts';
 import { busyPerform, dated } from './undated.ts';
@@ -38,6 +41,8 @@ export interface Reach {
   readonly cloud: CloudProvider | undefined;
   readonly shape: Shape;
   readonly stats: RuntimeStats;
+  /** A leader offers its lease when it lacks a peer. The checks for that cost many steps. */
+  readonly handsOver: boolean;
 }
 
 /** Namespace and name of the ConfigMap in which the publisher keeps how far the log had come. */
@@ -57,6 +62,7 @@ const rows: readonly Row[] = [
       paceMs: 15,
       sources: watcherSources(cluster, clock, settings),
       perform: watcherPerform(prober, asked),
+      dependencies: (signal) => [...theApi(asked, signal), theNodes],
     };
   }),
   row('assigner', () => ({
@@ -73,6 +79,7 @@ const rows: readonly Row[] = [
       perform: busyPerform(record.watching(cluster), clock),
       checkLog: (log, within) => record.check(log, within),
       last: () => record.close(),
+      dependencies: (signal) => theApi(cluster, signal),
     };
   }),
 ];
@@ -84,8 +91,17 @@ const routingRows: readonly Row[] = [
     service: awsSync(),
     paceMs: 50,
     perform: awsPerform(must(cloud, 'a cloud'), clock),
+    dependencies: () => [theCloud(must(cloud, 'a cloud'))],
   })),
 ];
+
+/** The simulated server has no `/readyz`; any other read shows as much. */
+function theApi(cluster: Cluster, signal: AbortSignal): readonly Dependency<unknown>[] {
+  const read = { method: 'GET', path: `${NODES}/n1`, contentType: '', body: undefined } as const;
+  const answers = async (within: AbortSignal): Promise<boolean> =>
+    [200, 404].includes((await cluster.request(read, within)).status);
+  return apiDependency(silenceOf(answers, signal));
+}
 
 export const rowsOf = ({ routing }: Shape): readonly Row[] =>
   routing === 'none' ? rows : [...rows, ...routingRows];
@@ -115,6 +131,7 @@ interface Joined<State, Input, Action> extends Omit<Adapters<Input, Action>, 'lo
   readonly service: Service<State, Input, Action>;
   readonly checkLog?: Replica['checkLog'];
   readonly last?: () => Promise<void>;
+  readonly dependencies?: (signal: AbortSignal) => readonly Dependency<State>[];
 }
 
 function row<State, Input, Action>(
@@ -125,9 +142,11 @@ function row<State, Input, Action>(
     name,
     // As `runtime/serve.ts` does it.
     run: async (reach, signal) => {
-      const { service, checkLog, last, ...adapters } = join(reach);
+      const { service, checkLog, last, dependencies: needs, ...adapters } = join(reach);
       const { log, lease, stats, logger } = reach;
-      await supervise(service, adapters, { log, lease, stats, logger, checkLog }, signal);
+      const dependencies = reach.handsOver ? needs?.(signal) : undefined;
+      const replica = { log, lease, stats, logger, checkLog, dependencies };
+      await supervise(service, adapters, replica, signal);
       await last?.();
       await lease.release();
     },

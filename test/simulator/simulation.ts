@@ -22,7 +22,8 @@ import { Faults } from './faults.ts';
 import { type Append, LogServer } from './log-server.ts';
 import { Network } from './network.ts';
 import { nodeNames } from './objects.ts';
-import type { Plan } from './plan.ts';
+import { endHeldTakeover, hasFewNodes } from './partitions.ts';
+import { hasPartitions, type Plan } from './plan.ts';
 import { Ports } from './probe-port.ts';
 import { Process, Processes } from './processes.ts';
 import { type Wire, wireOf } from './routing/aws-port.ts';
@@ -59,7 +60,7 @@ export class Simulation {
   readonly network: Network;
   readonly server: ApiServer;
   readonly log: LogServer;
-  readonly ports = new Ports();
+  readonly ports: Ports = new Ports(() => hasFewNodes(this));
   readonly cloud: SimulatedCloud;
   /** What surrounds the services where they route by BGP. */
   readonly external: ExternalSystems | undefined;
@@ -259,6 +260,7 @@ export class Simulation {
       server.refusal = { ...refusal, untilMs: Math.min(refusal.untilMs, this.scheduler.nowMs) };
     log.awayUntilMs = 0;
     ports.heal();
+    if (hasPartitions(this.plan.seed)) endHeldTakeover(this);
     this.external?.heal();
     this.processes.heal();
     scheduler.trace('healed');

@@ -157,6 +157,10 @@ export function wireOf(state: Simulation, simulation: ExternalSystems, process: 
       const sentMs = scheduler.nowMs;
       const harm = isRead(what) ? undefined : faults.points.at('call', process.name);
       await network.go(process, what, harm === 'delay' ? HARM_MS : 0);
+      if (process.cutMs('cloud') > 0) {
+        await network.back(process, what, 20_000);
+        throw socketError('ETIMEDOUT');
+      }
       isLast = harm === 'crash';
       const fault = harm === 'lose the answer' ? lostReply() : specProblemOf(faults, what);
       if (fault !== undefined) simulation.aws.state.faults.unshift(fault);
