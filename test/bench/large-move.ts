@@ -1,7 +1,10 @@
 /** How fast the addresses of a large node move, compared with what the API server can write. */
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import type { Child } from '../../dev/controlplane/child.ts';
+import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import { count } from '../e2e/settings.ts';
 import { costOf, each, range } from './measure.ts';
 import type { Row } from './row.ts';
@@ -16,7 +19,7 @@ const pool = { pool: 'a' };
 interface Move {
   readonly firstMs: number;
   readonly lastMs: number;
-  /** Of all five services. */
+  /** Of all replicas of the five services. */
   readonly cpuMs: number;
   /** Measured right after each move, because the speed of a shared machine drifts. */
   readonly apiServerMs: number;
@@ -28,7 +31,9 @@ export async function benchLargeMove(
   prepare?: (system: System) => Promise<void>,
 ): Promise<readonly Row[]> {
   const system = await openSystem({ natsServers: 3, asAdministrator: true });
+  let standbys: Services | undefined;
   try {
+    standbys = await startStandbys(system);
     await prepare?.(system);
     for (const index of range(nodes)) await system.node(`worker-${index}`);
     await system.label('worker-0', pool);
@@ -39,8 +44,10 @@ export async function benchLargeMove(
     const moves: Move[] = [];
     for (const round of range(ROUNDS)) {
       await gather(system, nodes);
-      const move = { ...(await loseNode(system)), apiServerMs: await timePatches(system) };
+      const lost = await loseNode(system, standbys);
+      const move = { ...lost, apiServerMs: await timePatches(system, standbys) };
       moves.push(move);
+      if (round + 1 < ROUNDS) await restart(system, standbys);
       const times = [move.firstMs, move.lastMs, move.apiServerMs].map(Math.round).join(', ');
       progress(`round ${round + 1} of ${ROUNDS}: first, last, API server: ${times} ms`);
     }
@@ -51,14 +58,43 @@ export async function benchLargeMove(
     return [
       { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 300 },
       { name: `${name}: last status`, value: median((m) => m.lastMs), unit: 'ms' },
-      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 2 },
+      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 1.4 },
       { name: `${name}: best round`, value: Math.min(...moves.map(times)), unit: '' },
       { name: `${name}: worst round`, value: Math.max(...moves.map(times)), unit: '' },
       { name: `${name}: CPU of Sluice`, value: median((m) => m.cpuMs), unit: 'ms' },
     ];
   } finally {
+    await standbys?.stop();
     await system.stop();
   }
+}
+
+/** The chart runs two replicas of each component. */
+async function startStandbys({ plane }: System): Promise<Services> {
+  const { kubeconfig } = plane;
+  const folder = join(plane.folder, 'standbys');
+  return startServices({ plane, kubeconfig, folder, env: { SLUICE_LOG_REPLICAS: '3' } });
+}
+
+async function restart(system: System, standbys: Services): Promise<void> {
+  await system.services.restart();
+  await standbys.restart();
+}
+
+/** Returns a function that prints the CPU time of each process since now, and returns Sluice's. */
+function meterCpu({ services, plane }: System, standbys: Services): (of: string) => number {
+  const running = (all: readonly Child[]): readonly Child[] => all.filter(({ pid }) => pid !== 0);
+  const groups = [
+    ...running(services.all).map(({ name, pid }) => ({ name, pid, isSluice: true })),
+    ...running(standbys.all).map(({ name, pid }) => ({ name: `${name} 2`, pid, isSluice: true })),
+    ...running(plane.children).map(({ name, pid }) => ({ name, pid, isSluice: false })),
+    { name: 'bench', pid: process.pid, isSluice: false },
+  ].map((one) => ({ ...one, beforeMs: costOf(one.pid).cpuMs }));
+  return (of) => {
+    const used = groups.map((one) => ({ ...one, ms: costOf(one.pid).cpuMs - one.beforeMs }));
+    progress(`CPU ms of ${of}: ${used.map(({ name, ms }) => `${name} ${ms}`).join(', ')}`);
+    return used.reduce((sum, { isSluice, ms }) => sum + (isSluice ? ms : 0), 0);
+  };
 }
 
 /** Moves all addresses to worker-0, then offers the other nodes. */
@@ -78,10 +114,11 @@ function progress(text: string): void {
   console.error(`${Math.round(process.uptime())} s: ${text}`);
 }
 
-async function loseNode(system: System): Promise<Omit<Move, 'apiServerMs'>> {
+async function loseNode(system: System, standbys: Services): Promise<Omit<Move, 'apiServerMs'>> {
+  await standbys.ready(60_000);
   const { history } = system.egressIPs;
   const before = history.length;
-  const cpuBeforeMs = cpuOf(system);
+  const cpuMs = meterCpu(system, standbys);
   const startedMs = performance.now();
   let firstMs = 0;
   const unsubscribe = system.egressIPs.onChange(() => {
@@ -93,25 +130,24 @@ async function loseNode(system: System): Promise<Omit<Move, 'apiServerMs'>> {
   await system.until('all addresses have moved', isOver, 120_000);
   const lastMs = performance.now() - startedMs;
   unsubscribe();
-  return { firstMs, lastMs, cpuMs: cpuOf(system) - cpuBeforeMs };
+  return { firstMs, lastMs, cpuMs: cpuMs('the move') };
 }
 
 /** How long the API server needs for as many small patches, with nothing else to do. */
-async function timePatches(system: System): Promise<number> {
+async function timePatches(system: System, standbys: Services): Promise<number> {
+  await standbys.stop();
   await system.services.stop();
   await sleep(1_000);
+  const cpuMs = meterCpu(system, standbys);
   const startedMs = performance.now();
   await each(names, async (name) => {
     const annotations = { 'example.com/limit': String(startedMs) };
     await system.api.patch(`${egressIPs}/${name}`, { metadata: { annotations } });
   });
   const tookMs = performance.now() - startedMs;
-  await system.services.restart();
+  cpuMs('the patches');
   return tookMs;
 }
-
-const cpuOf = ({ services }: System): number =>
-  services.all.reduce((sum, { pid }) => sum + costOf(pid).cpuMs, 0);
 
 const hostOf = (system: System, name: string): string =>
   system.egressIPs.objects.get(name)?.status?.items?.[0]?.node ?? '';

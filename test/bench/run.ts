@@ -32,7 +32,7 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'clouds-gcp': () => benchCloud('gcp'),
   'writes-failing': benchBrokenWrites,
   'writes-slow-few': () => benchSlowWrites(100, 2_000),
-  'writes-slow-many': () => benchSlowWrites(1_000),
+  'writes-slow-many': () => benchSlowWrites(1_000, 5_000),
   ui: benchUi,
   status: benchStatus,
   year: benchYear,
