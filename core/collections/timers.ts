@@ -22,6 +22,11 @@ export class Timers<K> {
     return this.#first()?.atMs ?? Infinity;
   }
 
+  /** The key with the earliest time. */
+  get first(): K | undefined {
+    return this.#first()?.key;
+  }
+
   /** Infinity = it has none. */
   timeOf(key: K): number {
     return this.#timers.get(key)?.atMs ?? Infinity;
@@ -33,6 +38,10 @@ export class Timers<K> {
     const timer = { key, atMs, serial: this.#serial++ };
     this.#timers.set(key, timer);
     this.#heap.push(timer);
+  }
+
+  delete(key: K): void {
+    this.#timers.delete(key);
   }
 
   /** Removes and returns the keys whose time has come, the earliest first. */

@@ -1,66 +1,84 @@
-/** Takes work from the queue, as long as there is a place for its requests. */
+/** Takes work from the queues, as long as there is a slot for its requests. */
 import type { Output } from '../../core/service.ts';
 import { dropEvents, startRecording } from './events/recorder.ts';
 import type { Action } from './reconcile/actions.ts';
 import { startWrite } from './reconcile/engine.ts';
 import { startLoadCheck } from './reconcile/load-check.ts';
 import { startRead } from './reconcile/unobserved.ts';
-import type { Work, WorkClass } from './state/queue.ts';
+import type { EventSubject } from './state/event-subject.ts';
+import type { Lane, WriteLane } from './state/lanes.ts';
+import type { Target } from './state/target.ts';
 import { isShadowed, isSwitchedOff, kindOf, type State } from './targets/kinds.ts';
 
 /** Objects looked at in one cycle: some milliseconds at most. */
 const SLICE = 200;
 
 export function decide(state: State): Output<Action> {
-  const { queue, events } = state;
   const actions: Action[] = [];
-  const mayTake = (name: WorkClass): boolean => isOpen(state, name);
   let taken = 0;
-  for (; taken < SLICE; taken++) {
-    const work = queue.take(mayTake);
-    if (work === undefined) break;
-    if (isShadowed(state, work.item.kind)) {
-      shadow(state, work);
-      continue;
-    }
-    const action = start(state, work);
-    if (action === undefined) continue;
-    queue.begin(work);
-    actions.push(action);
-  }
+  while (taken < SLICE && takeNext(state, actions)) taken++;
   const more = taken === SLICE;
   const check = more ? undefined : startLoadCheck(state);
   if (check !== undefined) actions.push(check);
-  return { events: events.splice(0), actions, more, wakeAtMs: queue.nextMs };
+  return { events: state.events.splice(0), actions, more, wakeAtMs: state.wakeAtMs };
 }
 
-function start(state: State, work: Work): Action | undefined {
-  if (work.class === 'record') return startRecording(state, work.item);
-  if (work.class === 'read') return startRead(state, work.item);
-  return startWrite(state, kindOf(work.item), work.item, work.class);
+/** Takes one item from the first lane that can continue. Returns whether there was one. */
+function takeNext(state: State, actions: Action[]): boolean {
+  const take = <Item>(
+    { queue, limit }: Lane<Item>,
+    start: (state: State, item: Item) => Action | undefined,
+    isOpen?: (state: State, item: Item) => boolean,
+  ): boolean => {
+    const item = limit.hasSlot ? queue.first : undefined;
+    if (item === undefined || isOpen?.(state, item) === false) return false;
+    queue.take();
+    const action = start(state, item);
+    if (action === undefined) return true;
+    limit.begin(item, state.nowMs);
+    actions.push(action);
+    return true;
+  };
+  const { lanes } = state;
+  return (
+    take(lanes.write, (_, target) => write(state, target, 'write'), isWritable) ||
+    take(lanes.retry, (_, target) => write(state, target, 'retry')) ||
+    take(lanes.record, record, isQuiet) ||
+    take(lanes.read, read)
+  );
 }
 
 /** Shadow mode: nothing is written; what would have been is reported once for each decision. */
-function shadow(state: State, work: Work): void {
-  if (work.class === 'record') return dropEvents(state, work.item);
-  if (work.class === 'read' || isSwitchedOff(state, work.item.kind)) return;
-  const { differences, report } = kindOf(work.item).compare(state, work.item);
-  work.item.writes.differences = differences.length;
+function write(state: State, target: Target, lane: WriteLane): Action | undefined {
+  if (!isShadowed(state, target.kind)) return startWrite(state, kindOf(target), target, lane);
+  if (isSwitchedOff(state, target.kind)) return undefined;
+  const { differences, report } = kindOf(target).compare(state, target);
+  target.writes.differences = differences.length;
   report?.();
+  return undefined;
 }
 
-function isOpen(state: State, name: WorkClass): boolean {
-  if (name === 'record') return isQuiet(state);
-  const isEgress = name === 'move' || name === 'first' || name === 'cloud';
-  // Not before it is known where the status of an EgressIP is.
-  return !isEgress || state.mode !== 'enforce' || state.statusSubresource !== undefined;
+function record(state: State, subject: EventSubject): Action | undefined {
+  if (!isShadowed(state, subject.kind)) return startRecording(state, subject);
+  dropEvents(state, subject);
+  return undefined;
+}
+
+const read = (state: State, target: Target): Action | undefined =>
+  isShadowed(state, target.kind) ? undefined : startRead(state, target);
+
+/** Not before it is known where the status of an EgressIP is. BGP routing is first in the queue. */
+function isWritable({ mode, statusSubresource }: State, { writeClass }: Target): boolean {
+  const isRouting = writeClass === 'routing' || writeClass === 'routingStatus';
+  return isRouting || mode !== 'enforce' || statusSubresource !== undefined;
 }
 
 /** Kubernetes Events come after all writes, except those that are slow or keep failing. */
-function isQuiet({ queue, wroteMs, quietMs, nowMs }: State): boolean {
-  if (queue.writing > 0) return false;
+function isQuiet(state: State): boolean {
+  const { lanes, wroteMs, quietMs, nowMs } = state;
+  if (!lanes.write.limit.isIdle) return false;
   const waitMs = wroteMs + quietMs - nowMs;
   if (waitMs <= 0 || waitMs > quietMs) return true;
-  queue.wakeBy(nowMs + waitMs);
+  state.wakeBy(nowMs + waitMs);
   return false;
 }

@@ -21,7 +21,7 @@ export function observe(state: State, input: Input): void {
 function observeRead(state: State, done: ReadDone): void {
   const { target, unobserved } = done.action;
   if (unobserved === undefined) return finishLoadCheck(state, done);
-  state.queue.end('read', target);
+  state.lanes.read.limit.end(target);
   finishRead(state, kindOf(target), done);
 }
 
@@ -30,16 +30,16 @@ function observeRequests(state: State, done: RequestsDone): void {
   if (done.throttled === true) state.throttledMs = atMs;
   if (action.kind === 'Record') {
     const { target } = action;
-    state.queue.end('record', target);
+    state.lanes.record.limit.end(target);
     finishRecording(state, target, done);
     // It was deleted meanwhile, and can be forgotten now.
     if (target.uid === '' && isTarget(target)) state.enqueue(target);
     return;
   }
-  state.queue.end(action.class, action.target);
+  state.lanes[action.lane].limit.end(action.target);
   state.counters.wrote(result, tookMs);
   if (done.failing !== '') state.failedMs = atMs;
-  if (action.class !== 'retry' && action.class !== 'cloud') state.wroteMs = atMs;
+  if (action.lane === 'write') state.wroteMs = atMs;
   finishWrite(state, kindOf(action.target), action, done);
 }
 

@@ -31,11 +31,11 @@ export function dated(service: Service<State, Input, Action>): Service<State, In
 }
 
 function* undatedIn(state: State): Generator<string> {
-  const { egressIPs, cloudConfigs, bgpObjects, bgpStatuses, queue } = state;
+  const { egressIPs, cloudConfigs, bgpObjects, bgpStatuses, lanes } = state;
   const isDated = (target: Target): boolean =>
     target.writes.inFlight !== undefined ||
-    queue.has(target.writeClass, target) ||
-    queue.has('retry', target);
+    lanes.write.queue.has(target) ||
+    lanes.retry.queue.has(target);
   for (const egressIP of egressIPs.values())
     if (isLate(state, egressIP) && !isDated(egressIP)) yield egressIP.title;
   for (const target of cloudConfigs.all())

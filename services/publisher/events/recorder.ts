@@ -17,12 +17,12 @@ const MOST = 50;
 export function recordLater(state: SharedState, target: EventSubject, of: PendingEvents): void {
   if (of.events.length === 0) return;
   target.pendingEvents.push(of);
-  state.queue.add('record', target);
+  state.lanes.record.queue.add(target);
 }
 
 /** The object has changed: Events that wait for it may be true now. */
 export function recordPending(state: SharedState, target: EventSubject): void {
-  if (target.pendingEvents.length > 0) state.queue.add('record', target);
+  if (target.pendingEvents.length > 0) state.lanes.record.queue.add(target);
 }
 
 /** An Event of our own: what happened to the object on the way to the cluster. */
@@ -45,7 +45,7 @@ export function startRecording(state: SharedState, target: EventSubject): Record
   const next = nextEvents(target);
   if (next === undefined) return undefined;
   if (state.isBefore(recordRetry.atMs)) {
-    state.queue.add('record', target, recordRetry.atMs);
+    state.lanes.record.queue.add(target, recordRetry.atMs);
     return undefined;
   }
   const { of, events } = next;

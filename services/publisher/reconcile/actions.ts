@@ -2,7 +2,8 @@
 import type { Failing } from '../../../core/events/write-failure.ts';
 import type { KubeObject, KubeRequest } from '../../../core/ports.ts';
 import type { EventSubject } from '../state/event-subject.ts';
-import type { Result, Target, Unobserved, WriteClass } from '../state/target.ts';
+import type { WriteLane } from '../state/lanes.ts';
+import type { Result, Target, Unobserved } from '../state/target.ts';
 
 /**
  * What must be true at the moment of a write that depends on another object. It is read from the
@@ -42,7 +43,7 @@ export interface WriteRequests {
 export interface WriteAction extends WriteRequests {
   readonly kind: 'Write';
   readonly target: Target;
-  readonly class: WriteClass;
+  readonly lane: WriteLane;
   /** How many attempts failed before this one: the wait before the next grows with it. */
   readonly failed: number;
   /**

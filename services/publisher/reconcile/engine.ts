@@ -3,19 +3,20 @@
  * What differs from kind to kind is in `targets/`.
  */
 import { must } from '../../../core/assert.ts';
+import type { WriteLane } from '../state/lanes.ts';
 import type { SharedState } from '../state/state.ts';
-import type { Step, Target, WriteClass } from '../state/target.ts';
+import type { Step, Target } from '../state/target.ts';
 import type { RequestsDone, WriteAction, WriteRequests } from './actions.ts';
 import type { Accepted, AnyTargetKind } from './kind.ts';
 import { getRequest } from './requests.ts';
 import { expectFact } from './unobserved.ts';
 
-/** The next write of an object that was taken from this class of the queue, if it needs one now. */
+/** The next write of an object that was taken from this lane, if it needs one now. */
 export function startWrite(
   state: SharedState,
   kind: AnyTargetKind<SharedState>,
   target: Target,
-  taken: WriteClass,
+  lane: WriteLane,
 ): WriteAction | undefined {
   const { writes } = target;
   if (writes.inFlight !== undefined) return undefined;
@@ -36,9 +37,9 @@ export function startWrite(
     state.enqueue(target, retry.atMs);
     return undefined;
   }
-  const own = retry.failing !== '' || step.isRetry === true ? 'retry' : classOf(target);
-  if (taken !== own && taken !== 'retry') {
-    state.queue.add(own, target);
+  const isRetry = retry.failing !== '' || step.isRetry === true || writes.tookMs >= SLOW_BEFORE_MS;
+  if (isRetry && lane === 'write') {
+    state.lanes.retry.queue.add(target);
     return undefined;
   }
 
@@ -47,14 +48,11 @@ export function startWrite(
   writes.lived = true;
   const readsFirst = restores && writes.conflict.writer === '' && isPatch(requests);
   const readFirst = readsFirst ? getRequest(target.path) : undefined;
-  return { kind: 'Write', target, class: taken, failed: retry.failed, readFirst, ...requests };
+  return { kind: 'Write', target, lane, failed: retry.failed, readFirst, ...requests };
 }
 
 /** An object whose last write took this long is likely to be held by a webhook again. */
 const SLOW_BEFORE_MS = 1_000;
-
-const classOf = ({ writeClass, writes }: Target): WriteClass =>
-  writeClass === 'move' && writes.tookMs >= SLOW_BEFORE_MS ? 'slow' : writeClass;
 
 const isPatch = ({ requests }: WriteRequests): boolean => requests.at(-1)?.method === 'PATCH';
 
@@ -68,6 +66,7 @@ export function finishWrite(
   const { writes } = target;
   const step = must(writes.inFlight, `the write to ${target.title}`);
   writes.inFlight = undefined;
+  writes.tookMs = done.tookMs;
   const isDone = done.result === 'done';
   if (isDone) {
     kind.finish(state, target, step, accept(action, step, done));
@@ -86,7 +85,6 @@ function accept(action: WriteAction, step: Step, done: RequestsDone): Accepted {
   const restores = !isSame && writes.restores(step);
   writes.content = step.content;
   writes.version = done.version;
-  writes.tookMs = done.tookMs;
   const isConflict = restores && writes.conflict.addRestoration(done.atMs, done.otherWriter);
   return { isAccepted: true, done, isNew: !isSame || hadTrouble, restores, isConflict };
 }

@@ -23,7 +23,7 @@ export function expectFact(state: SharedState, target: Target, atMs: number): vo
 /** The object is read at that time, 0 = now, unless a fact has shown the write by then. */
 export function readAt(state: SharedState, target: Target, dueMs: number, reads: number): void {
   target.writes.unobserved = { dueMs, reads };
-  state.queue.add('read', target, dueMs);
+  state.lanes.read.queue.add(target, dueMs);
 }
 
 export function startRead(state: SharedState, target: Target): ReadAction | undefined {

@@ -1,7 +1,7 @@
 /** The state that all kinds share. Each kind adds its own, in `targets/<kind>/state.ts`. */
 import type { NewEvent } from '../../../core/events/event.ts';
 import { Counters } from './counters.ts';
-import { WorkQueue } from './queue.ts';
+import { type Lane, type Lanes, newLanes } from './lanes.ts';
 import type { Retry } from './retry.ts';
 import type { Target } from './target.ts';
 
@@ -36,7 +36,7 @@ export class SharedState {
   /** When the last write was done. */
   wroteMs = 0;
   nowMs = 0;
-  readonly queue = new WorkQueue();
+  readonly lanes: Lanes = newLanes(() => this.nowMs);
   /** The next check of the API server's load is not before this time; Infinity = one is running. */
   loadCheckMs = 0;
   /** When the API server last answered 429. */
@@ -47,20 +47,35 @@ export class SharedState {
   readonly events: NewEvent[] = [];
   #serial = 0;
   #earlyMs = 0;
+  #wakeMs = Infinity;
+  readonly #queues = Object.values(this.lanes).map(({ queue }: Lane<unknown>) => queue);
 
   constructor(mode: Mode, quietMs: number) {
     this.mode = mode;
     this.quietMs = quietMs;
   }
 
+  /** When the service must decide again; Infinity = nothing waits for a time. */
+  get wakeAtMs(): number {
+    return this.#queues.reduce((least, { nextMs }) => Math.min(least, nextMs), this.#wakeMs);
+  }
+
+  /** The service decides again at that time, whatever is in the queues. */
+  wakeBy(atMs: number): void {
+    this.#wakeMs = Math.min(this.#wakeMs, atMs);
+  }
+
   advanceTime(nowMs: number): void {
-    this.queue.advance(nowMs, nowMs < this.nowMs - PUT_BACK_MS);
+    // After the clock was put back, no time means anything: everything is due now.
+    const untilMs = nowMs < this.nowMs - PUT_BACK_MS ? Infinity : nowMs;
     this.nowMs = nowMs;
+    if (this.#wakeMs <= untilMs) this.#wakeMs = Infinity;
+    for (const queue of this.#queues) queue.advance(untilMs);
   }
 
   /** The object may need a write: now, or at that time. */
   enqueue(target: Target, dueMs = 0): void {
-    this.queue.add(target.writeClass, target, dueMs);
+    this.lanes.write.queue.add(target, dueMs);
   }
 
   /** A time further away than any wait comes from a clock that was put back, and means nothing. */

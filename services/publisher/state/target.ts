@@ -12,7 +12,7 @@ export interface Target {
   /** On the API server. */
   readonly path: string;
   readonly writes: Writes<Step>;
-  /** In which class of the queue it waits, unless its last write failed or was slow. */
+  /** Its priority among the writes, unless its last write failed or was slow. */
   readonly writeClass: WriteClass;
   /** Whether facts show what the publisher wrote. */
   readonly isObserved: boolean;
@@ -20,14 +20,7 @@ export interface Target {
   readonly retries: readonly Retry[];
 }
 
-export type WriteClass =
-  | 'routing'
-  | 'routingStatus'
-  | 'retry'
-  | 'move'
-  | 'slow'
-  | 'first'
-  | 'cloud';
+export type WriteClass = 'routing' | 'routingStatus' | 'move' | 'first' | 'cloud';
 
 /** One write that brings an object closer to what is desired. */
 export interface Step {
@@ -82,7 +75,7 @@ export class Writes<S extends Step> {
   content = '';
   /** `metadata.resourceVersion` after that write, or ''. */
   version = '';
-  /** How long that write took. */
+  /** How long the last attempt took. */
   tookMs = 0;
   /** Something was written, or refused, since the start: what the log says of it is older. */
   lived = false;

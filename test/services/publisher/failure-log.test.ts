@@ -14,7 +14,7 @@ function failed(name: string, attempts: number, atMs: number): RequestsDone {
       readFirst: undefined,
       requests: [],
       failed: attempts,
-      class: 'retry',
+      lane: 'write',
     },
     result: 'refused',
     failing: 'denied',

@@ -1,79 +1,114 @@
-/** The work queue of the publisher: due times, priorities, and the limit of each class. */
+/** The publisher's work queue, its limit on concurrent requests, and the lanes made of both. */
 import assert from 'node:assert/strict';
-import { type Work, WorkQueue } from '../../../services/publisher/state/queue.ts';
+import { newLanes } from '../../../services/publisher/state/lanes.ts';
+import { ConcurrencyLimit } from '../../../services/publisher/state/limit.ts';
+import { WorkQueue } from '../../../services/publisher/state/queue.ts';
 import { EgressIPTarget } from '../../../services/publisher/targets/egressip/target.ts';
+import { item } from './scene.ts';
 
-const many = (count: number): readonly EgressIPTarget[] =>
-  Array.from({ length: count }, (_, index) => new EgressIPTarget(String(index + 1)));
+const numbers = (count: number): readonly number[] =>
+  Array.from({ length: count }, (_, index) => index + 1);
 
-/** Begins all that has a place. */
-function beginAll(queue: WorkQueue): readonly Work[] {
-  const begun: Work[] = [];
-  for (let work = queue.take(() => true); work !== undefined; work = queue.take(() => true)) {
-    queue.begin(work);
-    begun.push(work);
-  }
+function takeAll<Item>(queue: WorkQueue<Item>): readonly Item[] {
+  const taken: Item[] = [];
+  for (let one = queue.take(); one !== undefined; one = queue.take()) taken.push(one);
+  return taken;
+}
+
+/** Begins requests while there is a slot, and returns their number. */
+function fill<Item>(limit: ConcurrencyLimit<Item>, newItem: () => Item, nowMs = 0): number {
+  let begun = 0;
+  for (; limit.hasSlot; begun++) limit.begin(newItem(), nowMs);
   return begun;
 }
 
-const countsOf = (begun: readonly Work[]): readonly string[] =>
-  [...Map.groupBy(begun, (work) => work.class)].map(([name, all]) => `${name} ${all.length}`);
-
 describe('the work queue of the publisher', () => {
   it('has each of 5,000 items due at its time, if it only wakes up when it asks to', () => {
-    const queue = new WorkQueue();
-    for (const target of many(5_000).toReversed()) queue.add('move', target, Number(target.name));
+    const queue = new WorkQueue<number>();
+    for (const dueMs of numbers(5_000).toReversed()) queue.add(dueMs, dueMs);
     const lateMs: number[] = [];
     for (let nowMs = queue.nextMs; nowMs < Infinity; nowMs = queue.nextMs) {
       queue.advance(nowMs);
-      for (const { item } of beginAll(queue)) {
-        lateMs.push(nowMs - Number(item.name));
-        queue.end('move', item as EgressIPTarget);
-      }
+      for (const dueMs of takeAll(queue)) lateMs.push(nowMs - dueMs);
     }
     assert.equal(lateMs.length, 5_000);
     assert.deepEqual(new Set(lateMs), new Set([0]));
   });
 
-  it('keeps the limit of each class', () => {
-    const queue = new WorkQueue();
-    for (const name of ['read', 'record', 'cloud', 'first', 'retry'] as const)
-      for (const target of many(50)) queue.add(name, target);
-    const limits = ['retry 8', 'first 6', 'cloud 12', 'record 4', 'read 4'];
-    assert.deepEqual(countsOf(beginAll(queue)), limits);
-    for (const target of many(50)) queue.add('move', target);
-    assert.deepEqual(countsOf(beginAll(queue)), ['move 10']);
+  it('orders by priority, then by arrival, and has each item once', () => {
+    const queue = new WorkQueue<string>(({ length }) => length);
+    for (const word of ['bb', 'aa', 'c', 'bb', 'a']) queue.add(word);
+    assert.deepEqual(takeAll(queue), ['c', 'a', 'bb', 'aa']);
   });
 
-  it('has at most 1,024 writes in flight, however many are slow', () => {
-    const queue = new WorkQueue();
-    for (const target of many(5_000)) queue.add('move', target);
-    const begun = Array.from({ length: 9 }, () => {
-      const { length } = beginAll(queue);
-      queue.vacate(0, 1);
-      return length;
+  it('raises the priority of an item that is added again, and never lowers it', () => {
+    let priority = 1;
+    const queue = new WorkQueue<string>(() => priority);
+    for (const word of ['a', 'b', 'c']) queue.add(word);
+    priority = 2;
+    queue.add('a');
+    priority = 0;
+    queue.add('c');
+    assert.deepEqual(takeAll(queue), ['c', 'a', 'b']);
+  });
+});
+
+describe('the limit on concurrent requests', () => {
+  it('releases the slots of older requests only, and counts them until they end', () => {
+    const limit = new ConcurrencyLimit<string>(2, 3);
+    limit.begin('old', 1);
+    limit.begin('new', 2);
+    assert.ok(limit.needsRelease);
+    limit.release(1);
+    limit.begin('third', 3);
+    limit.release(3);
+    assert.deepEqual([limit.hasSlot, limit.needsRelease], [false, false]);
+    assert.deepEqual(limit.oldest, { item: 'old', begunMs: 1 });
+    limit.end('old');
+    assert.ok(limit.hasSlot);
+  });
+});
+
+describe('the lanes of the publisher', () => {
+  const newTarget = (): EgressIPTarget => new EgressIPTarget('web');
+
+  it('have their own slots, and a limit however many requests are held', () => {
+    const lanes = newLanes(() => 0);
+    const counts = [lanes.write, lanes.retry, lanes.record, lanes.read].map((lane) => {
+      const limit: ConcurrencyLimit<unknown> = lane.limit;
+      const begun = numbers(100).map(() => {
+        limit.release(0);
+        return fill(limit, newTarget);
+      });
+      return `${begun[0]} of ${begun.reduce((sum, count) => sum + count)}`;
     });
-    assert.deepEqual(begun, [16, 112, 144, 288, 464, 0, 0, 0, 0]);
+    assert.deepEqual(counts, ['16 of 1024', '8 of 128', '4 of 4', '4 of 4']);
   });
 
-  it('gives objects that were slow 128 places of their own, the least slow first', () => {
-    const queue = new WorkQueue();
-    for (const target of many(500).toReversed()) {
-      target.writes.tookMs = Number(target.name);
-      queue.add('slow', target);
-    }
-    const begun = Array.from({ length: 4 }, () => {
-      const names = beginAll(queue).map(({ item }) => item.name);
-      queue.vacate(0, 1);
-      return names;
-    });
+  it('write a move before a first status', () => {
+    const { queue } = newLanes(() => 0).write;
+    const [first, move] = [new EgressIPTarget('first'), new EgressIPTarget('move')];
+    move.items = [item('10.0.0.1', 'n1')];
+    queue.add(first);
+    queue.add(move);
+    assert.deepEqual(takeAll(queue), [move, first]);
+  });
+
+  it('retry a quick object before a slow one, unless that has waited for the difference', () => {
+    let nowMs = 0;
+    const { queue } = newLanes(() => nowMs).retry;
+    const add = (name: string, tookMs: number, atMs: number): void => {
+      const target = new EgressIPTarget(name);
+      target.writes.tookMs = tookMs;
+      nowMs = atMs;
+      queue.add(target);
+    };
+    add('slow', 3_000, 0);
+    add('quick', 10, 1_000);
+    add('late', 10, 3_000);
     assert.deepEqual(
-      begun.flat(),
-      many(128).map(({ name }) => name),
+      takeAll(queue).map(({ name }) => name),
+      ['quick', 'slow', 'late'],
     );
-    assert.equal(queue.oldestInTheWay, undefined, 'no check of the load would make room');
-    queue.advance(1);
-    for (const target of many(50)) queue.add('move', target);
-    assert.deepEqual(countsOf(beginAll(queue)), ['move 16']);
   });
 });

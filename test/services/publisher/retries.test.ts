@@ -233,7 +233,7 @@ describe('1,000 EgressIPs whose writes have failed, and that lose their node', f
 describe('slow writes', function () {
   this.timeout(60_000);
 
-  it('get no more places while reads are slow, too', async () => {
+  it('get no more slots while reads are slow, too', async () => {
     const server = new SlowServer();
     const moveAll = (node: string): void => {
       for (let n = 0; n < 200; n++) server.place(`web-${n}`, [item(`10.0.0.${n}`, node)]);
@@ -254,7 +254,7 @@ describe('slow writes', function () {
     assert.equal(most, 16);
   });
 
-  it('get no more places after a 429', async () => {
+  it('get no more slots after a 429', async () => {
     const server = new SlowServer();
     const moveAll = (node: string): void => {
       for (let n = 0; n < 60; n++) server.place(`web-${n}`, [item(`10.0.0.${n}`, node)]);

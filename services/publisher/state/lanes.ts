@@ -1,0 +1,52 @@
+/** The four kinds of work. Each has a queue and a limit, so none waits for another (ADR 67). */
+import type { EventSubject } from './event-subject.ts';
+import { ConcurrencyLimit } from './limit.ts';
+import { WorkQueue } from './queue.ts';
+import type { Target, WriteClass } from './target.ts';
+
+export interface Lane<Item> {
+  readonly queue: WorkQueue<Item>;
+  readonly limit: ConcurrencyLimit<Item>;
+}
+
+export type WriteLane = 'write' | 'retry';
+
+export interface Lanes extends Readonly<Record<WriteLane | 'read', Lane<Target>>> {
+  readonly record: Lane<EventSubject>;
+}
+
+/** Enough to keep an API server busy, not to flood it. */
+const WRITES = 16;
+/** With those that wait for an admission webhook. */
+const WRITES_WITH_HELD = 1_024;
+/** About half of the requests that a default API server serves at once for ServiceAccounts. */
+const FAIR_SHARE = 128;
+
+const priorities: Readonly<Record<WriteClass, number>> = {
+  routing: 0,
+  /** Their conditions report on the class before. */
+  routingStatus: 1,
+  move: 2,
+  /** First statuses: no traffic depends on them yet. */
+  first: 3,
+  cloud: 4,
+};
+
+export function newLanes(nowMs: () => number): Lanes {
+  return {
+    write: {
+      queue: new WorkQueue(({ writeClass }) => priorities[writeClass]),
+      limit: new ConcurrencyLimit(WRITES, WRITES_WITH_HELD),
+    },
+    // Objects whose last write failed or was slow, in the order in which they would finish if all
+    // began on arrival. So a quick one overtakes slow ones, and none waits for ever.
+    retry: {
+      queue: new WorkQueue(({ writes }) => nowMs() + writes.tookMs),
+      limit: new ConcurrencyLimit(WRITES / 2, FAIR_SHARE),
+    },
+    // Kubernetes Events.
+    record: { queue: new WorkQueue(), limit: new ConcurrencyLimit(4) },
+    // Objects that were written, and not yet observed.
+    read: { queue: new WorkQueue(), limit: new ConcurrencyLimit(4) },
+  };
+}
