@@ -1,4 +1,5 @@
 /** HTTP to the Kubernetes API: connections for calls are shared, a watch has one to itself. */
+import { createSecureContext } from 'node:tls';
 import { Agent, buildConnector, type Dispatcher, ProxyAgent, WebSocket } from 'undici';
 import { textOf } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
@@ -46,7 +47,7 @@ export class Reconnecting extends Error {
 /** How much of a watch is received while its reader pauses. */
 export const WATCH_BUFFER_BYTES = 1024 * 1024;
 
-/** More than the publisher has requests in flight: none waits here behind slow ones (ADR 50). */
+/** More than the publisher has requests in flight: none waits here behind slow ones (ADR 67). */
 const CONNECTIONS = 1_100;
 
 /** HTTP/1.1 throughout: over one HTTP/2 connection the server was half as fast, and can stall. */
@@ -140,11 +141,16 @@ function call(
 
 /** Trusts the authority of the moment. A new one also discards the TLS sessions of the old one. */
 function connectorOf(options: ClusterOptions): buildConnector.connector {
+  const { cert, key } = options;
   let { ca } = options;
-  let connect = buildConnector(connectOf(options));
+  let connect: buildConnector.connector | undefined;
   return (target, callback) => {
     const current = currentCa(options) || ca;
-    if (current !== ca) connect = buildConnector(connectOf({ ...options, ca: current }));
+    if (connect === undefined || current !== ca) {
+      // Otherwise the certificates are parsed again for each connection.
+      const secureContext = createSecureContext({ ca: current, cert, key });
+      connect = buildConnector({ ...connectOf({ ...options, ca: current }), secureContext });
+    }
     ca = current;
     return connect(target, callback);
   };

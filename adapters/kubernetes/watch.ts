@@ -131,8 +131,8 @@ async function readAll(
   return { kind: 'Ended' };
 }
 
-/** The pause grows while more than 200 events arrive each second, and shrinks with fewer. */
-const PAUSE_PER_EVENT_MS = 5;
+/** The pause grows while more than 40 events arrive each second, and shrinks with fewer. */
+const PAUSE_PER_EVENT_MS = 25;
 const LONGEST_PAUSE_MS = 250;
 
 /**

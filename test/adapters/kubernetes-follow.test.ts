@@ -46,7 +46,7 @@ describe('a watch of the Kubernetes API', () => {
   it('pauses for 250 ms at most, and only in a burst of EgressIPs that it can keep up with', () => {
     assert.deepEqual(
       [0, 1, 2, 500].map((events) => pauseMs(egressIPs, events, 1_000)),
-      [0, 0, 5, 250],
+      [0, 0, 25, 250],
     );
     assert.equal(pauseMs(NODES, 500, 1_000), 0);
     assert.equal(pauseMs(egressIPs, 500, WATCH_BUFFER_BYTES), 0);
