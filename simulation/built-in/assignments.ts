@@ -3,7 +3,7 @@ import type { Item } from '../../core/events/fact.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import type { CloudAddresses } from './cloud.ts';
-import { addressesIn, itemsIn, markIn, type Memory } from './memory.ts';
+import { addressesIn, hasInvalidAddress, itemsIn, markIn, type Memory } from './memory.ts';
 import { isAccepted, type Requests } from './requests.ts';
 
 const textOf = (items: readonly Item[]): string =>
@@ -30,6 +30,7 @@ export class Assignments {
     const { name } = egressIP.metadata;
     const memory = this.#memory;
     this.failed.delete(name);
+    if (hasInvalidAddress(egressIP)) return;
     if (!memory.assign(egressIP)) await this.#requests.recordNoNode(egressIP);
     const assigned = memory.itemsOf(name);
     const items = assigned.filter((item) => this.#cloud?.isConfirmed(item) ?? true);

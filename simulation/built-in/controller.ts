@@ -2,6 +2,7 @@
  * A stand-in for the egress IP controller in the cluster manager of OVN-Kubernetes, faults and all.
  * It works with a real or a simulated API server. docs/dev/built-in-controller.md has its rules.
  */
+import { same } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type {
   Clock,
@@ -37,6 +38,8 @@ export interface BuiltInSettings {
   readonly cloud?: boolean;
   /** By default gRPC on port 9107. With `off`, every node is reachable. */
   readonly probing?: Pick<ProbeRequest, 'mode' | 'port'> | 'off';
+  /** It is the announced controller, which obeys `spec.egressNodeSelector`. */
+  readonly obeysSelectors?: boolean;
 }
 
 /** One life of the process: it remembers nothing of an earlier one. */
@@ -45,6 +48,7 @@ export class BuiltInController {
   isReady = false;
   readonly #ports: BuiltInPorts;
   readonly #probing: NonNullable<BuiltInSettings['probing']>;
+  readonly #obeysSelectors: boolean;
   readonly #exit = new AbortController();
   readonly #signal = this.#exit.signal;
   readonly #requests: Requests;
@@ -64,11 +68,13 @@ export class BuiltInController {
   readonly #due = new Set<'round' | 'retry'>();
   readonly #news = new Notifier();
 
-  constructor(ports: BuiltInPorts, { cloud = false, probing }: BuiltInSettings = {}) {
+  constructor(ports: BuiltInPorts, settings: BuiltInSettings = {}) {
+    const { cloud = false, probing, obeysSelectors = false } = settings;
+    this.#obeysSelectors = obeysSelectors;
     this.#ports = ports;
     this.#probing = probing ?? { mode: 'grpc', port: 9107 };
     this.#requests = new Requests(ports, this.#signal);
-    this.#memory = new Memory(cloud);
+    this.#memory = new Memory(cloud, obeysSelectors);
     this.#cloud = cloud ? new CloudAddresses(this.#requests) : undefined;
     this.#assignments = new Assignments(this.#memory, this.#requests, this.#cloud);
     this.#unlisted = new Set([NODES, EGRESSIPS, ...(cloud ? [CLOUD_PRIVATE_IP_CONFIGS] : [])]);
@@ -94,15 +100,19 @@ export class BuiltInController {
     return signal.aborted ? '' : failure;
   }
 
-  /** Nodes come before the marks are reserved, so a mark may be given twice. */
+  /**
+   * Nodes come before the marks are reserved, so a mark may be given twice. It lists the marks
+   * once, and so it also exits if the duplicate is deleted meanwhile.
+   */
   async #start(): Promise<string> {
     const { clock } = this.#ports;
     for (const egressIP of this.#egressIPs.values()) this.#memory.adopt(egressIP);
     this.#deletedEgressIPs.clear();
     for (const name of take(this.#changedNodes)) await this.#handleNodes([name]);
     const endMs = clock.nowMs() + START_MS;
+    let listed: readonly KubeObject[] | undefined;
     for (;;) {
-      const listed = await this.#requests.listEgressIPs();
+      listed ??= await this.#requests.listEgressIPs();
       const twice = listed && this.#memory.reserveMarks(listed);
       if (listed !== undefined && twice === '') return this.#markAll(listed);
       if (clock.nowMs() >= endMs || this.#signal.aborted)
@@ -138,6 +148,9 @@ export class BuiltInController {
 
   async #handleNodes(names: readonly string[]): Promise<void> {
     const { nodes } = this.#memory;
+    const isSelected = this.#memory.selectionOf(this.#egressIPs.values());
+    const relabelled: string[] = [];
+    let hasOtherNetworks = false;
     await this.#changeNodes(names, async (name) => {
       const object = this.#nodes.get(name);
       const node = nodes.get(name) ?? new EgressNode(name);
@@ -146,9 +159,15 @@ export class BuiltInController {
         return node.disconnect(this.#ports);
       }
       nodes.set(name, node);
-      node.read(object);
+      const { isUsable, labels, hostCidrsText } = node;
+      node.read(object, isSelected);
       if (node.isProbed && node.reachable === undefined) await this.#probe(node);
+      if (!isUsable || !node.isUsable) return;
+      if (this.#obeysSelectors && !same(labels, node.labels)) relabelled.push(name);
+      hasOtherNetworks ||= hostCidrsText !== node.hostCidrsText;
     });
+    for (const name of relabelled) await this.#act(name);
+    if (hasOtherNetworks) await this.#assignments.complete();
   }
 
   async #probeAll(): Promise<void> {
@@ -181,7 +200,10 @@ export class BuiltInController {
 
   async #act(node: string): Promise<void> {
     const assignments = this.#assignments;
-    const isDone = await (this.#isUsable(node) ? assignments.complete() : assignments.leave(node));
+    const isUsable = this.#isUsable(node);
+    // A usable node may have left the selector of one EgressIP, and still match that of another.
+    const hasLeft = (isUsable && !this.#obeysSelectors) || (await assignments.leave(node));
+    const isDone = hasLeft && (!isUsable || (await assignments.complete()));
     if (!isDone) this.#failedNodes.add(node);
   }
 
@@ -236,6 +258,9 @@ export class BuiltInController {
     else known.set(name, object);
     if (collection === NODES) return void this.#changedNodes.add(name);
     if (collection === EGRESSIPS) {
+      const [was, is] = [before, object].map((one) => one && this.#memory.selectorIn(one).text);
+      if (this.#obeysSelectors && was !== is)
+        for (const node of this.#nodes.keys()) this.#changedNodes.add(node);
       if (before !== undefined && before.metadata.uid !== object?.metadata.uid)
         this.#deletedEgressIPs.add(name);
       return void this.#changedEgressIPs.add(name);

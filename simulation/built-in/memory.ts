@@ -1,9 +1,11 @@
 /** The memory of the built-in controller: the node of each address, and the marks it gave. */
 import { type Address, canonicalAddress, parseAddress } from '../../core/address.ts';
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
-import type { Item } from '../../core/events/fact.ts';
-import { listOf, property, textOf } from '../../core/json.ts';
+import { EGRESSIP_MARK, type Labels } from '../../core/annotations.ts';
+import type { Item, LabelSelector } from '../../core/events/fact.ts';
+import { isObject, listOf, property, textOf } from '../../core/json.ts';
+import { textsOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { compile, type Selector } from '../../core/selector.ts';
 import type { EgressNode } from './nodes.ts';
 
 const FIRST_MARK = 50_000;
@@ -17,20 +19,48 @@ export const itemsIn = (egressIP: KubeObject): readonly Item[] =>
 export const addressesIn = (egressIP: KubeObject): readonly Address[] =>
   listOf(property(egressIP['spec'], 'egressIPs')).flatMap((one) => parseAddress(textOf(one)) ?? []);
 
+export const hasInvalidAddress = (egressIP: KubeObject): boolean =>
+  addressesIn(egressIP).length < listOf(property(egressIP['spec'], 'egressIPs')).length;
+
 /** '' = it has none. */
 export const markIn = (egressIP: KubeObject): string =>
   textOf(property(egressIP.metadata, 'annotations', EGRESSIP_MARK));
 
+const selectorOf = (field: unknown): LabelSelector => ({
+  matchLabels: textsOf(property(field, 'matchLabels')),
+  matchExpressions: listOf(property(field, 'matchExpressions')).map((one) => ({
+    key: textOf(property(one, 'key')),
+    operator: textOf(property(one, 'operator')),
+    values: listOf(property(one, 'values')).map(textOf),
+  })),
+});
+
 export class Memory {
   readonly nodes = new Map<string, EgressNode>();
   readonly #cloud: boolean;
+  readonly #obeysSelectors: boolean;
   readonly #items = new Map<string, readonly Item[]>();
   readonly #marks = new Map<string, string>();
   #nextMark = FIRST_MARK;
   #choices = 0;
 
-  constructor(cloud: boolean) {
+  constructor(cloud: boolean, obeysSelectors: boolean) {
     this.#cloud = cloud;
+    this.#obeysSelectors = obeysSelectors;
+  }
+
+  /** The nodes that the EgressIP may use. */
+  selectorIn(egressIP: KubeObject | undefined): Selector {
+    const field = property(egressIP, 'spec', 'egressNodeSelector');
+    return compile(this.#obeysSelectors && isObject(field) ? selectorOf(field) : undefined);
+  }
+
+  /** Whether a node with these labels is one for egress IPs. */
+  selectionOf(egressIPs: Iterable<KubeObject>): (labels: Labels) => boolean {
+    const selectors = this.#obeysSelectors
+      ? [...egressIPs].map((one) => this.selectorIn(one))
+      : [compile(undefined)];
+    return (labels) => selectors.some((one) => one.matches(labels));
   }
 
   itemsOf(name: string): readonly Item[] {
@@ -57,28 +87,34 @@ export class Memory {
   assign(egressIP: KubeObject): boolean {
     const { name } = egressIP.metadata;
     const addresses = addressesIn(egressIP);
+    const selector = this.selectorIn(egressIP);
+    const usable = [...this.nodes.values()].filter(
+      ({ isUsable, labels }) => isUsable && selector.matches(labels),
+    );
     const items = this.itemsOf(name).filter(
       (item) =>
         addresses.some(({ text }) => text === item.egressIP) &&
-        this.nodes.get(item.node)?.isUsable === true,
+        usable.some((node) => node.name === item.node),
     );
     this.#items.set(name, items);
-    for (const address of addresses) {
-      const node = this.ownerOf(address.text) === undefined ? this.#choose(address, items) : '';
+    // It compares each address with those of all hosts, and gives up at one that lists none.
+    const mayChoose = this.nodes.values().every(({ hasHostCidrs }) => hasHostCidrs);
+    for (const address of mayChoose ? addresses : []) {
+      const isFree = this.ownerOf(address.text) === undefined;
+      const node = isFree ? this.#choose(address, items, usable) : '';
       if (node !== '') items.push({ node, egressIP: address.text });
     }
     return items.length === addresses.length;
   }
 
   /** The least loaded node without an address of the same EgressIP, or ''. Ties vary. */
-  #choose(address: Address, own: readonly Item[]): string {
+  #choose(address: Address, own: readonly Item[], usable: readonly EgressNode[]): string {
     const loads = new Map<string, number>();
     for (const items of this.#items.values())
       for (const { node } of items) loads.set(node, (loads.get(node) ?? 0) + 1);
     const loadOf = ({ name }: EgressNode): number => loads.get(name) ?? 0;
-    const fitting = [...this.nodes.values()].filter(
+    const fitting = usable.filter(
       (node) =>
-        node.isUsable &&
         node.hasNetworkOf(address, this.#cloud) &&
         (!this.#cloud || loadOf(node) < node.capacityFor(address)) &&
         own.every((item) => item.node !== node.name),

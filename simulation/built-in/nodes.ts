@@ -1,6 +1,6 @@
 /** What the built-in controller knows of a node, and how it probes it. */
 import { type Address, contains } from '../../core/address.ts';
-import { EGRESS_ASSIGNABLE, type Labels } from '../../core/annotations.ts';
+import { HOST_CIDRS, type Labels } from '../../core/annotations.ts';
 import { cloudConfig } from '../../core/cloud-private-ip.ts';
 import { listOf, property } from '../../core/json.ts';
 import { textsOf } from '../../core/kube-object.ts';
@@ -22,7 +22,9 @@ export interface ProbePorts {
 
 export class EgressNode {
   readonly name: string;
-  #isLabelled = false;
+  labels: Labels = {};
+  /** It has the label, or some EgressIP selects it where selectors count. */
+  #isSelected = false;
   #isReady = false;
   #annotations: Labels = {};
   /** Undefined = never probed. It outlasts the label. */
@@ -35,17 +37,26 @@ export class EgressNode {
   }
 
   get isProbed(): boolean {
-    return this.#isLabelled && this.#isReady;
+    return this.#isSelected && this.#isReady;
   }
 
   get isUsable(): boolean {
     return this.isProbed && this.reachable === true;
   }
 
-  read(object: KubeObject): void {
+  get hasHostCidrs(): boolean {
+    return hostCidrs(this.#annotations).value !== undefined;
+  }
+
+  get hostCidrsText(): string | undefined {
+    return this.#annotations[HOST_CIDRS];
+  }
+
+  read(object: KubeObject, isSelected: (labels: Labels) => boolean): void {
     const conditions = listOf(property(object['status'], 'conditions'));
     const ready = conditions.find((one) => property(one, 'type') === 'Ready');
-    this.#isLabelled = property(object.metadata, 'labels', EGRESS_ASSIGNABLE) !== undefined;
+    this.labels = textsOf(property(object.metadata, 'labels'));
+    this.#isSelected = isSelected(this.labels);
     this.#isReady = property(ready, 'status') === 'True';
     this.#annotations = textsOf(property(object.metadata, 'annotations'));
   }

@@ -19,6 +19,8 @@ export class SimulatedBuiltIn {
   readonly requests: Served[] = [];
   /** The admission policy for node pools is installed. */
   isNeutralised = false;
+  /** From its next start on, it obeys `spec.egressNodeSelector`. */
+  obeysSelectors = false;
   /** Why the process has ended by itself, or ''. */
   exit = '';
   readonly #around: Surroundings;
@@ -36,7 +38,8 @@ export class SimulatedBuiltIn {
     const { cluster: simulated, clock, prober } = this.#around;
     const cluster = { watch: simulated.watch.bind(simulated), request: this.#serve.bind(this) };
     const stop = new AbortController();
-    const controller = new BuiltInController({ cluster, clock, prober }, this.#settings);
+    const settings = { ...this.#settings, obeysSelectors: this.obeysSelectors };
+    const controller = new BuiltInController({ cluster, clock, prober }, settings);
     this.exit = '';
     const ended = controller.run(stop.signal).then((why) => void (this.exit = why));
     this.#life = { stop, ended };

@@ -1,6 +1,11 @@
 /** A simulated cluster in which the built-in controller runs, with or without Sluice. */
 import assert from 'node:assert/strict';
-import { EGRESS_ASSIGNABLE, EGRESSIP_MARK, type Labels } from '../../core/annotations.ts';
+import {
+  EGRESS_ASSIGNABLE,
+  EGRESSIP_MARK,
+  HOST_CIDRS,
+  type Labels,
+} from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { KubeRequest } from '../../core/ports.ts';
@@ -25,6 +30,16 @@ export class BuiltInScene extends Simulation {
     const contentType = 'application/merge-patch+json';
     const { message } = this.cluster.action({ method: 'PATCH', path, contentType, body });
     assert.equal(message, '');
+  }
+
+  /** A node without the label joins, and `ovnkube-node` has not annotated it yet. */
+  joining(name: string): void {
+    this.node(name, {});
+    this.patch(`${NODES}/${name}`, { metadata: { annotations: { [HOST_CIDRS]: null } } });
+  }
+
+  delete(path: string): void {
+    this.cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
   }
 
   /** Sets or removes `egress-assignable`. */

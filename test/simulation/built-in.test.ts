@@ -1,6 +1,6 @@
 /** The stand-in for the built-in controller follows docs/dev/built-in-controller.md. */
 import assert from 'node:assert/strict';
-import { EGRESS_IPCONFIG, EGRESSIP_MARK } from '../../core/annotations.ts';
+import { EGRESS_IPCONFIG, EGRESSIP_MARK, HOST_CIDRS } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import type { KubeRequest } from '../../core/ports.ts';
@@ -182,12 +182,15 @@ describe('the stand-in for the built-in controller', () => {
       scene.egressIP('new', ['10.0.1.2']);
       await start();
       assert.equal(scene.markOf('new'), '50000');
-      await scene.advance(59_000);
+      await scene.advance(61_000);
+      assert.equal(scene.builtIn.exit, 'mark 50000 is given twice');
+      await scene.builtIn.restart();
+      await scene.advance(1_000);
+      scene.delete(`${EGRESSIPS}/new`);
+      await scene.advance(58_000);
       assert.equal(scene.builtIn.exit, '');
       await scene.advance(2_000);
       assert.equal(scene.builtIn.exit, 'mark 50000 is given twice');
-      const path = `${EGRESSIPS}/new`;
-      scene.cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
       await scene.builtIn.restart();
       await scene.advance(61_000);
       assert.equal(scene.builtIn.exit, '');
@@ -218,5 +221,72 @@ describe('the stand-in for the built-in controller', () => {
     scene.patch(config, { spec: { node: 'a' } });
     await scene.advance(35_000);
     assert.deepEqual([requested(), scene.nodesOf('web')], ['b', 'b']);
+  });
+
+  for (const end of ['repair', 'deletion'])
+    it(`12: assigns nothing beside a node without host-cidrs, nor after its ${end}`, async () => {
+      await start();
+      scene.joining('new');
+      await scene.advance(1_000);
+      assert.equal(scene.nodesOf('web'), 'a');
+      scene.label('a', false);
+      await scene.advance(1_000);
+      if (end === 'repair') scene.node('new', {});
+      else scene.delete(`${NODES}/new`);
+      await scene.advance(120_000);
+      assert.equal(scene.nodesOf('web'), '');
+      scene.label('a', true);
+      await scene.settle();
+      assert.notEqual(scene.nodesOf('web'), '');
+    });
+
+  it('12: assigns again when the repaired node is a usable one', async () => {
+    await start();
+    scene.patch(`${NODES}/b`, annotated({ [HOST_CIDRS]: null }));
+    scene.label('a', false);
+    await scene.settle();
+    assert.equal(scene.nodesOf('web'), '');
+    scene.patch(`${NODES}/b`, annotated({ [HOST_CIDRS]: '["10.0.0.2/16"]' }));
+    await scene.settle();
+    assert.equal(scene.nodesOf('web'), 'b');
+  });
+
+  it('13: neither moves nor marks an EgressIP with an invalid address', async () => {
+    await start();
+    scene.patch(WEB, { spec: { egressIPs: ['10.0.1.1', 'typo'] } });
+    scene.egressIP('db', ['10.0.1.2', 'typo']);
+    scene.label('a', false);
+    await scene.advance(60_000);
+    assert.deepEqual([scene.nodesOf('web'), scene.nodesOf('db')], ['a', '']);
+    assert.equal(scene.markOf('db'), undefined);
+    scene.patch(WEB, { spec: { egressIPs: ['10.0.1.1'] } });
+    await scene.settle();
+    assert.equal(scene.nodesOf('web'), 'b');
+  });
+
+  it('14: obeys selectors only as the announced controller, at each change of labels', async () => {
+    for (const node of ['c', 'd']) scene.node(node, { labels: { pool: node } });
+    await start();
+    const matchExpressions = [{ key: 'pool', operator: 'In', values: ['c', 'd'] }];
+    const onlyC = { matchLabels: { pool: 'c' }, matchExpressions: [] };
+    scene.patch(WEB, { spec: { egressNodeSelector: onlyC } });
+    await scene.settle();
+    assert.equal(scene.nodesOf('web'), 'a');
+    scene.builtIn.obeysSelectors = true;
+    await scene.builtIn.restart();
+    await scene.settle();
+    assert.equal(scene.nodesOf('web'), 'c');
+    scene.egressIP('db', ['10.0.1.2', '10.0.1.3']);
+    scene.patch(`${EGRESSIPS}/db`, { spec: { egressNodeSelector: { matchExpressions } } });
+    await scene.settle();
+    scene.patch(`${NODES}/c`, { metadata: { labels: { pool: 'd' } } });
+    await scene.settle();
+    assert.deepEqual([scene.nodesOf('web'), scene.nodesOf('db')], ['', 'c d']);
+    scene.patch(`${NODES}/d`, { metadata: { labels: { pool: 'c' } } });
+    await scene.settle();
+    assert.equal(scene.nodesOf('web'), 'd');
+    scene.prober.setReachable('d', false);
+    await scene.advance(12_000);
+    assert.deepEqual([scene.nodesOf('web'), scene.nodesOf('db')], ['', 'c']);
   });
 });
