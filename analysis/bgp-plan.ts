@@ -1,5 +1,5 @@
 /** What bgp would write first after some changes, and which sessions would close in the end. */
-import type { Difference } from '../core/difference.ts';
+import type { Difference } from '../core/collections/difference.ts';
 import { configTopic, type Named, routingTopic } from '../core/events/apis.ts';
 import type { Phase } from '../core/events/bgp.ts';
 import type { Fact } from '../core/events/fact.ts';

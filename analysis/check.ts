@@ -6,6 +6,7 @@ import { listOf, property, textOf } from '../core/json.ts';
 import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
+import { type Way, wayOf } from '../core/ways.ts';
 import {
   evidence,
   evidencePaths,
@@ -39,9 +40,7 @@ export interface Finding {
 export interface Setup {
   /** The user of the publisher; '' before an installation. */
   readonly publisher: string;
-  /** SLUICE_TAKE_OVER. */
-  readonly way: string;
-  readonly isShadow?: boolean;
+  readonly way: Way;
   /** SLUICE_PLATFORM_TYPE. */
   readonly platform?: string;
 }
@@ -95,8 +94,8 @@ export const clusterFindings = (
   ...missingLabels(answers.get(nodes), setup),
 ];
 
-/** Whether Sluice replaces the built-in controller, now or after a confirmation. */
-const takesOver = ({ way }: Setup): boolean => way === 'ask' || way === 'confirmed';
+/** Whether Sluice replaces the built-in controller, now or after shadow mode and a confirmation. */
+const takesOver = ({ way }: Setup): boolean => wayOf(way.name).needs === 'no-other-controller';
 
 const failureIn = (answers: Answers, paths: readonly string[]): KubeAnswer | undefined =>
   paths
@@ -133,7 +132,7 @@ function platformText(platform: Platform): string {
 /** A way that the publisher refuses here is a problem. */
 function platformFinding(answers: Answers, setup: Setup, nowMs: number): Finding {
   const check = 'platform';
-  const isPools = setup.way === 'pools' && setup.isShadow !== true;
+  const isPools = setup.way.needs === 'status-policy';
   const failed = failureIn(answers, isPools ? poolsPaths : [infrastructurePath]);
   if (failed !== undefined) return unread(check, failed);
   const name = platformText(platformOf(answers, nowMs));
@@ -179,7 +178,7 @@ function crd(answers: Answers, setup: Setup): Finding {
   if (answer?.status !== 200) return unread(check, answer);
   const [objection] = objectionsOf(new Map([[evidence.crd, answer]]), 0);
   if (objection !== undefined && !takesOver(setup))
-    return ok(check, `has no egressNodeSelector, which ${setup.way} does not need`);
+    return ok(check, `has no egressNodeSelector, which ${setup.way.name} does not need`);
   return objection === undefined
     ? ok(check, 'has egressNodeSelector')
     : problem(check, objection.text, install);
@@ -209,11 +208,15 @@ function otherController(answers: Answers, setup: Setup, nowMs: number): Finding
   const failed = failureIn(answers, controllerPaths);
   if (failed !== undefined) return unread(check, failed);
   const controllers = controllersIn(answers, nowMs);
-  if (setup.way === 'assist' || setup.way === 'pools') {
-    const needed = `that of OVN-Kubernetes, which ${setup.way} needs`;
+  if (setup.way.beside !== undefined) {
+    const needed = `that of OVN-Kubernetes, which ${setup.way.name} needs`;
     const on = controllers.filter(({ kind }) => kind !== 'rollout');
     if (on.length === 0)
-      return problem(check, `none, but ${setup.way} needs that of OVN-Kubernetes`, 'switch it on');
+      return problem(
+        check,
+        `none, but ${setup.way.name} needs that of OVN-Kubernetes`,
+        'switch it on',
+      );
     if (on.some((one) => isAlive(one, answers, nowMs))) return ok(check, needed);
     return problem(check, `${needed}, does not run`, 'look at the pods of ovnkube-control-plane');
   }
@@ -240,18 +243,19 @@ function isAlive({ about }: Objection, answers: Answers, nowMs: number): boolean
 /** The platform's policy lets only OVN-Kubernetes write marks, and the chart never changes it. */
 function markPolicy(answers: Answers, setup: Setup): Finding {
   const check = 'admission policy for marks';
-  const { publisher, way, isShadow } = setup;
-  if (way === 'assist' || way === 'never') return ok(check, 'not needed: Sluice writes no mark');
+  const { publisher, way } = setup;
+  if (!wayOf(way.name).writes.includes('statuses'))
+    return ok(check, 'not needed: Sluice writes no mark');
   const failed = failureIn(answers, [platformPolicy, ownPolicy]);
   if (failed !== undefined) return unread(check, failed);
   const found = [platformPolicy, ownPolicy]
     .flatMap((path) => answers.get(path) ?? [])
     .filter(({ status }) => status === 200);
   if (found.length === 0)
-    return publisher === '' || isShadow === true
+    return publisher === '' || way.isShadow
       ? ok(check, 'none yet; the chart installs one when Sluice assigns')
       : problem(check, 'missing: anybody can write marks', 'helm upgrade with markPolicy.enabled');
-  if (way === 'pools') return ok(check, 'exists; OVN-Kubernetes gives the marks');
+  if (way.marks === 'built-in') return ok(check, 'exists; OVN-Kubernetes gives the marks');
   const advice = 'let the publisher write marks (docs/install/migration.md)';
   if (publisher === '')
     return { check, state: 'warning', detail: 'exists, and may deny the publisher', advice };
@@ -262,7 +266,7 @@ function markPolicy(answers: Answers, setup: Setup): Finding {
 
 /** After a rollback from assist, or an upgrade in which Helm could not see the cluster. */
 function missingLabels(answer: KubeAnswer | undefined, setup: Setup): readonly Finding[] {
-  if (setup.way === 'assist' && setup.isShadow !== true) return [];
+  if (setup.way.writes.includes('labels')) return [];
   const names = listOf(property(answer?.body, 'items'))
     .filter((node) => property(node, 'metadata', 'annotations', REMOVED_LABEL) !== undefined)
     .map((node) => textOf(property(node, 'metadata', 'name')));

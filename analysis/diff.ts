@@ -4,6 +4,7 @@ import type { Resource } from '../core/events/bgp.ts';
 import type { HeldChange } from '../core/events/aws.ts';
 import type { StoredEvent } from '../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../core/json.ts';
+import { wayOf } from '../core/ways.ts';
 import {
   allDifferences,
   type Difference,
@@ -18,13 +19,13 @@ export { type Difference, forPeople };
 export type DiffKind = 'egressip' | Resource;
 
 export class ClusterDiff {
-  readonly #state = publisher({ mode: 'shadow' }).initialState();
+  readonly #state = publisher({ way: wayOf('ask', 'shadow') }).initialState();
   /** By the uid of a config: what aws-sync would change in its cloud. */
   readonly #held = new Map<string, readonly Difference[]>();
 
   /** `events` are the last ones on each subject, one stream after the other. */
   constructor(events: Iterable<StoredEvent>) {
-    const { apply } = publisher({ mode: 'shadow' });
+    const { apply } = publisher({ way: wayOf('ask', 'shadow') });
     for (const stored of events) {
       apply(this.#state, stored);
       const { event } = stored;

@@ -6,13 +6,14 @@ import { cloudName } from '../../core/cloud-private-ip.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
+import { wayOf } from '../../core/ways.ts';
 import type { Difference } from '../../services/publisher/report/difference.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import type { ObservedObject, WatchedKind } from '../../services/watcher/objects/kinds.ts';
 import { isFact } from '../../services/watcher/apply.ts';
 import { supposed } from '../snapshot.ts';
 
-const service = publisher({ mode: 'shadow' });
+const service = publisher({ way: wayOf('ask', 'shadow') });
 
 /** All objects of one kind in the cluster; none if the kind is not served. */
 export interface ListedKind {

@@ -10,8 +10,8 @@ import type { Snapshot } from '../snapshot.ts';
 export type Chooser = 'Sluice' | typeof BUILT_IN;
 
 /** Who chooses the nodes of addresses. */
-export const chooserOf = ({ beside }: State): Chooser =>
-  beside === 'assist' ? BUILT_IN : 'Sluice';
+export const chooserOf = ({ roles }: State): Chooser =>
+  roles.chooses === 'built-in' ? BUILT_IN : 'Sluice';
 
 export interface LabelReport {
   readonly node: string;

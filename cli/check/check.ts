@@ -15,6 +15,7 @@ import {
 import { listOf, property, textOf } from '../../core/json.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { count } from '../../core/sentences.ts';
+import { wayNames, wayOf } from '../../core/ways.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
@@ -100,15 +101,15 @@ async function inCluster(
     );
   if ('missing' in release) {
     const platform = platformOf(answers, nowMs());
-    const setup = { publisher: '', way: wayFor(platform) };
+    const setup = { publisher: '', way: wayOf(wayFor(platform)) };
     return [...clusterFindings(answers, setup, nowMs()), installFinding(platform, answers)];
   }
   const settings = await settingsOf(cluster, release, signal);
   const setting = (name: string): string => textOf(property(settings?.body, 'data', name));
+  const name = wayNames.find((one) => one === setting('SLUICE_TAKE_OVER')) ?? 'ask';
   const setup = {
     publisher: userOf(release, 'publisher'),
-    way: setting('SLUICE_TAKE_OVER') || 'ask',
-    isShadow: setting('SLUICE_MODE') === 'shadow',
+    way: wayOf(name, setting('SLUICE_MODE') === 'shadow' ? 'shadow' : 'enforce'),
     platform: setting('SLUICE_PLATFORM_TYPE'),
   };
   return [

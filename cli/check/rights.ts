@@ -4,39 +4,39 @@ import { property } from '../../core/json.ts';
 import { FRR_NAMESPACE, type Kind, kinds, withFrrIn } from '../../core/kinds.ts';
 import type { Cluster, KubeRequest } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
+import type { Written } from '../../core/ways.ts';
 import { type Release, userOf } from '../shared/release.ts';
 
 type Right = readonly [component: string, verb: string, kind: Kind, subresource?: string];
 
-const statusRights: readonly Right[] = [
-  ['publisher', 'patch', kinds.EgressIP],
-  ['publisher', 'patch', kinds.EgressIP, 'status'],
-];
-
-/** The rights that egress IPs need. */
-const egressRightsOf = (setup: Setup): readonly Right[] => [
+const egressWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.Node],
   ['watcher', 'watch', kinds.EgressIP],
   ['watcher', 'watch', kinds.Namespace],
-  ...writesOf(setup),
-  ['publisher', 'create', kinds.Event],
 ];
 
-function writesOf({ way, isShadow }: Setup): readonly Right[] {
-  if (way === 'assist') return isShadow === true ? [] : [['publisher', 'patch', kinds.Node]];
-  if (way === 'pools') return statusRights;
-  return [...statusRights, ['publisher', 'create', kinds.CloudPrivateIPConfig]];
-}
-
-const bgpRights: readonly Right[] = [
+const bgpWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.CUDNBgpRouting],
   ['watcher', 'watch', kinds.BGPRouting],
   ['watcher', 'watch', kinds.BGPSessionState],
-  ['publisher', 'patch', kinds.CUDNBgpRouting, 'status'],
-  ['publisher', 'patch', kinds.BGPRouting, 'status'],
-  ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
-  ['publisher', 'create', kinds.FRRConfiguration],
 ];
+
+const writeRights: Readonly<Record<Written, readonly Right[]>> = {
+  statuses: [
+    ['publisher', 'patch', kinds.EgressIP],
+    ['publisher', 'patch', kinds.EgressIP, 'status'],
+  ],
+  cloud: [['publisher', 'create', kinds.CloudPrivateIPConfig]],
+  labels: [['publisher', 'patch', kinds.Node]],
+  routing: [
+    ['publisher', 'patch', kinds.CUDNBgpRouting, 'status'],
+    ['publisher', 'patch', kinds.BGPRouting, 'status'],
+    ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
+    ['publisher', 'create', kinds.FRRConfiguration],
+  ],
+};
+
+const eventRight: Right = ['publisher', 'create', kinds.Event];
 
 /** An installation may do without it (ADR 63). */
 const referenceRight: Right = ['publisher', 'delete', kinds.RouteAdvertisements];
@@ -52,9 +52,15 @@ export async function rightsFinding(
   const absent = ['watcher', 'publisher'].find((one) => userOf(release, one) === '');
   if (absent !== undefined)
     return { check, state: 'unknown', detail: `the ${absent} has no pod`, advice: '' };
-  const egressRights = egressRightsOf(setup);
-  const rights = userOf(release, 'bgp') === '' ? egressRights : [...egressRights, ...bgpRights];
-  const asked = rights === egressRights ? rights : [...rights, referenceRight];
+  const hasBgp = userOf(release, 'bgp') !== '';
+  const writes = setup.way.writes.filter((what) => hasBgp || what !== 'routing');
+  const rights = [
+    ...egressWatches,
+    ...(hasBgp ? bgpWatches : []),
+    ...writes.flatMap((what) => writeRights[what]),
+    ...(setup.way.isShadow ? [] : [eventRight]),
+  ];
+  const asked = writes.includes('routing') ? [...rights, referenceRight] : rights;
   const answers = await Promise.all(
     asked.map((right) => cluster.request(reviewOf(release, right, frrNamespace), signal)),
   );
@@ -68,7 +74,10 @@ export async function rightsFinding(
   if (missing.length > 0)
     return problem(check, list(missing), 'run helm upgrade, which restores the roles and bindings');
   if (answers.every(({ body }) => property(body, 'status', 'allowed') === true))
-    return ok(check, 'the watcher may read, the publisher may write');
+    return ok(
+      check,
+      `the watcher may read${setup.way.isShadow ? '' : ', the publisher may write'}`,
+    );
   const detail = 'the publisher may not withdraw a networkRef, so it advertises none';
   return { check, state: 'warning', detail, advice: 'give it that right (docs/guide/bgp.md)' };
 }

@@ -5,6 +5,7 @@
 import { resourceKinds } from './apis.ts';
 import { type Event, type ServiceName, serviceNames, type StoredEvent } from './event.ts';
 import { isToken, topicOf } from './subject.ts';
+import { allWays } from '../ways.ts';
 
 /** The component that may write each kind of event; `TooLarge` may come from all. */
 export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, ServiceName>> = {
@@ -78,7 +79,7 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
   ['desired', new Set(['present', 'absent', 'unmanaged'])],
   ['probing', new Set(['off', 'tcp', 'grpc'])],
   ['action', new Set(['remove', 'keep', 'restore'])],
-  ['beside', new Set(['assist', 'pools'])],
+  ['beside', new Set(allWays.flatMap(({ beside }) => beside ?? []))],
 ];
 
 /** A date cannot be later, in milliseconds since 1970. */

@@ -8,6 +8,7 @@ import type { AwsFact } from './aws.ts';
 import type { BgpFact, ObservedCondition } from './bgp.ts';
 import type { MachineFact } from './machine.ts';
 import type { SelectionFact } from './selection.ts';
+import type { Beside } from '../ways.ts';
 
 /** A Node as far as Sluice needs it (rule E3). */
 export interface Node {
@@ -115,12 +116,6 @@ export interface InstallationPod {
 
 /** How the watcher probes: `off` means that every node counts as reachable. */
 export type Probing = 'off' | 'tcp' | 'grpc';
-
-/**
- * Ways to work beside the controller of OVN-Kubernetes. `assist`: it assigns, and Sluice takes the
- * label from failed nodes. `pools`: Sluice assigns, and it only gives the marks.
- */
-export type Beside = 'assist' | 'pools';
 
 /**
  * `without-cloud`: aws-sync is not installed. `off`: neither is bgp, and the events about BGP

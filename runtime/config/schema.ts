@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { oldProbeCount } from '../../adapters/old-names.ts';
 import { FRR_NAMESPACE } from '../../core/kinds.ts';
+import { wayNames } from '../../core/ways.ts';
 import {
   cidrs,
   count,
@@ -63,7 +64,7 @@ export const environment = {
   takeOver: setting(
     'SLUICE_TAKE_OVER',
     'Whether Sluice replaces the built-in EgressIP controller, or works beside it (assist, pools).',
-    oneOf('ask', 'confirmed', 'never', 'assist', 'pools'),
+    oneOf(...wayNames),
     'ask',
   ),
   platformType: setting(

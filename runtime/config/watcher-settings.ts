@@ -1,6 +1,7 @@
 /** The settings of the watcher, the same for a cluster and for a rehearsal. */
-import type { Beside, BgpLimit, Probing } from '../../core/events/fact.ts';
+import type { BgpLimit, Probing } from '../../core/events/fact.ts';
 import { readSelector, type Selector } from '../../core/selector.ts';
+import { type Beside, wayOf } from '../../core/ways.ts';
 import type { Config } from './config.ts';
 import { type ProbeSettings, tuningOf } from './probe-file.ts';
 
@@ -35,5 +36,5 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   frrNamespace: config.frrNamespace,
   clusterCidrs: config.clusterCidrs.map(({ address, bits }) => `${address.text}/${bits}`),
   platform: config.platformType === '' ? undefined : config.platformType,
-  beside: config.takeOver === 'assist' || config.takeOver === 'pools' ? config.takeOver : undefined,
+  beside: wayOf(config.takeOver, config.mode).beside,
 });

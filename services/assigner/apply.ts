@@ -81,7 +81,10 @@ function observeEgressIP(state: State, seen: EgressIP, cause: Cause): void {
   else state.rebalancers.delete(egressIP);
   const wasInvalid = egressIP.group?.selector.problem !== undefined;
   // The built-in controller knows only the default selector.
-  state.joinGroup(egressIP, compile(state.beside === 'assist' ? undefined : seen.nodeSelector));
+  state.joinGroup(
+    egressIP,
+    compile(state.roles.chooses === 'built-in' ? undefined : seen.nodeSelector),
+  );
   // An EgressIP with an invalid selector owns no address (`ownerOf`).
   if (wasInvalid !== (egressIP.group?.selector.problem !== undefined))
     for (const address of egressIP.requested.keys()) {

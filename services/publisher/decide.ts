@@ -68,9 +68,9 @@ const read = (state: State, target: Target): Action | undefined =>
   isShadowed(state, target.kind) ? undefined : startRead(state, target);
 
 /** Not before it is known where the status of an EgressIP is. BGP routing is first in the queue. */
-function isWritable({ mode, statusSubresource }: State, { writeClass }: Target): boolean {
+function isWritable(state: State, { writeClass }: Target): boolean {
   const isRouting = writeClass === 'routing' || writeClass === 'routingStatus';
-  return isRouting || mode !== 'enforce' || statusSubresource !== undefined;
+  return isRouting || !state.mayWrite('statuses') || state.statusSubresource !== undefined;
 }
 
 /** Kubernetes Events come after all writes, except those that are slow or keep failing. */

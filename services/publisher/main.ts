@@ -12,11 +12,11 @@ import { FailureLog } from './report/failures.ts';
 import { evidencePaths, objectionsOf } from './report/objections.ts';
 import { poolsPaths, poolsRefusals, takeOverRefusals } from './report/refusals.ts';
 import { publisher } from './service.ts';
-import type { Mode } from './state/state.ts';
+import { type Way, wayOf } from '../../core/ways.ts';
 
 /** In `pools` the other controller and its CRD are expected. */
-const evidenceOf = (way: string, platform: string): Evidence =>
-  way === 'pools'
+const evidenceOf = ({ needs }: Way, platform: string): Evidence =>
+  needs === 'status-policy'
     ? { paths: poolsPaths, objections: () => [], refusals: (all) => poolsRefusals(all, platform) }
     : { paths: evidencePaths, objections: objectionsOf, refusals: takeOverRefusals };
 
@@ -30,15 +30,12 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   // A client of its own, so that the question never waits behind slow writes.
   const healthCluster = await clusterOf(config, (sentence) => kubernetesHealth.trouble(sentence));
   const clock = openClock();
+  const way = wayOf(config.takeOver, config.mode);
   // In shadow mode nothing is written, so no write can rest on an older copy of the log.
-  const name = config.mode === 'shadow' ? '' : config.logRecord;
+  const name = way.isShadow ? '' : config.logRecord;
   const record = new CheckpointWriter(name, cluster, logger);
-  const { takeOver, logRecord } = config;
-  const leaves = config.mode === 'enforce' && takeOver === 'never';
-  const assists = config.mode === 'enforce' && takeOver === 'assist';
-  const mode: Mode = leaves ? 'routing' : assists ? 'assist' : config.mode;
-  const evidence = evidenceOf(takeOver, config.platformType);
-  const options = { mode, way: takeOver, record: logRecord };
+  const evidence = evidenceOf(way, config.platformType);
+  const options = { way, record: config.logRecord };
   const firstWrite = new FirstWrite(options, cluster, evidence, logger);
   const perform = publisherPerform(
     record.watching(trace?.watching(cluster) ?? cluster),
@@ -48,7 +45,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   const failures = new FailureLog();
   return {
     service: publisher({
-      mode,
+      way,
       quietMs: 500,
       frrNamespace: config.frrNamespace,
       isBgpOff: config.bgp === 'off',

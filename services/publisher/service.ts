@@ -1,5 +1,6 @@
 /** The publisher: the only component that writes to the cluster. It writes only what differs. */
 import type { Metric, Service } from '../../core/service.ts';
+import { type Way, wayOf } from '../../core/ways.ts';
 import { apply } from './apply.ts';
 import { decide } from './decide.ts';
 import { observe } from './observe.ts';
@@ -7,11 +8,10 @@ import type { Action, Input } from './reconcile/actions.ts';
 import { publisherMetrics } from './report/metrics.ts';
 import { gauge } from './state/counters.ts';
 import type { Hold } from './report/refusals.ts';
-import type { Mode } from './state/state.ts';
 import { initialState, type State } from './targets/kinds.ts';
 
 export interface Settings {
-  readonly mode: Mode;
+  readonly way: Way;
   /** Events are recorded when nothing was written for this long: statuses come first. */
   readonly quietMs?: number;
   readonly frrNamespace?: string;
@@ -24,15 +24,18 @@ export interface Settings {
 }
 
 /** In shadow mode it performs no action: nothing is written to the cluster. */
-export function publisher(settings: Settings = { mode: 'enforce' }): Service<State, Input, Action> {
-  const { mode, quietMs = 0, frrNamespace, isBgpOff = false, hold = () => undefined } = settings;
+export function publisher(
+  settings: Settings = { way: wayOf('ask') },
+): Service<State, Input, Action> {
+  const { way, quietMs = 0, frrNamespace, isBgpOff = false, hold = () => undefined } = settings;
   return {
     name: 'publisher',
     subscribes: ['watcher', 'assigner', 'bgp', 'aws-sync', 'publisher'],
     ignores: ['namespacelabels'],
     eager: true,
     initialState() {
-      const state = initialState(hold() === undefined ? mode : 'routing', quietMs, frrNamespace);
+      const state = initialState(way, quietMs, frrNamespace);
+      state.isHeld = hold() !== undefined;
       state.isBgpOff = state.staysWithoutBgp = isBgpOff;
       state.restoresAlways = settings.restoresAlways ?? true;
       return state;
@@ -43,7 +46,7 @@ export function publisher(settings: Settings = { mode: 'enforce' }): Service<Sta
     decide,
     metrics: (state) => [...publisherMetrics(state), ...holdMetrics(hold())],
     notReadyReason: (state) =>
-      state.mode === 'enforce' && state.statusSubresource === undefined
+      state.mayWrite('statuses') && state.statusSubresource === undefined
         ? 'the EgressIP CRD to be installed'
         : '',
   };

@@ -1,7 +1,8 @@
 /** The settings, inputs and actions of the watcher. */
-import type { Beside, BgpLimit, Probing } from '../../core/events/fact.ts';
+import type { BgpLimit, Probing } from '../../core/events/fact.ts';
 import type { ProbeAnswer, ProbePath, ProbeRequest, WatchEvent } from '../../core/ports.ts';
 import type { Selector } from '../../core/selector.ts';
+import type { Beside } from '../../core/ways.ts';
 
 /** Settings that can change while the watcher runs. */
 export interface Tuning {

@@ -3,6 +3,7 @@ import { EGRESSIP_MARK } from '../../core/annotations.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import { isSelectorHidden } from '../../core/selector.ts';
 import type { Metric } from '../../core/service.ts';
+import { rolesOf } from '../../core/ways.ts';
 import type { State } from './state.ts';
 
 export function* watcherMetrics(state: State): Generator<Metric> {
@@ -33,7 +34,9 @@ export function* watcherMetrics(state: State): Generator<Metric> {
     'egressip_selectors_hidden',
     'EgressIPs whose egressNodeSelector has vanished with the CRD. Sluice does not write them.',
     // With assist, no selector has an effect.
-    state.settings.beside === 'assist' ? 0 : egressIPs.filter(isSelectorHidden).length,
+    rolesOf(state.settings.beside).chooses === 'built-in'
+      ? 0
+      : egressIPs.filter(isSelectorHidden).length,
   );
 }
 

@@ -1,7 +1,7 @@
 /** From the silence of a node to the last moved status, beside the built-in controller. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
-import type { Beside } from '../../core/events/fact.ts';
+import type { Beside } from '../../core/ways.ts';
 import { assignable, Site } from '../cluster/beside-site.ts';
 import { median, range } from './measure.ts';
 import type { Row } from './row.ts';

@@ -9,6 +9,7 @@ import {
 } from '../../analysis/check.ts';
 import { installFinding } from '../../cli/check/install.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
+import { wayOf } from '../../core/ways.ts';
 
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';
 const crd = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/egressips.k8s.ovn.org';
@@ -39,7 +40,7 @@ type Answer = readonly [string, KubeAnswer];
 
 /** The states by check, after some answers are replaced. */
 const statesIn = (setup: Partial<Setup>, ...others: readonly Answer[]): string => {
-  const all = { publisher, way: 'ask', ...setup };
+  const all = { publisher, way: wayOf('ask'), ...setup };
   const found = clusterFindings(new Map([...good, ...others]), all, Date.now());
   const bad = found.filter(({ state }) => state !== 'ok');
   return bad.map(({ check, state }) => `${check}: ${state}`).join();
@@ -67,17 +68,20 @@ describe('sluice check beside the built-in controller', () => {
   ];
 
   it('accepts its CRD and its policy, except for a takeover', () => {
-    for (const way of ['assist', 'pools', 'never'])
-      assert.equal(statesIn({ way }, ...platform, ...keepsStatus), '', way);
-    assert.equal(statesIn({ way: 'confirmed' }, ...platform).match(/problem/g)?.length, 3);
+    for (const way of ['assist', 'pools', 'never'] as const)
+      assert.equal(statesIn({ way: wayOf(way) }, ...platform, ...keepsStatus), '', way);
+    assert.equal(statesIn({ way: wayOf('confirmed') }, ...platform).match(/problem/g)?.length, 3);
   });
 
   it('finds a way that cannot work', () => {
-    assert.equal(statesIn({ way: 'assist' }), 'other EgressIP controllers: problem');
-    assert.equal(statesIn({ way: 'pools' }, builtIn), 'platform: problem');
+    assert.equal(statesIn({ way: wayOf('assist') }), 'other EgressIP controllers: problem');
+    assert.equal(statesIn({ way: wayOf('pools') }, builtIn), 'platform: problem');
     const aws = [builtIn, openShift('AWS'), ...keepsStatus];
-    assert.equal(statesIn({ way: 'pools' }, ...aws), 'platform: problem');
-    assert.equal(statesIn({ way: 'confirmed' }, openShift('AWS', 'External')), 'platform: problem');
+    assert.equal(statesIn({ way: wayOf('pools') }, ...aws), 'platform: problem');
+    assert.equal(
+      statesIn({ way: wayOf('confirmed') }, openShift('AWS', 'External')),
+      'platform: problem',
+    );
   });
 
   it('fails if that controller has no ready pod, or has let its lease lapse', () => {
@@ -89,10 +93,10 @@ describe('sluice check beside the built-in controller', () => {
       }),
     ];
     const failed = 'other EgressIP controllers: problem';
-    assert.equal(statesIn({ way: 'assist' }, dead), failed);
-    assert.equal(statesIn({ way: 'assist' }, builtIn, lease(200_000)), failed);
-    assert.equal(statesIn({ way: 'assist' }, lease(200_000)), failed);
-    assert.equal(statesIn({ way: 'assist' }, builtIn, lease(20_000)), '');
+    assert.equal(statesIn({ way: wayOf('assist') }, dead), failed);
+    assert.equal(statesIn({ way: wayOf('assist') }, builtIn, lease(200_000)), failed);
+    assert.equal(statesIn({ way: wayOf('assist') }, lease(200_000)), failed);
+    assert.equal(statesIn({ way: wayOf('assist') }, builtIn, lease(20_000)), '');
   });
 
   it('finds a label that is still removed after assist', () => {
@@ -102,8 +106,8 @@ describe('sluice check beside the built-in controller', () => {
     };
     const items = [{ metadata: { name: 'a', annotations } }];
     const nodes: Answer = ['/api/v1/nodes?limit=500', answer(200, { items })];
-    assert.equal(statesIn({ way: 'assist' }, builtIn, nodes), '');
-    assert.equal(statesIn({ way: 'never' }, builtIn, nodes), 'labels of nodes: problem');
+    assert.equal(statesIn({ way: wayOf('assist') }, builtIn, nodes), '');
+    assert.equal(statesIn({ way: wayOf('never') }, builtIn, nodes), 'labels of nodes: problem');
   });
 });
 

@@ -5,6 +5,7 @@ import { Failure } from '../../cli/shared/failure.ts';
 import type { Decision } from '../../core/events/decision.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Item } from '../../core/events/fact.ts';
+import { wayOf } from '../../core/ways.ts';
 import { frr, routing, settled } from '../services/publisher/bgp-scene.ts';
 import { routingHarness } from '../services/publisher/harness.ts';
 import { egressIP } from './scene.ts';
@@ -71,7 +72,7 @@ describe('sluice diff', () => {
   });
 
   it('shows an object that Sluice would create as present, and as `made` in JSON', async () => {
-    const bench = routingHarness('shadow');
+    const bench = routingHarness(wayOf('ask', 'shadow'));
     bench.receive('bgp', frr());
     const shown = async (output: 'table' | 'json'): Promise<string> => {
       const screen = screenAt(0);

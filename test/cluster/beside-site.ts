@@ -10,7 +10,7 @@ import {
   type Labels,
   PRIMARY_IFADDR,
 } from '../../core/annotations.ts';
-import type { Beside } from '../../core/events/fact.ts';
+import type { Beside } from '../../core/ways.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
 import { egressIPObject, egressIPs, nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { type Audited, auditedIn } from '../../dev/controlplane/audit.ts';

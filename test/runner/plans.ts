@@ -30,7 +30,7 @@ const computing: readonly string[] = [
   'simulator/**',
   '{analysis,cli,core,services,simulation}/**',
   '*',
-  'chart/{alerts,olm,post-render,template}.test.ts',
+  'chart/{alerts,olm,post-render,rights-by-way,template}.test.ts',
 ];
 
 /**
@@ -82,7 +82,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   test: {
     hasChecks: true,
     patterns: [
-      'chart/{olm,post-render,template}.test.ts',
+      'chart/{olm,post-render,rights-by-way,template}.test.ts',
       'simulator/sample.test.ts',
       ...onceOnServers,
       ...withoutServers,

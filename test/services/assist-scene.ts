@@ -5,18 +5,18 @@ import { DRAIN, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.
 import { serviceNames, type StoredEvent } from '../../core/events/event.ts';
 import { property } from '../../core/json.ts';
 import { EVENTS, NODES } from '../../core/kinds.ts';
+import { type Way, wayOf } from '../../core/ways.ts';
 import { publisherPerform, publisherSources } from '../../services/publisher/adapter.ts';
 import { publisher } from '../../services/publisher/service.ts';
-import type { Mode } from '../../services/publisher/state/state.ts';
 import type { SimulatedCloud } from '../../simulation/cloud.ts';
 import { egressServices, simulated, usualSettings } from '../../simulation/services.ts';
 import { logOf, screenAt } from '../cli/stage.ts';
 import { BuiltInScene } from '../simulation/built-in-scene.ts';
 
 export class AssistScene extends BuiltInScene {
-  constructor(mode: Mode = 'assist', cloud?: SimulatedCloud, restoresAlways = true) {
+  constructor(way: Way = wayOf('assist'), cloud?: SimulatedCloud, restoresAlways = true) {
     const others = egressServices({ ...usualSettings, beside: 'assist' }).slice(0, 2);
-    const publishing = simulated(publisher({ mode, restoresAlways }), ({ cluster, clock }) => ({
+    const publishing = simulated(publisher({ way, restoresAlways }), ({ cluster, clock }) => ({
       sources: publisherSources(cluster, clock),
       perform: publisherPerform(cluster, clock),
     }));

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { EGRESS_ASSIGNABLE, EGRESS_IPCONFIG, REMOVED_LABEL } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import { INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { wayOf } from '../../core/ways.ts';
 import { readiness } from '../../dev/cluster/objects.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { labelled } from '../simulation/built-in-scene.ts';
@@ -231,7 +232,7 @@ describe('assist', function () {
 
   describe('on a cloud', () => {
     async function beginWith(capacity: number): Promise<void> {
-      scene = new AssistScene('assist', new SimulatedCloud({ delayMs: 1_000 }));
+      scene = new AssistScene(wayOf('assist'), new SimulatedCloud({ delayMs: 1_000 }));
       scene.cluster.set(INFRASTRUCTURES, 'cluster', { status: { platform: 'AWS' } });
       const node = (name: string, ipv4: number): void => {
         const config = [{ ifaddr: { ipv4: '10.0.0.0/16' }, capacity: { ipv4 } }];
@@ -261,13 +262,13 @@ describe('assist', function () {
     });
   });
 
-  for (const [mode, restoresAlways, labels] of [
+  for (const [way, restoresAlways, labels] of [
     ['assist', false, 'a b c'],
-    ['enforce', true, 'a b c'],
-    ['enforce', false, 'a b (c)'],
+    ['ask', true, 'a b c'],
+    ['ask', false, 'a b (c)'],
   ] as const)
-    it(`ends with ${labels} in the mode ${mode}, restoring always: ${restoresAlways}`, async () => {
-      scene = new AssistScene(mode, undefined, restoresAlways);
+    it(`ends with ${labels} in the way ${way}, restoring always: ${restoresAlways}`, async () => {
+      scene = new AssistScene(wayOf(way), undefined, restoresAlways);
       scene.node('c', { annotations: { [REMOVED_LABEL]: '' } });
       await begin('a', 'b');
       const isLeft = labels.includes('(');
@@ -276,9 +277,9 @@ describe('assist', function () {
       assert.equal(/no right on nodes; set the label yourself/.test(summaries.join()), isLeft);
     });
 
-  for (const mode of ['shadow', 'routing', 'enforce'] as const)
-    it(`writes nothing with a publisher in the mode ${mode}, as during a rollout`, async () => {
-      scene = new AssistScene(mode);
+  for (const way of [wayOf('assist', 'shadow'), wayOf('never'), wayOf('ask')])
+    it(`writes nothing with a publisher in ${way.isShadow ? 'shadow' : way.name}`, async () => {
+      scene = new AssistScene(way);
       await begin('a', 'b');
       await cut('a');
       await scene.advance(15_000);

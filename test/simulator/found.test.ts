@@ -62,7 +62,7 @@ describe('an object that is created and deleted before the watcher reports it', 
   });
 
   it('is deleted although the decision arrives before the fact (seed 6)', () => {
-    const state = publisher({ mode: 'enforce' }).initialState();
+    const state = publisher().initialState();
     const { decision } = wanted;
     const absent = { ...decision, desired: 'absent', uid: 'first' } as const;
     const summary = { stream: 'bgp', sequence: 1, atMs: 0, causes: [], summary: '' } as const;

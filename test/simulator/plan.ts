@@ -1,5 +1,5 @@
 /** The plan of one seed: the cluster, the faults, and the steps of users. */
-import type { Beside } from '../../core/events/fact.ts';
+import type { Beside } from '../../core/ways.ts';
 import { draw, type Draw } from './draw.ts';
 import {
   type TimedFault,

@@ -8,6 +8,7 @@ import type { ServiceName } from '../../core/events/event.ts';
 import { NODES } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober } from '../../core/ports.ts';
 import type { Dependency, Service } from '../../core/service.ts';
+import { wayOf } from '../../core/ways.ts';
 import { CheckpointWriter } from '../../services/publisher/adapters/checkpoint.ts';
 import { apiDependency, silenceOf } from '../../runtime/dependency-health.ts';
 import type { Lease } from '../../runtime/lease.ts';
@@ -70,10 +71,10 @@ const rows: readonly Row[] = [
     paceMs: 15,
   })),
   row('publisher', ({ cluster, clock, logger, shape }) => {
-    const mode = shape.beside === 'assist' ? 'assist' : 'enforce';
+    const way = wayOf(shape.beside ?? 'ask');
     const record = new CheckpointWriter(RECORD, cluster, logger);
     return {
-      service: dated(publisher({ mode, quietMs: 500 })),
+      service: dated(publisher({ way, quietMs: 500 })),
       paceMs: 50,
       sources: publisherSources(cluster, clock),
       perform: busyPerform(record.watching(cluster), clock),

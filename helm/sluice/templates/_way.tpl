@@ -9,6 +9,17 @@ shadow
 {{- end -}}
 {{- end -}}
 
+{{/* What the publisher writes, as words. test/chart/rights-by-way.test.ts compares this with core/ways.ts. */}}
+{{- define "sluice.writes" -}}
+{{- $writes := dict
+  "ask" "statuses cloud routing"
+  "confirmed" "statuses cloud routing"
+  "never" "routing"
+  "assist" "labels routing"
+  "pools" "statuses routing" -}}
+{{ get $writes (include "sluice.way" .) }}
+{{- end -}}
+
 {{/* The way of the installed release. Empty for charts up to 0.2.0, and if Helm sees none. */}}
 {{- define "sluice.installedWay" -}}
 {{- $name := printf "%s-config" (include "sluice.fullname" .) -}}

@@ -1,7 +1,7 @@
 {{- if include "sluice.watchesMachines" . }}
 {{- $root := . }}
 {{- $verbs := dict "watcher" (list "list" "watch") }}
-{{- $_ := set $verbs "publisher" (ternary (list "get") (list "get" "patch") (eq (include "sluice.way" .) "shadow")) }}
+{{- $_ := set $verbs "publisher" (ternary (list "get" "patch") (list "get") (has "routing" (include "sluice.writes" . | splitList " "))) }}
 {{- range $component, $own := $verbs }}
 {{- $name := printf "%s-%s" (include "sluice.fullname" $root) $component }}
 {{- $labels := include "sluice.labels" (dict "root" $root "component" $component) }}

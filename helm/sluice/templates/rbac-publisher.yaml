@@ -1,6 +1,7 @@
 {{- $full := include "sluice.fullname" . }}
 {{- $names := dict "root" . "component" "publisher" }}
-{{- $takeOver := .Values.config.SLUICE_TAKE_OVER | default "ask" }}
+{{- $writes := include "sluice.writes" . | splitList " " }}
+{{- $routes := and .Values.bgp.enabled (has "routing" $writes) }}
 # Only the publisher writes to the cluster. It knows the names from the log, so it needs no list or watch.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -8,13 +9,13 @@ metadata:
   name: {{ $full }}-publisher
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 rules:
-  {{- if eq (include "sluice.way" .) "assist" }}
+  {{- if has "labels" $writes }}
   # policies/publisher-assist.yaml limits this to one label.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, patch]
   {{- end }}
-  {{- if eq $takeOver "assist" }}
+  {{- if not (has "statuses" $writes) }}
   - apiGroups: [k8s.ovn.org]
     resources: [egressips]
     verbs: [get]
@@ -26,13 +27,13 @@ rules:
     resources: [egressips/status]
     verbs: [patch]
   {{- end }}
-  {{- if not (has $takeOver (list "assist" "pools")) }}
+  {{- if has "cloud" $writes }}
   - apiGroups: [cloud.network.openshift.io]
     resources: [cloudprivateipconfigs]
     verbs: [get, create, patch, delete]
   {{- end }}
   {{- include "sluice.evidenceRules" . | nindent 2 }}
-  {{- if .Values.bgp.enabled }}
+  {{- if $routes }}
   - apiGroups: [operator.openshift.io]
     resources: [networks]
     resourceNames: [cluster]
@@ -75,6 +76,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ $full }}-publisher
     namespace: {{ .Release.Namespace }}
+{{- if ne (include "sluice.way" .) "shadow" }}
 ---
 # Events of cluster-scoped objects are in `default`.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -102,8 +104,9 @@ subjects:
   - kind: ServiceAccount
     name: {{ $full }}-publisher
     namespace: {{ .Release.Namespace }}
+{{- end }}
 ---
-# The log checkpoint (ADR 31).
+# The log checkpoint (ADR 31), and the record of a takeover, which shadow mode deletes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -130,7 +133,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ $full }}-publisher
     namespace: {{ .Release.Namespace }}
-{{- if .Values.bgp.enabled }}
+{{- if $routes }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

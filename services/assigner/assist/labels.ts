@@ -33,7 +33,7 @@ export function trackLabel(state: State, node: NodeState, cause: Cause | undefin
   const { label } = node;
   const trouble = troubleOf(node);
   if (trouble !== label.trouble) Object.assign(label, { trouble, cause, sinceMs: state.nowMs });
-  const isTroubled = state.beside === 'assist' && trouble !== '' && hasLabel(node);
+  const isTroubled = state.roles.chooses === 'built-in' && trouble !== '' && hasLabel(node);
   if (isTroubled || hasRecord(node) || isOpen(label.decided)) state.steered.add(node);
 }
 
@@ -90,7 +90,7 @@ const isDrainable = (node: NodeState): boolean => node.draining && node.usable;
 function decisionOn(state: State, node: NodeState, others: OtherNodes): LabelDecision | undefined {
   if (!hasLabel(node) && !hasRecord(node)) return undefined;
   const { condition, label } = node;
-  if (state.beside !== 'assist') return restoration(node, 'is no longer steered by Sluice');
+  if (state.roles.chooses === 'sluice') return restoration(node, 'is no longer steered by Sluice');
   if (isDrainable(node)) {
     const because = `is drained: ${describeDrain(node.drainReason)}`;
     return removal(because, others.needOfDrained(node));

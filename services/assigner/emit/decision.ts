@@ -161,7 +161,7 @@ function markFor(
   { name, observed, decided }: EgressIPState,
 ): { readonly mark: number; readonly serial: number } {
   // The cluster manager gives the marks: a decision only repeats the one on the object.
-  if (state.beside !== undefined)
+  if (state.roles.marks === 'built-in')
     return { mark: readMark(observed?.annotations[EGRESSIP_MARK] ?? '') ?? 0, serial: 0 };
   const known = state.marks.markOf(name);
   if (known !== undefined)

@@ -1,9 +1,10 @@
 /** The state of the assigner: nodes, EgressIPs, who has which address, and the current cycle. */
 import type { Cause } from '../../../core/events/event.ts';
-import type { Beside, CloudPrivateIPConfig, Probing } from '../../../core/events/fact.ts';
+import type { CloudPrivateIPConfig, Probing } from '../../../core/events/fact.ts';
 import { MultiMap } from '../../../core/collections/multimap.ts';
 import { Timers } from '../../../core/collections/timers.ts';
 import type { Selector } from '../../../core/selector.ts';
+import { type Beside, type Roles, rolesOf } from '../../../core/ways.ts';
 import { Cycle } from './cycle.ts';
 import { EgressIPState, type Failure, NodeState, type SelectorGroup } from './entities.ts';
 import { Marks } from './marks.ts';
@@ -67,9 +68,13 @@ export class State {
     this.settings = settings;
   }
 
+  get roles(): Roles {
+    return rolesOf(this.beside);
+  }
+
   /** Whether decisions repeat what the built-in controller has chosen. */
   get follows(): boolean {
-    return this.beside === 'assist' && !this.predicts;
+    return this.roles.chooses === 'built-in' && !this.predicts;
   }
 
   /** From now on, it decides as the built-in controller probably would. */

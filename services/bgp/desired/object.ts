@@ -9,7 +9,7 @@ import {
   type Labels,
   MANAGED_BY,
 } from '../../../core/annotations.ts';
-import { differencesOf } from '../../../core/difference.ts';
+import { differencesOf } from '../../../core/collections/difference.ts';
 import type { ManagedKind, ManagedObject } from '../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../core/json.ts';
 import { isFrrName } from '../../../core/kube-object.ts';

@@ -8,11 +8,11 @@ import {
   type KubeRequest,
   StaleWriter,
 } from '../../../core/ports.ts';
+import type { Way } from '../../../core/ways.ts';
 import type { Check } from '../../../runtime/health.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 import { isDoubt, type Objection, objectionsText } from '../report/objections.ts';
 import type { Hold } from '../report/refusals.ts';
-import type { Mode } from '../state/state.ts';
 import { configMapPath } from './checkpoint.ts';
 
 type Answers = ReadonlyMap<string, KubeAnswer>;
@@ -26,10 +26,7 @@ export interface Evidence {
 }
 
 interface FirstWriteOptions {
-  /** Only `enforce` writes EgressIPs. */
-  readonly mode: Mode;
-  /** SLUICE_TAKE_OVER. */
-  readonly way: string;
+  readonly way: Way;
   /** `namespace/name` of the ConfigMap that remembers the first write, or ''. */
   readonly record: string;
   /** An operator may put the other controller or the old CRD back at any time. */
@@ -92,7 +89,8 @@ export class FirstWrite {
       return [{ name, ok: false, needsPerson: true, state: sentenceOf(this.#hold) }];
     if (this.#found === undefined) return [];
     const { objections } = this.#found;
-    if (this.#options.way === 'pools') return [{ name, ok: true, state: 'the policy exists' }];
+    if (this.#options.way.needs === 'status-policy')
+      return [{ name, ok: true, state: 'the policy exists' }];
     if (objections.length === 0) return [{ name, ok: true, state: 'none found' }];
     const ok = this.#unaccepted(objections).every(({ kind }) => kind === 'rollout');
     const state = `writing, although ${objectionsText(objections)}`;
@@ -101,8 +99,8 @@ export class FirstWrite {
 
   /** Decides before each start of the service. */
   async check(signal: AbortSignal): Promise<void> {
-    const { mode, way } = this.#options;
-    const writes = mode === 'enforce';
+    const { way } = this.#options;
+    const writes = way.writes.includes('statuses');
     const [data, found] = await Promise.all([
       this.#recorded(signal),
       writes ? this.#find(signal) : undefined,
@@ -111,7 +109,7 @@ export class FirstWrite {
     const isOld = hasOldCheckpoint(data);
     const enforced = data[ENFORCES] === 'true' || (isOld && data[ENFORCES] === undefined);
     this.#found = found;
-    if (found === undefined || way === 'pools') {
+    if (found === undefined || way.needs === 'status-policy') {
       // Another controller may take over now, so the next takeover looks again.
       if (enforced) this.#remember({ [ENFORCES]: isOld ? 'false' : null, [ACCEPTED]: null });
       this.#hold = found && this.#holdOf(found, false);
@@ -150,7 +148,7 @@ export class FirstWrite {
   #takeOver(found: Found, enforced: boolean, recorded: string): void {
     const { way } = this.#options;
     const record = parseJson(recorded);
-    const confirms = way === 'confirmed' && property(record, 'way') !== way;
+    const confirms = way.confirms && property(record, 'way') !== way.name;
     const acceptsAll = confirms || (enforced && record === undefined);
     const mayBegin = found.refusals.length === 0 && (confirms || found.objections.length === 0);
     const before = listOf(property(record, 'objections')).map(textOf);
@@ -168,7 +166,7 @@ export class FirstWrite {
     this.#hold = this.#holdOf(found, wasHeld);
     if (this.#accepted === undefined) return;
     const held = this.#hold !== undefined;
-    const text = JSON.stringify({ way: this.#options.way, objections: this.#accepted, held });
+    const text = JSON.stringify({ way: this.#options.way.name, objections: this.#accepted, held });
     if (text !== this.#recordedText) this.#remember({ [ENFORCES]: 'true', [ACCEPTED]: text });
     this.#recordedText = text;
   }

@@ -1,15 +1,10 @@
 /** The state that all kinds share. Each kind adds its own, in `targets/<kind>/state.ts`. */
 import type { NewEvent } from '../../../core/events/event.ts';
+import type { Way, Written } from '../../../core/ways.ts';
 import { Counters } from './counters.ts';
 import { type Lane, type Lanes, newLanes } from './lanes.ts';
 import type { Retry } from './retry.ts';
 import type { Target } from './target.ts';
-
-/**
- * `shadow` writes nothing and reports what it would have written; `routing` does so for egress IPs
- * alone, and writes what BGP routing needs. `assist` also writes the label of nodes.
- */
-export type Mode = 'enforce' | 'shadow' | 'routing' | 'assist';
 
 /** The longest wait of any target: for the next attempt, or for the end of a conflict. */
 const LONGEST_WAIT_MS = 60_000;
@@ -22,7 +17,9 @@ const EARLY_GAP_MS = 25;
 const FAILING_MS = 1_000;
 
 export class SharedState {
-  readonly mode: Mode;
+  readonly way: Way;
+  /** Only BGP routing is written, whatever the way allows. */
+  isHeld = false;
   /** How long nothing must have been written before Kubernetes Events are recorded. */
   readonly quietMs: number;
   /** The running Deployment of bgp-cloud-connector: BGP routing is only compared (ADR 62). */
@@ -50,9 +47,13 @@ export class SharedState {
   #wakeMs = Infinity;
   readonly #queues = Object.values(this.lanes).map(({ queue }: Lane<unknown>) => queue);
 
-  constructor(mode: Mode, quietMs: number) {
-    this.mode = mode;
+  constructor(way: Way, quietMs: number) {
+    this.way = way;
     this.quietMs = quietMs;
+  }
+
+  mayWrite(what: Written): boolean {
+    return this.way.writes.includes(what) && (what === 'routing' || !this.isHeld);
   }
 
   /** When the service must decide again; Infinity = nothing waits for a time. */

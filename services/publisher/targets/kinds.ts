@@ -1,7 +1,8 @@
 /** The kinds of objects, and the state that they have together. A kind follows those it imports. */
 import { must } from '../../../core/assert.ts';
+import type { Way } from '../../../core/ways.ts';
 import type { AnyTargetKind, Kind } from '../reconcile/kind.ts';
-import { type Mode, SharedState } from '../state/state.ts';
+import { SharedState } from '../state/state.ts';
 import type { Target } from '../state/target.ts';
 import { bgpObjectKind } from './bgp-object/kind.ts';
 import { bgpStatusKind } from './bgp-status/kind.ts';
@@ -11,7 +12,6 @@ import { machineKind } from './machine/kind.ts';
 import { nodeKind } from './node/kind.ts';
 import { selectionKind } from './selection/kind.ts';
 
-/** In the mode `routing` these are only compared. */
 export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind, selectionKind] as const;
 export const routingKinds = [bgpObjectKind, bgpStatusKind, machineKind] as const;
 
@@ -26,9 +26,9 @@ export type State = SharedState & All<ReturnType<Listed['initialState']>>;
 
 export const allKinds: readonly Kind<object, State>[] = [...egressKinds, ...routingKinds];
 
-export const initialState = (mode: Mode, quietMs: number, frrNamespace?: string): State =>
+export const initialState = (way: Way, quietMs: number, frrNamespace?: string): State =>
   Object.assign(
-    new SharedState(mode, quietMs),
+    new SharedState(way, quietMs),
     ...allKinds.map((kind) => kind.initialState(frrNamespace)),
   );
 
@@ -46,7 +46,10 @@ export const isSwitchedOff = ({ isBgpOff }: SharedState, kind: string): boolean 
   isBgpOff && !egressNames.has(kind);
 
 /** Whether objects of this kind are at most compared, and not written. */
-export const isShadowed = ({ mode, successor, isBgpOff }: SharedState, kind: string): boolean =>
-  mode === 'shadow' ||
-  ((successor !== undefined || isBgpOff) && !egressNames.has(kind)) ||
-  (mode !== 'enforce' && egressNames.has(kind) && !(mode === 'assist' && kind === 'node'));
+export function isShadowed(state: SharedState, kind: string): boolean {
+  if (!egressNames.has(kind))
+    return !state.mayWrite('routing') || state.successor !== undefined || state.isBgpOff;
+  // Where Sluice assigns, it returns a label that assist has removed, or says that it cannot.
+  if (kind === 'node' && state.mayWrite('labels')) return false;
+  return !state.mayWrite('statuses');
+}

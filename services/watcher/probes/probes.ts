@@ -8,6 +8,7 @@ import {
   primaryIfaddr,
 } from '../../../core/node-annotations.ts';
 import type { ProbePath } from '../../../core/ports.ts';
+import { rolesOf } from '../../../core/ways.ts';
 import type { Action, Input, Settings } from '../actions.ts';
 import { type Evidence, judge, type Verdict } from './evidence.ts';
 import { Isolation } from './isolation.ts';
@@ -122,7 +123,7 @@ export class Probes {
     if (this.settings.probing === 'off' || !node.ready) return undefined;
     if (this.settings.excluded?.matches(node.labels) === true) return undefined;
     const labels = labelsWithRemoved(node);
-    const assists = this.settings.beside === 'assist';
+    const assists = rolesOf(this.settings.beside).chooses === 'built-in';
     if (!(assists ? EGRESS_ASSIGNABLE in labels : this.selectors.matches(labels))) return undefined;
     return managementAddresses(node.annotations).value?.map(({ text }) => text);
   }

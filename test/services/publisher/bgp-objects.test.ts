@@ -29,7 +29,7 @@ describe('an FRRConfiguration', () => {
   });
 
   it('is not created before its kind is served', async () => {
-    const bench = routingHarness('enforce', []);
+    const bench = routingHarness(undefined, []);
     const kind = { kind: 'KindObserved', plural: 'frrconfigurations' } as const;
     await bench.append('bgp', frr());
     await bench.append('watcher', { ...kind, served: false });

@@ -162,7 +162,7 @@ export function routing(bench: PublisherHarness, name = 'prod'): string {
 
 /** The FRRConfiguration cudn-bgp-a and its owner were written as decided. */
 export async function settled(webhook?: (spec: Json) => Json): Promise<PublisherHarness> {
-  const bench = routingHarness('enforce', undefined, webhook);
+  const bench = routingHarness(undefined, undefined, webhook);
   const uid = config(bench);
   const conditions = [condition('FRRConfigurationApplied')];
   await bench.append('bgp', configDecided(uid, 'Ready', conditions), frr());

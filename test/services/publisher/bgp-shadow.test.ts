@@ -14,10 +14,11 @@ import {
   LABELS,
 } from './bgp-scene.ts';
 import { answer } from './harness.ts';
+import { wayOf } from '../../../core/ways.ts';
 
 /** cudn-bgp-a is missing, cudn-bgp-b differs, and `old` should not exist. */
-async function shadowed(mode: 'shadow' | 'routing' = 'shadow'): Promise<PublisherHarness> {
-  const bench = routingHarness(mode);
+async function shadowed(way = wayOf('ask', 'shadow')): Promise<PublisherHarness> {
+  const bench = routingHarness(way);
   const uid = config(bench);
   const spec = structuredClone(frrSpec);
   spec.bgp.routers[0].asn = 1;
@@ -50,8 +51,8 @@ describe('BGP routing in shadow mode', () => {
     assert.deepEqual([bench.writes(), bench.outcomes()], [[], []]);
   });
 
-  it('is written in mode routing', async () => {
-    const bench = await shadowed('routing');
+  it('is written with never', async () => {
+    const bench = await shadowed(wayOf('never'));
     assert.ok(bench.writes().length >= 4, bench.writes().join());
     assert.ok(frrIn(bench));
   });

@@ -1,6 +1,7 @@
 /** When the publisher begins to write EgressIPs, stops, and asks a person. */
 import assert from 'node:assert/strict';
 import { type KubeAnswer, type KubeRequest, StaleWriter } from '../../../core/ports.ts';
+import { type WayName, wayOf } from '../../../core/ways.ts';
 import { type Logger, openLogger } from '../../../runtime/logger.ts';
 import { FirstWrite } from '../../../services/publisher/adapters/first-write.ts';
 import type { Objection } from '../../../services/publisher/report/objections.ts';
@@ -79,8 +80,16 @@ describe('the first write of an installation', () => {
       if (error instanceof StaleWriter) return `restart: ${first.hold?.because ?? 'writes'}`;
       return hold?.because ?? '';
     };
-    const start = async (way = 'ask', mode: 'enforce' | 'shadow' = 'enforce'): Promise<string> => {
-      first = new FirstWrite({ mode, way, record, everyMs: 1 }, { request }, found, logger);
+    const start = async (
+      way: WayName = 'ask',
+      mode: 'enforce' | 'shadow' = 'enforce',
+    ): Promise<string> => {
+      first = new FirstWrite(
+        { way: wayOf(way, mode), record, everyMs: 1 },
+        { request },
+        found,
+        logger,
+      );
       await first.check(forever);
       return run();
     };
@@ -133,7 +142,7 @@ describe('the first write of an installation', () => {
     assert.equal(lines.length, 1, lines.join());
   });
 
-  for (const way of ['ask', 'confirmed'])
+  for (const way of ['ask', 'confirmed'] as const)
     it(`stops at a new objection, also after a restart, until it has gone (${way})`, async () => {
       const { start, meet } = installation();
       await start(way);
@@ -179,7 +188,7 @@ describe('the first write of an installation', () => {
     assert.equal(await start('confirmed'), '');
   });
 
-  for (const way of ['confirmed', 'pools'])
+  for (const way of ['confirmed', 'pools'] as const)
     it(`cannot be confirmed against a refusal (${way})`, async () => {
       const { state, writes, start, meet } = installation();
       state.refusal = 'impossible';

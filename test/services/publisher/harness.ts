@@ -1,17 +1,17 @@
 /** The publisher with a simulated API server, whose answers and time a test controls. */
 import type { Event, NewEvent, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import type { Clock, Cluster, KubeAnswer, KubeRequest } from '../../../core/ports.ts';
+import { type Way, wayOf } from '../../../core/ways.ts';
 import type { Action, Input } from '../../../services/publisher/reconcile/actions.ts';
 import { publisherPerform } from '../../../services/publisher/adapter.ts';
 import { publisher } from '../../../services/publisher/service.ts';
-import type { Mode } from '../../../services/publisher/state/state.ts';
 import type { State } from '../../../services/publisher/targets/kinds.ts';
 import { bgpKinds } from '../../../services/watcher/objects/kinds.ts';
 import { round } from '../../../simulation/activity.ts';
 import { Driver, type Running } from '../driver.ts';
 import { ClusterModel, type Json } from './cluster-model.ts';
 
-const enforce = { mode: 'enforce' } as const;
+const enforce = { way: wayOf('ask') };
 
 interface Pending {
   readonly request: KubeRequest;
@@ -207,11 +207,11 @@ interface Restart {
 
 /** The publisher, where these kinds of BGP routing are served. */
 export function routingHarness(
-  mode: Mode = 'enforce',
+  way: Way = wayOf('ask'),
   served: readonly string[] = bgpKinds.map(({ plural }) => plural),
   webhook?: (spec: Json) => Json,
 ): PublisherHarness {
-  const harness = new PublisherHarness(new ClusterModel(webhook), { mode });
+  const harness = new PublisherHarness(new ClusterModel(webhook), { way });
   for (const plural of served)
     harness.receive('watcher', { kind: 'KindObserved', plural, served: true });
   return harness;

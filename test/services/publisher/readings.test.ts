@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { Refusal } from '../../../core/events/decision.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
+import { wayOf } from '../../../core/ways.ts';
 import { metricsOf } from '../../../runtime/metrics.ts';
 import { initialStats } from '../../../runtime/stats.ts';
 import { publisherMetrics } from '../../../services/publisher/report/metrics.ts';
@@ -93,9 +94,9 @@ describe('the metrics of the publisher', () => {
     await assertPage(scene, unwritten(0));
   });
 
-  for (const mode of ['shadow', 'routing'] as const)
-    it(`do not count EgressIPs as unwritten in mode ${mode}`, async () => {
-      const scene = await openScene(['web'], { mode });
+  for (const way of [wayOf('ask', 'shadow'), wayOf('never')])
+    it(`do not count EgressIPs as unwritten with ${way.name}`, async () => {
+      const scene = await openScene(['web'], { way });
       scene.place('web', [item('10.0.0.1', 'n1')]);
       // Written before the mode was changed.
       scene.receive('publisher', {

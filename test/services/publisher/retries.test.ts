@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Item } from '../../../core/events/fact.ts';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
+import { wayOf } from '../../../core/ways.ts';
 import { ClusterModel } from './cluster-model.ts';
 import { answer, PublisherHarness } from './harness.ts';
 import { decided, item, nodeSeen } from './scene.ts';
@@ -15,7 +16,7 @@ class SlowServer extends PublisherHarness {
   constructor(statusSubresource = false) {
     const model = new ClusterModel();
     model.statusSubresource = statusSubresource;
-    super(model, { mode: 'enforce', quietMs: 500 });
+    super(model, { way: wayOf('ask'), quietMs: 500 });
     for (const name of ['n1', 'n2']) this.receive('watcher', nodeSeen(name));
     this.answerAll(() => undefined);
   }

@@ -4,7 +4,7 @@ import type { Fact, Item } from '../../../core/events/fact.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { summarize, transitionEvent } from '../../../core/events/transitions.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
-import type { Mode } from '../../../services/publisher/state/state.ts';
+import { wayOf } from '../../../core/ways.ts';
 import { ClusterModel } from './cluster-model.ts';
 import { PublisherHarness } from './harness.ts';
 
@@ -26,13 +26,13 @@ export class Scene extends PublisherHarness {
   /** Nodes n1 to n3, and the EgressIPs of these names. */
   constructor(
     names: readonly string[],
-    { cloud = false, mode = 'enforce' as Mode, crdConditions = false } = {},
+    { cloud = false, way = wayOf('ask'), crdConditions = false } = {},
   ) {
     const model = new ClusterModel();
     model.keepsConditions = crdConditions;
     for (const name of ['n1', 'n2', 'n3']) model.facts.push(nodeSeen(name));
     for (const name of names) model.ask(name);
-    super(model, { mode });
+    super(model, { way });
     this.#cloud = cloud;
   }
 

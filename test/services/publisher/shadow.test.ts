@@ -1,6 +1,7 @@
 /** Shadow mode: Sluice runs beside another controller, writes nothing, and reports differences. */
 import assert from 'node:assert/strict';
 import { EGRESSIP_MARK } from '../../../core/annotations.ts';
+import { wayOf } from '../../../core/ways.ts';
 import { allDifferences } from '../../../services/publisher/report/difference.ts';
 import { publisherMetrics } from '../../../services/publisher/report/metrics.ts';
 import { item, openScene, type Scene } from './scene.ts';
@@ -21,9 +22,9 @@ const rows = ({ state }: Pick<Scene, 'state'>): readonly string[] =>
   );
 
 describe('the publisher in shadow mode', () => {
-  for (const mode of ['shadow', 'routing'] as const)
-    it(`writes no EgressIP in mode ${mode}, and reports once what it would write`, async () => {
-      const scene = await openScene(['web'], { mode });
+  for (const way of [wayOf('ask', 'shadow'), wayOf('never')])
+    it(`writes no EgressIP with ${way.name}, and reports once what it would write`, async () => {
+      const scene = await openScene(['web'], { way });
       await scene.assign('web', [item('10.0.0.1', 'n1')]);
       assert.deepEqual(reports(scene), ['web: would write status and mark: 10.0.0.1 on n1']);
       assert.equal(differences(scene), 2);
@@ -34,7 +35,7 @@ describe('the publisher in shadow mode', () => {
     });
 
   it('records no Events, not even after the mode has changed', async () => {
-    const scene = await openScene(['web'], { mode: 'shadow' });
+    const scene = await openScene(['web'], { way: wayOf('ask', 'shadow') });
     await scene.assign('web', [], [{ reason: 'NoAvailableNode', type: 'Warning', note: 'a' }]);
     assert.deepEqual(scene.recorded(), []);
     assert.equal(reports(scene).at(-1), 'web: would record NoAvailableNode');
@@ -43,7 +44,7 @@ describe('the publisher in shadow mode', () => {
   });
 
   it('reports nothing without a difference, and nothing again after a restart', async () => {
-    const scene = await openScene(['web'], { mode: 'shadow' });
+    const scene = await openScene(['web'], { way: wayOf('ask', 'shadow') });
     scene.model.setItems('web', [item('10.0.0.1', 'n1')]);
     scene.model.edit('egressips', 'web', ({ metadata }) => {
       metadata.annotations = { [EGRESSIP_MARK]: '50000' };
@@ -56,7 +57,7 @@ describe('the publisher in shadow mode', () => {
   });
 
   it('lists for each address what the cluster has and what Sluice would write', async () => {
-    const scene = await openScene(['web'], { mode: 'shadow' });
+    const scene = await openScene(['web'], { way: wayOf('ask', 'shadow') });
     scene.model.setItems('web', [item('10.0.0.1', 'n1'), item('10.0.0.2', 'n2')]);
     await scene.assign('web', [item('10.0.0.1', 'n2')]);
     assert.deepEqual(rows(scene), [
@@ -67,7 +68,7 @@ describe('the publisher in shadow mode', () => {
   });
 
   it('lists the CloudPrivateIPConfigs that Sluice would create', async () => {
-    const scene = await openScene(['web'], { mode: 'shadow', cloud: true });
+    const scene = await openScene(['web'], { way: wayOf('ask', 'shadow'), cloud: true });
     await scene.assign('web', [item('10.0.0.1', 'n2')]);
     const claim = 'cloudprivateipconfig/10.0.0.1 | 10.0.0.1 | - | n2 (web)';
     assert.equal(rows(scene).at(-1), claim);

@@ -3,7 +3,7 @@ import { hasLabel, type Labels } from '../../../../core/annotations.ts';
 import type { ManagedObject } from '../../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../../core/json.ts';
 import type { BgpObjectTarget } from './target.ts';
-import { type Difference, differencesOf } from '../../../../core/difference.ts';
+import { type Difference, differencesOf } from '../../../../core/collections/difference.ts';
 
 /** What is desired, and how the server stored that before; '' = not known. */
 export interface DesiredContent {

@@ -6,7 +6,7 @@ import { objectPath } from '../../reconcile/requests.ts';
 import type { ConflictLimits } from '../../state/conflict.ts';
 import type { Retry } from '../../state/retry.ts';
 import { type Step, type Target, Writes } from '../../state/target.ts';
-import type { Difference } from '../../../../core/difference.ts';
+import type { Difference } from '../../../../core/collections/difference.ts';
 
 export type ObjectDecided = Extract<BgpDecision, { kind: 'ObjectDecided' }>;
 

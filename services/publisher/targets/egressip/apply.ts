@@ -4,6 +4,7 @@ import type { StoredEvent } from '../../../../core/events/event.ts';
 import type { EgressIP } from '../../../../core/events/fact.ts';
 import { same } from '../../../../core/json.ts';
 import { isDefaultSelector, isSelectorHidden } from '../../../../core/selector.ts';
+import { rolesOf } from '../../../../core/ways.ts';
 import { recordLater, recordPending } from '../../events/recorder.ts';
 import { addTo } from '../../state/counters.ts';
 import { hasItem } from './items.ts';
@@ -17,7 +18,7 @@ export function applyToEgressIPs(state: EgressIPState, stored: StoredEvent): voi
     case 'EgressIPObserved':
       return observeEgressIP(state, event.egressIP);
     case 'PlatformObserved':
-      return observeMarking(state, event.beside === undefined);
+      return observeMarking(state, rolesOf(event.beside).marks === 'sluice');
     case 'EgressIPDeleted':
       return deleteEgressIP(state, egressIPOf(state, event.name));
     case 'EgressIPDecided':

@@ -26,8 +26,8 @@ const NO_RIGHT =
 
 /** The publisher's own rules. */
 export function objectionTo(state: NodeState, target: NodeTarget, { verb }: LabelStep): string {
-  if (verb === 'restore') return state.mode === 'assist' || state.restoresAlways ? '' : NO_RIGHT;
-  if (state.mode !== 'assist') return 'labels are removed only with SLUICE_TAKE_OVER=assist';
+  if (verb === 'restore') return state.mayWrite('labels') || state.restoresAlways ? '' : NO_RIGHT;
+  if (!state.mayWrite('labels')) return 'labels are removed only with SLUICE_TAKE_OVER=assist';
   const keepsLabel = (other: NodeTarget): boolean =>
     other !== target && other.known.label !== undefined && other.writes.inFlight?.verb !== 'remove';
   return state.nodes.values().some(keepsLabel) ? '' : 'no other node has the label';

@@ -1,5 +1,5 @@
 /** How an object on the server differs from the desired one. */
-import { isObject, property } from './json.ts';
+import { isObject, property } from '../json.ts';
 
 /** A field that differs: `spec.bgp.routers[0].asn`, `label advertise`; undefined = it is absent. */
 export interface Difference {

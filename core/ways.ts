@@ -1,0 +1,90 @@
+/** Who may write what: one row for each value of SLUICE_TAKE_OVER (ADR 69). */
+
+export const wayNames = ['ask', 'confirmed', 'never', 'assist', 'pools'] as const;
+export type WayName = (typeof wayNames)[number];
+
+/** The ways that need the built-in controller, as `PlatformObserved` names them. */
+export type Beside = Extract<WayName, 'assist' | 'pools'>;
+
+export type Controller = 'sluice' | 'built-in';
+
+/**
+ * `statuses` are those of EgressIPs, `cloud` is CloudPrivateIPConfigs, `labels` is the label
+ * `egress-assignable` of nodes, and `routing` is all that BGP routing needs.
+ */
+export type Written = 'statuses' | 'cloud' | 'labels' | 'routing';
+
+export interface Way {
+  readonly name: WayName;
+  /** Undefined = the assigner decides as if Sluice were the only controller. */
+  readonly beside: Beside | undefined;
+  /** Whose choice of nodes the decisions state. */
+  readonly chooses: Controller;
+  /** Whose marks the decisions state. The publisher writes its own with the statuses. */
+  readonly marks: Controller;
+  readonly writes: readonly Written[];
+  /**
+   * What the cluster must show before the publisher writes anything but `routing`: that no other
+   * controller assigns, the policy that discards its statuses, or the policy for the label.
+   */
+  readonly needs: 'no-other-controller' | 'status-policy' | 'label-policy' | 'nothing';
+  /** The setting accepts the other controllers that exist when it is made (ADR 54). */
+  readonly confirms: boolean;
+  readonly isShadow: boolean;
+}
+
+const ways: { readonly [Name in WayName]: Omit<Way, 'name' | 'isShadow'> } = {
+  ask: {
+    beside: undefined,
+    chooses: 'sluice',
+    marks: 'sluice',
+    writes: ['statuses', 'cloud', 'routing'],
+    needs: 'no-other-controller',
+    confirms: false,
+  },
+  confirmed: {
+    beside: undefined,
+    chooses: 'sluice',
+    marks: 'sluice',
+    writes: ['statuses', 'cloud', 'routing'],
+    needs: 'no-other-controller',
+    confirms: true,
+  },
+  never: {
+    beside: undefined,
+    chooses: 'sluice',
+    marks: 'sluice',
+    writes: ['routing'],
+    needs: 'nothing',
+    confirms: false,
+  },
+  assist: {
+    beside: 'assist',
+    chooses: 'built-in',
+    marks: 'built-in',
+    writes: ['labels', 'routing'],
+    needs: 'label-policy',
+    confirms: false,
+  },
+  pools: {
+    beside: 'pools',
+    chooses: 'sluice',
+    marks: 'built-in',
+    writes: ['statuses', 'routing'],
+    needs: 'status-policy',
+    confirms: false,
+  },
+};
+
+/** Shadow mode changes no decision. It takes away the writes, and what they need. */
+export const wayOf = (name: WayName, mode: 'enforce' | 'shadow' = 'enforce'): Way =>
+  mode === 'shadow'
+    ? { ...ways[name], name, isShadow: true, writes: [], needs: 'nothing' }
+    : { ...ways[name], name, isShadow: false };
+
+export const allWays: readonly Way[] = wayNames.map((name) => wayOf(name));
+
+/** What the decisions follow. It is the same for all ways without `beside`. */
+export type Roles = Pick<Way, 'chooses' | 'marks'>;
+
+export const rolesOf = (beside: Beside | undefined): Roles => ways[beside ?? 'ask'];
