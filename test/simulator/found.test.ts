@@ -110,6 +110,10 @@ describe('a log that lost events', function () {
       assert.equal((await simulate(planOf(seed), undefined, [replayed()])).failure, undefined);
     });
 
+  it('is not recorded as the current one by a checkpoint that was due (seed 500043)', async () => {
+    assert.equal((await simulate(planOf(500_043))).failure, undefined);
+  });
+
   it('is reset after it lost its end, and no address moves (seed 26)', async () => {
     const { failure, fired } = await simulate(planOf(26));
     assert.equal(failure, undefined);

@@ -26,6 +26,8 @@ export class CheckpointWriter {
   #log: CheckpointLog | undefined;
   #rollbacks = 0;
   #due = false;
+  /** What the record has, as far as this replica knows. */
+  #recorded: Checkpoints = {};
 
   /** `name` = `namespace/name` of the ConfigMap; '' = no record. */
   constructor(name: string, cluster: Pick<Cluster, 'request'>, logger: Logger) {
@@ -81,10 +83,12 @@ export class CheckpointWriter {
     // One that was found before, and could not be recorded yet, counts.
     this.#rollbacks = Math.max(rollbacks, this.#rollbacks);
     const because = await log.contradiction(checkpoints);
+    this.#recorded = checkpoints;
     if (because === '') return this.#rollbacks;
     this.#rollbacks += 1;
     this.#logger.error('the event log was restored from an older copy: deleting it', { because });
     await log.reset();
+    this.#recorded = {};
     await this.#write({ checkpoints: {}, rollbacks: this.#rollbacks });
     return this.#rollbacks;
   }
@@ -100,6 +104,9 @@ export class CheckpointWriter {
     try {
       if (this.#log === undefined) return;
       const checkpoints = await this.#log.checkpoints();
+      // Checkpoints of an older copy would erase the evidence before `check` has seen it.
+      if ((await this.#log.contradiction(this.#recorded)) !== '') return;
+      this.#recorded = checkpoints;
       const answer = await this.#write({ checkpoints, rollbacks: this.#rollbacks });
       if (answer.status === 200) return;
       this.#logger.warn('cannot write the log record', { because: answer.message });
