@@ -27,13 +27,12 @@ describeCluster('a second fault', { workers: 3, controlPlanes: 0, storage: true 
     const status = await cluster.shell('sluice status 2>&1 || true');
     assert.match(status, /NATS has no majority on sluice-nats-0,[\s\S]*all on their nodes/);
     assert.doesNotMatch(status, /no address gets a node|nothing is written/);
-    const { address } = (await rolesOf(cluster)).find(
-      ({ role, of }) => role === 'active' && of === 'assigner',
-    )?.pod ?? { address: '' };
-    assert.match(
-      await cluster.shell(`curl -s ${address}:8080/metrics`),
-      /^sluice_stopped_if_lost/m,
+    // An assigner on that node cannot learn that it no longer leads.
+    const assigner = (await rolesOf(cluster)).find(
+      ({ role, of, pod }) => role === 'active' && of === 'assigner' && pod.node !== node,
     );
+    const metrics = await cluster.shell(`curl -s ${assigner?.pod.address}:8080/metrics`);
+    assert.equal(metrics.match(/^sluice_stopped_if_lost/gm)?.length, 2);
     scene.assertNoMove(node);
     await repair();
     await scene.assertRecovers();
