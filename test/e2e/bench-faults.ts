@@ -28,7 +28,7 @@ async function measure(
 ): Promise<Row[]> {
   const { name, cluster, addresses } = site;
   const times: number[] = [];
-  let faults = 0;
+  let faults = countFaults(site);
   for (let round = 0; round < rounds; round++) {
     const roles = await rolesOf(cluster);
     const { lost, repair } = await begin(round);
