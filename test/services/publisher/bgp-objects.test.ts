@@ -1,5 +1,6 @@
 /** Objects of BGP routing are created, changed and deleted as decided, and nothing else. */
 import assert from 'node:assert/strict';
+import { specDiffers } from '../../../services/publisher/targets/bgp-object/differences.ts';
 import type { Json } from './cluster-model.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
 import { config, decided, frr, frrIn, frrSpec, LABELS, redecided, settled } from './bgp-scene.ts';
@@ -36,6 +37,18 @@ describe('an FRRConfiguration', () => {
     assert.deepEqual(bench.writes(), []);
     await bench.append('watcher', { ...kind, served: true });
     assert.deepEqual(bench.writes(), [`POST ${FRR}`]);
+  });
+
+  it('is as desired under a CRD that drops disableMP, but not with the default', async () => {
+    const bench = await settled();
+    const neighborOf = ({ spec }: Json) => spec.bgp.routers[0].neighbors[0];
+    assert.equal(neighborOf(frrIn(bench)).disableMP, true);
+    const spec = structuredClone(frrSpec);
+    delete neighborOf({ spec }).disableMP;
+    const desired = { labels: {}, removedLabels: [], spec: JSON.stringify(frrSpec), accepted: '' };
+    assert.deepEqual(specDiffers(JSON.stringify(spec), desired), []);
+    await edit(bench, (object) => (neighborOf(object).disableMP = false));
+    assert.deepEqual(bench.writes(), [`PATCH ${FRR}`]);
   });
 
   it('is written once, however often the same is decided', async () => {

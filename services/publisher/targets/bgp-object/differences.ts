@@ -32,12 +32,17 @@ export function specDiffers(
   { spec, accepted }: DesiredContent,
 ): readonly Difference[] {
   if (observed === spec || (accepted !== '' && observed === accepted)) return [];
-  const found = differencesOf(parseJson(spec), parseJson(observed), 'spec', isDefault);
+  const all = differencesOf(parseJson(spec), parseJson(observed), 'spec', isDefault);
+  const found = all.filter((one) => !isPruned(one));
   // It differs from what the server had stored for the same spec: another client has changed it.
   if (found.length === 0 && accepted !== '')
     return differencesOf(parseJson(accepted), parseJson(observed), 'spec', isDefault);
   return found;
 }
+
+/** A CRD of frr-k8s that has `disableMP` gives it a default, so one that lacks it has dropped it. */
+const isPruned = ({ path, observed }: Difference): boolean =>
+  observed === undefined && path.endsWith('].disableMP');
 
 export function labelsDiffer(
   observed: Labels,
