@@ -60,6 +60,7 @@ const keyOf = ({ node, egressIP }: Period): readonly unknown[] => [
   egressIP.uid,
   egressIP.namespaceSelector,
   egressIP.podSelector,
+  egressIP.trafficSelector,
 ];
 
 /** The labels that each namespace had at each time. */

@@ -45,8 +45,9 @@ export function matchesOf(
   return { matching, others, unknown };
 }
 
-/** Whether one pod can match the `podSelector` of both. */
+/** Whether one pod can match the `podSelector` of both, for the same traffic. */
 export const canSharePods = (a: Match, b: Match): boolean =>
+  a.selection.traffic === b.selection.traffic &&
   areSatisfiable(
     [a, b].flatMap(({ egressIP }) => requirementsOf(egressIP.podSelector ?? everything)),
   );

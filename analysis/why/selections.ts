@@ -80,6 +80,8 @@ export function selectionReportOf(snapshot: Snapshot, names: readonly string[]):
 export interface Selected {
   readonly namespaceSelector: string;
   readonly podSelector: string;
+  /** Absent = all traffic. */
+  readonly trafficSelector?: string;
   /** Absent = not known. */
   readonly namespaces?: readonly string[];
 }
@@ -95,6 +97,7 @@ export function selectedOf(
   return {
     namespaceSelector: namespaceSelector.description,
     podSelector: podSelector.description,
+    ...(selection.traffic !== '' && { trafficSelector: selection.traffic }),
     ...(namespaces !== undefined && { namespaces }),
   };
 }
@@ -106,7 +109,12 @@ export function namespacesText(names: readonly string[]): string {
 }
 
 /** `namespace shop (namespaces: tenant=shop; pods: every pod)`. */
-export function selectedText({ namespaceSelector, podSelector, namespaces }: Selected): string {
+export function selectedText(selected: Selected): string {
+  const { namespaceSelector, podSelector, trafficSelector = '', namespaces } = selected;
   const names = namespaces ? namespacesText(namespaces) : 'namespaces that are not on the log';
-  return `${names} (namespaces: ${namespaceSelector}; pods: ${podSelector})`;
+  return `${names} (namespaces: ${namespaceSelector}; pods: ${podSelector}${trafficText(trafficSelector)})`;
 }
+
+/** Follows the selector of pods. */
+export const trafficText = (traffic: string): string =>
+  traffic === '' ? '' : `; only traffic of the EgressTrafficClasses: ${traffic}`;

@@ -1,5 +1,5 @@
 /** The answer of `sluice why` about a pod or a namespace, as text and as JSON. */
-import type { Match, NearMiss } from '../../analysis/why.ts';
+import { type Match, type NearMiss, trafficText } from '../../analysis/why.ts';
 import type { Labels } from '../../core/annotations.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { count, list, printable } from '../../core/sentences.ts';
@@ -63,10 +63,10 @@ function labelsText(labels: Labels): string {
 }
 
 function servingLines({ name, selection, answers, more, fine }: Serving, nowMs: number): string[] {
-  const { namespaces, pods } = selection;
+  const { namespaces, pods, traffic } = selection;
   return [
     '',
-    `${name} (namespaces: ${namespaces.description}; pods: ${pods.description})`,
+    `${name} (namespaces: ${namespaces.description}; pods: ${pods.description}${trafficText(traffic)})`,
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
     ...(answers.length === 0 ? ['  It has no addresses in its spec.'] : []),
     ...(more > 0 ? [`  And ${count(more, 'more address', 'more addresses')}: --all`] : []),
@@ -105,6 +105,7 @@ export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
       name: one.name,
       namespaceSelector: one.selection.namespaces.description,
       podSelector: one.selection.pods.description,
+      ...(one.selection.traffic !== '' && { trafficSelector: one.selection.traffic }),
       addresses: one.answers.map((own) => ({
         address: own.address,
         node: own.status.actual,

@@ -73,6 +73,8 @@ export interface EgressIP {
   readonly namespaceSelector?: LabelSelector | undefined;
   /** Absent = every pod of these namespaces. */
   readonly podSelector?: LabelSelector | undefined;
+  /** Selects EgressTrafficClasses (OKEP-6227). Absent = all traffic of these pods. */
+  readonly trafficSelector?: LabelSelector | undefined;
   readonly items: readonly Item[];
   /** Only the annotations named in `core/annotations.ts`. */
   readonly annotations: Labels;

@@ -14,7 +14,7 @@ import { tail } from '../../cli/tail/tail.ts';
 import { podIn } from '../../cli/why/pod.ts';
 import { why } from '../../cli/why/why.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
-import { EVENTS } from '../../core/kinds.ts';
+import { EGRESSIPS, EVENTS } from '../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { namespaceObject, tenantEgressIP } from '../cluster/tenants.ts';
 import { logOf, screenAt } from './stage.ts';
@@ -120,6 +120,20 @@ describe('pods, namespaces and addresses', () => {
     assert.match(await statusOf(), /bank can select the same pods as shop in namespace shop/);
     assert.deepEqual(warnings(), ['OverlappingSelectors', 'OverlappingSelectors']);
     assert.match(await historyOf('bank'), /namespaceSelector is every namespace \(was tenant=bank/);
+  });
+
+  it('knows that a trafficSelector shares a pod, and limits its address', async () => {
+    const bank = site.cluster.get(EGRESSIPS, 'bank')!;
+    const trafficSelector = { matchLabels: { group: 'oam' } };
+    const spec = { ...(bank['spec'] as object), namespaceSelector: {}, trafficSelector };
+    site.cluster.set(EGRESSIPS, 'bank', { ...bank, spec });
+    await site.pass(60_000);
+    const answer = await whyPod({});
+    assert.match(answer, /^0 .* 2 EgressIPs: bank, shop\.\n/);
+    assert.match(answer, /^bank \(.*; only traffic of the EgressTrafficClasses: group=oam\)$/m);
+    assert.match(await whyOf('bank'), /only traffic of the EgressTrafficClasses: group=oam/);
+    assert.match(await historyOf('bank'), /trafficSelector is group=oam/);
+    assert.deepEqual(warnings(), []);
   });
 
   async function planOf(objects: readonly object[], more: Partial<PlanAsk> = {}) {

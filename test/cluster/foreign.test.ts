@@ -1,7 +1,11 @@
 /** People, controllers and policies that interfere with the writes of the publisher. */
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { parseYamlDocuments } from '../../adapters/yaml.ts';
+import { listOf, property } from '../../core/json.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
 import { finish, start } from '../cli/process.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { applyCrds } from '../../dev/controlplane/crd.ts';
@@ -74,9 +78,38 @@ describe('the publisher', function () {
       await system.setReady(from, false);
       await system.untilAssigned('web', `10.0.8.1 on ${from === 'a1' ? 'a2' : 'a1'}`);
       await system.setReady(from, true);
-      const status = system.egressIPs.objects.get('web')?.['status'] as Record<string, unknown>;
-      assert.deepEqual(status['conditions'], conditions);
+      const found = () =>
+        listOf(property(system.egressIPs.objects.get('web'), 'status', 'conditions'));
+      await system.until('Sluice has added its own', () => found().length === 3);
+      assert.deepEqual(found()[0], conditions[0]);
+      assert.deepEqual(
+        [property(found()[2], 'type'), property(found()[2], 'status')],
+        ['Ready', 'True'],
+      );
     });
+
+  it('keeps the fields of a newer platform, and kubectl warns of one that is unknown', async () => {
+    const added = { trafficSelector: { matchLabels: { group: 'oam' } }, newer: { field: 1 } };
+    const patch = [
+      'patch',
+      'egressip',
+      'web',
+      '--type=merge',
+      '-p',
+      JSON.stringify({ spec: added }),
+    ];
+    const kubectl = (await findTools(['kubectl'])).get('kubectl') ?? '';
+    const { stderr } = await promisify(execFile)(kubectl, [
+      `--kubeconfig=${system.plane.kubeconfig}`,
+      ...patch,
+    ]);
+    assert.match(stderr, /^Warning: .*unknown field.*: spec\.newer$/m);
+    const from = system.nodeOf('web', '10.0.8.1');
+    await system.setReady(from, false);
+    await system.untilAssigned('web', `10.0.8.1 on ${from === 'a1' ? 'a2' : 'a1'}`);
+    await system.setReady(from, true);
+    assert.partialDeepStrictEqual(system.egressIPs.objects.get('web')?.spec, added);
+  });
 
   it('reports a move that a change freeze denies, and makes it when the freeze ends', async () => {
     const from = system.nodeOf('web', '10.0.8.1');

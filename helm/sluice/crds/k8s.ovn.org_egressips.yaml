@@ -51,6 +51,8 @@ spec:
               type: object
             spec:
               type: object
+              # A newer platform may have more fields. The policy sluice-egressip-spec warns of typos.
+              x-kubernetes-preserve-unknown-fields: true
               description: Desired state.
               required:
                 - egressIPs
@@ -105,6 +107,43 @@ spec:
                   x-kubernetes-map-type: atomic
                   description: >-
                     Selects pods in these namespaces. Default: all pods.
+                  properties:
+                    matchLabels:
+                      type: object
+                      description: Labels and their values. All of them must match.
+                      additionalProperties:
+                        type: string
+                    matchExpressions:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: >-
+                        Conditions on labels. All of them, and all matchLabels, must match.
+                      items:
+                        type: object
+                        description: A condition on a label.
+                        required:
+                          - key
+                          - operator
+                        properties:
+                          key:
+                            type: string
+                            description: Key of the label.
+                          operator:
+                            type: string
+                            description: In, NotIn, Exists or DoesNotExist.
+                          values:
+                            type: array
+                            x-kubernetes-list-type: atomic
+                            description: >-
+                              Values for In and NotIn. Must be empty for Exists and DoesNotExist.
+                            items:
+                              type: string
+                trafficSelector:
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  description: >-
+                    Selects EgressTrafficClasses: only their traffic uses the addresses (OKEP-6227).
+                    An OVN-Kubernetes without that feature ignores the field. Default: all traffic.
                   properties:
                     matchLabels:
                       type: object

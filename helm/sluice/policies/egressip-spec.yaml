@@ -41,7 +41,16 @@ spec:
       expression: >-
         variables.requirements.filter(one, !(one.operator in ['In', 'NotIn', 'Exists', 'DoesNotExist'])
         || (one.operator in ['In', 'NotIn']) != (has(one.values) && one.values.size() > 0))
+    # The CRD keeps fields that it does not know, so kubectl does not refuse a typo.
+    - name: unknown
+      expression: >-
+        object.spec.filter(field, !(field in
+        ['egressIPs', 'namespaceSelector', 'podSelector', 'trafficSelector', 'egressNodeSelector']))
   validations:
+    - expression: "variables.unknown.size() == 0"
+      message: "The spec has a field that Sluice does not know."
+      messageExpression: >-
+        'unknown field, which only a newer OVN-Kubernetes could use: spec.' + variables.unknown[0]
     - expression: "object.spec.egressIPs.size() > 0"
       message: "spec.egressIPs is empty: no address will be assigned."
     - expression: "variables.invalid.size() == 0"

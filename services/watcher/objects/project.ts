@@ -21,7 +21,7 @@ import { conditionsOf, isDeleting, parseTimeMs, pick, textsOf } from '../../../c
 import { atMost, cut, MOST_LABELS, omitted, textOrOmission } from '../../../core/limits.ts';
 import { drainReasonOf } from '../../../core/node-annotations.ts';
 import type { KubeObject } from '../../../core/ports.ts';
-import { isEmpty } from '../selection/selectors.ts';
+import { isEmpty, type Selecting } from '../selection/selectors.ts';
 import { chooseSelector } from './node-selector.ts';
 
 /** Set by Kubernetes when it no longer hears from the kubelet. */
@@ -111,7 +111,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
 }
 
 /** To OVN-Kubernetes, a missing selector is an empty one. */
-function podSelectorsOf(spec: unknown): Pick<EgressIP, 'namespaceSelector' | 'podSelector'> {
+function podSelectorsOf(spec: unknown): Omit<Selecting, 'name' | 'uid'> {
   const read = (field: string): LabelSelector => {
     const selector = property(spec, field) ?? {};
     const { length } = JSON.stringify(selector);
@@ -120,7 +120,12 @@ function podSelectorsOf(spec: unknown): Pick<EgressIP, 'namespaceSelector' | 'po
     return { matchLabels: {}, matchExpressions: [tooLarge] };
   };
   const [namespaceSelector, podSelector] = [read('namespaceSelector'), read('podSelector')];
-  return isEmpty(podSelector) ? { namespaceSelector } : { namespaceSelector, podSelector };
+  const hasTraffic = isObject(property(spec, 'trafficSelector'));
+  return {
+    namespaceSelector,
+    ...(!isEmpty(podSelector) && { podSelector }),
+    ...(hasTraffic && { trafficSelector: read('trafficSelector') }),
+  };
 }
 
 export function namespaceLabelsOf({ metadata }: KubeObject): Namespace {

@@ -24,7 +24,7 @@ import { cut } from '../../../core/limits.ts';
 import { type DrainReason, describeDrain } from '../../../core/node-annotations.ts';
 import { compile, isSelectorHidden } from '../../../core/selector.ts';
 import { count, list } from '../../../core/sentences.ts';
-import { selectorFor } from '../selection/selectors.ts';
+import { selectorFor, trafficOf } from '../selection/selectors.ts';
 
 /** Characters of an annotation. */
 const MAX_TEXT = 300;
@@ -99,7 +99,7 @@ export const editedInEgressIP = (
   ...(same(before.nodeSelector, now.nodeSelector) || now.selectorSource !== undefined
     ? []
     : [['spec', 'egressNodeSelector']]),
-  ...(['namespaceSelector', 'podSelector'] as const)
+  ...(['namespaceSelector', 'podSelector', 'trafficSelector'] as const)
     .filter((field) => !same(before[field], now[field]))
     .map((field) => ['spec', field]),
   ...setIn('annotations', before.annotations, now.annotations),
@@ -127,6 +127,8 @@ export function egressIPChange(before: EgressIP | undefined, now: EgressIP): str
       : `egressNodeSelector is ${textOf(now.nodeSelector)}`,
   );
   changes.push(...podSelectorChanges(before, now));
+  if (trafficOf(before) !== trafficOf(now))
+    changes.push(`trafficSelector is ${trafficOf(now) || 'removed'}`);
   if (isSelectorHidden(before) !== isSelectorHidden(now))
     changes.push(`egressNodeSelector is ${isSelectorHidden(now) ? '' : 'no longer '}hidden`);
   if (itemsOf(before) !== itemsOf(now)) changes.push(`status is ${itemsOf(now) || 'empty'}`);

@@ -25,6 +25,7 @@ interface Member {
   readonly name: string;
   readonly uid: string;
   readonly pods: readonly Requirement[];
+  readonly traffic: string;
 }
 
 /** The EgressIPs with one `namespaceSelector`. */
@@ -75,7 +76,7 @@ export function* compareSelections(
     const group = groups.get(text) ?? (yield* newGroup(egressIP, selection, index, groupsIn));
     groups.set(text, group);
     if (group.namespaces.length === 0) report(egressIP, { unmatched: group.description });
-    else group.members.push({ name, uid, pods });
+    else group.members.push({ name, uid, pods, traffic: selection.traffic });
   }
   for (const group of groups.values()) yield* indexMembers(group);
   for (const group of groups.values()) {
@@ -160,7 +161,8 @@ function* overlapsOf(member: Member, neighbors: ReadonlyMap<Group, string>): Ste
       if (other === member) continue;
       const both = [...member.pods, ...other.pods];
       yield 2 * costOf(both);
-      if (areSatisfiable(both)) overlaps.set(other, { egressIP: other.name, namespace });
+      if (other.traffic === member.traffic && areSatisfiable(both))
+        overlaps.set(other, { egressIP: other.name, namespace });
       if (overlaps.size > MOST_OVERLAPS) return [...overlaps.values()];
     }
   }

@@ -84,8 +84,8 @@ export class Selections {
 
   /** Undefined = it does not exist. */
   observeEgressIP(name: string, now: Selecting | undefined): void {
-    const { uid = '', namespaceSelector, podSelector } = now ?? {};
-    const selecting = now && { name, uid, namespaceSelector, podSelector };
+    const { uid = '', namespaceSelector, podSelector, trafficSelector } = now ?? {};
+    const selecting = now && { name, uid, namespaceSelector, podSelector, trafficSelector };
     if (same(this.#egressIPs.get(name), selecting)) return;
     if (selecting === undefined) this.#egressIPs.delete(name);
     else this.#egressIPs.set(name, selecting);

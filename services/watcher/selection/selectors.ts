@@ -4,11 +4,16 @@ import type { EgressIP, LabelSelector, Requirement } from '../../../core/events/
 import { omittedCount } from '../../../core/limits.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
 
-export type Selecting = Pick<EgressIP, 'name' | 'uid' | 'namespaceSelector' | 'podSelector'>;
+export type Selecting = Pick<
+  EgressIP,
+  'name' | 'uid' | 'namespaceSelector' | 'podSelector' | 'trafficSelector'
+>;
 
 export interface PodSelection {
   readonly namespaces: Selector;
   readonly pods: Selector;
+  /** The result of `trafficOf`. */
+  readonly traffic: string;
   /** `its podSelector is invalid: …`, or ''. Such an EgressIP selects nothing. */
   readonly invalid: string;
 }
@@ -35,6 +40,15 @@ export function selectorFor(noun: 'namespace' | 'pod', selector = everything): S
   return isEmpty(selector) ? { ...compiled, description: `every ${noun}` } : compiled;
 }
 
+/**
+ * The EgressTrafficClasses that it selects, in words; '' = all traffic. EgressIPs that differ in
+ * this may share pods: OVN-Kubernetes itself reports destinations that overlap.
+ */
+export function trafficOf({ trafficSelector }: Selecting): string {
+  if (trafficSelector === undefined) return '';
+  return isEmpty(trafficSelector) ? 'every class' : compile(trafficSelector).description;
+}
+
 /** Undefined = unknown: an earlier release observed it, or a selector is too large for the log. */
 export function podSelectionOf(egressIP: Selecting): PodSelection | undefined {
   const { namespaceSelector, podSelector = everything } = egressIP;
@@ -45,7 +59,7 @@ export function podSelectionOf(egressIP: Selecting): PodSelection | undefined {
   const problem = namespaces.problem ?? pods.problem;
   const field = namespaces.problem === undefined ? 'podSelector' : 'namespaceSelector';
   const invalid = problem === undefined ? '' : `its ${field} is invalid: ${problem}`;
-  return { namespaces, pods, invalid };
+  return { namespaces, pods, traffic: trafficOf(egressIP), invalid };
 }
 
 export const selectsNamespace = (selection: PodSelection, labels: Labels): boolean =>

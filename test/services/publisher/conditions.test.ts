@@ -117,13 +117,24 @@ describe('the conditions of an EgressIP', () => {
     assert.ok(scene.writes().length < 70);
   });
 
-  it('leave the conditions of another controller alone', async () => {
+  it('are kept up to date beside those of another controller, which stay as they are', async () => {
     const scene = await opened();
-    const others = [{ type: 'Audited', status: 'True' }];
-    scene.model.edit('egressips', 'web', ({ status }) => (status.conditions = others));
     await scene.assign('web', both);
-    assert.deepEqual(conditions(scene), others);
-    assert.deepEqual(scene.items(), both);
+    const other = { type: 'TrafficConflict', status: 'False', reason: 'None', extra: 'theirs' };
+    scene.model.edit('egressips', 'web', ({ status }) => void status.conditions.push(other));
+    await scene.rest();
+    scene.writes();
+    await scene.refuse('web', both.slice(0, 1), refusal('10.0.0.2', 'NeedsAnotherNode'));
+    const [theirs, ...own] = conditions(scene);
+    assert.deepEqual(theirs, other);
+    assert.deepEqual(
+      own.map(({ type, status }) => `${type} ${status}`),
+      ['Assigned False', 'Ready False'],
+    );
+    assert.deepEqual(scene.items(), both.slice(0, 1));
+    scene.writes();
+    await scene.pass(120_000);
+    assert.deepEqual(scene.writes(), []);
   });
 
   it('never delay the addresses: a refused write of conditions is retried by itself', async () => {

@@ -119,6 +119,23 @@ describe('with 10,000 namespaces and EgressIPs', () => {
     );
   });
 
+  it('only the same traffic of the same pods is an overlap', () => {
+    const sharing = (name: string, group?: string) => ({
+      ...{ name, uid: name, namespaceSelector: where({ tenant: 't0' }) },
+      ...(group && { trafficSelector: where({ group }) }),
+    });
+    const facts = factsOn([
+      sharing('all'),
+      sharing('a', 'x'),
+      sharing('b', 'y'),
+      sharing('c', 'y'),
+    ]);
+    assert.deepEqual(
+      facts.slice(1).map(({ summary }) => summary.split(' in ')[0]),
+      ['can select the same pods as c', 'can select the same pods as b'],
+    );
+  });
+
   it('too many combinations end the comparison, and that is reported', () => {
     const allBut = (name: string) =>
       where({}, { key: 'tenant', operator: 'NotIn', values: [name] });

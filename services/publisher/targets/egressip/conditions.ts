@@ -9,8 +9,8 @@ import { type TimedCondition, timedCondition } from '../../reconcile/conditions.
 import type { DesiredEgressIP, EgressIPTarget } from './target.ts';
 
 /**
- * The conditions to write with these items; undefined = they stay. A status that has conditions of
- * another controller keeps them: a merge patch could only replace the whole list.
+ * Sluice's conditions to write with these items; undefined = they stay. Beside conditions of another
+ * controller they follow the items, because that write may conflict, and no address waits for it.
  */
 export function conditionsToWrite(
   egressIP: EgressIPTarget,
@@ -18,17 +18,21 @@ export function conditionsToWrite(
   items: readonly Item[],
   writesItems: boolean,
 ): readonly TimedCondition[] | undefined {
-  const { conditions: observed } = egressIP;
-  if (!observed.every(isEgressIPCondition)) return undefined;
+  const observed = egressIP.conditions.filter(isEgressIPCondition);
+  const isShared = hasForeignConditions(egressIP);
+  if (isShared && writesItems) return undefined;
   const verdict = verdictOn(egressIP, desired, items);
   // The next decision or the cloud ends this in a moment: no write for it alone.
-  if (verdict.reason === PENDING && !writesItems) return undefined;
+  if (verdict.reason === PENDING && !writesItems && !isShared) return undefined;
   if (agree(observed, verdict)) return undefined;
   // No `observedGeneration`: without a status subresource, each status increases the generation.
   return egressIPConditionTypes.map((type) =>
     timedCondition({ type, ...verdict }, 0, desired.atMs, observed),
   );
 }
+
+export const hasForeignConditions = ({ conditions }: EgressIPTarget): boolean =>
+  !conditions.every(isEgressIPCondition);
 
 /** Whether each type is there once, with this verdict. */
 const agree = (

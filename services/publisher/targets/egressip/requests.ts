@@ -2,6 +2,7 @@
 import { canonicalAddress } from '../../../../core/address.ts';
 import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
 import { must } from '../../../../core/assert.ts';
+import { isEgressIPCondition } from '../../../../core/conditions.ts';
 import type { Item } from '../../../../core/events/fact.ts';
 import { isObject, listOf, property, textOf } from '../../../../core/json.ts';
 import { EGRESSIPS } from '../../../../core/kinds.ts';
@@ -9,6 +10,7 @@ import type { KubeRequest } from '../../../../core/ports.ts';
 import type { Precondition, WriteRequests } from '../../reconcile/actions.ts';
 import { conditionBody } from '../../reconcile/conditions.ts';
 import { mergePatch, objectPath } from '../../reconcile/requests.ts';
+import { hasForeignConditions } from './conditions.ts';
 import { absentFrom, hasItem, itemsIn, sameItems } from './items.ts';
 import type { EgressIPState } from './state.ts';
 import type { EgressIPStep, EgressIPTarget } from './target.ts';
@@ -24,15 +26,36 @@ export function egressIPWrite(
     ...(conditions !== undefined && { conditions: conditions.map(conditionBody) }),
   };
   const isIn = (stored: unknown): boolean => sameItems(itemsIn(stored), items);
-  const requests = egressIPRequests(egressIP.name, uid, status, mark, statusSubresource);
+  const plain = egressIPRequests(egressIP.name, uid, status, mark, statusSubresource);
+  const requests = egressIP.selector === 'stored' ? plain.map(keepingSelector) : plain;
+  const isShared = conditions !== undefined && hasForeignConditions(egressIP);
+  const wouldErase = (current: unknown): boolean =>
+    conditions !== undefined && foreignConditionsOf(current).length > 0;
   return {
-    requests: egressIP.selector === 'stored' ? requests.map(keepingSelector) : requests,
+    requests,
+    ...(isShared && { requestsFor: (current) => requests.map(besideOthers(current)) }),
     preconditions: preconditionsOf(state, egressIP, items),
     ...(writesStatus && { expected: { collection: EGRESSIPS, statusSubresource, isIn } }),
-    isOutdated: (current) => hasLostAddress(current, items),
+    isOutdated: (current) => hasLostAddress(current, items) || (!isShared && wouldErase(current)),
     overlaps,
   };
 }
+
+const foreignConditionsOf = (current: unknown): readonly unknown[] =>
+  listOf(property(current, 'status', 'conditions')).filter(
+    (one) => !isEgressIPCondition({ type: textOf(property(one, 'type')) }),
+  );
+
+/** A merge patch replaces the whole list, so it holds only for the version that was read. */
+const besideOthers =
+  (current: unknown) =>
+  (request: KubeRequest): KubeRequest => {
+    const body = request.body as { readonly metadata: object; readonly status: StatusPatch };
+    const resourceVersion = property(current, 'metadata', 'resourceVersion');
+    const conditions = [...foreignConditionsOf(current), ...(body.status.conditions ?? [])];
+    const metadata = { ...body.metadata, resourceVersion };
+    return { ...request, body: { ...body, metadata, status: { conditions } } };
+  };
 
 function hasLostAddress(current: unknown, items: readonly Item[]): boolean {
   const listed = listOf(property(current, 'spec', 'egressIPs'))
