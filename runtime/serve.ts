@@ -1,5 +1,4 @@
 /** A service as a process: its settings, its health port, the log on NATS, and its end. */
-import { hostname } from 'node:os';
 import { sleep } from '../adapters/clock.ts';
 import { openLog } from '../adapters/nats/connect.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
@@ -23,7 +22,7 @@ import { metricsOf } from './metrics.ts';
 import { eventPrinter } from './print-events.ts';
 import type { Adapters } from './service-run.ts';
 import { Placement } from './standby/placement.ts';
-import { checksOf, copyStatus, initialStats, natsCheck } from './stats.ts';
+import { checksOf, copyStatus, initialStats, natsCheck, podName } from './stats.ts';
 import { supervise } from './supervisor.ts';
 
 /** What a service's `main.ts` builds on. */
@@ -90,14 +89,14 @@ export async function serve<State, Input, Action>(
     void logConnection('NATS', nats, logger, stop.signal);
     void logProgress(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
-    lease = new Lease(log.leaseOf(name), { holder: hostname(), instance: config.instance });
+    lease = new Lease(log.leaseOf(name), { holder: podName(), instance: config.instance });
     void leaveServerWithoutMajority(log, lease, logger, stop.signal);
     // The watcher writes what it sees, and decides nothing.
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
     const { begin, checkLog } = opened;
     const dependencies = [...apiDependency(opened.apiSilentMs), ...(opened.dependencies ?? [])];
-    const placement = new Placement({ name: hostname(), component: name }, { sleep }, logger);
+    const placement = new Placement({ name: podName(), component: name }, { sleep }, logger);
     const upkeep = name === 'publisher' ? new LogUpkeep(log, logger) : undefined;
     const replica = { log, lease, stats, logger, begin, checkLog, print, placement, upkeep };
     await supervise(opened.service, opened.adapters, { ...replica, dependencies }, stop.signal);

@@ -95,6 +95,9 @@ function leader({ standsBy, trouble }: Lease, stats: RuntimeStats): Check {
   return { name: 'leader', ok, state };
 }
 
+/** The container runtime sets the variable. */
+export const podName = (): string => process.env['HOSTNAME'] || hostname();
+
 /** What a replica answers on NATS; `apiSilentMs` = since when the Kubernetes API is silent. */
 export function copyStatus(
   { leads, processed }: RuntimeStats,
@@ -102,6 +105,6 @@ export function copyStatus(
   apiSilentMs: number | undefined,
 ): CopyStatus {
   const problems = checks.filter(({ ok }) => !ok).map(({ state }) => state.slice(0, 300));
-  const about = { name: hostname(), version, leads, problems, apiSilentMs };
+  const about = { name: podName(), version, leads, problems, apiSilentMs };
   return { ...about, processed: Object.fromEntries(processed) };
 }

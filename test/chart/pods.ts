@@ -107,6 +107,7 @@ async function commandOf(place: PodPlace, name: string, pod: PodSpec) {
   const [program = '', ...args] = container.command;
   const hasToken = pod.automountServiceAccountToken !== false;
   const env = {
+    HOSTNAME: `sluice-${name}-0`,
     ...mapValues(given, mapped),
     ...(hasToken && (await identity(place, pod, folder))),
   };
