@@ -112,7 +112,8 @@ export function namespacesText(names: readonly string[]): string {
 export function selectedText(selected: Selected): string {
   const { namespaceSelector, podSelector, trafficSelector = '', namespaces } = selected;
   const names = namespaces ? namespacesText(namespaces) : 'namespaces that are not on the log';
-  return `${names} (namespaces: ${namespaceSelector}; pods: ${podSelector}${trafficText(trafficSelector)})`;
+  const pods = podSelector + trafficText(trafficSelector);
+  return `${names} (namespaces: ${namespaceSelector}; pods: ${pods})`;
 }
 
 /** Follows the selector of pods. */

@@ -64,9 +64,10 @@ function labelsText(labels: Labels): string {
 
 function servingLines({ name, selection, answers, more, fine }: Serving, nowMs: number): string[] {
   const { namespaces, pods, traffic } = selection;
+  const which = pods.description + trafficText(traffic);
   return [
     '',
-    `${name} (namespaces: ${namespaces.description}; pods: ${pods.description}${trafficText(traffic)})`,
+    `${name} (namespaces: ${namespaces.description}; pods: ${which})`,
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
     ...(answers.length === 0 ? ['  It has no addresses in its spec.'] : []),
     ...(more > 0 ? [`  And ${count(more, 'more address', 'more addresses')}: --all`] : []),

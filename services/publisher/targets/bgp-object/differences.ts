@@ -40,7 +40,7 @@ export function specDiffers(
   return found;
 }
 
-/** A CRD of frr-k8s that has `disableMP` gives it a default, so one that lacks it has dropped it. */
+/** A CRD that has `disableMP` gives it a default. So it is absent only if the CRD lacks it. */
 const isPruned = ({ path, observed }: Difference): boolean =>
   observed === undefined && path.endsWith('].disableMP');
 

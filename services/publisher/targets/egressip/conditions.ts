@@ -9,8 +9,8 @@ import { type TimedCondition, timedCondition } from '../../reconcile/conditions.
 import type { DesiredEgressIP, EgressIPTarget } from './target.ts';
 
 /**
- * Sluice's conditions to write with these items; undefined = they stay. Beside conditions of another
- * controller they follow the items, because that write may conflict, and no address waits for it.
+ * Sluice's conditions to write with these items; undefined = they stay. Beside conditions of others
+ * they follow the items, because that write may conflict, and no address must wait for it.
  */
 export function conditionsToWrite(
   egressIP: EgressIPTarget,
