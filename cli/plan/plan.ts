@@ -56,7 +56,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const files = await filesOf(ask);
   const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
   const events = await readLatest(log, streams, terminal.signal);
-  const snapshot = new Snapshot(ask.settings, events);
+  const snapshot = new Snapshot(ask.settings, terminal.current?.(events) ?? events);
   // A plan for a part of the cluster could call a dangerous change safe.
   if (!canPlan(snapshot)) throw incomplete('the watcher has not listed the whole cluster yet');
   const nowMs = terminal.nowMs();

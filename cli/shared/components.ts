@@ -101,7 +101,8 @@ export async function warned(log: Answering, terminal: Terminal): Promise<Termin
   const [prober] = isWatched ? await readLatest(log, ['watcher'], signal, 'prober.cluster') : [];
   const { warnings, unconfirmed } = withIsolation(components, isolationIn(prober?.event));
   err(warningLines(warnings));
-  return { ...terminal, warnings, unconfirmed };
+  const current: Terminal['current'] = (events) => withoutOldPods(events, components);
+  return { ...terminal, warnings, unconfirmed, current };
 }
 
 /** Neither a component nor its lease could be reached. */

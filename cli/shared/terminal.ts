@@ -1,4 +1,5 @@
 /** What a command gets from the process: output, environment, clock and Ctrl-C. */
+import type { StoredEvent } from '../../core/events/event.ts';
 import type { OptionSpec } from '../../adapters/command-line.ts';
 import { deceptive, escapeOf } from '../../core/sentences.ts';
 
@@ -19,6 +20,8 @@ export interface Terminal {
   readonly warnings?: readonly string[];
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
+  /** Leaves out the events that the running components show to be out of date. */
+  readonly current?: (events: readonly StoredEvent[]) => readonly StoredEvent[];
   /** Adds fields to each record of `writeJson`. */
   readonly extend?: (record: object) => object;
   /** Makes the text that `writeJson` writes instead of JSON. */
