@@ -8,9 +8,9 @@ import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
 import { type Way, wayOf } from '../core/ways.ts';
 import {
+  builtInOf,
   evidence,
   evidencePaths,
-  type Objection,
   objectionsOf,
   objectionsText,
 } from '../services/publisher/report/objections.ts';
@@ -22,6 +22,8 @@ import {
   poolsRefusals,
   takeOverRefusals,
 } from '../services/publisher/report/refusals.ts';
+import type { Objection } from '../services/publisher/state/standing.ts';
+import { builtInProblems, MANAGER_REMEDY } from './why/built-in.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -210,34 +212,22 @@ function otherController(answers: Answers, setup: Setup, nowMs: number): Finding
   const controllers = controllersIn(answers, nowMs);
   if (setup.way.beside !== undefined) {
     const needed = `that of OVN-Kubernetes, which ${setup.way.name} needs`;
-    const on = controllers.filter(({ kind }) => kind !== 'rollout');
-    if (on.length === 0)
-      return problem(
-        check,
-        `none, but ${setup.way.name} needs that of OVN-Kubernetes`,
-        'switch it on',
-      );
-    if (on.some((one) => isAlive(one, answers, nowMs))) return ok(check, needed);
-    return problem(check, `${needed}, does not run`, 'look at the pods of ovnkube-control-plane');
+    const builtIn = builtInOf(answers, nowMs);
+    if (builtIn === 'runs') return ok(check, needed);
+    if (builtIn === 'down') return problem(check, `${needed}, does not run`, MANAGER_REMEDY);
+    return problem(
+      check,
+      `none, but ${setup.way.name} needs that of OVN-Kubernetes`,
+      'switch it on',
+    );
   }
   const found = objectionsText(controllers);
   if (found === '') return ok(check, 'none');
+  if (!takesOver(setup) && builtInOf(answers, nowMs) === 'down')
+    return problem(check, 'that of OVN-Kubernetes does not run', MANAGER_REMEDY);
   if (!takesOver(setup)) return ok(check, 'that of OVN-Kubernetes; Sluice writes no EgressIP');
   const advice = 'switch it off before Sluice writes, or use assist (docs/install/platforms.md)';
   return problem(check, found, advice);
-}
-
-/** It has a ready pod, and its lease, if there is one, has not lapsed. */
-function isAlive({ about }: Objection, answers: Answers, nowMs: number): boolean {
-  const manager = evidence.managers.find(({ namespace }) => namespace === about);
-  const [deployment, lease] = [manager?.deployment, manager?.lease]
-    .map((path) => answers.get(path ?? ''))
-    .map((answer) => (answer?.status === 200 ? answer.body : undefined));
-  if (deployment !== undefined && !(Number(property(deployment, 'status', 'readyReplicas')) > 0))
-    return false;
-  const renewedMs = Date.parse(textOf(property(lease, 'spec', 'renewTime')));
-  const lastsMs = 1_000 * Number(property(lease, 'spec', 'leaseDurationSeconds'));
-  return !(nowMs - renewedMs > lastsMs);
 }
 
 /** The platform's policy lets only OVN-Kubernetes write marks, and the chart never changes it. */
@@ -309,6 +299,19 @@ export function probeFinding(facts: readonly Event[]): Finding {
   const page = 'docs/guide/failover.md';
   const faster = `for a faster failover, open the host port of ${list(slow)} (${page})`;
   return { check, state: 'ok', detail, advice: faster };
+}
+
+/** The API server shows the cluster manager itself more directly than the log does. */
+export function markFindings(snapshot: Snapshot, nowMs: number): readonly Finding[] {
+  const check = 'marks';
+  const found = builtInProblems(snapshot, nowMs).filter(({ reason }) => reason !== 'ManagerDown');
+  if (found.length === 0) return [ok(check, 'none is missing or used twice')];
+  // One line for each reason, of which there may be thousands of cases.
+  return [...Map.groupBy(found, ({ reason }) => reason).values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const more = others.length === 0 ? '' : `; sluice status lists ${others.length} more`;
+    return [{ check, state: first.state, detail: first.detail + more, advice: first.advice }];
+  });
 }
 
 /** At most a warning: a cluster of one node or one zone can do no better. */

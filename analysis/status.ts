@@ -17,6 +17,7 @@ import type { Snapshot } from './snapshot.ts';
 import { describeState, explainState, stateOf } from './why/address-state.ts';
 
 export { type Chooser, chooserOf, type LabelReport, labelReports } from './why/assist.ts';
+export { type BuiltInProblem, builtInProblems, failoverIn } from './why/built-in.ts';
 
 /** `other keeps changing the status`, or '' when that was long ago. */
 function conflictOf(snapshot: Snapshot, name: string, nowMs: number): string {

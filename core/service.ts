@@ -38,6 +38,16 @@ export interface Metric {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
+/** A condition for a component to be ready: `nats: connected`. */
+export interface Check {
+  readonly name: string;
+  readonly ok: boolean;
+  /** Only a person can make it ok, so a rollout does not wait for it. */
+  readonly needsPerson?: boolean;
+  /** In a word or two. */
+  readonly state: string;
+}
+
 /** `Input` is what reaches the service by other ways than the log: watches, probes, results. */
 export interface Service<State, Input, Action> {
   readonly name: ServiceName;
@@ -68,6 +78,8 @@ export interface Service<State, Input, Action> {
   decide(state: State): Output<Action>;
   /** What the service waits for before it can work, for `/readyz`; '' = nothing. */
   notReadyReason(state: State): string;
+  /** More lines for `/readyz` and `sluice status`. */
+  checks?(state: State): readonly Check[];
   /** Works some milliseconds on what `metrics` shows; false when that is up to date. */
   refreshMetrics?(state: State): boolean;
   /** Read when Prometheus asks. */

@@ -88,3 +88,17 @@ export const allWays: readonly Way[] = wayNames.map((name) => wayOf(name));
 export type Roles = Pick<Way, 'chooses' | 'marks'>;
 
 export const rolesOf = (beside: Beside | undefined): Roles => ways[beside ?? 'ask'];
+
+/** The built-in controller, as its Deployment and Lease show it. `unknown` = they are forbidden. */
+export const builtInStates = ['runs', 'down', 'off', 'absent', 'unknown'] as const;
+export type BuiltIn = (typeof builtInStates)[number];
+
+/** Who moves the addresses of a failed node. `assisted` = the built-in controller, made faster. */
+export type Failover = Controller | 'assisted';
+
+/** `isHeld` = the cluster lacks what the way needs, so the publisher writes only `routing`. */
+export function failoverOf({ writes }: Way, isHeld: boolean, builtIn: BuiltIn): Failover {
+  if (!isHeld && writes.includes('statuses')) return 'sluice';
+  if (!isHeld && writes.includes('labels')) return 'assisted';
+  return builtIn === 'off' || builtIn === 'absent' ? 'sluice' : 'built-in';
+}

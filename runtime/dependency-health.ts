@@ -1,7 +1,6 @@
 /** Whether a server that a service depends on answers, for `/readyz` and the log. */
 import { sleep } from '../adapters/clock.ts';
-import type { Dependency } from '../core/service.ts';
-import type { Check } from './health.ts';
+import type { Check, Dependency } from '../core/service.ts';
 import type { Logger } from './logger.ts';
 
 /** How often a server that does not answer is asked. */

@@ -2,16 +2,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-
-/** A condition for a component to be ready: `nats: connected`. */
-export interface Check {
-  readonly name: string;
-  readonly ok: boolean;
-  /** Only a person can make it ok, so a rollout does not wait for it. */
-  readonly needsPerson?: boolean;
-  /** In a word or two. */
-  readonly state: string;
-}
+import type { Check } from '../core/service.ts';
 
 /** What Prometheus gets. */
 export interface Page {

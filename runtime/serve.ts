@@ -6,7 +6,7 @@ import type { LogOptions } from '../adapters/nats/options.ts';
 import { openTracing } from '../adapters/otlp/open.ts';
 import type { Tracing } from '../adapters/otlp/tracing.ts';
 import type { ServiceName } from '../core/events/event.ts';
-import type { Dependency, Service } from '../core/service.ts';
+import type { Check, Dependency, Service } from '../core/service.ts';
 import { type Config, ConfigError, deprecationsOf, readConfig } from './config/config.ts';
 import {
   apiDependency,
@@ -14,7 +14,7 @@ import {
   leaveServerWithoutMajority,
   logProgress,
 } from './dependency-health.ts';
-import { type Check, type Health, openHealth } from './health.ts';
+import { type Health, openHealth } from './health.ts';
 import { Lease } from './lease.ts';
 import { LogUpkeep } from './log-upkeep.ts';
 import { bufferedOutput, type Logger, openLogger } from './logger.ts';
@@ -41,8 +41,6 @@ interface ServiceContext {
 interface ServiceSetup<State, Input, Action> {
   readonly service: Service<State, Input, Action>;
   readonly adapters: Omit<Adapters<Input, Action>, 'log' | 'clock'>;
-  /** Runs before each start from the log. */
-  readonly begin?: (signal: AbortSignal) => Promise<void>;
   /** Resets an older copy of the log; returns how often one was ever found. */
   readonly checkLog?: (log: NatsLog, signal: AbortSignal) => Promise<number>;
   /** Checks besides those of NATS, for `/readyz`. */
@@ -74,7 +72,11 @@ export async function serve<State, Input, Action>(
   const nats = (): Check => natsCheck(log, lease);
   const metrics = metricsOf(stats, () => log && { ...log, connected: () => nats().ok });
   let more: () => readonly Check[] = () => [];
-  const checks = (): readonly Check[] => [...checksOf(log, lease, stats), ...more()];
+  const checks = (): readonly Check[] => [
+    ...checksOf(log, lease, stats),
+    ...more(),
+    ...stats.checks(),
+  ];
   const health = await openHealth({
     port: config.healthPort,
     checks,
@@ -94,11 +96,11 @@ export async function serve<State, Input, Action>(
     // The watcher writes what it sees, and decides nothing.
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
-    const { begin, checkLog } = opened;
+    const { checkLog } = opened;
     const dependencies = [...apiDependency(opened.apiSilentMs), ...(opened.dependencies ?? [])];
     const placement = new Placement({ name: podName(), component: name }, { sleep }, logger);
     const upkeep = name === 'publisher' ? new LogUpkeep(log, logger) : undefined;
-    const replica = { log, lease, stats, logger, begin, checkLog, print, placement, upkeep };
+    const replica = { log, lease, stats, logger, checkLog, print, placement, upkeep };
     await supervise(opened.service, opened.adapters, { ...replica, dependencies }, stop.signal);
     await opened.last?.();
     await lease.release();

@@ -51,6 +51,7 @@ export async function runService<State, Input, Action>(
   } finally {
     stats.caughtUp = false;
     stats.notReadyReason = 'its streams';
+    stats.checks = () => [];
     stop.abort();
     await Promise.allSettled(pumps);
   }
@@ -102,6 +103,7 @@ class ServiceRun<State, Input, Action> {
     this.#actions = new Actions({ name: service.name, perform, inbox, stats, signal });
     stats.metrics = () => service.metrics?.(this.#state) ?? [];
     stats.refreshMetrics = () => service.refreshMetrics?.(this.#state) ?? false;
+    stats.checks = () => service.checks?.(this.#state) ?? [];
     stats.processed.clear();
   }
 

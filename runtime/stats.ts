@@ -4,9 +4,8 @@ import type { NatsLog } from '../adapters/nats/log.ts';
 import type { CopyStatus } from '../adapters/nats/services.ts';
 import { version } from '../adapters/version.ts';
 import type { ServiceName } from '../core/events/event.ts';
-import type { Metric } from '../core/service.ts';
+import type { Check, Metric } from '../core/service.ts';
 import { NOT_CONNECTED } from './dependency-health.ts';
-import type { Check } from './health.ts';
 import type { Lease } from './lease.ts';
 
 /** Kept up to date while the service runs. */
@@ -35,6 +34,8 @@ export interface RuntimeStats {
   /** The metrics of the service itself; replaced at each start from the log. */
   metrics: () => Iterable<Metric>;
   refreshMetrics: () => boolean;
+  /** The checks of the service itself, while it runs. */
+  checks: () => readonly Check[];
 }
 
 export const initialStats = (): RuntimeStats => ({
@@ -51,6 +52,7 @@ export const initialStats = (): RuntimeStats => ({
   coldReason: () => 'its streams',
   metrics: () => [],
   refreshMetrics: () => false,
+  checks: () => [],
 });
 
 /** A standby is ready, so that a rollout goes on, once it is warm and has seen the leader. */

@@ -19,8 +19,6 @@ export interface Replica<State = never> {
   readonly lease: Lease;
   readonly stats: RuntimeStats;
   readonly logger: Logger;
-  /** Runs before each start from the log. */
-  readonly begin?: ((signal: AbortSignal) => Promise<void>) | undefined;
   /** Resets an older copy of the log; returns how often one was ever found. */
   readonly checkLog: ((log: NatsLog, signal: AbortSignal) => Promise<number>) | undefined;
   readonly print?: PrintEvents | undefined;
@@ -73,7 +71,7 @@ async function runOnce<State, Input, Action>(
   leave: () => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const { log, lease, stats, logger, begin, checkLog, placement, upkeep, handOver } = replica;
+  const { log, lease, stats, logger, checkLog, placement, upkeep, handOver } = replica;
   let state: State | undefined;
   const end = new AbortController();
   const running = AbortSignal.any([signal, end.signal]);
@@ -94,7 +92,6 @@ async function runOnce<State, Input, Action>(
     void handOver.lead(() => state, leave, within);
     // Without a valid lease, each start would list the cluster and fail at its first event.
     while (lease.leads && !lease.mayWrite() && !within.aborted) await sleep(RESTART_MS, within);
-    if (!within.aborted) await begin?.(within);
     await standby?.catchUp(within);
     if (checkLog !== undefined && !within.aborted) stats.rollbacks = await checkLog(log, within);
     // The check may have reset the log that the standby has read.

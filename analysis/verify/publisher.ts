@@ -49,7 +49,7 @@ export class PublisherSnapshot {
     service.apply(this.state, stored);
     this.#latestMs.set(topic, Math.max(atMs, this.#latestMs.get(topic) ?? 0));
     if (stream === 'watcher' && isFact(event)) this.#facts.set(topic, event);
-    if (stream !== 'publisher') return;
+    if (stream !== 'publisher' || event.kind === 'WayReported') return;
     this.isShadow = 'shadow' in event && event.shadow === true;
     if (this.isShadow) this.shadow.add(topic);
     if ('failure' in event) this.#failures.set(topic, event.failure);

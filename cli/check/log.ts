@@ -1,5 +1,10 @@
 /** What the event log and the components tell about themselves. */
-import { type Finding, placementFinding, probeFinding } from '../../analysis/check.ts';
+import {
+  type Finding,
+  markFindings,
+  placementFinding,
+  probeFinding,
+} from '../../analysis/check.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { version } from '../../adapters/version.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
@@ -33,13 +38,15 @@ export async function logFindings(
   const facts = isCurrent
     ? withoutOldPods(await readLatest(log, ['watcher'], signal), { all })
     : [];
+  const way = isCurrent ? await readLatest(log, ['publisher'], signal, 'platform.cluster') : [];
+  const snapshot = new Snapshot({ excluded: undefined }, [...facts, ...way]);
   return [
     streams,
     ...all.map(componentFinding),
     versionFinding(all),
     clockFinding(Math.max(...renewals), nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
-    ...(isCurrent ? [placementFinding(new Snapshot({ excluded: undefined }, facts))] : []),
+    ...(isCurrent ? [placementFinding(snapshot), ...markFindings(snapshot, nowMs())] : []),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** `sluice plan`: what a change would do, by the real rules and without any write. */
+import { failoverIn } from '../../analysis/status.ts';
 import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
@@ -55,7 +56,11 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   requireChange(ask);
   const files = await filesOf(ask);
   const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
-  const events = await readLatest(log, streams, terminal.signal);
+  const reads = await Promise.all([
+    readLatest(log, streams, terminal.signal),
+    readLatest(log, ['publisher'], terminal.signal, 'platform.cluster'),
+  ]);
+  const events = reads.flat();
   const snapshot = new Snapshot(ask.settings, terminal.current?.(events) ?? events);
   // A plan for a part of the cluster could call a dangerous change safe.
   if (!canPlan(snapshot)) throw incomplete('the watcher has not listed the whole cluster yet');
@@ -67,8 +72,11 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const stopped = stoppedBy(snapshot, facts);
   // Without Sluice, an address that should move stays on the lost node.
   const assists = snapshot.assigner.follows;
+  const failover = failoverIn(snapshot);
   const isStranded =
-    !assists && stopped.length > 0 && found.addresses.some(({ what }) => what === 'moves');
+    failover === 'sluice' &&
+    stopped.length > 0 &&
+    found.addresses.some(({ what }) => what === 'moves');
   const isolates = isolatesProber(snapshot, draft.silent);
   const unwritten = strandedBy(snapshot, facts);
   const tenants = namespacePlanOf(snapshot, facts, found.addresses);
@@ -87,6 +95,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
       safe,
       ...(stopped.length > 0 && { stopsSluice: stopped }),
       ...(isolates && { isolatesProber: true }),
+      ...(failover !== 'sluice' && { failover }),
       ...(unwritten.length > 0 && { unwritten }),
       ...namespaceFields(tenants),
       ...(notes.length > 0 && { notes }),
@@ -97,8 +106,8 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
       2,
     );
   } else {
-    if (stopped.length > 0) terminal.out(stopText(stopped, assists));
-    if (isolates) terminal.out(isolationText(assists));
+    if (stopped.length > 0) terminal.out(stopText(stopped, failover));
+    if (isolates) terminal.out(isolationText(failover));
     if (unwritten.length > 0) terminal.out(unwrittenText(unwritten));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     terminal.out(namespaceText(tenants));

@@ -3,6 +3,7 @@ import type { BgpPlan, ObjectChange } from '../../analysis/bgp-plan.ts';
 import { stoppedText } from '../../analysis/installation.ts';
 import type { AddressChange, Plan } from '../../analysis/plan.ts';
 import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
+import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';
 
 /** `12 addresses move, 1 has no node, 11 status writes.`, then a row for each address. */
@@ -17,17 +18,22 @@ export function textOf({ addresses, statusWrites, undecided }: Plan): string {
   return `${headLine(addresses, statusWrites)}\n${pending}${changes}`;
 }
 
-export const stopText = (components: readonly string[], assists: boolean): string =>
-  `This would also stop Sluice: it loses ${stoppedText(components)}. ` +
-  (assists
-    ? `${BUILT_IN} fails over without it, more slowly:\n`
-    : 'No address moves until it runs again. Then:\n');
+const builtInTexts: Readonly<Record<Exclude<Failover, 'sluice'>, string>> = {
+  assisted: `${BUILT_IN} fails over without Sluice, more slowly:\n`,
+  'built-in': `${BUILT_IN} fails over, and does not need Sluice:\n`,
+};
 
-export const isolationText = (assists: boolean): string =>
+export const stopText = (components: readonly string[], failover: Failover): string =>
+  `This would also stop Sluice: it loses ${stoppedText(components)}. ` +
+  (failover === 'sluice'
+    ? 'No address moves until it runs again. Then:\n'
+    : builtInTexts[failover]);
+
+export const isolationText = (failover: Failover): string =>
   'If these nodes fail together, the prober counts as isolated. ' +
-  (assists
-    ? `${BUILT_IN} fails over without Sluice, more slowly:\n`
-    : 'No address moves until they are NotReady, which takes up to a minute. Then:\n');
+  (failover === 'sluice'
+    ? 'No address moves until they are NotReady, which takes up to a minute. Then:\n'
+    : builtInTexts[failover]);
 
 export const ASSIST_TEXT = `${BUILT_IN} chooses the nodes, and may choose others than these.\n`;
 

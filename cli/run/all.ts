@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { isSea } from 'node:sea';
 import { sleep } from '../../adapters/clock.ts';
-import type { Check } from '../../runtime/health.ts';
+import type { Check } from '../../core/service.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { type Child, childOf, freePort } from './child.ts';

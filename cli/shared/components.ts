@@ -194,7 +194,7 @@ const sinceText = (atMs: number, nowMs: number): string => `since ${moment(atMs,
 
 const consequences: Readonly<Record<ServiceName, string>> = {
   watcher: 'what follows shows the cluster as it was then',
-  assigner: 'no address gets a node or moves',
+  assigner: 'Sluice places and moves no address',
   bgp: 'BGP routing does not follow changes',
   'aws-sync': 'nothing is changed in AWS',
   publisher: 'nothing is written to the cluster',

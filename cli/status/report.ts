@@ -5,9 +5,12 @@ import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
 import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
 import { decideAll, type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
+  type BuiltInProblem,
+  builtInProblems,
   type Chooser,
   chooserOf,
   type EgressIPReport,
+  failoverIn,
   type LabelReport,
   labelReports,
   statusOf,
@@ -17,6 +20,7 @@ import { type SelectionReport, selectionReportOf } from '../../analysis/why.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment } from '../../core/sentences.ts';
+import type { Failover } from '../../core/ways.ts';
 import { type ComponentNow, type Components, withIsolation } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type BgpReport, bgpReportOf, isReady } from './bgp.ts';
@@ -35,6 +39,9 @@ export interface Report
   /** Sentences about components that do not work. */
   readonly warnings: readonly string[];
   readonly chosenBy: Chooser;
+  readonly failover: Failover;
+  /** With a filter, those of the chosen EgressIPs. */
+  readonly builtInProblems: readonly BuiltInProblem[];
   /** Assist: nodes whose label is removed, or should be. */
   readonly labels: readonly LabelReport[];
   readonly maintenance: readonly Maintenance[];
@@ -53,6 +60,7 @@ export interface SummaryLine {
     | 'CLUSTER'
     | 'ADDRESSES'
     | 'ASSIST'
+    | 'BUILT-IN'
     | 'NODES'
     | 'HEADROOM'
     | 'PROBER'
@@ -109,13 +117,20 @@ export class StatusReader {
     const bgp = isFiltered ? undefined : bgpReportOf(this.#snapshot);
     const labels = labelReports(this.#snapshot);
     const maintenance = maintenanceOf(this.#snapshot);
+    const troubles = builtInProblems(this.#snapshot, nowMs).filter(
+      (one) => !isFiltered || one.egressIPs.some((name) => names.includes(name)),
+    );
     const assigner = this.#snapshot.takeAssigner();
     const backlog = { ...status, pendingDecisions: decideAll(assigner) };
     const components = all.map((now) => componentReport(now, this.#last, backlog, nowMs));
     const areRunning = components.every(({ state }) => state !== 'down' && state !== 'not ready');
     const endMs = performance.now() + HEADROOM_MS;
     const isLate = (): boolean => performance.now() >= endMs;
-    const parts = [...egressIPs.flatMap(({ addresses }) => addresses), ...labels];
+    const parts = [
+      ...egressIPs.flatMap(({ addresses }) => addresses),
+      ...labels,
+      ...troubles.map(({ state }) => ({ fine: state !== 'problem' })),
+    ];
     const areFine = parts.every(({ fine }) => fine) && (isFiltered || status.pendingWrites === 0);
     return {
       events: this.#last.values().reduce((sum, { sequence }) => sum + sequence, 0),
@@ -129,6 +144,8 @@ export class StatusReader {
       hostsSilent,
       isolated,
       chosenBy: chooserOf(assigner),
+      failover: failoverIn(this.#snapshot),
+      builtInProblems: troubles,
       labels,
       maintenance,
       headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate, assigner),

@@ -1,6 +1,7 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
 import type { AddressReport } from '../../analysis/status.ts';
 import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
+import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal } from '../shared/terminal.ts';
 import { hasSessionsDown, isReady, summaryOf } from './bgp.ts';
@@ -34,6 +35,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     clusterLine(report, place),
     addressLine(addresses, unassigned, report.unconfirmed),
     ...assistLines(report),
+    ...builtInLines(report),
     ...selectorLines(report.selectors),
   ];
   if (isolated !== '') {
@@ -84,13 +86,40 @@ function assistLines({ chosenBy, labels }: Report): readonly SummaryLine[] {
   return chosenBy === BUILT_IN ? [...lines, { topic, text, state: 'fine' }] : lines;
 }
 
+/** Of more problems, the rest is counted. */
+const MOST_PROBLEMS = 5;
+
+function builtInLines({ failover, builtInProblems }: Report): readonly SummaryLine[] {
+  const topic = 'BUILT-IN';
+  const lines = builtInProblems.slice(0, MOST_PROBLEMS).map(
+    ({ detail, advice, state }): SummaryLine => ({
+      topic,
+      text: `${detail}. To do: ${advice}`,
+      state,
+    }),
+  );
+  const more = builtInProblems.length - lines.length;
+  if (more > 0)
+    lines.push({ topic, text: `and ${more} more: -o json lists them`, state: 'warning' });
+  const text = `${BUILT_IN} assigns the addresses and fails over; Sluice takes no part in that`;
+  return failover === 'built-in' ? [...lines, { topic, text, state: 'fine' }] : lines;
+}
+
+/** What becomes of a failover while Sluice does not work; '' = it stays the same. */
+const withoutSluice: Readonly<Record<Failover, string>> = {
+  sluice: 'no address can move until Sluice works again',
+  assisted: 'failover is slow until Sluice works again',
+  'built-in': '',
+};
+
 /** Why no loss is safe now, whatever room the nodes have, or ''. */
 function obstacleOf(
-  { canMove, chosenBy, maintenance }: Report,
+  { canMove, failover, builtInProblems, maintenance }: Report,
   addresses: readonly AddressReport[],
 ): string {
-  if (!canMove && chosenBy === BUILT_IN) return 'failover is slow until Sluice works again';
-  if (!canMove) return 'no address can move until Sluice works again';
+  if (failover !== 'sluice' && builtInProblems.some(({ reason }) => reason === 'ManagerDown'))
+    return 'no address can move until the cluster manager works again';
+  if (!canMove && withoutSluice[failover] !== '') return withoutSluice[failover];
   const { length } = addresses.filter(({ nodeDown }) => nodeDown);
   if (length > 0) return `${count(length, 'address is', 'addresses are')} on a node that is down`;
   const stuck = maintenance.filter(({ state }) => state === 'drained').map(({ node }) => node);

@@ -123,6 +123,8 @@ export function recordOf(report: Report): object {
     ...(isolated !== '' && { proberIsolated: isolated }),
     ...(hostsSilent.length > 0 && { hostsSilent }),
     chosenBy,
+    failover: report.failover,
+    ...(report.builtInProblems.length > 0 && { builtInProblems: report.builtInProblems }),
     ...(labels.length > 0 && { labels }),
     ...(maintenance.length > 0 && { maintenance }),
     ...selectorFields(report.selectors),

@@ -5,7 +5,7 @@
 import { resourceKinds } from './apis.ts';
 import { type Event, type ServiceName, serviceNames, type StoredEvent } from './event.ts';
 import { isToken, topicOf } from './subject.ts';
-import { allWays } from '../ways.ts';
+import { allWays, builtInStates, wayNames } from '../ways.ts';
 
 /** The component that may write each kind of event; `TooLarge` may come from all. */
 export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, ServiceName>> = {
@@ -66,6 +66,7 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
   ObjectPublished: 'publisher',
   ResourcePublished: 'publisher',
   SelectionPublished: 'publisher',
+  WayReported: 'publisher',
 };
 
 /** Fields by which the code looks something up in a table, with their values. */
@@ -80,6 +81,8 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
   ['probing', new Set(['off', 'tcp', 'grpc'])],
   ['action', new Set(['remove', 'keep', 'restore'])],
   ['beside', new Set(allWays.flatMap(({ beside }) => beside ?? []))],
+  ['way', new Set(wayNames)],
+  ['builtIn', new Set(builtInStates)],
 ];
 
 /** A date cannot be later, in milliseconds since 1970. */

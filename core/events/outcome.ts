@@ -1,13 +1,24 @@
 /**
  * Outcomes: what became of a decision in the cluster. Each has the complete state of its object.
  */
+import type { BuiltIn, WayName } from '../ways.ts';
 import type { AwsOutcome } from './aws.ts';
 import type { BgpOutcome } from './bgp.ts';
 import type { Item } from './fact.ts';
 import type { SelectionOutcome } from './selection.ts';
 import type { Failing, WriteFailure } from './write-failure.ts';
 
-export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome | SelectionOutcome;
+export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome | SelectionOutcome | WayReported;
+
+/** What has become of the way in this cluster. */
+export interface WayReported {
+  readonly kind: 'WayReported';
+  readonly way: WayName;
+  readonly mode: 'enforce' | 'shadow';
+  /** The cluster lacks what the way needs, so only BGP routing is written. */
+  readonly held: boolean;
+  readonly builtIn: BuiltIn;
+}
 
 /** What a write of an EgressIP consists of. */
 export type WrittenPart = 'status' | 'mark' | 'conditions' | 'events';

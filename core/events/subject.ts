@@ -48,6 +48,7 @@ export function topicOf(event: Event): Topic {
     case 'CloudPrivateIPConfigPublished':
       return { kind: 'cloudprivateipconfig', name: event.name };
     case 'PlatformObserved':
+    case 'WayReported':
       return { kind: 'platform', name: 'cluster' };
     case 'InstallationObserved':
       return { kind: 'installation', name: 'cluster' };

@@ -210,6 +210,12 @@ export const environment = {
     oneOf('always', 'in-assist'),
     'always',
   ),
+  requirePolicy: setting(
+    'SLUICE_REQUIRE_POLICY',
+    'In assist, touch no label while the admission policy sluice-publisher-node is not in force.',
+    mapped(oneOf('false', 'true'), (text): boolean => text === 'true'),
+    'false',
+  ),
   frrNamespace: setting(
     'SLUICE_FRR_NAMESPACE',
     'The namespace in which frr-k8s runs and reads its FRRConfigurations.',

@@ -2,12 +2,21 @@
 import { isObject, property, textOf } from '../../core/json.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import type { Clock, Cluster, KubeAnswer, KubeObject } from '../../core/ports.ts';
-import type { Action, Input, ReadAction, RecordAction, WriteAction } from './reconcile/actions.ts';
+import type {
+  Action,
+  Input,
+  LookAction,
+  ReadAction,
+  RecordAction,
+  SaveAction,
+  WriteAction,
+} from './reconcile/actions.ts';
 import { type Classified, classify, stableWords } from './reconcile/answer.ts';
 import { otherWriterOf } from './reconcile/other-writer.ts';
-import { getRequest } from './reconcile/requests.ts';
+import { getRequest, mergePatch } from './reconcile/requests.ts';
 import { crdKeepsConditions, evidence } from './report/objections.ts';
 import { waitMs } from './state/retry.ts';
+import type { RecordChanges } from './state/standing.ts';
 
 export function publisherSources(
   cluster: Cluster,
@@ -35,7 +44,9 @@ export function publisherPerform(
   clock: Clock,
   jitter: () => number = () => 1,
 ): (action: Action, signal: AbortSignal) => Promise<Input> {
+  const performForWay = wayPerform(cluster, clock);
   return async (action, signal) => {
+    if (action.kind === 'Look' || action.kind === 'Save') return performForWay(action, signal);
     if (action.kind === 'Read') return read(cluster, clock, action, signal);
     const startedMs = clock.nowMs();
     const isWrite = action.kind === 'Write';
@@ -63,6 +74,30 @@ export function publisherPerform(
       ...(isKubeObject(body) && { stored: body }),
       otherWriter: isWrite && action.overlaps ? otherWriterOf(before?.body, action.overlaps) : '',
     };
+  };
+}
+
+/** What the ConfigMap does not take stays here, so a confirmation counts once in each process. */
+function wayPerform(
+  cluster: Cluster,
+  clock: Clock,
+): (action: LookAction | SaveAction, signal: AbortSignal) => Promise<Input> {
+  let unsaved: RecordChanges | undefined;
+  return async (action, signal) => {
+    if (action.kind === 'Look') {
+      const get = async (path: string) =>
+        [path, await cluster.request(getRequest(path), signal)] as const;
+      const answers = new Map(await Promise.all(action.paths.map(get)));
+      return { kind: 'Looked', answers, unsaved, atMs: clock.nowMs() };
+    }
+    const { path, changes } = action;
+    unsaved = changes;
+    const { status, message } =
+      path === ''
+        ? { status: 404, message: '' }
+        : await cluster.request(mergePatch(path, { data: changes }), signal);
+    if (status === 200 && unsaved === changes) unsaved = undefined;
+    return { kind: 'Saved', action, status, message, atMs: clock.nowMs() };
   };
 }
 

@@ -5,6 +5,9 @@ import { allKinds, routingKinds, type State, written } from './targets/kinds.ts'
 export function apply(state: State, stored: StoredEvent): void {
   for (const kind of allKinds) kind.apply(state, stored);
   const { event } = stored;
+  // A later report may wait to be appended.
+  if (event.kind === 'WayReported' && state.standing.found === undefined)
+    state.standing.reported = event;
   if (event.kind !== 'PlatformObserved') return;
   const isBgpOff = state.staysWithoutBgp || event.bgp === 'off';
   if (event.successor === state.successor && isBgpOff === state.isBgpOff) return;

@@ -9,6 +9,7 @@ import type { EventSubject } from './state/event-subject.ts';
 import type { Lane, WriteLane } from './state/lanes.ts';
 import type { Target } from './state/target.ts';
 import { isShadowed, isSwitchedOff, kindOf, type State } from './targets/kinds.ts';
+import { wayActions } from './way/look.ts';
 
 /** Objects looked at in one cycle: some milliseconds at most. */
 const SLICE = 200;
@@ -16,10 +17,11 @@ const SLICE = 200;
 export function decide(state: State): Output<Action> {
   const actions: Action[] = [];
   let taken = 0;
-  while (taken < SLICE && takeNext(state, actions)) taken++;
+  while (!state.standing.awaitsEvidence && taken < SLICE && takeNext(state, actions)) taken++;
   const more = taken === SLICE;
   const check = more ? undefined : startLoadCheck(state);
   if (check !== undefined) actions.push(check);
+  if (!more) actions.push(...wayActions(state));
   return { events: state.events.splice(0), actions, more, wakeAtMs: state.wakeAtMs };
 }
 

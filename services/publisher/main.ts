@@ -1,24 +1,16 @@
 /** The publisher as a process: the only one that may write to the cluster. */
 import { openClock } from '../../adapters/clock.ts';
-import { CheckpointWriter } from './adapters/checkpoint.ts';
+import { CheckpointWriter, configMapPath } from './adapters/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
-import { type Evidence, FirstWrite } from './adapters/first-write.ts';
+import { withWayLog } from './adapters/way-log.ts';
 import { serve } from '../../runtime/serve.ts';
 import { publisherPerform, publisherSources } from './adapter.ts';
 import type { Action } from './reconcile/actions.ts';
 import { allowingForStarts } from './adapters/starting-server.ts';
 import { FailureLog } from './report/failures.ts';
-import { evidencePaths, objectionsOf } from './report/objections.ts';
-import { poolsPaths, poolsRefusals, takeOverRefusals } from './report/refusals.ts';
 import { publisher } from './service.ts';
-import { type Way, wayOf } from '../../core/ways.ts';
-
-/** In `pools` the other controller and its CRD are expected. */
-const evidenceOf = ({ needs }: Way, platform: string): Evidence =>
-  needs === 'status-policy'
-    ? { paths: poolsPaths, objections: () => [], refusals: (all) => poolsRefusals(all, platform) }
-    : { paths: evidencePaths, objections: objectionsOf, refusals: takeOverRefusals };
+import { wayOf } from '../../core/ways.ts';
 
 await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => {
   const answers = async (within: AbortSignal): Promise<boolean> =>
@@ -34,9 +26,11 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   // In shadow mode nothing is written, so no write can rest on an older copy of the log.
   const name = way.isShadow ? '' : config.logRecord;
   const record = new CheckpointWriter(name, cluster, logger);
-  const evidence = evidenceOf(way, config.platformType);
-  const options = { way, record: config.logRecord };
-  const firstWrite = new FirstWrite(options, cluster, evidence, logger);
+  const evidence = {
+    record: configMapPath(config.logRecord),
+    platform: config.platformType,
+    requiresPolicy: config.requirePolicy,
+  };
   const perform = publisherPerform(
     record.watching(trace?.watching(cluster) ?? cluster),
     clock,
@@ -44,17 +38,20 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   );
   const failures = new FailureLog();
   return {
-    service: publisher({
-      way,
-      quietMs: 500,
-      frrNamespace: config.frrNamespace,
-      isBgpOff: config.bgp === 'off',
-      restoresAlways: config.restoreLabels === 'always',
-      hold: () => firstWrite.hold,
-    }),
+    service: withWayLog(
+      publisher({
+        way,
+        quietMs: 500,
+        frrNamespace: config.frrNamespace,
+        isBgpOff: config.bgp === 'off',
+        restoresAlways: config.restoreLabels === 'always',
+        evidence,
+      }),
+      logger,
+    ),
     adapters: {
       paceMs: 50,
-      sources: (within) => [...publisherSources(cluster, clock)(within), firstWrite.watch(within)],
+      sources: publisherSources(cluster, clock),
       perform: async (action: Action, within: AbortSignal) => {
         const done = await perform(action, within);
         if (done.kind !== 'RequestsDone') return done;
@@ -66,10 +63,9 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         return done;
       },
     },
-    begin: (within) => firstWrite.check(within),
     checkLog: (log, within) => record.check(log, within),
     last: () => record.close(),
-    checks: () => [kubernetesHealth.check(), ...firstWrite.checks()],
+    checks: () => [kubernetesHealth.check()],
     apiSilentMs: silenceOf(answers, signal),
     close: async () => void (await Promise.all([cluster.close(), healthCluster.close()])),
   };

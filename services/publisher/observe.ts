@@ -8,6 +8,7 @@ import type { EventSubject } from './state/event-subject.ts';
 import type { Target } from './state/target.ts';
 import { observeCrd } from './targets/egressip/apply.ts';
 import { kindOf, type State } from './targets/kinds.ts';
+import { finishLook, finishSave } from './way/look.ts';
 
 export function observe(state: State, input: Input): void {
   state.advanceTime(input.atMs);
@@ -15,6 +16,8 @@ export function observe(state: State, input: Input): void {
     state.keepsConditions = input.keepsConditions === true;
     observeCrd(state, input.statusSubresource);
   } else if (input.kind === 'ReadDone') observeRead(state, input);
+  else if (input.kind === 'Looked') finishLook(state, input);
+  else if (input.kind === 'Saved') finishSave(state, input);
   else observeRequests(state, input);
 }
 

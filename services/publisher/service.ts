@@ -1,14 +1,15 @@
 /** The publisher: the only component that writes to the cluster. It writes only what differs. */
-import type { Metric, Service } from '../../core/service.ts';
+import type { Service } from '../../core/service.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import { apply } from './apply.ts';
 import { decide } from './decide.ts';
 import { observe } from './observe.ts';
 import type { Action, Input } from './reconcile/actions.ts';
 import { publisherMetrics } from './report/metrics.ts';
-import { gauge } from './state/counters.ts';
-import type { Hold } from './report/refusals.ts';
+import type { EvidenceSettings } from './state/standing.ts';
 import { initialState, type State } from './targets/kinds.ts';
+import { beginLooking } from './way/look.ts';
+import { holdMetrics, wayChecks } from './way/report.ts';
 
 export interface Settings {
   readonly way: Way;
@@ -19,15 +20,15 @@ export interface Settings {
   readonly isBgpOff?: boolean;
   /** false = outside of assist it has no right on nodes, as in the chart (ADR 53). */
   readonly restoresAlways?: boolean;
-  /** Read when the service starts, and for its metrics. */
-  readonly hold?: () => Hold | undefined;
+  /** Absent = the cluster is known to have what the way needs, as in a rehearsal. */
+  readonly evidence?: EvidenceSettings;
 }
 
-/** In shadow mode it performs no action: nothing is written to the cluster. */
+/** In shadow mode it writes nothing to the cluster, except to forget a takeover. */
 export function publisher(
   settings: Settings = { way: wayOf('ask') },
 ): Service<State, Input, Action> {
-  const { way, quietMs = 0, frrNamespace, isBgpOff = false, hold = () => undefined } = settings;
+  const { way, quietMs = 0, frrNamespace, isBgpOff = false, evidence } = settings;
   return {
     name: 'publisher',
     subscribes: ['watcher', 'assigner', 'bgp', 'aws-sync', 'publisher'],
@@ -35,7 +36,7 @@ export function publisher(
     eager: true,
     initialState() {
       const state = initialState(way, quietMs, frrNamespace);
-      state.isHeld = hold() !== undefined;
+      if (evidence !== undefined) beginLooking(state, evidence);
       state.isBgpOff = state.staysWithoutBgp = isBgpOff;
       state.restoresAlways = settings.restoresAlways ?? true;
       return state;
@@ -44,17 +45,14 @@ export function publisher(
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),
     decide,
-    metrics: (state) => [...publisherMetrics(state), ...holdMetrics(hold())],
-    notReadyReason: (state) =>
-      state.mayWrite('statuses') && state.statusSubresource === undefined
-        ? 'the EgressIP CRD to be installed'
-        : '',
+    metrics: (state) => [...publisherMetrics(state), ...holdMetrics(state)],
+    checks: wayChecks,
+    notReadyReason,
   };
 }
 
-function holdMetrics(hold: Hold | undefined): readonly Metric[] {
-  const help = 'Whether no EgressIP is written until a confirmation, or until a repair.';
-  return ['confirmation', 'repair'].map((until) =>
-    gauge('egressip_writes_held', help, Number(hold?.until === until), { until }),
-  );
+function notReadyReason(state: State): string {
+  if (state.standing.awaitsEvidence) return 'a look at the other controllers and the policies';
+  const lacksCrd = state.mayWrite('statuses') && state.statusSubresource === undefined;
+  return lacksCrd ? 'the EgressIP CRD to be installed' : '';
 }

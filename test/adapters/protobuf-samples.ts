@@ -242,6 +242,7 @@ function egress(values: Values) {
     },
     MachineDeleted: { name: 'm', uid: 'u' },
     MachineDecided: { name: 'm', uid: 'u', hook: true },
+    WayReported: { way: 'ask', mode: 'enforce', held: true, builtIn: 'runs' } as const,
   };
 }
 

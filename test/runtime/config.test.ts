@@ -47,6 +47,7 @@ describe('the settings', () => {
       machineApi: 'none',
       bgp: 'on',
       restoreLabels: 'always',
+      requirePolicy: false,
       frrNamespace: 'openshift-frr-k8s',
       clusterCidrs: [],
       drainOn: [],

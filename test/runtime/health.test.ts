@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openClock } from '../../adapters/clock.ts';
-import { type Check, type Health, openHealth } from '../../runtime/health.ts';
+import type { Check } from '../../core/service.ts';
+import { type Health, openHealth } from '../../runtime/health.ts';
 
 describe('the health server', () => {
   let checks: Check[];

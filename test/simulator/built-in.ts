@@ -8,6 +8,7 @@ import { proberOf } from './probe-port.ts';
 import { Process } from './processes.ts';
 import type { Simulation } from './simulation.ts';
 import { readEgressIP } from './truth.ts';
+import { beginOutages } from './ways.ts';
 
 const none = (): void => undefined;
 
@@ -24,6 +25,8 @@ export class BuiltIn {
     const { plan, scheduler, server } = this.#state;
     if (plan.shape.beside === 'pools') server.isNeutralised = (by) => by.startsWith('built-in');
     const random = draw(plan.seed, 'built-in');
+    const kill = (): void => void Object.assign(this.#process ?? {}, { dead: true });
+    if (plan.shape.looks) beginOutages(this.#state, kill, () => this.#restart());
     for (let count = random.between(0, 3); count > 0; count--)
       scheduler.after(random.between(0, plan.chaosMs), undefined, 'built-in', () => {
         this.#state.sometimes('the built-in controller started again');

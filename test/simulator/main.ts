@@ -4,7 +4,7 @@
  * occurred.
  */
 import type { Failed, Tally } from './counters.ts';
-import { FIRST_BESIDE_SEED, planOf } from './plan.ts';
+import { FIRST_BESIDE_SEED, hasReturns, planOf } from './plan.ts';
 import { shrink, sizeOf } from './shrink.ts';
 import { simulate } from './simulate.ts';
 import { simulateMany } from './threads.ts';
@@ -40,8 +40,8 @@ async function many(): Promise<boolean> {
     console.log(`${tally.fired.get(kind) ?? 0}\t${kind}`);
   console.log(tally.summary());
   console.log(`all traces ${tally.digest()}`);
-  // Those seeds are of one kind; beside.test.ts and clouds.test.ts say what must occur in them.
-  const missing = Number(FROM) >= FIRST_BESIDE_SEED ? [] : tally.missing();
+  // Those seeds are of one kind; their own tests say what must occur in them.
+  const missing = first >= FIRST_BESIDE_SEED || hasReturns(first) ? [] : tally.missing();
   if (missing.length > 0) console.log(`never happened: ${missing.join(', ')}`);
   await report(tally);
   return tally.failed.length === 0 && missing.length === 0;

@@ -31,6 +31,8 @@ export interface Shape {
   readonly routing: 'none' | 'named' | 'aws' | 'azure' | 'gcp';
   /** Absent = the built-in controller does not run. */
   readonly beside?: Beside;
+  /** The publisher reads the evidence for its way. That costs many steps. */
+  readonly looks?: true;
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */
@@ -49,6 +51,12 @@ export interface Plan {
   readonly chaosMs: number;
 }
 
+/** From this seed on the cluster manager goes and comes: odd ones use pools, even ones `ask`. */
+export const FIRST_RETURN_SEED = 400_000;
+
+export const hasReturns = (seed: number): boolean =>
+  seed >= FIRST_RETURN_SEED && seed < FIRST_PARTITION_SEED;
+
 /** From this seed until the next kind, racks are lost and replicas are cut from their peers. */
 export const FIRST_PARTITION_SEED = 500_000;
 
@@ -63,7 +71,7 @@ export const FIRST_CLOUD_SEED = 2_000_000;
 
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
-  seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED
+  (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
     ? {}
     : { beside: seed % 2 === 0 ? 'assist' : 'pools', cloud: false, statusSubresource: false };
 
@@ -71,6 +79,7 @@ const besideOf = (seed: number): Partial<Shape> =>
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
+  if (hasReturns(seed)) Object.assign(shape, { looks: true });
   if (hasPartitions(seed)) Object.assign(shape, { nodes: 5, egressIPs: 5, probing: 'grpc' });
   const routing = draw(seed, 'routing');
   if (routing.chance(0.4) && shape.beside === undefined)

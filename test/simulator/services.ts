@@ -9,7 +9,7 @@ import { NODES } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober } from '../../core/ports.ts';
 import type { Dependency, Service } from '../../core/service.ts';
 import { wayOf } from '../../core/ways.ts';
-import { CheckpointWriter } from '../../services/publisher/adapters/checkpoint.ts';
+import { CheckpointWriter, configMapPath } from '../../services/publisher/adapters/checkpoint.ts';
 import { apiDependency, silenceOf } from '../../runtime/dependency-health.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -73,8 +73,9 @@ const rows: readonly Row[] = [
   row('publisher', ({ cluster, clock, logger, shape }) => {
     const way = wayOf(shape.beside ?? 'ask');
     const record = new CheckpointWriter(RECORD, cluster, logger);
+    const evidence = { record: configMapPath(RECORD), platform: '', requiresPolicy: false };
     return {
-      service: dated(publisher({ way, quietMs: 500 })),
+      service: dated(publisher({ way, quietMs: 500, ...(shape.looks && { evidence }) })),
       paceMs: 50,
       sources: publisherSources(cluster, clock),
       perform: busyPerform(record.watching(cluster), clock),

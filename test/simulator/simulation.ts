@@ -31,6 +31,7 @@ import { ExternalSystems } from './routing/systems.ts';
 import { actRouting, isRoutingDeed, settleRouting } from './routing/workload.ts';
 import { Scheduler } from './scheduler.ts';
 import { RECORD } from './services.ts';
+import { beginReturns } from './ways.ts';
 import { act, isDeed, settle } from './workload.ts';
 
 export const BEGINNING_MS = Date.UTC(2026, 0, 5, 10, 0, 0);
@@ -148,6 +149,7 @@ export class Simulation {
     if (this.plan.shape.cloud) this.#beginCloud();
     this.external?.begin(this.plan.shape.routing);
     fill();
+    if (this.plan.shape.looks) beginReturns(this);
     if (this.plan.shape.beside !== undefined) new BuiltIn(this).begin();
     this.processes.start();
   }

@@ -18,6 +18,8 @@ export interface PlanAnswer {
   readonly stopsSluice?: readonly string[];
   /** The addresses would move only when the lost nodes are NotReady. */
   readonly isolatesProber?: true;
+  /** Absent = only Sluice fails over. */
+  readonly failover?: 'assisted' | 'built-in';
   /** Absent where BGP routing is not used. */
   readonly routing?: {
     readonly sessions: readonly { readonly node: string; readonly neighbor: string }[];
@@ -67,13 +69,16 @@ export function PlanBanner({ plan: { answer, error }, place, go }: Props) {
       </p>
       {answer?.stopsSluice !== undefined && (
         <p class="warning">
-          This would also stop Sluice ({answer.stopsSluice.join(', ')}). No address moves until it
-          runs again.
+          This would also stop Sluice ({answer.stopsSluice.join(', ')}).{' '}
+          {answer.failover === undefined ? 'No address moves until it runs again.' : WITHOUT_SLUICE}
         </p>
       )}
       {answer?.isolatesProber === true && (
         <p class="warning">
-          The prober would count as isolated. Sluice moves no address until the nodes are NotReady.
+          The prober would count as isolated.{' '}
+          {answer.failover === undefined
+            ? 'No address moves until the nodes are NotReady.'
+            : WITHOUT_SLUICE}
         </p>
       )}
       <p class="note">This is a plan. Nothing is changed.</p>
@@ -83,6 +88,8 @@ export function PlanBanner({ plan: { answer, error }, place, go }: Props) {
     </section>
   );
 }
+
+const WITHOUT_SLUICE: string = 'OVN-Kubernetes fails over without Sluice.';
 
 function resultOf({ addresses, routing }: PlanAnswer): string {
   const number = (...what: readonly string[]): number =>

@@ -6,8 +6,8 @@
   severity: critical
   summary: "{{ $labels.job }} is down"
   description: >-
-    Prometheus has not seen it up for 5 minutes. Addresses stay where they are, but failures may
-    go unhandled.
+    Prometheus has not seen it up for 5 minutes. Sluice may not react to a failed node.
+    Where the built-in controller assigns, that one still fails over.
 - alert: SluiceComponentRestarts
   expr: changes(process_start_time_seconds{SCOPE}[1h]) > 3
   for: 0m
@@ -23,7 +23,7 @@
   summary: "{{ $labels.job }} cannot use NATS"
   description: >-
     It has no connection, or its server has no majority. It makes no decisions until that ends.
-    Addresses stay where they are.
+    Sluice moves no address meanwhile.
 - alert: SluiceOneLossFromStopping
   expr: count by (namespace) (max by (namespace, lost) (sluice_stopped_if_lost{lost=~"node/.*",SCOPE})) > 0
   for: 15m
@@ -37,13 +37,13 @@
   for: 5m
   severity: warning
   summary: "The event log uses {{ $value | humanizePercentage }} of the store of NATS"
-  description: When the store is full, addresses no longer leave failed nodes. Enlarge it.
+  description: When the store is full, Sluice no longer reacts to failed nodes. Enlarge it.
 - alert: SluiceKubernetesUnreachable
   expr: sluice_kubernetes_silent_seconds{SCOPE} > 30
   for: 1m
   severity: critical
   summary: "{{ $labels.job }} gets no answer from the Kubernetes API"
-  description: If this is the active replica, addresses may stay on a failed node.
+  description: If this is the active replica, Sluice may not react to a failed node.
 - alert: SluiceNotCaughtUp
   # Only the active replica decides, so the best replica counts.
   expr: max by (namespace, job) (sluice_caught_up{SCOPE}) == 0
@@ -85,7 +85,7 @@
   summary: Most health probes fail at once; nodes are not marked unreachable
   description: >-
     Kubernetes reports the nodes as Ready, so the prober is probably cut off. Until this is
-    over, only nodes that become NotReady lose their addresses. Check port 9107 of the nodes.
+    over, Sluice reacts only to nodes that become NotReady. Check port 9107 of the nodes.
 - alert: SluiceNodesUnreachable
   expr: sluice_unreachable_nodes{SCOPE} > 0
   for: 10m
@@ -127,18 +127,18 @@
   summary: "Marks belong to more than one EgressIP ({{ $value }})"
   description: >-
     With its EgressIP controller on, the whole cluster manager of OVN-Kubernetes fails at its next
-    start. Create one of these EgressIPs again.
+    start. `sluice status` names the EgressIP to delete.
 - alert: SluiceSelectorsHidden
   expr: max by (namespace) (sluice_egressip_selectors_hidden{SCOPE}) > 0
   for: 1m
   severity: critical
   summary: "The CRD of EgressIP has lost egressNodeSelector ({{ $value }} objects)"
-  description: Their addresses stay in their pools, but do not fail over. Apply the CRD of Sluice again.
+  description: Sluice does not write these objects, so it moves none of their addresses. Apply the CRD of Sluice again.
 - alert: SluiceWritesStopped
   expr: max by (namespace) (sluice_egressip_writes_held{until="repair",SCOPE}) > 0
   for: 1m
   severity: critical
-  summary: Sluice writes no EgressIP, because another controller may
+  summary: Sluice writes no EgressIP or label, because another controller may, or a policy is missing
   description: >-
     It resumes by itself when the cause has gone. `sluice status` names it: usually an upgrade of
     the platform has undone the takeover.
@@ -170,7 +170,7 @@
   severity: critical
   summary: "Changes to {{ $labels.kind }} objects have not reached the cluster for {{ $value | humanizeDuration }}"
   description: >-
-    Addresses may still be on failed nodes. The log of the publisher names the objects and the
+    Sluice may not have moved addresses off failed nodes. The log of the publisher names the objects and the
     error.
 - alert: SluiceWritesSlow
   expr: >-
@@ -179,7 +179,7 @@
   for: 10m
   severity: warning
   summary: "Writes to the cluster take {{ $value | humanizeDuration }}"
-  description: The API server, etcd or a webhook is slow. Addresses leave failed nodes later.
+  description: The API server, etcd or a webhook is slow. Sluice reacts later to failed nodes.
 - alert: SluiceConflictingWriter
   expr: sum by (namespace) (increase(sluice_conflicting_writes_total{SCOPE}[15m])) > 5
   for: 0m

@@ -1,8 +1,9 @@
 /** What the publisher does in the cluster, and what comes back. */
 import type { Failing } from '../../../core/events/write-failure.ts';
-import type { KubeObject, KubeRequest } from '../../../core/ports.ts';
+import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
 import type { EventSubject } from '../state/event-subject.ts';
 import type { WriteLane } from '../state/lanes.ts';
+import type { RecordChanges } from '../state/standing.ts';
 import type { Result, Target, Unobserved } from '../state/target.ts';
 
 /**
@@ -66,7 +67,35 @@ export interface ReadAction {
   readonly unobserved: Unobserved | undefined;
 }
 
-export type Action = WriteAction | RecordAction | ReadAction;
+/** Reads what shows whether the way may write. */
+export interface LookAction {
+  readonly kind: 'Look';
+  readonly paths: readonly string[];
+}
+
+/** Changes the ConfigMap that remembers a takeover. */
+export interface SaveAction {
+  readonly kind: 'Save';
+  /** '' = there is none. */
+  readonly path: string;
+  readonly changes: RecordChanges;
+}
+
+export type Action = WriteAction | RecordAction | ReadAction | LookAction | SaveAction;
+
+export interface Looked {
+  readonly kind: 'Looked';
+  readonly answers: ReadonlyMap<string, KubeAnswer>;
+  /** What this process could not save before the service last started. */
+  readonly unsaved: RecordChanges | undefined;
+  readonly atMs: number;
+}
+
+export interface Saved extends Pick<KubeAnswer, 'status' | 'message'> {
+  readonly kind: 'Saved';
+  readonly action: SaveAction;
+  readonly atMs: number;
+}
 
 /** The result of an action's requests; reported at once, as the service schedules the retry. */
 export interface RequestsDone {
@@ -114,4 +143,6 @@ export type Input =
       readonly atMs: number;
     }
   | RequestsDone
-  | ReadDone;
+  | ReadDone
+  | Looked
+  | Saved;

@@ -1,8 +1,10 @@
 /** Objections to the first write: another EgressIP controller, or a CRD that is too old. */
 import { listOf, property, textOf } from '../../../core/json.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
+import type { BuiltIn } from '../../../core/ways.ts';
+import type { Objection } from '../state/standing.ts';
 import { isSwitchedOff } from './built-in-feature.ts';
-import { infrastructurePath } from './refusals.ts';
+import { type Answers, infrastructurePath } from './refusals.ts';
 
 /** Where OVN-Kubernetes runs: upstream and on OpenShift. */
 const NAMESPACES = ['ovn-kubernetes', 'openshift-ovn-kubernetes'];
@@ -15,14 +17,6 @@ const LEASE = 'ovn-kubernetes-master';
  * time the holder has not been replaced, but stopped.
  */
 const STOPPED_MS = 600_000;
-
-export interface Objection {
-  /** Stored with `about` when a person confirms it: neither may be renamed. */
-  readonly kind: 'controller' | 'lease' | 'rollout' | 'old-crd' | 'unread';
-  /** The namespace of the other controller, or ''. */
-  readonly about: string;
-  readonly text: string;
-}
 
 const configMapOf = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/configmaps/${name}`;
@@ -38,12 +32,12 @@ export const evidence = {
   })),
 } as const;
 
+export const managerPaths: readonly string[] = evidence.managers.flatMap(
+  ({ deployment, lease, configMaps }) => [deployment, lease, ...configMaps],
+);
+
 /** All paths of the evidence. */
-export const evidencePaths: readonly string[] = [
-  evidence.crd,
-  infrastructurePath,
-  ...evidence.managers.flatMap((one) => [one.deployment, one.lease, ...one.configMaps]),
-];
+export const evidencePaths: readonly string[] = [evidence.crd, infrastructurePath, ...managerPaths];
 
 /**
  * It shows no second writer. A rollout may only replace a cluster manager that is off by another.
@@ -84,11 +78,7 @@ function deploymentObjection(
   const status = property(deployment, 'status');
   const running = Number(property(status, 'replicas') ?? 0);
   if (property(spec, 'replicas') === 0 && running === 0) return undefined;
-  const configMaps = (own: string): unknown => {
-    const answer = answers.get(configMapOf(about, own));
-    return answer?.status === 200 ? answer.body : undefined;
-  };
-  if (!isSwitchedOff(property(spec, 'template', 'spec'), configMaps))
+  if (isSwitchedOn(deployment, about, answers))
     return { kind: 'controller', about, text: `${name} also assigns egress IPs` };
   const updated = Number(property(status, 'updatedReplicas') ?? 0);
   const generation = Number(property(deployment, 'metadata', 'generation') ?? 0);
@@ -96,6 +86,39 @@ function deploymentObjection(
   if (seen >= generation && updated === running) return undefined;
   return { kind: 'rollout', about, text: `${name} is still being rolled out` };
 }
+
+const bodyAt = (answers: Answers, path: string): unknown =>
+  answers.get(path)?.status === 200 ? answers.get(path)?.body : undefined;
+
+const isSwitchedOn = (deployment: unknown, namespace: string, answers: Answers): boolean =>
+  !isSwitchedOff(property(deployment, 'spec', 'template', 'spec'), (name) =>
+    bodyAt(answers, configMapOf(namespace, name)),
+  );
+
+/** It runs if it has a ready pod, and its lease, if there is one, has not lapsed. */
+export function builtInOf(answers: Answers, nowMs: number): BuiltIn {
+  if (managerPaths.some((path) => answers.get(path)?.status === 403)) return 'unknown';
+  const states = evidence.managers.map((manager): BuiltIn => {
+    const [deployment, lease] = [manager.deployment, manager.lease].map((at) =>
+      bodyAt(answers, at),
+    );
+    if (deployment === undefined && lease === undefined) return 'absent';
+    if (deployment !== undefined && !isSwitchedOn(deployment, manager.namespace, answers))
+      return 'off';
+    if (deployment !== undefined && !(Number(property(deployment, 'status', 'readyReplicas')) > 0))
+      return 'down';
+    const renewedMs = Date.parse(textOf(property(lease, 'spec', 'renewTime')));
+    const lastsMs = 1_000 * Number(property(lease, 'spec', 'leaseDurationSeconds'));
+    return nowMs - renewedMs > lastsMs ? 'down' : 'runs';
+  });
+  return (['runs', 'down', 'off'] as const).find((one) => states.includes(one)) ?? 'absent';
+}
+
+/** It changes with each renewal of the cluster manager's lease; '' = there is none. */
+export const renewalIn = (answers: Answers): string =>
+  evidence.managers
+    .map(({ lease }) => textOf(property(bodyAt(answers, lease), 'spec', 'renewTime')))
+    .join('');
 
 /** Where the cluster manager runs in another cluster, only its lease is here. */
 function leaseObjection(lease: unknown, about: string, nowMs: number): Objection | undefined {

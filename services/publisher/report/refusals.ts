@@ -1,17 +1,10 @@
 /** Why a way cannot work in a cluster. No confirmation changes that (ADR 54). */
 import { isCloud } from '../../../core/cloud-private-ip.ts';
-import { property, textOf } from '../../../core/json.ts';
+import { listOf, property, textOf } from '../../../core/json.ts';
 import { INFRASTRUCTURES } from '../../../core/kinds.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 
-/** Why EgressIPs are not written in the mode `enforce`. */
-export interface Hold {
-  /** `repair`: writing resumes by itself when the cause has gone. */
-  readonly until: 'confirmation' | 'repair';
-  readonly because: string;
-}
-
-type Answers = ReadonlyMap<string, KubeAnswer>;
+export type Answers = ReadonlyMap<string, KubeAnswer>;
 
 const POLICY = 'sluice-keeps-status';
 
@@ -54,4 +47,29 @@ export function poolsRefusals(answers: Answers, configured: string): readonly st
   return Object.entries(guards)
     .filter(([, paths]) => !paths.some((path) => answers.get(path)?.status === 200))
     .map(([kind]) => `the ${kind} ${POLICY} is missing`);
+}
+
+/** The name in helm/sluice/policies/publisher-assist.yaml. */
+const LABEL_POLICY = 'sluice-publisher-node';
+const admission = '/apis/admissionregistration.k8s.io/v1';
+const labelPolicy = `${admission}/validatingadmissionpolicies/${LABEL_POLICY}`;
+const labelBinding = `${admission}/validatingadmissionpolicybindings/${LABEL_POLICY}`;
+
+export const labelPolicyPaths: readonly string[] = [labelPolicy, labelBinding];
+
+/** Without the policy, nothing limits the publisher's right on nodes to one label. */
+export function labelPolicyRefusals(answers: Answers): readonly string[] {
+  const trouble = labelPolicyTrouble(answers.get(labelPolicy), answers.get(labelBinding));
+  return trouble === '' ? [] : [`${trouble}: run kubectl apply -f olm/publisher-policies.yaml`];
+}
+
+function labelPolicyTrouble(policy?: KubeAnswer, binding?: KubeAnswer): string {
+  const name = `ValidatingAdmissionPolicy ${LABEL_POLICY}`;
+  if (policy?.status === 403 || binding?.status === 403)
+    return `not allowed to read the ${name} or its binding`;
+  if (policy?.status !== 200) return `the ${name} is missing`;
+  const spec = binding?.status === 200 ? property(binding.body, 'spec') : undefined;
+  const denies = listOf(property(spec, 'validationActions')).includes('Deny');
+  const isBound = denies && property(spec, 'policyName') === LABEL_POLICY;
+  return isBound ? '' : `the ${name} has no binding with Deny`;
 }

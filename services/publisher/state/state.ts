@@ -4,6 +4,7 @@ import type { Way, Written } from '../../../core/ways.ts';
 import { Counters } from './counters.ts';
 import { type Lane, type Lanes, newLanes } from './lanes.ts';
 import type { Retry } from './retry.ts';
+import { Standing } from './standing.ts';
 import type { Target } from './target.ts';
 
 /** The longest wait of any target: for the next attempt, or for the end of a conflict. */
@@ -18,8 +19,7 @@ const FAILING_MS = 1_000;
 
 export class SharedState {
   readonly way: Way;
-  /** Only BGP routing is written, whatever the way allows. */
-  isHeld = false;
+  readonly standing = new Standing();
   /** How long nothing must have been written before Kubernetes Events are recorded. */
   readonly quietMs: number;
   /** The running Deployment of bgp-cloud-connector: BGP routing is only compared (ADR 62). */
@@ -53,7 +53,7 @@ export class SharedState {
   }
 
   mayWrite(what: Written): boolean {
-    return this.way.writes.includes(what) && (what === 'routing' || !this.isHeld);
+    return this.way.writes.includes(what) && (what === 'routing' || !this.standing.hold);
   }
 
   /** When the service must decide again; Infinity = nothing waits for a time. */

@@ -1,234 +1,238 @@
-/** When the publisher begins to write EgressIPs, stops, and asks a person. */
+/** When the publisher begins to write, stops, and asks a person. */
 import assert from 'node:assert/strict';
-import { type KubeAnswer, type KubeRequest, StaleWriter } from '../../../core/ports.ts';
+import { EGRESSIPS, INFRASTRUCTURES, NODES } from '../../../core/kinds.ts';
 import { type WayName, wayOf } from '../../../core/ways.ts';
-import { type Logger, openLogger } from '../../../runtime/logger.ts';
-import { FirstWrite } from '../../../services/publisher/adapters/first-write.ts';
-import type { Objection } from '../../../services/publisher/report/objections.ts';
+import { evidence } from '../../../services/publisher/report/objections.ts';
+import { labelPolicyPaths } from '../../../services/publisher/report/refusals.ts';
+import { answer, MANAGER, managerObject, managersIn, RECORD, WayScene } from '../way-scene.ts';
 
-const forever = new AbortController().signal;
-const answer = (status: number, body?: unknown): KubeAnswer => {
-  return { status, body, message: '', retryAfterMs: 0 };
-};
+describe('the first write of an installation', function () {
+  this.timeout(60_000);
+  let scene: WayScene;
+  let created = 0;
+  beforeEach(() => void (scene = new WayScene()));
+  afterEach(() => scene.end());
 
-describe('the first write of an installation', () => {
-  const quiet = openLogger('publisher', 'silent');
-  const other = 'somebody else writes';
-  const rolling = 'Deployment a is still being rolled out';
-  const unread = 'not allowed to read /a';
-  const oldCrd = 'the CRD is old';
-  const reworded = 'another writer is at work';
-  const known: Record<string, Omit<Objection, 'text'>> = {
-    [other]: { kind: 'controller', about: 'a' },
-    [reworded]: { kind: 'controller', about: 'a' },
-    [rolling]: { kind: 'rollout', about: 'a' },
-    [unread]: { kind: 'unread', about: '' },
-    [oldCrd]: { kind: 'old-crd', about: '' },
-  };
-  const objectionOf = (text: string): Objection => ({
-    ...(known[text] ?? { kind: 'controller', about: 'b' }),
-    text,
-  });
+  const [upstream, openShift] = ['ovn-kubernetes', 'openshift-ovn-kubernetes'];
+  const manager = (isOn: boolean, namespace = upstream, status: object = {}): void =>
+    scene.cluster.set(managersIn(namespace), MANAGER, managerObject(isOn, status));
+  const rollOut = (): void => manager(false, upstream, { replicas: 2 });
 
-  /** A cluster with one ConfigMap, and objections or none. */
-  function installation(record = 'sluice/sluice-log') {
-    const writes: KubeRequest[] = [];
-    const data: Record<string, unknown> = {};
-    const state = { data, objection: '', refusal: '', failures: 0, fails: '' };
-    const request = async (asked: KubeRequest): Promise<KubeAnswer> => {
-      if (asked.method === state.fails && state.failures-- > 0) {
-        if (state.fails === 'PATCH') throw new StaleWriter('another replica leads');
-        return { ...answer(500), message: 'etcd has no leader' };
-      }
-      if (asked.method === 'PATCH') {
-        writes.push(asked);
-        for (const [key, value] of Object.entries((asked.body as { data: object }).data))
-          if (value === null) delete data[key];
-          else data[key] = value;
-      }
-      return asked.path.includes('/configmaps/') ? answer(200, { data }) : answer(404);
-    };
-    const lines: string[] = [];
-    const logger = { ...quiet, warn: (line: string) => lines.push(line) } as unknown as Logger;
-    let first: FirstWrite;
-    let onLook = (): void => undefined;
-    const found = {
-      paths: [],
-      objections: () => {
-        onLook();
-        return state.objection.split('; ').filter(Boolean).map(objectionOf);
-      },
-      refusals: () => [state.refusal].filter(Boolean),
-    };
-    /** Lets the service run for one look at the cluster, with the restart that this may cause. */
-    const run = async (): Promise<string> => {
-      const stop = new AbortController();
-      let looks = 0;
-      let hold = first.hold;
-      onLook = () => {
-        if (++looks < 2) return;
-        hold = first.hold;
-        stop.abort();
-      };
-      const watching = first.watch(stop.signal).next();
-      // Without a takeover it does not look again, and has nothing to save.
-      if (first.hold?.until === 'confirmation' || first.checks().length === 0)
-        setImmediate(() => stop.abort());
-      const error = await watching.catch((thrown: unknown) => thrown);
-      onLook = () => undefined;
-      await first.check(forever);
-      if (error instanceof StaleWriter) return `restart: ${first.hold?.because ?? 'writes'}`;
-      return hold?.because ?? '';
-    };
-    const start = async (
-      way: WayName = 'ask',
-      mode: 'enforce' | 'shadow' = 'enforce',
-    ): Promise<string> => {
-      first = new FirstWrite(
-        { way: wayOf(way, mode), record, everyMs: 1 },
-        { request },
-        found,
-        logger,
-      );
-      await first.check(forever);
-      return run();
-    };
-    const meet = (objection: string): Promise<string> => {
-      state.objection = objection;
-      return run();
-    };
-    return { state, writes, lines, start, meet, checks: () => first.checks() };
+  /** `writes` if a new EgressIP gets a status, else until what the writes are held. */
+  async function outcome(): Promise<string> {
+    const name = `e${++created}`;
+    if (scene.cluster.get(NODES, 'a') === undefined) scene.node('a');
+    scene.egressIP(name, [`10.0.1.${created}`]);
+    await scene.advance(2_000);
+    const isWritten = scene.nodesOf(name) === 'a';
+    assert.ok(!isWritten || scene.heldUntil === '', 'it writes although it is held');
+    return isWritten ? 'writes' : scene.heldUntil;
+  }
+
+  async function start(way: WayName = 'ask', mode?: 'shadow'): Promise<string> {
+    await scene.begin(wayOf(way, mode));
+    return outcome();
+  }
+
+  async function afterLook(): Promise<string> {
+    await scene.advance(10_000);
+    return outcome();
   }
 
   it('waits for a confirmation, even after a restart', async () => {
-    const { state, writes, start, checks } = installation();
-    state.objection = other;
-    assert.equal(await start(), other);
-    assert.equal(await start(), other);
-    assert.deepEqual(writes, []);
-    assert.deepEqual([checks()[0]?.ok, checks()[0]?.needsPerson], [false, true]);
-    assert.equal(await start('confirmed'), '');
+    manager(true);
+    assert.equal(await start(), 'confirmation');
+    assert.equal(await start(), 'confirmation');
+    assert.deepEqual([scene.writesTo(RECORD), scene.writesTo(EGRESSIPS)], [[], []]);
+    assert.deepEqual([scene.checks[0]?.ok, scene.checks[0]?.needsPerson], [false, true]);
+    manager(false);
+    assert.equal(await afterLook(), 'confirmation');
+    manager(true);
+    assert.equal(await start('confirmed'), 'writes');
   });
 
   it('is recorded once, with what was confirmed', async () => {
-    const { state, writes, start } = installation();
-    state.objection = other;
-    assert.equal(await start('confirmed'), '');
-    assert.equal(await start('confirmed'), '');
-    assert.equal(writes.length, 1);
-    assert.equal(await start(), '');
-  });
-
-  it('keeps a confirmation when a later release words the objection differently', async () => {
-    const { state, start } = installation();
-    state.objection = other;
-    await start('confirmed');
-    assert.match(String(state.data['accepted']), /"objections":\["controller\/a"\]/);
-    state.objection = reworded;
-    assert.equal(await start('confirmed'), '');
+    manager(true);
+    assert.equal(await start('confirmed'), 'writes');
+    assert.equal(await start('confirmed'), 'writes');
+    assert.equal(scene.writesTo(RECORD).length, 1);
+    const accepted = '{"way":"confirmed","objections":["controller/ovn-kubernetes"],"held":false}';
+    assert.deepEqual(scene.record, { enforces: 'true', accepted });
+    assert.equal(await start(), 'writes');
   });
 
   it('is recorded later if recording fails at first', async () => {
-    const { state, start } = installation();
-    Object.assign(state, { fails: 'PATCH', failures: 1, objection: other });
-    assert.equal(await start('confirmed'), '');
-    assert.equal(await start(), '');
+    let failures = 1;
+    scene.cluster.fault = ({ method, path }) =>
+      method === 'PATCH' && path.startsWith(RECORD) && failures-- > 0 ? answer(500) : undefined;
+    manager(true);
+    assert.equal(await start('confirmed'), 'writes');
+    assert.equal(await start(), 'writes');
   });
 
   it('waits for the API server, and logs that once', async () => {
-    const { state, lines, start } = installation();
-    Object.assign(state, { fails: 'GET', failures: 2 });
+    scene.answers.set(evidence.crd, answer(500));
     assert.equal(await start(), '');
-    assert.equal(lines.length, 1, lines.join());
+    scene.answers.clear();
+    assert.equal(await outcome(), 'writes');
+    assert.deepEqual(scene.warnings, ['cannot look for other controllers yet']);
   });
 
   for (const way of ['ask', 'confirmed'] as const)
     it(`stops at a new objection, also after a restart, until it has gone (${way})`, async () => {
-      const { start, meet } = installation();
       await start(way);
-      assert.equal(await meet(other), `restart: ${other}`);
-      assert.equal(await start(way), other);
-      assert.equal(await meet(rolling), rolling);
-      assert.equal(await meet(''), 'restart: writes');
+      manager(true);
+      assert.equal(await afterLook(), 'repair');
+      assert.equal(await start(way), 'repair');
+      rollOut();
+      assert.equal(await afterLook(), 'repair');
+      const waiting = `e${created}`;
+      manager(false);
+      assert.equal(await afterLook(), 'writes');
+      assert.equal(scene.nodesOf(waiting), 'a');
     });
 
-  it('stops without a ConfigMap, too', async () => {
-    const { start, meet } = installation('');
-    await start('confirmed');
-    assert.equal(await meet(other), `restart: ${other}`);
+  it('stops without a ConfigMap, too, also when the service starts again', async () => {
+    scene = new WayScene(wayOf('confirmed'), { record: '' });
+    assert.equal(await start('confirmed'), 'writes');
+    manager(true);
+    assert.equal(await afterLook(), 'repair');
+    await scene.restart(['publisher']);
+    assert.equal(await outcome(), 'repair');
   });
 
   it('takes a confirmed objection that went and came back for a new one', async () => {
-    const { state, start, meet } = installation();
-    state.objection = other;
+    manager(true);
     await start('confirmed');
-    assert.equal(await meet(`${other}; a third`), 'restart: a third');
-    assert.equal(await meet(''), 'restart: writes');
-    assert.equal(await meet(other), `restart: ${other}`);
+    manager(true, openShift);
+    assert.equal(await afterLook(), 'repair');
+    assert.doesNotMatch(scene.checks[0]?.state ?? '', /Deployment ovn-kubernetes/);
+    for (const namespace of [upstream, openShift]) manager(false, namespace);
+    assert.equal(await afterLook(), 'writes');
+    manager(true);
+    assert.equal(await afterLook(), 'repair');
   });
 
   it('does not stop for a rollout, an old CRD, or because it cannot look', async () => {
-    const { state, start, meet, checks } = installation();
-    state.objection = other;
+    manager(true);
     await start('confirmed');
-    assert.equal(await meet(unread), '');
-    assert.equal(checks()[0]?.ok, false);
-    assert.equal(await meet(other), '');
-    assert.equal(await meet(rolling), '');
-    assert.equal(checks()[0]?.ok, true);
-    assert.equal(await meet(oldCrd), '');
-    assert.equal(checks()[0]?.ok, false);
+    scene.answers.set(evidence.crd, answer(403));
+    assert.deepEqual([await afterLook(), scene.checks[0]?.ok], ['writes', false]);
+    scene.answers.clear();
+    assert.equal(await afterLook(), 'writes');
+    rollOut();
+    assert.deepEqual([await afterLook(), scene.checks[0]?.ok], ['writes', true]);
+    scene.answers.set(evidence.crd, answer(200, {}));
+    assert.deepEqual([await afterLook(), scene.checks[0]?.ok], ['writes', false]);
   });
 
   it('accepts a new confirmation after ask', async () => {
-    const { state, start } = installation();
     await start('confirmed');
-    state.objection = other;
-    assert.equal(await start('ask'), other);
-    assert.equal(await start('confirmed'), '');
+    manager(true);
+    assert.equal(await start('ask'), 'repair');
+    assert.equal(await start('confirmed'), 'writes');
   });
 
-  for (const way of ['confirmed', 'pools'] as const)
-    it(`cannot be confirmed against a refusal (${way})`, async () => {
-      const { state, writes, start, meet } = installation();
-      state.refusal = 'impossible';
-      assert.equal(await start(way), 'impossible');
-      assert.deepEqual(writes, []);
-      state.refusal = '';
-      assert.equal(await meet(''), 'restart: writes');
-    });
+  it('cannot be confirmed with a hosted control plane', async () => {
+    const hosted = { status: { controlPlaneTopology: 'External' } };
+    scene.answers.set(`${INFRASTRUCTURES}/cluster`, answer(200, hosted));
+    assert.equal(await start('confirmed'), 'repair');
+    assert.deepEqual(scene.writesTo(RECORD), []);
+    scene.answers.clear();
+    assert.equal(await afterLook(), 'writes');
+    assert.equal(scene.writesTo(RECORD).length, 1);
+  });
+
+  it('in pools needs the policy all the time', async () => {
+    assert.equal(await start('pools'), 'repair');
+    scene.keepsStatus(true);
+    assert.equal(await afterLook(), 'writes');
+    scene.keepsStatus(false);
+    assert.equal(await afterLook(), 'repair');
+    assert.deepEqual(scene.writesTo(RECORD), []);
+  });
 
   for (const data of [{ log: '{"marks":{}}' }, { enforces: 'true' }])
     it(`goes on after a release that recorded ${JSON.stringify(data)}`, async () => {
-      const { state, start, meet } = installation();
-      Object.assign(state.data, data);
-      state.objection = other;
-      assert.equal(await start(), '');
-      state.data['log'] = '{"checkpoints":{}}';
-      assert.equal(await start(), '');
-      assert.equal(await meet('a third'), 'restart: a third');
+      scene.patch(RECORD, { data });
+      manager(true);
+      assert.equal(await start(), 'writes');
+      scene.patch(RECORD, { data: { log: '{"checkpoints":{}}' } });
+      assert.equal(await start(), 'writes');
+      manager(true, openShift);
+      assert.equal(await afterLook(), 'repair');
     });
 
   it('counts neither writes of BGP objects alone, nor those before shadow mode', async () => {
-    const { state, start } = installation();
-    state.objection = other;
-    state.data['log'] = '{"checkpoints":{}}';
-    assert.equal(await start(), other);
-    state.data['log'] = '{"marks":{}}';
+    manager(true);
+    scene.patch(RECORD, { data: { log: '{"checkpoints":{}}' } });
+    assert.equal(await start(), 'confirmation');
+    scene.patch(RECORD, { data: { log: '{"marks":{}}' } });
     await start('ask', 'shadow');
-    assert.equal(await start(), other);
+    assert.equal(await start(), 'confirmation');
   });
 
-  it('needs a confirmation again after shadow mode or pools', async () => {
-    for (const [way, mode] of [
-      ['ask', 'shadow'],
-      ['pools', 'enforce'],
-    ] as const) {
-      const { state, start } = installation();
+  for (const [way, mode] of [['ask', 'shadow'], ['pools'], ['assist'], ['never']] as const)
+    it(`needs a confirmation again after ${mode ?? way}`, async () => {
       await start();
       await start(way, mode);
-      state.objection = other;
-      assert.equal(await start(), other);
-    }
+      manager(true);
+      assert.equal(await start(), 'confirmation');
+    });
+
+  it('reports its way once, and again only when something changes', async () => {
+    const reports = (): readonly string[] =>
+      scene.events.filter(({ event }) => event.kind === 'WayReported').map((one) => one.summary);
+    await start();
+    await start();
+    await afterLook();
+    assert.deepEqual(reports(), ['the way is ask; the built-in controller was not found']);
+    manager(true);
+    await afterLook();
+    assert.match(reports().at(-1) ?? '', /controller runs; writes no EgressIP: Deployment/);
+  });
+});
+
+describe('assist with SLUICE_REQUIRE_POLICY', function () {
+  this.timeout(60_000);
+  let scene: WayScene;
+  afterEach(() => scene.end());
+
+  const [policy = '', binding = ''] = labelPolicyPaths;
+  const bound = (action: string, policyName = 'sluice-publisher-node') =>
+    answer(200, { spec: { policyName, validationActions: [action] } });
+
+  async function loseNode(requiresPolicy: boolean, ...found: ReturnType<typeof answer>[]) {
+    scene = new WayScene(wayOf('assist'), { requiresPolicy });
+    for (const [index, one] of found.entries()) scene.answers.set(index ? binding : policy, one);
+    for (const node of ['a', 'b']) scene.node(node);
+    scene.egressIP('web', ['10.0.1.1']);
+    scene.builtIn.start();
+    await scene.begin();
+    await scene.advance(10_500);
+    scene.prober.setReachable('a', false);
+    await scene.advance(5_000);
+  }
+
+  for (const [because, ...found] of [
+    ['is missing', answer(404), bound('Deny')],
+    ['has no binding with Deny', answer(200), answer(404)],
+    ['has no binding with Deny', answer(200), bound('Warn')],
+    ['has no binding with Deny', answer(200), bound('Deny', 'other')],
+    ['not allowed to read', answer(403), answer(403)],
+  ] as const)
+    it(`touches no label until the repair: ${because}`, async () => {
+      await loseNode(true, ...found);
+      assert.deepEqual([scene.writesTo(NODES), scene.heldUntil], [[], 'repair']);
+      const remedy = 'kubectl apply -f olm/publisher-policies.yaml';
+      assert.match(scene.checks[0]?.state ?? '', new RegExp(`no label: .*${because}.*${remedy}`));
+      scene.answers.set(policy, answer(200)).set(binding, bound('Deny'));
+      await scene.advance(10_000);
+      assert.deepEqual([scene.writesTo(NODES).length, scene.checks[0]?.ok], [1, true]);
+    });
+
+  it('is not needed without the setting', async () => {
+    await loseNode(false);
+    assert.deepEqual([scene.writesTo(NODES).length, scene.checks], [1, []]);
   });
 });

@@ -21,7 +21,8 @@ async function kindFolders(): Promise<readonly string[]> {
 describe('the folders of the publisher', () => {
   it('import only the folders before them', async () => {
     const kinds = await kindFolders();
-    const order = ['state', 'reconcile', 'events', ...kinds, 'targets', 'report', 'adapters', '.'];
+    const last = ['targets', 'report', 'way', 'adapters', '.'];
+    const order = ['state', 'reconcile', 'events', ...kinds, ...last];
     const backward = globSync('**/*.ts', { cwd: ROOT }).flatMap((file) => {
       const imports = readFileSync(join(ROOT, file), 'utf8').matchAll(/from '(\.[^']*)'/g);
       return [...imports]

@@ -25,6 +25,7 @@ import { otherClouds } from './other-clouds.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
 import { watchValidators } from './watch-validators.ts';
+import { noDuplicateMark, stopsForOther } from './ways.ts';
 import { onlyOurs, staleWriter } from './writers.ts';
 
 export const allCheckers = (): readonly Checker[] => [
@@ -59,6 +60,8 @@ export const allCheckers = (): readonly Checker[] => [
   leavesBuiltIn(),
   lastLabelStays(),
   labelsAsIntended(),
+  noDuplicateMark(),
+  stopsForOther(),
   watchValidators(),
   sometimesChecker(),
 ];

@@ -6,6 +6,7 @@ import { sameItems } from './items.ts';
 import { reportUpToDate } from './outcome.ts';
 import { type EgressIPState, forgetEgressIP, missingMark } from './state.ts';
 import type { DesiredEgressIP, EgressIPStep, EgressIPTarget } from './target.ts';
+import { isSafeWithoutMark } from './unmarked.ts';
 
 export function egressIPStep(
   state: EgressIPState,
@@ -63,11 +64,12 @@ export function itemsOf(
   egressIP: EgressIPTarget,
   desired: DesiredEgressIP,
 ): readonly Item[] {
-  return desired.items.filter((item) => {
+  const items = desired.items.filter((item) => {
     if (desired.cloud && !state.cloudConfigs.known(item.egressIP)?.grants(egressIP, item))
       return false;
     return has(egressIP.items, item.egressIP) || isFree(state, egressIP, item.egressIP);
   });
+  return isSafeWithoutMark(state, egressIP, items) ? items : [];
 }
 
 const has = (items: readonly Item[], address: string): boolean =>

@@ -74,6 +74,9 @@ export class EgressIPTarget extends EventSubject implements Target {
   conditions: readonly ObservedCondition[] = [];
   /** `spec.egressIPs`. */
   addresses: readonly string[] = [];
+  createdMs = 0;
+  /** The count of renewals when a status without a mark began to wait (`unmarked.ts`). */
+  markWait: { readonly uid: string; readonly renewals: number } | undefined;
   /** `stored`: the spec has a selector of its own. `hidden`: a write would erase it. */
   selector: 'none' | 'stored' | 'hidden' = 'none';
   /** The status and the mark in the last fact. */

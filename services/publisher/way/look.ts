@@ -1,0 +1,110 @@
+/** Reads the evidence regularly: an operator may put the other controller back at any time. */
+import { property } from '../../../core/json.ts';
+import type { KubeAnswer } from '../../../core/ports.ts';
+import type { LookAction, Looked, SaveAction, Saved } from '../reconcile/actions.ts';
+import { readAt } from '../reconcile/unobserved.ts';
+import { builtInOf, renewalIn } from '../report/objections.ts';
+import type { Answers } from '../report/refusals.ts';
+import type { EvidenceSettings } from '../state/standing.ts';
+import { egressKinds, type State, written } from '../targets/kinds.ts';
+import { evidenceOf, needOf } from './evidence.ts';
+import { judge } from './hold.ts';
+import { newReport } from './report.ts';
+
+const LOOK_MS = 10_000;
+/** After a request has failed, and while a write waits for a renewal. */
+const SOON_MS = 1_000;
+
+/** The answer will not change by itself. */
+export const isFinal = ({ status }: Pick<KubeAnswer, 'status'>): boolean =>
+  [200, 403, 404].includes(status);
+
+export function beginLooking({ way, standing }: State, settings: EvidenceSettings): void {
+  standing.settings = settings;
+  standing.awaitsEvidence = needOf(way, settings) !== 'nothing';
+}
+
+function missingPaths({ way, standing }: State, settings: EvidenceSettings): readonly string[] {
+  const record = standing.found === undefined && settings.record !== '' ? [settings.record] : [];
+  return [...record, ...evidenceOf(way, settings).paths].filter(
+    (one) => !standing.answers.has(one),
+  );
+}
+
+/** The look and the saving that are due. Writing does not wait for the record. */
+export function wayActions(state: State): readonly (LookAction | SaveAction)[] {
+  const { standing } = state;
+  const { settings, unsaved } = standing;
+  if (settings === undefined) return [];
+  if (standing.awaitsRenewal && standing.lookAtMs !== Infinity && standing.answers.size === 0)
+    standing.lookAtMs = Math.min(standing.lookAtMs, standing.lookedMs + SOON_MS);
+  const actions: (LookAction | SaveAction)[] = [];
+  if (isDue(state, standing.lookAtMs)) {
+    standing.lookAtMs = Infinity;
+    standing.isJustRenewed = false;
+    actions.push({ kind: 'Look', paths: missingPaths(state, settings) });
+  }
+  if (unsaved !== undefined && isDue(state, standing.saveAtMs)) {
+    standing.saveAtMs = Infinity;
+    actions.push({ kind: 'Save', path: settings.record, changes: unsaved });
+  }
+  return actions;
+}
+
+function isDue(state: State, atMs: number): boolean {
+  if (atMs === Infinity) return false;
+  if (!state.isBefore(atMs)) return true;
+  state.wakeBy(atMs);
+  return false;
+}
+
+export function finishLook(state: State, { answers, unsaved, atMs }: Looked): void {
+  const { way, standing } = state;
+  const { settings } = standing;
+  if (settings === undefined) return;
+  for (const [path, answer] of answers) if (isFinal(answer)) standing.answers.set(path, answer);
+  standing.lookAtMs = atMs + SOON_MS;
+  if (missingPaths(state, settings).length > 0) return;
+  const all = standing.answers;
+  standing.answers = new Map();
+  standing.lookAtMs = atMs + LOOK_MS;
+  if (standing.found === undefined) {
+    standing.record = Object.assign({}, property(all.get(settings.record)?.body, 'data'), unsaved);
+    standing.unsaved = unsaved;
+  }
+  const wasHeld = standing.hold !== undefined;
+  judge(standing, way, evidenceOf(way, settings).found(all, settings, atMs));
+  standing.awaitsEvidence = false;
+  if (wasHeld !== (standing.hold !== undefined)) compareAgain(state);
+  observeBuiltIn(state, all, atMs);
+  const report = newReport(state);
+  if (report !== undefined) state.events.push(report);
+}
+
+/** What was written is only compared from now on, or the reverse. */
+function compareAgain(state: State): void {
+  for (const kind of written(egressKinds))
+    for (const target of kind.targets(state)) {
+      const { writes } = target;
+      writes.differences = 0;
+      state.enqueue(target);
+      if (writes.unobserved !== undefined) readAt(state, target, 0, writes.unobserved.reads);
+    }
+}
+
+/** Statuses without a mark depend on the cluster manager (`targets/egressip/unmarked.ts`). */
+function observeBuiltIn(state: State, answers: Answers, atMs: number): void {
+  const { standing } = state;
+  const [builtIn, renewal] = [builtInOf(answers, atMs), renewalIn(answers)];
+  const isNews = builtIn !== standing.builtIn || standing.awaitsRenewal;
+  standing.isJustRenewed = renewal !== standing.renewal && atMs - standing.lookedMs <= 3 * SOON_MS;
+  if (standing.isJustRenewed) standing.renewals++;
+  Object.assign(standing, { builtIn, renewal, lookedMs: atMs, awaitsRenewal: false });
+  if (!isNews || state.writesMarks || !state.mayWrite('statuses')) return;
+  for (const egressIP of state.egressIPs.values()) if (!egressIP.marked) state.enqueue(egressIP);
+}
+
+export function finishSave({ standing }: State, saved: Saved): void {
+  standing.saveAtMs = isFinal(saved) ? 0 : saved.atMs + SOON_MS;
+  if (isFinal(saved) && standing.unsaved === saved.action.changes) standing.unsaved = undefined;
+}
