@@ -1,5 +1,4 @@
 /** `sluice plan`: what a change would do, by the real rules and without any write. */
-import { failoverIn } from '../../analysis/status.ts';
 import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
 import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
@@ -12,7 +11,9 @@ import {
   stoppedBy,
 } from '../../analysis/plan.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import { failoverIn } from '../../analysis/status.ts';
 import { list, printable } from '../../core/sentences.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
@@ -55,12 +56,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const { output } = ask;
   requireChange(ask);
   const files = await filesOf(ask);
-  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
-  const reads = await Promise.all([
-    readLatest(log, streams, terminal.signal),
-    readLatest(log, ['publisher'], terminal.signal, 'platform.cluster'),
-  ]);
-  const events = reads.flat();
+  const events = await eventsOf(log, terminal.signal);
   const snapshot = new Snapshot(ask.settings, terminal.current?.(events) ?? events);
   // A plan for a part of the cluster could call a dangerous change safe.
   if (!canPlan(snapshot)) throw incomplete('the watcher has not listed the whole cluster yet');
@@ -177,3 +173,12 @@ const wouldDegrade = (bgp: BgpPlan | undefined): boolean =>
   bgp !== undefined &&
   (bgp.cutOff.length > 0 ||
     bgp.phases.some(({ from, to }) => from === 'Ready' && to === 'Degraded'));
+
+/** Of the publisher's events, only the report of its way matters for a plan. */
+async function eventsOf(log: Readable, signal: AbortSignal): Promise<readonly StoredEvent[]> {
+  const reads = await Promise.all([
+    readLatest(log, ['watcher', 'assigner', 'aws-sync', 'bgp'], signal),
+    readLatest(log, ['publisher'], signal, 'platform.cluster'),
+  ]);
+  return reads.flat();
+}
