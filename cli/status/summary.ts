@@ -74,7 +74,7 @@ function maintenanceLines({ maintenance }: Report): readonly SummaryLine[] {
 /** Of more nodes, those with a problem come first, and the rest is counted. */
 const MOST_LABELS = 5;
 
-function assistLines({ chosenBy, labels }: Report): readonly SummaryLine[] {
+function assistLines({ failover, labels }: Report): readonly SummaryLine[] {
   const topic = 'ASSIST';
   const sorted = labels.toSorted((a, b) => Number(a.fine) - Number(b.fine));
   const lines = sorted
@@ -83,7 +83,7 @@ function assistLines({ chosenBy, labels }: Report): readonly SummaryLine[] {
   const more = labels.length - lines.length;
   if (more > 0) lines.push({ topic, text: `and ${count(more, 'more node')}`, state: 'warning' });
   const text = `${BUILT_IN} chooses the nodes; Sluice takes the label from dead and drained ones`;
-  return chosenBy === BUILT_IN ? [...lines, { topic, text, state: 'fine' }] : lines;
+  return failover === 'assisted' ? [...lines, { topic, text, state: 'fine' }] : lines;
 }
 
 /** Of more problems, the rest is counted. */

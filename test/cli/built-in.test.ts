@@ -160,6 +160,7 @@ describe('beside the cluster manager', function () {
       const text = summaryText(report, 'here', nowMs, { colours: false, columns: 200 });
       assert.equal(report.failover, failover);
       assert.equal(/no address can move/.test(text), failover === 'sluice', text);
+      assert.equal(/Sluice takes the label/.test(text), failover === 'assisted', text);
 
       const pod = { name: 'p', component: 'publisher', node: 'a', ready: true };
       const pods = [{ ...pod, hostsAddresses: true }];
