@@ -1,5 +1,5 @@
 /** Describes how an object has changed since the last fact. */
-import type { Labels } from '../../../core/annotations.ts';
+import { DRAIN, type Labels } from '../../../core/annotations.ts';
 import type {
   BgpConfig,
   BgpRouting,
@@ -35,7 +35,7 @@ export function nodeChange(before: Node | undefined, now: Node): string {
   const changes = [
     ...(before.ready === now.ready ? [] : [now.ready ? 'is ready' : 'is not ready']),
     ...labelChanges(before.labels, now.labels),
-    ...annotationChanges(before.annotations, now.annotations),
+    ...annotationChanges(withoutDrain(before), withoutDrain(now)),
     ...cordonChange(before, now),
     ...drainChange(before.drainReason ?? '', now.drainReason ?? ''),
   ];
@@ -56,11 +56,16 @@ function cordonChange(before: Node, now: Node): string[] {
   return [now.cordoned === true ? 'is cordoned' : 'is no longer cordoned'];
 }
 
-/** A drain by annotation is described as a change of the annotation. */
+/** An annotation that drains the node is described as a drain. */
+function withoutDrain({ annotations, drainReason }: Node): Labels {
+  const { [DRAIN]: _, ...others } = annotations;
+  return drainReason === 'annotation' ? others : annotations;
+}
+
 function drainChange(before: DrainReason, now: DrainReason): string[] {
-  if (before === now || now === 'annotation') return [];
-  if (now !== '') return [`is drained: ${describeDrain(now)}`];
-  return before === 'annotation' ? [] : ['is no longer drained'];
+  if (before === now) return [];
+  if (now === 'annotation') return ['was drained'];
+  return [now === '' ? 'is no longer drained' : `is drained: ${describeDrain(now)}`];
 }
 
 function labelChanges(before: Labels, now: Labels): string[] {

@@ -63,8 +63,8 @@ describe('the watcher', () => {
     bench.observe(put(NODES, nodeWith({ unschedulable: true }, annotations)));
     bench.observe(put(NODES, nodeWith({ unschedulable: true })));
     assert.deepEqual(bench.sentences, [
-      'node/a sluice.dev/drain is true, is cordoned',
-      'node/a sluice.dev/drain removed, is drained: cordoned',
+      'node/a is cordoned, was drained',
+      'node/a is drained: cordoned',
     ]);
   });
 
