@@ -11,7 +11,7 @@ import {
   mayStay,
 } from '../services/assigner/placement/eligibility.ts';
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
-import { type Chooser, chooserOf, labelOf, type LabelReport } from './why/assist.ts';
+import { type Chooser, chooserOf, hindranceOf, labelOf, type LabelReport } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
 import { type AddressStatus, addressStatuses } from './account.ts';
 import { compareNames } from './status.ts';
@@ -80,6 +80,8 @@ export interface Explanation {
   readonly chosenBy: Chooser;
   /** Assist: what has become of the label of its node. */
   readonly label: LabelReport | undefined;
+  /** Assist: why the removal of a label does not move it, as a sentence; or ''. */
+  readonly hindrance: string;
   /** Why Sluice has put it on its node; undefined = it has none, or should leave it. */
   readonly choice: Choice | undefined;
   /** The node that the assigner will choose next ('' = none); undefined = the address stays. */
@@ -120,6 +122,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     correction: correctSelector(assigner, egressIP.observed?.nodeSelector),
     chosenBy: chooserOf(assigner),
     label: state.kind === 'placed' ? labelOf(snapshot, state.placement.node) : undefined,
+    hindrance: hindranceOf(assigner, egressIP),
     choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
     soon,
   };

@@ -96,7 +96,7 @@ export function explainRefusal(
     case 'NodesFull':
       return `every available node on its network is full${also}`;
     case 'NotAssigned':
-      return `${BUILT_IN} has not assigned it, although a node could host it`;
+      return refusal.because ?? `${BUILT_IN} has not assigned it, although a node could host it`;
     case 'NeedsAnotherNode': {
       const nodes = [alreadyOn(placed), unavailable].filter((text) => text !== '');
       return `the EgressIP needs another node (${nodes.join(', ')})`;

@@ -3,6 +3,7 @@
  */
 import { familyOf } from '../../core/address.ts';
 import { apply } from '../../services/assigner/apply.ts';
+import { obstacleTo } from '../../services/assigner/assist/obstacles.ts';
 import { capacityLeft } from '../../services/assigner/placement/capacity.ts';
 import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
 import { State } from '../../services/assigner/state/state.ts';
@@ -26,7 +27,16 @@ export function* unassignedWithout(
   lost: ReadonlySet<NodeState>,
   few = FEW,
 ): Steps<readonly UnassignedAddress[]> {
-  return (yield* counted(state, lost, few)) ?? (yield* planned(state, lost, few));
+  const found = (yield* counted(state, lost, few)) ?? (yield* planned(state, lost, few));
+  if (state.roles.chooses === 'sluice') return found;
+  const known = new Set(found.map(({ address }) => address));
+  const blocked = displacedBy(lost).filter(
+    ({ egressIP, address }) => !known.has(address) && obstacleTo(state, egressIP) !== '',
+  );
+  return [
+    ...found,
+    ...blocked.map(({ egressIP, address }) => ({ egressIP: egressIP.name, address })),
+  ];
 }
 
 /** An address that loses its node. */
@@ -91,6 +101,7 @@ function* planned(
 ): Steps<readonly UnassignedAddress[]> {
   const small = new State(state.settings);
   small.predict();
+  small.reading = state.reading;
   small.advanceTime(state.nowMs);
   const deleted = [...lost].map(({ name, uid }) => ({ kind: 'NodeDeleted', name, uid }) as const);
   for (const [index, stored] of nearby(state, lost, few).entries()) {

@@ -4,6 +4,9 @@ import type { LabelDecision } from '../../core/events/decision.ts';
 import type { Event } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { BUILT_IN } from '../../core/sentences.ts';
+import { describeInvalid } from '../../services/assigner/assist/obstacles.ts';
+import { describeUnsteerable } from '../../services/assigner/assist/selectors.ts';
+import type { EgressIPState } from '../../services/assigner/state/entities.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { Snapshot } from '../snapshot.ts';
 
@@ -13,12 +16,16 @@ export type Chooser = 'Sluice' | typeof BUILT_IN;
 export const chooserOf = ({ roles }: State): Chooser =>
   roles.chooses === 'built-in' ? BUILT_IN : 'Sluice';
 
+/** Why the removal of a label does not move the addresses of the EgressIP, or ''. */
+export const hindranceOf = (state: State, egressIP: EgressIPState): string =>
+  state.follows ? describeInvalid(egressIP) || describeUnsteerable(state, egressIP) : '';
+
 export interface LabelReport {
   readonly node: string;
   readonly action: LabelDecision['action'];
   /** The node is as decided. */
   readonly written: boolean;
-  /** No write has failed, and no other tool puts the label back. */
+  /** No write or drain has failed, and no other tool puts the label back. */
   readonly fine: boolean;
   /** A sentence that begins with the name of the node. */
   readonly text: string;
@@ -31,12 +38,15 @@ export function labelReport(
   outcome: Event | undefined,
 ): LabelReport | undefined {
   if (node === undefined || decision?.kind !== 'NodeDecided') return undefined;
-  if (decision.label === undefined || decision.uid !== node.uid) return undefined;
+  if (decision.uid !== node.uid) return undefined;
+  if (decision.drainFailure !== undefined) {
+    const text = `${node.name} cannot be drained: ${decision.drainFailure}`;
+    const action = decision.label?.action ?? 'keep';
+    return { node: node.name, action, written: isWritten(node, action), fine: false, text };
+  }
+  if (decision.label === undefined) return undefined;
   const { action, because } = decision.label;
-  const written =
-    action === 'remove'
-      ? node.labels[EGRESS_ASSIGNABLE] === undefined
-      : node.annotations[REMOVED_LABEL] === undefined;
+  const written = isWritten(node, action);
   if (action === 'restore' && written) return undefined;
   const trouble = troubleOf(outcome, action, written);
   const done = action === 'remove' ? 'Sluice has removed its label' : 'it keeps its label';
@@ -44,6 +54,9 @@ export function labelReport(
   const text = `${node.name} ${because}; ${written ? done : due}${trouble && `, but ${trouble}`}`;
   return { node: node.name, action, written, fine: trouble === '', text };
 }
+
+const isWritten = ({ labels, annotations }: Node, action: LabelReport['action']): boolean =>
+  (action === 'remove' ? labels[EGRESS_ASSIGNABLE] : annotations[REMOVED_LABEL]) === undefined;
 
 function troubleOf(
   outcome: Event | undefined,

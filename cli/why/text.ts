@@ -64,7 +64,7 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
     return `${address} of ${egressIP} should be on ${node}, ${where}: ${unwritten}.`;
   }
   const doubt = status.nodeDown || answer.unconfirmed;
-  const label = answer.label === undefined ? '' : ` ${answer.label.text}.`;
+  const label = assistText(answer);
   if (doubt) return `${address} of ${egressIP} was last seen on ${actual}, but ${doubt}.${label}`;
   const before = assignment?.previous ? `, before on ${assignment.previous}` : '';
   const trigger = before === '' ? undefined : triggerOf(causes, assignment?.previous ?? '');
@@ -73,6 +73,13 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   const choice = answer.choice === undefined ? '' : ` ${choiceText(answer.choice)}`;
   const chooser = answer.chosenBy === BUILT_IN ? ` ${BUILT_IN} chose this node.` : '';
   return `${where}${before}${event}.${choice}${chooser}${label}`;
+}
+
+/** The report on the label may give the hindrance as its reason. */
+function assistText({ label, hindrance }: Answer): string {
+  const report = label?.text ?? '';
+  const parts = [report, report.includes(hindrance) ? '' : hindrance];
+  return parts.map((part) => part && ` ${part}.`).join('');
 }
 
 function choiceText({ node, others, cordoned = 0, reason }: Choice): string {
@@ -182,6 +189,7 @@ export function recordOf(answer: Answer, nowMs: number): object {
     state: description,
     because,
     chosenBy: answer.chosenBy,
+    ...(answer.hindrance !== '' && { hindrance: answer.hindrance }),
     ...(answer.choice !== undefined && { choice: answer.choice }),
     ...(soon !== undefined && { soon }),
     nodes: answer.nodes,
@@ -207,6 +215,7 @@ const MAX_NAMED = 3;
 function adviceText(explanation: Explanation): string {
   const { remedies, together, nodes, state, soon, correction } = explanation;
   if (state.kind === 'placed' || soon !== undefined) return '';
+  if (state.kind === 'refused' && state.refusal.because !== undefined) return '';
   if (isLeftOut(state)) return `See the log of the cluster manager of ${BUILT_IN}.\n`;
   const { role, heldUntilMs } = state.kind === 'refused' ? state.refusal : {};
   if (role !== undefined) return 'No host can have this address: correct spec.egressIPs.\n';

@@ -79,6 +79,7 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
   ['api', new Set(['v1beta1', undefined])],
   ['desired', new Set(['present', 'absent', 'unmanaged'])],
   ['probing', new Set(['off', 'tcp', 'grpc'])],
+  ['selector', new Set(['obeyed', 'ignored'])],
   ['action', new Set(['remove', 'keep', 'restore'])],
   ['beside', new Set(allWays.flatMap(({ beside }) => beside ?? []))],
   ['way', new Set(wayNames)],

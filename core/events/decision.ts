@@ -57,6 +57,8 @@ export interface Refusal {
   readonly role?: AddressRole;
   /** HostConflict: the node no longer has it, and it is free at this time. */
   readonly heldUntilMs?: number;
+  /** NotAssigned: the cause as half a sentence, if it is known. */
+  readonly because?: string;
 }
 
 /** The kind of a problem, which is the reason of its Event. */
@@ -85,7 +87,15 @@ export interface LabelDecision {
   readonly action: 'remove' | 'keep' | 'restore';
   /** Follows the name of the node: `is drained: annotated`. */
   readonly because: string;
+  /**
+   * What ends a decision that answers an address without a node (ADR 70). `retry`: the built-in
+   * controller has seen the node without its label.
+   */
+  readonly awaits?: 'complete nodes' | 'retry' | 'assignment' | 'end of drain';
 }
+
+/** Assist: what the built-in controller does with `egressNodeSelector`. */
+export type Reading = 'obeyed' | 'ignored';
 
 export type Decision = EgressDecision | BgpDecision | AwsDecision | MachineDecision;
 
@@ -128,6 +138,8 @@ export type EgressDecision =
       readonly transitions?: readonly Transition[];
       /** Assist: the built-in controller has chosen the nodes, and Sluice writes nothing. */
       readonly followed?: true;
+      /** Assist: only a controller with this reading leaves the addresses where they are. */
+      readonly selector?: Reading;
     }
   | {
       readonly kind: 'EgressIPForgotten';
@@ -145,4 +157,6 @@ export type EgressDecision =
       readonly kubeEvents: readonly KubeEvent[];
       /** Absent = the label is left alone. */
       readonly label?: LabelDecision;
+      /** Assist: why the drain of the node cannot end until a person acts. */
+      readonly drainFailure?: string;
     };

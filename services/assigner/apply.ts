@@ -1,13 +1,15 @@
 /** Applies an event of the log to the state. */
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
 import { isCloud } from '../../core/cloud-private-ip.ts';
-import type { EgressDecision, Refusal } from '../../core/events/decision.ts';
+import type { EgressDecision, Reading, Refusal } from '../../core/events/decision.ts';
 import type { Cause, StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
+import { same } from '../../core/json.ts';
 import { selectionTopics } from '../../core/kinds.ts';
 import { compile } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
+import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
 import { ownerOf } from './placement/ownership.ts';
 import { holdLost } from './placement/taken.ts';
 import { failuresIn, observeCloudPrivateIPConfig } from './state/cloud.ts';
@@ -45,6 +47,10 @@ export function apply(state: State, stored: StoredEvent): void {
     case 'Synced':
       return sync(state, event.probing, event.kinds);
     case 'EgressIPObserved':
+      Object.assign(state.egressIP(event.egressIP.name), {
+        observedIn: cause,
+        observedMs: stored.atMs,
+      });
       return observeEgressIP(state, event.egressIP, cause);
     case 'EgressIPDeleted':
       return deleteEgressIP(state, event.name, cause);
@@ -79,20 +85,38 @@ function observeEgressIP(state: State, seen: EgressIP, cause: Cause): void {
   indexRequested(state, egressIP, before, cause);
   if (egressIP.rebalancePerMinute > 0) state.rebalancers.add(egressIP);
   else state.rebalancers.delete(egressIP);
+  egressIP.own = state.roles.chooses === 'built-in' ? ownSelectorOf(seen) : undefined;
+  joinGroup(state, egressIP, cause);
+  observeMark(state, egressIP, seen);
+  state.enqueue(egressIP, cause);
+}
+
+function joinGroup(state: State, egressIP: EgressIPState, cause: Cause | undefined): void {
   const wasInvalid = egressIP.group?.selector.problem !== undefined;
-  // The built-in controller knows only the default selector.
-  state.joinGroup(
-    egressIP,
-    compile(state.roles.chooses === 'built-in' ? undefined : seen.nodeSelector),
-  );
+  const selector =
+    state.roles.chooses === 'built-in'
+      ? certainSelector(state, egressIP)
+      : compile(egressIP.observed?.nodeSelector);
+  state.joinGroup(egressIP, selector);
   // An EgressIP with an invalid selector owns no address (`ownerOf`).
   if (wasInvalid !== (egressIP.group?.selector.problem !== undefined))
     for (const address of egressIP.requested.keys()) {
       state.oldest.delete(address);
       state.enqueueRequesters(address, cause, egressIP);
     }
-  observeMark(state, egressIP, seen);
-  state.enqueue(egressIP, cause);
+}
+
+/** Assist: reads the selectors in this way from now on. Returns whether that is a change. */
+export function adoptReading(state: State, reading: Reading | undefined): boolean {
+  // A plan keeps the reading with which it began.
+  if (reading === state.reading || state.predicts) return false;
+  state.reading = reading;
+  for (const egressIP of state.egressIPs.values()) {
+    if (egressIP.own === undefined || egressIP.observed === undefined) continue;
+    joinGroup(state, egressIP, undefined);
+    state.enqueue(egressIP, undefined);
+  }
+  return true;
 }
 
 /**
@@ -188,10 +212,14 @@ function observeNode(
 ): void {
   const excluded = node !== undefined && state.settings.excluded?.matches(node.labels) === true;
   changeNode(state, name, cause, (nodeState) => {
-    const { hostAddresses, reserved } = nodeState;
+    const { hostAddresses, reserved, observed } = nodeState;
+    if (atMs !== undefined && !same(observed?.labels, node?.labels))
+      nodeState.label.changedMs = atMs;
     readNode(nodeState, node, excluded, state.cloud);
     if (atMs !== undefined) holdLost(state, nodeState, hostAddresses, atMs);
     if (reserved !== nodeState.reserved) compareReserved(state, nodeState, reserved, cause);
+    if (state.incomplete.track(nodeState, atMs ?? 0) && state.roles.chooses === 'built-in')
+      for (const { waiting } of state.groups) for (const one of waiting) state.enqueue(one, cause);
   });
 }
 
@@ -305,6 +333,7 @@ function restore(state: State, decision: EgressDecision): void {
     node.decidedProblems = decision.problems;
     const { label, uid: decidedUid } = decision;
     Object.assign(node.label, { decided: label, next: label, decidedUid });
+    node.label.decidedFailure = node.label.nextFailure = decision.drainFailure ?? '';
     trackLabel(state, node, undefined);
     // It may have been deleted since.
     state.cycle.nodesToEmit.add(node);
@@ -324,6 +353,8 @@ const aboutSpec: ReadonlySet<Refusal['reason']> = new Set(['DuplicateAddress', '
 
 function restoreDecision(state: State, egressIP: EgressIPState, decision: Decided): void {
   egressIP.decided = decision;
+  setEvidence(state, egressIP, decision.selector);
+  adoptReading(state, shownReading(state));
   const isUnassigned = (address: string): boolean => state.assigneeOf(address) === undefined;
   for (const { address, node, previous } of decision.placements)
     if (isUnassigned(address)) state.assign(egressIP, address, node, previous);

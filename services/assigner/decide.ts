@@ -1,8 +1,11 @@
 /** Decides which node hosts which egress IP: check, place, rebalance, emit. */
 import type { NewEvent } from '../../core/events/event.ts';
 import { type Output, unfinished } from '../../core/service.ts';
-import { follow } from './assist/follow.ts';
+import { adoptReading } from './apply.ts';
+import { follow, predictBlocked } from './assist/follow.ts';
 import { steerLabels } from './assist/labels.ts';
+import { obstacleTo } from './assist/obstacles.ts';
+import { setEvidence, shownReading, weighEvidence } from './assist/selectors.ts';
 import { emitDecision, emitRelease, losesAddresses, onlyChangesNodes } from './emit/decision.ts';
 import { emitNodeDecisions } from './emit/node-decision.ts';
 import { isDisplaced, place } from './placement/place.ts';
@@ -44,6 +47,7 @@ export function decide(state: State): Output<never> {
     return unfinished();
   }
   const { step } = cycle;
+  if (step === undefined && adoptReading(state, shownReading(state))) return unfinished();
   const labelsMs = step === undefined ? steerLabels(state) : Infinity;
   const events = step === undefined ? emitNodeDecisions(state) : steps[step](state);
   state.hasEmitted ||= events.length > 0;
@@ -102,7 +106,13 @@ function forNext(
  */
 function check(state: State, egressIP: EgressIPState): void {
   const { cycle, cloud } = state;
-  if (state.follows && egressIP.observed !== undefined) return follow(state, egressIP);
+  if (state.follows && egressIP.observed !== undefined) {
+    follow(state, egressIP);
+    return weighEvidence(state, egressIP);
+  }
+  if (!state.predicts) setEvidence(state, egressIP, undefined);
+  else if (egressIP.observed !== undefined && obstacleTo(state, egressIP) !== '')
+    return predictBlocked(state, egressIP);
   const hadAllNodes = egressIP.decided !== undefined && !hasUnassigned(egressIP);
   release(state, egressIP);
   if (cloud || cycle.remaining < MANY || !hadAllNodes || !isDisplaced(egressIP)) return;

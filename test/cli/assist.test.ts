@@ -6,8 +6,12 @@ import { targetOf } from '../../cli/history/target.ts';
 import { plan } from '../../cli/plan/plan.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
-import { NODES } from '../../core/kinds.ts';
+import { EGRESS_IPCONFIG } from '../../core/annotations.ts';
+import { EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { wayOf } from '../../core/ways.ts';
+import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { AssistScene } from '../services/assist-scene.ts';
+import { labelled } from '../simulation/built-in-scene.ts';
 import { logOf, type Screen, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
@@ -39,6 +43,16 @@ describe('the command line in assist', function () {
       why(log, { target, address: undefined, output: 'text', all: false, settings }, screen),
     );
 
+  const past = (operand: string) => {
+    const ask = { target: targetOf(operand), sinceMs: undefined, atMs: undefined, settings };
+    return run((log, screen) => history(log, { ...ask, output: 'text' }, screen));
+  };
+
+  const lose = (...nodes: string[]) => {
+    const changes = { lose: nodes, label: [], unlabel: [], delete: [], files: [] };
+    return run((log, screen) => plan(log, { ...changes, output: 'table', settings }, screen));
+  };
+
   async function cut(node: string): Promise<void> {
     scene.prober.setReachable(node, false);
     await scene.advance(2_500);
@@ -57,10 +71,6 @@ describe('the command line in assist', function () {
       /^10.0.1.1 of web is on b .*, before on a: a: .*unreachable\. OVN-Kubernetes chose this node/,
     );
     assert.match((await whyNow('node/a')).text, removed);
-    const past = (operand: string) => {
-      const ask = { target: targetOf(operand), sinceMs: undefined, atMs: undefined, settings };
-      return run((log, screen) => history(log, { ...ask, output: 'text' }, screen));
-    };
     assert.match((await past('web')).text, /a → b: a is unreachable.*chosen by OVN-Kubernetes/);
     assert.match((await past('node/a')).text, /loses the label .*[^]*publisher .* removed the/);
     const { nodes, egressIPs } = new EgressMap(settings, scene.events).changes();
@@ -100,13 +110,80 @@ describe('the command line in assist', function () {
   });
 
   it('plans with its own rules, and says that the nodes may be others', async () => {
-    const lose = (...nodes: string[]) => {
-      const changes = { lose: nodes, label: [], unlabel: [], delete: [], files: [] };
-      return run((log, screen) => plan(log, { ...changes, output: 'table', settings }, screen));
-    };
     const one = await lose('node/a');
     assert.equal(one.code, 0);
     assert.match(one.text, /10.0.1.1 +web +a +b [^]*may choose others/);
     assert.equal((await lose('node/a', 'node/b')).code, 2);
+  });
+
+  it('names a joining node in plan, status and why', async () => {
+    const obstacle = /assigns no address while node new has no valid k8s.ovn.org\/host-cidrs/;
+    scene.joining('new');
+    await scene.advance(500);
+    const { code, text } = await lose('node/a');
+    assert.equal(code, 2);
+    assert.match(text, obstacle);
+    assert.match((await statusNow()).text, /HEADROOM .*\ba\b/);
+    scene.drain('a');
+    scene.egressIP('db', ['10.0.1.2']);
+    await scene.advance(500);
+    for (const target of ['web', 'db', 'node/a'])
+      assert.match((await whyNow(target)).text, obstacle);
+    scene.node('new', {});
+    await scene.advance(500);
+    assert.match((await whyNow('web')).text, /is on b .*, before on a: a /);
+  });
+
+  it('says in a plain sentence that the old node was drained', async () => {
+    scene.drain('a');
+    await scene.advance(500);
+    assert.match((await whyNow('web')).text, /before on a: a was drained\b/);
+  });
+
+  it('connects an address on a dead node with the invalid address of its EgressIP', async () => {
+    const obstacle = /skips EgressIP web while it lists the invalid address "typo"/;
+    scene.patch(`${EGRESSIPS}/web`, { spec: { egressIPs: ['10.0.1.1', 'typo'] } });
+    await scene.advance(500);
+    const { code, text } = await lose('node/a');
+    assert.equal(code, 2);
+    assert.match(text, obstacle);
+    await cut('a');
+    const [head = ''] = (await whyNow('10.0.1.1')).text.split('\n');
+    assert.match(head, /was last seen on a, but a is unreachable/);
+    assert.match(head, obstacle);
+  });
+
+  it('plans within a pool, and gives the line that its selector lacks', async () => {
+    scene.patch(`${NODES}/a`, { metadata: { labels: { pool: 'dmz' } } });
+    scene.select('web', 'dmz', false);
+    await scene.advance(500);
+    assert.equal((await lose('node/a')).code, 2);
+    const advice = /cannot move EgressIP web if OVN-Kubernetes obeys .* operator: Exists}/;
+    assert.match((await whyNow('web')).text, advice);
+    scene.patch(`${NODES}/a`, { metadata: { labels: { pool: null } } });
+    await scene.advance(11_000);
+    assert.equal((await lose('node/a')).code, 0);
+    assert.doesNotMatch((await whyNow('web')).text, /cannot move/);
+    assert.match((await past('web')).text, /its nodes show that OVN-Kubernetes ignores selectors/);
+  });
+
+  it('blames the built-in controller on a cloud only when a move is overdue', async () => {
+    await scene.end();
+    scene = new AssistScene(wayOf('assist'), new SimulatedCloud({ delayMs: 5_000 }));
+    scene.cluster.set(INFRASTRUCTURES, 'cluster', { status: { platform: 'AWS' } });
+    const annotations = { [EGRESS_IPCONFIG]: '[{"ifaddr":{"ipv4":"10.0.0.0/16"}}]' };
+    for (const node of ['a', 'b']) scene.node(node, { labels: labelled, annotations });
+    scene.egressIP('web', ['10.0.1.1']);
+    await scene.begin();
+    scene.drain(scene.nodesOf('web'));
+    await scene.advance(20_000);
+    const { text } = await past('web');
+    assert.match(text, /has no node: it waits for the cloud/);
+    assert.doesNotMatch(text, /has not assigned it/);
+    assert.equal(scene.writes.length, 1);
+    await scene.builtIn.stop();
+    scene.egressIP('db', ['10.0.1.2']);
+    await scene.advance(121_000);
+    assert.match((await whyNow('db')).text, /OVN-Kubernetes has not assigned it/);
   });
 });

@@ -4,7 +4,7 @@ import { verify } from '../../cli/verify/verify.ts';
 import { DRAIN, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
 import { serviceNames, type StoredEvent } from '../../core/events/event.ts';
 import { property } from '../../core/json.ts';
-import { EVENTS, NODES } from '../../core/kinds.ts';
+import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import { publisherPerform, publisherSources } from '../../services/publisher/adapter.ts';
 import { publisher } from '../../services/publisher/service.ts';
@@ -28,6 +28,13 @@ export class AssistScene extends BuiltInScene {
     const items = nodes.map((node, index) => ({ node, egressIP: `10.0.1.${first + index}` }));
     const addresses = items.map(({ egressIP }) => egressIP);
     this.egressIP(name, addresses, { status: { items } });
+  }
+
+  /** Gives the EgressIP the selector `pool=POOL`. */
+  select(name: string, pool: string, requiresLabel: boolean): void {
+    const matchExpressions = requiresLabel ? [{ key: EGRESS_ASSIGNABLE, operator: 'Exists' }] : [];
+    const egressNodeSelector = { matchLabels: { pool }, matchExpressions };
+    this.patch(`${EGRESSIPS}/${name}`, { spec: { egressNodeSelector } });
   }
 
   async begin(): Promise<void> {
@@ -66,6 +73,12 @@ export class AssistScene extends BuiltInScene {
       .list(EVENTS)
       .filter((one) => property(one, 'regarding', 'kind') === 'Node');
     return own.map((one) => String(one['reason']));
+  }
+
+  /** Of the Kubernetes Events with this reason, a line each. */
+  notes(reason: string): string {
+    const own = this.cluster.list(EVENTS).filter((one) => one['reason'] === reason);
+    return own.map((one) => String(one['note'])).join('\n');
   }
 
   get events(): readonly StoredEvent[] {

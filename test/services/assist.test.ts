@@ -230,6 +230,24 @@ describe('assist', function () {
     assert.deepEqual(scene.writes, ['nodes/a']);
   });
 
+  it('takes no label from a node that misses only its first probes', async () => {
+    await begin('a', 'b');
+    scene.prober.setReachable('c', false);
+    scene.node('c');
+    await scene.advance(1_500);
+    scene.prober.setReachable('c', true);
+    await scene.advance(10_000);
+    assert.deepEqual([scene.labels, scene.writes], ['a b c', []]);
+  });
+
+  it('leaves one label where it is when all nodes are drained', async () => {
+    await begin('a', 'b');
+    for (const node of ['a', 'b']) scene.drain(node);
+    await scene.advance(30_000);
+    assert.deepEqual([scene.labels, scene.nodesOf('web')], ['a (b)', 'a']);
+    assert.deepEqual(scene.writes, ['nodes/b']);
+  });
+
   describe('on a cloud', () => {
     async function beginWith(capacity: number): Promise<void> {
       scene = new AssistScene(wayOf('assist'), new SimulatedCloud({ delayMs: 1_000 }));

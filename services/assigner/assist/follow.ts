@@ -8,14 +8,32 @@ import { reasonFor, refuse } from '../placement/place.ts';
 import { dropRefusal, evict, whyNotKept } from '../placement/release.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
+import { cloudDeadlineMs } from './arrivals.ts';
+import { obstacleTo } from './obstacles.ts';
 
 export function follow(state: State, egressIP: EgressIPState): void {
-  const { assignments, requested, refusals } = egressIP;
+  const { assignments } = egressIP;
   const inStatus = nodesInStatus(egressIP);
   if (egressIP.decided === undefined) egressIP.adopted = inStatus;
   for (const [address, { node }] of [...assignments])
     if (inStatus.get(address) !== node) leave(state, egressIP, address, node);
   for (const [address, node] of inStatus) arrive(state, egressIP, address, node);
+  // After a timer, the news is that the object has stayed as it was.
+  if (egressIP.causes.length === 0) state.addCause(egressIP, egressIP.observedIn);
+  conclude(state, egressIP);
+}
+
+/** For plans: beside an obstacle, addresses leave the nodes that are lost, and get no others. */
+export function predictBlocked(state: State, egressIP: EgressIPState): void {
+  for (const address of [...egressIP.assignments.keys()]) {
+    const because = whyNotKept(state, egressIP, address);
+    if (because !== undefined) evict(state, egressIP, address, because);
+  }
+  conclude(state, egressIP);
+}
+
+function conclude(state: State, egressIP: EgressIPState): void {
+  const { assignments, requested, refusals } = egressIP;
   for (const address of refusals.keys())
     if (!requested.has(address)) dropRefusal(state, egressIP, address);
   for (const address of requested.values())
@@ -66,5 +84,18 @@ function explainMissing(state: State, egressIP: EgressIPState, address: Address)
   if (conflict !== undefined)
     return refuse(egressIP, text, 'HostConflict', { node: conflict.name });
   const hasNode = candidatesFor(state, egressIP, address, 1).length > 0;
-  return refuse(egressIP, text, hasNode ? 'NotAssigned' : reasonFor(state, egressIP, address));
+  if (!hasNode) return refuse(egressIP, text, reasonFor(state, egressIP, address));
+  const because = obstacleTo(state, egressIP) || describeCloud(state, egressIP, text);
+  return refuse(egressIP, text, 'NotAssigned', because === '' ? {} : { because });
+}
+
+/** On a cloud, an address has no node in the status while it moves. '' = that is not the reason. */
+function describeCloud(state: State, egressIP: EgressIPState, address: string): string {
+  if (!state.cloud) return '';
+  const failure = state.failures.get(address);
+  if (failure?.unanswered === false) return `the cloud cannot assign it on ${failure.node}`;
+  const deadlineMs = cloudDeadlineMs(egressIP);
+  if (deadlineMs <= state.nowMs) return '';
+  state.setTimer(deadlineMs, address);
+  return `it waits for the cloud to assign it to the node that ${BUILT_IN} chooses`;
 }

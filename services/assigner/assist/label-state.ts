@@ -1,6 +1,8 @@
 /** Assist: what is known of the label `egress-assignable` of a node. */
+import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/annotations.ts';
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
+import type { Node } from '../../../core/events/fact.ts';
 
 export interface LabelState {
   /** Why the node's addresses should leave it; '' = they need not. */
@@ -8,18 +10,41 @@ export interface LabelState {
   /** The fact that last changed `trouble`, and its time. */
   cause: Cause | undefined;
   sinceMs: number;
+  /** It has answered since its probes began. */
+  hasAnswered: boolean;
+  /** When it last stopped being unreachable or not ready. */
+  recoveredMs: number;
+  /** The time of the fact that last changed a label of the node. */
+  changedMs: number;
   /** In the last decision on the node. */
   decided: LabelDecision | undefined;
   decidedUid: string;
+  decidedFailure: string;
   /** For the next one. */
   next: LabelDecision | undefined;
+  nextFailure: string;
 }
 
 export const newLabelState = (): LabelState => ({
   trouble: '',
   cause: undefined,
   sinceMs: 0,
+  hasAnswered: false,
+  recoveredMs: 0,
+  changedMs: 0,
   decided: undefined,
   decidedUid: '',
+  decidedFailure: '',
   next: undefined,
+  nextFailure: '',
 });
+
+interface Observed {
+  readonly observed: Node | undefined;
+}
+
+export const hasLabel = ({ observed }: Observed): boolean =>
+  observed?.labels[EGRESS_ASSIGNABLE] !== undefined;
+
+export const hasRecord = ({ observed }: Observed): boolean =>
+  observed?.annotations[REMOVED_LABEL] !== undefined;

@@ -1,8 +1,7 @@
 /**
  * Assist: which nodes lose the label `egress-assignable`, so that the built-in controller moves
- * their addresses at once, and which get it back (ADR 51).
+ * their addresses at once, and which get it back (ADR 51 and 70).
  */
-import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/annotations.ts';
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import { byName } from '../../../core/names.ts';
@@ -10,8 +9,10 @@ import { describeDrain } from '../../../core/node-annotations.ts';
 import { conditionTexts } from '../placement/node-condition.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
-import type { LabelState } from './label-state.ts';
+import { Arrivals } from './arrivals.ts';
+import { hasLabel, hasRecord, type LabelState } from './label-state.ts';
 import { OtherNodes } from './other-nodes.ts';
+import { describeUnsteerable } from './selectors.ts';
 
 /**
  * A dead node waits this long for the verdict on nodes that failed with it. Otherwise the built-in
@@ -22,28 +23,36 @@ const TOGETHER_MS = 1_000;
 /** When all nodes were unreachable and one answers again, the others get this long to answer. */
 const RECOVERY_MS = 3_000;
 
-const hasLabel = ({ observed }: NodeState): boolean =>
-  observed?.labels[EGRESS_ASSIGNABLE] !== undefined;
-
-const hasRecord = ({ observed }: NodeState): boolean =>
-  observed?.annotations[REMOVED_LABEL] !== undefined;
+/** The built-in controller uses a node that has recovered only after its next round of probes. */
+const ROUND_MS = 7_000;
 
 /** To be called after each change of a node. */
 export function trackLabel(state: State, node: NodeState, cause: Cause | undefined): void {
   const { label } = node;
   const trouble = troubleOf(node);
+  if (node.reachable !== false) label.hasAnswered = node.reachable === true;
+  if (isDown(label.trouble) && !isDown(trouble)) label.recoveredMs = state.nowMs;
   if (trouble !== label.trouble) Object.assign(label, { trouble, cause, sinceMs: state.nowMs });
-  const isTroubled = state.roles.chooses === 'built-in' && trouble !== '' && hasLabel(node);
-  if (isTroubled || hasRecord(node) || isOpen(label.decided)) state.steered.add(node);
+  if (isSteered(state, node, label.decided) || label.decidedFailure !== '') state.steered.add(node);
+}
+
+const isDown = (trouble: LabelState['trouble']): boolean => trouble !== '' && trouble !== 'drained';
+
+/** A drained node without the label may host addresses that a selector has put there. */
+function isSteered(state: State, node: NodeState, decision: LabelDecision | undefined): boolean {
+  const { trouble } = node.label;
+  const isTroubled = trouble === 'drained' || (trouble !== '' && hasLabel(node));
+  return (isTroubled && state.roles.chooses === 'built-in') || hasRecord(node) || isOpen(decision);
 }
 
 const isOpen = (decision: LabelDecision | undefined): boolean =>
-  decision !== undefined && decision.action !== 'restore';
+  decision !== undefined && (decision.action !== 'restore' || decision.awaits !== undefined);
 
-/** Another reason for the same action is no news. */
+/** Another reason for the same action is news only where the label is kept. */
 export function hasLabelNews(node: NodeState): boolean {
   const { next, decided, decidedUid } = node.label;
-  if (next?.action !== decided?.action) return true;
+  if (next?.action !== decided?.action || next?.awaits !== decided?.awaits) return true;
+  if (next?.action === 'keep' && next.because !== decided?.because) return true;
   return decidedUid !== node.uid && (isOpen(next) || (next !== undefined && hasRecord(node)));
 }
 
@@ -57,7 +66,8 @@ function troubleOf({ exists, ready, reachable, draining }: NodeState): LabelStat
 /** Decides on the labels. Returns when that is due again; Infinity = after the next change. */
 export function steerLabels(state: State): number {
   if (state.steered.size === 0 || state.predicts) return Infinity;
-  const others = new OtherNodes(state, hasLabel);
+  const others = new OtherNodes(state);
+  const arrivals = new Arrivals(state, others);
   const nodes = [...state.steered].sort(byName);
   let wakeAtMs = Infinity;
   // Drained nodes come first: one that keeps its label can take the addresses of a dead one.
@@ -65,36 +75,67 @@ export function steerLabels(state: State): number {
   const isOff = (node: NodeState): number => Number(node.label.decided?.action === 'remove');
   for (const node of [...drained.sort((a, b) => isOff(b) - isOff(a)), ...rest]) {
     const { label } = node;
-    const next = decisionOn(state, node, others);
+    const next = decisionOn(state, node, others, arrivals);
+    if (node.usable && hasLabel(node)) others.setGood(node, next?.action !== 'remove');
     const isNewRemoval = next?.action === 'remove' && !isOff(node) && hasLabel(node);
     const untilMs = isNewRemoval ? earliestRemovalMs(label, others) : 0;
     if (untilMs > state.nowMs) wakeAtMs = Math.min(wakeAtMs, untilMs);
     else label.next = next;
-    if (hasLabelNews(node)) state.cycle.nodesToEmit.add(node);
-    if (!isOpen(next) && !hasRecord(node) && (label.trouble === '' || !hasLabel(node)))
-      state.steered.delete(node);
+    label.nextFailure = drainFailureOf(state, node);
+    if (hasLabelNews(node) || label.nextFailure !== label.decidedFailure)
+      state.cycle.nodesToEmit.add(node);
+    if (!isSteered(state, node, next)) state.steered.delete(node);
   }
-  return wakeAtMs;
+  return Math.min(wakeAtMs, arrivals.wakeAtMs);
 }
 
-function earliestRemovalMs({ trouble, sinceMs }: LabelState, others: OtherNodes): number {
-  const { hasSuspects, goodSinceMs } = others;
+function earliestRemovalMs(label: LabelState, others: OtherNodes): number {
+  const { trouble, sinceMs, hasAnswered } = label;
+  const { hasSuspects, goodSinceMs, recoveredMs } = others;
   if (trouble === 'unreachable' && goodSinceMs > sinceMs) return goodSinceMs + RECOVERY_MS;
-  return hasSuspects ? sinceMs + TOGETHER_MS : 0;
+  // The first verdict on a node may rest on one lost probe.
+  if (trouble === 'unreachable' && !hasAnswered) return sinceMs + RECOVERY_MS;
+  const togetherMs = hasSuspects ? sinceMs + TOGETHER_MS : 0;
+  return trouble === 'drained' ? Math.max(togetherMs, recoveredMs + ROUND_MS) : togetherMs;
+}
+
+/** Why the drain of the node cannot end until a person acts, or ''. */
+function drainFailureOf(state: State, node: NodeState): string {
+  if (!node.draining) return '';
+  if (node.label.next?.awaits === 'end of drain') return `it ${node.label.next.because}`;
+  if (state.reading !== 'obeyed') return '';
+  const egressIPs = [...new Set(node.assigned.values())].sort(byName);
+  return egressIPs.map((one) => describeUnsteerable(state, one)).find(Boolean) ?? '';
 }
 
 /** It works, and has no reason to lose its addresses but the drain. */
 const isDrainable = (node: NodeState): boolean => node.draining && node.usable;
 
 /** Undefined = the label is none of Sluice's business. */
-function decisionOn(state: State, node: NodeState, others: OtherNodes): LabelDecision | undefined {
+function decisionOn(
+  state: State,
+  node: NodeState,
+  others: OtherNodes,
+  arrivals: Arrivals,
+): LabelDecision | undefined {
   if (!hasLabel(node) && !hasRecord(node)) return undefined;
-  const { condition, label } = node;
   if (state.roles.chooses === 'sluice') return restoration(node, 'is no longer steered by Sluice');
-  if (isDrainable(node)) {
-    const because = `is drained: ${describeDrain(node.drainReason)}`;
-    return removal(because, others.needOfDrained(node));
-  }
+  const retry = node.usable ? arrivals.retry(node) : undefined;
+  if (retry !== undefined) return retry;
+  const next = isDrainable(node) ? onDrained(node, others, arrivals) : onOther(node, others);
+  return arrivals.noted(node, next);
+}
+
+function onDrained(node: NodeState, others: OtherNodes, arrivals: Arrivals): LabelDecision {
+  const { decided, decidedUid } = node.label;
+  if (decided?.awaits === 'end of drain' && decidedUid === node.uid) return decided;
+  const because = `is drained: ${describeDrain(node.drainReason)}`;
+  const need = others.needOfDrained(node);
+  return (need === '' ? arrivals.missed(node, because) : undefined) ?? removal(because, need);
+}
+
+function onOther(node: NodeState, others: OtherNodes): LabelDecision | undefined {
+  const { condition, label } = node;
   if (condition === 'available' || condition === 'excluded')
     return restoration(node, 'can host addresses again');
   const because =

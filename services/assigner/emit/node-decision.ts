@@ -24,11 +24,13 @@ export function emitNodeDecisions(state: State): readonly NewEvent[] {
     nodesToEmit.delete(node);
     const { label } = node;
     const problems = [...node.problems, ...describeTakenAddresses(state, node)];
-    if (!same(problems, node.decidedProblems) || hasLabelNews(node)) {
+    const hasNews = hasLabelNews(node) || label.nextFailure !== label.decidedFailure;
+    if (!same(problems, node.decidedProblems) || hasNews) {
       events.push(nodeEvent(node, problems));
       node.decidedProblems = problems;
       label.decided = label.next;
       label.decidedUid = node.uid;
+      label.decidedFailure = label.nextFailure;
     }
     if (isForgotten(node)) state.forgetNode(node);
   }
@@ -52,9 +54,22 @@ function nodeEvent(node: NodeState, problems: readonly string[]): NewEvent {
   if (isSteered) {
     const kubeEvent = label.next && labelEvent(label.next, label.decided);
     if (kubeEvent !== undefined) kubeEvents.push(kubeEvent);
-    news.push(kubeEvent?.note ?? `its label ${EGRESS_ASSIGNABLE} is no longer steered`);
+    news.push(kubeEvent?.note ?? `its label ${EGRESS_ASSIGNABLE} ${describeRest(label.next)}`);
   }
-  const decision: Decision = { kind: 'NodeDecided', name, uid, problems, kubeEvents };
+  const drainFailure = label.nextFailure;
+  if (drainFailure !== label.decidedFailure) {
+    const note = `cannot be drained: ${drainFailure}`;
+    if (drainFailure !== '') kubeEvents.push({ reason: 'DrainFailed', type: 'Warning', note });
+    news.push(drainFailure === '' ? 'its drain no longer fails' : note);
+  }
+  const decision: Decision = {
+    kind: 'NodeDecided',
+    name,
+    uid,
+    problems,
+    kubeEvents,
+    ...(drainFailure !== '' && { drainFailure }),
+  };
   return {
     event: label.next === undefined ? decision : { ...decision, label: label.next },
     causes: isSteered && label.cause !== undefined ? [label.cause] : [],
@@ -62,13 +77,17 @@ function nodeEvent(node: NodeState, problems: readonly string[]): NewEvent {
   };
 }
 
+const describeRest = (next: LabelDecision | undefined): string =>
+  next?.awaits === undefined ? 'is no longer steered' : 'is steered until all nodes are complete';
+
 function labelEvent(
-  { action, because }: LabelDecision,
+  { action, because, awaits }: LabelDecision,
   before: LabelDecision | undefined,
 ): KubeEvent | undefined {
   const note = (verb: string): string => `${verb} the label ${EGRESS_ASSIGNABLE}: it ${because}`;
   if (action === 'remove') return { reason: 'LabelRemoved', type: 'Warning', note: note('loses') };
+  const isRepeated = action === before?.action && awaits !== before.awaits;
   if (action === 'keep') return { reason: 'LabelKept', type: 'Warning', note: note('needs') };
-  if (before?.action === 'keep') return undefined;
+  if (before?.action === 'keep' || isRepeated) return undefined;
   return { reason: 'LabelRestored', type: 'Normal', note: note('regains') };
 }

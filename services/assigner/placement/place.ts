@@ -22,8 +22,10 @@ export function place(state: State, egressIP: EgressIPState): void {
     const node = nodes[index]?.name;
     if (node !== undefined) assignNew(state, egressIP, text, node, lastNodeOf(egressIP, text));
   });
+  // The built-in controller moves no address for the sake of another.
+  const makesRoom = state.cloud && state.roles.chooses === 'sluice';
   for (const address of open.filter(({ text }) => !egressIP.assignments.has(text))) {
-    if (state.cloud && makeRoom(state, egressIP, address)) egressIP.refusals.delete(address.text);
+    if (makesRoom && makeRoom(state, egressIP, address)) egressIP.refusals.delete(address.text);
     else if (!keepForNow(state, egressIP, address))
       refuse(egressIP, address.text, reasonFor(state, egressIP, address));
   }
@@ -102,7 +104,7 @@ export function refuse(
   egressIP: EgressIPState,
   address: string,
   reason: RefusalReason,
-  by: Partial<Pick<Refusal, 'node' | 'egressIP' | 'role' | 'heldUntilMs'>> = {},
+  by: Partial<Pick<Refusal, 'node' | 'egressIP' | 'role' | 'heldUntilMs' | 'because'>> = {},
 ): false {
   const previous = lastNodeOf(egressIP, address);
   const refusal: Refusal = { address, reason, node: '', egressIP: '', ...by, previous };

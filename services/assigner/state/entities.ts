@@ -7,10 +7,11 @@ import type {
   CloudFailure,
   Cooldown,
   Decision,
+  Reading,
   Refusal,
 } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
-import type { EgressIP, Node } from '../../../core/events/fact.ts';
+import type { EgressIP, LabelSelector, Node } from '../../../core/events/fact.ts';
 import {
   type DrainReason,
   type HostCidr,
@@ -53,6 +54,14 @@ export interface Failure {
   readonly unanswered: boolean;
 }
 
+/** An `egressNodeSelector` that the built-in controller can see, and that is not the default. */
+export interface OwnSelector {
+  readonly field: LabelSelector;
+  readonly selector: Selector;
+  /** It matches no node without the label. */
+  readonly requiresLabel: boolean;
+}
+
 /** Shared by tens of thousands of EgressIPs. */
 const none: readonly never[] = [];
 const nothing: ReadonlyMap<string, never> = new Map<string, never>();
@@ -62,6 +71,12 @@ const noFailures: readonly CloudFailure[] = [];
 export class EgressIPState {
   readonly name: string;
   observed: EgressIP | undefined = undefined;
+  /** That fact, and its time. */
+  observedIn: Cause | undefined = undefined;
+  observedMs = 0;
+  /** Assist: its selector, and what its nodes show about the built-in controller. */
+  own: OwnSelector | undefined = undefined;
+  evidence: Reading | undefined = undefined;
   /** Shared by all EgressIPs with an equal selector. */
   group: SelectorGroup | undefined = undefined;
   /** The nodes that `sluice.dev/prefer` names. */
@@ -192,6 +207,8 @@ export class NodeState {
   missingAnnotation = '';
   /** Invalid annotations, a sentence each. */
   problems: readonly string[] = [];
+  /** `host-cidrs` can be read, whatever the other annotations are. */
+  hasHostCidrs = false;
   networks: readonly Network[] = [];
   hostAddresses: readonly string[] = [];
   /** Addresses of its networks that no host can have. */

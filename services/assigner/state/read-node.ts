@@ -75,6 +75,7 @@ function readAnnotations(node: NodeState, annotations: Labels, cloud: boolean): 
   node.problems = [...problemsOf(needed), ...drainProblems(annotations), ...labels, ...wide];
   node.infrastructureProblem = missingOf(needed, hosts);
   node.missingAnnotation = needed.find(({ problem }) => problem !== undefined)?.missing ?? '';
+  node.hasHostCidrs = hosts.value !== undefined;
   node.capacity = config?.value?.capacity ?? unlimited;
   node.infrastructure =
     node.infrastructureProblem === '' ? infrastructureOf(primary, hosts, config) : undefined;

@@ -1,4 +1,5 @@
 /** The state of the assigner: nodes, EgressIPs, who has which address, and the current cycle. */
+import type { Reading } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { CloudPrivateIPConfig, Probing } from '../../../core/events/fact.ts';
 import { MultiMap } from '../../../core/collections/multimap.ts';
@@ -7,6 +8,7 @@ import type { Selector } from '../../../core/selector.ts';
 import { type Beside, type Roles, rolesOf } from '../../../core/ways.ts';
 import { Cycle } from './cycle.ts';
 import { EgressIPState, type Failure, NodeState, type SelectorGroup } from './entities.ts';
+import { IncompleteNodes } from './incomplete-nodes.ts';
 import { Marks } from './marks.ts';
 import { NodePools } from './node-pools.ts';
 import { Ranks } from './ranks.ts';
@@ -49,6 +51,14 @@ export class State {
   predicts = false;
   /** Assist: nodes whose label is removed, or may have to be. */
   readonly steered = new Set<NodeState>();
+  readonly incomplete = new IncompleteNodes();
+  /** Assist: what the built-in controller does with selectors; undefined = unknown. */
+  reading: Reading | undefined = undefined;
+  /** Assist: the EgressIPs whose nodes show that. */
+  readonly witnesses: Readonly<Record<Reading, Set<EgressIPState>>> = {
+    obeyed: new Set(),
+    ignored: new Set(),
+  };
   /** The watcher has listed all CloudPrivateIPConfigs. */
   cloudSynced = false;
   /** Canonical address → its CloudPrivateIPConfig. */

@@ -124,7 +124,9 @@ export class Probes {
     if (this.settings.excluded?.matches(node.labels) === true) return undefined;
     const labels = labelsWithRemoved(node);
     const assists = rolesOf(this.settings.beside).chooses === 'built-in';
-    if (!(assists ? EGRESS_ASSIGNABLE in labels : this.selectors.matches(labels))) return undefined;
+    // The built-in controller may go by the label or by the selectors (ADR 70).
+    const isSelected = (assists && EGRESS_ASSIGNABLE in labels) || this.selectors.matches(labels);
+    if (!isSelected) return undefined;
     return managementAddresses(node.annotations).value?.map(({ text }) => text);
   }
 

@@ -1,0 +1,118 @@
+/**
+ * Assist: checks the effect of a removal. The built-in controller does not try an address again by
+ * itself, but it does when a node gets the label (ADR 70).
+ */
+import type { LabelDecision } from '../../../core/events/decision.ts';
+import { BUILT_IN } from '../../../core/sentences.ts';
+import type { EgressIPState, NodeState } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
+import { hasLabel, hasRecord } from './label-state.ts';
+import { describeIncomplete } from './obstacles.ts';
+import type { Displaced, OtherNodes } from './other-nodes.ts';
+import { readingsOf, usesLabelOf } from './selectors.ts';
+
+/** Without a cloud, one patch moves an address, so it is late as soon as it has no node. */
+const MOVE_MS = 5_000;
+/** An address may wait in a queue of the controller, or for the cloud, this long. */
+const PATIENCE_MS = 120_000;
+/** The controller has seen a change of a node after this time. */
+const SEEN_MS = 3_000;
+
+/** Until then an address without a node may be on its way through the cloud. */
+export const cloudDeadlineMs = ({ observedMs }: EgressIPState): number => observedMs + PATIENCE_MS;
+
+/** For one pass over the nodes. */
+export class Arrivals {
+  /** When a verdict may change without any event. */
+  wakeAtMs = Infinity;
+  readonly #state: State;
+  readonly #others: OtherNodes;
+
+  constructor(state: State, others: OtherNodes) {
+    this.#state = state;
+    this.#others = others;
+  }
+
+  /**
+   * A label that returns beside an incomplete node has no effect, and that node's completion has
+   * none either. The decision notes this, so that `retry` also follows after a restart.
+   */
+  noted(node: NodeState, next: LabelDecision | undefined): LabelDecision | undefined {
+    if (next === undefined || next.action === 'remove') return next;
+    const { decided } = node.label;
+    const isReturning = hasRecord(node) || decided?.action === 'remove';
+    const isOwed =
+      decided?.awaits === 'complete nodes'
+        ? this.#isBlocked()
+        : isReturning && this.#state.incomplete.first !== '';
+    return isOwed ? { ...next, awaits: 'complete nodes' } : next;
+  }
+
+  /** Takes the label once more for a moment, from a working node that has no address to lose. */
+  retry(node: NodeState): LabelDecision | undefined {
+    const { decided, changedMs } = node.label;
+    const isDue =
+      decided?.awaits === 'retry'
+        ? hasLabel(node) || !this.#isPast(changedMs + SEEN_MS)
+        : decided?.awaits === 'complete nodes' && hasLabel(node) && !this.#isBlocked();
+    if (!isDue || node.load > 0 || !this.#others.canSpare(node)) return undefined;
+    const [first] = this.#others.unassignedFor(node);
+    if (first === undefined) return undefined;
+    const because = `is labelled anew, so that ${BUILT_IN} tries ${first.address.text} again`;
+    return { action: 'remove', because, awaits: 'retry' };
+  }
+
+  /** The label that a drained node keeps because an address has not arrived, or undefined. */
+  missed(node: NodeState, drained: string): LabelDecision | undefined {
+    const { decided } = node.label;
+    const missing = this.#others.unassignedFor(node).filter((one) => this.#counts(node, one));
+    const keep = (need: string, awaits: 'assignment' | 'end of drain'): LabelDecision => ({
+      action: 'keep',
+      because: `${drained}, but ${need}`,
+      awaits,
+    });
+    const incomplete = describeIncomplete(this.#state);
+    const isReturned = decided?.awaits !== undefined;
+    const late = isReturned ? missing : missing.filter((one) => this.#isLate(node, one));
+    const lost = late.find((one) => hasLeft(node, one));
+    const first = lost ?? late[0];
+    if (first === undefined) return undefined;
+    const { text } = first.address;
+    if (isReturned || lost === undefined || incomplete !== '')
+      return keep(incomplete || `${BUILT_IN} has not assigned ${text}`, 'assignment');
+    // The cause is unknown, so another attempt would cost the address its node again.
+    const remedy = 'read the log of its cluster manager, then end the drain and begin it again';
+    return keep(`${BUILT_IN} gave ${text} no other node in time; ${remedy}`, 'end of drain');
+  }
+
+  /** An address that only one reading allows on the node may have no node for a good reason. */
+  #counts(node: NodeState, one: Displaced): boolean {
+    const { egressIP } = one;
+    if (hasLeft(node, one) && egressIP.observedMs >= node.label.sinceMs) return true;
+    return readingsOf(this.#state).every((reading) => usesLabelOf(reading, egressIP, node));
+  }
+
+  #isLate(node: NodeState, one: Displaced): boolean {
+    if (hasLabel(node)) return false;
+    const { cloud, incomplete } = this.#state;
+    const isOwn = hasLeft(node, one);
+    if (isOwn && incomplete.first !== '') return true;
+    const sinceMs = Math.max(one.egressIP.observedMs, node.label.changedMs);
+    return this.#isPast(sinceMs + (isOwn && !cloud ? MOVE_MS : PATIENCE_MS));
+  }
+
+  /** After the last completion, the controller may still assign by itself. */
+  #isBlocked(): boolean {
+    const { first, endedMs } = this.#state.incomplete;
+    return first !== '' || !this.#isPast(endedMs + SEEN_MS);
+  }
+
+  #isPast(atMs: number): boolean {
+    if (atMs <= this.#state.nowMs) return true;
+    this.wakeAtMs = Math.min(this.wakeAtMs, atMs);
+    return false;
+  }
+}
+
+const hasLeft = ({ name }: NodeState, { egressIP, address }: Displaced): boolean =>
+  egressIP.refusals.get(address.text)?.previous === name;
