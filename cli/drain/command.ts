@@ -13,7 +13,8 @@ export const drain = (terminal: Terminal): CommandSpec => ({
     'Sets the annotation sluice.dev/drain on the node, with your own rights. Its addresses then ' +
     'move to other nodes, one time each; an address that no other node can host stays. With ' +
     '--wait, exit code 0 means that every address has another node, and 1 that some had none ' +
-    'when the time was over. Only drain and run change the cluster.',
+    'when the time was over. In assist it says why a node keeps its label, and fails at once ' +
+    'if an address cannot be moved. Only drain and run change the cluster.',
   operands: [['<node>', 'name of the node']],
   options: [
     { flags: '--wait', description: 'wait until every address is on another node' },

@@ -13,6 +13,7 @@ import { INTERRUPTED } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { type DrainedAddress, DrainProgress, type DrainState } from './progress.ts';
+import { type Verdict, Verdicts } from './verdicts.ts';
 
 interface DrainAsk {
   readonly node: string;
@@ -24,7 +25,10 @@ interface DrainAsk {
 /** The assigner may still have given the node an address before it saw the annotation. */
 const SETTLE_MS = 1_000;
 
-/** Exit code 0 when it is done, 1 when addresses are left after the timeout. Throws Failure. */
+/** Without `--wait`, it waits this long for the first move, or for the reason why none comes. */
+const BEGIN_MS = 1_500;
+
+/** Exit code 0 when it is done; Failure 1 when the drain fails, or has not ended in time. */
 export async function drain(
   cluster: OpenCluster,
   ask: DrainAsk,
@@ -44,20 +48,58 @@ export async function drain(
   }
   const progress = new DrainProgress(node);
   const first = progress.update((await cluster.list(EGRESSIPS, signal)).map(egressIPOf));
-  if (before !== 'true') await annotate(cluster, node, 'true', signal);
+  const verdicts = new Verdicts(cluster, node);
+  if (before !== 'true') {
+    await verdicts.ignoreEarlier(signal);
+    await annotate(cluster, node, 'true', signal);
+  }
   const addresses = count(first.left.length, 'address', 'addresses');
   if (wait) {
     out(`${name} is being drained: ${addresses} to move.\n`);
-    return waitFor(cluster, progress, ask, terminal);
+    return waitFor(cluster, progress, verdicts, ask, terminal);
   }
+  const verdict =
+    first.left.length === 0 ? undefined : await beginning(cluster, progress, verdicts, signal);
+  if (verdict?.hasFailed === true) throw failureOf(node, verdict);
+  if (verdict !== undefined) out(`${sentenceOf(node, verdict)}.\n`);
   out(`${name} is being drained: ${addresses} to move. To wait: sluice drain ${name} --wait\n`);
   return exit.fine;
+}
+
+const sentenceOf = (node: string, { note }: Verdict): string => printable(`${node} ${note}`);
+
+const failureOf = (node: string, verdict: Verdict): Failure =>
+  new Failure(exit.notFine, sentenceOf(node, verdict));
+
+/** What holds the drain up at its beginning, if anything does. */
+async function beginning(
+  cluster: OpenCluster,
+  progress: DrainProgress,
+  verdicts: Verdicts,
+  signal: AbortSignal,
+): Promise<Verdict | undefined> {
+  const egressIPs = new Map<string, EgressIP>();
+  const begun = new AbortController();
+  const timer = setTimeout(() => begun.abort(), BEGIN_MS);
+  const within = AbortSignal.any([signal, begun.signal]);
+  const following = verdicts.follow(within, (verdict) => verdict && begun.abort());
+  let isEmpty = false;
+  for await (const events of cluster.watch(EGRESSIPS, within)) {
+    for (const event of events) follow(egressIPs, event);
+    isEmpty = progress.update(egressIPs.values()).left.length === 0;
+    if (isEmpty) begun.abort();
+  }
+  clearTimeout(timer);
+  begun.abort();
+  await following;
+  return isEmpty ? undefined : verdicts.latest(signal);
 }
 
 /** Prints a line for each step forward. */
 async function waitFor(
   cluster: OpenCluster,
   progress: DrainProgress,
+  verdicts: Verdicts,
   { node, timeoutMs }: DrainAsk,
   { out, signal, nowMs }: Terminal,
 ): Promise<number> {
@@ -68,7 +110,16 @@ async function waitFor(
   let shown = '';
   const settled = new AbortController();
   let timer: NodeJS.Timeout | undefined;
-  const within = AbortSignal.any([signal, timeout, settled.signal]);
+  const ended = new AbortController();
+  const within = AbortSignal.any([signal, timeout, settled.signal, ended.signal]);
+  const last: { verdict?: Verdict | undefined } = {};
+  const following = verdicts.follow(within, (verdict) => {
+    if (state.left.length + state.moving.length === 0) return;
+    if (verdict?.hasFailed === true) ended.abort();
+    else if (verdict !== undefined && verdict.note !== last.verdict?.note)
+      out(`${sentenceOf(node, verdict)}.\n`);
+    last.verdict = verdict;
+  });
   for await (const events of cluster.watch(EGRESSIPS, within)) {
     for (const event of events) follow(egressIPs, event);
     state = progress.update(egressIPs.values());
@@ -81,25 +132,43 @@ async function waitFor(
     timer = setTimeout(() => settled.abort(), moved > 0 ? 0 : SETTLE_MS);
   }
   clearTimeout(timer);
+  ended.abort();
+  await following;
+  if (last.verdict?.hasFailed === true) throw failureOf(node, last.verdict);
   const name = printable(node);
   if (settled.signal.aborted) {
     const took = age(nowMs() - startMs);
     out(`${name} is drained: ${count(state.moved, 'address', 'addresses')} moved in ${took}.\n`);
-    // The node is drained, whether or not it can be read once more.
-    const record = await annotationOf(cluster, node, REMOVED_LABEL, signal).catch(() => undefined);
-    if (record !== undefined && state.moved > 0)
-      out(`Sluice has removed its label, and ${BUILT_IN} chose the new nodes.\n`);
-    const cordoned = await cordonedOf(cluster, state.to, signal);
-    if (cordoned.length > 0)
-      out(`Addresses went to a cordoned node: ${printable(list(cordoned))}. Drain it, too.\n`);
+    out(await remarksOn(cluster, node, state, signal));
     return exit.fine;
   }
   if (signal.aborted) throw new Failure(INTERRUPTED, `interrupted; ${name} is still being drained`);
+  throw overdue(name, timeoutMs, state);
+}
+
+async function remarksOn(
+  cluster: OpenCluster,
+  node: string,
+  { moved, to }: DrainState,
+  signal: AbortSignal,
+): Promise<string> {
+  // The node is drained, whether or not it can be read once more.
+  const record = await annotationOf(cluster, node, REMOVED_LABEL, signal).catch(() => undefined);
+  const cordoned = await cordonedOf(cluster, to, signal);
+  const lines: string[] = [];
+  if (record !== undefined && moved > 0)
+    lines.push(`Sluice has removed its label, and ${BUILT_IN} chose the new nodes.\n`);
+  if (cordoned.length > 0)
+    lines.push(`Addresses went to a cordoned node: ${printable(list(cordoned))}. Drain it, too.\n`);
+  return lines.join('');
+}
+
+function overdue(name: string, timeoutMs: number, state: DrainState): Failure {
   const open = [...state.left, ...state.moving];
   const [one] = open;
   const why = one === undefined ? 'sluice status' : `sluice why ${one.egressIP} ${one.address}`;
   const what = open.length === 0 ? 'the cluster did not answer' : `not moved: ${namesOf(open)}`;
-  throw new Failure(
+  return new Failure(
     exit.notFine,
     `${name} is not drained after ${age(timeoutMs)}; ${what}. See: ${why}`,
   );

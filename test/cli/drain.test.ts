@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { drain } from '../../cli/drain/drain.ts';
 import type { Failure } from '../../cli/shared/failure.ts';
-import { EGRESSIPS, NODES } from '../../core/kinds.ts';
+import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import type { SimulatedCluster } from '../../simulation/cluster.ts';
 import { openCluster, valueAt } from '../simulation/simulated-setting.ts';
 import { type Screen, screenAt } from './stage.ts';
@@ -61,7 +61,37 @@ function onDrain({ cluster }: Site, react: () => void): void {
   };
 }
 
+/** Records an Event on worker-1, as the publisher does in assist. */
+function record({ cluster }: Site, reason: string, note: string, second: number): void {
+  const eventTime = `2026-01-01T00:00:0${second}.000000Z`;
+  const regarding = { kind: 'Node', name: 'worker-1' };
+  cluster.set(EVENTS, `worker-1.${second}`, { eventTime, reason, note, regarding });
+}
+
 describe('sluice drain', () => {
+  for (const wait of [true, false])
+    it(`fails with the reason when assist cannot move an address; --wait: ${wait}`, async () => {
+      const here = site();
+      onDrain(here, () => record(here, 'DrainFailed', 'cannot be drained: add a line', 1));
+      const failure = { exitCode: 1, message: 'worker-1 cannot be drained: add a line' };
+      await assert.rejects(here.run({ wait }), failure);
+      await assert.rejects(here.run({ wait }), failure);
+    });
+
+  it('says why the label is kept, and ignores the failure of an earlier drain', async () => {
+    const here = site();
+    record(here, 'DrainFailed', 'cannot be drained: add a line', 1);
+    onDrain(here, () => record(here, 'LabelKept', 'needs the label: a node joins', 2));
+    assert.equal(await here.run({ wait: false }), 0);
+    assert.match(here.screen.text(), /^worker-1 needs the label: a node joins\.$/m);
+    here.cluster.onServed = ({ request }) => {
+      if (!request.path.startsWith(EVENTS)) return;
+      setTimeout(() => here.place('web', '10.0.0.1@worker-3'), STEP_MS);
+    };
+    assert.equal(await here.run(), 0);
+    assert.match(here.screen.text(), /a node joins\.\nworker-1 is drained: 1 address moved/);
+  });
+
   it('annotates the node and waits until every address is on another one', async () => {
     const here = site();
     onDrain(here, () => {
