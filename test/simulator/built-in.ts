@@ -46,7 +46,8 @@ export class BuiltIn {
     const api = { server, faults, network, watches, pageSize: 500, ...listeners };
     const cluster = clusterOf(api, process, true);
     const prober = proberOf(ports, process, faults, network);
-    const settings = plan.shape.probing === 'off' ? ({ probing: 'off' } as const) : {};
+    const probing = plan.shape.probing === 'off' ? ({ probing: 'off' } as const) : {};
+    const settings = { ...probing, obeysSelectors: plan.shape.drains === 'obeyed' };
     const live = async (): Promise<void> => {
       const controller = new BuiltInController({ cluster, clock: openClock(), prober }, settings);
       this.#state.note(name, `exits: ${await controller.run(process.stop.signal)}`);

@@ -33,6 +33,8 @@ export interface Shape {
   readonly beside?: Beside;
   /** The publisher reads the evidence for its way. That costs many steps. */
   readonly looks?: true;
+  /** Nodes are drained and replaced, and this is what that controller does with selectors. */
+  readonly drains?: 'obeyed' | 'ignored';
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */
@@ -66,6 +68,9 @@ export const hasPartitions = (seed: number): boolean =>
 /** From this seed on the built-in controller runs: even ones use assist, odd ones pools. */
 export const FIRST_BESIDE_SEED = 1_000_000;
 
+/** From this seed until the next kind, nodes are drained in assist; half of them have no faults. */
+export const FIRST_DRAIN_SEED = 1_800_000;
+
 /** From this seed on the peers are in another cloud: Azure in even ones, Google in odd ones. */
 export const FIRST_CLOUD_SEED = 2_000_000;
 
@@ -81,6 +86,10 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
   if (hasReturns(seed)) Object.assign(shape, { looks: true });
   if (hasPartitions(seed)) Object.assign(shape, { nodes: 5, egressIPs: 5, probing: 'grpc' });
+  if (seed >= FIRST_DRAIN_SEED && seed < FIRST_CLOUD_SEED) {
+    Object.assign(shape, { beside: 'assist', drains: seed % 2 === 0 ? 'obeyed' : 'ignored' });
+    if (seed % 4 < 2) return { seed, shape, shares: [], steps: [], chaosMs: 20 * 60_000 };
+  }
   const routing = draw(seed, 'routing');
   if (routing.chance(0.4) && shape.beside === undefined)
     shape.routing = shape.cloud ? 'aws' : 'named';

@@ -21,6 +21,7 @@ import { strike } from './fault-effects.ts';
 import { Faults } from './faults.ts';
 import { type Append, LogServer } from './log-server.ts';
 import { Network } from './network.ts';
+import { Maintenance } from './maintenance.ts';
 import { nodeNames } from './objects.ts';
 import { endHeldTakeover, hasFewNodes } from './partitions.ts';
 import { hasPartitions, type Plan } from './plan.ts';
@@ -138,6 +139,7 @@ export class Simulation {
       settleRouting(this, draw(this.plan.seed, 'routing beginning'));
     });
     for (const name of nodeNames) if (this.draw.chance(0.1)) this.ports.setReachable(name, false);
+    if (this.plan.shape.drains !== undefined) new Maintenance(this).begin();
     for (const [index, step] of this.plan.steps.entries())
       this.scheduler.after(step.afterMs, undefined, `step ${index}`, () => this.#step(index));
   }

@@ -2,6 +2,7 @@
 import type { Checker } from '../checker.ts';
 import { labelsAsIntended, lastLabelStays, leavesBuiltIn } from './beside.ts';
 import { cloudFirst, cloudManners, withinCapacity } from './cloud.ts';
+import { drainsCostNothing, lostAddressesReturn } from './drains.ts';
 import {
   addressOnce,
   adopted,
@@ -62,6 +63,8 @@ export const allCheckers = (): readonly Checker[] => [
   labelsAsIntended(),
   noDuplicateMark(),
   stopsForOther(),
+  drainsCostNothing(),
+  lostAddressesReturn(),
   watchValidators(),
   sometimesChecker(),
 ];

@@ -3,7 +3,7 @@ import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import type { Change } from '../api-server.ts';
 import type { Checker } from '../checker.ts';
-import { ASSIGNABLE, nodeNames } from '../objects.ts';
+import { ASSIGNABLE, egressIPNames, nodeNames } from '../objects.ts';
 import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
 import { pastOf, readEgressIP, readNode, type SeenNode } from '../truth.ts';
@@ -45,6 +45,22 @@ export const leavesBuiltIn = (): Checker => ({
   },
 });
 
+/** After an incomplete node, an empty one is labelled anew for an address without a node. */
+function isRetry(state: Simulation, own: string): boolean {
+  const { server, scheduler, plan } = state;
+  const sinceMs = scheduler.nowMs - windowMs(plan);
+  const pasts = egressIPNames.map((name) =>
+    pastOf(server.history, EGRESSIPS, name, sinceMs).map(
+      ({ object }) => object && readEgressIP(object),
+    ),
+  );
+  return (
+    nodeNames.some((name) => recent(state, name).some(({ networks }) => networks.length === 0)) &&
+    pasts.every((past) => past.some((one) => !one?.items.some(({ node }) => node === own))) &&
+    pasts.flat().some((one) => one !== undefined && one.items.length < one.wanted.length)
+  );
+}
+
 // At any time: a label is removed only for a reason, and never the last one that can be used.
 
 export function lastLabelStays(): Checker {
@@ -68,7 +84,8 @@ export function lastLabelStays(): Checker {
       const isUsable = (node: SeenNode): boolean => node.ready && node.networks.length > 0;
       const hasReason =
         (state.ports.failedMs.get(own) ?? -Infinity) >= sinceMs ||
-        recent(state, own).some((node) => node.drained || !isUsable(node));
+        recent(state, own).some((node) => node.drained || !isUsable(node)) ||
+        isRetry(state, own);
       if (!hasReason) state.fail(name, `${own} works, and loses its label`);
       const others = nodeNames.filter((node) => node !== own);
       const hasAnother = others.some(
