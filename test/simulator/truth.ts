@@ -9,6 +9,8 @@ const at = (value: unknown, ...path: readonly string[]): unknown =>
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
+const isAddress = (one: string): boolean => /^\d+(\.\d+){3}$/.test(one);
+
 export interface Item {
   readonly egressIP: string;
   readonly node: string;
@@ -19,6 +21,7 @@ export interface SeenEgressIP {
   readonly uid: string;
   /** Each valid address once. */
   readonly wanted: readonly string[];
+  readonly hasInvalid: boolean;
   readonly items: readonly Item[];
   readonly mark: string;
   matches(labels: Readonly<Record<string, string>>): boolean;
@@ -56,7 +59,8 @@ export function readEgressIP(object: KubeObject): SeenEgressIP {
   return {
     name,
     uid,
-    wanted: [...new Set(wanted)].filter((one) => /^\d+(\.\d+){3}$/.test(one)),
+    wanted: [...new Set(wanted)].filter(isAddress),
+    hasInvalid: !wanted.every(isAddress),
     items: list(at(object['status'], 'items')) as readonly Item[],
     mark: text(annotations?.[MARK]),
     matches: (labels) =>

@@ -1,5 +1,5 @@
 /** The laws of draining in assist: it costs no address its node, and leaves none without one. */
-import { listOf, property, same } from '../../../core/json.ts';
+import { same } from '../../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import type { Change } from '../api-server.ts';
 import type { Checker } from '../checker.ts';
@@ -90,7 +90,7 @@ export function lostAddressesReturn(): Checker {
       works(state, node) && !node.drained && Object.hasOwn(node.labels, ASSIGNABLE);
     return objects.flatMap((object) => {
       const seen = readEgressIP(object);
-      if (listOf(property(object, 'spec', 'egressIPs')).includes('garbage')) return [];
+      if (seen.hasInvalid) return [];
       const wants = state.shape.drains === 'obeyed' ? seen : { ...seen, matches: () => true };
       return seen.wanted.flatMap((address) => {
         const node = nodes.find(({ name }) => name === lost.get(`${seen.uid} ${address}`));

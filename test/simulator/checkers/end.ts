@@ -152,8 +152,12 @@ function checkDecided(state: Simulation): readonly string[] {
     decided.set(event.name, { uid: event.uid, homes, mark: event.mark });
   }
   const objects = state.server.list(EGRESSIPS).map(readEgressIP);
-  const wrong = objects.flatMap(({ name, uid, items, mark }) => {
+  const wrong = objects.flatMap((seen) => {
+    const { name, uid, mark } = seen;
     const wanted = decided.get(name);
+    // The built-in controller skips such an object, so its status keeps what its spec has dropped.
+    const isSkipped = state.shape.beside === 'assist' && seen.hasInvalid;
+    const items = seen.items.filter(({ egressIP }) => !isSkipped || seen.wanted.includes(egressIP));
     const has = textOf(items.map(({ egressIP, node }) => [egressIP, node]));
     if (wanted?.uid !== uid) return [`${name} was not decided on`];
     // The built-in controller gives its marks, and may miss an object that was replaced.
