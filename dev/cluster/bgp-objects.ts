@@ -1,6 +1,7 @@
 /** The objects that operators make for BGP routing, and where each kind lives. */
 import type { ApiObject } from '../controlplane/api.ts';
 import { frrConfigurations, sessionStates } from '../emulators/frrk8s/objects.ts';
+import { routerAnnotations } from '../emulators/ovnk/objects.ts';
 
 export const collections = {
   cudnbgpconfigs: '/apis/networking.openshift.io/v1alpha1/cudnbgpconfigs',
@@ -33,6 +34,7 @@ export const node = (zone: string): ApiObject => ({
       'topology.kubernetes.io/zone': `us-east-1${zone}`,
       bgp_router_subnet: String(zones.indexOf(zone as 'a') + 1),
     },
+    annotations: routerAnnotations(`127.65.0.${zones.indexOf(zone as 'a') + 2}`),
   },
   status: { conditions: [{ type: 'Ready', status: 'True' }] },
 });

@@ -4,6 +4,7 @@ import type { Aws } from '../emulators/aws/open.ts';
 import { topology } from '../emulators/aws/region.ts';
 import type { Api } from '../controlplane/api.ts';
 import type { FrrDouble } from '../emulators/frrk8s/daemon.ts';
+import { routerAnnotations } from '../emulators/ovnk/objects.ts';
 import { configOf, configs, hasPhase, remove } from './bgp-objects.ts';
 import { type Step, until } from './screen.ts';
 
@@ -78,7 +79,7 @@ async function join(
     'kubernetes.io/hostname': name,
     'topology.kubernetes.io/zone': zone,
   };
-  const metadata = { name, labels };
+  const metadata = { name, labels, annotations: routerAnnotations(address) };
   await api.apply({ apiVersion: 'v1', kind: 'Node', metadata, spec: { providerID } });
   const conditions = [{ type: 'Ready', status: 'True' }];
   const addresses = [{ type: 'InternalIP', address }];

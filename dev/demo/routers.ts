@@ -3,6 +3,7 @@ import { networkOperator } from '../cluster/bgp-objects.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { openFrr } from '../emulators/frrk8s/daemon.ts';
 import { openWebhook } from '../emulators/frrk8s/webhook.ts';
+import { routerAnnotations } from '../emulators/ovnk/objects.ts';
 import { openOvnk } from '../emulators/ovnk/ovnk.ts';
 import type { Ground } from '../labs/bgp/ground.ts';
 import { startRig, twoZones } from '../labs/bgp/rig.ts';
@@ -65,9 +66,10 @@ async function played(plane: ControlPlane, why: string): Promise<Routers> {
   const { api } = plane;
   const frr = await openFrr(plane, { reloadMs: 500, connectMs: 1_000 });
   const webhook = await openWebhook(api);
-  for (const { name, labels } of twoZones) {
+  for (const { name, labels, address } of twoZones) {
     const own = { ...labels, 'kubernetes.io/hostname': name };
-    await api.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name, labels: own } });
+    const metadata = { name, labels: own, annotations: routerAnnotations(address) };
+    await api.apply({ apiVersion: 'v1', kind: 'Node', metadata });
     await frr.pod(name, 'NotReady');
   }
   return {

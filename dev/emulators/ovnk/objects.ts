@@ -1,4 +1,5 @@
 /** The objects of OVN-Kubernetes that its double reads and writes. */
+import { PRIMARY_IFADDR } from '../../../core/annotations.ts';
 import type { KubeObject } from '../../cluster/watched.ts';
 import type { Labels, NodeSelector } from '../frrk8s/objects.ts';
 
@@ -48,7 +49,7 @@ export interface Network extends KubeObject {
       readonly layer2?: { readonly role: string; readonly subnets?: readonly string[] };
       readonly layer3?: {
         readonly role: string;
-        readonly subnets?: readonly { readonly cidr: string }[];
+        readonly subnets?: readonly { readonly cidr: string; readonly hostSubnet?: number }[];
       };
     };
   };
@@ -72,8 +73,15 @@ export interface RouteAdvertisements extends KubeObject {
 
 export interface Node extends KubeObject {
   readonly metadata: Meta;
-  readonly status?: { readonly addresses?: readonly { readonly address: string }[] };
 }
+
+/** The address families of a cluster. */
+export type Families = readonly (4 | 6)[];
+
+/** What `ovnkube-node` writes, and OVN-Kubernetes needs on each router node. */
+export const routerAnnotations = (address: string): Labels => ({
+  [PRIMARY_IFADDR]: JSON.stringify({ ipv4: `${address}/32` }),
+});
 
 export const subnetsOf = ({ spec: { network } }: Network): readonly string[] =>
   network.layer2?.subnets ?? network.layer3?.subnets?.map(({ cidr }) => cidr) ?? [];

@@ -10,12 +10,20 @@ import {
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE, type FrrConfiguration, within } from '../frrk8s/objects.ts';
-import type { Namespace, Network, Node, RouteAdvertisements } from './objects.ts';
+import { MissedLabels } from './missed-labels.ts';
+import type { Families, Namespace, Network, Node, RouteAdvertisements } from './objects.ts';
 import { reconcile } from './reconcile.ts';
 
 export interface OvnkDouble {
   /** Ends; what it created stays. */
   stop(): Promise<void>;
+}
+
+export interface OvnkOptions {
+  /** By default only IPv4. */
+  readonly families?: Families;
+  /** It misses each removed label that the real one may miss. By default it misses none. */
+  readonly missesRemovedLabels?: boolean;
 }
 
 /** In milliseconds. */
@@ -24,8 +32,16 @@ const RETRY_MS = 300;
 
 const all = <T extends KubeObject>({ objects }: Watched<T>): T[] => [...objects.values()];
 
-/** Runs until `stop`; kinds may be served later. Nodes need the label `kubernetes.io/hostname`. */
-export function openOvnk(plane: ControlPlane, frrNamespace: string = FRR_NAMESPACE): OvnkDouble {
+/**
+ * Runs until `stop`; kinds may be served later. Router nodes need `routerAnnotations`, and their
+ * name in the label `kubernetes.io/hostname`.
+ */
+export function openOvnk(
+  plane: ControlPlane,
+  frrNamespace: string = FRR_NAMESPACE,
+  { families = [4], missesRemovedLabels = false }: OvnkOptions = {},
+): OvnkDouble {
+  const missed = missesRemovedLabels ? new MissedLabels() : undefined;
   const stopped = new AbortController();
   const namespaces = new Watched<Namespace>(plane, NAMESPACES);
   const nodes = new Watched<Node>(plane, NODES);
@@ -43,9 +59,9 @@ export function openOvnk(plane: ControlPlane, frrNamespace: string = FRR_NAMESPA
   const update = async (): Promise<boolean> => {
     const cluster = {
       ...{ namespaces: all(namespaces), nodes: all(nodes), networks: all(networks) },
-      ...{ advertisements: all(advertisements), configs: all(configs), frrNamespace },
+      ...{ advertisements: all(advertisements), configs: all(configs), frrNamespace, families },
     };
-    const requests = reconcile(cluster, Date.now());
+    const requests = reconcile(missed?.seenIn(cluster) ?? cluster, Date.now());
     let isDone = true;
     for (let next = requests.next(); next.done !== true; ) {
       const { method, path, body, contentType } = next.value;

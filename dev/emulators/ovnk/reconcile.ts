@@ -4,8 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { NODE_SUBNETS } from '../../../core/annotations.ts';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
-import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS } from '../../../core/kinds.ts';
+import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS, NODES } from '../../../core/kinds.ts';
 import {
   FRR_NAMESPACE,
   type FrrConfiguration,
@@ -13,9 +14,11 @@ import {
   type FrrSpec,
   within,
 } from '../frrk8s/objects.ts';
+import { allocate, annotatedSubnets } from './node-subnets.ts';
 import {
   ADVERTISED_BY,
   type Condition,
+  type Families,
   GENERATED,
   type Namespace,
   type Network,
@@ -34,6 +37,8 @@ export interface Cluster {
   readonly configs: readonly FrrConfiguration[];
   /** By default that of OpenShift. */
   readonly frrNamespace?: string;
+  /** By default only IPv4. */
+  readonly families?: Families;
   /** Deleted networks that are in use: they keep their finalizer. */
   readonly inUse?: ReadonlySet<string>;
 }
@@ -44,14 +49,18 @@ const MERGE = 'application/merge-patch+json';
 
 /** Yields each request that brings the cluster up to date, and takes its answer. */
 export function* reconcile(cluster: Cluster, nowMs: number): Writes {
+  const { namespaces, families } = cluster;
   const served = new Map(
-    cluster.networks.map((one) => [one, serve(one, cluster.networks, cluster.namespaces)]),
+    cluster.networks.map((one) => [one, serve(one, cluster.networks, namespaces, families)]),
   );
   for (const [network, { condition }] of served)
     yield* writeNetwork(cluster, network, condition, nowMs);
   const networks = cluster.networks.filter((one) => served.get(one)?.namespaces.length);
+  yield* writeSubnets(cluster.nodes, networks);
   for (const ra of cluster.advertisements) {
-    const { condition, generated } = advertise(ra, { ...cluster, networks });
+    const advertised = advertise(ra, { ...cluster, networks });
+    if (advertised === undefined) continue;
+    const { condition, generated } = advertised;
     const refusal = generated === undefined ? '' : yield* writeCopies(cluster, ra, generated);
     const result = refusal === '' ? condition : mistaken(refusal, 'InternalError').condition;
     const status = result.status === 'True' ? 'Accepted' : `Not Accepted: ${result.message}`;
@@ -62,6 +71,18 @@ export function* reconcile(cluster: Cluster, nowMs: number): Writes {
   const owners = new Set(cluster.advertisements.map(({ metadata }) => metadata.name));
   for (const copy of cluster.configs.filter(isCopy))
     if (!owners.has(copy.metadata.labels?.[ADVERTISED_BY] ?? '')) yield deletionOf(copy);
+}
+
+function* writeSubnets(nodes: readonly Node[], networks: readonly Network[]): Writes {
+  const wanted = allocate(nodes, networks);
+  for (const node of nodes) {
+    const { name, resourceVersion } = node.metadata;
+    if (isDeepStrictEqual(wanted.get(name), annotatedSubnets(node))) continue;
+    const own = wanted.get(name) ?? {};
+    const text = Object.keys(own).length === 0 ? null : JSON.stringify(own);
+    const body = { metadata: { resourceVersion, annotations: { [NODE_SUBNETS]: text } } };
+    yield { method: 'PATCH', path: `${NODES}/${name}`, contentType: MERGE, body };
+  }
 }
 
 function* writeNetwork(

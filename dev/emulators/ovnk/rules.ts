@@ -1,6 +1,8 @@
 /**
  * The rules of OVN-Kubernetes for RouteAdvertisements and ClusterUserDefinedNetworks (rule B10).
  */
+import { familyOf as familyOfText } from '../../../core/address.ts';
+import { primaryIfaddr } from '../../../core/node-annotations.ts';
 import { familyOf, familyOfPrefix } from '../frrk8s/neighbor.ts';
 import {
   FRR_NAMESPACE,
@@ -10,8 +12,10 @@ import {
   type Router,
 } from '../frrk8s/objects.ts';
 import { selectorOf, selects } from '../frrk8s/rules.ts';
+import { allocate, keyOf, type NodeSubnets } from './node-subnets.ts';
 import {
   type Condition,
+  type Families,
   GENERATED,
   isPrimary,
   type Namespace,
@@ -41,8 +45,14 @@ export interface Advertised {
 
 const none: ReadonlyMap<string, FrrSpec> = new Map();
 
-/** Waiting for something takes back what was advertised; a mistake leaves it. */
-export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Advertised {
+/** Above the default, so that the lines come after those of most sources. */
+const RAW_PRIORITY = 10;
+
+/**
+ * Waiting for something takes back what was advertised; a mistake leaves it. Undefined = the pass
+ * fails, and leaves the status too.
+ */
+export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Advertised | undefined {
   const networks = selectedBy(ra, state.networks);
   const nodes = state.nodes.filter(({ metadata }) =>
     selectorOf(ra.spec.nodeSelector).matches(metadata.labels ?? {}),
@@ -58,13 +68,20 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
   const problem = configs.map(neighborProblem).find((found) => found !== undefined);
   if (problem !== undefined) return mistaken(problem);
   const generated = new Map<string, FrrSpec>();
-  for (const node of nodes)
-    for (const config of configs.filter((one) => selects(one, node.metadata.labels ?? {}))) {
-      const spec = generatedFor(ra, networks, node, config);
-      const names = [config.metadata.name, node.metadata.name];
-      if (spec === undefined) return mistaken(noRouter(names[0] ?? '', names[1] ?? ''));
-      if (spec.bgp?.routers?.length) generated.set([ra.metadata.name, ...names].join('/'), spec);
+  const subnets = allocate(state.nodes, state.networks);
+  for (const node of nodes) {
+    const { name, labels = {}, annotations = {} } = node.metadata;
+    const each = networks.map((network) => prefixesOf(network, subnets.get(name) ?? {}));
+    if (each.some(({ length }) => length === 0)) return mistaken(`node "${name}" has no subnet`);
+    const prefixes = [...new Set(each.flat())].sort();
+    for (const config of configs.filter((one) => selects(one, labels))) {
+      const addresses = primaryIfaddr(annotations).value?.cidrs.map(({ address }) => address.text);
+      if (addresses === undefined) return undefined;
+      const spec = generatedFor(ra, networks, { name, addresses, prefixes }, config);
+      if (spec === undefined) return mistaken(noRouter(config.metadata.name, name));
+      generated.set([ra.metadata.name, config.metadata.name, name].join('/'), spec);
     }
+  }
   const accepted = conditionOf('True', 'Accepted', 'the resource is valid and is being applied');
   return { condition: accepted, generated };
 }
@@ -115,38 +132,68 @@ function neighborProblem({ metadata, spec }: FrrConfiguration): string | undefin
   return dual === undefined ? undefined : `DualStackAddressFamily==true ${at(dual)}`;
 }
 
-/** The source with other routers; undefined when it has none in the target VRF. */
+/** Of a Layer3 network, a node advertises only its own subnet. */
+const prefixesOf = (network: Network, own: NodeSubnets): readonly string[] =>
+  network.spec.network.layer3 === undefined
+    ? subnetsOf(network)
+    : [own[keyOf(network)] ?? []].flat();
+
+interface RouterNode {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  /** What it advertises. */
+  readonly prefixes: readonly string[];
+}
+
+/** The source with other routers; undefined when no neighbor in the target VRF gets a prefix. */
 function generatedFor(
   ra: RouteAdvertisements,
   networks: readonly Network[],
-  node: Node,
+  { name, addresses, prefixes }: RouterNode,
   { spec = {} }: FrrConfiguration,
 ): FrrSpec | undefined {
   const vrf = ra.spec.targetVRF ?? '';
   const sources = spec.bgp?.routers?.filter((router) => (router.vrf ?? '') === vrf) ?? [];
-  if (sources.length === 0) return undefined;
-  const prefixes = networks.flatMap(subnetsOf).sort();
-  const own = node.status?.addresses?.map(({ address }) => address) ?? [];
+  const vrfs = networks
+    .map(vrfOf)
+    .filter((one) => one !== vrf)
+    .sort();
   const routers = sources.flatMap((source): Router[] => {
     const neighbors = (source.neighbors ?? [])
-      .filter(({ address }) => !own.includes(address ?? ''))
+      .filter(({ address }) => !addresses.includes(address ?? ''))
       .flatMap((neighbor) => advertisedTo(neighbor, prefixes));
     if (neighbors.length === 0) return [];
-    const imports = [{ vrf: vrf === '' ? 'default' : vrf }];
-    const importing = networks.map((network) => ({
+    const imports = [...(source.imports ?? []), ...vrfs.map((one) => ({ vrf: one }))];
+    const importing = vrfs.map((one) => ({
       asn: source.asn,
-      vrf: vrfOf(network),
-      imports,
+      ...(source.id !== undefined && { id: source.id }),
+      vrf: one,
+      imports: [{ vrf: vrf === '' ? 'default' : vrf }],
     }));
-    return [{ ...source, neighbors, prefixes }, ...importing];
+    return [{ ...source, neighbors, prefixes, imports }, ...importing];
   });
-  // A node is known by its host name there.
-  const hostname = node.metadata.labels?.['kubernetes.io/hostname'] ?? node.metadata.name;
+  if (routers.length === 0) return undefined;
   return {
     ...spec,
-    nodeSelector: { matchLabels: { 'kubernetes.io/hostname': hostname } },
+    // Where this label differs from the name, the copy selects no node.
+    nodeSelector: { matchLabels: { 'kubernetes.io/hostname': name } },
     bgp: { ...spec.bgp, routers },
+    raw: { priority: RAW_PRIORITY, rawConfig: routers.map(rawOf).join('') },
   };
+}
+
+/** Lets the router accept routes that have its own ASN as their origin. */
+function rawOf({ asn, vrf = '', neighbors = [] }: Router): string {
+  if (neighbors.length === 0) return '';
+  const sections = (['ipv4', 'ipv6'] as const).flatMap((family) => {
+    const lines = neighbors
+      .filter((neighbor) => [family, 'dual'].includes(familyOf(neighbor)))
+      .map((neighbor) => `  neighbor ${neighbor.address || neighbor.interface} allowas-in origin`);
+    if (lines.length === 0) return [];
+    return [` address-family ${family} unicast`, ...lines.sort(), ' exit-address-family'];
+  });
+  const head = vrf === '' ? `router bgp ${asn}` : `router bgp ${asn} vrf ${vrf}`;
+  return [head, ...sections, 'exit', '!', ''].join('\n');
 }
 
 /** A neighbor gets the prefixes of its own address family only. */
@@ -174,11 +221,12 @@ export function serve(
   network: Network,
   all: readonly Network[],
   namespaces: readonly Namespace[],
+  families: Families = [4],
 ): Served {
   const matching = matchingOf(network, namespaces);
   const problems = new Map<string, string>();
   for (const namespace of matching) {
-    const problem = problemOf(network, all, namespace);
+    const problem = problemOf(network, all, namespace) ?? familyProblem(network, families);
     if (problem !== undefined) problems.set(namespace.metadata.name, problem);
   }
   const names = matching.map(({ metadata }) => metadata.name).sort();
@@ -226,6 +274,14 @@ function problemOf(
   );
   if (rival === undefined) return undefined;
   return `namespace ${name}: primary network already exists: ${rival.metadata.name}`;
+}
+
+function familyProblem(network: Network, families: Families): string | undefined {
+  const lacking = subnetsOf(network)
+    .map(familyOfText)
+    .find((family) => !families.includes(family));
+  if (lacking === undefined) return undefined;
+  return `network ${keyOf(network)}: the cluster does not support ipv${lacking}`;
 }
 
 function isOlder(a: Network, b: Network): boolean {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { frrPods, within } from '../../emulators/frrk8s/objects.ts';
+import { routerAnnotations } from '../../emulators/ovnk/objects.ts';
 import type { Box } from '../box.ts';
 import { startFrrBox } from './frr-box.ts';
 import { type FrrK8s, frrK8sPrograms, podName, startFrrK8s } from './frrk8s.ts';
@@ -68,7 +69,8 @@ async function applyNode(plane: ControlPlane, spec: NodeSpec, namespace: string)
   const { name } = spec;
   const { api } = plane;
   const hostname = { 'kubernetes.io/hostname': name };
-  const node = { name, labels: { ...hostname, ...spec.labels } };
+  const annotations = routerAnnotations(spec.address);
+  const node = { name, labels: { ...hostname, ...spec.labels }, annotations };
   await api.apply({ apiVersion: 'v1', kind: 'Node', metadata: node });
   const addresses = [{ type: 'InternalIP', address: spec.address }];
   await api.patch(`/api/v1/nodes/${name}/status`, { status: { ...ready(true), addresses } });

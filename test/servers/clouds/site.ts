@@ -8,6 +8,7 @@ import { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import type { Api } from '../../../dev/controlplane/api.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
 import { nameCluster } from '../../../dev/sample.ts';
 import { bundle, type Installed, openInstalled } from '../../chart/installed.ts';
 import type { Cloud } from './emulated.ts';
@@ -109,7 +110,7 @@ export class CloudSite<Emulator> {
       apiVersion: 'v1',
       kind: 'Node',
       spec: { providerID },
-      metadata: { name, labels: { ...labels, ...own } },
+      metadata: { name, labels: { ...labels, ...own }, annotations: routerAnnotations(address) },
       status: {
         conditions: [{ type: 'Ready', status: 'True' }],
         addresses: [{ type: 'InternalIP', address }],

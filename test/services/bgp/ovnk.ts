@@ -15,6 +15,7 @@ import {
   type Node,
   PRIMARY_LABEL,
   type RouteAdvertisements,
+  routerAnnotations,
 } from '../../../dev/emulators/ovnk/objects.ts';
 import {
   advertise,
@@ -23,6 +24,8 @@ import {
   serve,
 } from '../../../dev/emulators/ovnk/rules.ts';
 import type { BgpSimulation } from './field.ts';
+
+const DUAL_STACK = [4, 6] as const;
 
 /** The specs of the generated FRRConfigurations: the watcher does not report them. */
 const generatedSpecs = new WeakMap<ManagedObject, FrrSpec>();
@@ -41,7 +44,8 @@ const networksIn = (simulation: BgpSimulation): readonly Network[] =>
 const nodesIn = (simulation: BgpSimulation): readonly Node[] =>
   [...simulation.nodes.values()].map(({ name, uid, labels }) => {
     const all = { ...labels, 'kubernetes.io/hostname': name };
-    return { metadata: { name, uid, labels: all, resourceVersion: '' } };
+    const annotations = routerAnnotations('127.65.0.1');
+    return { metadata: { name, uid, labels: all, annotations, resourceVersion: '' } };
   });
 
 const namespacesIn = (simulation: BgpSimulation): readonly Namespace[] =>
@@ -61,10 +65,13 @@ function advertisementsIn(simulation: BgpSimulation): readonly [ManagedObject, A
   const nodes = nodesIn(simulation);
   const all = networksIn(simulation);
   const namespaces = namespacesIn(simulation);
-  const networks = all.filter((one) => serve(one, all, namespaces).namespaces.length > 0);
+  const networks = all.filter(
+    (one) => serve(one, all, namespaces, DUAL_STACK).namespaces.length > 0,
+  );
   const cluster = { networks, nodes, configs: configsIn(simulation) };
-  return allOf(simulation, 'RouteAdvertisements').map((one) => {
-    return [one, advertise(kubeObject(one) as RouteAdvertisements, cluster)];
+  return allOf(simulation, 'RouteAdvertisements').flatMap((one) => {
+    const result = advertise(kubeObject(one) as RouteAdvertisements, cluster);
+    return result === undefined ? [] : [[one, result]];
   });
 }
 
@@ -87,7 +94,7 @@ export function updateOvnk(simulation: BgpSimulation): void {
     report(
       simulation,
       network,
-      serve(kubeObject(network) as Network, networks, namespaces).condition,
+      serve(kubeObject(network) as Network, networks, namespaces, DUAL_STACK).condition,
     );
   const desired = new Map<string, FrrSpec>();
   for (const [one, { condition, generated }] of advertisementsIn(simulation)) {

@@ -1,7 +1,7 @@
 /** Which subnets a CUDNBgpRouting can have. */
 import assert from 'node:assert/strict';
 import { BgpSimulation } from './field.ts';
-import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
+import { givenConfig, givenRouting, NOW_MS, zone, zones3 } from './givens.ts';
 import { advertised } from './ovnk.ts';
 
 const clusterNetworks = JSON.stringify({
@@ -117,6 +117,9 @@ describe('the subnet', () => {
   ] as const)
     it(`${subnet} is accepted with ${allowed.join(' and ') || 'the default'} allowed`, async () => {
       const f = await field(allowed);
+      // OVN-Kubernetes advertises nothing without a neighbor of the subnet's family.
+      const zones = [zone('a', '10.0.1.47', '2001:db8::47')];
+      f.config(givenConfig({ zones, allowedSubnets: allowed, generation: 2 }));
       await f.routing(givenRouting('prod', { subnets: [subnet] })).rest();
       assert.equal(f.condition('CUDNCreated', 'prod'), 'True Created');
       assert.deepEqual(advertised(f), ['cluster-udn-prod']);

@@ -151,6 +151,8 @@ describe('a CUDNBgpRouting', () => {
 
   it('is not Ready when no neighbor has an address of its family (rule B16)', async () => {
     const f = await field();
+    // Without any network of the neighbors' family, OVN-Kubernetes refuses all networks.
+    await f.namespace('app4', 'four').routing(givenRouting('four')).rest();
     await f.routing(givenRouting('prod', { subnets: ['fd01::/64'] })).rest();
     assert.equal(f.routingState().phase, 'Degraded');
     assert.equal(f.condition('RouteAdvertisementsCreated', 'prod'), 'False RAFailed');

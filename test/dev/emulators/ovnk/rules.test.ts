@@ -1,13 +1,20 @@
 /** The rules of OVN-Kubernetes that other tests rely on. */
 import assert from 'node:assert/strict';
 import { frrConfiguration, type Neighbor } from '../../../../dev/emulators/frrk8s/objects.ts';
+import { allocate } from '../../../../dev/emulators/ovnk/node-subnets.ts';
 import {
   type Namespace,
   type Network,
   PRIMARY_LABEL,
   type RouteAdvertisements,
+  routerAnnotations,
 } from '../../../../dev/emulators/ovnk/objects.ts';
-import { advertise, serve } from '../../../../dev/emulators/ovnk/rules.ts';
+import {
+  advertise as tryToAdvertise,
+  type Advertised,
+  type AdvertisedWorld,
+  serve,
+} from '../../../../dev/emulators/ovnk/rules.ts';
 
 const meta = (name: string, labels: Readonly<Record<string, string>> = {}) => ({
   ...{ name, labels, uid: `uid-${name}`, resourceVersion: '1' },
@@ -24,6 +31,13 @@ const network = (name: string, subnet = '10.100.0.0/16'): Network => ({
 const app = (labels: Readonly<Record<string, string>>): Namespace => ({
   metadata: meta('app', { team: 'a', ...labels }),
 });
+
+function advertise(ra: RouteAdvertisements, world: AdvertisedWorld): Advertised {
+  const advertised = tryToAdvertise(ra, world);
+  assert.ok(advertised);
+  return advertised;
+}
+
 const primary = { [PRIMARY_LABEL]: '' };
 
 describe('OVN-Kubernetes with a ClusterUserDefinedNetwork', () => {
@@ -38,6 +52,26 @@ describe('OVN-Kubernetes with a ClusterUserDefinedNetwork', () => {
     const serveOne = (one: Network) => serve(one, [first, second], [app(primary)]).condition;
     assert.equal(serveOne(first).status, 'True');
     assert.match(serveOne(second).message, /primary network already exists: a$/);
+  });
+
+  it('accepts an IPv6 subnet only on a cluster with IPv6', () => {
+    const six = network('six', '2001:db8::/64');
+    assert.equal(serve(six, [six], [app(primary)]).condition.status, 'False');
+    assert.equal(serve(six, [six], [app(primary)], [4, 6]).condition.status, 'True');
+  });
+
+  it('keeps the subnets of nodes in a Layer3 network, and gives out the free ones', () => {
+    const layer3 = { role: 'Primary', subnets: [{ cidr: '10.100.0.0/23' }] };
+    const spec = { namespaceSelector: {}, network: { topology: 'Layer3', layer3 } };
+    const old = { default: '10.128.0.0/24', cluster_udn_prod: ['10.100.0.0/24'] };
+    const text = JSON.stringify({ ...old, cluster_udn_deleted: ['10.101.0.0/24'] });
+    const annotated = { ...meta('c'), annotations: { 'k8s.ovn.org/node-subnets': text } };
+    const nodes = [meta('a'), meta('b'), annotated].map((metadata) => ({ metadata }));
+    assert.deepEqual(Object.fromEntries(allocate(nodes, [{ metadata: meta('prod'), spec }])), {
+      a: { cluster_udn_prod: ['10.100.1.0/24'] },
+      b: {},
+      c: old,
+    });
   });
 });
 
@@ -55,7 +89,7 @@ describe('OVN-Kubernetes with a RouteAdvertisements', () => {
     const router = { asn: 65001, neighbors: [{ ...neighbor, ...more }] };
     return [frrConfiguration('zone-a', { bgp: { routers: [router] } })];
   };
-  const nodes = [{ metadata: meta('worker-1') }];
+  const nodes = [{ metadata: { ...meta('worker-1'), annotations: routerAnnotations('10.0.1.5') } }];
 
   it('generates an FRRConfiguration for each source and node, without foreign prefixes', () => {
     const networks = [network('prod'), network('six', '2001:db8::/64')];
