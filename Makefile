@@ -10,12 +10,12 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY
+	WAY PLAY OVNKUBE
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-all test-shipped quick e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test test-all test-shipped quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /  make \1\t/' | expand -t 21
@@ -34,6 +34,9 @@ test-shipped: proto ## the image, the npm package, upgrades, real routers and ku
 
 quick: proto ## the tests that need no servers, without the long random runs; one to two minutes
 	@$(NODE) test/run.ts quick
+
+contract: proto ## the contract of the cluster manager, and the three ways beside it; the real one: OVNKUBE=PATH; one file: FILE=
+	@$(NODE) dev/ovnkube/isolate.ts test/run.ts contract $$FILE
 
 e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
 	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl

@@ -10,6 +10,9 @@ export class ClusterManager {
   readonly #kubeconfig: string;
   readonly #settings: BuiltInSettings;
   #end = (): Promise<void> => Promise.resolve();
+  #controller: BuiltInController | undefined;
+  /** Why it has exited by itself. */
+  #failure = '';
 
   /** `path` = a kubeconfig file. */
   constructor(path: string, settings: BuiltInSettings) {
@@ -17,8 +20,23 @@ export class ClusterManager {
     this.#settings = settings;
   }
 
-  /** Starts it in this process, without any memory; resolves when it has handled what exists. */
+  get isRunning(): boolean {
+    return this.#controller !== undefined;
+  }
+
+  logTail(_lines?: number): string {
+    return this.#failure;
+  }
+
+  /** Like `launch`, but resolves when it has handled what exists. */
   async restart(): Promise<void> {
+    await this.launch();
+    const waiting = { withinMs: 60_000, detail: () => ` ${this.#failure}` };
+    await eventually('the cluster manager has started', waiting, () => this.#controller?.isReady);
+  }
+
+  /** Starts it in this process, without any memory. */
+  async launch(): Promise<void> {
     await this.stop();
     const options = await kubeconfig(this.#kubeconfig);
     const cluster = openCluster({ ...options, onTrouble: () => undefined });
@@ -26,16 +44,17 @@ export class ClusterManager {
     const stop = new AbortController();
     const ports = { cluster, clock: openClock(), prober };
     const controller = new BuiltInController(ports, this.#settings);
-    const ended = controller.run(stop.signal);
+    this.#controller = controller;
+    const ended = controller.run(stop.signal).then((failure) => {
+      this.#controller = undefined;
+      this.#failure = failure;
+    });
     this.#end = async () => {
       stop.abort();
       await ended;
       prober.close();
       await cluster.close();
     };
-    await eventually('the cluster manager has started', { withinMs: 60_000 }, async () => {
-      return controller.isReady;
-    });
   }
 
   async stop(): Promise<void> {

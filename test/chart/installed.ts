@@ -43,6 +43,8 @@ export class Installed {
   readonly helm: Helm;
   readonly components = new Map<string, Pod>();
   readonly servers: Pod[] = [];
+  /** Whether standbys start too. In `components` they are named like `watcher-2`. */
+  runsAllReplicas = false;
   #natsPod = '';
 
   constructor(plane: ControlPlane, helm: Helm) {
@@ -104,11 +106,14 @@ export class Installed {
     });
     const place = { ...this.place, here: { ...here, ...Object.fromEntries(nats) } };
     const { items } = await this.plane.api.get(`/apis/apps/v1/namespaces/${namespace}/deployments`);
-    const names = (items as { metadata: { name: string } }[]).map(({ metadata }) => metadata.name);
-    for (const name of names) {
-      const service = name.replace(/^sluice-/, '');
-      const pod = await start(place, service, await podOf(place, 'deployments', name));
-      this.components.set(service, pod);
+    const deployments = items as { metadata: { name: string }; spec: { replicas: number } }[];
+    for (const { metadata, spec } of deployments) {
+      const service = metadata.name.replace(/^sluice-/, '');
+      const pod = await podOf(place, 'deployments', metadata.name);
+      for (let replica = 1; replica <= (this.runsAllReplicas ? spec.replicas : 1); replica++) {
+        const name = replica === 1 ? service : `${service}-${replica}`;
+        this.components.set(name, await start(place, name, pod));
+      }
     }
     await Promise.all([...this.components.values()].map(({ child }) => child.start()));
   }

@@ -12,16 +12,23 @@ import {
 } from '../../core/annotations.ts';
 import type { Beside } from '../../core/ways.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
-import { egressIPObject, egressIPs, nodeObject, nodes } from '../../dev/cluster/objects.ts';
+import {
+  egressIPObject,
+  egressIPs,
+  type Item,
+  nodeObject,
+  nodes,
+} from '../../dev/cluster/objects.ts';
 import { type Audited, auditedIn } from '../../dev/controlplane/audit.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { ClusterManager } from '../../dev/emulators/built-in-controller.ts';
 import { HealthAgent } from '../../dev/emulators/health-agent.ts';
 import { NetworkOperator } from '../../dev/emulators/network-operator.ts';
 import { NodePort } from '../../dev/emulators/node-port.ts';
+import { egressIPController } from '../../dev/ovnkube/choice.ts';
+import type { EgressIPController } from '../../dev/ovnkube/program.ts';
 import {
   BUILT_IN_ACCOUNT,
   BUILT_IN_LEASE,
@@ -42,6 +49,8 @@ export interface SiteOptions {
   /** Without its own probes, the built-in controller never notices a silent node. */
   readonly builtInProbes: boolean;
   readonly values?: Values;
+  /** Each component has as many processes as its Deployment has replicas; by default one. */
+  readonly allReplicas?: boolean;
 }
 
 /** One address that has changed its node in a status; '' = none. */
@@ -55,11 +64,18 @@ export class Site extends Cluster {
   readonly chart: Installed;
   readonly operator: NetworkOperator;
   readonly programs: string;
-  manager!: ClusterManager;
+  manager!: EgressIPController;
   readonly #options: SiteOptions;
   readonly #agent = new HealthAgent();
   readonly #ports = new Map<string, NodePort>();
   #probePort = 0;
+  /** The moves in the first `read` writes, and the statuses after them. */
+  readonly #replay = {
+    read: 0,
+    moves: [] as Move[],
+    statuses: new Map<string, readonly Item[]>(),
+    hosts: new Map<string, string>(),
+  };
 
   /** The platform runs, and Sluice is not installed yet. */
   static async open(options: SiteOptions): Promise<Site> {
@@ -77,6 +93,7 @@ export class Site extends Cluster {
   private constructor(chart: Installed, options: SiteOptions) {
     super(chart.plane);
     this.chart = chart;
+    chart.runsAllReplicas = options.allReplicas ?? false;
     this.operator = new NetworkOperator(this.api);
     this.programs = join(this.plane.folder, 'programs');
     this.#options = options;
@@ -98,7 +115,7 @@ export class Site extends Cluster {
     const path = join(folder, 'kubeconfig-built-in');
     writeFileSync(path, kubeconfigText({ server, token, ca }), { mode: 0o600 });
     const probing = this.#options.builtInProbes ? ({ mode: 'grpc', port } as const) : 'off';
-    this.manager = new ClusterManager(path, { probing });
+    this.manager = egressIPController(this.plane, path, { probing });
     await this.manager.restart();
   }
 
@@ -181,18 +198,27 @@ export class Site extends Cluster {
 
   /** Every move so far, in order. Fails if an address was ever in the statuses twice. */
   get moves(): readonly Move[] {
-    const statuses = new Map<string, readonly { egressIP: string; node: string }[]>();
-    let before = new Map<string, string>();
-    return this.egressIPs.history.flatMap(({ type, object }) => {
-      statuses.set(object.metadata.name, type === 'DELETED' ? [] : (object.status?.items ?? []));
-      const items = [...statuses.values()].flat();
-      const [old, now] = [before, new Map(items.map(({ egressIP, node }) => [egressIP, node]))];
-      assert.equal(now.size, items.length, `an address is on two nodes: ${JSON.stringify(items)}`);
-      before = now;
-      return [...new Set([...old.keys(), ...now.keys()])]
-        .map((address) => ({ address, from: old.get(address) ?? '', to: now.get(address) ?? '' }))
-        .filter(({ from, to }) => from !== to);
-    });
+    const replay = this.#replay;
+    const { statuses, hosts, moves } = replay;
+    for (const { type, object } of this.egressIPs.history.slice(replay.read)) {
+      const { name } = object.metadata;
+      const items = type === 'DELETED' ? [] : (object.status?.items ?? []);
+      const [old, now] = [statuses.get(name) ?? [], items].map(
+        (all) => new Map(all.map(({ egressIP, node }) => [egressIP, node])),
+      ) as [Map<string, string>, Map<string, string>];
+      const isTaken = items.some(({ egressIP }) => hosts.has(egressIP) && !old.has(egressIP));
+      const twice = `an address is on two nodes: ${name} has ${JSON.stringify(items)}`;
+      assert.ok(now.size === items.length && !isTaken, twice);
+      for (const address of new Set([...old.keys(), ...now.keys()])) {
+        const [from, to] = [old.get(address) ?? '', now.get(address) ?? ''];
+        if (from !== to) moves.push({ address, from, to });
+        if (to === '') hosts.delete(address);
+        else hosts.set(address, to);
+      }
+      statuses.set(name, items);
+      replay.read++;
+    }
+    return [...moves];
   }
 
   /** All write requests of both controllers so far, also those that changed nothing. */
@@ -215,7 +241,7 @@ export class Site extends Cluster {
     const logs = [...this.chart.components].map(([name, { child }]) => {
       return `\n${name}:\n${child.logTail(6)}`;
     });
-    return [super.snapshot(), ...logs].join('');
+    return [super.snapshot(), ...logs, `\ncluster manager:\n${this.manager?.logTail(6)}`].join('');
   }
 
   async stop(): Promise<void> {

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type Services, startServices } from '../../dev/controlplane/services.ts';
 import type { CrdShape } from '../../dev/controlplane/crd.ts';
-import { ClusterManager } from '../../dev/emulators/built-in-controller.ts';
 import {
   assignable,
   egressIPObject,
@@ -12,6 +11,8 @@ import {
   nodes,
 } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { egressIPController } from '../../dev/ovnkube/choice.ts';
+import type { EgressIPController } from '../../dev/ovnkube/program.ts';
 import { steps } from '../hooks.ts';
 
 /** An EgressIP of the other controller. */
@@ -156,13 +157,13 @@ describe('a takeover from the built-in controller, and the way back', function (
   this.timeout(120_000);
   steps();
   let system: System;
-  let builtIn: ClusterManager;
+  let builtIn: EgressIPController;
   let sluice: Services | undefined;
   const labels = { [assignable]: '' };
 
   before(async () => {
     system = await openSystem({ names: [] });
-    builtIn = new ClusterManager(system.plane.builtInKubeconfig, { probing: 'off' });
+    builtIn = egressIPController(system.plane, system.plane.builtInKubeconfig, { probing: 'off' });
     await system.node('lan-1', { labels });
     await system.node('lan-2');
     await system.pool('dmz', 'dmz-1');

@@ -92,6 +92,13 @@ export const plans: Readonly<Record<string, Plan>> = {
     maySkip: false,
     seedShare: 0.1,
   },
+  contract: {
+    hasChecks: false,
+    patterns: ['cluster/{beside-assist,beside-pools,takeover}.test.ts', 'contract/**'],
+    tools: [...servers, 'kubectl'],
+    maySkip: false,
+    seedShare: 1,
+  },
   'test-shipped': {
     hasChecks: false,
     patterns: [

@@ -1,0 +1,36 @@
+/** The cluster manager for a test: a stand-in, or the real program that OVNKUBE names. */
+import type { BuiltInSettings } from '../../simulation/built-in/controller.ts';
+import type { ControlPlane } from '../controlplane/controlplane.ts';
+import { ClusterManager } from '../emulators/built-in-controller.ts';
+import { FRR_NAMESPACE } from '../emulators/frrk8s/objects.ts';
+import { openOvnk, type OvnkDouble } from '../emulators/ovnk/ovnk.ts';
+import { egressFlags, type EgressIPController, OVNKUBE, Ovnkube, routingFlags } from './program.ts';
+
+/** For the titles of tests. */
+export const whichManager: string = OVNKUBE === '' ? 'the stand-in' : 'the real cluster manager';
+
+/** It does not run yet. `path` = a kubeconfig file. */
+export function egressIPController(
+  plane: ControlPlane,
+  path: string,
+  settings: BuiltInSettings,
+): EgressIPController {
+  if (OVNKUBE === '') return new ClusterManager(path, settings);
+  return new Ovnkube(plane, path, egressFlags(settings));
+}
+
+export type RoutingController = OvnkDouble & Pick<EgressIPController, 'logTail'>;
+
+/** Serves networks and RouteAdvertisements in a cluster with only IPv4, with all known faults. */
+export async function openRoutingController(plane: ControlPlane): Promise<RoutingController> {
+  if (OVNKUBE === '')
+    return { ...openOvnk(plane, FRR_NAMESPACE, { missesRemovedLabels: true }), logTail: () => '' };
+  const program = new Ovnkube(plane, plane.builtInKubeconfig, routingFlags);
+  try {
+    await program.restart();
+    return program;
+  } catch (error) {
+    await program.stop();
+    throw error;
+  }
+}

@@ -1,0 +1,229 @@
+/** How the cluster manager serves networks and RouteAdvertisements. */
+import assert from 'node:assert/strict';
+import { contains, parseCidr } from '../../core/address.ts';
+import { NODE_SUBNETS, PRIMARY_IFADDR } from '../../core/annotations.ts';
+import { nodes } from '../../dev/cluster/objects.ts';
+import { frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
+import {
+  advertisements,
+  GENERATED,
+  networks,
+  PRIMARY_LABEL,
+  PROTECTION,
+} from '../../dev/emulators/ovnk/objects.ts';
+import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { layer2, layer3, LOCAL_ASN, RoutingScene } from './routing-scene.ts';
+
+const NEIGHBOR = '10.0.9.1';
+
+describe(`the contract for RouteAdvertisements, with ${whichManager}`, function () {
+  this.timeout(120_000);
+  let scene: RoutingScene;
+  before(async () => {
+    scene = await RoutingScene.open();
+  });
+  beforeEach(() => scene.reset());
+  after(() => scene?.stop());
+
+  const inZoneA = (...prefixes: readonly string[]): RoutingScene['advertised'] => ({
+    'a/a1': prefixes,
+    'a/a2': prefixes,
+  });
+
+  /** Zone a advertises a new network. */
+  async function advertise(name: string, subnet: string): Promise<void> {
+    await scene.network(name, layer2(subnet));
+    await scene.source('a', [NEIGHBOR]);
+    await scene.advertise();
+    await scene.untilAdvertised(inZoneA(subnet));
+    await scene.untilReason('Accepted');
+  }
+
+  const relabel = (name: string, labels: object): Promise<unknown> =>
+    scene.api.patch(`${networks}/${name}`, { metadata: { labels } });
+
+  describe('a network', () => {
+    it('is created in its namespace, and protected until it is deleted', async () => {
+      const { status, reason, message } = await scene.network('plain', layer2('10.100.0.0/16'));
+      assert.deepEqual([status, reason], ['True', 'NetworkAttachmentDefinitionCreated']);
+      assert.match(message, /\[plain\]$/);
+      assert.deepEqual(scene.networks.objects.get('plain')?.metadata.finalizers, [PROTECTION]);
+      await scene.api.delete(`${networks}/plain`);
+      await scene.eventually('it is gone', () => !scene.networks.objects.has('plain'));
+    });
+
+    it('is refused in a namespace without the label, or with another primary network', async () => {
+      const bare = await scene.network('bare', layer2('10.101.0.0/16'), false);
+      await scene.network('first', layer2('10.102.0.0/16'));
+      const second = await scene.networkIn('first', 'second', layer2('10.103.0.0/16'));
+      for (const { status, reason } of [bare, second])
+        assert.deepEqual([status, reason], ['False', 'NetworkAttachmentDefinitionSyncError']);
+      assert.ok(bare.message.includes(PRIMARY_LABEL), bare.message);
+      assert.match(second.message, /primary network already exist/);
+    });
+
+    it('is refused with an IPv6 subnet in a cluster with only IPv4', async () => {
+      const dual = layer2('10.104.0.0/16', '2001:db8:104::/64');
+      const { status, reason, message } = await scene.network('dual', dual);
+      assert.deepEqual([status, reason], ['False', 'NetworkAttachmentDefinitionSyncError']);
+      assert.match(message, /the cluster does not support ipv6/);
+    });
+  });
+
+  describe('a copy of an FRRConfiguration', () => {
+    it('exists for each of its nodes, until the RouteAdvertisements is deleted', async () => {
+      await advertise('each', '10.110.0.0/16');
+      assert.equal(scene.condition?.observedGeneration, 1);
+      for (const { metadata } of scene.copies.values())
+        assert.ok(metadata.name.startsWith(GENERATED), metadata.name);
+      await scene.label('b1', { zone: 'a' });
+      await scene.api.delete(`${nodes}/a2`);
+      await scene.untilAdvertised({ 'a/a1': ['10.110.0.0/16'], 'a/b1': ['10.110.0.0/16'] });
+      await scene.api.delete(`${advertisements}/${scene.name}`);
+      await scene.untilAdvertised({});
+    });
+
+    it('keeps the neighbors of its family, and imports between the VRFs both ways', async () => {
+      await advertise('vrf', '10.111.0.0/16');
+      await scene.source('a', [NEIGHBOR, '2001:db8::1']);
+      await scene.network('also', layer2('10.112.0.0/16'));
+      const prefixes = ['10.111.0.0/16', '10.112.0.0/16'];
+      await scene.untilAdvertised(inZoneA(...prefixes));
+      const [first, ...others] = scene.copies.get('a/a1')?.spec?.bgp?.routers ?? [];
+      assert.deepEqual(first?.imports, [{ vrf: 'also' }, { vrf: 'vrf' }]);
+      assert.deepEqual(
+        first?.neighbors?.map(({ address, toAdvertise }) => [address, toAdvertise?.allowed]),
+        [[NEIGHBOR, { mode: 'filtered', prefixes }]],
+      );
+      assert.deepEqual(
+        others,
+        ['also', 'vrf'].map((vrf) => ({ asn: LOCAL_ASN, vrf, imports: [{ vrf: 'default' }] })),
+      );
+    });
+
+    it('has allowas-in in the place of the raw lines of its source', async () => {
+      await scene.network('raw', layer2('10.113.0.0/16'));
+      const raw = { priority: 5, rawConfig: 'ip prefix-list mine permit any' };
+      await scene.source('a', ['10.0.9.2', NEIGHBOR], { raw });
+      await scene.advertise();
+      await scene.untilAdvertised(inZoneA('10.113.0.0/16'));
+      const lines = [
+        `router bgp ${LOCAL_ASN}`,
+        ' address-family ipv4 unicast',
+        `  neighbor ${NEIGHBOR} allowas-in origin`,
+        '  neighbor 10.0.9.2 allowas-in origin',
+        ' exit-address-family',
+        'exit',
+        '!',
+      ];
+      const rawConfig = `${lines.join('\n')}\n`;
+      assert.deepEqual(scene.copies.get('a/a1')?.spec?.raw, { priority: 10, rawConfig });
+      assert.deepEqual((await scene.api.get(`${frrConfigurations}/a`)).spec.raw, raw);
+    });
+
+    it('selects the name of its node as the host name, whatever the label says', async () => {
+      await scene.label('a1', { 'kubernetes.io/hostname': 'short' });
+      await advertise('host', '10.114.0.0/16');
+      assert.deepEqual(scene.copies.get('a/a1')?.spec?.nodeSelector, {
+        matchLabels: { 'kubernetes.io/hostname': 'a1' },
+      });
+    });
+
+    it('has only the subnet of its own node in a Layer3 network', async () => {
+      await scene.network('routed', layer3('10.115.0.0/16'));
+      await scene.source('a', [NEIGHBOR]);
+      await scene.advertise();
+      const subnetsOf = (node: string): readonly string[] => {
+        const text = scene.nodes.objects.get(node)?.metadata.annotations?.[NODE_SUBNETS];
+        return JSON.parse(text ?? '{}').cluster_udn_routed ?? [];
+      };
+      const names = ['a1', 'a2', 'b1'];
+      await scene.eventually('each node has a subnet', () => names.flatMap(subnetsOf).length === 3);
+      await scene.untilAdvertised({ 'a/a1': subnetsOf('a1'), 'a/a2': subnetsOf('a2') });
+      assert.equal(new Set(names.flatMap(subnetsOf)).size, 3);
+      const whole = parseCidr('10.115.0.0/16');
+      for (const own of names.flatMap(subnetsOf).map(parseCidr))
+        assert.ok(whole && own?.bits === 24 && contains(whole, own.address), own?.network);
+    });
+  });
+
+  describe('a RouteAdvertisements', () => {
+    it('is pending without a network or a source, and then advertises nothing', async () => {
+      await scene.advertise();
+      await scene.untilReason('ConfigurationPending', /no networks selected/);
+      await scene.network('late', layer2('10.120.0.0/16'));
+      await scene.untilReason('ConfigurationPending', /no FRRConfigurations selected/);
+      await scene.source('a', [NEIGHBOR]);
+      await scene.untilAdvertised(inZoneA('10.120.0.0/16'));
+      await scene.api.delete(`${frrConfigurations}/a`);
+      await scene.untilReason('ConfigurationPending', /no FRRConfigurations selected/);
+      await scene.untilAdvertised({});
+    });
+
+    it('is refused with both families on one session, and keeps its copies', async () => {
+      await advertise('session', '10.121.0.0/16');
+      const neighbor = { address: NEIGHBOR, asn: 1, disableMP: true, dualStackAddressFamily: true };
+      await scene.source('a', [], { bgp: { routers: [{ asn: 2, neighbors: [neighbor] }] } });
+      await scene.untilReason('ConfigurationError', /DualStackAddressFamily==true not supported/);
+      assert.deepEqual(scene.advertised, inZoneA('10.121.0.0/16'));
+    });
+
+    it('is refused as a whole while a zone has no neighbor of the right family', async () => {
+      await advertise('old', '10.122.0.0/16');
+      await scene.source('b', ['2001:db8::1']);
+      await scene.untilReason('ConfigurationError', /"b" selected for node "b1" has no VRF match/);
+      await scene.assertNoReaction(async () => {
+        await scene.network('new', layer2('10.123.0.0/16'));
+        await scene.pause();
+        await relabel('old', { advertise: 'no' });
+      });
+      assert.deepEqual(scene.advertised, inZoneA('10.122.0.0/16'));
+      await scene.api.delete(`${frrConfigurations}/b`);
+      await scene.untilAdvertised(inZoneA('10.123.0.0/16'));
+      await scene.untilReason('Accepted');
+    });
+
+    it('stays Accepted without updates while a router node lacks node-primary-ifaddr', async () => {
+      const forget = (node: string): Promise<unknown> =>
+        scene.api.patch(`${nodes}/${node}`, {
+          metadata: { annotations: { [PRIMARY_IFADDR]: null } },
+        });
+      await forget('b1');
+      await advertise('before', '10.124.0.0/16');
+      await scene.assertNoReaction(() => forget('a2'));
+      await scene.assertNoReaction(async () => {
+        await scene.network('after', layer2('10.125.0.0/16'));
+        await scene.pause();
+        await relabel('before', { advertise: 'no' });
+      });
+      await scene.api.delete(`${nodes}/a2`);
+      await scene.untilAdvertised({ 'a/a1': ['10.125.0.0/16'] });
+    });
+  });
+
+  describe('a network that loses its label', () => {
+    /** The cluster manager is then the last to have added something to the network's objects. */
+    async function advertiseLater(name: string, subnet: string): Promise<void> {
+      await scene.network(name, layer2(subnet));
+      await scene.source('a', [NEIGHBOR]);
+      await scene.pause();
+      await scene.advertise();
+      await scene.untilAdvertised(inZoneA(subnet));
+      await scene.untilReason('Accepted');
+      await scene.pause();
+    }
+
+    it('may stay advertised until something else causes a pass', async () => {
+      await advertiseLater('missed', '10.130.0.0/16');
+      await scene.assertNoReaction(() => relabel('missed', { advertise: null }));
+      await scene.label('b1', { rack: '7' });
+      await scene.untilAdvertised({});
+    });
+
+    it('is withdrawn if it gains another label at the same time', async () => {
+      await advertiseLater('noticed', '10.131.0.0/16');
+      await relabel('noticed', { advertise: null, withdrawn: 'true' });
+      await scene.untilAdvertised({});
+    });
+  });
+});
