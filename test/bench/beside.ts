@@ -8,6 +8,8 @@ import type { Row } from './row.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] || 10);
 const EGRESS_IPS = 12;
+const MANY = 500;
+const MANY_ROUNDS = Math.min(ROUNDS, 3);
 /** Longer than the built-in controller's period for retries, and for its Lease. */
 const REST_MS = 35_000;
 /** The built-in controller probes so often. */
@@ -16,48 +18,108 @@ const PERIOD_MS = 5_000;
 const workers = range(6).map((index) => `worker-${index + 1}`);
 
 export async function benchBeside(way: Beside): Promise<readonly Row[]> {
+  const few = await withSite(way, workers, async (site) => {
+    await request(site, way, EGRESS_IPS);
+    return measure(site, way);
+  });
+  // With pools, only the pool's nodes count.
+  const names = way === 'assist' ? workers : [...workers, 'worker-7', 'worker-8'];
+  return [...few, ...(await withSite(way, names, (site) => measureMany(site, way, names)))];
+}
+
+async function withSite(
+  way: Beside,
+  names: readonly string[],
+  work: (site: Site) => Promise<readonly Row[]>,
+): Promise<readonly Row[]> {
   // With pools, the built-in controller would choose only the first two.
   const labelsOf = (index: number): Readonly<Record<string, string>> =>
     way === 'assist' || index < 2 ? assignable : { pool: 'dmz' };
   const site = await Site.open({
     way,
-    nodes: Object.fromEntries(workers.map((name, index) => [name, labelsOf(index)])),
+    nodes: Object.fromEntries(names.map((name, index) => [name, labelsOf(index)])),
     builtInProbes: true,
     values: { 'nats.replicas': 3 },
+    allReplicas: true,
   });
   try {
     await site.install();
     await site.untilAtRest(3_000);
-    for (const index of range(EGRESS_IPS))
-      await site.request(
-        `e${index}`,
-        [`10.0.1.${index + 1}`],
-        way === 'pools' ? 'pool=dmz' : undefined,
-      );
-    await site.untilPlaced();
-    return await measure(site, way);
+    return await work(site);
   } finally {
     await site.stop();
   }
 }
 
-async function measure(site: Site, way: Beside): Promise<readonly Row[]> {
+async function request(site: Site, way: Beside, count: number): Promise<void> {
+  for (const index of range(count))
+    await site.request(
+      `e${index}`,
+      [`10.0.${1 + Math.floor(index / 250)}.${1 + (index % 250)}`],
+      way === 'pools' ? 'pool=dmz' : undefined,
+    );
+  await site.untilPlaced();
+}
+
+/** Five nodes have a fifth of the addresses each. Those of a dead node go to the empty sixth. */
+async function measureMany(
+  site: Site,
+  way: Beside,
+  names: readonly string[],
+): Promise<readonly Row[]> {
+  const spare = names.at(-1) ?? '';
+  await site.setReady(spare, false);
+  await site.untilAtRest();
+  await request(site, way, MANY);
+  await site.setReady(spare, true);
+  await site.untilAtRest(PERIOD_MS);
+  const { seconds, fewest, needless } = await failInTurn(site, way, names, MANY_ROUNDS);
+  const what = `beside, ${way}, ${MANY} EgressIPs`;
+  const worst = Math.max(...seconds);
+  return [
+    { name: `${what}: addresses that move`, value: fewest, unit: '', least: MANY / 5 },
+    { name: `${what}: moved status, worst of ${MANY_ROUNDS}`, value: worst, unit: 's', limit: 6 },
+    { name: `${what}: needless moves`, value: needless, unit: '', limit: 0 },
+  ];
+}
+
+interface Failovers {
+  readonly seconds: readonly number[];
+  /** The fewest addresses that a dead node had. */
+  readonly fewest: number;
+  readonly needless: number;
+}
+
+/** In each round, the node with the most addresses falls silent and recovers. */
+async function failInTurn(
+  site: Site,
+  way: Beside,
+  names: readonly string[],
+  rounds: number,
+): Promise<Failovers> {
   const seconds: number[] = [];
+  let fewest = Infinity;
   let needless = 0;
-  for (const round of range(ROUNDS)) {
+  for (const round of range(rounds)) {
     // Time for both controllers to see that all is well; then each phase of their probes occurs.
     await sleep(PERIOD_MS + Math.random() * PERIOD_MS);
-    const [node = ''] = workers.toSorted(
+    const [node = ''] = names.toSorted(
       (a, b) => site.addressesOn(b).length - site.addressesOn(a).length,
     );
     const displaced = site.addressesOn(node).length;
     const { length } = site.moves;
     seconds.push(await failOver(site, node));
     await recover(site, way, node);
+    fewest = Math.min(fewest, displaced);
     needless += site.moves.length - length - displaced;
     const took = `${displaced} addresses left ${node} in ${seconds.at(-1)?.toFixed(2)} s`;
-    console.log(`${way}, round ${round + 1} of ${ROUNDS}: ${took}`);
+    console.log(`${way}, round ${round + 1} of ${rounds}: ${took}`);
   }
+  return { seconds, fewest, needless };
+}
+
+async function measure(site: Site, way: Beside): Promise<readonly Row[]> {
+  const { seconds, needless } = await failInTurn(site, way, workers, ROUNDS);
   console.log(`${way}: ${REST_MS / 1000} s at rest`);
   await site.untilAtRest(2 * PERIOD_MS);
   const { length } = site.writes;
