@@ -14,7 +14,10 @@ import { systemPath } from '../labs/namespaces.ts';
 import { applyIdentity, applyNetworkKinds } from './needs.ts';
 
 /** The path of the program; '' = the stand-ins run. */
-export const OVNKUBE: string = process.env['OVNKUBE'] ? resolve(process.env['OVNKUBE']) : '';
+export const ovnkubeOf = ({ OVNKUBE: path }: NodeJS.ProcessEnv): string =>
+  path ? resolve(path) : '';
+
+export const OVNKUBE: string = ovnkubeOf(process.env);
 
 /** What a test can do with either the stand-in or the real program. */
 export type EgressIPController = Pick<

@@ -36,7 +36,7 @@ describe(`the contract for clouds, with ${whichManager}`, function () {
 
   const untilRequested = (isWanted: (node: string) => boolean): Promise<unknown> => {
     const waiting = { withinMs: 60_000, detail: () => scene.snapshot() };
-    return eventually(`the request is ${isWanted}`, waiting, async () =>
+    return eventually('the request is as expected', waiting, async () =>
       isWanted(await requested()),
     );
   };

@@ -23,7 +23,8 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     await scene.startWith('a', 'b');
     const hosts: string[] = [];
     for (const n of [1, 2, 3, 4]) hosts.push(await scene.place(`e${n}`, `10.0.1.${n}`));
-    assert.deepEqual([hosts.slice(0, 2).sort(), hosts.slice(2).sort()].flat(), [...'abab']);
+    for (const pair of [hosts.slice(0, 2), hosts.slice(2)])
+      assert.deepEqual(pair.sort(), ['a', 'b']);
     await scene.assertNoReaction(() => scene.node('c', { labels: labelled }));
     assert.equal(await scene.place('e5', '10.0.1.5'), 'c');
   });
