@@ -95,6 +95,8 @@ function apiserverArgs(folder: string, users: readonly User[]): string[] {
   writeFileSync(tokens, rows.join(''), { mode: 0o600 });
   return [
     '--bind-address=127.0.0.1',
+    // Otherwise it needs a default route, which a network namespace may lack.
+    '--advertise-address=127.0.0.1',
     `--cert-dir=${join(folder, 'certs')}`,
     // A /24 runs out at some 250 Services.
     '--service-cluster-ip-range=10.0.0.0/16',

@@ -5,6 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { finish } from '../../cli/process.ts';
 import { scheduleOf } from '../../chaos/kinds.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
+import { ovnkubeOf } from '../../../dev/ovnkube/program.ts';
 import { emulatorOf, settingsOf as upSettingsOf } from '../../../dev/up-settings.ts';
 import { settingsOf } from '../../../tools/release/settings.ts';
 import { crdFilesOf } from '../../e2e/clouds/settings.ts';
@@ -35,6 +36,7 @@ const parsed: Readonly<
   WAY: ['pools', (env) => upSettingsOf(env).way, 'pools'],
   PLAY: ['frr-k8s', (env) => upSettingsOf(env).play, ['frr-k8s']],
   CRDS: ['helm/sluice/crds', (env) => crdFilesOf(env).length > 0, true],
+  OVNKUBE: ['/opt/ovnkube', ovnkubeOf, '/opt/ovnkube'],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],
