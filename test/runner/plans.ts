@@ -52,6 +52,7 @@ const onceOnServers: readonly string[] = [
   'chart/{references,without-bgp,permissions}.test.ts',
   'cluster/{beside-assist,beside-pools,bgp-ready,cloud,drain,first-write}.test.ts',
   'cluster/{nats,placement,probes,replicas,shadow}.test.ts',
+  'contract/{egressips,route-advertisements}.test.ts',
   'servers/{cli/sluice,dev/rights}.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',
 ];
@@ -64,6 +65,8 @@ const firstCases: Readonly<Record<string, RegExp>> = {
   'test/cluster/cloud.test.ts': /enters the status|leaves the status/,
   'test/cluster/first-write.test.ts': /writes nothing|after the confirmation/,
   'test/cluster/nats.test.ts': /NATS is down|all streams are deleted/,
+  'test/contract/egressips.test.ts': /one patch|moves the addresses/,
+  'test/contract/route-advertisements.test.ts': /a copy of/,
   'test/cluster/replicas.test.ts': /of the publisher takes over/,
 };
 
