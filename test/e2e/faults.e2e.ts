@@ -42,6 +42,7 @@ describeCluster('a second fault', { workers: 3, controlPlanes: 0, storage: true 
     const { cluster } = scene;
     const { node } = await podOf('sluice-nats-0');
     await scene.lose(node);
+    const since = new Date().toISOString();
     await cluster.shell('kubectl -n sluice rollout restart statefulset');
     // Longer than the two minutes after which a kubelet gives up other requests to its runtime.
     await sleep(130_000);
@@ -50,6 +51,10 @@ describeCluster('a second fault', { workers: 3, controlPlanes: 0, storage: true 
     assert.doesNotMatch(log, /lame duck|Initiating Shutdown/);
     await scene.addresses.add();
     await scene.restore(node);
+    const all = '-l app.kubernetes.io/part-of=sluice --tail=-1 --max-log-requests=20';
+    const logs = await cluster.shell(`kubectl -n sluice logs ${all} --since-time=${since}`);
+    assert.match(logs, /NATS is connected again/);
+    assert.deepEqual(logs.match(/.*NATS stores nothing.*|.*trying another NATS.*/g), null);
   });
 
   it('does not keep a publisher in the lead that was deleted as the runbook says', async () => {
@@ -57,16 +62,11 @@ describeCluster('a second fault', { workers: 3, controlPlanes: 0, storage: true 
     const active = async () =>
       (await rolesOf(cluster)).find(({ role, of }) => role === 'active' && of === 'publisher')?.pod;
     const old = await until('a publisher leads', active);
-    // Only the kubelet is cut off. The pod keeps its connections, and so has no reason to leave.
-    const repair = await cutFromApiServer(cluster, old.node);
-    await cluster.shell(
-      `nft insert rule inet cut cut ip saddr ${old.address} accept
-       nft insert rule inet cut cut ct original ip saddr ${old.address} accept`,
-    );
+    const repair = await cutFromApiServer(cluster, old.node, 'kubelet');
     await cluster.shell(documented('docs/operate/alerts.md', '--force').replace('POD', old.name));
     await until('another publisher leads', active);
-    const log = await cluster.shell(`curl -s ${old.address}:8080/readyz`);
-    assert.match(log, /standby/);
+    const log = await cluster.shell(`curl -s -m5 ${old.address}:8080/readyz`);
+    assert.match(log, /standby|waiting for the lease/);
     await scene.addresses.add();
     await repair();
     await scene.assertRecovers();

@@ -66,6 +66,8 @@ spec:
   serviceName: {{ $full }}-nats-headless
   # Start all at once: a single server waits for the others and never becomes ready.
   podManagementPolicy: Parallel
+  # DNS may give clients the old address of a new pod for 30 s.
+  minReadySeconds: 35
   selector:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
   template:

@@ -3,18 +3,33 @@ import type { Cluster } from './cluster.ts';
 
 type Repair = () => Promise<unknown>;
 
-async function dropping(cluster: Cluster, table: string, chain: string): Promise<Repair> {
-  await cluster.run(['nft', '-f', '-'], `table ${table} {\n chain cut {\n ${chain}\n }\n}\n`);
+async function dropping(
+  cluster: Cluster,
+  table: string,
+  rules: Readonly<Record<string, string>>,
+): Promise<Repair> {
+  const chains = Object.entries(rules).map(
+    ([hook, text]) => `chain ${hook} {\n type filter hook ${hook} priority 0; ${text}\n}\n`,
+  );
+  await cluster.run(['nft', '-f', '-'], `table ${table} {\n${chains.join('')}}\n`);
   return () => cluster.run(['nft', 'delete', 'table', ...table.split(' ')]);
 }
 
-export function cutFromApiServer(cluster: Cluster, name: string): Promise<Repair> {
+/** With `kubelet`, its pods keep their connections. */
+export function cutFromApiServer(
+  cluster: Cluster,
+  name: string,
+  only?: 'kubelet',
+): Promise<Repair> {
   const { address, pods } = cluster.node(name);
-  const rule = `ip saddr { ${address}, ${pods}.0/24 } tcp dport 6443 drop`;
-  return dropping(cluster, 'inet cut', `type filter hook input priority 0; ${rule}`);
+  const from = only ? address : `{ ${address}, ${pods}.0/24 }`;
+  return dropping(cluster, 'inet cut', {
+    input: `ip saddr ${from} tcp dport 6443 drop`,
+    output: `ip daddr ${from} tcp sport 6443 drop`,
+  });
 }
 
 export function cutFromOtherNodes(cluster: Cluster, name: string): Promise<Repair> {
-  const rules = `iifname "${name}" drop; oifname "${name}" drop`;
-  return dropping(cluster, 'bridge cut', `type filter hook forward priority 0; ${rules}`);
+  const forward = `iifname "${name}" drop; oifname "${name}" drop`;
+  return dropping(cluster, 'bridge cut', { forward });
 }
