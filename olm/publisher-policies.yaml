@@ -203,6 +203,65 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: sluice-publisher-node
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - nodes
+  validations:
+    - expression: variables.removes || variables.restores || variables.forgets || variables.repeats
+      message: The publisher may only remove the label egress-assignable with a record, and restore it from that.
+    - expression: variables.labels.all(key, key == variables.labelKey || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key])) && variables.oldLabels.all(key, key == variables.labelKey || key in variables.labels)
+      message: The publisher may not change other labels of a Node.
+    - expression: variables.annotations.all(key, key == variables.recordKey || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key])) && variables.oldAnnotations.all(key, key == variables.recordKey || key in variables.annotations)
+      message: The publisher may not change other annotations of a Node.
+    - expression: object.?spec == oldObject.?spec && object.metadata.?finalizers == oldObject.metadata.?finalizers && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences && object.metadata.?generateName == oldObject.metadata.?generateName
+      message: The publisher may not change the spec, the finalizers or the owners of a Node.
+  variables:
+    - expression: "'k8s.ovn.org/egress-assignable'"
+      name: labelKey
+    - expression: "'sluice.dev/removed-egress-assignable'"
+      name: recordKey
+    - expression: "has(object.metadata.labels) ? object.metadata.labels : {}"
+      name: labels
+    - expression: "has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}"
+      name: oldLabels
+    - expression: "has(object.metadata.annotations) ? object.metadata.annotations : {}"
+      name: annotations
+    - expression: "has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}"
+      name: oldAnnotations
+    - expression: "variables.labelKey in variables.labels ? [variables.labels[variables.labelKey]] : []"
+      name: label
+    - expression: "variables.labelKey in variables.oldLabels ? [variables.oldLabels[variables.labelKey]] : []"
+      name: oldLabel
+    - expression: "variables.recordKey in variables.annotations ? [variables.annotations[variables.recordKey]] : []"
+      name: record
+    - expression: "variables.recordKey in variables.oldAnnotations ? [variables.oldAnnotations[variables.recordKey]] : []"
+      name: oldRecord
+    - expression: variables.oldLabel.size() == 1 && variables.label.size() == 0 && variables.record == variables.oldLabel
+      name: removes
+    - expression: variables.oldLabel.size() == 0 && variables.label == variables.oldRecord && variables.record.size() == 0
+      name: restores
+    - expression: variables.oldLabel.size() == 1 && variables.label == variables.oldLabel && variables.record.size() == 0
+      name: forgets
+    - expression: variables.label == variables.oldLabel && variables.record == variables.oldRecord
+      name: repeats
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: sluice-publisher-advertisements
 spec:
   failurePolicy: Fail
@@ -280,6 +339,16 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
+  name: sluice-publisher-node
+spec:
+  policyName: sluice-publisher-node
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
   name: sluice-publisher-advertisements
 spec:
   policyName: sluice-publisher-advertisements
@@ -310,6 +379,43 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: sluice-publisher-advertisements
+subjects:
+  - kind: ServiceAccount
+    name: sluice-publisher
+    namespace: sluice
+---
+# Made by `make chart`.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: sluice-publisher-node
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - nodes
+    verbs:
+      - get
+      - patch
+  - apiGroups:
+      - admissionregistration.k8s.io
+    resources:
+      - validatingadmissionpolicies
+      - validatingadmissionpolicybindings
+    resourceNames:
+      - sluice-publisher-node
+    verbs:
+      - get
+---
+# Made by `make chart`.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: sluice-publisher-node
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: sluice-publisher-node
 subjects:
   - kind: ServiceAccount
     name: sluice-publisher

@@ -48,7 +48,7 @@ describe('the bundle for OLM', function () {
 
   it('grants each account what the chart grants it, and nothing to others', () => {
     const { permissions, clusterPermissions } = csv.spec.install.spec;
-    const granted = [...permissions, ...clusterPermissions];
+    const granted = [...permissions, ...clusterPermissions].filter(({ rules }) => rules.length > 0);
     const accounts = new Set(granted.map(({ serviceAccountName }) => serviceAccountName));
     assert.deepEqual(accounts, new Set(['sluice-publisher', 'sluice-watcher']));
     const keyOf = (rule: Any): string => JSON.stringify(rule);
@@ -92,16 +92,38 @@ describe('the bundle for OLM', function () {
     ]);
   });
 
-  it('has every account that OLM does not create itself', () => {
-    const { deployments, permissions, clusterPermissions } = csv.spec.install.spec;
-    const own = Object.keys(files).flatMap(
-      (path) => /(sluice-[a-z-]+)\.serviceaccount/.exec(path)?.[1] ?? [],
+  it('changes nodes only with the file that has the policy first, and while that is there', () => {
+    const { clusterPermissions, deployments } = csv.spec.install.spec;
+    const changes = ({ resources, verbs }: Any) =>
+      resources.includes('nodes') && verbs.includes('patch');
+    assert.ok(!clusterPermissions.flatMap(({ rules }: Any) => rules).some(changes));
+    const added = objectsIn(files['publisher-policies.yaml'] ?? '').filter(
+      ({ metadata }) => metadata.name === 'sluice-publisher-node',
     );
-    const made = [...permissions, ...clusterPermissions].map((one) => one.serviceAccountName);
-    for (const { spec } of deployments) {
-      const { serviceAccountName: account } = spec.template.spec;
-      assert.notEqual(own.includes(account), made.includes(account), account);
-    }
+    assert.deepEqual(
+      added.map(({ kind }) => kind.replace('ValidatingAdmission', '')),
+      ['Policy', 'PolicyBinding', 'ClusterRole', 'ClusterRoleBinding'],
+    );
+    assert.ok((added[2] as Any).rules.some(changes));
+    const publisher = deployments.find(({ name }: Any) => name === 'sluice-publisher');
+    assert.match(JSON.stringify(publisher), /"SLUICE_REQUIRE_POLICY","value":"true"/);
+  });
+
+  it('needs no other operator for the kinds of the platform', () => {
+    assert.equal(csv.spec.customresourcedefinitions.required, undefined);
+    assert.deepEqual(
+      csv.spec.nativeAPIs.map(({ kind }: Any) => kind),
+      ['EgressIP'],
+    );
+  });
+
+  it('leaves every account to OLM, whose validators refuse a manifest of one', () => {
+    const { deployments, permissions } = csv.spec.install.spec;
+    assert.deepEqual(
+      permissions.map((one: Any) => one.serviceAccountName).sort(),
+      deployments.map(({ spec }: Any) => spec.template.spec.serviceAccountName).sort(),
+    );
+    assert.doesNotMatch(Object.keys(files).join(), /serviceaccount/);
   });
 
   it('has nothing that OLM rejects, and names no namespace', () => {

@@ -56,16 +56,9 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
     owned.map((text) => parseYaml(text)),
     examples(),
   );
-  // OLM creates only accounts with permissions.
-  const granted = accountsOf(rendered).filter(
-    ({ own, everywhere }) => own.length + everywhere.length,
+  const plain = ['ConfigMap', 'Service', 'PodDisruptionBudget'].flatMap((kind) =>
+    rendered.of(kind),
   );
-  const accounts = rendered
-    .of('ServiceAccount')
-    .filter(({ metadata }) => granted.every(({ account }) => account !== metadata.name));
-  const plain = ['ConfigMap', 'Service', 'PodDisruptionBudget']
-    .flatMap((kind) => rendered.of(kind))
-    .concat(accounts);
   return {
     'bundle/manifests/sluice.clusterserviceversion.yaml': yaml(csv),
     ...Object.fromEntries(crds.map((name, index) => [crdFile(name), owned[index] ?? ''])),
@@ -82,21 +75,39 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
  */
 async function publisherPolicies(helm: Helm, bundled: Rendered): Promise<string> {
   const enabled = { 'publisherPolicy.enabled': true, 'advertisementsPolicy.enabled': true };
+  const assist = { 'config.SLUICE_TAKE_OVER': 'assist' };
   const limited = await helm.objects({ ...values, ...enabled });
+  const assisting = await helm.objects({ ...values, ...enabled, ...assist });
   const account = 'sluice-publisher';
-  const rulesIn = (rendered: Rendered): Rule[] => rendered.one('ClusterRole', account).rules;
-  const rules = rulesIn(limited).filter((rule) => !rulesIn(bundled).some((one) => same(one, rule)));
-  const name = `${account}-advertisements`;
-  const binding = limited.one('ClusterRoleBinding', account);
+  const role = bundled.one('ClusterRole', account);
+  const binding = bundled.one('ClusterRoleBinding', account);
+  const grant = (name: string, from: Rendered, resource: string, ...more: Rule[]): ApiObject[] => {
+    const rules = (from.one('ClusterRole', account).rules as Any[]).filter(
+      (rule) =>
+        rule.resources.includes(resource) && !role.rules.some((one: Rule) => same(one, rule)),
+    );
+    return [
+      { ...role, metadata: { name }, rules: [...rules, ...more] },
+      { ...binding, metadata: { name }, roleRef: { ...binding.roleRef, name } },
+    ];
+  };
   const objects: readonly ApiObject[] = [
-    ...limited.all.filter(({ kind }) => kind.startsWith('ValidatingAdmissionPolicy')),
-    { ...limited.one('ClusterRole', account), metadata: { name }, rules },
-    { ...binding, metadata: { name }, roleRef: { ...binding.roleRef, name } },
+    ...assisting.all.filter(({ kind }) => kind.startsWith('ValidatingAdmissionPolicy')),
+    ...grant(`${account}-advertisements`, limited, 'routeadvertisements'),
+    ...grant(`${account}-node`, assisting, 'nodes', seesNodePolicy),
   ];
   return objects
     .map((one) => yaml({ ...one, metadata: { name: one.metadata.name } }))
     .join('---\n');
 }
+
+/** For SLUICE_REQUIRE_POLICY. */
+const seesNodePolicy: Rule = {
+  apiGroups: ['admissionregistration.k8s.io'],
+  resources: ['validatingadmissionpolicies', 'validatingadmissionpolicybindings'],
+  resourceNames: ['sluice-publisher-node'],
+  verbs: ['get'],
+};
 
 /** The examples of these kinds in `docs/guide/bgp.md`. */
 function examples(): readonly unknown[] {
@@ -149,19 +160,17 @@ egress IPs to nodes and keeps pod networks routed over BGP, on bare metal and on
   with the keys \`username\` and \`password\`
 * the Secret \`sluice-nats-ca\` with the key \`ca.crt\`
 * the objects in \`olm/publisher-policies.yaml\` of Sluice's repository: the admission policies
-  that limit the publisher, and the right that a BGPRouting with \`networkRef\` needs
+  that limit the publisher, and the rights that assist and a BGPRouting with \`networkRef\` need
 
-Set the address of NATS in \`spec.config.env\` of the Subscription, as \`NATS_URL\`. The Helm chart
-of Sluice includes NATS.
+In \`spec.config.env\` of the Subscription, set \`NATS_URL\` to the address of NATS, and on
+OpenShift set \`SLUICE_TAKE_OVER\` to \`assist\`. The Helm chart of Sluice includes NATS.
 `;
 
-/** CRDs that the cluster must have. */
-const required = [
-  ['frrconfigurations.frrk8s.metallb.io', 'v1beta1', 'FRRConfiguration'],
-  ['clusteruserdefinednetworks.k8s.ovn.org', 'v1', 'ClusterUserDefinedNetwork'],
-  ['routeadvertisements.k8s.ovn.org', 'v1', 'RouteAdvertisements'],
-  ['egressips.k8s.ovn.org', 'v1', 'EgressIP'],
-] as const;
+/**
+ * Not as required CRDs: OLM would look for an operator in its catalogs that provides them. Those of
+ * BGP routing are left out, because OpenShift creates them only after Sluice has asked for FRR.
+ */
+const nativeAPIs = [{ group: 'k8s.ovn.org', version: 'v1', kind: 'EgressIP' }] as const;
 
 const modes = {
   OwnNamespace: true,
@@ -193,6 +202,7 @@ export function clusterServiceVersion(
     kind: 'ClusterServiceVersion',
     metadata: {
       name: `sluice.v${version}`,
+      labels: { 'operatorframework.io/os.linux': 'supported' },
       annotations: {
         'alm-examples': JSON.stringify(examples, null, 2),
         capabilities: 'Seamless Upgrades',
@@ -213,17 +223,19 @@ export function clusterServiceVersion(
       keywords: ['egress', 'egressip', 'ovn-kubernetes', 'bgp', 'frr', 'networking'],
       provider: { name: 'Sluice' },
       installModes: Object.entries(modes).map(([type, supported]) => ({ type, supported })),
-      customresourcedefinitions: { owned: owned.map(ownedOf), required: required.map(requiredOf) },
+      customresourcedefinitions: { owned: owned.map(ownedOf) },
+      nativeAPIs,
       relatedImages: [{ name: 'sluice', image: imageOf(rendered.of('Deployment')[0]) }],
       install: { strategy: 'deployment', spec: { deployments, ...permissionsOf(accounts) } },
     },
   };
 }
 
+/** OLM creates the accounts that are listed, so those without permissions are listed, too. */
 function permissionsOf(accounts: readonly Grants[]): object {
   const listed = (what: 'own' | 'everywhere'): object[] =>
     accounts
-      .filter((grants) => grants[what].length > 0)
+      .filter((grants) => what === 'own' || grants[what].length > 0)
       .map((grants) => ({ serviceAccountName: grants.account, rules: grants[what] }));
   return { permissions: listed('own'), clusterPermissions: listed('everywhere') };
 }
@@ -242,6 +254,9 @@ function deploymentOf({ metadata, spec }: Any): object {
 }
 
 function withNamespace(variable: Any): Any[] {
+  // No hook restores labels here, so the publisher does. And no chart has brought its policy.
+  if (variable.name === 'SLUICE_RESTORE_LABELS')
+    return [{ name: 'SLUICE_REQUIRE_POLICY', value: 'true' }];
   if (!['SLUICE_LOG_RECORD', 'SLUICE_PODS'].includes(variable.name)) return [variable];
   const fieldRef = { fieldPath: 'metadata.namespace' };
   const name = 'POD_NAMESPACE';
@@ -264,14 +279,6 @@ function ownedOf(crd: Any): object {
     description: descriptions[names.kind],
   };
 }
-
-const requiredOf = ([name, version, kind]: (typeof required)[number]): object => ({
-  name,
-  version,
-  kind,
-  displayName: kind,
-  description: `${kind}, provided by the platform.`,
-});
 
 // The permissions of each account, in the form that OLM can grant.
 

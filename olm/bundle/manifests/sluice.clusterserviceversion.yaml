@@ -3,6 +3,8 @@ apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
   name: sluice.v0.3.0
+  labels:
+    operatorframework.io/os.linux: supported
   annotations:
     alm-examples: |-
       [
@@ -129,10 +131,10 @@ spec:
       with the keys `username` and `password`
     * the Secret `sluice-nats-ca` with the key `ca.crt`
     * the objects in `olm/publisher-policies.yaml` of Sluice's repository: the admission policies
-      that limit the publisher, and the right that a BGPRouting with `networkRef` needs
+      that limit the publisher, and the rights that assist and a BGPRouting with `networkRef` need
 
-    Set the address of NATS in `spec.config.env` of the Subscription, as `NATS_URL`. The Helm chart
-    of Sluice includes NATS.
+    In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
+    OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
   version: 0.3.0
   replaces: sluice.v0.2.0
   maturity: alpha
@@ -177,27 +179,10 @@ spec:
         kind: BGPRouting
         displayName: BGPRouting
         description: A new or existing pod network that is routed over BGP.
-    required:
-      - name: frrconfigurations.frrk8s.metallb.io
-        version: v1beta1
-        kind: FRRConfiguration
-        displayName: FRRConfiguration
-        description: FRRConfiguration, provided by the platform.
-      - name: clusteruserdefinednetworks.k8s.ovn.org
-        version: v1
-        kind: ClusterUserDefinedNetwork
-        displayName: ClusterUserDefinedNetwork
-        description: ClusterUserDefinedNetwork, provided by the platform.
-      - name: routeadvertisements.k8s.ovn.org
-        version: v1
-        kind: RouteAdvertisements
-        displayName: RouteAdvertisements
-        description: RouteAdvertisements, provided by the platform.
-      - name: egressips.k8s.ovn.org
-        version: v1
-        kind: EgressIP
-        displayName: EgressIP
-        description: EgressIP, provided by the platform.
+  nativeAPIs:
+    - group: k8s.ovn.org
+      version: v1
+      kind: EgressIP
   relatedImages:
     - name: sluice
       image: sluice:0.3.0
@@ -829,8 +814,8 @@ spec:
                             fieldPath: metadata.namespace
                       - name: SLUICE_LOG_RECORD
                         value: $(POD_NAMESPACE)/sluice-log
-                      - name: SLUICE_RESTORE_LABELS
-                        value: in-assist
+                      - name: SLUICE_REQUIRE_POLICY
+                        value: "true"
                       - name: SLUICE_HEALTH_PORT
                         value: "8080"
                     ports:
@@ -1058,6 +1043,12 @@ spec:
                     configMap:
                       name: sluice-probes
       permissions:
+        - serviceAccountName: sluice-assigner
+          rules: []
+        - serviceAccountName: sluice-aws-sync
+          rules: []
+        - serviceAccountName: sluice-bgp
+          rules: []
         - serviceAccountName: sluice-publisher
           rules:
             - apiGroups:
