@@ -1,6 +1,7 @@
 /** After each switch of the chart that changes rights, Sluice works, and is healthy and quiet. */
 import assert from 'node:assert/strict';
-import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
+import { HOST_CIDRS } from '../../core/annotations.ts';
+import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
@@ -38,6 +39,11 @@ describe('an upgrade that changes rights', function () {
       site = await openSite(programs, { platform: 'all' });
       bgp = new BgpSystem(site.installed.plane);
       await Promise.all([bgp.startDoubles(undefined, true, true), serveKinds(site.api)]);
+      // The built-in controller assigns nothing while any node lacks this annotation.
+      for (const [index, zone] of zones.entries()) {
+        const annotations = { [HOST_CIDRS]: `["127.65.0.${index + 2}/32"]` };
+        await site.api.patch(`${nodes}/${zone}1`, { metadata: { annotations } });
+      }
       await site.upgrade();
       for (const object of [namespace('app', 'prod'), namespace('lab', 'trial'), config()])
         await bgp.create(object);
@@ -85,8 +91,9 @@ describe('an upgrade that changes rights', function () {
       const takesOver = [undefined, 'confirmed'].includes(
         values['config.SLUICE_TAKE_OVER'] as string,
       );
-      await site.upgrade(values);
+      // First, or the publisher would report its arrival while the log should be at rest.
       if (!writes || !takesOver) await site.startBuiltIn();
+      await site.upgrade(values);
       await site.assign();
       if (writes) await routeAndWithdraw();
       await site.assertHealthyAndQuiet();
