@@ -4,7 +4,7 @@ import { FIRST_DRAIN_SEED } from './plan.ts';
 import { simulateMany } from './threads.ts';
 
 /** `make simulate FROM=1800000` runs more of them. */
-const SEEDS = 12;
+const SEEDS = 24;
 
 describe('drains in assist, in simulations', function () {
   this.timeout(600_000);

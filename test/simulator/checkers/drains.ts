@@ -79,6 +79,7 @@ function isDrainOf(node: string, { collection, before, object }: Change): boolea
 // controller would put it back there and the label of that node can be spared for a moment.
 
 export function lostAddressesReturn(): Checker {
+  const law = 'eventually-lost-addresses-return';
   /** `EGRESSIP-UID ADDRESS` → the node that it has left. */
   const lost = new Map<string, string>();
   const stranded = (state: Simulation): readonly string[] => {
@@ -104,8 +105,19 @@ export function lostAddressesReturn(): Checker {
       });
     });
   };
+  /** Without faults it takes no longer than the window, unless the controller cannot start. */
+  let sinceMs = new Map<string, number>();
+  const judge = (state: Simulation): void => {
+    const { plan, scheduler, server } = state;
+    if (plan.steps.length > 0 || lost.size + sinceMs.size === 0) return;
+    const marks = server.list(EGRESSIPS).flatMap((one) => readEgressIP(one).mark || []);
+    const now = new Set(marks).size < marks.length ? [] : stranded(state);
+    sinceMs = new Map(now.map((one) => [one, sinceMs.get(one) ?? scheduler.nowMs]));
+    for (const [sentence, atMs] of sinceMs)
+      if (scheduler.nowMs - atMs > windowMs(plan)) state.fail(law, sentence);
+  };
   return {
-    name: 'eventually-lost-addresses-return',
+    name: law,
     onChange: (state, change) => {
       const { collection, by, object } = change;
       const { name, uid } = object.metadata;
@@ -116,6 +128,7 @@ export function lostAddressesReturn(): Checker {
         state.sometimes('an address lost its node with the label');
         lost.set(`${uid} ${address}`, from.name);
       }
+      judge(state);
       // A user who writes the whole node anew takes it out of the hands of Sluice.
       if (collection !== NODES || !isUser(by) || isDrainOf(name, change)) return;
       for (const [key, node] of lost) if (node === name) lost.delete(key);
