@@ -95,6 +95,14 @@ describe('assist beside a controller that assigns less than Sluice would', funct
     await scene.verify();
   });
 
+  it('keeps the label for an address that another node has as its own', async () => {
+    scene.node('other', { networks: ['10.0.1.1/16'] });
+    scene.drain('a');
+    await scene.advance(10_000);
+    assert.deepEqual([...now(), scene.writes], ['a b', 'a', []]);
+    assert.match(scene.notes('LabelKept'), /10.0.1.1 is a host address of other/);
+  });
+
   it('lets a drain wait until that controller has probed a recovered node', async () => {
     scene.drain('a');
     scene.prober.setReachable('b', false);
