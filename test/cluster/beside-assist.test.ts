@@ -1,8 +1,13 @@
 /** The life of an installation with `assist`, beside the built-in controller and its operator. */
 import assert from 'node:assert/strict';
+import { openCluster } from '../../adapters/kubernetes/cluster.ts';
+import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
+import { drain as drainCommand } from '../../cli/drain/drain.ts';
 import { DRAIN, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { runHook, uninstall } from '../chart/runbook.ts';
+import { screenAt } from '../cli/stage.ts';
 import { assignable, PUBLISHER, Site } from './beside-site.ts';
 import {
   assertFailover,
@@ -79,6 +84,26 @@ describe('Sluice that assists the built-in controller', function () {
     await untilUnlabelled('n2', 'n3');
     await assertNoWrite(site);
     for (const node of ['n2', 'n3']) site.port(node).revive();
+    await untilUnlabelled();
+  });
+
+  it('keeps the label of a drained node beside a joining one, and drain says why', async () => {
+    const cluster = openCluster(await kubeconfig(site.plane.kubeconfig));
+    const screen = screenAt(0);
+    const ask = { node: 'n5', undo: false, wait: false, timeoutMs: 0 };
+    try {
+      await assertNoMove(site, async () => {
+        await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
+        await eventually('drain names the joining node', { withinMs: 30_000 }, async () => {
+          await drainCommand(cluster, ask, screen);
+          return /n5 needs the label .* while node joining has no valid/.test(screen.text());
+        });
+        await drainCommand(cluster, { ...ask, undo: true }, screen);
+        await site.api.delete(`${nodes}/joining`);
+      });
+    } finally {
+      await cluster.close();
+    }
     await untilUnlabelled();
   });
 
