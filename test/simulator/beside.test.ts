@@ -1,5 +1,5 @@
 /** The services under faults, beside the built-in controller: with assist, and with pools. */
-import assert from 'node:assert/strict';
+import { assertNoneFailed, assertSometimes } from './passing.ts';
 import { FIRST_BESIDE_SEED } from './plan.ts';
 import { simulateMany } from './threads.ts';
 
@@ -10,20 +10,13 @@ describe('the services beside the built-in controller, under simulated faults', 
   this.timeout(600_000);
 
   it('pass all checks, reach the desired state and then write nothing', async () => {
-    const { failed, fired } = await simulateMany(FIRST_BESIDE_SEED, SEEDS);
-    const traces = failed.map(
-      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
-    );
-    assert.deepEqual(traces, []);
-    const expected = [
+    const tally = await simulateMany(FIRST_BESIDE_SEED, SEEDS);
+    assertNoneFailed(tally);
+    assertSometimes(tally, [
       'a label was removed',
       'a label was restored',
       'Sluice wrote a status beside the built-in controller',
       'the built-in controller started again',
-    ];
-    assert.deepEqual(
-      expected.filter((what) => !fired.has(`sometimes ${what}`)),
-      [],
-    );
+    ]);
   });
 });

@@ -1,5 +1,5 @@
 /** The services under faults on Azure and Google Cloud, with a BGPCloudConfiguration. */
-import assert from 'node:assert/strict';
+import { assertNoneFailed, assertSometimes } from './passing.ts';
 import { FIRST_CLOUD_SEED } from './plan.ts';
 import { simulateMany } from './threads.ts';
 
@@ -10,12 +10,8 @@ describe('the services on Azure and Google Cloud, under simulated faults', funct
   this.timeout(600_000);
 
   it('pass all checks, reach the desired state and then write nothing', async () => {
-    const { failed, fired } = await simulateMany(FIRST_CLOUD_SEED, SEEDS);
-    const traces = failed.map(
-      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
-    );
-    assert.deepEqual(traces, []);
-    for (const cloud of ['azure', 'gcp'])
-      assert.ok(fired.has(`sometimes ${cloud} had peers`), cloud);
+    const tally = await simulateMany(FIRST_CLOUD_SEED, SEEDS);
+    assertNoneFailed(tally);
+    assertSometimes(tally, ['azure had peers', 'gcp had peers']);
   });
 });

@@ -10,6 +10,7 @@ import { constantShares, partitions } from './faults.ts';
 import { playGlobals } from './globals.ts';
 import { addresses, egressIPSpec, nodeNames, nodeTraits } from './objects.ts';
 import { clientsOf, cut, WARM_MS } from './partitions.ts';
+import { assertNoneFailed } from './passing.ts';
 import { FIRST_PARTITION_SEED, planOf, type Shape } from './plan.ts';
 import type { Peer } from './processes.ts';
 import { settleRouting } from './routing/workload.ts';
@@ -126,12 +127,9 @@ describe('a divided cluster', function () {
       });
 
   it('passes all checks together with the other faults', async () => {
-    const { failed, fired } = await simulateMany(FIRST_PARTITION_SEED, SEEDS);
-    const traces = failed.map(
-      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
-    );
-    assert.deepEqual(traces, []);
-    const missing = partitions.filter((kind) => !fired.has(kind));
+    const tally = await simulateMany(FIRST_PARTITION_SEED, SEEDS);
+    assertNoneFailed(tally);
+    const missing = partitions.filter((kind) => !tally.fired.has(kind));
     assert.deepEqual(missing, [], 'each fault happens in some seed');
   });
 });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Checker } from './checker.ts';
 import type { Share } from './faults.ts';
+import { assertNoneFailed } from './passing.ts';
 import { type Plan, planOf, type Step } from './plan.ts';
 import { shrink } from './shrink.ts';
 import { simulate } from './simulate.ts';
@@ -26,10 +27,7 @@ describe('the services under simulated faults', function () {
   it('pass all checks, reach the desired state and then write nothing', async () => {
     const tally = await simulateMany(1, SEEDS);
     console.log(`      ${tally.summary()}`);
-    const traces = tally.failed.map(
-      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
-    );
-    assert.deepEqual(traces, []);
+    assertNoneFailed(tally);
     // An append that the fence refuses is too rare to leave it to chance.
     for (let seed = 1; seed <= 8; seed++) {
       const late = await simulate(planOfLateAppends(seed));

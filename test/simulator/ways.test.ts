@@ -1,5 +1,5 @@
 /** The services under faults, with a cluster manager that goes and comes. */
-import assert from 'node:assert/strict';
+import { assertNoneFailed, assertSometimes } from './passing.ts';
 import { FIRST_RETURN_SEED } from './plan.ts';
 import { simulateMany } from './threads.ts';
 
@@ -10,18 +10,11 @@ describe('the services with a cluster manager that goes and comes', function () 
   this.timeout(600_000);
 
   it('cause no duplicate mark, stop for the other controller, and go on after it', async () => {
-    const { failed, fired } = await simulateMany(FIRST_RETURN_SEED, SEEDS);
-    const traces = failed.map(
-      ({ seed, checker, sentence }) => `make simulate SEED=${seed} → ${checker}: ${sentence}`,
-    );
-    assert.deepEqual(traces, []);
-    const expected = [
+    const tally = await simulateMany(FIRST_RETURN_SEED, SEEDS);
+    assertNoneFailed(tally);
+    assertSometimes(tally, [
       'an EgressIP was created while the cluster manager was down',
       'the other controller stayed',
-    ];
-    assert.deepEqual(
-      expected.filter((what) => !fired.has(`sometimes ${what}`)),
-      [],
-    );
+    ]);
   });
 });
