@@ -86,7 +86,14 @@ export const theCloud = (cloud: CloudProvider): Dependency<State> => ({
     const region = regionOf(state);
     if (region === undefined) return false;
     // The calls of a discovery: a standby that passed an easier test might fail as the leader.
-    const answer = await cloud.discover(region, [], signal, state.owner);
-    return 'value' in answer && 'value' in (await cloud.identify(region, signal));
+    const trial: Discovery = {
+      kind: 'Discover',
+      region,
+      what: 'all',
+      identify: true,
+      instances: [],
+      owner: state.owner,
+    };
+    return 'value' in (await discover(cloud, trial, signal));
   },
 });
