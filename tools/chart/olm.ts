@@ -249,14 +249,17 @@ function deploymentOf({ metadata, spec }: Any): object {
   delete copy.template.metadata.labels['helm.sh/chart'];
   copy.template.metadata.labels['app.kubernetes.io/managed-by'] = 'olm';
   for (const container of copy.template.spec.containers)
-    container.env = container.env.flatMap(withNamespace);
+    container.env = container.env.map(withoutChart).flatMap(withNamespace);
   return { name: metadata.name, label: copy.selector.matchLabels, spec: copy };
 }
 
+/** No hook restores labels here, so the publisher does. And no chart has brought its policy. */
+const withoutChart = (variable: Any): Any =>
+  variable.name === 'SLUICE_RESTORE_LABELS'
+    ? { name: 'SLUICE_REQUIRE_POLICY', value: 'true' }
+    : variable;
+
 function withNamespace(variable: Any): Any[] {
-  // No hook restores labels here, so the publisher does. And no chart has brought its policy.
-  if (variable.name === 'SLUICE_RESTORE_LABELS')
-    return [{ name: 'SLUICE_REQUIRE_POLICY', value: 'true' }];
   if (!['SLUICE_LOG_RECORD', 'SLUICE_PODS'].includes(variable.name)) return [variable];
   const fieldRef = { fieldPath: 'metadata.namespace' };
   const name = 'POD_NAMESPACE';

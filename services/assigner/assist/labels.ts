@@ -56,6 +56,10 @@ export function hasLabelNews(node: NodeState): boolean {
   return decidedUid !== node.uid && (isOpen(next) || (next !== undefined && hasRecord(node)));
 }
 
+/** About the label, or about a drain that fails. */
+export const hasAssistNews = (node: NodeState): boolean =>
+  hasLabelNews(node) || node.label.nextFailure !== node.label.decidedFailure;
+
 function troubleOf({ exists, ready, reachable, draining }: NodeState): LabelState['trouble'] {
   if (!exists) return '';
   if (!ready) return 'not ready';
@@ -82,8 +86,7 @@ export function steerLabels(state: State): number {
     if (untilMs > state.nowMs) wakeAtMs = Math.min(wakeAtMs, untilMs);
     else label.next = next;
     label.nextFailure = drainFailureOf(state, node);
-    if (hasLabelNews(node) || label.nextFailure !== label.decidedFailure)
-      state.cycle.nodesToEmit.add(node);
+    if (hasAssistNews(node)) state.cycle.nodesToEmit.add(node);
     if (!isSteered(state, node, next)) state.steered.delete(node);
   }
   return Math.min(wakeAtMs, arrivals.wakeAtMs);

@@ -5,7 +5,7 @@ import type { NewEvent } from '../../../core/events/event.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { same } from '../../../core/json.ts';
 import { byName } from '../../../core/names.ts';
-import { hasLabelNews } from '../assist/labels.ts';
+import { hasAssistNews, hasLabelNews } from '../assist/labels.ts';
 import { describeTakenAddresses } from '../placement/ownership.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
@@ -24,8 +24,7 @@ export function emitNodeDecisions(state: State): readonly NewEvent[] {
     nodesToEmit.delete(node);
     const { label } = node;
     const problems = [...node.problems, ...describeTakenAddresses(state, node)];
-    const hasNews = hasLabelNews(node) || label.nextFailure !== label.decidedFailure;
-    if (!same(problems, node.decidedProblems) || hasNews) {
+    if (!same(problems, node.decidedProblems) || hasAssistNews(node)) {
       events.push(nodeEvent(node, problems));
       node.decidedProblems = problems;
       label.decided = label.next;
