@@ -26,7 +26,7 @@ describeCluster('a second fault', { workers: 3, controlPlanes: 0, storage: true 
     await until('the server is not ready', async () => !(await podOf('sluice-nats-0')).isReady);
     const status = await cluster.shell('sluice status 2>&1 || true');
     assert.match(status, /NATS has no majority on sluice-nats-0,[\s\S]*all on their nodes/);
-    assert.doesNotMatch(status, /no address gets a node|nothing is written/);
+    assert.doesNotMatch(status, /places and moves no address|nothing is written/);
     // An assigner on that node cannot learn that it no longer leads.
     const assigner = (await rolesOf(cluster)).find(
       ({ role, of, pod }) => role === 'active' && of === 'assigner' && pod.node !== node,
