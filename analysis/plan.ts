@@ -1,12 +1,12 @@
 /** Which addresses some changes would move or leave without a node, by the assigner's own rules. */
 import type { Fact } from '../core/events/fact.ts';
-import { apply } from '../services/assigner/apply.ts';
 import { isComplete } from '../services/assigner/decide.ts';
+import { type Change, changesBy } from '../services/assigner/headroom/changes.ts';
+import { finish, type Steps } from '../services/assigner/headroom/settle.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import { isIsolatedBy } from '../services/watcher/probes/isolation.ts';
 import { podsOf, stoppedWithout } from './installation.ts';
-import { finish, settle, type Steps } from './plan/settle.ts';
-import { type Snapshot, supposed } from './snapshot.ts';
+import type { Snapshot } from './snapshot.ts';
 import { isHostSilent } from './status.ts';
 import { explainState, stateOf } from './why/address-state.ts';
 
@@ -18,21 +18,7 @@ export { betaRoutingOf, cloudConfigurationOf } from '../services/watcher/objects
 export { configOf, routingOf } from '../services/watcher/objects/project-bgp.ts';
 export { egressIPOf, nodeOf } from '../services/watcher/objects/project.ts';
 
-/** What happens to one address of one EgressIP. */
-export interface AddressChange {
-  /** Canonical text. */
-  readonly address: string;
-  readonly egressIP: string;
-  /** Its node without the change, or ''. */
-  readonly from: string;
-  /** Its node with the change, or ''. */
-  readonly to: string;
-  /**
-   * `moves`, `placed` (it had no node), `released` (no longer listed), `unassigned` (it loses its
-   * node and finds no other, or it replaces a working address and finds none), `refused` (newly
-   * listed, and there is no node for it).
-   */
-  readonly what: 'moves' | 'placed' | 'released' | 'unassigned' | 'refused';
+export interface AddressChange extends Change {
   /** Half a sentence, or ''. */
   readonly because: string;
 }
@@ -84,18 +70,11 @@ export function isolatesProber(snapshot: Snapshot, silent: ReadonlySet<string>):
 
 /** A plan in steps; changes `state`. */
 export function* planSteps(state: State, changes: readonly Fact[]): Steps<Plan> {
-  const { events: undecided } = yield* settle(state);
-  const before = assignmentsOf(state);
-  for (const change of changes) apply(state, supposed(change));
-  const { reasons } = yield* settle(state);
-  const after = assignmentsOf(state);
-  const names = [...new Set([...before.keys(), ...after.keys()])].sort();
-  const addresses = names.flatMap((name) =>
-    changesOf(name, before.get(name) ?? none, after.get(name) ?? none).map((change) => ({
-      ...change,
-      because: reasonFor(state, change) ?? reasons.get(`${name} ${change.address}`) ?? '',
-    })),
-  );
+  const { changed, reasons, undecided } = yield* changesBy(state, changes);
+  const addresses = changed.map((change) => ({
+    ...change,
+    because: reasonFor(state, change) ?? reasons.get(`${change.egressIP} ${change.address}`) ?? '',
+  }));
   const statusWrites = countWrites(state, addresses);
   const isPlaced = (one: AddressChange): boolean => !hasNoNode(one);
   return {
@@ -105,56 +84,7 @@ export function* planSteps(state: State, changes: readonly Fact[]): Steps<Plan> 
   };
 }
 
-type Change = Omit<AddressChange, 'because'>;
-
 const hasNoNode = ({ what }: Change): boolean => what === 'unassigned' || what === 'refused';
-
-/** Address → its node, or ''. All that the spec lists come first, in its order. */
-type Assignments = ReadonlyMap<string, { readonly node: string; readonly listed: boolean }>;
-
-const none: Assignments = new Map();
-
-const assignmentsOf = (state: State): ReadonlyMap<string, Assignments> =>
-  new Map(
-    [...state.egressIPs.values()].map(({ name, requested, invalid, assignments }) => {
-      const addresses = new Set([...requested.keys(), ...invalid, ...assignments.keys()]);
-      const entries = [...addresses].map((address) => {
-        const node = assignments.get(address)?.node ?? '';
-        return [
-          address,
-          { node, listed: requested.has(address) || invalid.includes(address) },
-        ] as const;
-      });
-      return [name, new Map(entries)];
-    }),
-  );
-
-function changesOf(egressIP: string, before: Assignments, after: Assignments): readonly Change[] {
-  const changes = [...new Set([...after.keys(), ...before.keys()])].flatMap((address) => {
-    const from = before.get(address)?.node ?? '';
-    const to = after.get(address)?.node ?? '';
-    const isListed = after.get(address)?.listed === true;
-    const isNew = isListed && before.get(address)?.listed !== true;
-    const what = whatHappens(from, to, isListed, isNew);
-    return what === undefined ? [] : [{ address, egressIP, from, to, what }];
-  });
-  const countOf = (what: Change['what']): number =>
-    changes.filter((one) => one.what === what).length;
-  // A mistyped address takes a working one away.
-  if (countOf('released') <= countOf('placed')) return changes;
-  return changes.map((one) => (one.what === 'refused' ? { ...one, what: 'unassigned' } : one));
-}
-
-function whatHappens(
-  from: string,
-  to: string,
-  isListed: boolean,
-  isNew: boolean,
-): AddressChange['what'] | undefined {
-  if (from === to) return from === '' && isNew ? 'refused' : undefined;
-  if (to !== '') return from === '' ? 'placed' : 'moves';
-  return isListed ? 'unassigned' : 'released';
-}
 
 /** Why an address has no node; undefined where it has one. */
 function reasonFor(state: State, change: Change): string | undefined {

@@ -1,6 +1,5 @@
 /** The last event on each subject of the log, and what assigner and bgp know from these events. */
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
-import type { Fact } from '../core/events/fact.ts';
 import { topicOf } from '../core/events/subject.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { decide } from '../services/assigner/decide.ts';
@@ -9,6 +8,7 @@ import { apply as applyToBgp } from '../services/bgp/apply.ts';
 import { State as BgpState } from '../services/bgp/state.ts';
 
 export type { Settings };
+export { supposed } from '../services/assigner/headroom/settle.ts';
 
 export class Snapshot {
   readonly settings: Settings;
@@ -124,10 +124,4 @@ export function decideAll(state: State): number {
     more = output.more;
   }
   return events;
-}
-
-/** A fact that was not observed, to try out its consequences: newer than every other event. */
-export function supposed(event: Fact, atMs = 0): StoredEvent {
-  const sequence = Number.MAX_SAFE_INTEGER;
-  return { stream: 'watcher', sequence, atMs, causes: [], summary: '', event };
 }

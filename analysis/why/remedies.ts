@@ -12,7 +12,7 @@ import { conflictOf, ownerOf } from '../../services/assigner/placement/ownership
 import { reservationOf } from '../../services/assigner/placement/taken.ts';
 import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
 import type { State } from '../../services/assigner/state/state.ts';
-import { competitorsOf } from '../headroom/nearby.ts';
+import { competitorsOf } from '../../services/assigner/headroom/nearby.ts';
 import { decideAll, type Snapshot, supposed } from '../snapshot.ts';
 import { requirementsOf } from './selector-typo.ts';
 

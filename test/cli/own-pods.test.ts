@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Unanswered } from '../../adapters/nats/connection.ts';
 import { placementFinding } from '../../analysis/check.ts';
-import { withHeadroom } from '../../analysis/headroom.ts';
+import { withHeadroom } from '../../services/assigner/headroom/metrics.ts';
 import { podsOf, stopsOf } from '../../analysis/installation.ts';
 import { EgressMap } from '../../analysis/map.ts';
 import { plan } from '../../cli/plan/plan.ts';

@@ -3,7 +3,7 @@
  * in a certain situation needs that situation here.
  */
 import { setImmediate } from 'node:timers/promises';
-import { withHeadroom } from '../../analysis/headroom.ts';
+import { withHeadroom } from '../../services/assigner/headroom/metrics.ts';
 import type { Event, ServiceName } from '../../core/events/event.ts';
 import type { Metric, Service } from '../../core/service.ts';
 import { LogUpkeep } from '../../runtime/log-upkeep.ts';

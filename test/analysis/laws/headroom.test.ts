@@ -1,9 +1,9 @@
 /** A law: headroom is the plan of losing each single node and zone, whatever happened before. */
 import assert from 'node:assert/strict';
-import { Headroom } from '../../../analysis/headroom.ts';
-import { unassignedWithout } from '../../../analysis/headroom/impact.ts';
+import { Headroom } from '../../../services/assigner/headroom/headroom.ts';
+import { unassignedWithout } from '../../../services/assigner/headroom/impact.ts';
 import { planOf } from '../../../analysis/plan.ts';
-import { finish } from '../../../analysis/plan/settle.ts';
+import { finish } from '../../../services/assigner/headroom/settle.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import type { Fact } from '../../../core/events/fact.ts';
 import { seeded } from '../../../dev/every.ts';

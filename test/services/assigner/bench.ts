@@ -1,6 +1,6 @@
 /** The assigner with a log and a clock that the test controls. */
 import assert from 'node:assert/strict';
-import { withHeadroom } from '../../../analysis/headroom.ts';
+import { withHeadroom } from '../../../services/assigner/headroom/metrics.ts';
 import type { Labels } from '../../../core/annotations.ts';
 import type { Decision } from '../../../core/events/decision.ts';
 import type { ServiceName, StoredEvent } from '../../../core/events/event.ts';

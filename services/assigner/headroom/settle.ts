@@ -1,14 +1,14 @@
 /** Lets the assigner decide and the cluster follow its decisions, until nothing changes. */
-import { parseAddress } from '../../core/address.ts';
-import { assert } from '../../core/assert.ts';
-import { cloudName } from '../../core/cloud-private-ip.ts';
-import type { CloudPrivateIPConfig, Fact } from '../../core/events/fact.ts';
-import { managementAddresses } from '../../core/node-annotations.ts';
-import { apply } from '../../services/assigner/apply.ts';
-import { decide, isComplete } from '../../services/assigner/decide.ts';
-import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
-import type { State } from '../../services/assigner/state/state.ts';
-import { supposed } from '../snapshot.ts';
+import { parseAddress } from '../../../core/address.ts';
+import { assert } from '../../../core/assert.ts';
+import { cloudName } from '../../../core/cloud-private-ip.ts';
+import type { StoredEvent } from '../../../core/events/event.ts';
+import type { CloudPrivateIPConfig, Fact } from '../../../core/events/fact.ts';
+import { managementAddresses } from '../../../core/node-annotations.ts';
+import { apply } from '../apply.ts';
+import { decide, isComplete } from '../decide.ts';
+import type { EgressIPState, NodeState } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
 
 /** `EGRESSIP ADDRESS` → why the address left its node, half a sentence. */
 export type Reasons = ReadonlyMap<string, string>;
@@ -28,6 +28,12 @@ export function finish<T>(steps: Steps<T>): T {
     const result = steps.next();
     if (result.done === true) return result.value;
   }
+}
+
+/** A fact that was not observed, to try out its consequences: newer than every other event. */
+export function supposed(event: Fact, atMs = 0): StoredEvent {
+  const sequence = Number.MAX_SAFE_INTEGER;
+  return { stream: 'watcher', sequence, atMs, causes: [], summary: '', event };
 }
 
 /** How often the assigner and the cluster take turns at most; a probe or an EgressIP needs two. */

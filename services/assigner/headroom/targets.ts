@@ -1,10 +1,10 @@
 /** The nodes and zones that could be lost, and which of them have to be computed again. */
-import { ZONE } from '../../core/annotations.ts';
-import { addressOfCloudName } from '../../core/cloud-private-ip.ts';
-import type { Event, StoredEvent } from '../../core/events/event.ts';
-import { topicOf } from '../../core/events/subject.ts';
-import type { NodeState, SelectorGroup } from '../../services/assigner/state/entities.ts';
-import type { State } from '../../services/assigner/state/state.ts';
+import { ZONE } from '../../../core/annotations.ts';
+import { addressOfCloudName } from '../../../core/cloud-private-ip.ts';
+import type { Event, StoredEvent } from '../../../core/events/event.ts';
+import { topicOf } from '../../../core/events/subject.ts';
+import type { NodeState, SelectorGroup } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
 
 /** `node/NAME` or `zone/NAME`. */
 export type Target = string;

@@ -1,10 +1,10 @@
 /** The part of the cluster that decides on the addresses of a few nodes, as events. */
-import { REBALANCE } from '../../core/annotations.ts';
-import type { Event, ServiceName, StoredEvent } from '../../core/events/event.ts';
-import type { EgressIP, Fact } from '../../core/events/fact.ts';
-import { candidatesFor } from '../../services/assigner/placement/candidates.ts';
-import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
-import type { State } from '../../services/assigner/state/state.ts';
+import { REBALANCE } from '../../../core/annotations.ts';
+import type { Event, ServiceName, StoredEvent } from '../../../core/events/event.ts';
+import type { EgressIP, Fact } from '../../../core/events/fact.ts';
+import { candidatesFor } from '../placement/candidates.ts';
+import type { EgressIPState, NodeState } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
 
 /**
  * Events from which a small state can be built. In it the loss of `lost` leaves the same addresses

@@ -1,15 +1,15 @@
 /**
  * Which addresses would have no node if some nodes were lost: by counting where that is a proof.
  */
-import { familyOf } from '../../core/address.ts';
-import { apply } from '../../services/assigner/apply.ts';
-import { obstacleTo } from '../../services/assigner/assist/obstacles.ts';
-import { capacityLeft } from '../../services/assigner/placement/capacity.ts';
-import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
-import { State } from '../../services/assigner/state/state.ts';
-import { planSteps } from '../plan.ts';
-import type { Steps } from '../plan/settle.ts';
+import { familyOf } from '../../../core/address.ts';
+import { apply } from '../apply.ts';
+import { obstacleTo } from '../assist/obstacles.ts';
+import { capacityLeft } from '../placement/capacity.ts';
+import type { EgressIPState, NodeState } from '../state/entities.ts';
+import { State } from '../state/state.ts';
+import { changesBy } from './changes.ts';
 import { nearby, nodesFor } from './nearby.ts';
+import type { Steps } from './settle.ts';
 
 export interface UnassignedAddress {
   readonly egressIP: string;
@@ -108,8 +108,8 @@ function* planned(
     if (index % PER_STEP === PER_STEP - 1) yield;
     apply(small, stored);
   }
-  const { addresses } = yield* planSteps(small, deleted);
-  return addresses.flatMap(({ what, egressIP, address }) =>
+  const { changed } = yield* changesBy(small, deleted);
+  return changed.flatMap(({ what, egressIP, address }) =>
     what === 'unassigned' ? [{ egressIP, address }] : [],
   );
 }
