@@ -22,7 +22,8 @@ export async function main(argv: readonly string[], screen: Terminal): Promise<n
     return { ...options, output: 'json' };
   };
   try {
-    return await runProgram(programOf(terminal), joinNames(argv), terminal, prepare);
+    const program = programOf(terminal);
+    return await runProgram(program, joinNames(argv, program.commands), terminal, prepare);
   } catch (error) {
     const { exitCode, message } = failureOf(error);
     terminal.err(`sluice: ${message}\n`);

@@ -89,10 +89,12 @@ const why = (terminal: Terminal): CommandSpec => ({
     ['sluice why cudnbgprouting/prod', 'a network that is routed, or not'],
   ],
   run: async ([target = '', address], given) => {
-    const [{ why: run }, { podOf }] = await Promise.all([
+    const [{ why: run }, { podOf }, { checkTarget }] = await Promise.all([
       import('./why/why.ts'),
       import('./why/pod.ts'),
+      import('./why/question.ts'),
     ]);
+    checkTarget(target, address);
     const { pod, options } = await podOf(target, given, terminal.signal);
     const form = options['output'] === 'json' ? 'json' : 'text';
     const settings = settingsOf(options);

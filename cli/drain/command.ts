@@ -2,7 +2,7 @@
 import type { CommandSpec } from '../../adapters/command-line.ts';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { clusterOf } from '../shared/cluster.ts';
-import { parseObjectName } from '../shared/object-name.ts';
+import { nameOf } from '../shared/object-name.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
 
@@ -35,7 +35,7 @@ export const drain = (terminal: Terminal): CommandSpec => ({
   run: async ([operand = ''], options) => {
     const { drain: run } = await import('./drain.ts');
     const timeoutMs = durationOf('--timeout', options['timeout']);
-    const node = parseObjectName(operand).name;
+    const node = nameOf('node', operand);
     const [undo, wait] = [options['undo'] === true, options['wait'] === true];
     const cluster = openCluster(await clusterOf(options));
     try {

@@ -1,11 +1,10 @@
 /** The object that `sluice history` was asked about, and the events that belong to it. */
-import { parseAddress } from '../../core/address.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { topicsAbout } from '../../core/kinds.ts';
 import { didYouMean } from '../../core/names.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { parseObjectName } from '../shared/object-name.ts';
+import { addressIn, parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readToEnd } from '../shared/read.ts';
 
 export interface Target {
@@ -25,7 +24,7 @@ const kinds = [
 /** `egressip/web`, `web` for the same, `node/worker-1`, an address. Throws Failure 64. */
 export function targetOf(text: string): Target {
   const { kind, name } = parseObjectName(text);
-  const address = parseAddress(text.replace(/^address\//, ''))?.text;
+  const address = addressIn(text);
   // An EgressIP may have an IPv4 address as its name.
   if (address !== undefined)
     return { kind, name, kinds: /^[\d.]+$/.test(text) ? topicsOf('egressip') : [], address };
@@ -55,7 +54,7 @@ export async function unknownObject(
     const topic = topicOf(event);
     if (topic.kind === kind) names.add(topic.name);
     // A name alone is taken for that of an EgressIP.
-    else if (topic.name === name && Object.hasOwn(kinds, topic.kind))
+    else if (topic.name === name && kinds.some((one) => one === topic.kind))
       names.add(`${topic.kind}/${name}`);
   }
   const other = [...names].find((one) => one.endsWith(`/${name}`));

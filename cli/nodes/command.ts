@@ -6,7 +6,7 @@ import {
   settingsOf,
   withCurrentLog,
 } from '../shared/connection.ts';
-import { parseObjectName } from '../shared/object-name.ts';
+import { nameOf } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
 export const nodes = (terminal: Terminal): CommandSpec => ({
@@ -34,7 +34,7 @@ export const nodes = (terminal: Terminal): CommandSpec => ({
   run: async (operands, options) => {
     const { nodes: run } = await import('./nodes.ts');
     const ask = {
-      names: operands.map((name) => parseObjectName(name).name),
+      names: operands.map((name) => nameOf('node', name)),
       rows: options['all'] === true ? 'all' : options['problems'] === true ? 'problems' : 'brief',
       output: options['output'] === 'json' ? 'json' : 'table',
       settings: settingsOf(options),

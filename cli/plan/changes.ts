@@ -33,9 +33,8 @@ function byNode(
 ): readonly (readonly [string, string[]])[] {
   const found: (readonly [string, string[]])[] = [];
   for (const word of words) {
-    const [, named] = /^(?:node|nodes|no)\/([^=/]+)$/.exec(word) ?? [];
-    const name = named ?? (found.length === 0 && /^[^=/]+$/.test(word) ? word : undefined);
-    if (name !== undefined) found.push([name, []]);
+    const { kind, name } = parseObjectName(word, found.length === 0 ? 'node' : '');
+    if (kind === 'node' && /^[^=/]+$/.test(name)) found.push([name, []]);
     else if (found.length > 0) found.at(-1)?.[1].push(word);
     else throw usage(`${option} ${word}: name the node first: ${option} node/NAME ${word}`);
   }

@@ -1,56 +1,124 @@
-/** How people name an object: `egressip/web`, `eip/web`, `EgressIPs/web`, or `web` alone. */
-import { parseAddress } from '../../core/address.ts';
+/** How people name an object or an address: as they type it, or as another program printed it. */
+import type { CommandSpec } from '../../adapters/command-line.ts';
+import { parseAddress, parseCidr } from '../../core/address.ts';
+import { kinds } from '../../core/kinds.ts';
+import { exit, Failure } from './failure.ts';
 
 export interface ObjectName {
-  /** `egressip`: lower case, singular. */
+  /** `egressip`: lower case, singular, without its API group. */
   readonly kind: string;
   readonly name: string;
 }
 
-/** The short names that kubectl accepts, too. */
-const shortNames: ReadonlyMap<string, string> = new Map([
-  ['bgpcc', 'bgpcloudconfiguration'],
-  ['bgpr', 'bgprouting'],
-  ['eip', 'egressip'],
-  ['no', 'node'],
-  ['ns', 'namespace'],
-  ['po', 'pod'],
-]);
+/** The spellings of kubectl: `eip`, `egressips`, `egressip.k8s.ovn.org`, `eip.v1.k8s.ovn.org`. */
+const spellings: ReadonlyMap<string, string> = spellingsOf({
+  BGPCloudConfiguration: 'bgpcc',
+  BGPRouting: 'bgpr',
+  ClusterUserDefinedNetwork: 'cudn',
+  EgressIP: 'eip',
+  Namespace: 'ns',
+  Node: 'no',
+  Pod: 'po',
+});
 
-/** A name without a kind is that of an EgressIP. The kind may be unknown. */
-export function parseObjectName(text: string): ObjectName {
+function spellingsOf(shortNames: Readonly<Record<string, string>>): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const [name, { apiVersion, plural }] of Object.entries(kinds)) {
+    const [version, group = ''] = apiVersion.split('/').toReversed();
+    const kind = name.toLowerCase();
+    for (const word of [kind, plural, shortNames[name] ?? kind])
+      for (const end of ['', `.${group}`, `.${version}.${group}`]) found.set(word + end, kind);
+  }
+  return found;
+}
+
+/** A kind of another API group stays unknown: `node.config.openshift.io` is not a node. */
+export function kindOf(word: string): string {
+  const lower = word.toLowerCase();
+  return spellings.get(lower) ?? lower.replace(/s$/, '');
+}
+
+/** A name without a kind is of the `usual` one. The kind may be unknown. */
+export function parseObjectName(text: string, usual = 'egressip'): ObjectName {
   const slash = text.indexOf('/');
-  if (slash < 0) return { kind: 'egressip', name: text };
-  const word = text.slice(0, slash).toLowerCase();
-  return { kind: shortNames.get(word) ?? word.replace(/s$/, ''), name: text.slice(slash + 1) };
+  if (slash < 0) return { kind: usual, name: text };
+  return { kind: kindOf(text.slice(0, slash)), name: text.slice(slash + 1) };
+}
+
+/** The kinds that `sluice why` explains. */
+export const explainedKinds: readonly string[] = [
+  ...['egressip', 'node', 'pod', 'namespace'],
+  ...['cudnbgprouting', 'cudnbgpconfig', 'bgprouting', 'bgpcloudconfiguration'],
+];
+
+const titles = { egressip: 'an EgressIP', node: 'a node' } as const;
+
+/** The name, for a command that takes only one kind. Throws Failure 64 for any other. */
+export function nameOf(wanted: keyof typeof titles, text: string): string {
+  const { kind, name } = parseObjectName(text, wanted);
+  if (kind === wanted && /^[^/]+$/.test(name)) return name;
+  const isExplained =
+    (kind !== wanted && explainedKinds.includes(kind)) || addressIn(text) !== undefined;
+  const other = isExplained ? `, or see: sluice why ${text}` : '';
+  const advice = `Use NAME or ${wanted}/NAME${other}`;
+  throw new Failure(exit.usage, `"${text}" is not the name of ${titles[wanted]}`, advice);
+}
+
+/** The forms in which `ip`, `ss`, tcpdump and firewalls print an address, mostly with a port. */
+const addressForms: readonly RegExp[] = [
+  /^(.+)$/,
+  /^\[(.+)\](?::\d{1,5})?$/,
+  /^([\d.]+):\d{1,5}$/,
+  /^(.+)[./]\d{1,5}:?$/,
+];
+
+/** The canonical address, or undefined. Throws Failure 64 for a network. */
+export function addressIn(pasted: string): string | undefined {
+  const text = pasted.replace(/^(address\/|(src|dst)=)/i, '');
+  const cidr = parseCidr(text);
+  const isHost = cidr?.bits === (cidr?.address.family === 4 ? 32 : 128);
+  if (cidr !== undefined && !isHost && cidr.network === `${cidr.address.text}/${cidr.bits}`)
+    throw new Failure(exit.usage, `"${pasted}" is a network`, 'Name one address');
+  return addressForms
+    .map((form) => parseAddress(form.exec(text)?.[1] ?? '')?.text)
+    .find((address) => address !== undefined);
 }
 
 /** What people may write as a word of its own before a name. */
-const kindWords =
-  /^(egressips?|eip|nodes?|no|(cudn)?bgproutings?|(cudnbgp|cloudprivateip)configs?)$/i;
-
-/** The same, only as the target of `why`: elsewhere these may be names of EgressIPs. */
-const whyKindWords = /^(pods?|po|namespaces?|ns|bgpcloudconfigurations?|bgpcc|bgpr)$/i;
+const kindWords: readonly string[] = [
+  ...['egressip', 'node', 'cloudprivateipconfig'],
+  ...['cudnbgprouting', 'cudnbgpconfig', 'bgprouting'],
+];
 
 /** Options that take objects; the value of any other option stays as it is. */
 const takesObjects = /^--(lose|label|unlabel|delete)$/;
 
 /** `why egressip prod-web` as kubectl has it → `why egressip/prod-web`. */
-export function joinNames(words: readonly string[]): readonly string[] {
+export function joinNames(
+  words: readonly string[],
+  commands: readonly CommandSpec[],
+): readonly string[] {
+  const [command] = words;
   // Several filters of `sluice tail` are kinds.
-  if (words[0] === 'tail') return words;
+  if (command === 'tail') return words;
+  const options = commands.find(({ name }) => name === command)?.options ?? [];
+  const withValue = options.flatMap(({ flags }) => (flags.includes('<') ? flags.split(/,? /) : []));
+  // Where several names are allowed, `ns` or `pod` may be that of an EgressIP.
+  const hasOneTarget = command === 'why' || command === 'history';
+  const isKind = (word: string): boolean =>
+    kindWords.includes(kindOf(word)) || (hasOneTarget && explainedKinds.includes(kindOf(word)));
+  const isName = (word: string): boolean =>
+    /^[a-z0-9][a-z0-9.-]*(\/[a-z0-9][a-z0-9.-]*)?$/.test(word) &&
+    (hasOneTarget || !(isKind(word) || word.includes('/'))) &&
+    addressIn(word) === undefined;
   const joined: string[] = [];
   for (let index = 0; index < words.length; index += 1) {
     const [before = '', word = '', next = ''] = [words[index - 1], words[index], words[index + 1]];
-    const isOperand = index > 0 && (!before.startsWith('-') || takesObjects.test(before));
-    const isName = /^[a-z0-9][a-z0-9.-]*$/.test(next) && !kindWords.test(next) && !isAddress(next);
-    const isKind = kindWords.test(word) || (before === 'why' && whyKindWords.test(word));
-    if (isOperand && isKind && isName) {
+    const isOperand = index > 0 && (!withValue.includes(before) || takesObjects.test(before));
+    if (isOperand && isKind(word) && isName(next)) {
       joined.push(`${word}/${next}`);
       index += 1;
     } else joined.push(word);
   }
   return joined;
 }
-
-const isAddress = (word: string): boolean => parseAddress(word) !== undefined;

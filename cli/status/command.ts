@@ -1,7 +1,7 @@
 /** The options and the help of `sluice status`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
 import { connectionOptions, excludedOption, settingsOf, withLog } from '../shared/connection.ts';
-import { parseObjectName } from '../shared/object-name.ts';
+import { addressIn, nameOf } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
 export const status = (terminal: Terminal): CommandSpec => ({
@@ -36,8 +36,10 @@ export const status = (terminal: Terminal): CommandSpec => ({
     const ask = {
       output: options['output'] as 'table' | 'wide' | 'json',
       rows: options['all'] === true ? 'all' : options['problems'] === true ? 'problems' : 'brief',
-      names: operands.map((name) => parseObjectName(name).name),
-      node: typeof node === 'string' ? parseObjectName(node).name : undefined,
+      names: operands.map((name) =>
+        nameOf('egressip', name.includes('/') ? (addressIn(name) ?? name) : name),
+      ),
+      node: typeof node === 'string' ? nameOf('node', node) : undefined,
       watch: options['watch'] === true,
       headers: options['headers'] !== false,
       settings: settingsOf(options),

@@ -1,11 +1,11 @@
 /** The filters of `sluice tail`: `assigner`, `egressip`, `egressip/prod-*`, `node/worker-1`. */
 import type { StreamName } from '../../adapters/nats/streams.ts';
-import { parseAddress } from '../../core/address.ts';
 import { type ServiceName, type StoredEvent, serviceNames } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { topicKinds, topicsAbout } from '../../core/kinds.ts';
 import { didYouMean } from '../../core/names.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { addressIn, kindOf } from '../shared/object-name.ts';
 
 interface Topic {
   readonly kinds: readonly string[];
@@ -25,10 +25,10 @@ export interface Filter {
 /** Filters of the same type are combined with OR, components and kinds with AND. Throws Failure. */
 export function parseFilter(words: readonly string[]): Filter {
   const isService = (word: string): word is ServiceName => serviceNames.some((one) => one === word);
-  const addresses = words.flatMap((word) => parseAddress(word)?.text ?? []);
+  const addresses = words.flatMap((word) => addressIn(word) ?? []);
   return {
     services: words.filter(isService),
-    topics: words.filter((word) => !isService(word) && !parseAddress(word)).map(parseTopic),
+    topics: words.filter((word) => !isService(word) && !addressIn(word)).map(parseTopic),
     ...(addresses.length > 0 && { addresses }),
   };
 }
@@ -37,7 +37,7 @@ function parseTopic(word: string): Topic {
   const slash = word.indexOf('/');
   const kind = (slash < 0 ? word : word.slice(0, slash)).toLowerCase();
   const name = slash < 0 ? '*' : word.slice(slash + 1);
-  const known = topicKinds.get(kind);
+  const known = topicKinds.get(kind) ?? topicKinds.get(kindOf(kind));
   if (known !== undefined && name !== '') return { kinds: topicsAbout(known), name };
   const hint = didYouMean(kind, [...topicKinds.keys(), ...(slash < 0 ? serviceNames : [])]);
   throw new Failure(

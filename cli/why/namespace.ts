@@ -41,8 +41,6 @@ export async function whyNamespace(
   ask: WhyAsk,
   terminal: Terminal,
 ): Promise<number> {
-  if (ask.address !== undefined)
-    throw new Failure(exit.usage, `${ask.target} takes no address; leave out "${ask.address}"`);
   if (!isToken(name)) throw new Failure(exit.usage, `"${name}" is not the name of a namespace`);
   const answer = await answerOf(log, name, ask, terminal);
   if (ask.output === 'json') writeJson(terminal, recordOf(answer, terminal.nowMs()), 2);

@@ -1,9 +1,8 @@
 /** What `sluice why` is asked, and which EgressIPs and addresses that means. */
 import type { Settings } from '../../analysis/snapshot.ts';
-import { parseAddress } from '../../core/address.ts';
 import { didYouMean } from '../../core/names.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { parseObjectName } from '../shared/object-name.ts';
+import { addressIn, explainedKinds, parseObjectName } from '../shared/object-name.ts';
 import type { Pod } from './pod.ts';
 
 export interface WhyAsk {
@@ -31,8 +30,10 @@ export type Listed = ReadonlyMap<string, readonly string[]>;
  * there is no such EgressIP or address.
  */
 export function questionsOf(listed: Listed, target: string, address?: string): readonly Question[] {
-  const alone = address === undefined ? parseAddress(target)?.text : undefined;
-  if (alone !== undefined) return allWith(listed, alone);
+  const alone = address === undefined ? addressIn(target) : undefined;
+  // An EgressIP may have a name that looks like an address with a port.
+  if (alone !== undefined && (alone === target || !listed.has(target)))
+    return allWith(listed, alone);
   const { kind, name } = parseObjectName(target);
   if (kind !== 'egressip') throw unsupported(target);
   const addresses = listed.get(name);
@@ -41,7 +42,7 @@ export function questionsOf(listed: Listed, target: string, address?: string): r
     throw new Failure(exit.notFine, `there is no EgressIP "${name}".${hint} See: sluice status`);
   }
   if (address === undefined) return [{ egressIP: name, addresses }];
-  const text = parseAddress(address)?.text ?? address;
+  const text = addressIn(address) ?? address;
   if (addresses.includes(text)) return [{ egressIP: name, addresses: [text] }];
   const others = addresses.length === 0 ? 'it lists none' : `it lists ${addresses.join(', ')}`;
   const hint = didYouMean(text, addresses);
@@ -53,6 +54,15 @@ function allWith(listed: Listed, address: string): readonly Question[] {
   if (names.length === 0)
     throw new Failure(exit.notFine, `no EgressIP lists ${address}. See: sluice history ${address}`);
   return names.sort().map((egressIP) => ({ egressIP, addresses: [address] }));
+}
+
+/** Needs no log, so it comes before any connection. Throws Failure 64. */
+export function checkTarget(target: string, address: string | undefined): void {
+  if (addressIn(target) !== undefined) return;
+  const { kind, name } = parseObjectName(target);
+  if (!explainedKinds.includes(kind) || name === '') throw unsupported(target);
+  if (kind !== 'egressip' && address !== undefined)
+    throw new Failure(exit.usage, `${target} takes no address; leave out "${address}"`);
 }
 
 const unsupported = (target: string): Failure =>

@@ -11,6 +11,7 @@ import {
 } from '../../analysis/why.ts';
 import { parseAddress } from '../../core/address.ts';
 import { token } from '../../core/events/subject.ts';
+import type { TopicKind } from '../../core/kinds.ts';
 import { list, moment, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
@@ -60,4 +61,16 @@ export async function refuseDeleted(
   const what = had.length === 0 ? '' : `; it had ${list(had)}`;
   const problem = `EgressIP ${name} was deleted at ${when}${what}`;
   throw new Failure(exit.notFine, problem, `See: sluice history egressip/${name}`);
+}
+
+/** Throws Failure 1 if a name without a kind is not that of an EgressIP, but of another object. */
+export function refuseOtherKind(snapshot: Snapshot, name: string): void {
+  const has = (topic: TopicKind): boolean =>
+    snapshot.latest('watcher', topic, name)?.event.kind.endsWith('Observed') === true;
+  if (has('egressip') || parseAddress(name) !== undefined) return;
+  const topics = ['node', 'namespacelabels', 'cudnbgprouting', 'bgprouting'] as const;
+  const kind = topics.find(has)?.replace('labels', '');
+  if (kind === undefined) return;
+  const advice = `See: sluice why ${kind}/${name}`;
+  throw new Failure(exit.notFine, `"${name}" is a ${kind}, not an EgressIP`, advice);
 }

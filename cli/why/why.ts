@@ -14,8 +14,8 @@ import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
 import { whyNamespace } from './namespace.ts';
 import { nodeHistoryOf } from './node-history.ts';
 import { nodeTargetOf, whyNode } from './node.ts';
-import { type Question, questionsOf, type WhyAsk } from './question.ts';
-import { refuseDeleted, selectionOf, selectionText } from './selection.ts';
+import { checkTarget, type Question, questionsOf, type WhyAsk } from './question.ts';
+import { refuseDeleted, refuseOtherKind, selectionOf, selectionText } from './selection.ts';
 import { type Answer, recordOf, textOf } from './text.ts';
 
 /** How many addresses of an EgressIP are explained without `all`: each takes a while. */
@@ -23,6 +23,7 @@ const MAX_ADDRESSES = 10;
 
 /** Exit code 0 when everything that was asked about is fine, else 1. Throws Failure. */
 export async function why(log: Readable, ask: WhyAsk, terminal: Terminal): Promise<number> {
+  checkTarget(ask.target, ask.address);
   const { kind, name } = parseObjectName(ask.target);
   const namespace = kind === 'namespace' ? name : ask.pod?.namespace;
   if (namespace !== undefined) return whyNamespace(log, namespace, ask, terminal);
@@ -37,6 +38,7 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   const events = await readLatest(log, streams, terminal.signal);
   const snapshot = new Snapshot(ask.settings, events);
   await refuseDeleted(log, snapshot, ask.target, terminal);
+  refuseOtherKind(snapshot, ask.target);
   const questions = questionsOf(listedAddresses(snapshot), ask.target, ask.address);
   const answers: Answer[] = [];
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);

@@ -2,25 +2,8 @@
 import assert from 'node:assert/strict';
 import { main } from '../../cli/main.ts';
 import { writerOf } from '../../cli/shared/formats.ts';
-import { joinNames } from '../../cli/shared/object-name.ts';
 import { parseSince } from '../../cli/shared/time.ts';
 import { screenAt } from './stage.ts';
-
-describe('a kind and a name as two words', () => {
-  const same: readonly (readonly [string, string])[] = [
-    ['why egressip prod-web', 'why egressip/prod-web'],
-    ['why eip prod-web 203.0.113.10', 'why eip/prod-web 203.0.113.10'],
-    ['history node worker-1 --since 2d', 'history node/worker-1 --since 2d'],
-    ['plan --lose node worker-1', 'plan --lose node/worker-1'],
-    ['why node 203.0.113.10', 'why node 203.0.113.10'],
-    ['status -n node worker-1', 'status -n node worker-1'],
-    ['tail egressip assigner', 'tail egressip assigner'],
-  ];
-  for (const [typed, meant] of same)
-    it(`${typed} means ${meant}`, () => {
-      assert.equal(joinNames(typed.split(' ')).join(' '), meant);
-    });
-});
 
 describe('the output of a command with -o json', () => {
   const value = {

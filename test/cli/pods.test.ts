@@ -6,7 +6,6 @@ import { history } from '../../cli/history/history.ts';
 import { targetOf } from '../../cli/history/target.ts';
 import { plan, type PlanAsk } from '../../cli/plan/plan.ts';
 import { Failure } from '../../cli/shared/failure.ts';
-import { joinNames } from '../../cli/shared/object-name.ts';
 import type { Terminal } from '../../cli/shared/terminal.ts';
 import { status } from '../../cli/status/status.ts';
 import { parseFilter } from '../../cli/tail/filter.ts';
@@ -74,6 +73,17 @@ describe('pods, namespaces and addresses', () => {
       /shop selects namespace shop \(namespaces: tenant=shop; pods/,
     );
     assert.deepEqual(warnings(), []);
+  });
+
+  it('takes a pasted address, and says what a name without a kind belongs to', async () => {
+    for (const pasted of [`${SHOP}/32`, `${SHOP}:443`, 'egressip.k8s.ovn.org/shop']) {
+      assert.equal(await whyOf(pasted), await whyOf('shop'));
+      assert.equal(await historyOf(pasted), await historyOf(pasted.endsWith('p') ? 'shop' : SHOP));
+    }
+    assert.match(await whyOf('worker-1'), /^1 "worker-1" is a node.* sluice why node\/worker-1$/);
+    assert.match(await historyOf('worker-1'), /^1 .*Did you mean node\/worker-1/);
+    await site.namespace('mail', {});
+    assert.match(await whyOf('mail'), /^1 "mail" is a namespace.* sluice why namespace\/mail$/);
   });
 
   it('says which pods OVN-Kubernetes skips', async () => {
@@ -222,13 +232,5 @@ describe('pods, namespaces and addresses', () => {
       return history({ read }, { ...at, output: 'text' }, to);
     });
     assert.match(printed, /^0 .* belonged to EgressIP shop.*\nIt served namespace shop /);
-  });
-});
-
-describe('a kind as a word of its own', () => {
-  it('is a pod or a namespace only for why', () => {
-    assert.deepEqual(joinNames(['why', 'pod', 'cart']), ['why', 'pod/cart']);
-    assert.deepEqual(joinNames(['status', 'pod', 'cart']), ['status', 'pod', 'cart']);
-    assert.deepEqual(joinNames(['why', 'ns', SHOP]), ['why', 'ns', SHOP]);
   });
 });
