@@ -47,8 +47,14 @@ export function parseObjectName(text: string, usual = 'egressip'): ObjectName {
 
 /** The kinds that `sluice why` explains. */
 export const explainedKinds: readonly string[] = [
-  ...['egressip', 'node', 'pod', 'namespace'],
-  ...['cudnbgprouting', 'cudnbgpconfig', 'bgprouting', 'bgpcloudconfiguration'],
+  'egressip',
+  'node',
+  'pod',
+  'namespace',
+  'cudnbgprouting',
+  'cudnbgpconfig',
+  'bgprouting',
+  'bgpcloudconfiguration',
 ];
 
 const titles = { egressip: 'an EgressIP', node: 'a node' } as const;
@@ -86,8 +92,12 @@ export function addressIn(pasted: string): string | undefined {
 
 /** What people may write as a word of its own before a name. */
 const kindWords: readonly string[] = [
-  ...['egressip', 'node', 'cloudprivateipconfig'],
-  ...['cudnbgprouting', 'cudnbgpconfig', 'bgprouting'],
+  'egressip',
+  'node',
+  'cloudprivateipconfig',
+  'cudnbgprouting',
+  'cudnbgpconfig',
+  'bgprouting',
 ];
 
 /** Options that take objects; the value of any other option stays as it is. */
