@@ -2,7 +2,10 @@
 import type { DrainReason } from '../core/node-annotations.ts';
 import { capacityLeft } from '../services/assigner/placement/capacity.ts';
 import { explainInfrastructure } from '../services/assigner/placement/eligibility.ts';
-import { conditionTexts } from '../services/assigner/placement/node-condition.ts';
+import {
+  conditionTexts,
+  type NodeCondition,
+} from '../services/assigner/placement/node-condition.ts';
 import { NodeState } from '../services/assigner/state/entities.ts';
 import { type HostedAddress, hostedByNode, isolationOf } from './account.ts';
 import { labelOf, type LabelReport } from './why/assist.ts';
@@ -56,6 +59,28 @@ export function nodeReports(snapshot: Snapshot): readonly NodeReport[] {
     )
     .filter((one) => one.egressIPs + one.addresses.length + one.sessions.length > 0)
     .sort((a, b) => compareNames(a.node, b.node));
+}
+
+interface ImpairedNode {
+  readonly node: string;
+  readonly condition: NodeCondition;
+  readonly problem: string;
+}
+
+/** Those of `nodeReports` that have a `problem`, without the cost of reporting on all. */
+export function impairedNodes(snapshot: Snapshot): readonly ImpairedNode[] {
+  const { assigner } = snapshot;
+  const groups = [...assigner.groups].filter(({ egressIPs }) => egressIPs.size > 0);
+  const others = [...assigner.nodes.values()].filter(({ condition }) => condition !== 'available');
+  if (others.length === 0) return [];
+  const [hosted, sessions] = [hostedByNode(assigner), sessionsByNode(snapshot)];
+  return others.flatMap((one) => {
+    const { name: node, exists, excluded, labels, condition } = one;
+    const isSelected = groups.some(({ selector }) => selector.matches(labels));
+    const isUsed = hosted.has(node) || (exists && !excluded && (isSelected || sessions.has(node)));
+    const problem = isUsed ? problemOf(one, isSelected) : '';
+    return problem === '' ? [] : [{ node, condition, problem }];
+  });
 }
 
 /** A node that is about to go down, and still has addresses. */
@@ -122,7 +147,7 @@ function reportOf(
     probe,
     drainReason,
     ...(node.cordoned && { cordoned: true }),
-    problem: problemOf(node),
+    problem: problemOf(node, selecting.length > 0),
     ...(label !== undefined && { label }),
     addresses: hosted.toSorted((a, b) => compareNames(a.address, b.address)),
     capacity: left === Infinity ? undefined : assigned.size + left,
@@ -131,9 +156,10 @@ function reportOf(
   };
 }
 
-function problemOf(node: NodeState): string {
+/** A router that no EgressIP selects is never probed. */
+function problemOf(node: NodeState, isSelected: boolean): string {
   const { condition, reachableBecause } = node;
-  if (condition === 'available') return '';
+  if (condition === 'available' || (condition === 'not probed yet' && !isSelected)) return '';
   if (condition === 'not infrastructure-ready') return explainInfrastructure(node);
   const { predicate } = conditionTexts[condition];
   return condition === 'unreachable' ? `${predicate}: ${reachableBecause}` : predicate;

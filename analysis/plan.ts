@@ -11,6 +11,7 @@ import { isHostSilent } from './status.ts';
 import { explainState, stateOf } from './why/address-state.ts';
 
 export { namespaceLabelsOf } from '../services/watcher/objects/project.ts';
+export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from './plan/bgp.ts';
 export { type NamespacePlan, namespacePlanOf } from './plan/namespaces.ts';
 
 // Changes can come as Kubernetes objects: these make facts of them as the watcher would.

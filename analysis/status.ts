@@ -117,7 +117,7 @@ export function statusOf(snapshot: Snapshot, nowMs: number): StatusReport {
 const collator = new Intl.Collator('en', { numeric: true });
 export const compareNames = (a: string, b: string): number => collator.compare(a, b);
 
-function addressReports(
+export function addressReports(
   snapshot: Snapshot,
   egressIP: EgressIPState,
   nowMs: number,

@@ -1,6 +1,7 @@
 /** `sluice nodes`: which egress nodes work, and what each of them hosts. */
 import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
+import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
@@ -27,9 +28,10 @@ export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): P
   for (const name of ask.names) requireNode(all, name);
   const chosen = all.filter(({ node }) => ask.names.length === 0 || ask.names.includes(node));
   const shown = unconfirmed === '' ? chosen : chosen.map((node) => doubted(node, unconfirmed));
+  const isFine = nodeVerdicts(problemsOf(snapshot, terminal.nowMs(), terminal));
   if (ask.output === 'json') writeJson(terminal, shown, 2);
-  else terminal.out(textOf(shown, ask.rows, terminal));
-  return unconfirmed === '' && chosen.every(isFine) ? exit.fine : exit.notFine;
+  else terminal.out(textOf(shown, isFine, ask.rows, terminal));
+  return unconfirmed === '' && chosen.every(({ node }) => isFine(node)) ? exit.fine : exit.notFine;
 }
 
 /** A node that looks fine on an outdated log may be dead. */
@@ -53,11 +55,6 @@ export function requireNode(all: readonly NodeReport[], name: string): NodeRepor
   );
 }
 
-export const isFine = ({ problem, addresses, sessions }: NodeReport): boolean =>
-  problem === '' &&
-  addresses.every(({ unwritten }) => unwritten === undefined) &&
-  sessions.every(({ established, isUnknown }) => established || isUnknown);
-
 /** `the status still has 203.0.113.1 here`, or '' where all is as decided. */
 export function unwrittenText({ addresses }: NodeReport): string {
   const [leaving, arriving] = ['leaving', 'arriving'].map((way) =>
@@ -70,10 +67,15 @@ export function unwrittenText({ addresses }: NodeReport): string {
   return parts.filter((part) => part !== '').join('; ');
 }
 
-function textOf(nodes: readonly NodeReport[], rows: Rows, terminal: Terminal): string {
+function textOf(
+  nodes: readonly NodeReport[],
+  isFine: (node: string) => boolean,
+  rows: Rows,
+  terminal: Terminal,
+): string {
   if (nodes.length === 0) return 'No node is selected by an EgressIP.\n';
   const heads = ['NODE', 'READY', 'REACHABLE', 'DRAINED', 'ADDRESSES', 'BGP', 'PROBLEM'];
-  const all = nodes.map((node) => ({ fine: isFine(node), cells: cellsOf(node) }));
+  const all = nodes.map((node) => ({ fine: isFine(node.node), cells: cellsOf(node) }));
   const about = { rows, nouns: ['node', 'nodes'], command: 'sluice nodes' } as const;
   return tableOf(heads, all, about, terminal);
 }

@@ -1,6 +1,5 @@
 /** Whether a plan depends on what was applied before, when the cluster cannot say. */
-import { bgpPlanOf } from '../../analysis/bgp-plan.ts';
-import { namespacePlanOf, type Plan, planOf } from '../../analysis/plan.ts';
+import { bgpPlanOf, namespacePlanOf, type Plan, planOf } from '../../analysis/plan.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { list } from '../../core/sentences.ts';
 import type { Draft } from './draft.ts';

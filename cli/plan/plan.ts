@@ -1,8 +1,10 @@
 /** `sluice plan`: what a change would do, by the real rules and without any write. */
 import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
-import { type BgpPlan, bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
 import {
+  type BgpPlan,
+  bgpPlanOf,
+  missingForBgpPlan,
   canPlan,
   isolatesProber,
   namespacePlanOf,

@@ -1,7 +1,6 @@
 /** A plan as text and as JSON. */
-import type { BgpPlan, ObjectChange } from '../../analysis/bgp-plan.ts';
 import { stoppedText } from '../../analysis/installation.ts';
-import type { AddressChange, Plan } from '../../analysis/plan.ts';
+import type { AddressChange, BgpPlan, ObjectChange, Plan } from '../../analysis/plan.ts';
 import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';

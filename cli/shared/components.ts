@@ -20,6 +20,8 @@ export interface ComponentNow {
   /** Since when it is down, if that is known; in milliseconds since 1970. */
   readonly downSinceMs?: number | undefined;
   readonly copies: readonly CopyStatus[];
+  /** Its sentence in `warnings`; absent = it works. */
+  readonly warning?: string;
 }
 
 export interface Components {
@@ -120,7 +122,10 @@ function judged(all: readonly ComponentNow[], checkedMs: number): Components {
   const works = (name: ServiceName): boolean =>
     all.every((one) => one.component !== name || warningsOf(one, checkedMs).length === 0);
   return {
-    all,
+    all: all.map((one) => {
+      const [warning] = warningsOf(one, checkedMs);
+      return warning === undefined ? one : { ...one, warning };
+    }),
     checkedMs,
     warnings: all.flatMap((one) => warningsOf(one, checkedMs)),
     unconfirmed: works('watcher') ? '' : 'the watcher does not follow the cluster',

@@ -26,14 +26,6 @@ export function bgpReportOf(snapshot: Snapshot): BgpReport | undefined {
   return config === undefined && routings.length === 0 ? undefined : { config, routings };
 }
 
-export const isReady = ({ config, routings }: BgpReport): boolean =>
-  config?.other === undefined &&
-  [...(config === undefined ? [] : [config]), ...routings].every(({ phase }) => phase === 'Ready');
-
-export const hasSessionsDown = ({ config }: BgpReport): boolean =>
-  config?.sessionsReported === true &&
-  config.zones.some(({ sessions }) => sessions.some(({ state }) => state !== 'established'));
-
 /** `Configuring (Applying)`. */
 export function phaseText(status: ResourceStatus): string {
   const reason = mainCondition(status)?.reason ?? '';

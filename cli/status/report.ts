@@ -3,6 +3,16 @@ import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { isolationOf } from '../../analysis/account.ts';
 import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
 import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
+import {
+  aboutEgressIPs,
+  isWell,
+  type LastEvents,
+  lastEventsOf,
+  type Problem,
+  problemsOf,
+  type Topic,
+  unprocessed,
+} from '../../analysis/problems.ts';
 import { decideAll, type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
   type BuiltInProblem,
@@ -19,11 +29,10 @@ import {
 import { type SelectionReport, selectionReportOf } from '../../analysis/why.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
-import { moment } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
 import { type ComponentNow, type Components, withIsolation } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { type BgpReport, bgpReportOf, isReady } from './bgp.ts';
+import { type BgpReport, bgpReportOf } from './bgp.ts';
 import { SinceReader } from './since.ts';
 
 export interface Report
@@ -31,6 +40,8 @@ export interface Report
     Pick<Components, 'unconfirmed' | 'canMove'> {
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
+  /** With a filter, those of the chosen addresses and of the components. */
+  readonly problems: readonly Problem[];
   /** How many events all components have written. */
   readonly events: number;
   /** When the components were asked, in milliseconds since 1970. */
@@ -56,16 +67,7 @@ export interface Report
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic:
-    | 'CLUSTER'
-    | 'ADDRESSES'
-    | 'ASSIST'
-    | 'BUILT-IN'
-    | 'NODES'
-    | 'HEADROOM'
-    | 'PROBER'
-    | 'SELECTORS'
-    | 'BGP';
+  readonly topic: Topic | 'HEADROOM';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine';
@@ -86,8 +88,6 @@ const HEADROOM_MS = 2_000;
 export class StatusReader {
   readonly #snapshot: Snapshot;
   readonly since: SinceReader;
-  /** The last event of each component. */
-  readonly #last = new Map<ServiceName, StoredEvent>();
   readonly #filter: Filter;
 
   constructor(settings: Settings, filter: Filter) {
@@ -99,9 +99,6 @@ export class StatusReader {
   add(stored: StoredEvent): void {
     this.#snapshot.add(stored);
     this.since.add(stored);
-    const last = this.#last.get(stored.stream);
-    if (last === undefined || last.sequence < stored.sequence)
-      this.#last.set(stored.stream, stored);
   }
 
   /** Throws Failure 1 when the filter names an object that does not exist. */
@@ -120,20 +117,16 @@ export class StatusReader {
     const troubles = builtInProblems(this.#snapshot, nowMs).filter(
       (one) => !isFiltered || one.egressIPs.some((name) => names.includes(name)),
     );
+    const found = problemsOf(this.#snapshot, nowMs, asked);
+    const problems = isFiltered ? concerning(found, chosen, this.#filter) : found;
+    const last = lastEventsOf(this.#snapshot);
     const assigner = this.#snapshot.takeAssigner();
     const backlog = { ...status, pendingDecisions: decideAll(assigner) };
-    const components = all.map((now) => componentReport(now, this.#last, backlog, nowMs));
-    const areRunning = components.every(({ state }) => state !== 'down' && state !== 'not ready');
+    const components = all.map((now) => componentReport(now, last, backlog, nowMs));
     const endMs = performance.now() + HEADROOM_MS;
     const isLate = (): boolean => performance.now() >= endMs;
-    const parts = [
-      ...egressIPs.flatMap(({ addresses }) => addresses),
-      ...labels,
-      ...troubles.map(({ state }) => ({ fine: state !== 'problem' })),
-    ];
-    const areFine = parts.every(({ fine }) => fine) && (isFiltered || status.pendingWrites === 0);
     return {
-      events: this.#last.values().reduce((sum, { sequence }) => sum + sequence, 0),
+      events: last.values().reduce((sum, { sequence }) => sum + sequence, 0),
       checkedMs,
       probing,
       components,
@@ -152,9 +145,27 @@ export class StatusReader {
       bgp,
       isFiltered,
       selectors: selectionReportOf(this.#snapshot, names),
-      fine: areRunning && warnings.length === 0 && areFine && (bgp === undefined || isReady(bgp)),
+      fine: isWell(problems),
+      problems,
     };
   }
+}
+
+/** What `sluice status NAME` and `--node` report: Sluice itself always counts. */
+function concerning(
+  problems: readonly Problem[],
+  chosen: readonly EgressIPReport[],
+  { node }: Filter,
+): readonly Problem[] {
+  const shown = new Set(chosen.flatMap(({ addresses }) => addresses.map((one) => one.address)));
+  const names = new Set(chosen.map(({ name }) => name));
+  const own = new Set(aboutEgressIPs(problems, names, (address) => shown.has(address)));
+  return problems.filter(
+    (one) =>
+      own.has(one) ||
+      ['CLUSTER', 'PROBER', 'ASSIST'].includes(one.kind.topic) ||
+      (one.kind.topic === 'NODES' && one.object === `node/${node}`),
+  );
 }
 
 const isStuckMover = ({ component, state }: ComponentReport): boolean =>
@@ -210,8 +221,6 @@ interface ComponentReport {
   readonly copies: readonly CopyStatus[];
 }
 
-type LastEvents = ReadonlyMap<ServiceName, StoredEvent>;
-
 function componentReport(
   { component, copies, state, detail, downSinceMs }: ComponentNow,
   last: LastEvents,
@@ -224,7 +233,7 @@ function componentReport(
     publisher: pendingWrites,
   };
   const pending = pendingOf[component];
-  const stuck = state === 'running' ? unprocessed(copies[0], last, nowMs) : '';
+  const stuck = state === 'running' ? unprocessed({ component, copies }, last, nowMs) : '';
   const isFailing = component === 'publisher' && status.failing;
   const working = isFailing ? 'failing' : (pending ?? 0) > 0 ? 'behind' : 'running';
   const own = last.get(component);
@@ -238,18 +247,4 @@ function componentReport(
     pending,
     copies,
   };
-}
-
-/** A component that has not processed an event after this time is stuck. */
-const STUCK_MS = 10_000;
-
-/** The event that the component should have processed long ago, as half a sentence, or ''. */
-function unprocessed(copy: CopyStatus | undefined, last: LastEvents, nowMs: number): string {
-  for (const [stream, processed] of Object.entries(copy?.processed ?? {})) {
-    const event = last.get(stream as ServiceName);
-    if (event === undefined || processed >= event.sequence) continue;
-    if (nowMs - event.atMs > STUCK_MS)
-      return `has not processed ${stream} ${event.sequence} of ${moment(event.atMs, nowMs)}`;
-  }
-  return '';
 }

@@ -1,13 +1,13 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
+import type { Problem, Topic } from '../../analysis/problems.ts';
 import type { AddressReport } from '../../analysis/status.ts';
 import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal } from '../shared/terminal.ts';
-import { hasSessionsDown, isReady, summaryOf } from './bgp.ts';
+import { summaryOf } from './bgp.ts';
 import { headroomLines } from './headroom.ts';
 import type { Report, SummaryLine } from './report.ts';
-import { selectorLines } from './selectors.ts';
 
 const order = ['problem', 'warning', 'fine'];
 const colours = { problem: paint.red, warning: paint.yellow, fine: paint.green };
@@ -28,82 +28,66 @@ export function summaryText(
 }
 
 function linesOf(report: Report, place: string, nowMs: number): readonly SummaryLine[] {
-  const { egressIPs, hostsSilent, isolated, headroom, bgp, isFiltered } = report;
+  const { egressIPs, headroom, bgp, isFiltered, problems, failover } = report;
   const addresses = egressIPs.flatMap((one) => one.addresses);
   const unassigned = addresses.filter(({ node }) => node === '').length;
+  const summary = (topic: Topic, text: string): SummaryLine => {
+    // Problems come before warnings in the list.
+    const worst = problems.find(({ kind }) => kind.topic === topic);
+    return { topic, text, state: worst?.kind.severity ?? 'fine' };
+  };
+  const placed = summary('ADDRESSES', addressText(report, addresses, unassigned));
+  const isDoubted = report.unconfirmed !== '' && addresses.length > 0;
   const lines = [
-    clusterLine(report, place),
-    addressLine(addresses, unassigned, report.unconfirmed),
-    ...assistLines(report),
-    ...builtInLines(report),
-    ...selectorLines(report.selectors),
+    summary('CLUSTER', clusterText(report, place)),
+    isDoubted ? { ...placed, state: 'problem' as const } : placed,
+    ...problemLines(problems.filter((one) => !isInTable(one))),
+    ...wayLines[failover],
   ];
-  if (isolated !== '') {
-    const text = `appears isolated, its results are ignored: ${isolated}`;
-    lines.push({ topic: 'PROBER', text, state: 'problem' });
-  }
-  if (hostsSilent.length > 0) {
-    const text = `cannot reach the host of ${list(hostsSilent, 3)}: a failure takes 10 s to detect`;
-    lines.push({ topic: 'PROBER', text, state: 'warning' });
-  }
   if (isFiltered) return lines;
-  lines.push(...maintenanceLines(report));
   if (headroom !== undefined && addresses.length > 0)
     lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)));
-  if (bgp !== undefined) {
-    const state = !isReady(bgp) ? 'problem' : hasSessionsDown(bgp) ? 'warning' : 'fine';
-    lines.push({ topic: 'BGP', text: summaryOf(bgp, nowMs), state });
-  }
+  if (bgp !== undefined) lines.push(summary('BGP', summaryOf(bgp, nowMs)));
   return lines;
 }
 
-const remedies = {
-  cordoned: 'a cordon moves no address; use sluice drain NODE, or SLUICE_DRAIN_ON=cordon',
-  drained: 'see sluice why node/NAME',
-} as const;
+/** Components, addresses and sessions have tables of their own. */
+const isInTable = ({ kind: { topic }, address }: Problem): boolean =>
+  topic === 'CLUSTER' || (address !== undefined && (topic === 'ADDRESSES' || topic === 'BGP'));
 
-function maintenanceLines({ maintenance }: Report): readonly SummaryLine[] {
-  return [...Map.groupBy(maintenance, ({ state }) => state)].map(([state, nodes]) => {
-    const names = list(nodes.map(({ node }) => node));
-    const left = nodes.reduce((sum, { addresses }) => sum + addresses, 0);
-    const text = `${state}, but still with ${count(left, 'address', 'addresses')}: ${names}`;
-    return { topic: 'NODES', text: `${text} (${remedies[state]})`, state: 'warning' };
-  });
-}
+/** Of each reason; the rest is counted. */
+const MOST_LINES = 3;
 
-/** Of more nodes, those with a problem come first, and the rest is counted. */
-const MOST_LABELS = 5;
-
-function assistLines({ failover, labels }: Report): readonly SummaryLine[] {
-  const topic = 'ASSIST';
-  const sorted = labels.toSorted((a, b) => Number(a.fine) - Number(b.fine));
-  const lines = sorted
-    .slice(0, MOST_LABELS)
-    .map(({ text, fine }): SummaryLine => ({ topic, text, state: fine ? 'warning' : 'problem' }));
-  const more = labels.length - lines.length;
-  if (more > 0) lines.push({ topic, text: `and ${count(more, 'more node')}`, state: 'warning' });
-  const text = `${BUILT_IN} chooses the nodes; Sluice takes the label from dead and drained ones`;
-  return failover === 'assisted' ? [...lines, { topic, text, state: 'fine' }] : lines;
-}
-
-/** Of more problems, the rest is counted. */
-const MOST_PROBLEMS = 5;
-
-function builtInLines({ failover, builtInProblems }: Report): readonly SummaryLine[] {
-  const topic = 'BUILT-IN';
-  const lines = builtInProblems.slice(0, MOST_PROBLEMS).map(
-    ({ detail, advice, state }): SummaryLine => ({
-      topic,
-      text: `${detail}. To do: ${advice}`,
-      state,
-    }),
+function problemLines(problems: readonly Problem[]): readonly SummaryLine[] {
+  return [...Map.groupBy(problems, ({ kind }) => kind.reason)].flatMap(([reason, all]) =>
+    all.slice(0, MOST_LINES + 1).map(({ kind, cause, remedy }, index) => ({
+      topic: kind.topic,
+      state: kind.severity,
+      text:
+        index < MOST_LINES
+          ? `${cause}${remedy === undefined ? '' : `. To do: ${remedy}`}`
+          : `and ${all.length - MOST_LINES} more with ${reason}: -o json lists them`,
+    })),
   );
-  const more = builtInProblems.length - lines.length;
-  if (more > 0)
-    lines.push({ topic, text: `and ${more} more: -o json lists them`, state: 'warning' });
-  const text = `${BUILT_IN} assigns the addresses and fails over; Sluice takes no part in that`;
-  return failover === 'built-in' ? [...lines, { topic, text, state: 'fine' }] : lines;
 }
+
+const wayLines: Readonly<Record<Failover, readonly SummaryLine[]>> = {
+  sluice: [],
+  assisted: [
+    {
+      topic: 'ASSIST',
+      text: `${BUILT_IN} chooses the nodes; Sluice takes the label from dead and drained ones`,
+      state: 'fine',
+    },
+  ],
+  'built-in': [
+    {
+      topic: 'BUILT-IN',
+      text: `${BUILT_IN} assigns the addresses and fails over; Sluice takes no part in that`,
+      state: 'fine',
+    },
+  ],
+};
 
 /** What becomes of a failover while Sluice does not work; '' = it stays the same. */
 const withoutSluice: Readonly<Record<Failover, string>> = {
@@ -126,29 +110,25 @@ function obstacleOf(
   return stuck.length === 0 ? '' : `the drain of ${list(stuck)} has not finished`;
 }
 
-function clusterLine({ components, checkedMs, probing }: Report, place: string): SummaryLine {
+function clusterText({ components, checkedMs, probing }: Report, place: string): string {
   const others = components.filter(({ state }) => state !== 'running');
   const running = `all ${components.length} components running`;
   const words = others.map(({ component, state }) => `${component} is ${state}`).join(', ');
   const probes = probing === 'off' ? ', probes off' : '';
   const checked = `(${moment(checkedMs, checkedMs)})`;
-  const isBad = others.some(({ state }) => state !== 'behind');
-  return {
-    topic: 'CLUSTER',
-    text: `${place}: ${words || running}${probes} ${checked}`,
-    state: isBad ? 'problem' : others.length > 0 ? 'warning' : 'fine',
-  };
+  return `${place}: ${words || running}${probes} ${checked}`;
 }
 
 /** `98 of 100 on their nodes, 1 without a node, 1 pending`. */
-function addressLine(
+function addressText(
+  { egressIPs, isFiltered, unconfirmed }: Report,
   addresses: readonly AddressReport[],
   unassigned: number,
-  unconfirmed: string,
-): SummaryLine {
-  const topic = 'ADDRESSES';
+): string {
   const all = addresses.length;
-  if (all === 0) return { topic, text: 'none: there is no EgressIP', state: 'fine' };
+  if (all === 0 && egressIPs.length > 0)
+    return `none: ${list(egressIPs.map(({ name }) => name))} without addresses in the spec`;
+  if (all === 0) return isFiltered ? 'none on this node' : 'none: there is no EgressIP';
   const unwritten = addresses.filter(({ node, written }) => node !== '' && !written);
   const pending = unwritten.filter(({ shadow }) => !shadow).length;
   const shadowed = unwritten.length - pending;
@@ -165,7 +145,5 @@ function addressLine(
     pending > 0 ? `${pending} pending` : '',
     shadowed > 0 ? `${shadowed} would be elsewhere (shadow mode)` : '',
   ];
-  const isFine = addresses.every(({ fine }) => fine);
-  const text = parts.filter((part) => part !== '').join(', ');
-  return { topic, text, state: isFine ? 'fine' : 'problem' };
+  return parts.filter((part) => part !== '').join(', ');
 }

@@ -1,5 +1,6 @@
 /** The report of `sluice status` as text and as JSON: problems first. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
+import { problemRecord } from '../../analysis/problems.ts';
 import type { AddressReport, EgressIPReport } from '../../analysis/status.ts';
 import { NONE, printable } from '../../core/sentences.ts';
 import { stateText, warningLines, warningsField } from '../shared/components.ts';
@@ -8,7 +9,6 @@ import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
 import { bgpTables } from './bgp.ts';
 import type { Report } from './report.ts';
-import { selectorFields } from './selectors.ts';
 import { summaryText } from './summary.ts';
 
 export interface TextAsk {
@@ -115,9 +115,10 @@ function cellsOf({ address, node, sinceMs, state }: AddressReport, nowMs: number
 /** The same for programs; unknown values are left out. */
 export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
-  const { headroom, bgp, fine, chosenBy, labels, maintenance } = report;
+  const { headroom, bgp, fine, chosenBy, labels, maintenance, selectors } = report;
   return {
     fine,
+    problems: report.problems.map(problemRecord),
     events,
     ...(probing !== undefined && { probing }),
     ...(isolated !== '' && { proberIsolated: isolated }),
@@ -127,7 +128,8 @@ export function recordOf(report: Report): object {
     ...(report.builtInProblems.length > 0 && { builtInProblems: report.builtInProblems }),
     ...(labels.length > 0 && { labels }),
     ...(maintenance.length > 0 && { maintenance }),
-    ...selectorFields(report.selectors),
+    ...(selectors.warnings.length > 0 && { selectorWarnings: selectors.warnings }),
+    ...(selectors.unchecked !== '' && { selectorsUnchecked: selectors.unchecked }),
     checked: timeOf(report.checkedMs),
     ...warningsField(report.warnings),
     components: components.map(({ lastMs, pending, ...component }) => ({

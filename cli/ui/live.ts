@@ -1,11 +1,17 @@
 /** Follows the event log and the components, and passes on what changes. */
+import type { Health } from '../../analysis/problems.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { Timeline } from '../../analysis/timeline.ts';
 import { sleep } from '../../adapters/clock.ts';
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { StaleWriter } from '../../core/ports.ts';
-import { type Answering, componentsNow, withIsolation } from '../shared/components.ts';
+import {
+  type Answering,
+  type Components,
+  componentsNow,
+  withIsolation,
+} from '../shared/components.ts';
 import { readToEnd } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
@@ -17,6 +23,8 @@ import type { ComponentsUpdate, Update } from './wire.ts';
 const DELAY_MS = 100;
 /** How often the components are asked: one that crashes writes no event about it. */
 const COMPONENTS_MS = 2_000;
+
+const SILENT = 'NATS does not answer';
 
 export interface LiveOptions {
   readonly settings: Settings;
@@ -35,14 +43,17 @@ export class Live {
   #timeline = new Timeline();
   #view: View;
   #components: ComponentsUpdate = { all: [], warnings: [] };
+  /** Undefined = NATS does not answer. */
+  #answer: Components | undefined;
   #unconfirmed = '';
+  #health: Health = { unconfirmed: 'the components have not answered yet' };
   #timer: NodeJS.Timeout | undefined;
 
   constructor(log: Answering, options: LiveOptions, terminal: Pick<Terminal, 'nowMs' | 'signal'>) {
     this.#log = log;
     this.#options = options;
     this.#terminal = terminal;
-    this.#view = new View(options.settings, []);
+    this.#view = new View(options.settings, [], terminal.nowMs(), this.#health);
   }
 
   get copy(): LogCopy {
@@ -89,15 +100,16 @@ export class Live {
     for await (const read of readToEnd(this.#log, history, signal)) reads.push(read);
     this.#copy = new LogCopy();
     this.#copy.load(reads);
-    this.#readCopy();
-    await this.#ask();
+    this.#readCopy(await this.#askedHealth());
+    this.#note();
     this.#tell(this.all);
   }
 
-  #readCopy(): void {
+  #readCopy(health: Health = this.#health): void {
+    this.#health = health;
     this.#timeline = new Timeline();
     for (const read of this.#copy.events) this.#timeline.add(read);
-    this.#view = new View(this.settings, this.#copy.events);
+    this.#view = new View(this.settings, this.#copy.events, this.nowMs, health);
   }
 
   /** Follows the log from its end until the signal aborts. */
@@ -145,27 +157,46 @@ export class Live {
       await sleep(COMPONENTS_MS, signal);
       if (signal.aborted) return;
       const before = JSON.stringify(this.#components);
-      await this.#ask();
-      if (JSON.stringify(this.#components) === before) continue;
+      this.#health = await this.#askedHealth();
+      this.#view.health = this.#health;
+      this.#note();
+      // Some problems begin when a time has passed, without an event.
+      const update = this.#view.changes(this.nowMs, true);
+      if (JSON.stringify(this.#components) === before) {
+        this.#tell(update);
+        continue;
+      }
       const nothing = { nodes: [], egressIPs: [], goneNodes: [], goneEgressIPs: [] };
       const { isolation: isolated } = this.#view;
       const state = { components: this.#components, ...(isolated !== '' && { isolated }) };
-      this.#tell({ atMs: this.nowMs, complete: false, live: true, ...nothing, ...state });
+      this.#tell({
+        atMs: this.nowMs,
+        complete: false,
+        live: true,
+        ...nothing,
+        ...update,
+        ...state,
+      });
     }
   }
 
-  async #ask(): Promise<void> {
-    try {
-      const { nowMs, signal } = this.#terminal;
-      const components = await componentsNow(this.#log, nowMs, signal);
-      const { all, warnings, unconfirmed } = withIsolation(components, this.#view.isolation);
-      this.#unconfirmed = unconfirmed;
-      const states = all.map(({ component, state, detail }) => ({ component, state, detail }));
-      this.#components = { all: states, warnings, ...(unconfirmed !== '' && { unconfirmed }) };
-    } catch {
-      this.#unconfirmed = 'NATS does not answer';
-      const warnings = ['NATS does not answer: the map shows what was known before'];
-      this.#components = { ...this.#components, warnings, unconfirmed: this.#unconfirmed };
+  async #askedHealth(): Promise<Health> {
+    const { nowMs, signal } = this.#terminal;
+    this.#answer = await componentsNow(this.#log, nowMs, signal).catch(() => undefined);
+    return this.#answer ?? { unconfirmed: SILENT };
+  }
+
+  /** Takes the last answer of the components for the page. */
+  #note(): void {
+    if (this.#answer === undefined) {
+      this.#unconfirmed = SILENT;
+      const warnings = [`${SILENT}: the map shows what was known before`];
+      this.#components = { ...this.#components, warnings, unconfirmed: SILENT };
+      return;
     }
+    const { all, warnings, unconfirmed } = withIsolation(this.#answer, this.#view.isolation);
+    this.#unconfirmed = unconfirmed;
+    const states = all.map(({ component, state, detail }) => ({ component, state, detail }));
+    this.#components = { all: states, warnings, ...(unconfirmed !== '' && { unconfirmed }) };
   }
 }

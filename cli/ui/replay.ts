@@ -10,7 +10,7 @@ const QUIET_MS = 1_500;
 
 /** Everything at that time. */
 export function viewAt({ copy, settings }: Live, atMs: number): Update {
-  return new View(settings, copy.until(atMs)).all(atMs, false);
+  return new View(settings, copy.until(atMs), atMs).all(atMs, false);
 }
 
 /**
@@ -24,7 +24,7 @@ export async function* replay(
   signal: AbortSignal,
 ): AsyncGenerator<Update> {
   const past = live.copy.until(fromMs);
-  const view = new View(live.settings, past);
+  const view = new View(live.settings, past, fromMs);
   yield view.all(fromMs, false);
   let next = past.length;
   for (let atMs = fromMs; !signal.aborted; ) {

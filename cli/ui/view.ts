@@ -1,10 +1,19 @@
 /** The cluster at one time, as the page shows it, and what changes from there. */
 import { isolationOf } from '../../analysis/account.ts';
 import { EgressMap } from '../../analysis/map.ts';
+import { type Health, problemsOf } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpReportOf } from '../status/bgp.ts';
-import type { BgpReport, Update } from './wire.ts';
+import { verdictFor } from './verdict.ts';
+import type { BgpReport, Update, VerdictUpdate } from './wire.ts';
+
+/** With more EgressIPs and nodes, a pause follows each verdict, so that the map stays fluid. */
+const FEW_OBJECTS = 1_000;
+/** The pause is this many times as long as the verdict took. */
+const PAUSE = 5;
+
+const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
 
 export class View {
   readonly #map: EgressMap;
@@ -13,12 +22,22 @@ export class View {
   /** An event has come that may change the routing. */
   #isRoutingOld = true;
   #isolation = '';
+  #health: Health;
+  #verdict: VerdictUpdate = { ...CHECKING, count: 0, problems: [] };
+  /** By `performance.now()`. */
+  #pauseEndMs = 0;
 
   /** `events` in the order of time. */
-  constructor(settings: Settings, events: readonly StoredEvent[]) {
+  constructor(
+    settings: Settings,
+    events: readonly StoredEvent[],
+    atMs: number,
+    health: Health = {},
+  ) {
+    this.#health = health;
     this.#map = new EgressMap(settings, events);
     this.#snapshot = new Snapshot(settings, events);
-    this.changes(0, true);
+    this.changes(atMs, true);
   }
 
   add(stored: StoredEvent): void {
@@ -27,6 +46,11 @@ export class View {
     this.#isRoutingOld ||= !/^(EgressIP|Reachability|CloudPrivateIP|NamespaceL|Selection)/.test(
       stored.event.kind,
     );
+  }
+
+  /** What the components have answered; it counts from the next call of `changes`. */
+  set health(health: Health) {
+    this.#health = health;
   }
 
   /** Why results of probes are ignored, or ''. */
@@ -44,20 +68,40 @@ export class View {
     const isSame = !isRerouted && this.isolation === this.#isolation;
     this.#isolation = this.isolation;
     const isEmpty = isSame && Object.values(changes).every(({ length }) => length === 0);
-    if (isEmpty) return undefined;
+    const verdict = this.#judge(atMs, !isEmpty);
+    const isRejudged = JSON.stringify(verdict) !== JSON.stringify(this.#verdict);
+    this.#verdict = verdict;
+    if (isEmpty && !isRejudged) return undefined;
     return {
       atMs,
       complete: false,
       live,
       ...changes,
       ...(isRerouted && { routing }),
+      ...(isRejudged && { verdict }),
       ...this.#doubt,
     };
   }
 
   /** Everything, as of the last call of `changes`. */
   all(atMs: number, live: boolean): Update {
-    return { atMs, complete: true, live, ...this.#map.all, routing: this.#routing, ...this.#doubt };
+    const state = { routing: this.#routing, verdict: this.#verdict, ...this.#doubt };
+    return { atMs, complete: true, live, ...this.#map.all, ...state };
+  }
+
+  /** During a pause the last verdict stays, but a change ends its all-clear. */
+  #judge(atMs: number, isChanged: boolean): VerdictUpdate {
+    const startMs = performance.now();
+    const last = this.#verdict;
+    const isDoubted = isChanged || this.#health.all?.some(({ warning }) => warning !== undefined);
+    if (startMs < this.#pauseEndMs)
+      return last.fine && (isDoubted || this.#health.unconfirmed) ? { ...last, ...CHECKING } : last;
+    const verdict = verdictFor(problemsOf(this.#snapshot, atMs, this.#health), atMs);
+    const tookMs = performance.now() - startMs;
+    const { nodes, egressIPs } = this.#map.all;
+    const isLarge = nodes.length + egressIPs.length > FEW_OBJECTS;
+    this.#pauseEndMs = isLarge ? startMs + (1 + PAUSE) * tookMs : 0;
+    return verdict;
   }
 
   get #doubt(): Pick<Update, 'isolated'> {

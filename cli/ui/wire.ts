@@ -1,5 +1,6 @@
 /** What the server and the page tell each other; docs/guide/ui.md describes it for others. */
 import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysis/map.ts';
+import type { ProblemRecord } from '../../analysis/problems.ts';
 import type { BgpReport } from '../status/bgp.ts';
 
 export type { BgpReport, MapAddress, MapEgressIP, MapNode };
@@ -17,6 +18,18 @@ export interface Update extends MapChanges {
   readonly isolated?: string;
   /** Absent = unchanged, or in the past. */
   readonly components?: ComponentsUpdate;
+  /** Absent = unchanged. */
+  readonly verdict?: VerdictUpdate;
+}
+
+export interface VerdictUpdate {
+  /** Whether `sluice status` would exit with 0. */
+  readonly fine: boolean;
+  /** All problems and warnings in a few words, or ''. */
+  readonly headline: string;
+  /** How many need attention; `problems` has the first thousand. */
+  readonly count: number;
+  readonly problems: readonly (ProblemRecord & { readonly sinceMs?: number })[];
 }
 
 export interface ComponentsUpdate {

@@ -7,6 +7,7 @@ import {
   type RoutingView,
   routingViews,
 } from '../../analysis/bgp.ts';
+import { aboutObject, isWell, problemsOf } from '../../analysis/problems.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import {
   apiOfTopic,
@@ -62,7 +63,8 @@ export async function whyBgp(
   const advice = adviceFor(view, snapshot);
   if (output === 'json') writeJson(terminal, { kind, ...view, advice }, 2);
   else terminal.out(textOf(target, view, advice, causes ?? [], terminal));
-  return view.phase === 'Ready' ? exit.fine : exit.notFine;
+  const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
+  return isWell(aboutObject(problems, `${kind}/${name}`)) ? exit.fine : exit.notFine;
 }
 
 function configNamed(snapshot: Snapshot, { kind, name }: BgpTarget): ConfigView {

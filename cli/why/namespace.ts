@@ -2,7 +2,8 @@
  * `sluice why pod/…` and `namespace/…`: the EgressIP, address and node. It reads only the subjects
  * that it needs, because people ask this first.
  */
-import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/account.ts';
+import { addressStatuses, unconfirmedOf } from '../../analysis/account.ts';
+import { aboutEgressIPs, isWell, problemsOf } from '../../analysis/problems.ts';
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import {
@@ -171,12 +172,11 @@ async function servingOf(
   const history = await complete(log, snapshot, matches, terminal.signal);
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   const listed = listedAddresses(snapshot);
+  const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
   return matches.map(({ egressIP: { name }, selection }) => {
-    const statuses = addressStatuses(snapshot, name);
-    const isBad = (address: string): boolean => {
-      const status = statuses.get(address);
-      return status === undefined || !isFine(status);
-    };
+    const found = aboutEgressIPs(problems, new Set([name]));
+    const bad = new Set(found.map(({ address }) => address));
+    const isBad = (address: string): boolean => bad.has(address);
     const addresses = (listed.get(name) ?? []).toSorted((a, b) => +isBad(b) - +isBad(a));
     const answers = (all ? addresses : addresses.slice(0, MOST)).map(
       (address): Answer => ({
@@ -189,7 +189,7 @@ async function servingOf(
         unconfirmed,
       }),
     );
-    const fine = unconfirmed === '' && addresses.length > 0 && !addresses.some(isBad);
+    const fine = addresses.length > 0 && isWell(found);
     return { name, selection, answers, more: addresses.length - answers.length, fine };
   });
 }

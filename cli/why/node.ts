@@ -2,12 +2,13 @@
 import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
+import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { type StoredEvent } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
 import { count, list, moment, printable } from '../../core/sentences.ts';
-import { isFine, loadText, requireNode, sessionsText, unwrittenText } from '../nodes/nodes.ts';
+import { loadText, requireNode, sessionsText, unwrittenText } from '../nodes/nodes.ts';
 import { exit } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readAboutNodes, readToEnd } from '../shared/read.ts';
@@ -55,7 +56,7 @@ export async function whyNode(
   };
   if (output === 'json') writeJson(terminal, answer, 2);
   else terminal.out(textOf(answer, terminal));
-  return isFine(report) && answer.unconfirmed === '' ? exit.fine : exit.notFine;
+  return nodeVerdicts(problemsOf(snapshot, nowMs(), terminal))(name) ? exit.fine : exit.notFine;
 }
 
 /** How many events people are shown; `sluice history` has all. */

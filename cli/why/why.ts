@@ -1,7 +1,8 @@
 /** `sluice why`: explains where each address of an EgressIP is, and the state of BGP routing. */
 import { type Assignment, AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import { addressStatuses, isFine, unconfirmedOf } from '../../analysis/account.ts';
+import { unconfirmedOf } from '../../analysis/account.ts';
+import { aboutEgressIPs, isWell, problemsOf } from '../../analysis/problems.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
 import { token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
@@ -42,14 +43,14 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   const questions = questionsOf(listedAddresses(snapshot), ask.target, ask.address);
   const answers: Answer[] = [];
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
+  const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
   let areFine = unconfirmed === '';
   for (const { egressIP, addresses } of questions) {
-    const statuses = addressStatuses(snapshot, egressIP);
-    const isBad = (address: string): boolean => {
-      const status = statuses.get(address);
-      return status === undefined || !isFine(status);
-    };
-    areFine &&= !addresses.some(isBad);
+    const asked = new Set(addresses);
+    const found = aboutEgressIPs(problems, new Set([egressIP]), (one) => asked.has(one));
+    const bad = new Set(found.map(({ address }) => address));
+    const isBad = (address: string): boolean => bad.has(address);
+    areFine &&= isWell(found);
     const isLong = addresses.length > MAX_ADDRESSES && !ask.all;
     // Problems come first where not everything is shown.
     const byUrgency = addresses.toSorted((a, b) => Number(isBad(b)) - Number(isBad(a)));

@@ -40,7 +40,7 @@ describe('status, nodes, why, why node, plan --lose and the page', () => {
       assert.match(all.nodes.text, /^worker-1 .* 1 .*the status still has 203.0.113.100 here$/m);
       assert.match(all.nodes.text, /^worker-2 .*the status does not have 203.0.113.100 here yet/m);
       assert.match(all.plan.text, /^Not safe: the status still has 203.0.113.100 \(shop\) there/);
-      assert.equal(all.headline.sentence, '1 address not written yet');
+      assert.equal(all.headline.sentence, '1 address not written yet, 1 node not drained yet');
     });
 
   it('call a node empty once the write has succeeded', async () => {
@@ -68,14 +68,17 @@ describe('status, nodes, why, why node, plan --lose and the page', () => {
   it('show a cordon, and say that it moves nothing', async () => {
     const all = await ask(scene().see(seen(node('worker-1', 1, dmz, { cordoned: true }))));
     assert.equal(codesOf(all), '0 0 0 0 0 well');
-    assert.match(all.status.text, /^NODES +cordoned, but still with 1 address: worker-1 .*drain/m);
+    assert.match(
+      all.status.text,
+      /^NODES +worker-1 is cordoned, but still has 1 address: .*drain/m,
+    );
     assert.match(all.nodes.text, /^worker-1 +yes +yes +no, only cordoned +1 /m);
     assert.match(all.whyNode.text, /cordoned.*sluice drain worker-1 --wait.*SLUICE_DRAIN_ON/);
   });
 
   it('show a drain that is stuck', async () => {
     const { status } = await ask(scene().see(drained(1), drained(2)).publish());
-    assert.match(status.text, /^NODES +drained, but still with 1 address: worker-1/m);
+    assert.match(status.text, /^NODES +worker-1 is drained, but still has 1 address/m);
     assert.match(status.text, /N\+1 not met: the drain of worker-1 has not finished/);
   });
 

@@ -46,7 +46,7 @@ export async function askAll(
     why(log, { target, address: undefined, output: 'text', all: false, settings }, to);
   const changes = { ...table, lose: [node], label: [], unlabel: [], delete: [], files: [] };
   const components = await componentsNow(log, () => nowMs, new AbortController().signal);
-  const update = { ...new View(settings, events).all(nowMs, true), components };
+  const update = { ...new View(settings, events, nowMs, components).all(nowMs, true), components };
   const whole = { ...table, watch: false, headers: true, place: 'test' };
   return {
     status: await run((to) => status(log, whole, to), false),

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bgpPlanOf, missingForBgpPlan } from '../../analysis/bgp-plan.ts';
+import { bgpPlanOf, missingForBgpPlan } from '../../analysis/plan.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { Draft } from '../../cli/plan/draft.ts';
 import { applyObjects } from '../../cli/plan/apply.ts';

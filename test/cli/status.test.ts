@@ -92,6 +92,7 @@ describe('sluice status', () => {
     assert.equal(
       text,
       `ADDRESSES  1 of 2 on their nodes, 1 without a node
+NODES      worker-5 is not ready
 HEADROOM   N+1 not met: losing worker-1 leaves 1 address without a node
 CLUSTER    nats://n:4222/sluice: all 3 components running (10:15:12)
 
@@ -107,10 +108,8 @@ prod-web  203.0.113.100  worker-1  72s    Placed
     const because = '4 of 5 probed nodes stopped answering together';
     const doubting = scene().see({ kind: 'ProberObserved', isolated: true, because });
     const { text } = await run(doubting);
-    assert.ok(
-      text.split('\n').includes(`PROBER     appears isolated, its results are ignored: ${because}`),
-      text,
-    );
+    const line = `\nPROBER     the prober appears isolated, its results are ignored: ${because}`;
+    assert.ok(text.includes(line), text);
     const calm = doubting.see({
       kind: 'ProberObserved',
       isolated: false,

@@ -103,7 +103,8 @@ function GroupBox({ group, addresses, atMs, isZone, selected, lost, go }: GroupP
   const down = nodes.filter(isDown);
   const total = nodes.reduce((sum, node) => sum + (addresses.get(node.name)?.length ?? 0), 0);
   const cards = isLarge ? (shown > 0 ? nodes.slice(0, shown) : down.slice(0, 12)) : nodes;
-  const title = name === '' ? 'Other nodes' : name;
+  // Azure's zones are numbers.
+  const title = name === '' ? 'Other nodes' : isZone && /^\d+$/.test(name) ? `Zone ${name}` : name;
   const isLost = (node: string): boolean =>
     lost.includes(`node/${node}`) || (isZone && lost.includes(`zone/${name}`));
   return (
@@ -112,6 +113,7 @@ function GroupBox({ group, addresses, atMs, isZone, selected, lost, go }: GroupP
         <h3>{title}</h3>
         <p>
           {isLarge && `${count(nodes.length, 'node')}, `}
+          {/\d$/.test(title) && !isLarge && '· '}
           {count(total, 'address', 'addresses')}
           {isLarge && down.length > 0 && <b class="bad"> ▲ {down.length} down</b>}
         </p>

@@ -1,7 +1,7 @@
 /** What is wrong, before everything else. */
-import { configTopic } from '../../../core/events/apis.ts';
+import { isConfigTopic } from '../../../core/events/apis.ts';
 import type { Go } from './data/place.ts';
-import { keyOf, type Model, type Placed, troublesIn } from './data/model.ts';
+import { keyOf, type Model, type Placed } from './data/model.ts';
 import { useState } from './preact.ts';
 import { age } from '../../shared/time.ts';
 
@@ -35,7 +35,7 @@ export function Troubles({ model, planned, go }: Props) {
       <h2 id="troubles">{planned ? 'Would have no node' : 'Needs attention'}</h2>
       <ul>
         {shown.map(({ on, what, who, why, sinceMs }) => (
-          <li key={`${on} ${what}`} class={why.length > MOST_BRIEF ? 'long' : ''}>
+          <li key={`${on} ${what} ${why}`} class={why.length > MOST_BRIEF ? 'long' : ''}>
             <button type="button" onClick={() => go({ on })}>
               <span class="sign" aria-hidden="true">
                 ▲
@@ -50,7 +50,7 @@ export function Troubles({ model, planned, go }: Props) {
       </ul>
       {rows.length > FEW && (
         <button type="button" class="more" onClick={() => setAll(!all)}>
-          {all ? 'Show fewer' : `Show all ${rows.length}`}
+          {all ? 'Show fewer' : `Show all ${planned ? rows.length : model.verdict.count}`}
         </button>
       )}
     </section>
@@ -69,29 +69,23 @@ const addressRow = ({ egressIP, address, reason, sinceMs }: Placed): Row => ({
 const plannedRows = ({ addresses }: Model): readonly Row[] =>
   (addresses.get('') ?? []).filter(({ planned }) => planned).map(addressRow);
 
-function rowsOf(model: Model): readonly Row[] {
-  const { nowhere, late, nodes, sessions } = troublesIn(model);
-  return [
-    ...nowhere.map(addressRow),
-    ...late.map(addressRow),
-    ...nodes.map(({ name, condition, probe, zone, downMs }) => ({
-      on: `node/${name}`,
-      what: name,
-      who: zone,
-      why: condition === 'unreachable' && probe !== '' ? `unreachable: ${probe}` : condition,
-      sinceMs: downMs,
-    })),
-    ...sessions.map(({ node, address, bgp, state }) => ({
-      on: node === '' ? `${configTopic(model.routing?.config ?? {})}/cluster` : `node/${node}`,
-      what: address,
-      who: node === '' ? 'BGP, no router node' : `BGP session of ${node}`,
-      why: state === 'down' ? bgp : state.replace('missing', 'not reported'),
-      sinceMs: 0,
-    })),
-    ...[...model.egressIPs.values()].flatMap(({ name, selectorWarning: why }) =>
-      why === undefined
-        ? []
-        : { on: `egressip/${name}`, what: name, who: 'EgressIP', why, sinceMs: 0 },
-    ),
-  ];
+function rowsOf({ verdict, egressIPs, nodes }: Model): readonly Row[] {
+  return verdict.problems.map(({ object, address, cause, remedy, sinceMs = 0 }): Row => {
+    const [kind = '', name = ''] = object.split('/');
+    const placed = egressIPs.get(name)?.addresses.find((one) => one.address === address);
+    if (kind === 'egressip' && placed !== undefined) {
+      const why = cause.replace(`${address} of ${name}: `, '');
+      const { address: what, sinceMs: movedMs } = placed;
+      return { on: keyOf(name, what), what, who: name, why, sinceMs: sinceMs || movedMs };
+    }
+    const node = kind === 'node' && address === undefined ? nodes.get(name) : undefined;
+    return {
+      on: kind === 'component' ? '' : object,
+      what: address ?? (isConfigTopic(kind) ? 'BGP routing' : name),
+      who: node?.zone ?? (address === undefined ? '' : name),
+      // A click shows what `sluice why` says.
+      why: remedy.startsWith('see sluice why') ? cause : `${cause}. To do: ${remedy}`,
+      sinceMs: sinceMs || (node?.downMs ?? 0),
+    };
+  });
 }

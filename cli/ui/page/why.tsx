@@ -157,10 +157,11 @@ export function Causes({ causes, title, go }: CausesProps) {
   );
 }
 
-/** Names of other objects mean nothing to people, and their summaries say what they are. */
+/** Of the objects that people have not named themselves, the kind is shown too. */
 export function titleOf(kind: string, name: string): string {
   if (isConfigTopic(kind)) return 'BGP routing';
-  return ['egressip', 'node', 'probe', 'cudnbgprouting', 'bgprouting'].includes(kind) ? name : '';
+  if (['egressip', 'node', 'probe', 'cudnbgprouting', 'bgprouting'].includes(kind)) return name;
+  return name === 'cluster' ? kind : `${kind}/${name}`;
 }
 
 /** The state right after the event, with its object. */

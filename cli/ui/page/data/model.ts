@@ -6,6 +6,7 @@ import type {
   MapEgressIP,
   MapNode,
   Update,
+  VerdictUpdate,
 } from '../../wire.ts';
 
 /** An address with its EgressIP. */
@@ -27,6 +28,7 @@ export interface Model {
   /** Why results of probes are ignored, or ''. */
   readonly isolated: string;
   readonly components: ComponentsUpdate;
+  readonly verdict: VerdictUpdate;
 }
 
 export const nothing: Model = {
@@ -38,6 +40,7 @@ export const nothing: Model = {
   routing: null,
   isolated: '',
   components: { all: [], warnings: [] },
+  verdict: { fine: false, headline: 'reading the event log', count: 0, problems: [] },
 };
 
 const collator = new Intl.Collator('en', { numeric: true });
@@ -54,6 +57,7 @@ export function updated(model: Model, update: Update): Model {
     routing: update.routing === undefined ? before.routing : update.routing,
     isolated: update.isolated ?? '',
     components: update.components ?? before.components,
+    verdict: update.verdict ?? before.verdict,
   };
 }
 
@@ -111,26 +115,6 @@ export const keyOf = (egressIP: string, address: string): string =>
 
 export const isDown = ({ condition }: MapNode): boolean =>
   condition === 'not ready' || condition === 'unreachable';
-
-export const isTrouble = ({ troubleMs }: MapAddress, atMs: number): boolean =>
-  troubleMs > 0 && troubleMs <= atMs;
-
-/** All that needs attention, by kind. */
-export function troublesIn({ atMs, nodes, addresses, routing, components }: Model) {
-  const lists = [...addresses.values()];
-  const troubled = lists.flatMap((list) => list.filter((one) => isTrouble(one, atMs)));
-  const sessions = (routing?.config?.zones.flatMap((zone) => zone.sessions) ?? []).filter(
-    ({ state }) => routing?.config?.sessionsReported === true || state === 'no-node',
-  );
-  return {
-    all: lists.reduce((sum, { length }) => sum + length, 0),
-    nowhere: troubled.filter(({ node }) => node === ''),
-    late: troubled.filter(({ node }) => node !== ''),
-    nodes: [...nodes.values()].filter(isDown),
-    sessions: sessions.filter(({ state }) => state !== 'established'),
-    components: components.all.filter(({ state }) => state !== 'running'),
-  };
-}
 
 /** An address that has another node than before. */
 export interface Move {

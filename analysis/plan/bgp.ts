@@ -1,22 +1,22 @@
 /** What bgp would write first after some changes, and which sessions would close in the end. */
-import type { Difference } from '../core/collections/difference.ts';
-import { configTopic, type Named, routingTopic } from '../core/events/apis.ts';
-import type { Phase } from '../core/events/bgp.ts';
-import type { Fact } from '../core/events/fact.ts';
+import type { Difference } from '../../core/collections/difference.ts';
+import { configTopic, type Named, routingTopic } from '../../core/events/apis.ts';
+import type { Phase } from '../../core/events/bgp.ts';
+import type { Fact } from '../../core/events/fact.ts';
 import {
   type SessionState,
   readyNodes,
   sessionsOf,
   type ZoneSessions,
-} from '../services/bgp/conditions/sessions.ts';
-import { configSpecProblem } from '../services/bgp/conditions/spec.ts';
-import { notReadyReason } from '../services/bgp/decide.ts';
-import { groupsOf, nodesOf } from '../services/bgp/desired/zones.ts';
-import { mainProblemOf } from '../services/bgp/emit/kube-events.ts';
-import { bgp } from '../services/bgp/service.ts';
-import type { ObjectDecided, State } from '../services/bgp/state.ts';
-import { differs } from '../services/publisher/targets/bgp-object/differences.ts';
-import { Snapshot, supposed } from './snapshot.ts';
+} from '../../services/bgp/conditions/sessions.ts';
+import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
+import { notReadyReason } from '../../services/bgp/decide.ts';
+import { groupsOf, nodesOf } from '../../services/bgp/desired/zones.ts';
+import { mainProblemOf } from '../../services/bgp/emit/kube-events.ts';
+import { bgp } from '../../services/bgp/service.ts';
+import type { ObjectDecided, State } from '../../services/bgp/state.ts';
+import { differs } from '../../services/publisher/targets/bgp-object/differences.ts';
+import { Snapshot, supposed } from '../snapshot.ts';
 
 export interface ObjectChange {
   /** `frrconfiguration/cudn-bgp-az-1`. */

@@ -1,0 +1,97 @@
+/**
+ * The one answer to "is all well?" (ADR 74). Commands, exit codes, JSON and the page filter and
+ * print this list, and a plan compares it before and after a change.
+ */
+import { addressProblems } from './problems/addresses.ts';
+import { componentProblems, type Health } from './problems/components.ts';
+import { nodeProblems } from './problems/nodes.ts';
+import { managerProblems, selectorProblems } from './problems/objects.ts';
+import type { Problem, Severity, Source, Topic } from './problems/problem.ts';
+import { routingProblems } from './problems/routing.ts';
+import type { Snapshot } from './snapshot.ts';
+import { compareNames } from './status.ts';
+
+export { type Health, type LastEvents, lastEventsOf, unprocessed } from './problems/components.ts';
+export type { Problem, Severity, Topic };
+
+const sources: readonly Source[] = [
+  addressProblems,
+  routingProblems,
+  managerProblems,
+  nodeProblems,
+  selectorProblems,
+];
+
+/** Problems come before warnings; within each, the order is that of the sources and objects. */
+export function problemsOf(
+  snapshot: Snapshot,
+  nowMs: number,
+  health: Health = {},
+): readonly Problem[] {
+  const all = [
+    ...sources.flatMap((source) =>
+      source(snapshot, nowMs).toSorted((a, b) => compareNames(a.object, b.object)),
+    ),
+    ...componentProblems(snapshot, nowMs, health),
+  ];
+  return [...all.filter(isProblem), ...all.filter((one) => !isProblem(one))];
+}
+
+const isProblem = ({ kind }: Problem): boolean => kind.severity === 'problem';
+
+export const isWell = (problems: readonly Problem[]): boolean => !problems.some(isProblem);
+
+/** Those that concern one of these EgressIPs; with an address, only that one of its addresses. */
+export function aboutEgressIPs(
+  problems: readonly Problem[],
+  names: ReadonlySet<string>,
+  isAsked: (address: string) => boolean = () => true,
+): readonly Problem[] {
+  return problems.filter(
+    ({ kind, egressIPs = [], address }) =>
+      kind.concernsAll ||
+      (egressIPs.some((name) => names.has(name)) && (address === undefined || isAsked(address))),
+  );
+}
+
+export const aboutObject = (problems: readonly Problem[], name: string): readonly Problem[] =>
+  problems.filter(({ kind, object }) => kind.concernsAll || object === name);
+
+/** Tells whether a node does its work, and has its addresses as decided. */
+export function nodeVerdicts(problems: readonly Problem[]): (node: string) => boolean {
+  const failing = problems.filter((one) => isProblem(one) || one.kind.disablesNode);
+  const names = new Set(failing.flatMap(({ nodes = [] }) => nodes));
+  const isKnown = !failing.some(({ kind }) => kind.concernsAll);
+  return (node) => isKnown && !names.has(node);
+}
+
+/** `2 addresses without a node, BGP routing is Degraded`, or ''. */
+export function headlineOf(problems: readonly Problem[]): string {
+  const groups = Map.groupBy(problems, ({ kind }) => kind.headline(1)).values();
+  return [...groups].map((own) => own[0]?.kind.headline(own.length)).join(', ');
+}
+
+/** A problem for programs. */
+export interface ProblemRecord {
+  readonly severity: Severity;
+  readonly reason: string;
+  readonly object: string;
+  readonly address?: string;
+  readonly cause: string;
+  readonly remedy: string;
+}
+
+export const problemRecord = ({
+  kind,
+  object,
+  address,
+  cause,
+  remedy,
+}: Problem): ProblemRecord => ({
+  severity: kind.severity,
+  reason: kind.reason,
+  object,
+  ...(address !== undefined && { address }),
+  cause,
+  remedy: remedy ?? `see sluice why ${object}`,
+});

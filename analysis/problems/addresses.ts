@@ -1,0 +1,61 @@
+/** Addresses that are not where they belong. */
+import { count } from '../../core/sentences.ts';
+import { type AddressStatus, addressStatuses, isFine, isPublished, outcomeOf } from '../account.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { addressReports } from '../status.ts';
+import type { Kind, Problem } from './problem.ts';
+
+const kindOf = (reason: string, state: string): Kind => ({
+  reason,
+  severity: 'problem',
+  topic: 'ADDRESSES',
+  headline: (number) => `${count(number, 'address', 'addresses')} ${state}`,
+});
+
+export const NO_NODE: Kind = kindOf('NoNode', 'without a node');
+const NODE_DOWN = kindOf('OnNodeThatIsDown', 'on a node that is down');
+const WRITE_FAILS = kindOf('WriteFails', 'not written yet');
+const UNWRITTEN: Kind = { ...kindOf('NotWritten', 'not written yet'), passes: true };
+const UNRELEASED: Kind = { ...kindOf('NotReleased', 'not released yet'), passes: true };
+
+function kindFor({ decided, actual, shadow, failure }: AddressStatus): Kind {
+  if (decided === '' || (shadow && actual === '')) return NO_NODE;
+  if (decided === actual || shadow) return NODE_DOWN;
+  return failure === '' ? UNWRITTEN : WRITE_FAILS;
+}
+
+export function addressProblems(snapshot: Snapshot): readonly Problem[] {
+  const problems: Problem[] = [];
+  for (const egressIP of snapshot.assigner.egressIPs.values()) {
+    const { name, observed } = egressIP;
+    if (observed === undefined) continue;
+    const statuses = addressStatuses(snapshot, name);
+    const about = { object: `egressip/${name}`, egressIPs: [name] };
+    if (statuses.values().every(isFine)) {
+      if (isPublished(egressIP) || outcomeOf(snapshot, name)?.shadow === true) continue;
+      const others = observed.items.filter((item) => !statuses.has(item.egressIP));
+      const cause = `the status of ${name} has entries that Sluice has not decided`;
+      const sinceMs = snapshot.latest('assigner', 'egressip', name)?.atMs ?? 0;
+      const nodes = others.map(({ node }) => node);
+      const remedy = `see sluice history ${name}`;
+      problems.push({ kind: UNRELEASED, ...about, cause, remedy, nodes, sinceMs });
+      continue;
+    }
+    // A text on the page must not name a time that passes.
+    for (const { address, reason } of addressReports(snapshot, egressIP, Infinity)) {
+      const status = statuses.get(address);
+      if (status === undefined || isFine(status)) continue;
+      const kind = kindFor(status);
+      problems.push({
+        kind,
+        ...about,
+        address,
+        cause: `${address} of ${name}: ${reason}`,
+        remedy: `see sluice why ${name} ${address}`,
+        nodes: [...new Set([status.decided, status.actual])].filter((node) => node !== ''),
+        ...(kind.passes && { sinceMs: status.decidedMs }),
+      });
+    }
+  }
+  return problems;
+}

@@ -1,0 +1,69 @@
+/** Nodes that cannot host addresses, that are about to go down, or that are hard to probe. */
+import { count } from '../../core/sentences.ts';
+import { impairedNodes, maintenanceOf } from '../nodes.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { isHostSilent } from '../status.ts';
+import { labelReports } from '../why/assist.ts';
+import type { Kind, Problem } from './problem.ts';
+
+const kindOf = (reason: string, state: string, more: Partial<Kind> = {}): Kind => ({
+  reason,
+  severity: 'warning',
+  topic: 'NODES',
+  headline: (number) => `${count(number, 'node')} ${state}`,
+  ...more,
+});
+
+const DOWN = kindOf('NodeDown', 'down', { disablesNode: true });
+const UNUSABLE = kindOf('NodeUnusable', 'not usable', { disablesNode: true });
+const UNDECIDED = kindOf('NodeNotConfirmed', 'not confirmed', { disablesNode: true, passes: true });
+const CORDONED = kindOf('CordonedWithAddresses', 'cordoned with addresses');
+const DRAINING = kindOf('DrainNotFinished', 'not drained yet');
+const HOST_SILENT = kindOf('HostSilent', 'slow to probe', { topic: 'PROBER' });
+const RELABELLED = kindOf('LabelSteered', 'out of service', { topic: 'ASSIST', passes: true });
+const LABEL_FAILS = kindOf('LabelFails', 'with the wrong label', {
+  topic: 'ASSIST',
+  severity: 'problem',
+});
+
+const about = (kind: Kind, node: string, cause: string, remedy?: string): Problem => ({
+  kind,
+  object: `node/${node}`,
+  nodes: [node],
+  cause,
+  ...(remedy !== undefined && { remedy }),
+});
+
+export const nodeProblems = (snapshot: Snapshot): readonly Problem[] => [
+  ...conditionProblems(snapshot),
+  ...maintenanceProblems(snapshot),
+  ...probeProblems(snapshot),
+  ...labelReports(snapshot).map(({ node, text, fine }) =>
+    about(fine ? RELABELLED : LABEL_FAILS, node, text),
+  ),
+];
+
+function conditionProblems(snapshot: Snapshot): readonly Problem[] {
+  return impairedNodes(snapshot).map(({ node, condition, problem }) => {
+    const isDown = ['not ready', 'unreachable', 'gone'].includes(condition);
+    const isOpen = condition === 'not probed yet' || condition === 'not answering';
+    return about(isDown ? DOWN : isOpen ? UNDECIDED : UNUSABLE, node, `${node} ${problem}`);
+  });
+}
+
+function maintenanceProblems(snapshot: Snapshot): readonly Problem[] {
+  return maintenanceOf(snapshot).map(({ node, state, addresses }) => {
+    const cause = `${node} is ${state}, but still has ${count(addresses, 'address', 'addresses')}`;
+    const remedy = `run sluice drain ${node}, or set SLUICE_DRAIN_ON=cordon`;
+    return state === 'drained'
+      ? about(DRAINING, node, cause)
+      : about(CORDONED, node, `${cause}: a cordon moves no address`, remedy);
+  });
+}
+
+const probeProblems = (snapshot: Snapshot): readonly Problem[] =>
+  [...snapshot.assigner.nodes.keys()]
+    .filter((node) => isHostSilent(snapshot, node))
+    .map((node) =>
+      about(HOST_SILENT, node, `cannot reach the host of ${node}: a failure takes 10 s to detect`),
+    );

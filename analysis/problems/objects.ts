@@ -1,0 +1,54 @@
+/** EgressIPs whose selectors are doubtful, or that hinder the cluster manager of OVN-Kubernetes. */
+import { count } from '../../core/sentences.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { builtInProblems } from '../why/built-in.ts';
+import { selectionReportOf } from '../why/selections.ts';
+import type { Kind, Problem } from './problem.ts';
+
+const selectorKind = (reason: string): Kind => ({
+  reason,
+  severity: 'warning',
+  topic: 'SELECTORS',
+  headline: (number) => `${count(number, 'EgressIP')} with doubtful selectors`,
+  ...(reason === 'OverlappingSelectors' && { isUnsafe: true }),
+});
+
+const UNCHECKED: Kind = {
+  ...selectorKind('SelectorsNotChecked'),
+  headline: () => 'selectors not checked',
+};
+
+export function selectorProblems(snapshot: Snapshot): readonly Problem[] {
+  const names = [...snapshot.assigner.egressIPs.keys()];
+  const { warnings, unchecked } = selectionReportOf(snapshot, names);
+  const found = warnings.map(
+    ({ egressIP, reason, message }): Problem => ({
+      kind: selectorKind(reason),
+      object: `egressip/${egressIP}`,
+      egressIPs: [egressIP],
+      cause: `${egressIP} ${message}`,
+      remedy: 'correct the selectors, or the labels of the namespaces',
+    }),
+  );
+  if (unchecked === '') return found;
+  const [cause, remedy] = [`not checked: ${unchecked}`, 'see sluice check'];
+  const whole = { kind: UNCHECKED, object: 'component/watcher', egressIPs: names, cause, remedy };
+  return [...found, whole];
+}
+
+export const managerProblems = (snapshot: Snapshot, nowMs: number): readonly Problem[] =>
+  builtInProblems(snapshot, nowMs).map(({ reason, state, egressIPs, detail, advice }) => ({
+    kind: {
+      reason,
+      severity: state,
+      topic: 'BUILT-IN',
+      headline: () =>
+        egressIPs.length === 0
+          ? 'the cluster manager of OVN-Kubernetes does not work'
+          : 'marks are missing or wrong',
+    },
+    object: egressIPs.length === 0 ? 'component/cluster-manager' : `egressip/${egressIPs[0]}`,
+    egressIPs,
+    cause: detail,
+    remedy: advice,
+  }));

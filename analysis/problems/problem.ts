@@ -1,0 +1,53 @@
+/** What a problem is, and what each kind of problem means for the verdict. */
+import type { Snapshot } from '../snapshot.ts';
+
+/** A problem gives exit code 1 and a red headline. A warning does not. */
+export type Severity = 'problem' | 'warning';
+
+/** The first word of its line in `sluice status`. */
+export type Topic =
+  | 'CLUSTER'
+  | 'ADDRESSES'
+  | 'ASSIST'
+  | 'BUILT-IN'
+  | 'NODES'
+  | 'PROBER'
+  | 'SELECTORS'
+  | 'BGP';
+
+export interface Kind {
+  /** One word in CamelCase, for programs. */
+  readonly reason: string;
+  readonly severity: Severity;
+  readonly topic: Topic;
+  /** For the headline of the page, given how many there are: `2 nodes down`. */
+  readonly headline: (number: number) => string;
+  /** It is a step of an ordinary change and ends by itself, so a plan does not report it. */
+  readonly passes?: true;
+  /** A node cannot do its work. A question about that node fails, even if this is a warning. */
+  readonly disablesNode?: true;
+  /** The log may be wrong about any object, so each question fails. */
+  readonly concernsAll?: true;
+  /** A plan that causes it is not safe, even if it is a warning or its object is new. */
+  readonly isUnsafe?: true;
+}
+
+export interface Problem {
+  readonly kind: Kind;
+  /** `egressip/web`, `node/worker-1`, `component/watcher`. */
+  readonly object: string;
+  /** The egress IP, or the neighbor of a session; absent = the whole object. */
+  readonly address?: string;
+  /** A sentence that names the object, without a full stop. */
+  readonly cause: string;
+  /** What a person can do: half a sentence that begins with a verb; absent = ask `why`. */
+  readonly remedy?: string;
+  /** The EgressIPs and nodes that it concerns, for commands that are asked about some. */
+  readonly egressIPs?: readonly string[];
+  readonly nodes?: readonly string[];
+  /** In milliseconds since 1970; absent = not known. */
+  readonly sinceMs?: number;
+}
+
+/** Finds the problems of one topic. */
+export type Source = (snapshot: Snapshot, nowMs: number) => readonly Problem[];

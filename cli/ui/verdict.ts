@@ -1,0 +1,23 @@
+/** The headline of the page and its list "Needs attention", from the list of problems. */
+import { GRACE_MS } from '../../analysis/account.ts';
+import { headlineOf, isWell, type Problem, problemRecord } from '../../analysis/problems.ts';
+import type { VerdictUpdate } from './wire.ts';
+
+/** The page gets no more entries than this. */
+const MOST_PROBLEMS = 1_000;
+
+export function verdictFor(problems: readonly Problem[], nowMs: number): VerdictUpdate {
+  // A step of an ordinary move is in the headline at once, and in the list only when it lasts.
+  const lasting = problems.filter(
+    ({ kind, sinceMs = 0 }) => !kind.passes || nowMs - sinceMs >= GRACE_MS,
+  );
+  return {
+    fine: isWell(problems),
+    headline: headlineOf(problems),
+    count: lasting.length,
+    problems: lasting.slice(0, MOST_PROBLEMS).map((one) => ({
+      ...problemRecord(one),
+      ...(one.sinceMs !== undefined && { sinceMs: one.sinceMs }),
+    })),
+  };
+}
