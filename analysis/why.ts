@@ -24,10 +24,12 @@ import {
   stateOf,
 } from './why/address-state.ts';
 import { type Choice, choiceOf } from './why/choice.ts';
+import { type NodeWarning, nodeWarnings } from './why/mismatches.ts';
 import { neededTogether, remediesFor, type Remedy } from './why/remedies.ts';
 import { correctSelector, type SelectorCorrection } from './why/selector-typo.ts';
 
 export * from './why/address-periods.ts';
+export * from './why/mismatches.ts';
 export * from './why/pods.ts';
 export * from './why/selections.ts';
 export type { Choice, Remedy, SelectorCorrection };
@@ -86,6 +88,8 @@ export interface Explanation {
   readonly choice: Choice | undefined;
   /** The node that the assigner will choose next ('' = none); undefined = the address stays. */
   readonly soon: string | undefined;
+  /** The nodes whose own lists say something else about the address. */
+  readonly nodeWarnings: readonly NodeWarning[];
 }
 
 /** The addresses of each existing EgressIP, in the order of its spec. */
@@ -125,6 +129,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     hindrance: hindranceOf(assigner, egressIP),
     choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
     soon,
+    nodeWarnings: nodeWarnings(snapshot, address),
   };
 }
 

@@ -14,6 +14,10 @@ export const TRANSIT_IFADDR = 'k8s.ovn.org/node-transit-switch-port-ifaddr';
 export const MASQUERADE_SUBNET = 'k8s.ovn.org/node-masquerade-subnet';
 export const EGRESS_IPCONFIG = 'cloud.network.openshift.io/egress-ipconfig';
 
+/** On a Node: the egress IPs that `ovnkube-node` has configured. No fact contains them (ADR 72). */
+export const BRIDGE_EGRESS_IPS: string = 'k8s.ovn.org/bridge-egress-ips';
+export const SECONDARY_EGRESS_IPS: string = 'k8s.ovn.org/secondary-host-egress-ips';
+
 /** On a Node: `true` moves its addresses away while it still works. */
 export const DRAIN = 'sluice.dev/drain';
 
@@ -103,3 +107,29 @@ export const isOptedIn = ({
   readonly labels: Labels;
   readonly uid: string;
 }): boolean => labels[NETWORK_REF] === uid;
+
+// The packet mark of an EgressIP (rule E17).
+
+export const FIRST_MARK: number = 50_000;
+export const LAST_VALID: number = 55_000;
+
+/** The mark in an annotation, or undefined if it is invalid. */
+export function readMark(text: string): number | undefined {
+  if (!/^\d{1,9}$/.test(text)) return undefined;
+  const mark = Number(text);
+  return mark >= FIRST_MARK && mark <= LAST_VALID ? mark : undefined;
+}
+
+interface Marked {
+  readonly annotations: Labels;
+}
+
+export const markOf = ({ annotations }: Marked): number | undefined =>
+  readMark(annotations[EGRESSIP_MARK] ?? '');
+
+/** Each valid mark that several EgressIPs have, with these EgressIPs. */
+export function sharedMarks<T extends Marked>(all: readonly T[]): readonly [number, T[]][] {
+  return [...Map.groupBy(all, markOf)].flatMap(([mark, sharing]): [number, T[]][] =>
+    mark === undefined || sharing.length < 2 ? [] : [[mark, sharing]],
+  );
+}

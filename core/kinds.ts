@@ -71,12 +71,15 @@ export const withFrrIn = (namespace: string, usual: Kind): Kind =>
 /** Which pods the EgressIPs select. No decision depends on these. */
 export const selectionTopics = ['namespacelabels', 'namespacelist', 'selection'] as const;
 
+/** Only people need these, so the assigner does not read them. */
+export const advisoryTopics = [...selectionTopics, 'mismatch'] as const;
+
 /** What else the log has events about. */
 const otherTopics = [
   ...(['probe', 'prober', 'sync', 'kind', 'installation', 'clusternetworks'] as const),
   ...(['neighbors', 'routeservers', 'routeserverpeers', 'peer'] as const),
   ...(['interface', 'sourcedestcheck'] as const),
-  ...selectionTopics,
+  ...advisoryTopics,
 ] as const;
 
 export type TopicKind =
@@ -102,7 +105,7 @@ export const topicKinds: ReadonlyMap<string, TopicKind> = new Map([
 
 /** Some events about an object are on topics of another kind. */
 const related: Partial<Record<TopicKind, readonly TopicKind[]>> = {
-  node: ['probe', 'interface', 'sourcedestcheck'],
+  node: ['probe', 'mismatch', 'interface', 'sourcedestcheck'],
   namespace: ['namespacelabels'],
   // The peers that AWS lists for an endpoint, and what aws-sync does with each of them.
   peer: ['routeserverpeers'],

@@ -9,6 +9,7 @@ import {
   parseCidr,
 } from './address.ts';
 import {
+  BRIDGE_EGRESS_IPS,
   DRAIN,
   EGRESS_ASSIGNABLE,
   GATEWAY_CONFIG,
@@ -17,6 +18,7 @@ import {
   NODE_SUBNETS,
   PRIMARY_IFADDR,
   REMOVED_LABEL,
+  SECONDARY_EGRESS_IPS,
 } from './annotations.ts';
 import { isObject, listOf, parseJson, property, textOf } from './json.ts';
 import { omittedCount } from './limits.ts';
@@ -195,4 +197,32 @@ export function labelsWithRemoved(node: {
 }): Labels {
   const removed = node.annotations[REMOVED_LABEL];
   return removed === undefined ? node.labels : { [EGRESS_ASSIGNABLE]: removed, ...node.labels };
+}
+
+/** The egress IPs that `ovnkube-node` has configured, canonical. Undefined = unknown. */
+export interface EgressIPLists {
+  /** On the primary network. It is kept only with network segmentation. */
+  readonly bridge: readonly string[] | undefined;
+  readonly secondary: readonly string[] | undefined;
+}
+
+/** These two of a node's annotations. Kubernetes limits all of them together to 256 KiB. */
+export function egressIPListTexts(annotations: unknown): Labels {
+  const texts: Record<string, string> = {};
+  for (const key of [BRIDGE_EGRESS_IPS, SECONDARY_EGRESS_IPS]) {
+    const text = property(annotations, key);
+    if (typeof text === 'string') texts[key] = text;
+  }
+  return texts;
+}
+
+/** `["203.0.113.10"]`. A list that is missing or invalid is unknown. */
+export function egressIPLists(annotations: Labels): EgressIPLists {
+  const read = (key: string): readonly string[] | undefined => {
+    const { value } = parseAnnotation(annotations, key);
+    if (!Array.isArray(value)) return undefined;
+    const addresses = value.flatMap((text) => parseAddress(textOf(text))?.text ?? []);
+    return addresses.length === value.length ? addresses : undefined;
+  };
+  return { bridge: read(BRIDGE_EGRESS_IPS), secondary: read(SECONDARY_EGRESS_IPS) };
 }

@@ -1,11 +1,10 @@
 /** Who fails over, and what keeps the cluster manager of OVN-Kubernetes from working. */
 import { parseAddress } from '../../core/address.ts';
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
+import { EGRESSIP_MARK, readMark, sharedMarks } from '../../core/annotations.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import type { WayReported } from '../../core/events/outcome.ts';
 import { list } from '../../core/sentences.ts';
 import { type Failover, failoverOf, rolesOf, wayOf } from '../../core/ways.ts';
-import { readMark } from '../../services/assigner/state/marks.ts';
 import type { Snapshot } from '../snapshot.ts';
 
 export interface BuiltInProblem {
@@ -72,14 +71,12 @@ const markText = ({ annotations }: EgressIP): string | undefined => annotations[
 const namesOf = (some: readonly EgressIP[]): readonly string[] => some.map(({ name }) => name);
 
 function duplicateMarks(all: readonly EgressIP[]): readonly BuiltInProblem[] {
-  const byMark = Map.groupBy(all, (one) => readMark(markText(one) ?? ''));
-  return [...byMark].flatMap(([mark, sharing]): readonly BuiltInProblem[] => {
-    if (mark === undefined || sharing.length < 2) return [];
+  return sharedMarks(all).map(([mark, sharing]): BuiltInProblem => {
     const egressIPs = namesOf(sharing.toSorted((a, b) => a.createdMs - b.createdMs));
     const detail = `${list(egressIPs)} share the mark ${mark}, so the cluster manager cannot start`;
     const newer = list(egressIPs.slice(1));
     const advice = `delete ${newer}, and create it again when the cluster manager runs ${PAGE}`;
-    return [{ reason: 'DuplicateMark', state: 'problem', egressIPs, detail, advice }];
+    return { reason: 'DuplicateMark', state: 'problem', egressIPs, detail, advice };
   });
 }
 

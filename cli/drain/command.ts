@@ -12,12 +12,13 @@ export const drain = (terminal: Terminal): CommandSpec => ({
   description:
     'Sets the annotation sluice.dev/drain on the node, with your own rights. Its addresses then ' +
     'move to other nodes, one time each; an address that no other node can host stays. With ' +
-    '--wait, exit code 0 means that every address has another node, and 1 that some had none ' +
-    'when the time was over. In assist it says why a node keeps its label, and fails at once ' +
+    '--wait, exit code 0 means that every address has another node and that this node, unless it ' +
+    'is dead, no longer lists any; 1 means that the time was over before. ' +
+    'In assist it says why a node keeps its label, and fails at once ' +
     'if an address cannot be moved. Only drain and run change the cluster.',
   operands: [['<node>', 'name of the node']],
   options: [
-    { flags: '--wait', description: 'wait until every address is on another node' },
+    { flags: '--wait', description: 'wait until every address has left the node' },
     { flags: '--timeout <time>', description: 'how long to wait: 90s, 10m', initial: '5m' },
     { flags: '--undo', description: 'allow addresses on the node again; none moves back' },
     { flags: '--kubeconfig <file>', description: 'the cluster; default: as for kubectl' },

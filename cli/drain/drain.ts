@@ -1,6 +1,7 @@
 /** `sluice drain`: annotates a node, and waits until its addresses are on other nodes. */
 import { type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { egressIPOf } from '../../analysis/plan.ts';
+import { canonicalAddress } from '../../core/address.ts';
 import { DRAIN, REMOVED_LABEL } from '../../core/annotations.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import { property } from '../../core/json.ts';
@@ -13,6 +14,7 @@ import { INTERRUPTED } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { type DrainedAddress, DrainProgress, type DrainState } from './progress.ts';
+import { awaitRelease } from './release.ts';
 import { type Verdict, Verdicts } from './verdicts.ts';
 
 interface DrainAsk {
@@ -100,9 +102,10 @@ async function waitFor(
   cluster: OpenCluster,
   progress: DrainProgress,
   verdicts: Verdicts,
-  { node, timeoutMs }: DrainAsk,
-  { out, signal, nowMs }: Terminal,
+  ask: DrainAsk,
+  terminal: Terminal,
 ): Promise<number> {
+  const [{ node, timeoutMs }, { out, signal, nowMs }] = [ask, terminal];
   const startMs = nowMs();
   const timeout = AbortSignal.timeout(timeoutMs);
   const egressIPs = new Map<string, EgressIP>();
@@ -137,13 +140,41 @@ async function waitFor(
   if (last.verdict?.hasFailed === true) throw failureOf(node, last.verdict);
   const name = printable(node);
   if (settled.signal.aborted) {
+    const requested = [...egressIPs.values()].flatMap(({ addresses }) => addresses);
+    const remark = await released(cluster, requested, timeout, ask, terminal);
     const took = age(nowMs() - startMs);
     out(`${name} is drained: ${count(state.moved, 'address', 'addresses')} moved in ${took}.\n`);
-    out(await remarksOn(cluster, node, state, signal));
+    out(`${remark}${await remarksOn(cluster, node, state, signal)}`);
     return exit.fine;
   }
-  if (signal.aborted) throw new Failure(INTERRUPTED, `interrupted; ${name} is still being drained`);
+  if (signal.aborted) throw interrupted(name);
   throw overdue(name, timeoutMs, state);
+}
+
+const interrupted = (name: string): Failure =>
+  new Failure(INTERRUPTED, `interrupted; ${name} is still being drained`);
+
+/** Waits for the node itself, and returns a remark or ''. Throws Failure if it keeps an address. */
+async function released(
+  cluster: OpenCluster,
+  requested: readonly string[],
+  timeout: AbortSignal,
+  { node, timeoutMs }: DrainAsk,
+  { out, signal }: Terminal,
+): Promise<string> {
+  const name = printable(node);
+  const addresses = new Set(requested.map(canonicalAddress));
+  const within = AbortSignal.any([signal, timeout]);
+  const { state, held } = await awaitRelease(cluster, node, addresses, within, (some) =>
+    out(`Waiting until ${name} has released ${list(some)}.\n`),
+  );
+  if (state === 'released') return '';
+  if (state === 'dead')
+    return `It is not Ready, so it cannot confirm that it has released ${list(held)}.\n`;
+  if (signal.aborted) throw interrupted(name);
+  const what = state === 'held' ? `it still holds ${list(held)}` : 'the cluster did not answer';
+  const problem = `${name} is not drained after ${age(timeoutMs)}; ${what}`;
+  throw new Failure(exit.notFine, problem, `See: sluice why node/${name}`);
 }
 
 async function remarksOn(

@@ -4,7 +4,7 @@ import type { Labels } from '../../core/annotations.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { count, list, printable } from '../../core/sentences.ts';
 import type { Pod } from './pod.ts';
-import { type Answer, headOf } from './text.ts';
+import { type Answer, headOf, warningLine } from './text.ts';
 
 /** An EgressIP that selects the pod, or pods of the namespace. */
 export interface Serving {
@@ -69,6 +69,7 @@ function servingLines({ name, selection, answers, more, fine }: Serving, nowMs: 
     '',
     `${name} (namespaces: ${namespaces.description}; pods: ${which})`,
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
+    ...answers.flatMap(({ nodeWarnings }) => nodeWarnings.map((one) => `  ${warningLine(one)}`)),
     ...(answers.length === 0 ? ['  It has no addresses in its spec.'] : []),
     ...(more > 0 ? [`  And ${count(more, 'more address', 'more addresses')}: --all`] : []),
     ...(fine ? [] : [`  See: sluice why ${name}`]),
@@ -112,6 +113,7 @@ export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
         node: own.status.actual,
         decidedNode: own.status.decided,
         summary: headOf(own, nowMs, false),
+        ...(own.nodeWarnings.length > 0 && { nodeWarnings: own.nodeWarnings }),
       })),
       ...(one.more > 0 && { moreAddresses: one.more }),
     })),

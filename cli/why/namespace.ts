@@ -157,7 +157,7 @@ async function complete(
   // Why an address has no node depends on all of them.
   const needsAll = nodes.size > 2 * MOST || statuses.some(({ decided }) => decided === '');
   const tokens = needsAll ? ['*'] : [...nodes].filter(isToken).map(token);
-  const filters = tokens.flatMap((one) => [`node.${one}`, `probe.${one}`]);
+  const filters = ['mismatch.*', ...tokens.flatMap((one) => [`node.${one}`, `probe.${one}`])];
   for (const fact of await readFacts(log, filters, signal)) snapshot.add(fact);
   return history;
 }

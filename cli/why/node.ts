@@ -4,6 +4,7 @@ import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
 import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
+import { type NodeWarning, nodeWarnings } from '../../analysis/why.ts';
 import { type StoredEvent } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
@@ -17,6 +18,7 @@ import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { type NodeHistory, nodeHistoryOf } from './node-history.ts';
 import type { WhyAsk } from './question.ts';
+import { warningsText } from './text.ts';
 
 /** Undefined where the question is about something else. */
 export function nodeTargetOf(target: string): string | undefined {
@@ -29,6 +31,7 @@ interface Answer extends NodeReport {
   readonly ifLost: readonly AddressChange[];
   /** Why the node may have died without a fact on the log, or ''. */
   readonly unconfirmed: string;
+  readonly nodeWarnings: readonly NodeWarning[];
   readonly history: NodeHistory;
   readonly events: readonly StoredEvent[];
 }
@@ -51,6 +54,7 @@ export async function whyNode(
     ...report,
     unconfirmed: terminal.unconfirmed || unconfirmedOf(snapshot),
     ifLost: changes.filter(({ from }) => from === name),
+    nodeWarnings: nodeWarnings(snapshot).filter((warning) => warning.node === name),
     history: histories.get(name) ?? {},
     events: await latestEvents(log, name, signal),
   };
@@ -68,7 +72,7 @@ async function latestEvents(
   signal: AbortSignal,
 ): Promise<readonly StoredEvent[]> {
   const events: StoredEvent[] = [];
-  for (const kind of ['node', 'probe']) {
+  for (const kind of ['node', 'probe', 'mismatch']) {
     const past = { streams: ['watcher'], filter: `${kind}.${token(name)}`, from: 'all' } as const;
     for await (const read of readToEnd(log, past, signal)) events.push(read);
   }
@@ -84,6 +88,7 @@ function textOf(answer: Answer, terminal: Terminal): string {
     : `${sessionsText(answer)} sessions established`;
   const bgp = sessions.length === 0 ? '' : `BGP: ${counted}.\n`;
   const label = answer.label === undefined ? '' : `${printable(answer.label.text)}.\n`;
+  const notes = `${notesOf(answer)}${warningsText(answer.nodeWarnings)}`;
   const rows = addresses.map(({ egressIP, address, unwritten }) => {
     const change = answer.ifLost.find((one) => one.address === address);
     return [egressIP, address, unwritten === 'leaving' ? 'lost with it' : change?.to || 'no node'];
@@ -93,7 +98,7 @@ function textOf(answer: Answer, terminal: Terminal): string {
     return [`  ${moment(atMs, nowMs)}`, `${kind}/${name}`, summary];
   });
   return [
-    `${printable(headOf(answer, nowMs))}\n${notesOf(answer)}${label}${bgp}`,
+    `${printable(headOf(answer, nowMs))}\n${notes}${label}${bgp}`,
     rows.length === 0 ? '' : table(['EGRESSIP', 'ADDRESS', 'IF THE NODE IS LOST'], rows),
     `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,
   ]

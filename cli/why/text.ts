@@ -6,6 +6,7 @@ import {
   type Explanation,
   isLeftOut,
   type NodeView,
+  type NodeWarning,
   type Remedy,
 } from '../../analysis/why.ts';
 import { topicOf } from '../../core/events/subject.ts';
@@ -31,7 +32,7 @@ export function textOf(answer: Answer, all: boolean, nowMs: number): string {
   const { nodes, causes } = answer;
   const isGrouped = nodes.length > MAX_ROWS && !all;
   const parts = [
-    `${printable(headOf(answer, nowMs))}\n`,
+    `${printable(headOf(answer, nowMs))}\n${warningsText(answer.nodeWarnings)}`,
     nodes.length === 0 ? '' : isGrouped ? groupTable(nodes) : nodeTable(answer, nowMs),
     [nextText(answer), adviceText(answer)].filter((line) => line !== '').join(''),
     causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,
@@ -74,6 +75,12 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   const chooser = answer.chosenBy === BUILT_IN ? ` ${BUILT_IN} chose this node.` : '';
   return `${where}${before}${event}.${choice}${chooser}${label}`;
 }
+
+export const warningLine = ({ message, advice }: NodeWarning): string =>
+  `Warning: ${message}. What to do: ${advice}.`;
+
+export const warningsText = (warnings: readonly NodeWarning[]): string =>
+  warnings.map((warning) => `${printable(warningLine(warning))}\n`).join('');
 
 /** The report on the label may give the hindrance as its reason. */
 function assistText({ label, hindrance }: Answer): string {
@@ -192,6 +199,7 @@ export function recordOf(answer: Answer, nowMs: number): object {
     ...(answer.hindrance !== '' && { hindrance: answer.hindrance }),
     ...(answer.choice !== undefined && { choice: answer.choice }),
     ...(soon !== undefined && { soon }),
+    ...(answer.nodeWarnings.length > 0 && { nodeWarnings: answer.nodeWarnings }),
     nodes: answer.nodes,
     ...(answer.correction !== undefined && { didYouMean: answer.correction.text }),
     neededTogether: answer.together.map(({ name, change }) => `${name} ${change}`),

@@ -40,6 +40,8 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
   NamespaceListObserved: 'watcher',
   SelectionObserved: 'watcher',
   SelectionForgotten: 'watcher',
+  MismatchObserved: 'watcher',
+  MismatchForgotten: 'watcher',
   MachineObserved: 'watcher',
   MachineDeleted: 'watcher',
   MachineDecided: 'aws-sync',

@@ -7,6 +7,7 @@ import type { DrainReason } from '../node-annotations.ts';
 import type { AwsFact } from './aws.ts';
 import type { BgpFact, ObservedCondition } from './bgp.ts';
 import type { MachineFact } from './machine.ts';
+import type { MismatchFact } from './mismatch.ts';
 import type { SelectionFact } from './selection.ts';
 import type { Beside } from '../ways.ts';
 
@@ -133,6 +134,7 @@ export type Fact =
   | AwsFact
   | MachineFact
   | SelectionFact
+  | MismatchFact
   | { readonly kind: 'NodeObserved'; readonly node: Node }
   | { readonly kind: 'NodeDeleted'; readonly name: string; readonly uid: string }
   | {

@@ -67,6 +67,9 @@ export function topicOf(event: Event): Topic {
     case 'SelectionForgotten':
     case 'SelectionPublished':
       return { kind: 'selection', name: event.name };
+    case 'MismatchObserved':
+    case 'MismatchForgotten':
+      return { kind: 'mismatch', name: event.name };
     case 'MachineObserved':
       return { kind: 'machine', name: event.machine.name };
     case 'MachineDeleted':

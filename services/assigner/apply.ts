@@ -1,12 +1,12 @@
 /** Applies an event of the log to the state. */
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
+import { EGRESSIP_MARK, readMark } from '../../core/annotations.ts';
 import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { EgressDecision, Reading, Refusal } from '../../core/events/decision.ts';
 import type { Cause, StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
-import { selectionTopics } from '../../core/kinds.ts';
+import { advisoryTopics } from '../../core/kinds.ts';
 import { compile } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
@@ -20,11 +20,10 @@ import {
   readSpec,
   type SelectorGroup,
 } from './state/entities.ts';
-import { readMark } from './state/marks.ts';
 import { readNode } from './state/read-node.ts';
 import type { State } from './state/state.ts';
 
-const ignored: ReadonlySet<string> = new Set(selectionTopics);
+const ignored: ReadonlySet<string> = new Set(advisoryTopics);
 
 export function apply(state: State, stored: StoredEvent): void {
   const cause: Cause = { stream: stored.stream, sequence: stored.sequence };

@@ -1,6 +1,6 @@
 /** Emits a fact for each difference between the observed cluster and the last facts on the log. */
 import type { NewEvent } from '../../core/events/event.ts';
-import type { BgpLimit, Fact } from '../../core/events/fact.ts';
+import type { BgpLimit, Fact, Node } from '../../core/events/fact.ts';
 import { same } from '../../core/json.ts';
 import { OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { list } from '../../core/sentences.ts';
@@ -36,7 +36,7 @@ export function decide(state: State): Output<Action> {
   }
   const more = state.dirty.size > 0;
   if (!more) events.push(...installationChange(state), ...syncedChange(state));
-  if (!more) events.push(...selectionChanges(state));
+  if (!more) events.push(...selectionChanges(state), ...mismatchChanges(state));
   return { events, actions: state.actions.splice(0), more, wakeAtMs: state.planWakeUp() };
 }
 
@@ -46,6 +46,7 @@ function topicChange(state: State, kind: string, name: string): NewEvent | undef
       checkProbing(state, name);
       return undefined;
     case 'probe':
+      state.mismatches.observeNode(name, state.nodes.objects.has(name));
       return reachabilityChange(state, name);
     case 'platform':
       return platformChange(state);
@@ -101,6 +102,7 @@ function updateSelectors(state: State, name: string): void {
   if (!state.egressIPs.listed) return;
   const egressIP = state.egressIPs.recalled(name, state.reported.get(`egressip/${name}`));
   state.selections.observeEgressIP(name, egressIP);
+  state.mismatches.observeEgressIP(name, egressIP);
   if (state.probes.selectors.update(name, egressIP)) state.checkAllNodes = true;
 }
 
@@ -207,6 +209,16 @@ function installationChange(state: State): readonly NewEvent[] {
 function selectionChanges(state: State): readonly NewEvent[] {
   if (!state.isListed) return [];
   return state.selections.next(state.nowMs).map((change) => ({ ...change, causes: [] }));
+}
+
+function mismatchChanges(state: State): readonly NewEvent[] {
+  if (!state.isListed) return [];
+  const living = (name: string): Node | undefined => {
+    const node = state.nodes.objects.get(name);
+    const isSilent = state.reportedReachability(name, node?.uid ?? '')?.reachable === false;
+    return node?.ready === true && !isSilent ? node : undefined;
+  };
+  return state.mismatches.next(state.nowMs, living).map((change) => ({ ...change, causes: [] }));
 }
 
 function clusterNetworksChange(state: State): NewEvent | undefined {

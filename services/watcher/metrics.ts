@@ -1,6 +1,6 @@
 /** The metrics of the watcher: how many nodes it probes, and what it found. */
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
-import type { EgressIP } from '../../core/events/fact.ts';
+import { mismatchReasons } from '../../core/events/mismatch.ts';
+import { sharedMarks } from '../../core/annotations.ts';
 import { isSelectorHidden } from '../../core/selector.ts';
 import type { Metric } from '../../core/service.ts';
 import { rolesOf } from '../../core/ways.ts';
@@ -28,7 +28,7 @@ export function* watcherMetrics(state: State): Generator<Metric> {
   yield gauge(
     'egressip_duplicate_marks',
     'Packet marks that more than one EgressIP has. The cluster manager cannot start with one.',
-    duplicateMarks(egressIPs),
+    sharedMarks(egressIPs).length,
   );
   yield gauge(
     'egressip_selectors_hidden',
@@ -38,11 +38,9 @@ export function* watcherMetrics(state: State): Generator<Metric> {
       ? 0
       : egressIPs.filter(isSelectorHidden).length,
   );
-}
-
-function duplicateMarks(egressIPs: readonly EgressIP[]): number {
-  const marks = egressIPs.flatMap(({ annotations }) => annotations[EGRESSIP_MARK] ?? []);
-  const byMark = Map.groupBy(marks, Number);
-  byMark.delete(Number.NaN);
-  return [...byMark.values()].filter(({ length }) => length > 1).length;
+  for (const reason of mismatchReasons) {
+    const help = "Addresses for which a node's own list has differed from the status for 30 s.";
+    const metric = gauge('node_address_mismatches', help, state.mismatches.count(reason));
+    yield { ...metric, labels: { reason } };
+  }
 }

@@ -28,6 +28,7 @@ export function observe(state: State, input: Input): void {
 function observeWatch(state: State, event: WatchEvent): void {
   state.installation.observe(event);
   state.selections.observe(event);
+  state.mismatches.observe(event);
   if (event.collection === INFRASTRUCTURES) {
     const { platform, infrastructureName } = state;
     const reported = state.reportedPlatform();

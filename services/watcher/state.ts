@@ -3,6 +3,7 @@ import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { Fact, Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
+import { Mismatches } from './mismatches/mismatches.ts';
 import { ObjectCache } from './objects/cache.ts';
 import { ClusterNetworks } from './objects/cluster-networks.ts';
 import { Installation } from './objects/installation.ts';
@@ -34,6 +35,7 @@ export class State {
   readonly clusterNetworks = new ClusterNetworks();
   readonly successor = new Successor();
   readonly selections = new Selections();
+  readonly mismatches = new Mismatches();
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);
   readonly cloudConfigs = new ObjectCache(cloudConfigKind);
@@ -103,7 +105,12 @@ export class State {
 
   /** Infinity = no node is probed, and nothing else waits. */
   planWakeUp(): number {
-    this.#wakeAtMs = Math.min(this.#nowMs + this.probes.idleMs, this.selections.wakeAtMs);
+    const { probes, selections, mismatches } = this;
+    this.#wakeAtMs = Math.min(
+      this.#nowMs + probes.idleMs,
+      selections.wakeAtMs,
+      mismatches.wakeAtMs,
+    );
     return this.#wakeAtMs;
   }
 

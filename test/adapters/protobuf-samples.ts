@@ -243,6 +243,13 @@ function egress(values: Values) {
     MachineDeleted: { name: 'm', uid: 'u' },
     MachineDecided: { name: 'm', uid: 'u', hook: true },
     WayReported: { way: 'ask', mode: 'enforce', held: true, builtIn: 'runs' } as const,
+    MismatchObserved: {
+      name: 'n',
+      uid: 'u',
+      mismatches: [{ reason: 'StillHeld', address: '10.0.0.1' } as const],
+      more: 2,
+    },
+    MismatchForgotten: { name: 'n' },
   };
 }
 

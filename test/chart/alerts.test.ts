@@ -60,6 +60,8 @@ const well: readonly Series[] = [
   of('publisher', 'sluice_node_label_conflicts', '0x120'),
   of('watcher', 'sluice_egressip_duplicate_marks', '0x120'),
   of('watcher', 'sluice_egressip_selectors_hidden', '0x120'),
+  of('watcher', 'sluice_node_address_mismatches', '0x120', 'reason="StillHeld"'),
+  of('watcher', 'sluice_node_address_mismatches', '2x120', 'reason="NotInUse"'),
   of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="repair"'),
   of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="confirmation"'),
   of('bgp', 'sluice_bgp_sessions_desired', '4x120', 'zone="a"'),
@@ -97,6 +99,9 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
   SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
   SluiceDuplicateMarks: [of('watcher', 'sluice_egressip_duplicate_marks', '1x120')],
+  SluiceNodeDiffers: [
+    of('watcher', 'sluice_node_address_mismatches', '1x120', 'reason="StillHeld"'),
+  ],
   SluiceSelectorsHidden: [of('watcher', 'sluice_egressip_selectors_hidden', '3x120')],
   SluiceWritesStopped: [of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="repair"')],
   SluiceAwaitsConfirmation: [

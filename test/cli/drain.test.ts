@@ -92,6 +92,41 @@ describe('sluice drain', () => {
     assert.match(here.screen.text(), /a node joins\.\nworker-1 is drained: 1 address moved/);
   });
 
+  const holding = ({ cluster }: Site, addresses: readonly string[], ready = 'True'): void => {
+    const annotations = { 'k8s.ovn.org/bridge-egress-ips': JSON.stringify(addresses) };
+    const status = { conditions: [{ type: 'Ready', status: ready }] };
+    cluster.set(NODES, 'worker-1', { metadata: { name: 'worker-1', annotations }, status });
+  };
+
+  for (const [end, remark] of [
+    ['has released the address', /in 0s\.\n$/],
+    ['is dead', /It is not Ready, so it cannot confirm that it has released 10\.0\.0\.1\.\n$/],
+  ] as const)
+    it(`waits until the node ${end}`, async () => {
+      const here = site();
+      holding(here, ['10.0.0.1']);
+      here.cluster.onServed = ({ request }) => {
+        if (request.method === 'PATCH')
+          setTimeout(() => here.place('web', '10.0.0.1@worker-3'), STEP_MS);
+        if (!here.screen.text().includes('Waiting until worker-1 has released 10.0.0.1.')) return;
+        here.cluster.onServed = () => undefined;
+        // No EgressIP asks for the second address, so no drain would remove it.
+        if (end === 'is dead') holding(here, ['10.0.0.1'], 'Unknown');
+        else holding(here, ['10.0.0.9']);
+      };
+      assert.equal(await here.run(), 0);
+      assert.match(here.screen.text(), /Waiting until .*\nworker-1 is drained: 1 address moved/);
+      assert.match(here.screen.text(), remark);
+    });
+
+  it('fails if the node keeps an address that had left it before the command', async () => {
+    const here = site();
+    holding(here, ['10.0.0.1']);
+    here.place('web', '10.0.0.1@worker-3');
+    const message = /is not drained after 2s; it still holds 10\.0\.0\.1\. See: sluice why node/;
+    await assert.rejects(here.run({ timeoutMs: 2_000 }), { exitCode: 1, message });
+  });
+
   it('annotates the node and waits until every address is on another one', async () => {
     const here = site();
     onDrain(here, () => {

@@ -13,7 +13,8 @@ import { tail } from '../../cli/tail/tail.ts';
 import { podIn } from '../../cli/why/pod.ts';
 import { why } from '../../cli/why/why.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
-import { EGRESSIPS, EVENTS } from '../../core/kinds.ts';
+import { property } from '../../core/json.ts';
+import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { namespaceObject, tenantEgressIP } from '../cluster/tenants.ts';
 import { logOf, screenAt } from './stage.ts';
@@ -84,6 +85,28 @@ describe('pods, namespaces and addresses', () => {
     assert.match(await historyOf('worker-1'), /^1 .*Did you mean node\/worker-1/);
     await site.namespace('mail', {});
     assert.match(await whyOf('mail'), /^1 "mail" is a namespace.* sluice why namespace\/mail$/);
+  });
+
+  const annotate = (name: string, more: object): Promise<void> => {
+    const node = site.cluster.get(NODES, name)!;
+    const annotations = { ...(property(node, 'metadata', 'annotations') as object), ...more };
+    site.cluster.set(NODES, name, { ...node, metadata: { ...node.metadata, annotations } });
+    return site.pass(40_000);
+  };
+
+  it('warns of a node whose own list differs, and moves nothing', async () => {
+    const from = site.events.length;
+    await annotate('worker-1', { 'k8s.ovn.org/bridge-egress-ips': '[]' });
+    await annotate('worker-2', { 'k8s.ovn.org/bridge-egress-ips': `["${SHOP}","203.0.113.200"]` });
+    const kinds = site.events.slice(from).map(({ event }) => event.kind);
+    assert.deepEqual(kinds, ['MismatchObserved', 'MismatchObserved']);
+    const both = /^0 [^]*Warning: worker-1 has not taken up .*\n *Warning: worker-2 still holds/;
+    for (const answer of [await whyOf('shop'), await whyPod({})]) assert.match(answer, both);
+    assert.doesNotMatch(await whyOf('bank'), /Warning/);
+    assert.match(await whyOf('node/worker-2'), /Warning: worker-2 still holds 203\.0\.113\.100,/);
+    assert.match(await historyOf('node/worker-2'), /mismatch\/worker-2 +still holds/);
+    const { egressIPs } = JSON.parse((await whyPod({}, 'json')).slice(2));
+    assert.equal(egressIPs[0].addresses[0].nodeWarnings[1].reason, 'StillHeld');
   });
 
   it('says which pods OVN-Kubernetes skips', async () => {

@@ -1,12 +1,7 @@
 /** The table of packet marks in a vectors file (rule E17). */
 import { listOf, property, textOf } from '../../core/json.ts';
-import {
-  FIRST_MARK,
-  LAST_GIVEN,
-  LAST_VALID,
-  Marks,
-  readMark,
-} from '../../services/assigner/state/marks.ts';
+import { FIRST_MARK, LAST_VALID, readMark } from '../../core/annotations.ts';
+import { LAST_GIVEN, Marks } from '../../services/assigner/state/marks.ts';
 
 interface Compared {
   readonly want: unknown;

@@ -1,7 +1,6 @@
 /** The Kubernetes objects that a vector describes. */
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
+import { EGRESSIP_MARK, LAST_VALID } from '../../core/annotations.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { LAST_VALID } from '../../services/assigner/state/marks.ts';
 import type { Item, Vector, VectorEgressIP, VectorNode } from './format.ts';
 
 export function nodeObject({ name, labels, annotations, ready }: VectorNode): JsonObject {

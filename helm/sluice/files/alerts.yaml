@@ -128,6 +128,14 @@
   description: >-
     With its EgressIP controller on, the whole cluster manager of OVN-Kubernetes fails at its next
     start. `sluice status` names the EgressIP to delete.
+- alert: SluiceNodeDiffers
+  expr: max by (namespace, reason) (sluice_node_address_mismatches{reason!="NotInUse",SCOPE}) > 0
+  for: 1m
+  severity: warning
+  summary: "Nodes do not follow the statuses of EgressIPs ({{ $labels.reason }}: {{ $value }} addresses)"
+  description: >-
+    A node has not taken up an egress IP, or still holds one that has left it. `sluice status` names
+    the node; read the log of its ovnkube-node.
 - alert: SluiceSelectorsHidden
   expr: max by (namespace) (sluice_egressip_selectors_hidden{SCOPE}) > 0
   for: 1m

@@ -1,5 +1,5 @@
 /** Emits what changed: the decision on an EgressIP, with its reasons. */
-import { EGRESSIP_MARK } from '../../../core/annotations.ts';
+import { EGRESSIP_MARK, readMark } from '../../../core/annotations.ts';
 import type { Decision, Placement, ProblemReason, Refusal } from '../../../core/events/decision.ts';
 import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
@@ -9,7 +9,6 @@ import { describeHostConflicts, describeOtherRequesters } from '../placement/own
 import { describeReserved } from '../placement/taken.ts';
 import { observeUnanswered } from '../state/cloud.ts';
 import type { Decided, EgressIPState } from '../state/entities.ts';
-import { readMark } from '../state/marks.ts';
 import { describeHiddenSelector } from '../state/policy.ts';
 import type { State } from '../state/state.ts';
 import {

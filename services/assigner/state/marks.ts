@@ -1,16 +1,8 @@
 /** The packet marks of EgressIPs: each gets the next free one after the last given (rule E17). */
+import { FIRST_MARK } from '../../../core/annotations.ts';
 
-export const FIRST_MARK = 50_000;
 /** 55000 is never given, but valid on an object. */
 export const LAST_GIVEN = 54_999;
-export const LAST_VALID = 55_000;
-
-/** The mark in an annotation, or undefined if it is invalid. */
-export function readMark(text: string): number | undefined {
-  if (!/^\d{1,9}$/.test(text)) return undefined;
-  const mark = Number(text);
-  return mark >= FIRST_MARK && mark <= LAST_VALID ? mark : undefined;
-}
 
 export class Marks {
   readonly #owners = new Map<number, string>();
