@@ -87,8 +87,15 @@ export function inventory({ routers }: Plan, selector: Labels): Condition {
 }
 
 /** Lists the router nodes without an endpoint in their subnet. */
-export function coverage({ uncovered }: Plan): Condition {
+export function coverage({ uncovered }: Plan, traits: Traits, discovery: Condition): Condition {
   const type = 'ZonesCovered';
+  const { isZonal, server } = traits;
+  // Without zones, all nodes have the same endpoints, and the discovery says why there are none.
+  if (!isZonal && (uncovered.length > 0 || discovery.status !== 'True')) {
+    const message = `no address of the ${server} is known`;
+    return { type, status: 'Unknown', reason: 'NotDiscovered', message };
+  }
+  if (!isZonal) return condition(type, true, 'Covered', `the ${server} serves all zones`);
   if (uncovered.length === 0)
     return condition(type, true, 'Covered', 'every router node has an endpoint in its subnet');
   return condition(type, false, 'ZonesUncovered', list(uncovered.map(uncoveredText), 10));
@@ -155,6 +162,12 @@ export function notDiscovered(state: State, missing: string): Condition {
   return { type: TYPE, status: 'Unknown', reason: 'Discovering', message };
 }
 
+const placeWords: Readonly<Record<Traits['cloud'], string>> = {
+  aws: 'the region and the account',
+  azure: 'the name, the resource group and the subscription',
+  gcp: 'the name, the region and the project',
+};
+
 export function discovered(
   state: State,
   scope: AwsScope,
@@ -183,7 +196,7 @@ export function discovered(
       reason: state.config?.api !== undefined && isAws ? 'RouteServerNotFound' : DISCOVERY_FAILED,
       message:
         `not found in ${placeText(scope.region)}: ${list(missing, 10)}; ` +
-        `check the region and the account of the ${region.traits.server}`,
+        `check ${placeWords[region.traits.cloud]} of the ${region.traits.server}`,
     };
   return found(scope, region, plan, state.config?.livenessDetection === 'bfd');
 }

@@ -126,7 +126,7 @@ function conditionsOf(
     first,
     reconciled(state, items, wasReconciled),
     inventory(plan, selector),
-    coverage(plan),
+    coverage(plan, region.traits, first),
   ];
 }
 

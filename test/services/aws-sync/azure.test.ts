@@ -226,6 +226,8 @@ describe('aws-sync on Azure', () => {
     bench.azure.exists = false;
     await bench.run(2 * MINUTE);
     assert.match(message(bench, DISCOVERED), /^not found in resource group net of subscription/);
+    assert.match(message(bench, DISCOVERED), /check the name, the resource group and the subscr/);
+    assert.equal(message(bench, 'ZonesCovered'), 'no address of the Route Server is known');
     bench.edit({ deleting: true });
     await bench.until('released', 2 * MINUTE, () => bench.last('AwsDecided')?.released === true);
   });
