@@ -12,11 +12,12 @@ import type { Machine } from './events/machine.ts';
 import { canonicalJson, isObject, listOf, property, textOf } from './json.ts';
 import type { KubeObject } from './ports.ts';
 
-/** A map of texts with its keys in order. */
+/** A map of texts with its keys in order. The API server stores a null as an empty text. */
 export function textsOf(value: unknown): Labels {
   if (!isObject(value)) return {};
   const keys = Object.keys(value).toSorted();
-  return Object.fromEntries(keys.map((key) => [key, String(value[key])]));
+  const text = (one: unknown): string => String(one);
+  return Object.fromEntries(keys.map((key) => [key, text(value[key] ?? '')]));
 }
 
 /** The entries with these keys, in their order. */

@@ -1,4 +1,5 @@
 /** The text of a file, its positions, and where its documents begin. */
+import { getHeapStatistics } from 'node:v8';
 
 /** A place in a text, counted from 1 as editors do. */
 export interface Position {
@@ -24,6 +25,19 @@ export class YamlError extends Error {
 
 /** The limits of one file (docs/reference/limits.md). */
 export const MOST = { depth: 100, values: 8_000_000, repeatedValues: 1_000_000 } as const;
+
+/** What the parser and the plain values need together, at most. */
+const BYTES = { value: 400, document: 2_000 } as const;
+/** The part of the heap's limit that holds only new objects. */
+const YOUNG_BYTES = 192 * 2 ** 20;
+
+function freeBytes(): number {
+  const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
+  return Math.max(limit - YOUNG_BYTES, limit / 4) - used;
+}
+
+/** Smaller files are not examined. */
+const SMALL = 100_000;
 
 export class Source {
   readonly text: string;
@@ -56,13 +70,21 @@ export class Source {
   /** The offsets at which documents begin. Throws before a parser would run out of memory. */
   starts(): readonly number[] {
     const { text } = this;
-    const value = /[,[{]|[-:?]\s/g;
-    for (let values = 0; text.length > MOST.values && value.test(text); )
-      if (++values > MOST.values)
+    const value = /[,[{]|[-:?]\s|":(?=\S)/g;
+    let [values, compact] = [0, 0];
+    while (text.length > SMALL && value.test(text))
+      if (text[value.lastIndex - 1] === ':') compact++;
+      else if (++values > MOST.values)
         this.fail(`the file has more than ${MOST.values} values`, value.lastIndex);
-    const stream = /^\s*\{\s*"/.test(text) ? jsonStarts(text) : undefined;
-    if (stream !== undefined) return stream;
-    return [0, ...text.matchAll(/(?<=\n)---(?=\s|$)/g).map(({ index }) => index)];
+    const isJson = /^\s*(\{\s*"|(\{\s*)?\/[/*])/.test(text);
+    const stream = isJson ? jsonStarts(this) : undefined;
+    const starts = stream ?? [0, ...text.matchAll(/(?<=\n)---(?=\s|$)/g).map(({ index }) => index)];
+    // A full heap would abort the process without a message.
+    const bytes = (values + compact) * BYTES.value + starts.length * BYTES.document;
+    if (text.length <= SMALL || bytes <= freeBytes()) return starts;
+    const advice = 'split it, or raise --max-old-space-size in NODE_OPTIONS';
+    const needed = `${Math.ceil(bytes / 2 ** 20)} MiB`;
+    return this.fail(`the file may need ${needed}, more than Node's heap has free; ${advice}`, 0);
   }
 }
 
@@ -73,7 +95,10 @@ function lineStartsOf(text: string): number[] {
 }
 
 /** Where each object of a stream begins, as `jq` prints it; undefined if YAML is between them. */
-function jsonStarts(text: string): readonly number[] | undefined {
+function jsonStarts(source: Source): readonly number[] | undefined {
+  const { text } = source;
+  /** No comment or quote of YAML has come, in which slashes mean nothing. */
+  let isJson = true;
   const starts: number[] = [];
   let depth = 0;
   let isQuoted = false;
@@ -82,12 +107,19 @@ function jsonStarts(text: string): readonly number[] | undefined {
     if (isQuoted) {
       if (letter === '\\') at++;
       else if (letter === '"') isQuoted = false;
-    } else if (letter === '{') {
+    } else if (letter === '/' && isJson && isComment(text, at))
+      source.fail('JSON has no comments; remove this one', at);
+    else if (letter === '{') {
       if (depth++ === 0) starts.push(at);
     } else if (depth === 0) {
       if (letter > ' ') return undefined;
     } else if (letter === '}') depth--;
     else if (letter === '"') isQuoted = true;
+    else if (letter === '#' || letter === "'") isJson = false;
   }
   return starts;
 }
+
+/** Not the slashes of an unquoted URL. */
+const isComment = (text: string, at: number): boolean =>
+  /[/*]/.test(text[at + 1] ?? '') && !/[\w:/]/.test(text[at - 1] ?? '');

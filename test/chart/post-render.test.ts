@@ -77,9 +77,28 @@ describe('the post-renderer', function () {
     assert.equal(withoutBuiltIn(once, 'me'), once);
   });
 
+  it('finds the objects wherever kubectl does', () => {
+    const objects = objectsIn(manifests);
+    const json = objects.map((object) => JSON.stringify(object));
+    const forms = [
+      manifests.replaceAll('---\n', '--- # the next one\n'),
+      manifests.replaceAll('---\n', '...\n---\n---\n'),
+      manifests.replaceAll('\n', '\r\n'),
+      manifests.replaceAll('\n', '\r'),
+      json.join('\n'),
+      `{"apiVersion":"v1","kind":"List","items":[${json.join()}]}`,
+    ];
+    for (const text of forms)
+      assert.match(
+        withoutBuiltIn(text, 'me'),
+        /value: "true"[^]*value: "false"[^]*not-sluice/,
+        text,
+      );
+  });
+
   it('fails if it cannot switch the controller off', () => {
     for (const text of [nodes, manager.replace('OVN_EGRESSIP', 'OVN_RENAMED')])
       assert.throws(() => withoutBuiltIn(text, 'me'), /no Deployment ovnkube-control-plane with/);
-    assert.throws(() => withoutBuiltIn(`${manager}[`, 'me'), /not valid YAML/);
+    assert.throws(() => withoutBuiltIn(`${nodes}---\n${manager}[`, 'me'), /valid YAML \(line 34: /);
   });
 });

@@ -44,6 +44,20 @@ async function run(objects: readonly object[], ...args: string[]): ReturnType<ty
 }
 
 describe('sluice convert', () => {
+  it('keeps a label or an annotation without a value empty', () => {
+    const given = alpha({ aws }, { labels: { seen: null }, annotations: { note: null } });
+    const { labels, annotations } = to('v1beta1', given).metadata;
+    assert.deepEqual([labels, annotations], [{ seen: '' }, { note: '' }]);
+  });
+
+  it('refuses a file that does not fit into memory', async () => {
+    const child = start(['convert', '-f', '-'], { NODE_OPTIONS: '--max-old-space-size=128' });
+    child.stdin?.end(`[${'1,'.repeat(2_000_000)}]`);
+    const { code, err } = await finish(child);
+    assert.equal(code, 64);
+    assert.match(err, /may need 763 MiB, more than Node's heap has free; split it/);
+  }).timeout(30_000);
+
   const policies = {
     adoptionPolicy: 'Never',
     sourceDestCheckScope: 'AllNodes',

@@ -1,5 +1,5 @@
 /** The manifests of OVN-Kubernetes as a takeover needs them. Other objects keep their text. */
-import { parseYaml, stringifyYaml, YamlError } from '../../../adapters/yaml.ts';
+import { parseYamlDocuments, stringifyYaml, YamlError } from '../../../adapters/yaml.ts';
 import { listOf, property } from '../../../core/json.ts';
 import { exit, Failure } from '../../shared/failure.ts';
 
@@ -10,17 +10,27 @@ const CONDITION = 'not-sluice';
 
 /** Throws Failure rather than let an upgrade start the other controller. */
 export function withoutBuiltIn(manifests: string, publisher: string): string {
-  let isOff = false;
-  const documents = manifests.split(/^---[ \t]*\r?\n/m).map((text) => {
-    const object = text.includes(MANAGER) || text.includes(POLICY) ? objectOf(text) : undefined;
+  const switched: boolean[] = [];
+  /** False = it is another object. */
+  const edit = (object: unknown): boolean => {
     const is = (kind: string, name: string): boolean =>
       property(object, 'kind') === kind && property(object, 'metadata', 'name') === name;
-    if (is('Deployment', MANAGER)) isOff = switchOff(object);
+    if (is('Deployment', MANAGER)) switched.push(switchOff(object));
     else if (is('ValidatingAdmissionPolicy', POLICY)) exempt(object, publisher);
-    else return text;
-    return (/^(#.*\n)*/.exec(text)?.[0] ?? '') + stringifyYaml(object, '1.1');
+    else return listOf(property(object, 'items')).map(edit).includes(true);
+    return true;
+  };
+  let line = 0;
+  // Each part begins with its separator, and may be several objects of JSON.
+  const parts = manifests.replace(/\r(?!\n)/g, '\n').split(/(?<=\n)(?=\uFEFF?---(?:\s|$))/);
+  const edited = parts.map((text) => {
+    const objects = text.includes(MANAGER) || text.includes(POLICY) ? objectsOf(text, line) : [];
+    line += text.split('\n').length - 1;
+    if (!objects.map(edit).includes(true)) return text;
+    const head = /^\uFEFF?((?:---|#).*\r?\n)*/.exec(text)?.[0] ?? '';
+    return head + objects.map((object) => stringifyYaml(object, '1.1')).join('---\n');
   });
-  if (isOff) return documents.join('---\n');
+  if (switched.length > 0 && !switched.includes(false)) return edited.join('');
   throw new Failure(
     exit.usage,
     `the manifests have no Deployment ${MANAGER} with the variable ${VARIABLE}`,
@@ -29,12 +39,13 @@ export function withoutBuiltIn(manifests: string, publisher: string): string {
 }
 
 /** Kubernetes reads YAML 1.1, in which `0644` is octal and `on` is a boolean. */
-function objectOf(text: string): unknown {
+function objectsOf(text: string, linesBefore: number): readonly unknown[] {
   try {
-    return parseYaml(text, { rules: 'kubectl' });
+    return parseYamlDocuments(text, { rules: 'kubectl' }).map(({ value }) => value);
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
-    throw new Failure(exit.usage, `a manifest is not valid YAML (${error.message})`);
+    const where = `line ${linesBefore + error.position.line}`;
+    throw new Failure(exit.usage, `a manifest is not valid YAML (${where}: ${error.message})`);
   }
 }
 
