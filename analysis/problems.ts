@@ -4,6 +4,7 @@
  */
 import { addressProblems } from './problems/addresses.ts';
 import { componentProblems, type Health } from './problems/components.ts';
+import { mismatchProblems } from './problems/mismatches.ts';
 import { nodeProblems } from './problems/nodes.ts';
 import { managerProblems, selectorProblems } from './problems/objects.ts';
 import type { Problem, Severity, Source, Topic } from './problems/problem.ts';
@@ -19,6 +20,7 @@ const sources: readonly Source[] = [
   routingProblems,
   managerProblems,
   nodeProblems,
+  mismatchProblems,
   selectorProblems,
 ];
 
