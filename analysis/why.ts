@@ -32,6 +32,7 @@ export * from './why/address-periods.ts';
 export * from './why/mismatches.ts';
 export * from './why/pods.ts';
 export * from './why/selections.ts';
+export * from './why/usable.ts';
 export type { Choice, Remedy, SelectorCorrection };
 
 /** A node, from the point of view of one address. */

@@ -24,7 +24,7 @@ const consequences: Readonly<Record<MismatchReason, string>> = {
 
 function adviceOn(reason: MismatchReason, node: string): string {
   const log = `read the log of ovnkube-node on ${node}`;
-  if (reason === 'NotInUse') return `if a selected pod runs, ${log}`;
+  if (reason === 'NotInUse') return `${log}, if a selected pod runs`;
   return reason === 'StillHeld'
     ? `${log}, and restart it: two nodes may answer for one address`
     : `${log}; to move its addresses: sluice drain ${node}`;

@@ -1,5 +1,11 @@
 /** The answer of `sluice why` about a pod or a namespace, as text and as JSON. */
-import { type Match, type NearMiss, trafficText } from '../../analysis/why.ts';
+import {
+  type Match,
+  type NearMiss,
+  trafficText,
+  type Unusable,
+  type Usability,
+} from '../../analysis/why.ts';
 import type { Labels } from '../../core/annotations.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { count, list, printable } from '../../core/sentences.ts';
@@ -7,9 +13,10 @@ import type { Pod } from './pod.ts';
 import { type Answer, headOf, warningLine } from './text.ts';
 
 /** An EgressIP that selects the pod, or pods of the namespace. */
-export interface Serving {
+export interface Serving extends Usability {
   readonly name: string;
   readonly selection: Match['selection'];
+  /** On the addresses that can be used. */
   readonly answers: readonly Answer[];
   /** How many addresses are left out. */
   readonly more: number;
@@ -34,7 +41,29 @@ const skips = {
   HostNetwork: 'it uses the network of its node',
   Finished: 'it has finished',
   NotScheduled: 'it is not on a node yet',
+  HybridOverlay: 'egress IPs do not work on nodes of the hybrid overlay',
+  NoNodeSubnet: 'OVN-Kubernetes has given its node no pod subnet',
 } as const;
+
+const obstacles: Readonly<Record<Unusable['reason'], string>> = {
+  OtherFamily: 'the pod network has no address of that family',
+  SecondaryHostNetwork: 'a secondary host network does not serve user-defined networks',
+  NoMark: 'a user-defined network needs a valid mark on the EgressIP',
+};
+
+const isUseless = ({ answers, unusable }: Serving): boolean =>
+  answers.length === 0 && unusable.length > 0;
+
+function usabilityLines({ answers, unusable, unserved }: Serving): readonly string[] {
+  const lines = [...Map.groupBy(unusable, ({ reason }) => reason)].map(
+    ([reason, some]) =>
+      `  ${list(some.map(({ address }) => address))} cannot be used: ${obstacles[reason]}.`,
+  );
+  if (answers.length + unusable.length === 0) return ['  It has no addresses in its spec.'];
+  const kept = (family: number): string =>
+    `  IPv${family} traffic of the pod gets no egress IP: it keeps the address of the node.`;
+  return [...lines, ...unserved.map(kept)];
+}
 
 function summaryOf(answer: NamespaceAnswer): string {
   const { namespace, pod, serving, more, overlapping, unknown } = answer;
@@ -49,7 +78,8 @@ function summaryOf(answer: NamespaceAnswer): string {
     return `${who} is selected by no ${doubt === '' ? '' : 'known '}EgressIP.${doubt}`;
   const names = serving.map(({ name }) => name);
   const all = `${count(names.length + more, 'EgressIP')}: ${names.join(', ')}${more ? ', …' : ''}`;
-  const by = `${who} is selected by ${names.length === 1 ? `EgressIP ${names[0]}` : all}.`;
+  const but = more === 0 && serving.every(isUseless) ? ', but can use none of the addresses' : '';
+  const by = `${who} is selected by ${names.length === 1 ? `EgressIP ${names[0]}` : all}${but}.`;
   if (overlapping.length === 0) return `${by}${doubt}`;
   const undefinedChoice = pod
     ? 'OVN-Kubernetes uses one of them; which one is undefined.'
@@ -62,7 +92,8 @@ function labelsText(labels: Labels): string {
   return list(texts, 20) || 'none';
 }
 
-function servingLines({ name, selection, answers, more, fine }: Serving, nowMs: number): string[] {
+function servingLines(serving: Serving, nowMs: number): string[] {
+  const { name, selection, answers, more, fine } = serving;
   const { namespaces, pods, traffic } = selection;
   const which = pods.description + trafficText(traffic);
   return [
@@ -70,9 +101,9 @@ function servingLines({ name, selection, answers, more, fine }: Serving, nowMs: 
     `${name} (namespaces: ${namespaces.description}; pods: ${which})`,
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
     ...answers.flatMap(({ nodeWarnings }) => nodeWarnings.map((one) => `  ${warningLine(one)}`)),
-    ...(answers.length === 0 ? ['  It has no addresses in its spec.'] : []),
+    ...usabilityLines(serving),
     ...(more > 0 ? [`  And ${count(more, 'more address', 'more addresses')}: --all`] : []),
-    ...(fine ? [] : [`  See: sluice why ${name}`]),
+    ...(fine || isUseless(serving) ? [] : [`  See: sluice why ${name}`]),
   ];
 }
 
@@ -115,6 +146,8 @@ export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
         summary: headOf(own, nowMs, false),
         ...(own.nodeWarnings.length > 0 && { nodeWarnings: own.nodeWarnings }),
       })),
+      ...(one.unusable.length > 0 && { unusable: one.unusable }),
+      ...(one.unserved.length > 0 && { unservedFamilies: one.unserved }),
       ...(one.more > 0 && { moreAddresses: one.more }),
     })),
     ...(more > 0 && { moreEgressIPs: more }),

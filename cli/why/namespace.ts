@@ -18,7 +18,11 @@ import {
   type NearMiss,
   nearMissesOf,
   NO_NAMESPACES,
+  type PodNetwork,
+  unservedNode,
+  usabilityOf,
 } from '../../analysis/why.ts';
+import { PRIMARY_UDN } from '../../core/annotations.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { isToken, token, topicOf } from '../../core/events/subject.ts';
@@ -27,6 +31,7 @@ import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { type NamespaceAnswer, recordOf, type Serving, textOf } from './namespace-text.ts';
+import type { Pod } from './pod.ts';
 import type { WhyAsk } from './question.ts';
 import type { Answer } from './text.ts';
 
@@ -64,18 +69,28 @@ async function answerOf(
   ask: WhyAsk,
   terminal: Terminal,
 ): Promise<NamespaceAnswer> {
-  const { pod } = ask;
+  const ownNode = [ask.pod?.node ?? ''].filter(isToken).map((node) => `node.${token(node)}`);
   const [general, specs] = await Promise.all([
-    readFacts(log, ['*.cluster', `namespacelabels.${token(name)}`], terminal.signal),
+    readFacts(log, ['*.cluster', `namespacelabels.${token(name)}`, ...ownNode], terminal.signal),
     readFacts(log, ['egressip.*'], terminal.signal),
   ]);
   const snapshot = new Snapshot(ask.settings, general.filter(isNeededFor(name)));
   const namespace = await namespaceOf(log, snapshot, name, terminal.signal);
+  const pod = ask.pod && {
+    ...ask.pod,
+    skipped: ask.pod.skipped || unservedNode(snapshot, ask.pod.node),
+  };
   const { matching, others, unknown } = matchesOf(egressIPsIn(specs), namespace, pod?.labels);
   const shown = ask.all ? matching : matching.slice(0, MOST);
   const names = new Set(shown.map(({ egressIP }) => egressIP.name));
   for (const fact of specs) if (names.has(topicOf(fact.event).name)) snapshot.add(fact);
-  const serving = await servingOf(log, snapshot, shown, ask, terminal);
+  const serving = await servingOf(
+    log,
+    snapshot,
+    shown,
+    { ...ask, network: networkOf(namespace, pod) },
+    terminal,
+  );
   const overlapping = overlappingOf(matching);
   const isSkipped = (pod?.skipped ?? '') !== '';
   const isClear = matching.length > 0 && overlapping.length + unknown.length === 0;
@@ -89,6 +104,13 @@ async function answerOf(
     nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
     fine: isClear && !isSkipped && serving.every(({ fine }) => fine),
   };
+}
+
+/** The label counts until the pod has a network. */
+function networkOf({ labels }: Namespace, pod: Pod | undefined): PodNetwork {
+  const { isUserDefined = false, families = [] } = pod?.network ?? {};
+  const isLabelled = families.length === 0 && Object.hasOwn(labels, PRIMARY_UDN);
+  return { isUserDefined: isUserDefined || isLabelled, families };
 }
 
 /** `*.cluster` also finds objects of that name. */
@@ -166,7 +188,7 @@ async function servingOf(
   log: Readable,
   snapshot: Snapshot,
   matches: readonly Match[],
-  { all }: WhyAsk,
+  { all, network }: WhyAsk & { readonly network: PodNetwork },
   terminal: Terminal,
 ): Promise<readonly Serving[]> {
   const history = await complete(log, snapshot, matches, terminal.signal);
@@ -174,10 +196,14 @@ async function servingOf(
   const listed = listedAddresses(snapshot);
   const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
   return matches.map(({ egressIP: { name }, selection }) => {
-    const found = aboutEgressIPs(problems, new Set([name]));
+    const usability = usabilityOf(snapshot, name, network);
+    const unusable = new Set(usability.unusable.map(({ address }) => address));
+    const found = aboutEgressIPs(problems, new Set([name]), (one) => !unusable.has(one));
     const bad = new Set(found.map(({ address }) => address));
     const isBad = (address: string): boolean => bad.has(address);
-    const addresses = (listed.get(name) ?? []).toSorted((a, b) => +isBad(b) - +isBad(a));
+    const addresses = (listed.get(name) ?? [])
+      .filter((address) => !unusable.has(address))
+      .toSorted((a, b) => +isBad(b) - +isBad(a));
     const answers = (all ? addresses : addresses.slice(0, MOST)).map(
       (address): Answer => ({
         ...explain(snapshot, name, address),
@@ -190,6 +216,13 @@ async function servingOf(
       }),
     );
     const fine = addresses.length > 0 && isWell(found);
-    return { name, selection, answers, more: addresses.length - answers.length, fine };
+    return {
+      name,
+      selection,
+      answers,
+      more: addresses.length - answers.length,
+      fine,
+      ...usability,
+    };
   });
 }

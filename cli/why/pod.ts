@@ -1,8 +1,10 @@
 /** Reads the pod that `sluice why` is asked about, with the rights of the caller. */
 import type { Options } from '../../adapters/command-line.ts';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
+import type { PodNetwork } from '../../analysis/why.ts';
+import { familyOf } from '../../core/address.ts';
 import type { Labels } from '../../core/annotations.ts';
-import { property, textOf } from '../../core/json.ts';
+import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
 import { NAMESPACES } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
 import { clusterOf } from '../shared/cluster.ts';
@@ -14,8 +16,16 @@ export interface Pod {
   readonly namespace: string;
   readonly name: string;
   readonly labels: Labels;
+  readonly node: string;
+  readonly network: PodNetwork;
   /** Why OVN-Kubernetes gives it no egress IP, whatever selects it; or ''. */
-  readonly skipped: '' | 'HostNetwork' | 'Finished' | 'NotScheduled';
+  readonly skipped:
+    | ''
+    | 'HostNetwork'
+    | 'Finished'
+    | 'NotScheduled'
+    | 'HybridOverlay'
+    | 'NoNodeSubnet';
 }
 
 const validName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
@@ -70,7 +80,27 @@ async function readPod(
 
 export function podIn(namespace: string, name: string, object: unknown): Pod {
   const labels = textsOf(property(object, 'metadata', 'labels'));
-  return { namespace, name, labels, skipped: whySkipped(object) };
+  const node = textOf(property(object, 'spec', 'nodeName'));
+  return { namespace, name, labels, node, network: networkOf(object), skipped: whySkipped(object) };
+}
+
+const POD_NETWORKS = 'k8s.ovn.org/pod-networks';
+
+/** On a user-defined network, `status.podIPs` has only the addresses of the default one. */
+function networkOf(pod: unknown): PodNetwork {
+  const all = parseJson(textOf(property(pod, 'metadata', 'annotations', POD_NETWORKS)));
+  const [name, primary] = Object.entries(isObject(all) ? all : {}).find(
+    ([key, one]) => (property(one, 'role') ?? (key === 'default' && 'primary')) === 'primary',
+  ) ?? ['default'];
+  const isLocked = property(all, 'default', 'role') === 'infrastructure-locked';
+  const isUserDefined = name !== 'default' || isLocked;
+  const reported = isUserDefined ? [] : listOf(property(pod, 'status', 'podIPs'));
+  const addresses = [
+    ...listOf(property(primary, 'ip_addresses')),
+    ...reported.map((one) => property(one, 'ip')),
+  ];
+  const families = [...new Set(addresses.map((text) => familyOf(textOf(text))))];
+  return { isUserDefined, families };
 }
 
 /** `PodNeedsSNAT` of OVN-Kubernetes. */
@@ -78,5 +108,6 @@ function whySkipped(pod: unknown): Pod['skipped'] {
   if (property(pod, 'spec', 'hostNetwork') === true) return 'HostNetwork';
   const phase = property(pod, 'status', 'phase');
   if (phase === 'Succeeded' || phase === 'Failed') return 'Finished';
+  if (property(pod, 'spec', 'os', 'name') === 'windows') return 'HybridOverlay';
   return textOf(property(pod, 'spec', 'nodeName')) === '' ? 'NotScheduled' : '';
 }

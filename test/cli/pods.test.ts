@@ -102,11 +102,71 @@ describe('pods, namespaces and addresses', () => {
     assert.deepEqual(kinds, ['MismatchObserved', 'MismatchObserved']);
     const both = /^0 [^]*Warning: worker-1 has not taken up .*\n *Warning: worker-2 still holds/;
     for (const answer of [await whyOf('shop'), await whyPod({})]) assert.match(answer, both);
+    assert.match(await statusOf(), /^0 [^]*worker-1 has not taken up[^]*worker-2 still holds/);
     assert.doesNotMatch(await whyOf('bank'), /Warning/);
     assert.match(await whyOf('node/worker-2'), /Warning: worker-2 still holds 203\.0\.113\.100,/);
     assert.match(await historyOf('node/worker-2'), /mismatch\/worker-2 +still holds/);
     const { egressIPs } = JSON.parse((await whyPod({}, 'json')).slice(2));
     assert.equal(egressIPs[0].addresses[0].nodeWarnings[1].reason, 'StillHeld');
+  });
+
+  const onNetworks = (networks: object) => ({
+    metadata: { annotations: { 'k8s.ovn.org/pod-networks': JSON.stringify(networks) } },
+  });
+
+  it('names no address of a family that the pod lacks', async () => {
+    const six = await whyPod(onNetworks({ default: { ip_addresses: ['fd01::5/64'] } }));
+    assert.match(six, /^1 .*but can use none[^]*100 cannot be used: .* no address of that family/);
+    assert.doesNotMatch(six, /worker-1/);
+    const both = { status: { podIPs: [{ ip: '10.128.2.5' }, { ip: 'fd01::5' }] } };
+    assert.match(
+      await whyPod(both),
+      /^0 [^]*is on worker-1[^]*IPv6 traffic .* address of the node/,
+    );
+    const own = {
+      default: { ip_addresses: ['10.128.2.5/24'], role: 'infrastructure-locked' },
+      'shop/net': { ip_addresses: ['fd02::5/64'], role: 'primary' },
+    };
+    const [one] = JSON.parse(
+      (await whyPod({ ...onNetworks(own), ...both }, 'json')).slice(2),
+    ).egressIPs;
+    assert.deepEqual(
+      [one.addresses, one.unusable],
+      [[], [{ address: SHOP, reason: 'OtherFamily' }]],
+    );
+    await annotate('worker-1', { 'k8s.ovn.org/node-subnets': '{"default":["fd01::/64"]}' });
+    assert.match(await whyOf('ns/shop'), /^1 .*but can use none/);
+  });
+
+  it('names no address of a secondary host network for a user-defined network', async () => {
+    await annotate('worker-1', { 'k8s.ovn.org/host-cidrs': '["203.0.113.1/24","192.0.2.1/24"]' });
+    await site.egressIP('shop', '192.0.2.50', { tenant: 'shop' });
+    assert.match(await whyPod({}), /^0 [^]*192\.0\.2\.50 of shop is on worker-1/);
+    const refused = /^1 [^]*50 cannot be used: a secondary host network does not serve user-def/;
+    assert.match(await whyPod(onNetworks({ 'shop/net': { role: 'primary' } })), refused);
+    await site.namespace('shop', {
+      tenant: 'shop',
+      'k8s.ovn.org/primary-user-defined-network': '',
+    });
+    assert.match(await whyOf('ns/shop'), refused);
+    await site.egressIP('shop', SHOP, { tenant: 'shop' });
+    assert.match(await whyOf('ns/shop'), /^0 /);
+    const unmarked = site.events.map((stored) => {
+      const { event } = stored;
+      if (event.kind !== 'EgressIPObserved') return stored;
+      return { ...stored, event: { ...event, egressIP: { ...event.egressIP, annotations: {} } } };
+    });
+    assert.match(await whyOf('ns/shop', unmarked), /^1 [^]*needs a valid mark/);
+  });
+
+  it('names no address for a pod on a node that OVN-Kubernetes does not serve', async () => {
+    const labels = { 'kubernetes.io/os': 'windows' };
+    site.cluster.set(NODES, 'win', { metadata: { name: 'win', labels } });
+    site.cluster.set(NODES, 'bare', { metadata: { name: 'bare' } });
+    await site.pass(1_000);
+    for (const spec of [{ nodeName: 'win' }, { nodeName: 'new', os: { name: 'windows' } }])
+      assert.match(await whyPod({ spec }), /^1 .*uses no egress IP: .* hybrid overlay\.\n$/);
+    assert.match(await whyPod({ spec: { nodeName: 'bare' } }), /^1 .*its node no pod subnet/);
   });
 
   it('says which pods OVN-Kubernetes skips', async () => {
