@@ -1,7 +1,9 @@
 /** What bgp would write first after some changes, and which sessions would close in the end. */
+import { canonicalAddress } from '../../core/address.ts';
 import type { Difference } from '../../core/collections/difference.ts';
 import { configTopic, type Named, routingTopic } from '../../core/events/apis.ts';
 import type { Phase } from '../../core/events/bgp.ts';
+import { traitsOf } from '../../core/events/clouds.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import {
   type SessionState,
@@ -52,6 +54,15 @@ export interface BgpPlan {
   readonly phases: readonly PhaseChange[];
   /** Router nodes on Google Cloud that restart if they lack nested virtualization. */
   readonly restarts?: readonly string[];
+  /** Absent = the sessions that stay are not interrupted. */
+  readonly reset?: Reset;
+}
+
+/** Sessions end, and begin again with other settings. */
+interface Reset {
+  readonly because: string;
+  /** For some time no session is up. */
+  readonly isCutOff: boolean;
 }
 
 const service = bgp();
@@ -60,12 +71,17 @@ const service = bgp();
 export const missingForBgpPlan = ({ bgp: state }: Snapshot): string => notReadyReason(state);
 
 export function bgpPlanOf(snapshot: Snapshot, changes: readonly Fact[], nowMs: number): BgpPlan {
-  const [before, after] = [settled(snapshot, [], nowMs), settled(snapshot, changes, nowMs)];
+  return bgpPlanBetween(settledBgp(snapshot, [], nowMs), settledBgp(snapshot, changes, nowMs));
+}
+
+export function bgpPlanBetween(before: State, after: State): BgpPlan {
+  const reset = resetOf(before, after);
   const nested = new Set(nestedNodes(before));
   const restarts = nestedNodes(after).filter((node) => !nested.has(node));
   const keys = new Set([...before.objectsDecided.keys(), ...after.objectsDecided.keys()]);
   return {
     ...closedSessions(before, after),
+    ...(reset !== undefined && { reset }),
     ...(restarts.length > 0 && { restarts }),
     objects: [...keys].toSorted().flatMap((key) => {
       const decided = after.objectsDecided.get(key);
@@ -96,14 +112,11 @@ function closedSessions(
   const left = new Set(
     (zonesOf(after) ?? zonesBefore)
       .filter(({ kept }) => !kept)
-      .flatMap(({ sessions }) => sessions.map(({ node, address }) => `${node} ${address}`)),
+      .flatMap(({ sessions }) => sessions.map(keyOf)),
   );
-  const isLeft = ({ node, address }: SessionState): boolean => left.has(`${node} ${address}`);
-  // Where sessions are not reported, each of them may be established.
-  const isOpen = ({ state }: SessionState): boolean =>
-    before.isServed('bgpsessionstates') ? state === 'established' : state !== 'no-node';
+  const isLeft = (session: SessionState): boolean => left.has(keyOf(session));
   const open = zonesBefore.map(({ title: zone, sessions }) => {
-    return { zone, sessions: sessions.filter(isOpen) };
+    return { zone, sessions: sessions.filter((one) => isOpen(before, one)) };
   });
   const all = open.flatMap(({ sessions }) => sessions);
   const isLast = all.length > 0 && !all.some(isLeft);
@@ -122,6 +135,39 @@ function closedSessions(
   };
 }
 
+/** FRR closes a session with a neighbor that has another ASN than it expects. */
+const keyOf = ({ node, address, remoteASN }: SessionState): string =>
+  `${node} ${canonicalAddress(address)} ${remoteASN}`;
+
+/** Where sessions are not reported, each of them may be established. */
+const isOpen = (state: State, session: SessionState): boolean =>
+  state.isServed('bgpsessionstates')
+    ? session.state === 'established'
+    : session.state !== 'no-node';
+
+/** Zones change one after the other, so only a cloud with several zones keeps a session. */
+function resetOf(before: State, after: State): Reset | undefined {
+  const [old, now] = [before.config, after.config];
+  if (old === undefined || now === undefined || configSpecProblem(now) !== undefined)
+    return undefined;
+  const zones = (zonesOf(before) ?? [])
+    .map(({ sessions }) => sessions.filter((one) => isOpen(before, one)))
+    .filter(({ length }) => length > 0);
+  if (zones.length === 0) return undefined;
+  const cloud = now.aws && traitsOf(now.aws.region);
+  if (old.localASN === now.localASN) {
+    const neighbors = new Set(zones.flat().map(({ address }) => address));
+    if (!cloud?.hasBfd || old.livenessDetection === now.livenessDetection) return undefined;
+    const because = `a new livenessDetection replaces all peers and sessions in ${cloud.name}`;
+    return { because, isCutOff: neighbors.size === 1 };
+  }
+  const ends = `the new localASN ${now.localASN} ends all BGP sessions`;
+  if (cloud === undefined)
+    return { because: `${ends}, until their neighbors expect it`, isCutOff: true };
+  if (zones.length > 1) return { because: `${ends}, one zone at a time`, isCutOff: false };
+  return { because: `${ends}, until their peers in ${cloud.name} are replaced`, isCutOff: true };
+}
+
 /** Undefined while the neighbors are unknown or the spec is invalid: then bgp changes nothing. */
 function zonesOf(state: State): readonly ZoneSessions[] | undefined {
   const config = state.config;
@@ -135,7 +181,7 @@ function zonesOf(state: State): readonly ZoneSessions[] | undefined {
 }
 
 /** The state of bgp after it has decided everything that follows from these changes. */
-function settled(snapshot: Snapshot, changes: readonly Fact[], nowMs: number): State {
+export function settledBgp(snapshot: Snapshot, changes: readonly Fact[], nowMs: number): State {
   const events = [...snapshot, ...changes.map((fact) => supposed(fact, nowMs))];
   const { bgp: state } = new Snapshot(snapshot.settings, events);
   state.advanceTime(nowMs);

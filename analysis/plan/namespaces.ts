@@ -1,9 +1,10 @@
 /** Which namespaces would gain or lose an address, and which EgressIPs would overlap. */
-import type { EgressIP, Fact } from '../../core/events/fact.ts';
+import type { EgressIP, Fact, LabelSelector } from '../../core/events/fact.ts';
 import { type Namespace, type Selection, warningOf } from '../../core/events/selection.ts';
 import { same } from '../../core/json.ts';
-import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
+import { addTo, LabelIndex } from '../../services/watcher/selection/by-label.ts';
 import { compareAll } from '../../services/watcher/selection/compare.ts';
+import { everything, trafficOf } from '../../services/watcher/selection/selectors.ts';
 import type { Snapshot } from '../snapshot.ts';
 import {
   egressIPsIn,
@@ -13,7 +14,9 @@ import {
   podSelectionOf,
   selectedBy,
   type SelectionWarning,
+  selectsNamespace,
 } from '../why/selections.ts';
+import { isCovered } from './coverage.ts';
 
 export interface NamespaceChange {
   readonly egressIP: string;
@@ -23,14 +26,21 @@ export interface NamespaceChange {
   readonly namespaces: readonly string[];
 }
 
+interface Unserved {
+  readonly egressIP: string;
+  readonly namespaces: readonly string[];
+}
+
 export interface NamespacePlan {
   readonly changes: readonly NamespaceChange[];
   /** Those that the change causes. */
   readonly warnings: readonly SelectionWarning[];
   /** Namespaces that an edit of selectors or labels leaves without any EgressIP. */
   readonly deselected: readonly string[];
-  /** There are such namespaces, or new EgressIPs that can select the same pods. */
-  readonly isUnsafe: boolean;
+  /** Where some pods of an EgressIP that stays could be left without any address. */
+  readonly unserved: readonly Unserved[];
+  /** EgressIPs that begin to select every namespace. */
+  readonly widened: readonly { readonly egressIP: string; readonly isNew: boolean }[];
   /** Why a change of selectors or labels was not judged, or ''. */
   readonly unjudged: string;
 }
@@ -64,6 +74,7 @@ function worldOf(snapshot: Snapshot, facts: readonly Fact[]): World {
 const selectorsOf = (one: EgressIP | undefined): readonly unknown[] => [
   one?.namespaceSelector,
   one?.podSelector,
+  one?.trafficSelector,
 ];
 
 export function namespacePlanOf(
@@ -78,20 +89,31 @@ export function namespacePlanOf(
   const relabelled = [...after.namespaces.values()]
     .filter(({ name, labels }) => !same(labels, before.namespaces.get(name)?.labels))
     .map(({ name }) => name);
+  const widened = edited
+    .filter((name) => selectsAll(after, name) && !selectsAll(before, name))
+    .map((egressIP) => ({ egressIP, isNew: !before.egressIPs.has(egressIP) }));
   if (!hasNamespaces(snapshot)) {
     const isEdit = edited.some((name) => before.egressIPs.get(name)?.namespaceSelector);
     const unjudged = isEdit ? NO_NAMESPACES : '';
-    return { changes: [], warnings: [], deselected: [], isUnsafe: false, unjudged };
+    return { changes: [], warnings: [], deselected: [], unserved: [], widened, unjudged };
   }
   const edits = { edited: new Set(edited), relabelled };
   const changes = changesOf(snapshot, [before, after], edits, results);
   const isEdit = edited.length + relabelled.length > 0;
   const warnings = isEdit ? newWarnings(before, after) : [];
-  const deselected = deselectedBy(changes, after);
-  const overlaps = warnings?.some(({ reason }) => reason === 'OverlappingSelectors') === true;
+  const losses = lossesBy(snapshot, [before, after], changes, results);
   const unjudged = warnings ? '' : 'there are too many combinations to compare all selectors';
-  const isUnsafe = overlaps || deselected.length > 0;
-  return { changes, warnings: warnings ?? [], deselected, isUnsafe, unjudged };
+  return { changes, warnings: warnings ?? [], ...losses, widened, unjudged };
+}
+
+/** Also future namespaces without labels. An earlier release did not observe the selectors. */
+function selectsAll({ egressIPs, namespaces }: World, name: string): boolean {
+  const egressIP = egressIPs.get(name);
+  if (egressIP === undefined) return false;
+  const selection = podSelectionOf(egressIP);
+  if (selection === undefined) return egressIP.namespaceSelector === undefined;
+  const all = [{}, ...namespaces.values().map(({ labels }) => labels)];
+  return all.every((labels) => selectsNamespace(selection, labels));
 }
 
 function changesOf(
@@ -116,7 +138,7 @@ function changesOf(
       return egressIP === undefined ? [] : selectedBy(egressIP, isChanged ? all : few);
     });
     if (was === undefined || is === undefined) return [];
-    const [old, now] = worlds.map(({ egressIPs }) => egressIPs.get(name)?.podSelector);
+    const [old, now] = worlds.map(({ egressIPs }) => selectorsOf(egressIPs.get(name)).slice(1));
     return changesFor(name, [new Set(was), new Set(is)], [had, has], !same(old, now));
   });
 }
@@ -156,21 +178,49 @@ function changesFor(
 }
 
 /** Who deletes an EgressIP means its namespaces to lose it. */
-function deselectedBy(changes: readonly NamespaceChange[], after: World): readonly string[] {
-  const left = new Set(
-    changes.flatMap(({ egressIP, what, namespaces }) =>
-      what === 'lose' && after.egressIPs.has(egressIP) ? namespaces : [],
-    ),
+function lossesBy(
+  snapshot: Snapshot,
+  [before, after]: readonly [World, World],
+  changes: readonly NamespaceChange[],
+  results: readonly Result[],
+): Pick<NamespacePlan, 'deselected' | 'unserved'> {
+  const lost = changes.filter(
+    ({ egressIP, what }) => what !== 'gain' && after.egressIPs.has(egressIP),
   );
-  const index = new LabelIndex([...left].flatMap((name) => after.namespaces.get(name) ?? []));
-  const seen = new Set<string>();
-  for (const egressIP of after.egressIPs.values()) {
-    const selection = left.size === 0 ? undefined : podSelectionOf(egressIP);
-    if (selection?.invalid !== '' || seen.has(selection.namespaces.text)) continue;
-    seen.add(selection.namespaces.text);
-    for (const name of selectedBy(egressIP, index) ?? []) left.delete(name);
-  }
-  return [...left].sort();
+  const heirs = selectingIn(after, new Set(lost.flatMap(({ namespaces }) => namespaces)));
+  const byEgressIP = Map.groupBy(results, ({ egressIP }) => egressIP);
+  const works = ({ name }: EgressIP): boolean =>
+    addressesOf(snapshot, name, byEgressIP.get(name) ?? [])[1].size > 0;
+  const isServed = (old: EgressIP, namespace: string): boolean => {
+    // That an EgressIP loses its own addresses is reported with these.
+    const serving = (heirs.get(namespace) ?? []).filter(
+      (one) =>
+        (one.name === old.name || works(one)) && ['', trafficOf(old)].includes(trafficOf(one)),
+    );
+    const podsOf = ({ podSelector = everything }: EgressIP): LabelSelector => podSelector;
+    return isCovered(podsOf(old), serving.map(podsOf));
+  };
+  const unserved = [...Map.groupBy(lost, ({ egressIP }) => egressIP)].flatMap(([egressIP, own]) => {
+    const old = before.egressIPs.get(egressIP);
+    const all = new Set(own.flatMap(({ namespaces }) => namespaces));
+    const namespaces = [...all].filter((name) => old !== undefined && !isServed(old, name));
+    return namespaces.length === 0 ? [] : [{ egressIP, namespaces: namespaces.sort() }];
+  });
+  const all = new Set(lost.flatMap(({ namespaces }) => namespaces));
+  return { deselected: [...all].filter((name) => !heirs.has(name)).sort(), unserved };
+}
+
+/** By namespace: the EgressIPs that select it. */
+function selectingIn(
+  world: World,
+  names: ReadonlySet<string>,
+): ReadonlyMap<string, readonly EgressIP[]> {
+  const found = new Map<string, EgressIP[]>();
+  if (names.size === 0) return found;
+  const index = new LabelIndex([...names].flatMap((name) => world.namespaces.get(name) ?? []));
+  for (const egressIP of world.egressIPs.values())
+    for (const name of selectedBy(egressIP, index) ?? []) addTo(found, name, egressIP);
+  return found;
 }
 
 /** Undefined = there are too many combinations. */

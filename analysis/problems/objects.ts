@@ -5,7 +5,7 @@ import { builtInProblems } from '../why/built-in.ts';
 import { selectionReportOf } from '../why/selections.ts';
 import type { Kind, Problem } from './problem.ts';
 
-const selectorKind = (reason: string): Kind => ({
+export const selectorKind = (reason: string): Kind => ({
   reason,
   severity: 'warning',
   topic: 'SELECTORS',

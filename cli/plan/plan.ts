@@ -2,19 +2,17 @@
 import { existsSync } from 'node:fs';
 import { strandedBy } from '../../analysis/account.ts';
 import {
-  type BgpPlan,
-  bgpPlanOf,
-  missingForBgpPlan,
   canPlan,
+  type Forecast,
+  forecastOf,
   isolatesProber,
-  namespacePlanOf,
-  type Plan,
-  planOf,
+  missingForBgpPlan,
   stoppedBy,
 } from '../../analysis/plan.ts';
+import { isWell, problemRecord } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { failoverIn } from '../../analysis/status.ts';
-import { list, printable } from '../../core/sentences.ts';
+import { printable } from '../../core/sentences.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
@@ -22,7 +20,7 @@ import { type Readable, readLatest } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { applyObjects, knownOf } from './apply.ts';
 import { type Changes, makeChanges } from './changes.ts';
-import { type Doubt, doubtOf, type Outcome } from './doubt.ts';
+import { type Doubt, doubtOf } from './doubt.ts';
 import { Draft } from './draft.ts';
 import { type Files, parseFiles } from './file.ts';
 import type { ReadLive } from './live.ts';
@@ -32,6 +30,7 @@ import {
   bgpText,
   changesBgp,
   isolationText,
+  problemText,
   recordOf,
   stopText,
   textOf,
@@ -46,13 +45,12 @@ export interface PlanAsk extends Changes {
   readonly settings: Settings;
 }
 
-/** An address would lose its node, or a network would no longer be routed as it is. */
+/** The change would cause a problem for traffic that works. */
 const UNSAFE = 2;
 
 /**
- * Exit code 2 when an address would lose its node without finding another, when BGP routing that is
- * Ready would be Degraded, or when a zone would lose its last BGP session; else 0. Throws Failure
- * 64 when there is no change or an object does not exist, 69 when the log is incomplete.
+ * Exit code 2 when the change is not safe, 3 when that cannot be told, else 0. Throws Failure 64
+ * when there is no change or an object does not exist, 69 when the log is incomplete.
  */
 export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Promise<number> {
   const { output } = ask;
@@ -65,32 +63,24 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const nowMs = terminal.nowMs();
   const { draft, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
   const { changed, facts } = draft;
-  const found = planOf(snapshot, facts, nowMs);
-  const bgp = changed.bgp || draft.hasBgpConfig ? planBgp(snapshot, draft, nowMs) : undefined;
+  const withBgp = changed.bgp || draft.hasBgpConfig;
+  if (withBgp) requireBgp(snapshot);
+  const forecast = forecastOf(snapshot, facts, nowMs, withBgp);
+  const { plan: found, bgp, tenants, problems } = forecast;
   const stopped = stoppedBy(snapshot, facts);
-  // Without Sluice, an address that should move stays on the lost node.
-  const assists = snapshot.assigner.follows;
   const failover = failoverIn(snapshot);
-  const isStranded =
-    failover === 'sluice' &&
-    stopped.length > 0 &&
-    found.addresses.some(({ what }) => what === 'moves');
   const isolates = isolatesProber(snapshot, draft.silent);
   const unwritten = strandedBy(snapshot, facts);
-  const tenants = namespacePlanOf(snapshot, facts, found.addresses);
-  const doubt = doubtAbout({ ...found, deselected: tenants.deselected, cutOff: bgp?.cutOff ?? [] });
+  const doubt = doubtAbout(forecast);
   const notes = [...files.notes, ...(doubt === undefined ? [] : [doubt.sentence])];
   if (tenants.unjudged !== '') notes.push(`the selectors are not judged: ${tenants.unjudged}`);
   for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
-  const safe =
-    isSafe(found) &&
-    !isStranded &&
-    unwritten.length === 0 &&
-    doubt?.isUnsafe !== true &&
-    !tenants.isUnsafe;
+  const isKnown = tenants.unjudged === '' && (terminal.warnings ?? []).length === 0;
+  const isUnsafe = !isWell(problems) || doubt?.isUnsafe === true;
+  const code = isUnsafe ? UNSAFE : isKnown ? exit.fine : exit.outdated;
   if (output === 'json') {
     const own = {
-      safe,
+      problems: problems.map(problemRecord),
       ...(stopped.length > 0 && { stopsSluice: stopped }),
       ...(isolates && { isolatesProber: true }),
       ...(failover !== 'sluice' && { failover }),
@@ -100,25 +90,25 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     };
     writeJson(
       terminal,
-      { ...recordOf(found), ...own, ...(bgp !== undefined && { routing: bgp }) },
+      {
+        safe: code === exit.fine,
+        ...recordOf(found),
+        ...own,
+        ...(bgp !== undefined && { routing: bgp }),
+      },
       2,
     );
   } else {
     if (stopped.length > 0) terminal.out(stopText(stopped, failover));
     if (isolates) terminal.out(isolationText(failover));
-    if (unwritten.length > 0) terminal.out(unwrittenText(unwritten));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     terminal.out(namespaceText(tenants));
-    if (assists && found.addresses.some(({ to }) => to !== '')) terminal.out(ASSIST_TEXT);
+    if (failover === 'assisted' && found.addresses.some(({ to }) => to !== ''))
+      terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
+    terminal.out(problemText(problems));
   }
-  return safe && !wouldDegrade(bgp) ? exit.fine : UNSAFE;
-}
-
-function unwrittenText(addresses: ReturnType<typeof strandedBy>): string {
-  const names = list(addresses.map(({ address, egressIP }) => `${address} (${egressIP})`));
-  const text = `Not safe: the status still has ${names} there, although Sluice has decided`;
-  return `${printable(`${text} otherwise. See: sluice why ${addresses[0]?.egressIP}`)}\n`;
+  return code;
 }
 
 async function filesOf({ files, recursive }: PlanAsk): Promise<Files> {
@@ -134,13 +124,13 @@ async function draftOf(
   { objects }: Files,
   ask: PlanAsk,
   nowMs: number,
-): Promise<{ draft: Draft; doubtAbout: (found: Outcome) => Doubt | undefined }> {
+): Promise<{ draft: Draft; doubtAbout: (found: Forecast) => Doubt | undefined }> {
   const draft = new Draft(snapshot);
   const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
   const live = (existing.length > 0 && (await ask.readLive?.(existing))) || new Map();
   const assumed = applyObjects(draft, objects, { nowMs, live });
   makeChanges(draft, ask);
-  const doubtAbout = (found: Outcome): Doubt | undefined => {
+  const doubtAbout = (found: Forecast): Doubt | undefined => {
     if (assumed.length === 0) return undefined;
     const worst = new Draft(snapshot);
     applyObjects(worst, objects, { nowMs, live, worst: true });
@@ -150,12 +140,11 @@ async function draftOf(
   return { draft, doubtAbout };
 }
 
-function planBgp(snapshot: Snapshot, { facts }: Draft, nowMs: number): BgpPlan {
+function requireBgp(snapshot: Snapshot): void {
   if (snapshot.isBgpOff) throw bgpIsOff(exit.unavailable);
   const missing = missingForBgpPlan(snapshot);
   if (missing !== '')
     throw incomplete(`bgp has not read the whole cluster yet: waiting for ${missing}`);
-  return bgpPlanOf(snapshot, facts, nowMs);
 }
 
 const incomplete = (why: string): Failure =>
@@ -167,14 +156,6 @@ export function requireChange(ask: PlanAsk): void {
   if (changes.every(({ length }) => length === 0))
     throw new Failure(exit.usage, 'no change given. Try: sluice plan --lose node/NAME');
 }
-
-const isSafe = ({ addresses }: Plan): boolean =>
-  !addresses.some(({ what }) => what === 'unassigned');
-
-const wouldDegrade = (bgp: BgpPlan | undefined): boolean =>
-  bgp !== undefined &&
-  (bgp.cutOff.length > 0 ||
-    bgp.phases.some(({ from, to }) => from === 'Ready' && to === 'Degraded'));
 
 /** Of the publisher's events, only the report of its way matters for a plan. */
 async function eventsOf(log: Readable, signal: AbortSignal): Promise<readonly StoredEvent[]> {

@@ -1,6 +1,7 @@
 /** A plan as text and as JSON. */
 import { stoppedText } from '../../analysis/installation.ts';
 import type { AddressChange, BgpPlan, ObjectChange, Plan } from '../../analysis/plan.ts';
+import type { Problem } from '../../analysis/problems.ts';
 import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';
@@ -59,10 +60,30 @@ function rowOf({ address, egressIP, from, to, because }: AddressChange): string[
   return [address, egressIP, from || NONE, to || NONE, because || NONE];
 }
 
-/** The same for programs; `safe` corresponds to the exit code. */
+/** The tables show these already. */
+const inTables = new Set(['NoNode', 'StopsSluice', 'LastSessionClosed']);
+/** Of each reason; the rest is counted. */
+const MOST_PROBLEMS = 5;
+
+/** `Not safe: web would have no address left.` */
+export function problemText(problems: readonly Problem[]): string {
+  const shown = problems.filter(({ kind }) => !inTables.has(kind.reason));
+  const lines = [...Map.groupBy(shown, ({ kind }) => kind.reason)].flatMap(([reason, all]) => [
+    ...all
+      .slice(0, MOST_PROBLEMS)
+      .map(
+        ({ kind, cause }) => `${kind.severity === 'problem' ? 'Not safe' : 'Warning'}: ${cause}.`,
+      ),
+    ...(all.length > MOST_PROBLEMS
+      ? [`And ${all.length - MOST_PROBLEMS} more with ${reason}: -o json lists them.`]
+      : []),
+  ]);
+  return lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+/** The same for programs. */
 export function recordOf({ addresses, statusWrites, undecided }: Plan): object {
   return {
-    safe: addresses.every(({ what }) => what !== 'unassigned'),
     moves: addresses.filter(({ what }) => what === 'moves').length,
     unassigned: addresses.filter(({ what }) => what === 'unassigned').length,
     statusWrites,
@@ -73,8 +94,8 @@ export function recordOf({ addresses, statusWrites, undecided }: Plan): object {
 
 // BGP routing.
 
-export const changesBgp = ({ objects, phases, sessions, restarts = [] }: BgpPlan): boolean =>
-  objects.length + phases.length + sessions.length + restarts.length > 0;
+export const changesBgp = ({ objects, phases, sessions, restarts = [], reset }: BgpPlan): boolean =>
+  reset !== undefined || objects.length + phases.length + sessions.length + restarts.length > 0;
 
 export function bgpText(plan: BgpPlan): string {
   if (!changesBgp(plan)) return 'BGP routing does not change.\n';

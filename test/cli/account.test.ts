@@ -39,7 +39,7 @@ describe('status, nodes, why, why node, plan --lose and the page', () => {
       assert.match(all.whyNode.text, /^worker-1 is drained \(annotated\): it still has 1 address/);
       assert.match(all.nodes.text, /^worker-1 .* 1 .*the status still has 203.0.113.100 here$/m);
       assert.match(all.nodes.text, /^worker-2 .*the status does not have 203.0.113.100 here yet/m);
-      assert.match(all.plan.text, /^Not safe: the status still has 203.0.113.100 \(shop\) there/);
+      assert.match(all.plan.text, /^Not safe: the status still has .*100 \(shop\) on worker-1/m);
       assert.equal(all.headline.sentence, '1 address not written yet, 1 node not drained yet');
     });
 

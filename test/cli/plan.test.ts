@@ -226,7 +226,8 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
   it('writes the same as JSON', async () => {
     const { text } = await run(scene(), { lose: ['zone/eu-1b'], output: 'json' });
     const read = JSON.parse(text) as Record<string, unknown>;
-    const { addresses, ...head } = read;
+    const { addresses, problems, ...head } = read;
+    assert.match(JSON.stringify(problems), /^\[\{"severity":"problem","reason":"NoNode"[^{]*\]$/);
     assert.deepEqual(head, { safe: false, moves: 1, unassigned: 1, statusWrites: 2, undecided: 0 });
     assert.deepEqual((addresses as unknown[])[0], {
       address: '203.0.113.101',

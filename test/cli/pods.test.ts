@@ -259,7 +259,7 @@ describe('pods, namespaces and addresses', () => {
     const second = await planOf([tenantEgressIP('shop-2', '203.0.113.9', 'shop')]);
     assert.match(second, /^2 [^]*Not safe: .* shop-2 can select the same pods as shop in/);
     const bare = await planOf([namespaceObject('shop', {})]);
-    assert.match(bare, /^2 WARNING .*keeps the label tenant.*no EgressIP selects namespace shop/);
+    assert.match(bare, /^2 WARNING .*keeps the label tenant.*no EgressIP would select namespace/);
   });
 
   it('calls the selectors of an earlier release unknown', async () => {

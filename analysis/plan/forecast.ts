@@ -1,0 +1,113 @@
+/** All that a change would do, and the problems that it would cause (ADR 74). */
+import type { StoredEvent } from '../../core/events/event.ts';
+import type { Fact } from '../../core/events/fact.ts';
+import { apply } from '../../services/assigner/apply.ts';
+import { finish, settle } from '../../services/assigner/headroom/settle.ts';
+import type { State } from '../../services/assigner/state/state.ts';
+import type { State as BgpState } from '../../services/bgp/state.ts';
+import { isPublished } from '../account.ts';
+import { type Problem, problemsOf } from '../problems.ts';
+import { NO_NODE } from '../problems/addresses.ts';
+import { Snapshot, supposed } from '../snapshot.ts';
+import { type Plan, planSteps } from './addresses.ts';
+import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
+import { lossesOf } from './losses.ts';
+import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
+
+export interface Forecast {
+  readonly plan: Plan;
+  /** Undefined = BGP routing was not planned. */
+  readonly bgp: BgpPlan | undefined;
+  readonly tenants: NamespacePlan;
+  /** What the change causes. Here a problem makes it unsafe, and a warning does not. */
+  readonly problems: readonly Problem[];
+}
+
+export function forecastOf(
+  snapshot: Snapshot,
+  facts: readonly Fact[],
+  nowMs: number,
+  withBgp: boolean,
+): Forecast {
+  const routed = (changes: readonly Fact[]): BgpState | undefined =>
+    withBgp ? settledBgp(snapshot, changes, nowMs) : undefined;
+  const [bgpBefore, bgpAfter] = [routed([]), routed(facts)];
+  const state = snapshot.assignerFrom(snapshot);
+  state.advanceTime(nowMs);
+  const { events: undecided } = finish(settle(state));
+  const before = problemsOf(new Predicted(snapshot, [], state, bgpBefore), nowMs);
+  const plan = { ...finish(planSteps(state, facts)), undecided };
+  publish(state);
+  const after = problemsOf(new Predicted(snapshot, facts, state, bgpAfter), nowMs);
+  const bgp = bgpBefore && bgpAfter && bgpPlanBetween(bgpBefore, bgpAfter);
+  const tenants = namespacePlanOf(snapshot, facts, plan.addresses);
+  const known = new Set(before.flatMap(keysOf));
+  const lost = new Set(
+    plan.addresses.flatMap(({ what, egressIP, address }) =>
+      what === 'unassigned' ? `egressip/${egressIP} ${address}` : [],
+    ),
+  );
+  const caused = after
+    .filter((one) => !one.kind.passes && keysOf(one).some((key) => !known.has(key)))
+    .map((one) => judged(one, hadTraffic(snapshot, lost, one)));
+  const losses = lossesOf(snapshot, facts, { plan, bgp, tenants });
+  return { plan, bgp, tenants, problems: [...losses, ...caused].map((one) => judged(one)) };
+}
+
+/** The log as it would be at rest after some changes, with the states that a plan has reached. */
+class Predicted extends Snapshot {
+  readonly #assigner: State;
+  readonly #bgp: BgpState | undefined;
+
+  constructor(now: Snapshot, facts: readonly Fact[], assigner: State, bgp: BgpState | undefined) {
+    // Whether a write would fail is not predicted.
+    const isKept = ({ stream, event }: StoredEvent): boolean =>
+      stream !== 'publisher' || event.kind === 'WayReported';
+    super(now.settings, [...[...now].filter(isKept), ...facts.map((fact) => supposed(fact))]);
+    this.#assigner = assigner;
+    this.#bgp = bgp;
+  }
+
+  override get assigner(): State {
+    return this.#assigner;
+  }
+
+  override get bgp(): BgpState {
+    return this.#bgp ?? super.bgp;
+  }
+}
+
+/** Each status becomes as decided. */
+function publish(state: State): void {
+  for (const egressIP of [...state.egressIPs.values()]) {
+    const { observed, decided } = egressIP;
+    if (observed === undefined || isPublished(egressIP)) continue;
+    const items = decided?.placements.map(({ address, node }) => ({ egressIP: address, node }));
+    const written = { ...observed, items: items ?? [] };
+    apply(state, supposed({ kind: 'EgressIPObserved', egressIP: written }));
+  }
+}
+
+/** A problem of several EgressIPs is new if it is new for one of them. */
+function keysOf({ kind, object, address = '', egressIPs = [] }: Problem): readonly string[] {
+  const objects = object.startsWith('egressip/') ? egressIPs : [object];
+  return objects.map((one) => `${kind.reason} ${one} ${address}`);
+}
+
+/**
+ * No traffic depends yet on an address or an object that the change adds. `lost` are the addresses
+ * that lose their node, or replace one that had a node.
+ */
+function hadTraffic(snapshot: Snapshot, lost: ReadonlySet<string>, problem: Problem): boolean {
+  const { kind, object, address } = problem;
+  if (kind === NO_NODE) return lost.has(`${object} ${address}`);
+  const [topic = '', name = ''] = object.split('/');
+  const fact = snapshot.latest('watcher', topic, name)?.event;
+  return topic === 'component' || fact?.kind.endsWith('Observed') === true;
+}
+
+function judged(problem: Problem, isHarmful = true): Problem {
+  const { kind } = problem;
+  const isUnsafe = kind.isUnsafe === true || (kind.severity === 'problem' && isHarmful);
+  return { ...problem, kind: { ...kind, severity: isUnsafe ? 'problem' : 'warning' } };
+}

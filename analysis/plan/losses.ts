@@ -1,0 +1,128 @@
+/** The harm of a change that the later state does not show: only a comparison with today does. */
+import { configTopic } from '../../core/events/apis.ts';
+import type { Fact } from '../../core/events/fact.ts';
+import { list } from '../../core/sentences.ts';
+import { strandedBy } from '../account.ts';
+import { stoppedText } from '../installation.ts';
+import { selectorKind } from '../problems/objects.ts';
+import type { Kind, Problem, Topic } from '../problems/problem.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { failoverIn } from '../status.ts';
+import { type Plan, stoppedBy } from './addresses.ts';
+import type { BgpPlan } from './bgp.ts';
+import type { NamespacePlan } from './namespaces.ts';
+
+interface Parts {
+  readonly plan: Plan;
+  readonly bgp: BgpPlan | undefined;
+  readonly tenants: NamespacePlan;
+}
+
+const loss = (reason: string, topic: Topic): Kind => ({
+  reason,
+  severity: 'problem',
+  topic,
+  headline: () => 'traffic would be cut',
+});
+
+export const lossesOf = (
+  snapshot: Snapshot,
+  facts: readonly Fact[],
+  { plan, bgp, tenants }: Parts,
+): readonly Problem[] => [
+  ...addressLosses(snapshot, facts, plan),
+  ...tenantLosses(tenants),
+  ...(bgp === undefined ? [] : sessionLosses(snapshot, bgp)),
+];
+
+function addressLosses(snapshot: Snapshot, facts: readonly Fact[], plan: Plan): readonly Problem[] {
+  const problems: Problem[] = [];
+  const add = (reason: string, object: string, cause: string, remedy: string): void =>
+    void problems.push({ kind: loss(reason, 'ADDRESSES'), object, cause, remedy });
+  const stopped = stoppedBy(snapshot, facts);
+  const moves = plan.addresses.some(({ what }) => what === 'moves');
+  // Without Sluice, an address that should move stays on the lost node.
+  if (stopped.length > 0 && moves && failoverIn(snapshot) === 'sluice') {
+    const cause = `Sluice would lose ${stoppedText(stopped)}, so no address would move`;
+    add('StopsSluice', 'component/sluice', cause, 'spread the pods of Sluice over more nodes');
+  }
+  for (const { address, egressIP, node } of strandedBy(snapshot, facts)) {
+    const cause = `the status still has ${address} (${egressIP}) on ${node}`;
+    const although = `${cause}, although Sluice has decided otherwise`;
+    add('StillInStatus', `egressip/${egressIP}`, although, `see sluice why ${egressIP}`);
+  }
+  const released = new Set(plan.addresses.flatMap((one) => (one.from === '' ? [] : one.egressIP)));
+  for (const fact of facts) {
+    if (fact.kind !== 'EgressIPObserved') continue;
+    const { name, addresses } = fact.egressIP;
+    if (addresses.length > 0 || !released.has(name)) continue;
+    const remedy = 'list its addresses, or delete the EgressIP if that is meant';
+    add('NoAddressLeft', `egressip/${name}`, `${name} would have no address left`, remedy);
+  }
+  return problems;
+}
+
+function tenantLosses({
+  deselected,
+  unserved,
+  widened,
+  warnings,
+}: NamespacePlan): readonly Problem[] {
+  const remedy = 'correct the selectors, or the labels of the namespaces';
+  const about = (kind: Kind, egressIP: string, cause: string): Problem => ({
+    kind,
+    object: `egressip/${egressIP}`,
+    cause,
+    remedy,
+  });
+  const lost = new Set(deselected);
+  return [
+    ...deselected.map((name) => ({
+      kind: loss('NamespaceDeselected', 'SELECTORS'),
+      object: `namespace/${name}`,
+      cause: `no EgressIP would select namespace ${name}`,
+      remedy,
+    })),
+    ...unserved.flatMap(({ egressIP, namespaces }) => {
+      const others = namespaces.filter((name) => !lost.has(name));
+      const pods = `pods that use ${egressIP} in namespace ${list(others, 10)}`;
+      const cause = `${pods} could be left without an egress IP`;
+      return others.length === 0
+        ? []
+        : [about(loss('PodsDeselected', 'SELECTORS'), egressIP, cause)];
+    }),
+    ...widened.map(({ egressIP, isNew }) => {
+      const kind = {
+        ...selectorKind('SelectsEveryNamespace'),
+        ...(!isNew && { isUnsafe: true as const }),
+      };
+      return about(kind, egressIP, `${egressIP} would select every namespace, kube-system too`);
+    }),
+    ...warnings.map(({ egressIP, reason, message }) =>
+      about(selectorKind(reason), egressIP, `after this change, ${egressIP} ${message}`),
+    ),
+  ];
+}
+
+function sessionLosses(snapshot: Snapshot, { cutOff, reset }: BgpPlan): readonly Problem[] {
+  const object = `${configTopic(snapshot.bgp.config ?? {})}/cluster`;
+  const problems = cutOff.map(
+    (zone): Problem => ({
+      kind: loss('LastSessionClosed', 'BGP'),
+      object,
+      cause: `no BGP session would be left in ${zone}`,
+      remedy: 'add the new routers or neighbors first, and remove the old ones afterwards',
+    }),
+  );
+  if (reset === undefined) return problems;
+  const kind = loss('SessionsReset', 'BGP');
+  return [
+    ...problems,
+    {
+      kind: reset.isCutOff ? kind : { ...kind, severity: 'warning' },
+      object,
+      cause: reset.because,
+      remedy: 'apply it at a time when traffic may be interrupted',
+    },
+  ];
+}
