@@ -1,7 +1,7 @@
 /**
  * The state of BGP routing for people: zones, sessions, networks, and what to do about problems.
  */
-import { isProblemWhenTrue, repeatsPhase } from '../core/conditions.ts';
+import { isProblemWhenTrue, isWarning, repeatsPhase } from '../core/conditions.ts';
 import {
   configTopic,
   fromApi,
@@ -204,13 +204,19 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
   const blocked = conditions.find(
     ({ type, status }) => type === 'DeletionBlocked' && status === 'True',
   );
-  const normal = conditions.filter((one) => !isProblemWhenTrue(one));
+  const normal = conditions
+    .filter((one) => !isProblemWhenTrue(one))
+    .filter((one) => phase === 'Ready' || !isWarning(one));
   return (
     blocked ??
     normal.find(({ status }) => status === 'False') ??
     (phase === 'Ready' ? undefined : normal.find(({ status }) => status === 'Unknown'))
   );
 }
+
+/** What deserves attention although it leaves the phase as it is, such as an idle zone. */
+export const warningConditions = ({ conditions }: ResourceStatus): readonly Condition[] =>
+  conditions.filter(isWarning);
 
 export const OTHER_OPERATOR = 'OtherOperatorRuns';
 
@@ -284,6 +290,10 @@ const advice: Readonly<Record<string, string>> = {
   RAFailed: 'Check the status of the RouteAdvertisements cudn-bgp-route-advertisements.',
   OtherOperatorRuns: 'Read sluice diff, then scale that Deployment to 0 to let Sluice take over.',
   OptInRequired: 'Ask the administrator of the network to run the command in the message.',
+  NoNetworkOfFamily:
+    'Give the zone a neighbor of the address family of the networks, or remove the zone.',
+  NotRouterNodes: 'Make these nodes router nodes, or keep the pods of the network off them.',
+  StillAdvertised: 'Correct what the message names. OVN-Kubernetes then withdraws the routes.',
   Terminating: 'Delete the pods that still use the network.',
   Deleting: 'Delete the pods that still use the network, if the message names any.',
 };

@@ -70,6 +70,10 @@ export const NETWORK_REF = 'networking.openshift.io/bgp-network-ref';
 
 /** Our label on FRRConfigurations and networks that RouteAdvertisements select, with value true. */
 export const ADVERTISED = 'sluice.dev/advertised';
+/** On an FRRConfiguration whose neighbors all have one address family: `IPv4` or `IPv6`. */
+export const ONLY_FAMILY = 'sluice.dev/only-family';
+/** On an FRRConfiguration: when Sluice last asked OVN-Kubernetes for another pass, in seconds. */
+export const RESYNC = 'sluice.dev/resync';
 /** The label on networks that the original operator sets. */
 export const ADVERTISE = 'advertise';
 

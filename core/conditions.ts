@@ -23,6 +23,11 @@ export const phaseOfFailure = (failing: Failing): Phase =>
 
 const problemsWhenTrue = new Set(['DeletionBlocked', 'CleanupBlocked', 'ConflictingWriter']);
 
+const warnings = new Set(['SubnetsExclusive', 'AllZonesAdvertise', 'AllNodesAdvertised']);
+
+/** Such a condition exists only while it is False, and leaves the phase as it is. */
+export const isWarning = ({ type }: Pick<Condition, 'type'>): boolean => warnings.has(type);
+
 /** These only repeat the phase. The last three are those of v1beta1. */
 export const repeatsPhase = ({ type }: Pick<Condition, 'type'>): boolean =>
   ['Ready', 'Available', 'Progressing', 'Degraded'].includes(type);

@@ -10,6 +10,7 @@ import type {
 } from './events/bgp.ts';
 import type { Machine } from './events/machine.ts';
 import { canonicalJson, isObject, listOf, property, textOf } from './json.ts';
+import { atMost } from './limits.ts';
 import type { KubeObject } from './ports.ts';
 
 /** A map of texts with its keys in order. The API server stores a null as an empty text. */
@@ -95,7 +96,22 @@ export function managedOf(kind: ManagedKind, object: KubeObject): ManagedObject 
     deleting: isDeleting(metadata),
     spec: specOf(kind, metadata.name, object['spec']),
     conditions: kind === 'Network' ? [] : conditionsOf(object['status']),
+    ...(kind === 'FRRConfiguration' &&
+      metadata.name.startsWith(GENERATED) && {
+        advertised: { prefixes: advertisedPrefixes(object['spec']) },
+      }),
   };
+}
+
+/** Twice the 4,096 networks that OVN-Kubernetes allows, for both address families. */
+const MOST_PREFIXES = 8_192;
+const LONGEST_PREFIX = 49;
+
+function advertisedPrefixes(spec: unknown): readonly string[] {
+  const prefixes = listOf(property(spec, 'bgp', 'routers'))
+    .flatMap((router) => listOf(property(router, 'neighbors')))
+    .flatMap((neighbor) => listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')));
+  return atMost([...new Set(prefixes.map(textOf))].toSorted(), MOST_PREFIXES, LONGEST_PREFIX);
 }
 
 function specOf(kind: ManagedKind, name: string, spec: unknown): string {

@@ -362,6 +362,8 @@ export interface ManagedObject {
    */
   readonly spec: string;
   readonly conditions: readonly ObservedCondition[];
+  /** Of such a copy: what its neighbors get, sorted. Earlier releases did not report it. */
+  readonly advertised?: { readonly prefixes: readonly string[] };
 }
 
 /**

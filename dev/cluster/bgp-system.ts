@@ -25,6 +25,8 @@ type Any = any;
 export interface BgpSystemOptions extends Partial<ServicesOptions> {
   readonly platform?: 'all' | readonly PlatformKind[];
   readonly frr?: FrrOptions;
+  /** Starts OVN-Kubernetes; by default a stand-in that misses nothing. */
+  readonly ovnk?: (plane: ControlPlane) => Promise<OvnkDouble>;
   /** Nodes a1, b1, … with a Ready pod of frr-k8s; default true. */
   readonly nodes?: boolean;
 }
@@ -33,11 +35,11 @@ export interface BgpSystemOptions extends Partial<ServicesOptions> {
  * Starts the control plane, nodes, doubles and services; resolves when all services have caught up.
  */
 export async function openBgpSystem(options: BgpSystemOptions = {}): Promise<BgpSystem> {
-  const { platform = 'all', frr, nodes = true, ...services } = options;
+  const { platform = 'all', frr, ovnk, nodes = true, ...services } = options;
   const plane = await borrowControlPlane({ platform });
   const system = new BgpSystem(plane);
   try {
-    await system.startDoubles(frr, platform === 'all', nodes);
+    await system.startDoubles(frr, platform === 'all', nodes, ovnk);
     await system.startServices(services);
     return system;
   } catch (error) {
@@ -69,10 +71,11 @@ export class BgpSystem {
     frr: FrrOptions | undefined,
     complete: boolean,
     nodes: boolean,
+    ovnk?: BgpSystemOptions['ovnk'],
   ): Promise<void> {
     if (complete) await this.api.apply(networkOperator);
     this.frr = await openFrr(this.plane, frr);
-    this.ovnk = openOvnk(this.plane);
+    this.ovnk = (await ovnk?.(this.plane)) ?? openOvnk(this.plane);
     this.webhook = await openWebhook(this.api);
     for (const zone of nodes ? zones : []) {
       await this.api.apply(node(zone));

@@ -22,10 +22,19 @@ export function egressIPController(
 export type RoutingController = OvnkDouble & Pick<EgressIPController, 'logTail'>;
 
 /** Serves networks and RouteAdvertisements in a cluster with only IPv4, with all known faults. */
-export async function openRoutingController(plane: ControlPlane): Promise<RoutingController> {
+export async function openRoutingController(
+  plane: ControlPlane,
+  features: 'on' | 'off' = 'on',
+): Promise<RoutingController> {
+  if (OVNKUBE === '' && features === 'off')
+    return { stop: () => Promise.resolve(), logTail: () => '' };
   if (OVNKUBE === '')
     return { ...openOvnk(plane, FRR_NAMESPACE, { missesRemovedLabels: true }), logTail: () => '' };
-  const program = new Ovnkube(plane, plane.builtInKubeconfig, routingFlags);
+  const program = new Ovnkube(
+    plane,
+    plane.builtInKubeconfig,
+    features === 'on' ? routingFlags : [],
+  );
   try {
     await program.restart();
     return program;

@@ -7,8 +7,9 @@ import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { canonicalJson } from '../../core/json.ts';
 import { selectionTopics, type TopicKind } from '../../core/kinds.ts';
-import { nodeSubnets } from '../../core/node-annotations.ts';
-import { isCopy, keyOf, type State } from './state.ts';
+import { nodeSubnets, primaryIfaddr } from '../../core/node-annotations.ts';
+import { isCopy } from './copies.ts';
+import { keyOf, type State } from './state.ts';
 import { nodeNetworksOf } from './taken-subnets.ts';
 
 export const ignores: readonly TopicKind[] = ['egressip', ...selectionTopics];
@@ -46,7 +47,7 @@ function applyOwn(state: State, event: Event): void {
 function applyFact(state: State, event: Event): boolean {
   switch (event.kind) {
     case 'NodeObserved':
-      return [observePodSubnets, observeNetworks, observeNode]
+      return [observePodSubnets, observeNetworks, observeIfaddr, observeNode]
         .map((observe) => observe(state, event.node))
         .includes(true);
     case 'NodeDeleted':
@@ -54,6 +55,7 @@ function applyFact(state: State, event: Event): boolean {
       state.addresses.delete(event.name);
       state.podSubnets.delete(event.name);
       state.nodeNetworks.delete(event.name);
+      state.withoutIfaddr.delete(event.name);
       return state.nodes.delete(event.name);
     case 'FrrPodObserved':
       state.pods.set(event.pod.name, event.pod);
@@ -145,6 +147,13 @@ function observeNetworks({ nodeNetworks }: State, { name, annotations }: Node): 
   const hasChanged = (nodeNetworks.get(name) ?? []).join() !== networks.join();
   nodeNetworks.set(name, networks);
   return hasChanged;
+}
+
+function observeIfaddr({ withoutIfaddr }: State, { name, annotations }: Node): boolean {
+  if (primaryIfaddr(annotations).value !== undefined) return withoutIfaddr.delete(name);
+  const isNew = !withoutIfaddr.has(name);
+  withoutIfaddr.add(name);
+  return isNew;
 }
 
 /** Of the rest of a node, only labels and addresses matter to bgp. */

@@ -11,7 +11,9 @@ import { followerConclusion } from './conditions/follower.ts';
 import { referenceConclusion } from './conditions/reference.ts';
 import { deletionConclusion, routingConclusion } from './conditions/routing.ts';
 import { orphans } from './desired/cudn.ts';
+import { withFamilyLabel } from './desired/families.ts';
 import type { DesiredObject } from './desired/object.ts';
+import { withPass } from './desired/passes.ts';
 import { desiredReferences } from './desired/references.ts';
 import { desiredRouteAdvertisements } from './desired/route-advertisements.ts';
 import {
@@ -83,7 +85,7 @@ function decideConfigs(state: State, snapshot: Snapshot): readonly NewEvent[] {
   const leader = snapshot.config;
   const previousOf = (config: BgpConfig): ConfigDecided | undefined =>
     ofSameObject(state.configsDecided.get(idOf(config)), config);
-  const led = leader && configConclusion(state, leader, previousOf(leader));
+  const led = leader && configConclusion(state, snapshot, leader, previousOf(leader));
   snapshot.acceptsRoutings = led?.wasReady === true && leader?.deleting === false;
   snapshot.isIsolated = led?.isIsolated === true;
   return [...state.configs.values()].toSorted(byId).flatMap((config) => {
@@ -92,7 +94,8 @@ function decideConfigs(state: State, snapshot: Snapshot): readonly NewEvent[] {
     if (leader === undefined || led === undefined || config.name !== leader.name)
       return decided(wrongNameConclusion(state, config));
     if (config !== leader) return decided(followerConclusion(state, config, leader, led));
-    const desired = ownedBy(`${configTopic(config)}/${config.name}`, led.desired);
+    const labelled = led.desired.map((one) => withFamilyLabel(state, snapshot, one));
+    const desired = ownedBy(`${configTopic(config)}/${config.name}`, withPass(state, labelled));
     return [...decideObjects(state, snapshot, desired), ...decided(led)];
   });
 }
@@ -112,7 +115,7 @@ function conclusionOf(
 ): ReturnType<typeof routingConclusion> {
   if (routing.networkRef !== undefined)
     return referenceConclusion(state, snapshot, routing, previous);
-  if (routing.deleting) return deletionConclusion(state, snapshot, routing);
+  if (routing.deleting) return deletionConclusion(state, snapshot, routing, previous);
   const owner = snapshot.owners.get(routing.network);
   if (owner === undefined || !areTwins(owner, routing))
     return routingConclusion(state, snapshot, routing, previous);

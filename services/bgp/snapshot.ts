@@ -8,6 +8,7 @@ import { type DesiredObject, ownershipOf } from './desired/object.ts';
 import { bySeniority, cudnOf, hasNetwork, networkOwnersOf } from './network-owners.ts';
 import { Subnets } from './overlap.ts';
 import { referencesOf } from './references.ts';
+import { ObservedRoutes } from './routes.ts';
 import { keyOf, type Limits, type Snapshot, type State } from './state.ts';
 import { limitsOf, specProblemOf } from './subnets.ts';
 
@@ -31,6 +32,8 @@ export function takeSnapshot(state: State): Snapshot {
         hasNetwork(state, routing) || (canRun(routing) && !overlaps.has(routing.network)),
     )
     .map((routing) => asRunning(state, routing));
+  const references = referencesOf(state, limits, running);
+  const referred = [...references.values()].filter(({ problem }) => problem === undefined);
   return {
     causes: state.takeCauses(),
     config: state.config,
@@ -39,7 +42,9 @@ export function takeSnapshot(state: State): Snapshot {
     limits,
     owners,
     overlaps,
-    references: referencesOf(state, limits, running),
+    subnets: [...running, ...referred].map(({ subnets }) => subnets),
+    routes: new ObservedRoutes(state),
+    references,
     referred: new Map(),
     namespaces,
     hasLiveRouting: routings.some(

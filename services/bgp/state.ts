@@ -1,5 +1,5 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
-import { type Labels, ROUTE_ADVERTISEMENTS } from '../../core/annotations.ts';
+import type { Labels } from '../../core/annotations.ts';
 import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
 import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
 import type {
@@ -16,9 +16,8 @@ import type {
 } from '../../core/events/bgp.ts';
 import type { Cause } from '../../core/events/event.ts';
 import { FRR_NAMESPACE, kinds } from '../../core/kinds.ts';
-import { GENERATED } from '../../core/kube-object.ts';
-import { MultiMap } from '../../core/collections/multimap.ts';
 import { byName } from '../../core/names.ts';
+import { Copies } from './copies.ts';
 import type { Plural } from './kinds.ts';
 import type { Range } from './overlap.ts';
 
@@ -58,6 +57,8 @@ export class State {
   /** Node → the subnets of its pods. */
   readonly podSubnets = new Map<string, readonly string[]>();
   readonly nodeNetworks = new Map<string, NodeNetworks>();
+  /** The nodes without a valid `node-primary-ifaddr`. */
+  readonly withoutIfaddr = new Set<string>();
   /** Undefined = not reported: OpenShift with the usual settings, or not yet. */
   clusterNetworks: ClusterNetworks | undefined;
   /** Node → its labels before the last change, and the time of the cycle after it. */
@@ -146,45 +147,6 @@ export class State {
   }
 }
 
-// OVN-Kubernetes copies each FRRConfiguration for every node. While a copy exists, frr-k8s refuses
-// another setting of its sessions in the source (rule B6).
-
-interface Copy {
-  readonly source: string;
-}
-
-export const isCopy = ({ object, name }: Pick<ManagedObject, 'object' | 'name'>): boolean =>
-  object === 'FRRConfiguration' && name.startsWith(GENERATED);
-
-class Copies {
-  readonly #copies = new Map<string, Copy>();
-  readonly #bySource = new MultiMap<Copy>();
-
-  /** Returns whether the copy is new, or has another source. */
-  upsert({ name, annotations }: ManagedObject): boolean {
-    // `<ra>/<source>/<node>`; none of the three contains a slash.
-    const source = (annotations[ROUTE_ADVERTISEMENTS] ?? '').split('/')[1] ?? '';
-    if (this.#copies.get(name)?.source === source) return false;
-    this.delete(name);
-    const copy = { source };
-    this.#copies.set(name, copy);
-    this.#bySource.add(source, copy);
-    return true;
-  }
-
-  delete(name: string): boolean {
-    const copy = this.#copies.get(name);
-    if (copy === undefined) return false;
-    this.#copies.delete(name);
-    this.#bySource.delete(copy.source, copy);
-    return true;
-  }
-
-  has(source: string): boolean {
-    return this.#bySource.has(source);
-  }
-}
-
 /** What all slices of one cycle share. */
 export interface Snapshot {
   readonly causes: readonly Cause[];
@@ -201,6 +163,9 @@ export interface Snapshot {
   readonly overlaps: ReadonlyMap<string, string>;
   /** Network → the names of its namespaces, without those that are terminating. */
   readonly namespaces: ReadonlyMap<string, readonly string[]>;
+  /** The subnets of each network that exists or can be created, or is referred to. */
+  readonly subnets: readonly (readonly string[])[];
+  readonly routes: Routes;
   /** The routings with `networkRef`. */
   readonly references: ReadonlyMap<BgpRouting, Reference>;
   /** The RouteAdvertisements that those decided on so far need, with the uid of the network. */
@@ -215,6 +180,39 @@ export interface Snapshot {
   readonly ownedCudns: ReadonlySet<string>;
   /** A live routing has a network, so the shared RouteAdvertisements is needed. */
   needsAdvertisements: boolean;
+}
+
+/** A router node with one FRRConfiguration, and the address families of the neighbors in it. */
+export interface Router {
+  readonly node: string;
+  readonly source: string;
+  readonly families: ReadonlySet<number>;
+}
+
+/** Which router nodes should advertise a network, and which of them do not. Both are sorted. */
+export interface Coverage {
+  readonly expected: readonly string[];
+  readonly missing: readonly string[];
+}
+
+/** What OVN-Kubernetes has generated. `advertisements` is the name of a RouteAdvertisements. */
+export interface Routes {
+  /** Our FRRConfigurations. */
+  readonly sources: readonly ManagedObject[];
+  readonly routers: readonly Router[];
+  /** Our RouteAdvertisements that have copies, whether or not they still exist. */
+  readonly advertisements: readonly string[];
+  networksWith(labels: Labels): readonly ManagedObject[];
+  /** A copy with unknown prefixes counts only for a network that `wasReady`. */
+  coverage(advertisements: string, network: ManagedObject, wasReady: boolean): Coverage;
+  /** Whether any node advertises a part of the network. */
+  isAdvertised(advertisements: string, network: ManagedObject): boolean;
+  /** The prefixes in its copies that belong to no network that it selects, sorted. */
+  unwanted(advertisements: string): readonly string[];
+  /** Those of the unwanted prefixes that lie in these subnets. */
+  lingering(advertisements: string, subnets: readonly string[]): readonly string[];
+  /** Whether the prefixes of one of its copies are unknown. */
+  hasUnknown(advertisements: string): boolean;
 }
 
 /** What `networkRef` leads to. */

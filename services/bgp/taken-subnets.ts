@@ -110,7 +110,7 @@ export function networkSubnetsOf({ spec }: ManagedObject): readonly string[] {
 }
 
 /** With `targetVRF: auto` each network is advertised in a VRF of its own, where it may overlap. */
-function networkSelectorsOf(advertisements: ManagedObject): readonly Selector[] {
+export function networkSelectorsOf(advertisements: ManagedObject): readonly Selector[] {
   const spec = parseJson(advertisements.spec);
   if (property(spec, 'targetVRF') === 'auto') return [];
   if (!listOf(property(spec, 'advertisements')).includes('PodNetwork')) return [];

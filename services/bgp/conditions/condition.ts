@@ -140,7 +140,7 @@ export function awsPhase({ aws, generation }: BgpConfig, decision: AwsDecided | 
 
 // What OVN-Kubernetes reports about an object of ours.
 
-/** After this time without a report the object counts as accepted (`docs/reference/api.md`). */
+/** After this time without a report, only the generated prefixes count (rule B17). */
 const REPORT_MS = 60_000;
 
 export interface Report {

@@ -2,12 +2,13 @@
 import { worstPhase } from '../../../core/conditions.ts';
 import { configKindOf } from '../../../core/events/apis.ts';
 import type { BgpConfig, Phase } from '../../../core/events/bgp.ts';
+import { idleZoneWarnings } from '../desired/families.ts';
 import { deleteFrrConfigurations, planFrrConfigurations } from '../desired/frr-configurations.ts';
 import { keptOf, stillKept } from '../desired/kept-zones.ts';
 import { networkCondition, planNetwork } from '../desired/network-operator.ts';
 import type { DesiredObject } from '../desired/object.ts';
 import { groupsOf, missingLabels } from '../desired/zones.ts';
-import type { State } from '../state.ts';
+import type { Snapshot, State } from '../state.ts';
 import {
   awsDecisionOn,
   awsPhase,
@@ -21,6 +22,7 @@ import {
   unknown,
   waiting,
 } from './condition.ts';
+import { unwantedRoutes } from './routes.ts';
 import { type Blocked, blockedBy } from './routing.ts';
 import {
   changedZones,
@@ -62,6 +64,7 @@ export function wrongNameConclusion(state: State, config: BgpConfig): ConfigConc
 
 export function configConclusion(
   state: State,
+  snapshot: Snapshot,
   config: BgpConfig,
   previous: PreviousDecision | undefined,
 ): ConfigConclusion {
@@ -106,9 +109,11 @@ export function configConclusion(
       : sessionsNotChecked;
   const firstSession =
     appliedPhase !== 'Ready' || everReady ? 'Ready' : firstSessionPhase(pendingTimes);
+  const unwanted = unwantedRoutes(state, snapshot.routes, pendingTimes);
+  const phases = [sessions, ...unwanted].map(({ phase }) => phase);
   const conclusion = {
-    results: [...applied, sessions],
-    phase: worstPhase([appliedPhase, sessions.phase, firstSession]),
+    results: [...applied, sessions, ...unwanted, ...idleZoneWarnings(snapshot, groups ?? [])],
+    phase: worstPhase([appliedPhase, firstSession, ...phases]),
     finalizer: true,
     wasReady: everReady,
     pendingTimes,

@@ -12,7 +12,7 @@ import {
 } from '../desired/object.ts';
 import { referenceName, referenceOwner, referenceSpec, TYPE } from '../desired/references.ts';
 import { notServed } from '../kinds.ts';
-import type { Reference, Snapshot, State } from '../state.ts';
+import type { Coverage, Reference, Snapshot, State } from '../state.ts';
 import {
   type Conclusion,
   type ConditionResult,
@@ -25,6 +25,7 @@ import {
   succeeded,
   waiting,
 } from './condition.ts';
+import { layer3Warnings, missingRoutes, withdrawal } from './routes.ts';
 import { isolated, waitingForConfig, withFamilies } from './routing.ts';
 
 const RESOLVED = 'NetworkResolved';
@@ -40,16 +41,28 @@ export function referenceConclusion(
   const reference = must(snapshot.references.get(routing), `the reference of ${routing.name}`);
   const pendingTimes = new PendingTimes(state, previous);
   const { network, problem } = reference;
+  // OVN-Kubernetes deletes its copies some time after the object is gone.
+  const lingering = (): string | undefined =>
+    leftoverOf(state, snapshot, routing, snapshot.routes.advertisements);
+  const existing = (): string | undefined => {
+    const names = ownReferenceObjects(state).map(({ name }) => name);
+    return leftoverOf(state, snapshot, routing, names);
+  };
   const conclude = (results: readonly ConditionResult[], name?: string) => {
-    const phase = routing.deleting ? 'Configuring' : worstPhase(results.map((one) => one.phase));
+    const phase = worstPhase(results.map((one) => one.phase));
     const refs = {
       ...(network !== undefined && { networkRef: network }),
       ...(name !== undefined && { routeAdvertisementsRef: name }),
     };
-    const finalizer = name !== undefined || hasLeftover(state, snapshot, routing, reference);
+    const finalizer = (name ?? existing() ?? lingering()) !== undefined;
     const wasReady = previous?.wasReady === true || phase === 'Ready';
     return { results, phase, finalizer, wasReady, pendingTimes, refs, desired: undefined };
   };
+  const advertisements = routing.deleting ? lingering() : undefined;
+  if (advertisements !== undefined) {
+    const asked = { type: TYPE, advertisements };
+    return conclude([withdrawal(state, snapshot.routes, pendingTimes, asked, 'the network')]);
+  }
   if (routing.deleting) return conclude([inProgress(TYPE, 'Deleting', 'the network is withdrawn')]);
   if (network === undefined || problem !== undefined) {
     const { reason, message } = must(problem, 'why there is no network');
@@ -61,7 +74,10 @@ export function referenceConclusion(
   const obstacle = obstacleOf(state, snapshot, routing, reference, name);
   if (obstacle !== undefined) return conclude([resolved, obstacle]);
   snapshot.referred.set(name, { routing, uid: network.uid });
-  const accepted = acceptance(state, name, network.uid, pendingTimes);
+  const observed = must(state.object('ClusterUserDefinedNetwork', network.name), network.name);
+  const wasReady = previous?.wasReady === true || routing.status.phase === 'Ready';
+  const coverage = snapshot.routes.coverage(name, observed, wasReady);
+  const accepted = acceptance(state, snapshot, { name, uid: network.uid, coverage }, pendingTimes);
   const settled = debounce(state, referenceOwner(routing), routing.generation, previous, accepted);
   return conclude(
     [
@@ -69,6 +85,7 @@ export function referenceConclusion(
       withFamilies(snapshot, { ...routing, subnets: reference.subnets }, settled),
       ...(snapshot.isIsolated ? [isolated(snapshot.config ?? routing)] : []),
       ...warningsOf(reference),
+      ...layer3Warnings(state, observed, coverage),
     ],
     name,
   );
@@ -99,16 +116,27 @@ function obstacleOf(
 
 function acceptance(
   state: State,
-  name: string,
-  uid: string,
+  snapshot: Snapshot,
+  { name, uid, coverage }: { name: string; uid: string; coverage: Coverage },
   pendingTimes: PendingTimes,
 ): ConditionResult {
   const { ours } = ownershipOf(state, object, name);
-  const desired = { labels: ownLabels, removedLabels: [], spec: referenceSpec(uid) };
+  const desired = {
+    labels: ownLabels,
+    removedLabels: [],
+    spec: referenceSpec(snapshot, name, uid),
+  };
   if (ours === undefined || !isAsDesired(desired, ours))
     return waiting(TYPE, 'WaitingForOVN', `${name} is being written`);
   const report = reportOf(ours, 'Accepted', pendingTimes, TYPE, ['ConfigurationPending']);
-  if (report.state === 'accepted') return succeeded(TYPE, 'Accepted', `${name} is accepted`);
+  const asked = { type: TYPE, waiting: 'WaitingForOVN', advertisements: name, coverage };
+  const missing =
+    report.state === 'failed'
+      ? undefined
+      : missingRoutes(state, snapshot.routes, pendingTimes, asked);
+  if (report.state === 'accepted')
+    return missing ?? succeeded(TYPE, 'Accepted', `${name} is accepted`);
+  if (report.state === 'missing' && missing !== undefined) return missing;
   const reported = ours.conditions.find(({ type }) => type === 'Accepted');
   if (reported?.status !== 'False')
     return waiting(TYPE, 'WaitingForOVN', `OVN-Kubernetes has not reported on ${name} yet`);
@@ -116,19 +144,20 @@ function acceptance(
   return result(TYPE, reported.reason || 'RAFailed', `${name} is not accepted: ${report.text}`);
 }
 
-/** An object of the routing is still to be deleted, and no other routing takes it. */
-function hasLeftover(
+/** Its RouteAdvertisements among these, unless another routing takes it. */
+function leftoverOf(
   state: State,
   { references }: Snapshot,
   routing: BgpRouting,
-  { advertisements }: Reference,
-): boolean {
+  names: readonly string[],
+): string | undefined {
   const isTaken = (name: string): boolean =>
     [...references].some(
       ([{ deleting }, one]) =>
         !deleting && one.problem === undefined && one.advertisements === name,
     );
   const isIts = (name: string): boolean =>
-    name === advertisements || decidedOn(state, object, name)?.owner === referenceOwner(routing);
-  return ownReferenceObjects(state).some(({ name }) => isIts(name) && !isTaken(name));
+    name === references.get(routing)?.advertisements ||
+    decidedOn(state, object, name)?.owner === referenceOwner(routing);
+  return names.find((name) => isIts(name) && !isTaken(name));
 }

@@ -20,6 +20,7 @@ import { count, list } from '../../../core/sentences.ts';
 import { TYPE as CUDN, cudnCondition, desiredCudn, withdrawCudn } from '../desired/cudn.ts';
 import {
   type DesiredObject,
+  decidedOn,
   notOursText,
   ownershipOf,
   ownFrrConfigurations,
@@ -36,6 +37,7 @@ import { notServed } from '../kinds.ts';
 import { cudnOf } from '../network-owners.ts';
 import type { AwsDecided, Snapshot, State } from '../state.ts';
 import { overlapWarnings, specProblemOf } from '../subnets.ts';
+import { networkSubnetsOf } from '../taken-subnets.ts';
 import {
   type Conclusion,
   type ConditionResult,
@@ -47,6 +49,7 @@ import {
   succeeded,
   waiting,
 } from './condition.ts';
+import { isCovered, withdrawal } from './routes.ts';
 
 interface RoutingConclusion extends Conclusion {
   readonly desired: DesiredObject | undefined;
@@ -68,7 +71,7 @@ export function routingConclusion(
   const refusal = refusalOf(state, snapshot, routing, isRunning, cudn.foreign);
   const results =
     refusal === undefined
-      ? conditionsOf(state, snapshot, routing, previous, pendingTimes, cudn.ours)
+      ? conditionsOf(state, snapshot, routing, previous, pendingTimes, cudn.ours, wasReady)
       : [refusal, waiting(ADVERTISEMENTS, 'WaitingForCUDN', 'waiting for the network')];
   const phase = worstPhase(results.map((one) => one.phase));
   return {
@@ -91,13 +94,20 @@ function conditionsOf(
   previous: PreviousDecision | undefined,
   pendingTimes: PendingTimes,
   cudn: ManagedObject | undefined,
+  wasReady: boolean,
 ): readonly ConditionResult[] {
   const owner = `${routingTopic(routing)}/${routing.name}`;
   const settled = (result: ConditionResult): ConditionResult =>
     debounce(state, owner, routing.generation, previous, result);
-  const advertised = settled(advertisementsCondition(state, pendingTimes));
+  const { routes, namespaces } = snapshot;
+  const coverage =
+    cudn && namespaces.has(routing.network)
+      ? routes.coverage(sharedName(state), cudn, wasReady)
+      : undefined;
+  const advertised = settled(advertisementsCondition(state, routes, coverage, pendingTimes));
+  const isAdvertised = coverage !== undefined && isCovered(coverage);
   return [
-    settled(cudnCondition(routing, cudn, pendingTimes)),
+    settled(cudnCondition(routing, cudn, pendingTimes, isAdvertised)),
     withFamilies(snapshot, routing, advertised),
     namespacesCondition(snapshot, routing),
     ...(snapshot.isIsolated ? [isolated(snapshot.config ?? routing)] : []),
@@ -121,7 +131,7 @@ export function withFamilies(
   result: ConditionResult,
 ): ConditionResult {
   const { type, status, message } = result.condition;
-  if (config === undefined || status !== 'True') return result;
+  if (config === undefined) return result;
   const isIPv6 = (text: string): boolean => text.includes(':');
   const neighbors = config.zones.flatMap((zone) => zone.neighbors);
   const families =
@@ -136,6 +146,7 @@ export function withFamilies(
   const limit = `${list(omitted)} is not advertised: ${why}`;
   if (omitted.length === subnets.length)
     return failed(type, failureReasons.RouteAdvertisements, limit);
+  if (status !== 'True') return result;
   return { ...result, condition: { ...result.condition, message: `${message}; ${limit}` } };
 }
 
@@ -228,23 +239,48 @@ export function deletionConclusion(
   state: State,
   snapshot: Snapshot,
   routing: BgpRouting,
+  previous: PreviousDecision | undefined,
 ): RoutingConclusion {
   const name = cudnOf(routing);
-  const { ours } = ownershipOf(state, object, name);
   const ownsNetwork = snapshot.owners.get(routing.network) === routing;
+  const ours = ownsNetwork ? ownershipOf(state, object, name).ours : undefined;
+  const pendingTimes = new PendingTimes(state, previous);
+  const lingering = lingeringRoutes(state, snapshot, routing, ours, pendingTimes);
   const conclusion = {
-    phase: 'Configuring',
+    phase: lingering?.phase ?? 'Configuring',
     wasReady: false,
-    pendingTimes: new PendingTimes(state, undefined),
+    pendingTimes,
   } as const;
-  if (ownsNetwork && ours !== undefined) {
-    const desired = withdrawCudn(routing, ours, `the ${routingKindOf(routing)} is deleted`);
-    return { ...conclusion, results: [cudnDeletion(ours)], finalizer: true, desired };
+  if (ours !== undefined) {
+    const mustWait =
+      lingering !== undefined && decidedOn(state, object, name)?.desired !== 'absent';
+    const because = `the ${routingKindOf(routing)} is deleted`;
+    const desired = withdrawCudn(routing, ours, because, mustWait);
+    return { ...conclusion, results: [lingering ?? cudnDeletion(ours)], finalizer: true, desired };
   }
+  if (lingering !== undefined)
+    return { ...conclusion, results: [lingering], finalizer: true, desired: undefined };
   const isLast = !snapshot.hasLiveRouting && !isWithdrawn(state) && hadFinalizer(state, routing);
   const message = `waiting for ${sharedName(state)} to be deleted`;
   const results = isLast ? [inProgress(CUDN, 'Deleting', message)] : [];
   return { ...conclusion, results, finalizer: isLast, desired: undefined };
+}
+
+/** Undefined = its subnets are withdrawn, or belong to a network that is still selected. */
+function lingeringRoutes(
+  state: State,
+  { routes }: Snapshot,
+  routing: BgpRouting,
+  cudn: ManagedObject | undefined,
+  pendingTimes: PendingTimes,
+): ConditionResult | undefined {
+  if (cudn === undefined && !hadFinalizer(state, routing)) return undefined;
+  const advertisements = sharedName(state);
+  const subnets = cudn === undefined ? routing.subnets : networkSubnetsOf(cudn);
+  const isUnknown = cudn !== undefined && routes.hasUnknown(advertisements);
+  const left = isUnknown ? subnets : routes.lingering(advertisements, subnets);
+  if (left.length === 0) return undefined;
+  return withdrawal(state, routes, pendingTimes, { type: CUDN, advertisements }, list(left));
 }
 
 function cudnDeletion({ name, deleting, finalizers }: ManagedObject): ConditionResult {

@@ -10,6 +10,7 @@ import {
   reportOf,
   succeeded,
 } from '../conditions/condition.ts';
+import { silenceCause } from '../conditions/routes.ts';
 import { cudnOf } from '../network-owners.ts';
 import type { Snapshot, State } from '../state.ts';
 import {
@@ -69,10 +70,11 @@ export function withdrawCudn(
   routing: Owning,
   observed: ManagedObject,
   because: string,
+  isAdvertised: boolean = false,
 ): DesiredObject {
   const labels = [ADVERTISED, ADVERTISE];
-  if (observed.deleting || labels.every((key) => !Object.hasOwn(observed.labels, key)))
-    return absent(about(routing, observed, because));
+  const isWithdrawn = !isAdvertised && labels.every((key) => !Object.hasOwn(observed.labels, key));
+  if (observed.deleting || isWithdrawn) return absent(about(routing, observed, because));
   return present(about(routing, observed, `${because}; it is withdrawn from the neighbors first`), {
     labels: ownLabels,
     removedLabels: labels,
@@ -85,6 +87,7 @@ export function cudnCondition(
   routing: BgpRouting,
   observed: ManagedObject | undefined,
   pendingTimes: PendingTimes,
+  isAdvertised: boolean,
 ): ConditionResult {
   const name = cudnOf(routing);
   if (observed === undefined) return inProgress(TYPE, 'Creating', `${name} is being created`);
@@ -105,6 +108,10 @@ export function cudnCondition(
     case 'pending':
       return inProgress(TYPE, 'WaitingForNetwork', `waiting for OVN-Kubernetes to create ${name}`);
     case 'missing':
+      if (!isAdvertised) {
+        const cause = silenceCause('network segmentation');
+        return failed(TYPE, FAILED, `OVN-Kubernetes has not created ${name}: ${cause}`);
+      }
       return succeeded(
         TYPE,
         'Created',

@@ -20,7 +20,8 @@ const object = 'RouteAdvertisements';
 
 export const referenceOwner = ({ name }: Pick<BgpRouting, 'name'>): string => `bgprouting/${name}`;
 
-export const referenceSpec = (uid: string): string => specSelecting({ [NETWORK_REF]: uid });
+export const referenceSpec = ({ routes }: Snapshot, name: string, uid: string): string =>
+  specSelecting(routes, name, { [NETWORK_REF]: uid });
 
 /** A network that is made anew gets another object. An adopted object keeps its name. */
 export const referenceName = (uid: string, existing: string | undefined): string =>
@@ -45,7 +46,7 @@ export function desiredReferences(state: State, snapshot: Snapshot): readonly De
     const { ours } = ownershipOf(state, object, name);
     const owner = referenceOwner(routing);
     const because = `network ${routing.networkRef} is advertised`;
-    const spec = currentSpec(state, ours, referenceSpec(uid), snapshot.advertised);
+    const spec = currentSpec(state, ours, referenceSpec(snapshot, name, uid), snapshot.advertised);
     const about = { object, name, uid: ours?.uid ?? '', owner, condition: TYPE, because } as const;
     return present(about, { labels: ownLabels, spec });
   });

@@ -1,5 +1,5 @@
 /** The RouteAdvertisements object that all networks share (rule B10). */
-import { ADVERTISE, ADVERTISED, type Labels } from '../../../core/annotations.ts';
+import { ADVERTISE, ADVERTISED, type Labels, ONLY_FAMILY } from '../../../core/annotations.ts';
 import { failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import {
@@ -10,8 +10,10 @@ import {
   reportOf,
   succeeded,
 } from '../conditions/condition.ts';
+import { missingRoutes } from '../conditions/routes.ts';
 import { notServed } from '../kinds.ts';
-import type { Snapshot, State } from '../state.ts';
+import type { Coverage, Routes, Snapshot, State } from '../state.ts';
+import { excludedFamilies } from './families.ts';
 import {
   ADOPTED_ADVERTISEMENTS_NAME,
   absent,
@@ -36,10 +38,12 @@ const FAILED = failureReasons[object];
 const selected = { matchLabels: { [ADVERTISED]: 'true' } };
 
 /** It selects by our label, so that sessions and networks of others are not affected. */
-export const specSelecting = (networks: Labels): string =>
-  canonicalJson({
+export function specSelecting(routes: Routes, name: string, networks: Labels): string {
+  const values = excludedFamilies(routes, name, () => routes.networksWith(networks));
+  const matchExpressions = [{ key: ONLY_FAMILY, operator: 'NotIn', values }];
+  return canonicalJson({
     nodeSelector: {},
-    frrConfigurationSelector: selected,
+    frrConfigurationSelector: { ...selected, ...(values.length > 0 && { matchExpressions }) },
     networkSelectors: [
       {
         networkSelectionType: 'ClusterUserDefinedNetworks',
@@ -48,14 +52,18 @@ export const specSelecting = (networks: Labels): string =>
     ],
     advertisements: ['PodNetwork'],
   });
+}
 
-const OWN_SPEC = specSelecting(selected.matchLabels);
+/** All routings of a cycle ask for it. */
+const sharedSpecs = new WeakMap<Routes, string>();
 
-/** Our networks have this label, too, and those that users have given it stay advertised. */
-const ADOPTED_SPEC = specSelecting({ [ADVERTISE]: 'true' });
-
-const specOf = (name: string): string =>
-  name === ADOPTED_ADVERTISEMENTS_NAME ? ADOPTED_SPEC : OWN_SPEC;
+function specOf(routes: Routes, name: string): string {
+  // Our networks have the other label, too, and those that users have given it stay advertised.
+  const label = name === ADOPTED_ADVERTISEMENTS_NAME ? ADVERTISE : ADVERTISED;
+  const spec = sharedSpecs.get(routes) ?? specSelecting(routes, name, { [label]: 'true' });
+  sharedSpecs.set(routes, spec);
+  return spec;
+}
 
 const hasSpec = (observed: ManagedObject, spec: string): boolean =>
   isAsDesired({ labels: ownLabels, removedLabels: [], spec }, observed);
@@ -91,7 +99,7 @@ const hasUndecidedSessions = (state: State): boolean =>
  */
 export function desiredRouteAdvertisements(
   state: State,
-  { needsAdvertisements, hasLiveRouting, advertised }: Snapshot,
+  { needsAdvertisements, hasLiveRouting, advertised, routes }: Snapshot,
 ): DesiredObject | undefined {
   const name = sharedName(state);
   const { ours, foreign } = ownershipOf(state, object, name);
@@ -106,7 +114,7 @@ export function desiredRouteAdvertisements(
   if (needsAdvertisements || (exists && hasLiveRouting))
     return present(
       { ...about, because: 'networks are advertised' },
-      { labels: ownLabels, spec: currentSpec(state, ours, specOf(name), advertised) },
+      { labels: ownLabels, spec: currentSpec(state, ours, specOf(routes, name), advertised) },
     );
   return exists ? absent({ ...about, because: 'no network is advertised' }) : undefined;
 }
@@ -115,34 +123,29 @@ export function desiredRouteAdvertisements(
 export const isWithdrawn = (state: State): boolean =>
   ownershipOf(state, object, sharedName(state)).ours === undefined;
 
-export function advertisementsCondition(state: State, pendingTimes: PendingTimes): ConditionResult {
+/** Without a `coverage` the network has no route to wait for: it is in no namespace. */
+export function advertisementsCondition(
+  state: State,
+  routes: Routes,
+  coverage: Coverage | undefined,
+  pendingTimes: PendingTimes,
+): ConditionResult {
   if (!state.isServed('routeadvertisements')) return inProgress(TYPE, FAILED, notServed(object));
   const name = sharedName(state);
   const { ours: observed, foreign } = ownershipOf(state, object, name);
   if (foreign !== undefined) return failed(TYPE, FAILED, notOursText(object, name));
   if (observed === undefined) return inProgress(TYPE, 'Creating', `${name} is being created`);
-  if (!hasSpec(observed, specOf(name)))
+  if (!hasSpec(observed, specOf(routes, name)))
     return inProgress(TYPE, 'Applying', `${name} is being updated`);
-  return accepted(observed, pendingTimes);
-}
-
-function accepted(observed: ManagedObject, pendingTimes: PendingTimes): ConditionResult {
-  const { name } = observed;
   const report = reportOf(observed, 'Accepted', pendingTimes, TYPE, ['ConfigurationPending']);
   const text = report.text || 'OVN-Kubernetes has not reported on it yet';
   const message = `${name} is not accepted: ${text}`;
-  switch (report.state) {
-    case 'accepted':
-      return succeeded(TYPE, 'Created', `${name} is accepted`);
-    case 'missing':
-      return succeeded(
-        TYPE,
-        'Created',
-        `${name} is created; OVN-Kubernetes has not reported on it`,
-      );
-    case 'failed':
-      return failed(TYPE, FAILED, message);
-    case 'pending':
-      return inProgress(TYPE, 'WaitingForAcceptance', message);
-  }
+  if (report.state === 'failed') return failed(TYPE, FAILED, message);
+  const asked = { type: TYPE, waiting: 'WaitingForAcceptance', advertisements: name };
+  const missing = coverage && missingRoutes(state, routes, pendingTimes, { ...asked, coverage });
+  if (report.state === 'pending') return inProgress(TYPE, asked.waiting, message);
+  if (missing !== undefined) return missing;
+  if (report.state === 'accepted') return succeeded(TYPE, 'Created', `${name} is accepted`);
+  if (coverage === undefined) return inProgress(TYPE, asked.waiting, message);
+  return succeeded(TYPE, 'Created', `${name} is created; OVN-Kubernetes has not reported on it`);
 }

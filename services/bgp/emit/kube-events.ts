@@ -1,5 +1,5 @@
 /** The Kubernetes Events of a decision: one per transition of the phase or of a condition. */
-import { isProblemWhenTrue } from '../../../core/conditions.ts';
+import { isProblemWhenTrue, isWarning } from '../../../core/conditions.ts';
 import type { Condition, Phase } from '../../../core/events/bgp.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 
@@ -12,7 +12,7 @@ interface ResourceStatus {
 export function mainProblemOf({ phase, conditions }: ResourceStatus): Condition | undefined {
   if (phase === 'Ready') return undefined;
   const firstWith = (status: Condition['status']): Condition | undefined =>
-    conditions.find((one) => one.status === status && !isProblemWhenTrue(one));
+    conditions.find((one) => one.status === status && !isProblemWhenTrue(one) && !isWarning(one));
   return firstWith('False') ?? firstWith('Unknown');
 }
 
@@ -22,18 +22,16 @@ export function kubeEventsOf(
   deleting: boolean,
 ): readonly KubeEvent[] {
   if (deleting) return deletionEvents(previous, now);
-  return [...transitionEvents(previous, now), ...overlapEvents(previous, now)];
+  return [...transitionEvents(previous, now), ...warningEvents(previous, now)];
 }
 
-/** This condition exists only while it is False, and leaves the phase as it is. */
-function overlapEvents(
+function warningEvents(
   previous: ResourceStatus | undefined,
   now: ResourceStatus,
 ): readonly KubeEvent[] {
-  const isOverlap = ({ type }: Condition): boolean => type === 'SubnetsExclusive';
-  const overlap = now.conditions.find(isOverlap);
-  if (overlap === undefined || previous?.conditions.some(isOverlap) === true) return [];
-  return [{ reason: overlap.reason, type: 'Warning', note: overlap.message }];
+  return now.conditions
+    .filter((one) => isWarning(one) && !previous?.conditions.some(({ type }) => type === one.type))
+    .map(({ reason, message }) => ({ reason, type: 'Warning', note: message }));
 }
 
 function transitionEvents(

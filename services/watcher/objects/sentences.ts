@@ -240,10 +240,21 @@ export function managedChange(before: ManagedObject | undefined, now: ManagedObj
   const spec = before.spec === now.spec ? [] : ['its spec changed'];
   return sentenceOf([
     ...spec,
+    ...prefixChanges(before, now),
     ...labelChanges(before.labels, now.labels),
     ...lifecycleChanges(before, now),
     ...conditionChanges(before.conditions, now.conditions),
   ]);
+}
+
+function prefixChanges(before: ManagedObject, now: ManagedObject): readonly string[] {
+  const [had, has] = [new Set(before.advertised?.prefixes), new Set(now.advertised?.prefixes)];
+  const added = [...has].filter((prefix) => !had.has(prefix));
+  const removed = [...had].filter((prefix) => !has.has(prefix));
+  return [
+    ...(added.length === 0 ? [] : [`advertises ${list(added)}`]),
+    ...(removed.length === 0 ? [] : [`no longer advertises ${list(removed)}`]),
+  ];
 }
 
 export function podChange(before: FrrPod | undefined, now: FrrPod): string {

@@ -80,8 +80,9 @@ describe('a referenced network', () => {
     assert.equal(cluster.condition(ACCEPTED, ID), 'Unknown WaitingForPeering');
     assert.equal(cluster.routingState(ID).phase, 'Pending');
     await cluster.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
-    await cluster.pass(120_000);
     assert.equal(cluster.condition(ACCEPTED, ID), 'Unknown WaitingForOVN');
+    await cluster.pass(120_000);
+    assert.equal(cluster.condition(ACCEPTED, ID), 'False RAFailed');
     cluster.ovnStopped = false;
     cluster.observe({ kind: 'NamespaceDeleted', name: 'app-tenant', uid: 'uid-app-tenant' });
     await cluster.rest();

@@ -10,6 +10,8 @@ import type {
 } from '../../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../../core/events/event.ts';
 import type { Node } from '../../../core/events/fact.ts';
+import type { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
+import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
 import { bgp } from '../../../services/bgp/service.ts';
 import type { ObjectDecided, State } from '../../../services/bgp/state.ts';
 import { Driver } from '../driver.ts';
@@ -53,6 +55,10 @@ export class BgpSimulation {
   publisherStopped = false;
   /** OVN-Kubernetes neither copies nor reports. */
   ovnStopped = false;
+  /** With this, OVN-Kubernetes misses the labels that networks lose. */
+  missedLabels: MissedLabels | undefined;
+  /** Nodes that `ovnkube-node` has not annotated. */
+  readonly bareNodes = new Set<string>();
   #uid = 0;
 
   get state(): State {
@@ -91,7 +97,8 @@ export class BgpSimulation {
   }
 
   addNode(name: string, letter: string, ready = true): this {
-    const node = givenNode(name, letter);
+    const annotations = this.bareNodes.has(name) ? {} : routerAnnotations('127.65.0.1');
+    const node = { ...givenNode(name, letter), annotations };
     this.nodes.set(name, node);
     this.observe({ kind: 'NodeObserved', node });
     this.pod(name, ready);

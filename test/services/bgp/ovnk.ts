@@ -1,5 +1,6 @@
 /** OVN-Kubernetes and frr-k8s in the pure simulation: their rules, applied to observed objects. */
 import type { ManagedKind, ManagedObject, ObservedCondition } from '../../../core/events/bgp.ts';
+import { managedOf } from '../../../core/kube-object.ts';
 import {
   frrConfiguration,
   type FrrConfiguration,
@@ -27,7 +28,7 @@ import type { BgpSimulation } from './field.ts';
 
 const DUAL_STACK = [4, 6] as const;
 
-/** The specs of the generated FRRConfigurations: the watcher does not report them. */
+/** The specs of the generated FRRConfigurations: the watcher reports only their prefixes. */
 const generatedSpecs = new WeakMap<ManagedObject, FrrSpec>();
 
 const kubeObject = ({ name, uid, generation, labels, annotations, spec }: ManagedObject) => ({
@@ -44,7 +45,7 @@ const networksIn = (simulation: BgpSimulation): readonly Network[] =>
 const nodesIn = (simulation: BgpSimulation): readonly Node[] =>
   [...simulation.nodes.values()].map(({ name, uid, labels }) => {
     const all = { ...labels, 'kubernetes.io/hostname': name };
-    const annotations = routerAnnotations('127.65.0.1');
+    const annotations = simulation.bareNodes.has(name) ? {} : routerAnnotations('127.65.0.1');
     return { metadata: { name, uid, labels: all, annotations, resourceVersion: '' } };
   });
 
@@ -61,9 +62,11 @@ function configsIn(simulation: BgpSimulation): readonly FrrConfiguration[] {
   });
 }
 
-function advertisementsIn(simulation: BgpSimulation): readonly [ManagedObject, Advertised][] {
+function advertisementsIn(
+  simulation: BgpSimulation,
+  all: readonly Network[] = networksIn(simulation),
+): readonly [ManagedObject, Advertised][] {
   const nodes = nodesIn(simulation);
-  const all = networksIn(simulation);
   const namespaces = namespacesIn(simulation);
   const networks = all.filter(
     (one) => serve(one, all, namespaces, DUAL_STACK).namespaces.length > 0,
@@ -97,22 +100,59 @@ export function updateOvnk(simulation: BgpSimulation): void {
       serve(kubeObject(network) as Network, networks, namespaces, DUAL_STACK).condition,
     );
   const desired = new Map<string, FrrSpec>();
-  for (const [one, { condition, generated }] of advertisementsIn(simulation)) {
+  /** A failed pass leaves the copies of its RouteAdvertisements. */
+  const frozen = new Set(allOf(simulation, 'RouteAdvertisements').map(({ name }) => name));
+  for (const [one, { condition, generated }] of advertisementsIn(simulation, seenIn(simulation))) {
     report(simulation, one, { ...condition, observedGeneration: one.generation });
+    if (generated !== undefined) frozen.delete(one.name);
     for (const [key, spec] of generated ?? []) desired.set(key, spec);
   }
   const nameOf = (key: string): string =>
     `${GENERATED}${key.replace('cudn-bgp-route-advertisements/', '').replaceAll('/', '-')}`;
   const names = new Set([...desired.keys()].map(nameOf));
-  for (const { name } of allOf(simulation, 'FRRConfiguration'))
-    if (name.startsWith(GENERATED) && !names.has(name)) simulation.remove('FRRConfiguration', name);
-  for (const [key, spec] of desired) {
-    const known = simulation.object('FRRConfiguration', nameOf(key));
-    const annotations = { [ADVERTISED_BY]: key };
-    const copy =
-      known ?? simulation.put('FRRConfiguration', nameOf(key), { annotations, spec: '' });
-    generatedSpecs.set(copy, spec);
+  for (const { name, annotations } of allOf(simulation, 'FRRConfiguration')) {
+    const [owner = ''] = annotations[ADVERTISED_BY]?.split('/') ?? [];
+    if (name.startsWith(GENERATED) && !names.has(name) && !frozen.has(owner))
+      simulation.remove('FRRConfiguration', name);
   }
+  for (const [key, spec] of desired) {
+    const name = nameOf(key);
+    const known = simulation.object('FRRConfiguration', name);
+    const metadata = { name, uid: '', resourceVersion: '', annotations: { [ADVERTISED_BY]: key } };
+    const { annotations, advertised } = managedOf('FRRConfiguration', { metadata, spec });
+    const reported = { annotations, spec: '', ...(advertised && { advertised }) };
+    const isSame = known && JSON.stringify(known.advertised) === JSON.stringify(advertised);
+    generatedSpecs.set(isSame ? known : simulation.put('FRRConfiguration', name, reported), spec);
+  }
+}
+
+/** The networks with the labels that OVN-Kubernetes has noticed. */
+function seenIn(simulation: BgpSimulation): readonly Network[] {
+  const networks = networksIn(simulation);
+  const advertisements = allOf(simulation, 'RouteAdvertisements').map(
+    (one) => kubeObject(one) as RouteAdvertisements,
+  );
+  const cluster = {
+    ...{ networks, advertisements, namespaces: namespacesIn(simulation) },
+    ...{ nodes: nodesIn(simulation), configs: configsIn(simulation) },
+  };
+  return simulation.missedLabels?.seenIn(cluster).networks ?? networks;
+}
+
+/** The prefixes that each node offers to its neighbors. */
+export function routesIn(simulation: BgpSimulation): Record<string, readonly string[]> {
+  const copies = configsIn(simulation).filter(({ metadata }) =>
+    metadata.name.startsWith(GENERATED),
+  );
+  const routes: Record<string, readonly string[]> = {};
+  for (const { spec } of copies) {
+    const node = spec?.nodeSelector?.matchLabels?.['kubernetes.io/hostname'] ?? '';
+    const prefixes = (spec?.bgp?.routers ?? [])
+      .flatMap(({ neighbors = [] }) => neighbors)
+      .flatMap(({ toAdvertise }) => toAdvertise?.allowed?.prefixes ?? []);
+    routes[node] = [...new Set([...(routes[node] ?? []), ...prefixes])].toSorted();
+  }
+  return routes;
 }
 
 function report(simulation: BgpSimulation, seen: ManagedObject, condition: Condition): void {

@@ -124,8 +124,8 @@ describe('a CUDNBgpRouting', () => {
     assert.equal(f.routingState().phase, 'Configuring');
     assert.equal(f.condition('CUDNCreated', 'prod'), 'False WaitingForNetwork');
     await f.pass(60_000);
-    assert.equal(f.routingState().phase, 'Ready', 'no report at all does not block for ever');
-    assert.match(f.message('CUDNCreated', 'prod'), /has not reported on it/);
+    assert.equal(f.routingState().phase, 'Degraded', 'silence is not acceptance');
+    assert.match(f.message('CUDNCreated', 'prod'), /has not created cluster-udn-prod: probably/);
   });
 
   it('reports what OVN-Kubernetes rejects for longer than ten seconds', async () => {

@@ -141,13 +141,18 @@ describe('the watcher, for objects of BGP routing,', () => {
     });
   });
 
-  it('reports the source of copies by OVN-Kubernetes, but not their spec', () => {
+  it('reports the source and the prefixes of copies by OVN-Kubernetes, but not their spec', () => {
     const annotations = { 'k8s.ovn.org/route-advertisements': 'ra/az-a/worker-1' };
-    const copy = object('ovnk-generated-x1', { spec: { bgp: {} } }, { annotations });
+    const neighbors = [['10.2.0.0/16', '10.1.0.0/16'], ['10.2.0.0/16']].map((prefixes) => {
+      return { toAdvertise: { allowed: { prefixes } } };
+    });
+    const bgp = { routers: [{ prefixes: ['fd00::/64'], neighbors }] };
+    const copy = object('ovnk-generated-x1', { spec: { bgp } }, { annotations });
     const one = watched().observe(listed(FRR_CONFIGURATIONS, [copy]));
     const fact = factOn(one, 'frrconfiguration/ovnk-generated-x1');
     assert.ok(fact?.kind === 'ObjectObserved');
     assert.deepEqual([fact.observed.spec, fact.observed.annotations], ['', annotations]);
+    assert.deepEqual(fact.observed.advertised, { prefixes: ['10.1.0.0/16', '10.2.0.0/16'] });
   });
 
   it('writes no password of a neighbor to the log', () => {

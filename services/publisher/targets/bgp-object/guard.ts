@@ -6,6 +6,8 @@ import {
   BGP_MANAGER,
   isOptedIn,
   MANAGED_BY,
+  ONLY_FAMILY,
+  RESYNC,
 } from '../../../../core/annotations.ts';
 import type { ManagedKind } from '../../../../core/events/bgp.ts';
 import {
@@ -27,7 +29,7 @@ const ownNames: Readonly<Record<ManagedKind, RegExp>> = {
   RouteAdvertisements: /^cudn-bgp-|^bgp-cc-(route-advertisements|ref-[\da-f]{32})$/,
 };
 
-const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE]);
+const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE, ONLY_FAMILY, RESYNC]);
 
 /** Why this may not be done to an object of BGP routing; '' = it may. */
 export function objectionToStep(

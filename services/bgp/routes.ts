@@ -1,0 +1,146 @@
+/** Compares what OVN-Kubernetes has generated with what it should have generated (rule B17). */
+import { type Cidr, contains, familyOf, parseCidr } from '../../core/address.ts';
+import { ADVERTISED, type Labels } from '../../core/annotations.ts';
+import type { ManagedObject } from '../../core/events/bgp.ts';
+import { parseJson, property } from '../../core/json.ts';
+import type { Copy } from './copies.ts';
+import { neighborsOf } from './desired/frr-spec.ts';
+import { selectorOf } from './desired/kept-zones.ts';
+import { decidedOn, ownershipOf, ownFrrConfigurations } from './desired/object.ts';
+import { nodesOf } from './desired/zones.ts';
+import type { Coverage, Router, Routes, State } from './state.ts';
+import { networkSelectorsOf, networkSubnetsOf } from './taken-subnets.ts';
+
+const object = 'RouteAdvertisements';
+
+/** It belongs to one cycle. */
+export class ObservedRoutes implements Routes {
+  readonly #state: State;
+  /** By the name of the RouteAdvertisements, if that is or was ours; then by source and node. */
+  readonly #copies = new Map<string, Map<string, Copy[]>>();
+  readonly #unwanted = new Map<string, readonly string[]>();
+  #knownRouters: readonly Router[] | undefined;
+  readonly #networks: readonly ManagedObject[];
+  readonly sources: readonly ManagedObject[];
+
+  constructor(state: State) {
+    this.#state = state;
+    this.#networks = state.objectsOf('ClusterUserDefinedNetwork');
+    this.sources = ownFrrConfigurations(state);
+    const all = state.isServed('frrconfigurations') ? state.copies.all() : [];
+    for (const [name, own] of Map.groupBy(all, ({ advertisements }) => advertisements))
+      if (isOrWasOurs(state, name)) this.#copies.set(name, Map.groupBy(own, placeOf));
+  }
+
+  get advertisements(): readonly string[] {
+    return [...this.#copies.keys()].toSorted();
+  }
+
+  get routers(): readonly Router[] {
+    this.#knownRouters ??= this.sources
+      .filter(({ labels, deleting }) => labels[ADVERTISED] === 'true' && !deleting)
+      .flatMap(({ name: source, spec }) => {
+        const families = new Set(neighborsOf(spec).map(([address]) => familyOf(address)));
+        return nodesOf(this.#state, selectorOf(spec)).map((node) => ({ node, source, families }));
+      });
+    return this.#knownRouters;
+  }
+
+  networksWith(selector: Labels): readonly ManagedObject[] {
+    const wanted = Object.entries(selector);
+    return this.#networks.filter(({ labels }) => wanted.every(([key, one]) => labels[key] === one));
+  }
+
+  coverage(advertisements: string, network: ManagedObject, wasReady: boolean): Coverage {
+    const copies = this.#copies.get(advertisements);
+    const { cidrs, isLayer3 } = shapeOf(network);
+    const [expected, missing] = [new Set<string>(), new Set<string>()];
+    for (const router of this.routers) {
+      const own = cidrs.filter(({ address }) => router.families.has(address.family));
+      if (own.length === 0) continue;
+      expected.add(router.node);
+      const hasAll = ({ prefixes }: Copy): boolean => {
+        if (prefixes === undefined) return wasReady;
+        if (!isLayer3) return own.every((cidr) => prefixes.has(cidr.network));
+        // A node has one subnet of each family, from any of the network's ranges.
+        const byFamily = Map.groupBy(own, ({ address }) => address.family).values();
+        return byFamily.every((ranges) => prefixes.values().some((one) => liesIn(ranges, one)));
+      };
+      if (copies?.get(placeOf(router))?.some(hasAll) !== true) missing.add(router.node);
+    }
+    return { expected: [...expected].toSorted(), missing: [...missing].toSorted() };
+  }
+
+  isAdvertised(advertisements: string, network: ManagedObject): boolean {
+    const { cidrs } = shapeOf(network);
+    return this.#prefixesOf(advertisements).some((prefix) => liesIn(cidrs, prefix));
+  }
+
+  unwanted(advertisements: string): readonly string[] {
+    const known = this.#unwanted.get(advertisements);
+    if (known !== undefined) return known;
+    const observed = this.#state.object(object, advertisements);
+    const selectors = observed === undefined ? [] : networkSelectorsOf(observed);
+    const cidrs = this.#networks
+      .filter(({ labels }) => selectors.some((selector) => selector.matches(labels)))
+      .flatMap((network) => shapeOf(network).cidrs);
+    const whole = new Set(cidrs.map(({ network }) => network));
+    const unwanted = this.#prefixesOf(advertisements)
+      .filter((prefix) => !whole.has(prefix) && !liesIn(cidrs, prefix))
+      .toSorted();
+    this.#unwanted.set(advertisements, unwanted);
+    return unwanted;
+  }
+
+  lingering(advertisements: string, subnets: readonly string[]): readonly string[] {
+    const cidrs = subnets.flatMap((text) => parseCidr(text) ?? []);
+    return this.unwanted(advertisements).filter((prefix) => liesIn(cidrs, prefix));
+  }
+
+  hasUnknown(advertisements: string): boolean {
+    return this.#copiesOf(advertisements).some(({ prefixes }) => prefixes === undefined);
+  }
+
+  #copiesOf(advertisements: string): readonly Copy[] {
+    return [...(this.#copies.get(advertisements)?.values() ?? [])].flat();
+  }
+
+  #prefixesOf(advertisements: string): readonly string[] {
+    const all = new Set<string>();
+    for (const { prefixes = [] } of this.#copiesOf(advertisements))
+      for (const prefix of prefixes) all.add(prefix);
+    return [...all];
+  }
+}
+
+const placeOf = ({ source, node }: Pick<Copy, 'source' | 'node'>): string => `${source}/${node}`;
+
+function isOrWasOurs(state: State, name: string): boolean {
+  const { ours, foreign } = ownershipOf(state, object, name);
+  const decided = decidedOn(state, object, name)?.desired ?? 'unmanaged';
+  if (foreign !== undefined) return false;
+  return decided !== 'unmanaged' || name.startsWith('cudn-bgp-') || ours !== undefined;
+}
+
+function liesIn(ranges: readonly Cidr[], prefix: string): boolean {
+  const cidr = parseCidr(prefix);
+  return ranges.some((range) => cidr && range.bits <= cidr.bits && contains(range, cidr.address));
+}
+
+interface Shape {
+  readonly cidrs: readonly Cidr[];
+  /** Each node then advertises only its own part. */
+  readonly isLayer3: boolean;
+}
+
+/** Observed objects never change, so each is parsed once. */
+const shapes = new WeakMap<ManagedObject, Shape>();
+
+export function shapeOf(network: ManagedObject): Shape {
+  const shape = shapes.get(network) ?? {
+    cidrs: networkSubnetsOf(network).flatMap((text) => parseCidr(text) ?? []),
+    isLayer3: property(parseJson(network.spec), 'network', 'layer3') !== undefined,
+  };
+  shapes.set(network, shape);
+  return shape;
+}

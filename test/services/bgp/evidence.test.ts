@@ -1,0 +1,247 @@
+/** Ready and deleted rest on the prefixes that OVN-Kubernetes has generated (rules B16, B17). */
+import assert from 'node:assert/strict';
+import { ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
+import type { StoredEvent } from '../../../core/events/event.ts';
+import { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
+import { CUDN, putNetwork, reference } from '../bgp-objects/networks.ts';
+import { BgpSimulation } from './field.ts';
+import { givenConfig, givenRouting, zone, zones3 } from './givens.ts';
+import { routesIn } from './ovnk.ts';
+
+const TYPE = 'RouteAdvertisementsCreated';
+const [PROD, TEST, V6] = ['10.100.0.0/16', '10.101.0.0/16', 'fd00:100::/64'];
+
+const add = (cluster: BgpSimulation, name: string, ...subnets: string[]): Promise<number> =>
+  cluster.namespace(name, name).routing(givenRouting(name, { subnets })).rest();
+
+async function advertising(letters = 'ab'): Promise<BgpSimulation> {
+  const cluster = await BgpSimulation.ready(letters);
+  await add(cluster, 'prod', PROD);
+  assert.equal(cluster.routingState().phase, 'Ready');
+  return cluster;
+}
+
+const passesIn = ({ log }: BgpSimulation): number =>
+  new Set(
+    log.flatMap(({ event }) =>
+      event.kind === 'ObjectObserved' ? (event.observed.labels[RESYNC] ?? []) : [],
+    ),
+  ).size;
+
+async function assertAtRest(cluster: BgpSimulation): Promise<void> {
+  const before = cluster.log.length;
+  await cluster.restart().rest();
+  await cluster.pass(3_600_000);
+  assert.deepEqual(cluster.log.slice(before), []);
+}
+
+describe('a routing of which OVN-Kubernetes generates nothing', () => {
+  it('names the features if nothing was ever reported, and asks for three passes', async () => {
+    const cluster = await BgpSimulation.ready('ab');
+    cluster.ovnStopped = true;
+    await add(cluster, 'prod', PROD);
+    await cluster.pass(59_000);
+    assert.equal(cluster.routingState().phase, 'Configuring');
+    await cluster.pass(1_000);
+    assert.equal(cluster.routingState().phase, 'Degraded');
+    assert.match(cluster.message('CUDNCreated', 'prod'), /network segmentation is switched off/);
+    assert.match(cluster.message(TYPE, 'prod'), /worker-a.*worker-b.*advertisements is switched/);
+    await assertAtRest(cluster);
+    assert.equal(passesIn(cluster), 3);
+    cluster.ovnStopped = false;
+    await cluster.rest();
+    assert.equal(cluster.routingState().phase, 'Ready');
+    await assertAtRest(cluster);
+  });
+
+  it('names the cluster manager, and leaves the advertised ones Ready', async () => {
+    const cluster = await advertising();
+    cluster.ovnStopped = true;
+    await add(cluster, 'test', TEST);
+    await cluster.pass(60_000);
+    assert.equal(cluster.condition(TYPE, 'test'), 'False RAFailed');
+    assert.match(cluster.message(TYPE, 'test'), /: probably the cluster manager .* is down/);
+    assert.equal(cluster.routingState('prod').phase, 'Ready');
+  });
+
+  it('names a router node without annotations, which also holds up a deletion', async () => {
+    const cluster = await advertising();
+    cluster.bareNodes.add('new');
+    await add(cluster.addNode('new', 'a'), 'test', TEST);
+    await cluster.deleteRouting('prod').rest();
+    await cluster.pass(60_000);
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [PROD], 'worker-b': [PROD] });
+    for (const [type, name] of [
+      [TYPE, 'test'],
+      ['CUDNCreated', 'prod'],
+    ] as const) {
+      assert.equal(cluster.routingState(name).phase, 'Degraded');
+      assert.match(cluster.message(type, name), /node-primary-ifaddr is missing on new;/);
+    }
+    assert.ok(cluster.object(CUDN, 'cluster-udn-prod'), 'it is withdrawn before it is deleted');
+    await cluster.removeNode('new').rest();
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [TEST], 'worker-b': [TEST] });
+    assert.deepEqual([...cluster.routings.keys()], ['test']);
+    assert.equal(cluster.configState().phase, 'Ready');
+  });
+
+  it('is not Ready while one router node lacks the prefix', async () => {
+    const cluster = await advertising();
+    cluster.ovnStopped = true;
+    await cluster.addNode('new', 'a').rest();
+    await cluster.pass(10_000);
+    assert.equal(cluster.routingState().phase, 'Configuring');
+    assert.equal(cluster.message(TYPE, 'prod'), 'the network is not advertised from new yet');
+  });
+});
+
+describe('a withdrawal that OVN-Kubernetes misses', () => {
+  async function missing(): Promise<BgpSimulation> {
+    const cluster = await advertising('a');
+    cluster.missedLabels = new MissedLabels();
+    await add(cluster, 'test', TEST);
+    return cluster;
+  }
+
+  it('is repeated, and the routing stays until it has worked', async () => {
+    const cluster = await missing();
+    await cluster.deleteRouting('prod').rest();
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [PROD, TEST] });
+    assert.equal(cluster.condition('CUDNCreated', 'prod'), 'False Withdrawing');
+    await cluster.pass(5_000);
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [TEST] });
+    assert.deepEqual([...cluster.routings.keys()], ['test']);
+    await assertAtRest(cluster);
+    assert.equal(passesIn(cluster), 1);
+  });
+
+  it('degrades the config if the routing is gone by force', async () => {
+    const cluster = await missing();
+    cluster.ovnStopped = true;
+    await cluster.dropRouting('prod').rest();
+    await cluster.pass(60_000);
+    assert.equal(cluster.configState().phase, 'Degraded');
+    assert.match(cluster.message('RoutesWithdrawn'), /has not withdrawn 10\.100\.0\.0\/16: /);
+    cluster.ovnStopped = false;
+    await cluster.rest();
+    assert.deepEqual(
+      [cluster.configState().phase, cluster.message('RoutesWithdrawn')],
+      ['Ready', ''],
+    );
+  });
+
+  it('holds the last routing, and one with networkRef, until the copies are gone', async () => {
+    const cluster = await advertising('a');
+    putNetwork(cluster, 'tenant');
+    await cluster.routing(reference('blue', 'tenant')).rest();
+    cluster.ovnStopped = true;
+    await cluster.deleteRouting('prod').deleteRouting('v1beta1/blue').rest();
+    await cluster.pass(60_000);
+    assert.deepEqual(cluster.names('RouteAdvertisements'), []);
+    for (const id of ['prod', 'v1beta1/blue'])
+      assert.equal(cluster.routingState(id).phase, 'Degraded');
+    cluster.ovnStopped = false;
+    await cluster.rest();
+    assert.deepEqual([routesIn(cluster), cluster.routings.size], [{}, 0]);
+  });
+});
+
+describe('the facts of an earlier release, which have no prefixes', () => {
+  const asBefore = (stored: StoredEvent): StoredEvent => {
+    if (stored.event.kind !== 'ObjectObserved') return stored;
+    const { advertised: _, ...observed } = stored.event.observed;
+    return { ...stored, event: { ...stored.event, observed } };
+  };
+
+  it('leave a Ready routing as it is, and make no new one Ready', async () => {
+    const cluster = await advertising();
+    cluster.ovnStopped = true;
+    assert.equal(await cluster.restart(cluster.log.map(asBefore)).rest(), 0);
+    await add(cluster, 'test', TEST);
+    await cluster.pass(120_000);
+    assert.equal(cluster.routingState('prod').phase, 'Ready');
+    assert.match(cluster.message(TYPE, 'test'), /complete the upgrade/);
+  });
+});
+
+describe('a zone with neighbors of another address family', () => {
+  const withZone = (cluster: BgpSimulation, ...addresses: string[]): Promise<number> => {
+    const known = cluster.configs.get('cluster') ?? givenConfig();
+    const zones = [...zones3.slice(0, 1), zone('b', ...addresses)];
+    return cluster.config({ ...known, generation: known.generation + 1, zones }).rest();
+  };
+
+  async function mixed(): Promise<BgpSimulation> {
+    const cluster = (await advertising('a')).addNode('worker-b', 'b');
+    await withZone(cluster, 'fd00:2::1');
+    return cluster;
+  }
+
+  it('is left out with a warning, while networks come and go', async () => {
+    const cluster = await mixed();
+    await add(cluster, 'test', TEST);
+    await cluster.deleteRouting('prod').rest();
+    await cluster.pass(120_000);
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [TEST] });
+    assert.deepEqual(
+      [cluster.configState().phase, cluster.routingState('test').phase],
+      ['Ready', 'Ready'],
+    );
+    assert.match(
+      cluster.message('AllZonesAdvertise'),
+      /in zone us-east-1b: .* no network has an IPv6/,
+    );
+    await assertAtRest(cluster);
+  });
+
+  it('is selected while a network has its family, by each RouteAdvertisements alone', async () => {
+    const cluster = await mixed();
+    putNetwork(cluster, 'tenant');
+    await add(cluster.routing(reference('blue', 'tenant')), 'six', V6);
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [PROD, '10.150.0.0/24'], 'worker-b': [V6] });
+    for (const id of ['prod', 'six', 'v1beta1/blue'])
+      assert.equal(cluster.routingState(id).phase, 'Ready', id);
+    assert.equal(cluster.condition('AllZonesAdvertise'), '');
+    await cluster.deleteRouting('six').rest();
+    assert.deepEqual(Object.keys(routesIn(cluster)), ['worker-a']);
+    assert.equal(cluster.routings.has('six'), false);
+  });
+
+  it('is selected when it gets a neighbor of the family', async () => {
+    const cluster = await mixed();
+    await withZone(cluster, 'fd00:2::1', '10.0.2.91');
+    assert.deepEqual(routesIn(cluster), { 'worker-a': [PROD], 'worker-b': [PROD] });
+    const { labels = {} } = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1b') ?? {};
+    assert.equal(labels[ONLY_FAMILY], undefined);
+  });
+
+  it('does not keep the last network of its family advertised', async () => {
+    const cluster = await advertising('a');
+    await add(cluster, 'six', V6);
+    await cluster.deleteRouting('prod').rest();
+    await cluster.pass(120_000);
+    assert.deepEqual([routesIn(cluster), [...cluster.routings.keys()]], [{}, ['six']]);
+    assert.equal(cluster.routingState('six').phase, 'Degraded');
+    assert.equal(
+      cluster.message(TYPE, 'six'),
+      `${V6} is not advertised: no neighbor has an IPv6 address`,
+    );
+  });
+});
+
+describe('a referenced Layer3 network', () => {
+  it('is Ready, and names the nodes whose subnets no router advertises', async () => {
+    const cluster = (await BgpSimulation.ready('a'))
+      .addNode('plain', 'a')
+      .label('plain', 'bgp_router');
+    putNetwork(cluster, 'tenant');
+    await cluster.routing(reference('blue', 'tenant')).rest();
+    assert.equal(cluster.routingState('v1beta1/blue').phase, 'Ready');
+    assert.match(
+      cluster.message('AllNodesAdvertised', 'v1beta1/blue'),
+      /^the subnets of plain are/,
+    );
+    await cluster.label('plain', 'bgp_router', 'true').rest();
+    assert.equal(cluster.condition('AllNodesAdvertised', 'v1beta1/blue'), '');
+  });
+});
