@@ -1,5 +1,5 @@
 /** What Sluice needs of a cluster, and who could be in its way. */
-import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, EGRESSIP_MARK, REMOVED_LABEL } from '../core/annotations.ts';
 import { isCloud } from '../core/cloud-private-ip.ts';
 import type { Event } from '../core/events/event.ts';
 import { listOf, property, textOf } from '../core/json.ts';
@@ -7,10 +7,13 @@ import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
 import { type Way, wayOf } from '../core/ways.ts';
+import { readMark } from '../services/assigner/state/marks.ts';
+import { isSwitchedOff } from '../services/publisher/report/built-in-feature.ts';
 import {
   builtInOf,
   evidence,
   evidencePaths,
+  managerPaths,
   objectionsOf,
   objectionsText,
 } from '../services/publisher/report/objections.ts';
@@ -65,6 +68,9 @@ const version = '/version';
 const nodes = '/api/v1/nodes?limit=500';
 const bgpApi = `/apis/${kinds.CUDNBgpConfig.apiVersion}`;
 const betaApi = `/apis/${kinds.BGPRouting.apiVersion}`;
+const routingPaths: readonly string[] = [kinds.CUDNBgpRouting, kinds.BGPRouting].map(
+  ({ collection }) => `${collection}?limit=1`,
+);
 const policies = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
 const platformPolicy = `${policies}/egressip-mark-annotation-validation`;
 const ownPolicy = `${policies}/sluice-egressip-mark`;
@@ -75,6 +81,7 @@ export const checkedPaths: readonly string[] = [
     nodes,
     bgpApi,
     betaApi,
+    ...routingPaths,
     platformPolicy,
     ownPolicy,
     ...evidencePaths,
@@ -205,6 +212,49 @@ export function bgpFinding(answers: Answers): Finding {
   return problem(check, `not installed: ${list(missing)}`, 'apply the files in helm/sluice/crds');
 }
 
+/** Both are off in upstream's chart, which installs their CRDs all the same. */
+const routingFeatures = [
+  {
+    ...{ variable: 'OVN_NETWORK_SEGMENTATION_ENABLE', flag: 'enable-network-segmentation' },
+    ...{ name: 'network segmentation', value: 'enableNetworkSegmentation' },
+  },
+  {
+    ...{ variable: 'OVN_ROUTE_ADVERTISEMENTS_ENABLE', flag: 'enable-route-advertisements' },
+    ...{ name: 'route advertisements', value: 'enableRouteAdvertisements' },
+  },
+] as const;
+
+/** A problem once a routing exists, and until then a warning: EgressIPs need none of this. */
+export function routingFeatureFindings(answers: Answers): readonly Finding[] {
+  const check = 'features for BGP routing';
+  if (answers.get(infrastructurePath)?.status === 200)
+    return [ok(check, 'Sluice switches them on with the first BGP config')];
+  const failed = failureIn(answers, managerPaths);
+  if (failed !== undefined) return [unread(check, failed)];
+  const manager = evidence.managers.find((one) => answers.get(one.deployment)?.status === 200);
+  if (manager === undefined) return [];
+  const pod = property(answers.get(manager.deployment)?.body, 'spec', 'template', 'spec');
+  const configMaps = (name: string): unknown => {
+    const answer = answers.get(`/api/v1/namespaces/${manager.namespace}/configmaps/${name}`);
+    return answer?.status === 200 ? answer.body : undefined;
+  };
+  const off = routingFeatures.filter((feature) => isSwitchedOff(pod, configMaps, feature));
+  if (off.length === 0)
+    return [ok(check, 'neither network segmentation nor route advertisements is switched off')];
+  const isUsed = routingPaths.some(
+    (path) => listOf(property(answers.get(path)?.body, 'items')).length > 0,
+  );
+  const values = off.map(({ value }) => `global.${value}=true`).join(' and ');
+  return [
+    {
+      check,
+      state: isUsed ? 'problem' : 'warning',
+      detail: `OVN-Kubernetes runs without ${off.map(({ name }) => name).join(' and ')}`,
+      advice: `to advertise networks, set ${values} in its chart (docs/guide/bgp.md)`,
+    },
+  ];
+}
+
 function otherController(answers: Answers, setup: Setup, nowMs: number): Finding {
   const check = 'other EgressIP controllers';
   const failed = failureIn(answers, controllerPaths);
@@ -305,13 +355,23 @@ export function probeFinding(facts: readonly Event[]): Finding {
 export function markFindings(snapshot: Snapshot, nowMs: number): readonly Finding[] {
   const check = 'marks';
   const found = builtInProblems(snapshot, nowMs).filter(({ reason }) => reason !== 'ManagerDown');
-  if (found.length === 0) return [ok(check, 'none is missing or used twice')];
+  if (found.length === 0) return [ok(check, marksText(snapshot))];
   // One line for each reason, of which there may be thousands of cases.
   return [...Map.groupBy(found, ({ reason }) => reason).values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const more = others.length === 0 ? '' : `; sluice status lists ${others.length} more`;
     return [{ check, state: first.state, detail: first.detail + more, advice: first.advice }];
   });
+}
+
+/** An EgressIP without a mark is no problem while it is new, or while Sluice gives the marks. */
+function marksText({ assigner }: Snapshot): string {
+  const unmarked = [...assigner.egressIPs.values()]
+    .flatMap(({ observed }) => observed ?? [])
+    .filter(({ annotations }) => readMark(annotations[EGRESSIP_MARK] ?? '') === undefined)
+    .map(({ name }) => name);
+  if (unmarked.length === 0) return 'none is missing or used twice';
+  return `none is used twice; no valid mark yet on ${list(unmarked.toSorted())}`;
 }
 
 /** At most a warning: a cluster of one node or one zone can do no better. */

@@ -10,6 +10,7 @@ import {
   type Finding,
   ok,
   platformOf,
+  routingFeatureFindings,
   unread,
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
@@ -102,7 +103,11 @@ async function inCluster(
   if ('missing' in release) {
     const platform = platformOf(answers, nowMs());
     const setup = { publisher: '', way: wayOf(wayFor(platform)) };
-    return [...clusterFindings(answers, setup, nowMs()), installFinding(platform, answers)];
+    return [
+      ...clusterFindings(answers, setup, nowMs()),
+      ...routingFeatureFindings(answers),
+      installFinding(platform, answers),
+    ];
   }
   const settings = await settingsOf(cluster, release, signal);
   const setting = (name: string): string => textOf(property(settings?.body, 'data', name));
@@ -115,7 +120,9 @@ async function inCluster(
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
-    ...(userOf(release, 'bgp') === '' ? [] : [bgpFinding(answers)]),
+    ...(userOf(release, 'bgp') === ''
+      ? []
+      : [bgpFinding(answers), ...routingFeatureFindings(answers)]),
     await rightsFinding(cluster, release, setup, setting('SLUICE_FRR_NAMESPACE'), signal),
   ];
 }

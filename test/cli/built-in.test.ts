@@ -107,6 +107,14 @@ describe('beside the cluster manager', function () {
       assert.match(checked(), /^ok/);
     });
 
+    it('does not deny that a mark is missing while it is not late yet', async () => {
+      assert.equal(checked(), 'ok: none is missing or used twice');
+      scene.label('b', false);
+      inPool('part', ['10.0.1.2', '10.0.1.3']);
+      await scene.advance(1_000);
+      assert.equal(checked(), 'ok: none is used twice; no valid mark yet on part');
+    });
+
     it('shows a duplicate mark, and which EgressIP to delete', async () => {
       scene.egressIP('copy', ['10.0.1.2']);
       annotate('copy', { [EGRESSIP_MARK]: '50000' });

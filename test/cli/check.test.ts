@@ -5,6 +5,7 @@ import {
   clusterFindings,
   platformOf,
   probeFinding,
+  routingFeatureFindings,
   type Setup,
 } from '../../analysis/check.ts';
 import { installFinding } from '../../cli/check/install.ts';
@@ -59,6 +60,37 @@ const admission = '/apis/admissionregistration.k8s.io/v1';
 const keepsStatus = ['policies', 'policybindings'].map(
   (kind): Answer => [`${admission}/mutatingadmission${kind}/sluice-keeps-status`, answer(200, {})],
 );
+
+describe('sluice check on the features for BGP routing', () => {
+  const routings = '/apis/networking.openshift.io/v1beta1/bgproutings?limit=1';
+  const withValues = (segmentation: string, advertisements: string): Answer => {
+    const env = [
+      { name: 'OVN_NETWORK_SEGMENTATION_ENABLE', value: segmentation },
+      { name: 'OVN_ROUTE_ADVERTISEMENTS_ENABLE', value: advertisements },
+    ];
+    return [manager, answer(200, { spec: { template: { spec: { containers: [{ env }] } } } })];
+  };
+  const found = (...answers: readonly Answer[]): string =>
+    routingFeatureFindings(new Map(answers))
+      .map(({ state, detail, advice }) => `${state}: ${detail}; ${advice}`)
+      .join();
+
+  it("warns of upstream's default values, and fails once a routing exists", () => {
+    assert.match(found(withValues('', 'false')), /^warning: .* segmentation and route adv/);
+    const used: Answer = [routings, answer(200, { items: [{}] })];
+    assert.match(
+      found(withValues('true', 'false'), used),
+      /^problem: .* without route advertisements; .* set global.enableRouteAdvertisements=true in/,
+    );
+    assert.match(found(withValues('true', 'true'), used), /^ok/);
+  });
+
+  it('leaves them to Sluice on OpenShift, and claims nothing that it could not read', () => {
+    assert.match(found(withValues('', ''), openShift('AWS')), /^ok: Sluice switches them on/);
+    assert.match(found([manager, answer(403, {}, 'forbidden')]), /^unknown/);
+    assert.equal(found(), '');
+  });
+});
 
 describe('sluice check beside the built-in controller', () => {
   const platform: readonly Answer[] = [

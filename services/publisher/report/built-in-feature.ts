@@ -1,10 +1,20 @@
-/** Whether the cluster manager of OVN-Kubernetes runs its EgressIP controller. */
+/** Whether the cluster manager has a feature, by default its EgressIP controller. */
 import { listOf, property, textOf } from '../../../core/json.ts';
 
 /** Upstream and OpenShift mount the configuration here. */
 const USUAL_FILE = '/run/ovnkube-config/ovnkube.conf';
-const FLAG = /--?enable-egress-ip(?:=(\S*))?(?![\w-])/g;
-const SETTING = /^[ \t]*enable-egress-ip[ \t]*(?:=([^#;\n]*))?(?:[#;].*)?\r?$/gim;
+
+/** A feature by its variable in upstream's script, and by the name of its flag and setting. */
+export interface Feature {
+  readonly variable: string;
+  readonly flag: string;
+}
+
+const EGRESS_IP: Feature = { variable: 'OVN_EGRESSIP_ENABLE', flag: 'enable-egress-ip' };
+
+const flagOf = ({ flag }: Feature): RegExp => new RegExp(`--?${flag}(?:=(\\S*))?(?![\\w-])`, 'g');
+const settingOf = ({ flag }: Feature): RegExp =>
+  new RegExp(`^[ \\t]*${flag}[ \\t]*(?:=([^#;\\n]*))?(?:[#;].*)?\\r?$`, 'gim');
 
 /** The ConfigMap of this name in the namespace of the pod; undefined if it was not read. */
 type ConfigMaps = (name: string) => unknown;
@@ -13,20 +23,29 @@ type ConfigMaps = (name: string) => unknown;
  * The feature is on if the variable of upstream's script, the flag or the file says so: a flag that
  * equals its default does not override the file. What cannot be read counts as on.
  */
-export function isSwitchedOff(pod: unknown, configMaps: ConfigMaps): boolean {
+export function isSwitchedOff(
+  pod: unknown,
+  configMaps: ConfigMaps,
+  feature: Feature = EGRESS_IP,
+): boolean {
   const said = listOf(property(pod, 'containers')).flatMap((container) =>
-    switchesOf(container, pod, configMaps),
+    switchesOf(container, pod, configMaps, feature),
   );
   return said.length > 0 && !said.includes(true);
 }
 
-function switchesOf(container: unknown, pod: unknown, configMaps: ConfigMaps): readonly boolean[] {
+function switchesOf(
+  container: unknown,
+  pod: unknown,
+  configMaps: ConfigMaps,
+  feature: Feature,
+): readonly boolean[] {
   const words = [property(container, 'command'), property(container, 'args')].flatMap(listOf);
   const command = words.map(textOf).join(' ');
   const variables = listOf(property(container, 'env'))
-    .filter((one) => property(one, 'name') === 'OVN_EGRESSIP_ENABLE')
+    .filter((one) => property(one, 'name') === feature.variable)
     .map((one) => property(one, 'valueFrom') !== undefined || property(one, 'value') === 'true');
-  const said = [...variables, ...valuesOf(command, FLAG)];
+  const said = [...variables, ...valuesOf(command, flagOf(feature))];
   const [, named] = /--config-file[= ]+["']?([^\s"']+)/.exec(command) ?? [];
   // Another container, such as a proxy, may have a file of its own.
   if (said.length === 0 && (named === undefined || !command.includes('ovnkube'))) return [];
@@ -35,7 +54,7 @@ function switchesOf(container: unknown, pod: unknown, configMaps: ConfigMaps): r
   const configMap = configMaps(textOf(property(volume, 'configMap', 'name')));
   if (configMap === undefined) return [true];
   const files = Object.values(property(configMap, 'data') ?? {}).map(textOf);
-  return [...said, valuesOf(files.join('\n'), SETTING).includes(true)];
+  return [...said, valuesOf(files.join('\n'), settingOf(feature)).includes(true)];
 }
 
 /** Without a value, a flag or a setting is on. */
