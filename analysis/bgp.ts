@@ -214,10 +214,6 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
   );
 }
 
-/** What deserves attention although it leaves the phase as it is, such as an idle zone. */
-export const warningConditions = ({ conditions }: ResourceStatus): readonly Condition[] =>
-  conditions.filter(isWarning);
-
 export const OTHER_OPERATOR = 'OtherOperatorRuns';
 
 /** While bgp-cloud-connector runs, no decision is carried out, and the status is not Sluice's. */

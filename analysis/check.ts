@@ -215,12 +215,16 @@ export function bgpFinding(answers: Answers): Finding {
 /** Both are off in upstream's chart, which installs their CRDs all the same. */
 const routingFeatures = [
   {
-    ...{ variable: 'OVN_NETWORK_SEGMENTATION_ENABLE', flag: 'enable-network-segmentation' },
-    ...{ name: 'network segmentation', value: 'enableNetworkSegmentation' },
+    variable: 'OVN_NETWORK_SEGMENTATION_ENABLE',
+    flag: 'enable-network-segmentation',
+    name: 'network segmentation',
+    value: 'enableNetworkSegmentation',
   },
   {
-    ...{ variable: 'OVN_ROUTE_ADVERTISEMENTS_ENABLE', flag: 'enable-route-advertisements' },
-    ...{ name: 'route advertisements', value: 'enableRouteAdvertisements' },
+    variable: 'OVN_ROUTE_ADVERTISEMENTS_ENABLE',
+    flag: 'enable-route-advertisements',
+    name: 'route advertisements',
+    value: 'enableRouteAdvertisements',
   },
 ] as const;
 

@@ -1,4 +1,4 @@
-/** Sluice with the rights of its chart, beside a cluster manager that is silent or misses things. */
+/** Sluice with its chart's rights, beside a cluster manager that is silent or misses things. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
