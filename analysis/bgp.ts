@@ -15,7 +15,7 @@ import type { Api, BgpConfig, Condition, Phase, Resource } from '../core/events/
 import { traitsOf } from '../core/events/clouds.ts';
 import { byName } from '../core/names.ts';
 import { readyNodes, type SessionState, sessionsOf } from '../services/bgp/conditions/sessions.ts';
-import { ownFrrConfigurations } from '../services/bgp/desired/object.ts';
+import { ownFrrConfigurations, sharedName } from '../services/bgp/desired/object.ts';
 import {
   type Group,
   groupsOf,
@@ -24,6 +24,7 @@ import {
   nodesOf,
 } from '../services/bgp/desired/zones.ts';
 import { cudnOf } from '../services/bgp/network-owners.ts';
+import { ObservedRoutes } from '../services/bgp/routes.ts';
 import type { State } from '../services/bgp/state.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -148,6 +149,24 @@ export function routingViews(snapshot: Snapshot): readonly RoutingView[] {
       ...statusOf(snapshot, routingTopic(routing), routing),
     };
   });
+}
+
+/**
+ * Tells which nodes do not advertise the network of a routing; without one, which nodes advertise
+ * a network that is withdrawn.
+ */
+export function wrongRouters({ bgp: state }: Snapshot): (routing?: RoutingView) => string[] {
+  let known: ObservedRoutes | undefined;
+  return (routing) => {
+    const routes = (known ??= new ObservedRoutes(state));
+    if (routing === undefined)
+      return [...new Set(routes.advertisements.flatMap((one) => routes.nodesWithUnwanted(one)))];
+    const decided = state.routingsDecided.get(idOf(routing));
+    const name = decided?.ownsNetwork ? sharedName(state) : decided?.routeAdvertisementsRef;
+    const network = state.object('ClusterUserDefinedNetwork', routing.cudn);
+    if (name === undefined || network === undefined || routing.deleting) return [];
+    return [...routes.coverage(name, network, true).missing];
+  };
 }
 
 /** In the words of its API. */

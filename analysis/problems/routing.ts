@@ -9,7 +9,9 @@ import {
   configView,
   mainCondition,
   type ResourceStatus,
+  type RoutingView,
   routingViews,
+  wrongRouters,
 } from '../bgp.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
@@ -29,12 +31,15 @@ export function routingProblems(snapshot: Snapshot): readonly Problem[] {
   const config = configView(snapshot);
   const configs = [config, config?.other].filter((one) => one !== undefined);
   const labels = config?.missingLabels ?? '';
+  const routers = wrongRouters(snapshot);
+  const on = (routing?: RoutingView) => (problem: Problem) =>
+    problem.kind.severity === 'problem' ? { ...problem, nodes: routers(routing) } : problem;
   return [
     ...configs.flatMap((one) =>
-      statusProblems(snapshot, `${configTopic(one)}/cluster`, one, labels),
+      statusProblems(snapshot, `${configTopic(one)}/cluster`, one, labels).map(on()),
     ),
     ...routingViews(snapshot).flatMap((one) =>
-      statusProblems(snapshot, `${routingTopic(one)}/${one.name}`, one, labels),
+      statusProblems(snapshot, `${routingTopic(one)}/${one.name}`, one, labels).map(on(one)),
     ),
     ...(config === undefined ? [] : sessionProblems(config)),
   ];

@@ -97,6 +97,13 @@ export class ObservedRoutes implements Routes {
     return this.unwanted(advertisements).filter((prefix) => liesIn(cidrs, prefix));
   }
 
+  nodesWithUnwanted(advertisements: string): readonly string[] {
+    const unwanted = this.unwanted(advertisements);
+    return this.#copiesOf(advertisements)
+      .filter(({ prefixes }) => unwanted.some((prefix) => prefixes?.has(prefix)))
+      .map(({ node }) => node);
+  }
+
   hasUnknown(advertisements: string): boolean {
     return this.#copiesOf(advertisements).some(({ prefixes }) => prefixes === undefined);
   }

@@ -211,6 +211,8 @@ export interface Routes {
   unwanted(advertisements: string): readonly string[];
   /** Those of the unwanted prefixes that lie in these subnets. */
   lingering(advertisements: string, subnets: readonly string[]): readonly string[];
+  /** The nodes that advertise an unwanted prefix. */
+  nodesWithUnwanted(advertisements: string): readonly string[];
   /** Whether the prefixes of one of its copies are unknown. */
   hasUnknown(advertisements: string): boolean;
 }

@@ -10,19 +10,37 @@ import { nothing, updated } from '../../cli/ui/page/data/model.ts';
 import { type Verdict, verdictOf } from '../../cli/ui/page/data/verdict.ts';
 import { View } from '../../cli/ui/view.ts';
 import { why } from '../../cli/why/why.ts';
-import type { StoredEvent } from '../../core/events/event.ts';
-import { screenAt } from './stage.ts';
+import { type ServiceName, serviceNames, type StoredEvent } from '../../core/events/event.ts';
+import { copy, logOf, screenAt } from './stage.ts';
 
 interface Answer {
   readonly code: number;
   readonly text: string;
 }
 
-export type Asked = Record<'status' | 'nodes' | 'why' | 'whyNode' | 'plan', Answer> & {
+export type Asked = Record<'status' | 'json' | 'nodes' | 'why' | 'whyNode' | 'plan', Answer> & {
   readonly headline: Verdict;
 };
 
 const settings = { excluded: undefined };
+
+/** The log of a simulation at some time, and its components. */
+export interface Moment {
+  readonly events: readonly StoredEvent[];
+  readonly nowMs: number;
+  readonly running: readonly string[];
+  /** By default all. */
+  readonly installed?: readonly ServiceName[];
+}
+
+export function logAt(moment: Moment): ReturnType<typeof logOf> {
+  const { events, running, installed = serviceNames } = moment;
+  const components = installed.map((service) => {
+    const copies = running.includes(service) ? [copy(service)] : [];
+    return { service, copies, lease: undefined };
+  });
+  return logOf(events, undefined, components);
+}
 
 export async function askAll(
   log: Answering,
@@ -50,6 +68,7 @@ export async function askAll(
   const whole = { ...table, watch: false, headers: true, place: 'test' };
   return {
     status: await run((to) => status(log, whole, to), false),
+    json: await run((to) => status(log, { ...whole, output: 'json' }, to), false),
     nodes: await run((to) => nodes(log, { ...table, names: [], rows: 'all' }, to)),
     why: await run(about(egressIP)),
     whyNode: await run(about(`node/${node}`)),

@@ -3,25 +3,18 @@
  * dead node, unwritten or unknown. More clusters: SEEDS=100 FIRST=1.
  */
 import assert from 'node:assert/strict';
-import { serviceNames, type StoredEvent } from '../../../core/events/event.ts';
+import { serviceNames } from '../../../core/events/event.ts';
 import { planOf } from '../../simulator/plan.ts';
 import { servicesOf } from '../../simulator/services.ts';
 import { simulate } from '../../simulator/simulate.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
-import { askAll } from '../all-commands.ts';
-import { copy, logOf } from '../stage.ts';
+import { askAll, logAt, type Moment } from '../all-commands.ts';
 import { seeds } from '../../seeds.ts';
 
 /** The first three seeds do not reach every situation that the test requires. */
 const SEEDS = seeds(8, 4);
 const FIRST = Number(process.env['FIRST'] ?? 1);
 const MOMENTS = 12;
-
-interface Moment {
-  readonly events: readonly StoredEvent[];
-  readonly nowMs: number;
-  readonly running: readonly string[];
-}
 
 /** Moments of one simulation, some of each sort. The log may lag behind the cluster. */
 async function momentsOf(seed: number): Promise<readonly Moment[]> {
@@ -78,16 +71,6 @@ function troublesAt({ events, running }: Moment): readonly Trouble[] {
     });
   });
 }
-
-const logAt = ({ events, running }: Moment): ReturnType<typeof logOf> =>
-  logOf(
-    events,
-    undefined,
-    serviceNames.map((service) => {
-      const copies = running.includes(service) ? [copy(service)] : [];
-      return { service, copies, lease: undefined };
-    }),
-  );
 
 describe('the all-clear', () => {
   it('is never given while an address is on a dead node, unwritten or unknown', async () => {
