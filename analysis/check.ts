@@ -69,7 +69,7 @@ const nodes = '/api/v1/nodes?limit=500';
 const bgpApi = `/apis/${kinds.CUDNBgpConfig.apiVersion}`;
 const betaApi = `/apis/${kinds.BGPRouting.apiVersion}`;
 const routingPaths: readonly string[] = [kinds.CUDNBgpRouting, kinds.BGPRouting].map(
-  ({ collection }) => `${collection}?limit=1`,
+  ({ collection }) => `${collection}?limit=500`,
 );
 const policies = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
 const platformPolicy = `${policies}/egressip-mark-annotation-validation`;
@@ -212,7 +212,7 @@ export function bgpFinding(answers: Answers): Finding {
   return problem(check, `not installed: ${list(missing)}`, 'apply the files in helm/sluice/crds');
 }
 
-/** Both are off in upstream's chart, which installs their CRDs all the same. */
+/** The first two are off in upstream's chart, which installs their CRDs all the same. */
 const routingFeatures = [
   {
     variable: 'OVN_NETWORK_SEGMENTATION_ENABLE',
@@ -225,6 +225,12 @@ const routingFeatures = [
     flag: 'enable-route-advertisements',
     name: 'route advertisements',
     value: 'enableRouteAdvertisements',
+  },
+  {
+    variable: 'OVN_ENABLE_PERSISTENT_IPS',
+    flag: 'enable-persistent-ips',
+    name: 'persistent IPs',
+    value: 'enablePersistentIPs',
   },
 ] as const;
 
@@ -244,10 +250,15 @@ export function routingFeatureFindings(answers: Answers): readonly Finding[] {
   };
   const off = routingFeatures.filter((feature) => isSwitchedOff(pod, configMaps, feature));
   if (off.length === 0)
-    return [ok(check, 'neither network segmentation nor route advertisements is switched off')];
-  const isUsed = routingPaths.some(
-    (path) => listOf(property(answers.get(path)?.body, 'items')).length > 0,
-  );
+    return [ok(check, `none is switched off: ${list(routingFeatures.map(({ name }) => name))}`)];
+  // Only the networks that Sluice creates need persistent IPs.
+  const isUsed = routingPaths
+    .flatMap((path) => listOf(property(answers.get(path)?.body, 'items')))
+    .some(
+      (routing) =>
+        property(routing, 'spec', 'networkRef') === undefined ||
+        off.some(({ flag }) => flag !== 'enable-persistent-ips'),
+    );
   const values = off.map(({ value }) => `global.${value}=true`).join(' and ');
   return [
     {

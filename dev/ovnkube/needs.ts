@@ -36,16 +36,17 @@ export async function applyIdentity(api: Api): Promise<void> {
 
 /** It watches these for networks. Sluice does not read them, so they need no schema. */
 const networkKinds = [
-  ['k8s.cni.cncf.io', 'NetworkAttachmentDefinition', 'network-attachment-definitions'],
-  ['k8s.ovn.org', 'UserDefinedNetwork', 'userdefinednetworks'],
+  ['k8s.cni.cncf.io', 'NetworkAttachmentDefinition', 'network-attachment-definitions', 'v1'],
+  ['k8s.cni.cncf.io', 'IPAMClaim', 'ipamclaims', 'v1alpha1'],
+  ['k8s.ovn.org', 'UserDefinedNetwork', 'userdefinednetworks', 'v1'],
 ] as const;
 
 export async function applyNetworkKinds(api: Api): Promise<void> {
   const schema = {
     openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
   };
-  const versions = [{ name: 'v1', served: true, storage: true, schema }];
-  for (const [group, kind, plural] of networkKinds) {
+  for (const [group, kind, plural, version] of networkKinds) {
+    const versions = [{ name: version, served: true, storage: true, schema }];
     await api.apply({
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
@@ -53,7 +54,7 @@ export async function applyNetworkKinds(api: Api): Promise<void> {
       spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
     });
     await eventually(`${plural} are served`, { withinMs: 20_000 }, async () => {
-      return (await api.call('GET', `/apis/${group}/v1/${plural}`)).status === 200;
+      return (await api.call('GET', `/apis/${group}/${version}/${plural}`)).status === 200;
     });
   }
 }

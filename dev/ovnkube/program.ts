@@ -57,6 +57,7 @@ const ADVERTISEMENTS = '--enable-route-advertisements';
 export const routingFlags: readonly string[] = [
   '--enable-multi-network',
   '--enable-network-segmentation',
+  '--enable-persistent-ips',
   ADVERTISEMENTS,
 ];
 

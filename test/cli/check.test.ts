@@ -62,11 +62,16 @@ const keepsStatus = ['policies', 'policybindings'].map(
 );
 
 describe('sluice check on the features for BGP routing', () => {
-  const routings = '/apis/networking.openshift.io/v1beta1/bgproutings?limit=1';
-  const withValues = (segmentation: string, advertisements: string): Answer => {
+  const routings = '/apis/networking.openshift.io/v1beta1/bgproutings?limit=500';
+  const withValues = (
+    segmentation: string,
+    advertisements: string,
+    persistent = 'true',
+  ): Answer => {
     const env = [
       { name: 'OVN_NETWORK_SEGMENTATION_ENABLE', value: segmentation },
       { name: 'OVN_ROUTE_ADVERTISEMENTS_ENABLE', value: advertisements },
+      { name: 'OVN_ENABLE_PERSISTENT_IPS', value: persistent },
     ];
     return [manager, answer(200, { spec: { template: { spec: { containers: [{ env }] } } } })];
   };
@@ -83,6 +88,13 @@ describe('sluice check on the features for BGP routing', () => {
       /^problem: .* without route advertisements; .* set global.enableRouteAdvertisements=true in/,
     );
     assert.match(found(withValues('true', 'true'), used), /^ok/);
+  });
+
+  it('needs persistent IPs only for the networks that Sluice creates', () => {
+    const without = (spec: object): string =>
+      found(withValues('true', 'true', 'false'), [routings, answer(200, { items: [{ spec }] })]);
+    assert.match(without({ network: {} }), /^problem: .* without persistent IPs/);
+    assert.match(without({ networkRef: {} }), /^warning/);
   });
 
   it('leaves them to Sluice on OpenShift, and claims nothing that it could not read', () => {
