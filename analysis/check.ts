@@ -1,5 +1,5 @@
 /** What Sluice needs of a cluster, and who could be in its way. */
-import { EGRESS_ASSIGNABLE, EGRESSIP_MARK, REMOVED_LABEL } from '../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, EGRESSIP_MARK, readMark, REMOVED_LABEL } from '../core/annotations.ts';
 import { isCloud } from '../core/cloud-private-ip.ts';
 import type { Event } from '../core/events/event.ts';
 import { listOf, property, textOf } from '../core/json.ts';
@@ -7,8 +7,6 @@ import { kinds } from '../core/kinds.ts';
 import type { KubeAnswer } from '../core/ports.ts';
 import { count, list } from '../core/sentences.ts';
 import { type Way, wayOf } from '../core/ways.ts';
-import { readMark } from '../services/assigner/state/marks.ts';
-import { isSwitchedOff } from '../services/publisher/report/built-in-feature.ts';
 import {
   builtInOf,
   evidence,
@@ -27,6 +25,7 @@ import {
 } from '../services/publisher/report/refusals.ts';
 import type { Objection } from '../services/publisher/state/standing.ts';
 import { builtInProblems, MANAGER_REMEDY } from './why/built-in.ts';
+import { missingFeatures, routingFeatures, routingPaths } from './why/features.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -68,9 +67,6 @@ const version = '/version';
 const nodes = '/api/v1/nodes?limit=500';
 const bgpApi = `/apis/${kinds.CUDNBgpConfig.apiVersion}`;
 const betaApi = `/apis/${kinds.BGPRouting.apiVersion}`;
-const routingPaths: readonly string[] = [kinds.CUDNBgpRouting, kinds.BGPRouting].map(
-  ({ collection }) => `${collection}?limit=500`,
-);
 const policies = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
 const platformPolicy = `${policies}/egressip-mark-annotation-validation`;
 const ownPolicy = `${policies}/sluice-egressip-mark`;
@@ -212,28 +208,6 @@ export function bgpFinding(answers: Answers): Finding {
   return problem(check, `not installed: ${list(missing)}`, 'apply the files in helm/sluice/crds');
 }
 
-/** The first two are off in upstream's chart, which installs their CRDs all the same. */
-const routingFeatures = [
-  {
-    variable: 'OVN_NETWORK_SEGMENTATION_ENABLE',
-    flag: 'enable-network-segmentation',
-    name: 'network segmentation',
-    value: 'enableNetworkSegmentation',
-  },
-  {
-    variable: 'OVN_ROUTE_ADVERTISEMENTS_ENABLE',
-    flag: 'enable-route-advertisements',
-    name: 'route advertisements',
-    value: 'enableRouteAdvertisements',
-  },
-  {
-    variable: 'OVN_ENABLE_PERSISTENT_IPS',
-    flag: 'enable-persistent-ips',
-    name: 'persistent IPs',
-    value: 'enablePersistentIPs',
-  },
-] as const;
-
 /** A problem once a routing exists, and until then a warning: EgressIPs need none of this. */
 export function routingFeatureFindings(answers: Answers): readonly Finding[] {
   const check = 'features for BGP routing';
@@ -241,33 +215,14 @@ export function routingFeatureFindings(answers: Answers): readonly Finding[] {
     return [ok(check, 'Sluice switches them on with the first BGP config')];
   const failed = failureIn(answers, managerPaths);
   if (failed !== undefined) return [unread(check, failed)];
-  const manager = evidence.managers.find((one) => answers.get(one.deployment)?.status === 200);
-  if (manager === undefined) return [];
-  const pod = property(answers.get(manager.deployment)?.body, 'spec', 'template', 'spec');
-  const configMaps = (name: string): unknown => {
-    const answer = answers.get(`/api/v1/namespaces/${manager.namespace}/configmaps/${name}`);
-    return answer?.status === 200 ? answer.body : undefined;
-  };
-  const off = routingFeatures.filter((feature) => isSwitchedOff(pod, configMaps, feature));
-  if (off.length === 0)
-    return [ok(check, `none is switched off: ${list(routingFeatures.map(({ name }) => name))}`)];
-  // Only the networks that Sluice creates need persistent IPs.
-  const isUsed = routingPaths
-    .flatMap((path) => listOf(property(answers.get(path)?.body, 'items')))
-    .some(
-      (routing) =>
-        property(routing, 'spec', 'networkRef') === undefined ||
-        off.some(({ flag }) => flag !== 'enable-persistent-ips'),
-    );
+  const { off, isUsed } = missingFeatures(answers) ?? {};
+  if (off === undefined) return [];
+  const names = (off.length === 0 ? routingFeatures : off).map(({ name }) => name);
+  if (off.length === 0) return [ok(check, `none is switched off: ${list(names)}`)];
   const values = off.map(({ value }) => `global.${value}=true`).join(' and ');
-  return [
-    {
-      check,
-      state: isUsed ? 'problem' : 'warning',
-      detail: `OVN-Kubernetes runs without ${off.map(({ name }) => name).join(' and ')}`,
-      advice: `to advertise networks, set ${values} in its chart (docs/guide/bgp.md)`,
-    },
-  ];
+  const detail = `OVN-Kubernetes runs without ${names.join(' and ')}`;
+  const advice = `to advertise networks, set ${values} in its chart (docs/guide/bgp.md)`;
+  return [{ check, state: isUsed ? 'problem' : 'warning', detail, advice }];
 }
 
 function otherController(answers: Answers, setup: Setup, nowMs: number): Finding {

@@ -71,6 +71,22 @@ const zoneYaml = (letter: string, ...addresses: string[]): string =>
 const peersOf = (at: number): string[] => zones3[at]?.neighbors.map(({ address }) => address) ?? [];
 
 describe('sluice plan and BGP routing', () => {
+  it('warns of a zone that has no neighbor of the family of the networks', async () => {
+    const made = (await field()).addNode('worker-d', 'd');
+    await made.rest();
+    const zones = [...'abc'].map((letter, at) => zoneYaml(letter, ...peersOf(at)));
+    const folder = temporaryFolder('plan');
+    try {
+      const file = join(folder, 'config.yaml');
+      writeFileSync(file, configYaml([...zones, zoneYaml('d', "'fd00::1'")].join()));
+      const { text } = await run(made, { files: [file] });
+      assert.match(text, /nothing is advertised in zone us-east-1d: all its neighbors have IPv6/);
+      assert.doesNotMatch(text, /Degraded/);
+    } finally {
+      removeFolder(folder);
+    }
+  });
+
   it('announces the restarts on Google Cloud, and a conflict with the other API', async () => {
     const file = `
 apiVersion: networking.openshift.io/v1beta1
