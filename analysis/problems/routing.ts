@@ -1,5 +1,5 @@
 /** Configs and routings that are not Ready, or Ready with a warning, and sessions that are down. */
-import { isProblemWhenTrue } from '../../core/conditions.ts';
+import { isProblemWhenTrue, isWarning } from '../../core/conditions.ts';
 import { configTopic, routingTopic } from '../../core/events/apis.ts';
 import type { Condition } from '../../core/events/bgp.ts';
 import { count } from '../../core/sentences.ts';
@@ -66,6 +66,11 @@ function statusProblems(
       ...(sinceMs > 0 && { sinceMs }),
     };
   };
+  const warningOf = (condition: Condition): Problem => {
+    const headline = (number: number): string => `${count(number, 'warning')} about BGP routing`;
+    const kind: Kind = { reason: condition.reason, severity: 'warning', topic: 'BGP', headline };
+    return problemOf(kind, `${phase} with a warning`, condition);
+  };
   if (phase !== 'Ready') {
     const state = phase || 'not decided yet';
     const kind: Kind = {
@@ -76,15 +81,14 @@ function statusProblems(
         isConfig ? `BGP routing is ${state}` : `${count(number, 'routed network')} ${state}`,
       ...((phase === '' || phase === 'Configuring') && { passes: true }),
     };
-    return [problemOf(kind, state, mainCondition(status))];
+    return [
+      problemOf(kind, state, mainCondition(status)),
+      ...conditions.filter(isWarning).map(warningOf),
+    ];
   }
   // Each session has an entry of its own.
   const others = conditions.filter((one) => isBad(one) && one.reason !== 'SessionsDown');
-  return others.map((condition) => {
-    const headline = (number: number): string => `${count(number, 'warning')} about BGP routing`;
-    const kind: Kind = { reason: condition.reason, severity: 'warning', topic: 'BGP', headline };
-    return problemOf(kind, 'Ready with a warning', condition);
-  });
+  return others.map(warningOf);
 }
 
 const halfSentence = (sentence: string): string =>

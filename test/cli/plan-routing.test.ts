@@ -74,8 +74,8 @@ describe('sluice plan and BGP routing', () => {
   it('warns of a zone that has no neighbor of the family of the networks', async () => {
     const made = (await field()).addNode('worker-d', 'd');
     await made.rest();
-    const zones = [...'abc'].map((letter, at) => zoneYaml(letter, ...peersOf(at)));
-    const folder = temporaryFolder('plan');
+    const zones = ['a', 'b', 'c'].map((letter, at) => zoneYaml(letter, ...peersOf(at)));
+    const folder = temporaryFolder();
     try {
       const file = join(folder, 'config.yaml');
       writeFileSync(file, configYaml([...zones, zoneYaml('d', "'fd00::1'")].join()));

@@ -109,7 +109,8 @@ describe(`routings beside ${whichManager}`, function () {
     });
     await add(3);
     await system.delete(ROUTINGS, 'net2');
-    await untilDegraded('net3', 'RouteAdvertisementsCreated', /ifaddr is missing on b1/);
+    // The real one may report the cause itself, after some failed passes.
+    await untilDegraded('net3', 'RouteAdvertisementsCreated', /node-primary-ifaddr .*b1/);
     await untilDegraded('net2', 'CUDNCreated', /not withdrawn 10\.102.*is missing on b1/);
     assert.deepEqual(advertised(), [subnetOf(2)]);
     await system.api.patch(`${nodes}/b1`, { metadata: node('b').metadata });
