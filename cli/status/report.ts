@@ -32,6 +32,7 @@ import { didYouMean } from '../../core/names.ts';
 import type { Failover } from '../../core/ways.ts';
 import { type ComponentNow, type Components, withIsolation } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { addressIn } from '../shared/object-name.ts';
 import { type BgpReport, bgpReportOf } from './bgp.ts';
 import { SinceReader } from './since.ts';
 
@@ -202,8 +203,10 @@ function filtered(
     .filter(({ addresses }) => addresses.length > 0);
 }
 
-const unknown = (kind: string, name: string, known: Iterable<string>): Failure =>
-  new Failure(exit.notFine, `there is no ${kind} "${name}".${didYouMean(name, known)}`);
+function unknown(kind: string, name: string, known: Iterable<string>): Failure {
+  const hint = addressIn(name) ? ` For an address: sluice why ${name}` : didYouMean(name, known);
+  return new Failure(exit.notFine, `there is no ${kind} "${name}".${hint}`);
+}
 
 interface ComponentReport {
   readonly component: ServiceName;

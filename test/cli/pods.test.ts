@@ -83,6 +83,9 @@ describe('pods, namespaces and addresses', () => {
     }
     assert.match(await whyOf('worker-1'), /^1 "worker-1" is a node.* sluice why node\/worker-1$/);
     assert.match(await historyOf('worker-1'), /^1 .*Did you mean node\/worker-1/);
+    const asked = { output: 'table', watch: false, headers: true, settings, place: '' } as const;
+    const refusal = await run((log, to) => status(log, { ...asked, names: [SHOP] }, to));
+    assert.match(refusal, /^1 .*For an address: sluice why 203\.0\.113\.100$/);
     await site.namespace('mail', {});
     assert.match(await whyOf('mail'), /^1 "mail" is a namespace.* sluice why namespace\/mail$/);
   });
