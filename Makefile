@@ -111,7 +111,7 @@ image: ## builds the image sluice:VERSION with docker, or BUILDER=podman; NODE_I
 
 proto: $(GENERATED) $(PAGE) ## generates the protobuf code and the page of `sluice ui`, if they have changed
 
-$(GENERATED): $(PROTOS) proto/generate.sh $(INSTALLED) | node
+$(GENERATED): $(PROTOS) proto/generate.sh tools/decoders.ts $(INSTALLED) | node
 	@echo 'generating the code for protobuf' >&2
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" sh proto/generate.sh && touch $@
 

@@ -7,7 +7,7 @@ import { sleep } from '../clock.ts';
 import { ask, json } from './api.ts';
 import { type Connection, type Delivery, type Subscription, Unanswered } from './connection.ts';
 import type { Arrived, Delivered, StreamReading } from './stream-reader.ts';
-import { backOff, REPEAT_MS } from './wait.ts';
+import { backOff, REPEAT_MS, yieldToEventLoop } from './wait.ts';
 
 const BATCH = 1_000;
 /** How often the end of the stream is checked for new messages. */
@@ -17,20 +17,23 @@ const POLL_MS = 100;
  */
 const CHECK_EVERY = 20;
 
-export class DirectReader {
+export class DirectReader<Message extends { readonly sequence: number }> {
   readonly #reading: StreamReading;
+  readonly #open: (message: Delivered) => readonly Message[];
   #next = 0;
-  #waiting: Delivered[] = [];
+  #waiting: Message[] = [];
   #pending: number | undefined;
   #reportedPending: number | undefined;
   #idle = 0;
 
-  constructor(reading: StreamReading) {
+  /** `open` decodes a message, or leaves it out. */
+  constructor(reading: StreamReading, open: (message: Delivered) => readonly Message[]) {
+    this.#open = open;
     this.#reading = reading;
   }
 
   /** Everything that has arrived; undefined if there is nothing new. */
-  take(): Arrived | undefined {
+  take(): Arrived<Message> | undefined {
     if (this.#waiting.length === 0 && this.#pending === this.#reportedPending) return undefined;
     const messages = this.#waiting;
     this.#waiting = [];
@@ -90,28 +93,45 @@ export class DirectReader {
       if (messages.length === 0) this.#next = 0;
     } else {
       const { messages, tooMany } = await this.#get({ multi_last: [filter] });
-      this.#took(tooMany ? await this.#lastOfEach() : messages, 0);
+      if (tooMany) await this.#lastOfEach();
+      else this.#took(messages, 0);
     }
   }
 
   #took(messages: readonly Delivered[], pending: number): void {
-    this.#next = Math.max(this.#next, (messages.at(-1)?.sequence ?? 0) + 1);
+    this.#opened(messages.flatMap(this.#open), messages.at(-1)?.sequence ?? 0, pending);
+  }
+
+  /** `last` is the highest sequence that has arrived, or 0. */
+  #opened(messages: readonly Message[], last: number, pending: number): void {
+    this.#next = Math.max(this.#next, last + 1);
     for (const message of messages) this.#waiting.push(message);
     this.#pending = pending;
     if (messages.length > 0 || this.#reportedPending !== pending) this.#reading.notify();
   }
 
   /** The last message of each subject, where there are too many for one request. */
-  async #lastOfEach(): Promise<readonly Delivered[]> {
+  async #lastOfEach(): Promise<void> {
     // The list needs a leader of the stream, and a permission that a login may lack.
     const listed = await subjectsOf(this.#reading).catch(() => undefined);
-    if (listed === undefined) return this.#scan();
-    const found: Delivered[] = [];
-    for (let from = 0; from < listed.subjects.length; from += BATCH) {
-      const multi_last = listed.subjects.slice(from, from + BATCH);
-      found.push(...(await this.#get({ multi_last, up_to_seq: listed.last })).messages);
+    if (listed === undefined) return this.#took(await this.#scan(), 0);
+    const { subjects, last: up_to_seq } = listed;
+    const found: Message[] = [];
+    let last = 0;
+    const open = async (messages: readonly Delivered[]): Promise<void> => {
+      // The next request leaves first, so that the server works while these are decoded.
+      await yieldToEventLoop();
+      for (const message of messages) found.push(...this.#open(message));
+      last = Math.max(last, messages.at(-1)?.sequence ?? 0);
+    };
+    let arrived: readonly Delivered[] = [];
+    for (let from = 0; from < subjects.length; from += BATCH) {
+      const next = this.#get({ multi_last: subjects.slice(from, from + BATCH), up_to_seq });
+      [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
     }
-    return found.sort((a, b) => a.sequence - b.sequence);
+    await open(arrived);
+    found.sort((a, b) => a.sequence - b.sequence);
+    this.#opened(found, last, 0);
   }
 
   /** The same by reading every message. */
@@ -194,13 +214,13 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
     };
     const receive = (delivery: Delivery): void => {
       silence.refresh();
-      const { status, header } = delivery;
+      const { status } = delivery;
       if (status === 0) messages.push(stored(delivery));
       if (status === 0 && !('last_by_subj' in query)) return;
       // 204 = end of the batch, 404 = no messages, 413 = too many subjects.
       if (![0, 204, 404, 413].includes(status)) return fail(`status ${status}`);
       end();
-      const pending = Number(header('Nats-Num-Pending'));
+      const pending = Number(delivery.header('Nats-Num-Pending'));
       resolve({ messages, pending, tooMany: status === 413 });
     };
     // NATS gives each request to any server, also to a dead one. The first to answer is followed.
@@ -223,5 +243,6 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
 function stored(delivery: Delivery): Delivered {
   const subject = delivery.header('Nats-Subject');
   const sequence = Number(delivery.header('Nats-Sequence'));
-  return { delivery: { ...delivery, subject }, sequence };
+  const { data, header } = delivery;
+  return { delivery: { subject, reply: '', data, status: 0, header }, sequence };
 }

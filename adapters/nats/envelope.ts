@@ -2,7 +2,7 @@
 import protobuf from 'protobufjs/minimal.js';
 import { withTodayValues } from '../old-names.ts';
 import { type Event, RULES_VERSION, type StoredEvent } from '../../core/events/event.ts';
-import { sluice } from '../../proto/gen/events.js';
+import { readEnvelope, sluice } from '../../proto/gen/events.js';
 
 /** The content of the body. The message itself says where it is on the log. */
 export type EnvelopeContent = Pick<
@@ -12,15 +12,10 @@ export type EnvelopeContent = Pick<
 
 type Arm = NonNullable<sluice.v1.Envelope['event']>;
 
-/** An envelope as the generated code reads it: `event` names the field that is set. */
-type DecodedEnvelope = Omit<EnvelopeContent, 'event'> & { event?: Arm } & Partial<
-    Record<Arm, object>
-  >;
+/** An envelope as the generated code reads it. Only the event may be missing. */
+type DecodedEnvelope = Required<Omit<EnvelopeContent, 'event'>> & { readonly event?: Event };
 
 const { Envelope } = sluice.v1;
-
-/** Absent fields get the defaults of proto3, and are never undefined. */
-const whole = { defaults: true, arrays: true, objects: true, oneofs: true, longs: Number };
 
 /**
  * `EgressIPObserved` -> `egressIPSeen`. Does not compile while a kind has no arm in the envelope.
@@ -58,12 +53,10 @@ export function encode({
  */
 export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
   const opened = open(bytes);
-  const content = opened?.event && opened[opened.event];
-  if (!opened?.event || !content || Object.values(content).includes(null)) return undefined;
-  const kind = `${opened.event.charAt(0).toUpperCase()}${opened.event.slice(1)}`;
-  const { causes, summary, atMs, positions = [], emptyCycles = [], rules = 0 } = opened;
+  if (opened?.event === undefined || Object.values(opened.event).includes(null)) return undefined;
+  const { causes, summary, atMs, positions, emptyCycles, rules } = opened;
   return {
-    event: withTodayValues({ kind, ...content } as Event),
+    event: withTodayValues(opened.event),
     causes,
     summary,
     atMs,
@@ -79,8 +72,22 @@ export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
  * Node reads it in one piece.
  */
 class FlatReader extends protobuf.BufferReader {
-  constructor({ buffer, byteOffset, length }: Uint8Array) {
-    super(Buffer.from(buffer, byteOffset, length));
+  constructor(bytes: Uint8Array) {
+    const { buffer, byteOffset, length } = bytes;
+    super(Buffer.isBuffer(bytes) ? bytes : Buffer.from(buffer, byteOffset, length));
+  }
+
+  /** An int64. The library makes two objects for each, which only negative and huge ones need. */
+  number(): number {
+    const end = Math.min(this.len, this.pos + 7);
+    for (let at = this.pos, value = 0, unit = 1; at < end; at++, unit *= 128) {
+      const byte = this.buf[at] ?? 0;
+      value += (byte & 127) * unit;
+      if (byte > 127) continue;
+      this.pos = at + 1;
+      return value;
+    }
+    return protobuf.util.LongBits.from(this.int64()).toNumber();
   }
 
   override stringVerify(): string {
@@ -95,7 +102,7 @@ class FlatReader extends protobuf.BufferReader {
 
 function open(bytes: Uint8Array): DecodedEnvelope | undefined {
   try {
-    return Envelope.toObject(Envelope.decode(new FlatReader(bytes)), whole) as DecodedEnvelope;
+    return readEnvelope(new FlatReader(bytes), bytes.length) as DecodedEnvelope;
   } catch {
     return undefined;
   }

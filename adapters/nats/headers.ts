@@ -15,6 +15,8 @@ export class RawHeaders {
 
   /** 404 of `NATS/1.0 404 No Messages`; 0 = none. */
   get status(): number {
+    // Most messages have none: their first line ends behind the version.
+    if (this.#bytes[8] === 13) return 0;
     return Number(/^NATS\/1\.0 +(\d+)/.exec(this.#text)?.[1] ?? 0);
   }
 

@@ -1,5 +1,5 @@
 /** Reads the log for people: from any point, several streams in the order of time. */
-import { type ServiceName, serviceNames, type StoredEvent } from '../../core/events/event.ts';
+import { serviceNames, type StoredEvent } from '../../core/events/event.ts';
 import type { Start } from './consumer.ts';
 import { DirectReader } from './direct-reader.ts';
 import type { Delivered, StreamReading } from './stream-reader.ts';
@@ -34,7 +34,8 @@ export async function* read(
   scope: Scope,
 ): AsyncGenerator<Read> {
   const lines = readings.map(() => ({ waiting: [] as Read[], behind: true }));
-  const readers = startReaders(readings, scope, (reading) => new DirectReader(reading));
+  const open = (message: Delivered): Read[] => readOf(message, scope);
+  const readers = startReaders(readings, scope, (reading) => new DirectReader(reading, open));
   try {
     while (await readers.arrived()) {
       for (let more = true; more; ) {
@@ -44,7 +45,7 @@ export async function* read(
           const arrived = readers.take(index);
           if (!arrived) continue;
           // The next one is last: taking the first of a long array copies the rest.
-          line.waiting = arrived.messages.flatMap((message) => readOf(message, scope)).reverse();
+          line.waiting = arrived.messages.toReversed();
           line.behind = arrived.pending > 0;
           more = true;
         }
@@ -74,11 +75,14 @@ function timeOf(waiting: readonly Read[]): number {
 }
 
 /** The service is the second token of the subject; on the history, a header has the sequence. */
-function readOf({ delivery, sequence }: Delivered, scope: Pick<Scope, 'skip'>): Read[] {
-  const service = delivery.subject.split('.')[1] as ServiceName;
-  if (!serviceNames.includes(service)) return [];
+function readOf({ delivery, sequence }: Delivered, { skip }: Pick<Scope, 'skip'>): Read[] {
+  const { subject } = delivery;
+  const start = subject.indexOf('.') + 1;
+  const token = subject.slice(start, subject.indexOf('.', start));
+  const service = serviceNames.find((name) => name === token);
+  if (service === undefined) return [];
   const source = delivery.header('Nats-Stream-Source');
   const own = source === '' ? sequence : originSequence(source);
-  const stored = storedOf(service, { delivery, sequence: own }, { skip: scope.skip });
-  return stored.map((event) => Object.assign(event, { subject: delivery.subject }));
+  const [stored] = storedOf(service, { delivery, sequence: own }, { skip });
+  return stored === undefined ? [] : [Object.assign(stored, { subject })];
 }

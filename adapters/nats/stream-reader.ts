@@ -236,7 +236,7 @@ export interface Delivered {
 }
 
 /** What has arrived since the last call, and how many messages were left on the server. */
-export interface Arrived {
-  readonly messages: readonly Delivered[];
+export interface Arrived<Message = Delivered> {
+  readonly messages: readonly Message[];
   readonly pending: number;
 }

@@ -6,7 +6,6 @@ import { whyIgnored } from '../../core/events/accept.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import type { EventBatch } from '../../core/ports.ts';
 import type { TraceHook } from '../otlp/tracing.ts';
-import type { DirectReader } from './direct-reader.ts';
 import { decode } from './envelope.ts';
 import { type Arrived, type Delivered, Reader, type StreamReading } from './stream-reader.ts';
 import { Notifier, yieldToEventLoop } from './wait.ts';
@@ -36,6 +35,7 @@ export async function* subscribe(
   const readers = startReaders(
     streams.map(({ reading }) => reading),
     scope,
+    (reading) => new Reader(reading),
   );
   try {
     while (await readers.arrived()) {
@@ -88,11 +88,16 @@ export function storedOf(
   return [stored];
 }
 
+interface AnyReader<Message> {
+  run(signal: AbortSignal): Promise<void>;
+  take(): Arrived<Message> | undefined;
+}
+
 /** Readers in parallel; all end when one fails, when they are stopped, or when the scope ends. */
-export function startReaders(
+export function startReaders<Message>(
   readings: readonly Omit<StreamReading, 'notify'>[],
   scope: Scope,
-  open: (reading: StreamReading) => Reader | DirectReader = (reading) => new Reader(reading),
+  open: (reading: StreamReading) => AnyReader<Message>,
 ) {
   const notifier = new Notifier();
   const stop = new AbortController();
