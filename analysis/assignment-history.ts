@@ -1,11 +1,13 @@
 /** Since when each address has been on its node, and by which decision. */
-import type { StoredEvent } from '../core/events/event.ts';
+import type { Event, StoredEvent } from '../core/events/event.ts';
 
 export interface Assignment {
   /** '' = none. */
   readonly node: string;
   /** The last other node before this one, or ''. */
   readonly previous: string;
+  /** As the decision says; if an earlier release has decided, the time of `stored`. */
+  readonly sinceMs: number;
   /** The decision that put the address there, or the oldest one that is still on the log. */
   readonly stored: StoredEvent;
   /** The assignment before this one, as far as the log goes back. */
@@ -41,7 +43,22 @@ export class AssignmentHistory {
       assignments.set(address, next(before.get(address), '', '', stored));
     for (const { address, node, previous } of event.placements)
       assignments.set(address, next(before.get(address), node, previous, stored));
+    const stated = new Map(
+      [...event.refusals, ...event.placements].map((one) => [one.address, one]),
+    );
+    for (const { address, sinceMs, previous } of event.stays ?? []) {
+      const found = assignments.get(address);
+      const last = previous ?? stated.get(address)?.previous ?? '';
+      if (found !== undefined) assignments.set(address, { ...found, sinceMs, previous: last });
+    }
   }
+}
+
+/** Whether the event alone shows since when each address is where it is. */
+export function isDated(event: Event | undefined): boolean {
+  if (event?.kind !== 'EgressIPDecided') return true;
+  const dated = new Set(event.stays?.map(({ address }) => address));
+  return [...event.placements, ...event.refusals].every(({ address }) => dated.has(address));
 }
 
 function next(
@@ -50,9 +67,10 @@ function next(
   previous: string,
   stored: StoredEvent,
 ): Assignment {
-  if (before === undefined) return { node, previous, stored, before };
+  const about = { node, sinceMs: stored.atMs, stored, before };
+  if (before === undefined) return { ...about, previous };
   if (before.node === node) return before;
-  return { node, previous: otherNode(before, node) || otherThan(node, previous), stored, before };
+  return { ...about, previous: otherNode(before, node) || otherThan(node, previous) };
 }
 
 const otherThan = (node: string, previous: string): string => (previous === node ? '' : previous);

@@ -1,4 +1,6 @@
 /** The headroom of the cluster as of the log: what the loss of one node or zone would do. */
+import { ZONE } from '../core/annotations.ts';
+import type { Assurance } from '../core/service.ts';
 import { isComplete } from '../services/assigner/decide.ts';
 import { Headroom } from '../services/assigner/headroom/headroom.ts';
 import type { UnassignedAddress } from '../services/assigner/headroom/impact.ts';
@@ -6,7 +8,8 @@ import { finish, settle } from '../services/assigner/headroom/settle.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import { podsOf, type Stop, stopsOf } from './installation.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { LastEvents } from './problems/components.ts';
+import { decideAll, type Snapshot } from './snapshot.ts';
 
 /** A node or zone that cannot be lost without leaving addresses unassigned. */
 export interface Loss {
@@ -26,14 +29,48 @@ export interface HeadroomReport {
   readonly pending: number;
 }
 
-/**
- * Computes until `isLate`; it asks after every few milliseconds of work. Undefined until the
- * watcher has listed the whole cluster. `state` is changed.
- */
-export function headroomOf(
+/** What follows once the assigner has decided everything. */
+export interface Outlook {
+  /** How many events it has still to write. */
+  readonly pendingDecisions: number;
+  /** Undefined until the watcher has listed the whole cluster, or if it is not wanted. */
+  readonly headroom: HeadroomReport | undefined;
+}
+
+/** The answer of the active assigner. */
+interface Answer {
+  readonly processed: Readonly<Record<string, number>>;
+  readonly assured?: Assurance | undefined;
+}
+
+/** Whether the assigner has found nothing to do or to fear in exactly these events (ADR 73). */
+export const isAssured = (answer: Answer | undefined, last: LastEvents): boolean =>
+  answer?.assured?.hasHeadroom === true &&
+  (['watcher', 'assigner'] as const).every(
+    (stream) => (answer.processed[stream] ?? 0) === (last.get(stream)?.sequence ?? 0),
+  );
+
+/** The headroom is computed until `isLate`, which is asked every few milliseconds. */
+export function outlookOf(
+  snapshot: Snapshot,
+  { isAssured, isLate }: { readonly isAssured: boolean; readonly isLate?: () => boolean },
+): Outlook {
+  if (isAssured) {
+    const { assigner } = snapshot;
+    const zones = assigner.nodes.values().some((one) => one.exists && ZONE in one.labels);
+    const headroom = { losses: [], stops: stopsOf(assigner, podsOf(snapshot)), zones, pending: 0 };
+    return { pendingDecisions: 0, headroom: isLate && headroom };
+  }
+  const state = snapshot.takeAssigner();
+  const pendingDecisions = decideAll(state);
+  return { pendingDecisions, headroom: isLate && headroomOf(snapshot, isLate, state) };
+}
+
+/** Changes `state`. */
+function headroomOf(
   snapshot: Snapshot,
   isLate: () => boolean,
-  state: State = snapshot.assignerFrom(snapshot),
+  state: State,
 ): HeadroomReport | undefined {
   if (!isComplete(state)) return undefined;
   finish(settle(state));

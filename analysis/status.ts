@@ -82,7 +82,7 @@ export function isHostSilent(snapshot: Snapshot, node: string): boolean {
 export function withHistory(egressIP: EgressIPReport, history: AssignmentHistory): EgressIPReport {
   const addresses = egressIP.addresses.map((one) => {
     const assignment = history.of(egressIP.name, one.address);
-    return { ...one, previous: assignment?.previous ?? '', sinceMs: assignment?.stored.atMs };
+    return { ...one, previous: assignment?.previous ?? '', sinceMs: assignment?.sinceMs };
   });
   return { ...egressIP, addresses };
 }

@@ -84,6 +84,16 @@ export interface Service<State, Input, Action> {
   refreshMetrics?(state: State): boolean;
   /** Read when Prometheus asks. */
   metrics?(state: State): Iterable<Metric>;
+  /** Read when a command asks, unless some of its events are not on the log yet. */
+  assures?(state: State): Assurance;
+}
+
+/** What a service knows, so that a command need not work it out from the log (ADR 73). */
+export interface Assurance {
+  /** The assigner has decided everything, and any one node or zone can be lost. */
+  readonly hasHeadroom?: true;
+  /** The only EgressIPs whose last outcome reports a failure, a conflict or shadow mode. */
+  readonly troubled?: readonly string[];
 }
 
 /**

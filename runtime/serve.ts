@@ -22,6 +22,7 @@ import { metricsOf } from './metrics.ts';
 import { eventPrinter } from './print-events.ts';
 import type { Adapters } from './service-run.ts';
 import { Placement } from './standby/placement.ts';
+import { keepRefreshed } from './refresh.ts';
 import { checksOf, copyStatus, initialStats, natsCheck, podName } from './stats.ts';
 import { supervise } from './supervisor.ts';
 
@@ -90,6 +91,7 @@ export async function serve<State, Input, Action>(
     log = await connected({ ...logOptionsOf(config, name), trace, signal: stop.signal }, logger);
     void logConnection('NATS', nats, logger, stop.signal);
     void logProgress(stats, logger, stop.signal);
+    if (opened.service.refreshMetrics !== undefined) void keepRefreshed(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
     lease = new Lease(log.leaseOf(name), { holder: podName(), instance: config.instance });
     void leaveServerWithoutMajority(log, lease, logger, stop.signal);

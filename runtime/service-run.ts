@@ -104,6 +104,7 @@ class ServiceRun<State, Input, Action> {
     stats.metrics = () => service.metrics?.(this.#state) ?? [];
     stats.refreshMetrics = () => service.refreshMetrics?.(this.#state) ?? false;
     stats.checks = () => service.checks?.(this.#state) ?? [];
+    stats.assures = () => (this.#outbox.isStored ? service.assures?.(this.#state) : undefined);
     stats.processed.clear();
   }
 

@@ -4,7 +4,7 @@ import type { NatsLog } from '../adapters/nats/log.ts';
 import type { CopyStatus } from '../adapters/nats/services.ts';
 import { version } from '../adapters/version.ts';
 import type { ServiceName } from '../core/events/event.ts';
-import type { Check, Metric } from '../core/service.ts';
+import type { Assurance, Check, Metric } from '../core/service.ts';
 import { NOT_CONNECTED } from './dependency-health.ts';
 import type { Lease } from './lease.ts';
 
@@ -34,6 +34,7 @@ export interface RuntimeStats {
   /** The metrics of the service itself; replaced at each start from the log. */
   metrics: () => Iterable<Metric>;
   refreshMetrics: () => boolean;
+  assures: () => Assurance | undefined;
   /** The checks of the service itself, while it runs. */
   checks: () => readonly Check[];
 }
@@ -52,6 +53,7 @@ export const initialStats = (): RuntimeStats => ({
   coldReason: () => 'its streams',
   metrics: () => [],
   refreshMetrics: () => false,
+  assures: () => undefined,
   checks: () => [],
 });
 
@@ -102,11 +104,12 @@ export const podName = (): string => process.env['HOSTNAME'] || hostname();
 
 /** What a replica answers on NATS; `apiSilentMs` = since when the Kubernetes API is silent. */
 export function copyStatus(
-  { leads, processed }: RuntimeStats,
+  { leads, processed, assures }: RuntimeStats,
   checks: readonly Check[],
   apiSilentMs: number | undefined,
 ): CopyStatus {
   const problems = checks.filter(({ ok }) => !ok).map(({ state }) => state.slice(0, 300));
   const about = { name: podName(), version, leads, problems, apiSilentMs };
-  return { ...about, processed: Object.fromEntries(processed) };
+  const assured = leads && problems.length === 0 ? assures() : undefined;
+  return { ...about, processed: Object.fromEntries(processed), ...(assured && { assured }) };
 }

@@ -60,6 +60,7 @@ export async function supervise<State, Input, Action>(
     // The leader shows them now.
     stats.metrics = () => [];
     stats.refreshMetrics = () => false;
+    stats.assures = () => undefined;
     if (!leave.signal.aborted) logger.warn('another replica is now the leader');
   }
 }

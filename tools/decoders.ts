@@ -9,6 +9,7 @@ import protobuf from 'protobufjs';
 const scalars: Readonly<Record<string, { wire: number; read: string; empty: string }>> = {
   string: { wire: 2, read: 'reader.stringVerify()', empty: "''" },
   bool: { wire: 0, read: 'reader.bool()', empty: 'false' },
+  int32: { wire: 0, read: 'reader.int32()', empty: '0' },
   uint32: { wire: 0, read: 'reader.uint32()', empty: '0' },
   int64: { wire: 0, read: 'reader.number()', empty: '0' },
 };

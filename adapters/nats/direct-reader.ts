@@ -25,10 +25,13 @@ export class DirectReader<Message extends { readonly sequence: number }> {
   #pending: number | undefined;
   #reportedPending: number | undefined;
   #idle = 0;
+  /** How many messages the next request asks for. */
+  #batch: number;
 
   /** `open` decodes a message, or leaves it out. */
   constructor(reading: StreamReading, open: (message: Delivered) => readonly Message[]) {
     this.#open = open;
+    this.#batch = reading.isBrief === true ? 1 : BATCH;
     this.#reading = reading;
   }
 
@@ -64,6 +67,7 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     else {
       const { messages, pending } = await this.#get({ seq: this.#next, ...this.#filter });
       this.#took(messages, pending);
+      this.#batch = Math.min(BATCH, 2 * this.#batch);
       this.#idle = messages.length === 0 ? this.#idle + 1 : 0;
       if (this.#idle % CHECK_EVERY === CHECK_EVERY - 1) await this.#check();
     }
@@ -71,7 +75,7 @@ export class DirectReader<Message extends { readonly sequence: number }> {
   }
 
   get #filter() {
-    return { next_by_subj: this.#reading.filter, batch: BATCH };
+    return { next_by_subj: this.#reading.filter, batch: this.#batch };
   }
 
   async #get(query: Query): Promise<Batch> {
@@ -81,8 +85,9 @@ export class DirectReader<Message extends { readonly sequence: number }> {
   }
 
   async #begin(): Promise<void> {
-    const { start, filter } = this.#reading;
-    if (start.at === 'sequence') this.#next = start.sequence;
+    const { start, filter, sequences } = this.#reading;
+    if (sequences !== undefined) await this.#each(sequences);
+    else if (start.at === 'sequence') this.#next = start.sequence;
     else if (start.at === 'all') this.#next = 1;
     else if (start.at === 'new') this.#next = (await this.#last()) + 1;
     else if (start.at === 'time') {
@@ -110,12 +115,23 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     if (messages.length > 0 || this.#reportedPending !== pending) this.#reading.notify();
   }
 
+  /** Where NATS no longer has a message, it sends the next one. */
+  async #each(sequences: readonly number[]): Promise<void> {
+    const found: Delivered[] = [];
+    for (const seq of sequences.toSorted((a, b) => a - b))
+      if (seq > (found.at(-1)?.sequence ?? 0))
+        found.push(...(await this.#get({ seq, ...this.#filter, batch: 1 })).messages);
+    this.#took(found, 0);
+  }
+
   /** The last message of each subject, where there are too many for one request. */
   async #lastOfEach(): Promise<void> {
     // The list needs a leader of the stream, and a permission that a login may lack.
     const listed = await subjectsOf(this.#reading).catch(() => undefined);
     if (listed === undefined) return this.#took(await this.#scan(), 0);
-    const { subjects, last: up_to_seq } = listed;
+    const up_to_seq = listed.last;
+    const isNeeded = await this.#reading.needs?.();
+    const subjects = listed.subjects.filter((one) => isNeeded?.(behindService(one)) ?? true);
     const found: Message[] = [];
     let last = 0;
     const open = async (messages: readonly Delivered[]): Promise<void> => {
@@ -130,6 +146,9 @@ export class DirectReader<Message extends { readonly sequence: number }> {
       [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
     }
     await open(arrived);
+    // The last message tells how far the stream goes, and when it was written.
+    if (subjects.length < listed.subjects.length && last < up_to_seq)
+      await open((await this.#get({ seq: up_to_seq, ...this.#filter, batch: 1 })).messages);
     found.sort((a, b) => a.sequence - b.sequence);
     this.#opened(found, last, 0);
   }
@@ -158,6 +177,10 @@ export class DirectReader<Message extends { readonly sequence: number }> {
       throw new StaleWriter(`stream ${this.#reading.stream} went back to ${last}`);
   }
 }
+
+/** `egressip.web` of `sluice.publisher.egressip.web`. */
+const behindService = (subject: string): string =>
+  subject.slice(subject.indexOf('.', subject.indexOf('.') + 1) + 1);
 
 /** The subjects that match the filter, and the end of the stream when the list began. */
 async function subjectsOf({

@@ -1,5 +1,5 @@
 /** Reads the log for people: from any point, several streams in the order of time. */
-import { serviceNames, type StoredEvent } from '../../core/events/event.ts';
+import { type ServiceName, serviceNames, type StoredEvent } from '../../core/events/event.ts';
 import type { Start } from './consumer.ts';
 import { DirectReader } from './direct-reader.ts';
 import type { Delivered, StreamReading } from './stream-reader.ts';
@@ -18,12 +18,30 @@ export interface ReadOptions {
   readonly follow: boolean;
   /** Called for each batch of messages. In a large log, many come before the first event. */
   readonly onProgress?: () => void;
+
+  // The rest only saves work: other events may come nevertheless.
+
+  /** Of the history, only the events of this service are needed. */
+  readonly writer?: ServiceName;
+  /** With `all`: the events of a stream up to this sequence are not needed. */
+  readonly after?: Readonly<Partial<Record<StreamName, number>>>;
+  /** With `all`: only the events with these sequences are needed. */
+  readonly sequences?: readonly number[];
+  /** Probably only the first events are needed. NATS loads megabytes from disk for a single one. */
+  readonly isBrief?: boolean;
+  /**
+   * With `last-per-subject`: which subjects are needed, by the part behind the service. It is asked
+   * only for a stream with very many.
+   */
+  readonly needs?: (stream: StreamName) => Promise<(subject: string) => boolean>;
 }
 
 export type Read = StoredEvent & { readonly subject: string };
 
 /** Where a read starts. */
-export function startOf({ from, sinceMs }: ReadOptions): Start {
+export function startOf({ from, sinceMs, after }: ReadOptions, stream: StreamName): Start {
+  const known = after?.[stream];
+  if (known !== undefined) return { at: 'sequence', sequence: known + 1 };
   return sinceMs === undefined ? { at: from } : { at: 'time', sinceMs };
 }
 

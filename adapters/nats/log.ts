@@ -7,6 +7,7 @@ import type { Connection } from './connection.ts';
 import { type Read, read, type ReadOptions, startOf } from './history-reader.ts';
 import { leaseStore } from './lease.ts';
 import { answerFor, type CopyStatus, type ServiceNow, servicesNow } from './services.ts';
+import type { StreamReading } from './stream-reader.ts';
 import {
   ensureStreams,
   type Place,
@@ -90,10 +91,10 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
   const until = (signal: AbortSignal) => AbortSignal.any([signal, closing.signal]);
   const common = { running: new Set<Promise<unknown>>(), skip, trace: place.trace };
   const scope = (signal: AbortSignal) => ({ ...common, signal: until(signal) });
-  const readingOf = (stream: StreamName, rest?: string) => ({
+  const readingOf = (stream: StreamName) => ({
     connection,
     stream: streamName(place.prefix, stream),
-    filter: subjectsOf(place.prefix, stream, rest),
+    filter: subjectsOf(place.prefix, stream),
   });
   /** The end of each stream when it was last read: a restored log does not have it. */
   const known: Partial<Record<ServiceName, StreamIdentity>> = {};
@@ -119,24 +120,33 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
       const writer = { connection, place, service, onRefusal, signal: until(signal) };
       return appends.during(appendEvents(writer, events, last));
     },
-    read: (options, signal) => {
-      const start = startOf(options);
-      const readings = options.streams.map((stream) => {
-        return {
-          ...readingOf(stream, options.filter),
-          start,
-          ensure: async () => {},
-          onProgress: options.onProgress,
-        };
-      });
-      return read(readings, options.follow, scope(signal));
-    },
+    read: (options, signal) =>
+      read(readingsFor(connection, place, options), options.follow, scope(signal)),
     ...others(connection, place, known),
     connected: () => connection.connected() && appends.refusal === '',
     refusal: () => (connection.connected() ? appends.refusal : ''),
     unreadable: () => unreadable,
     close: () => end(closing, common.running, close),
   };
+}
+
+function readingsFor(
+  connection: Connection,
+  { prefix }: Place,
+  options: ReadOptions,
+): readonly Omit<StreamReading, 'notify'>[] {
+  const { filter, writer, needs, sequences, isBrief, onProgress } = options;
+  return options.streams.map((stream) => ({
+    connection,
+    stream: streamName(prefix, stream),
+    filter: subjectsOf(prefix, stream === 'history' ? (writer ?? stream) : stream, filter),
+    start: startOf(options, stream),
+    ensure: async () => {},
+    needs: needs && (() => needs(stream)),
+    sequences,
+    isBrief,
+    onProgress,
+  }));
 }
 
 /** The lease, the status of the replicas, and the checkpoints. */

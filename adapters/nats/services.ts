@@ -4,6 +4,7 @@
  */
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import type { Assurance } from '../../core/service.ts';
 import { sleep } from '../clock.ts';
 import { isTransient, json, storedMessage } from './api.ts';
 import { type Connection, Unanswered } from './connection.ts';
@@ -22,6 +23,8 @@ export interface CopyStatus {
   readonly processed: Readonly<Record<string, number>>;
   /** For how long the Kubernetes API has not answered, in milliseconds; the watcher knows. */
   readonly apiSilentMs?: number | undefined;
+  /** Of a leader that works, as of `processed`. Earlier releases assure nothing. */
+  readonly assured?: Assurance | undefined;
 }
 
 /** When the last leader renewed its lease. */
@@ -166,6 +169,7 @@ function statusOf(data: Uint8Array): { id: string; status: CopyStatus } | undefi
   if (name === '') return undefined;
   const processed = Object.entries(property(value, 'processed') ?? {});
   const apiSilentMs = property(value, 'apiSilentMs');
+  const assured = property(value, 'assured');
   const status = {
     name,
     version: textOf(property(value, 'version')),
@@ -173,6 +177,15 @@ function statusOf(data: Uint8Array): { id: string; status: CopyStatus } | undefi
     problems: listOf(property(value, 'problems')).map(textOf),
     processed: Object.fromEntries(processed.map(([stream, last]) => [stream, Number(last) || 0])),
     ...(typeof apiSilentMs === 'number' && { apiSilentMs }),
+    ...(assured !== undefined && { assured: assuranceOf(assured) }),
   };
   return { id: textOf(property(value, 'id')) || name, status };
+}
+
+function assuranceOf(value: unknown): Assurance {
+  const troubled = property(value, 'troubled');
+  return {
+    ...(property(value, 'hasHeadroom') === true && { hasHeadroom: true }),
+    ...(Array.isArray(troubled) && { troubled: listOf(troubled).map(textOf) }),
+  };
 }

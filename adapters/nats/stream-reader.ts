@@ -225,6 +225,10 @@ export interface StreamReading {
   readonly ensure: () => Promise<void>;
   /** Called when there is something to take. */
   readonly notify: () => void;
+  /** For this and the next two, see `ReadOptions`. */
+  readonly needs?: (() => Promise<(subject: string) => boolean>) | undefined;
+  readonly sequences?: readonly number[] | undefined;
+  readonly isBrief?: boolean | undefined;
   readonly onProgress?: (() => void) | undefined;
   /** Called at the end, with the end of the stream as it was last read. */
   readonly leave?: (memory: StreamIdentity) => void;

@@ -9,12 +9,13 @@ import {
   selectedText,
 } from '../../analysis/why.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
-import { token, topicOf } from '../../core/events/subject.ts';
+import { token } from '../../core/events/subject.ts';
 import { NONE, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
-import { AddressEvents, mentions } from '../tail/address.ts';
+import { AddressEvents } from '../tail/address.ts';
+import { ownersOf } from './owners.ts';
 import { beforeRetained, everyEvent, retainedSince } from './retained.ts';
 
 /** A period with what its EgressIP selected; undefined = that is not known. */
@@ -38,9 +39,7 @@ export async function addressHistoryOf(
   const retainedMs = await retainedSince(log, signal);
   const read = (filter: string): AsyncIterable<StoredEvent> =>
     everyEvent(log, filter, retainedMs, signal);
-  const names = new Set<string>();
-  for await (const { event } of read('egressip.*'))
-    if (mentions(event, address)) names.add(topicOf(event).name);
+  const names = await ownersOf(log, address, retainedMs, signal);
   const events: StoredEvent[] = [];
   for (const name of names)
     for await (const stored of read(`egressip.${token(name)}`)) events.push(stored);

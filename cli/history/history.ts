@@ -3,7 +3,7 @@ import { type Cause, serviceNames, type StoredEvent } from '../../core/events/ev
 import { topicOf } from '../../core/events/subject.ts';
 import { printable, timeOfDay } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
-import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
+import { type Readable, readAt, readLatest } from '../shared/read.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { eventsOf, lineOf, recordOf as eventRecordOf } from '../tail/tail.ts';
 import { addressHistoryOf, addressRecord, ownersTable, textAt } from './address.ts';
@@ -88,7 +88,7 @@ export const keyOf = ({ stream, sequence }: Cause): string => `${stream} ${seque
 /** How long before the first effect causes are searched for. */
 const BEFORE_MS = 600_000;
 
-/** The causes of these events that are still on the log, found in one pass. */
+/** The causes of these events that are still on the log. */
 async function causesOf(
   log: Readable,
   effects: readonly StoredEvent[],
@@ -96,21 +96,20 @@ async function causesOf(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, StoredEvent>> {
   const found = new Map(known.map((stored) => [keyOf(stored), stored]));
-  const missing = new Set(effects.flatMap(({ causes }) => causes.map(keyOf)));
-  for (const key of found.keys()) missing.delete(key);
-  const firstMs = effects.find(({ causes }) => causes.some((cause) => missing.has(keyOf(cause))));
-  if (firstMs === undefined) return found;
-  const sinceMs = Math.max(0, firstMs.atMs - BEFORE_MS);
+  const isMissing = (cause: Cause): boolean => !found.has(keyOf(cause));
+  const wanted = effects.flatMap(({ causes }) => causes.filter(isMissing));
+  for (const stored of await readAt(log, wanted, signal)) found.set(keyOf(stored), stored);
+  // A stream keeps only the last events of each subject.
+  const missing = new Set(wanted.filter(isMissing).map(keyOf));
+  const open = effects.filter(({ causes }) => causes.some(isMissing));
+  const [first, last] = [open[0], open.at(-1)];
+  if (first === undefined || last === undefined) return found;
+  const sinceMs = Math.max(0, first.atMs - BEFORE_MS);
   const extent = { streams: serviceNames, filter: undefined, sinceMs, follow: false };
   for await (const stored of eventsOf(log, extent, signal)) {
     if (missing.delete(keyOf(stored))) found.set(keyOf(stored), stored);
-    if (missing.size === 0) break;
+    if (missing.size === 0 || stored.atMs > last.atMs + BEFORE_MS) break;
   }
-  if (missing.size === 0) return found;
-  // A cause can be much older than its effect, for example a node that has not changed for days.
-  const last = { streams: serviceNames, from: 'last-per-subject' } as const;
-  for await (const stored of readToEnd(log, last, signal))
-    if (missing.delete(keyOf(stored))) found.set(keyOf(stored), stored);
   return found;
 }
 

@@ -1,15 +1,13 @@
 /** How far back the log goes. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
-import { serviceNames } from '../../core/events/event.ts';
-import { type Readable, readToEnd } from '../shared/read.ts';
+import { type ServiceName, serviceNames } from '../../core/events/event.ts';
+import { firstOf, type Readable, readToEnd } from '../shared/read.ts';
 import { SKEW_MS } from '../shared/time.ts';
 import { eventsOf } from '../tail/tail.ts';
 
 /** Since when the log has all events; Infinity = its history is empty. */
 export async function retainedSince(log: Readable, signal: AbortSignal): Promise<number> {
-  for await (const { atMs } of readToEnd(log, { streams: ['history'], from: 'all' }, signal))
-    return atMs;
-  return Infinity;
+  return (await firstOf(log, 'history', signal))?.atMs ?? Infinity;
 }
 
 /** A sentence if the time is before that, else ''. */
@@ -28,16 +26,17 @@ export async function* everyEvent(
   filter: string | undefined,
   retainedMs: number,
   signal: AbortSignal,
+  streams: readonly ServiceName[] = serviceNames,
 ): AsyncGenerator<Read> {
   const last = new Map<string, number>();
-  const old = { streams: serviceNames, from: 'all', ...(filter && { filter }) } as const;
+  const old = { streams, from: 'all', isBrief: true, ...(filter && { filter }) } as const;
   for await (const read of readToEnd(log, old, signal)) {
     if (read.atMs > retainedMs + SKEW_MS) break;
     if (read.atMs >= retainedMs) continue;
     last.set(read.subject, read.sequence);
     yield read;
   }
-  const extent = { streams: serviceNames, filter, sinceMs: undefined, follow: false };
+  const extent = { streams, filter, sinceMs: undefined, follow: false };
   for await (const read of eventsOf(log, extent, signal))
     if (read.sequence > (last.get(read.subject) ?? 0)) yield read;
 }

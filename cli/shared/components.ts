@@ -82,6 +82,13 @@ export function withoutOldPods<Stored extends StoredEvent>(
   );
 }
 
+/** The active replica of a component that works. */
+export const leaderOf = (
+  { all }: Pick<Components, 'all'>,
+  name: ServiceName,
+): CopyStatus | undefined =>
+  all.find(({ component, state }) => component === name && state === 'running')?.copies[0];
+
 /** `isolation` = why results of probes are ignored, or ''. */
 export function withIsolation(components: Components, isolation: string): Components {
   if (isolation === '') return components;

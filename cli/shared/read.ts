@@ -1,7 +1,9 @@
 /** Reads the log to its end, for commands that answer once. */
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
-import type { ServiceName } from '../../core/events/event.ts';
+import type { StreamName } from '../../adapters/nats/streams.ts';
+import type { Cause, ServiceName } from '../../core/events/event.ts';
+import { isToken, token } from '../../core/events/subject.ts';
 import { exit, Failure } from './failure.ts';
 
 /** The part of the log that the commands use. */
@@ -56,10 +58,59 @@ export async function readLatest(
   return events;
 }
 
+/**
+ * The same, but a large log may leave out the publisher's outcomes on EgressIPs, a quarter of all,
+ * except on those in `names`. Undefined = all are needed.
+ */
+export async function readWithOutcomesOn(
+  log: Readable,
+  streams: readonly ServiceName[],
+  names: () => Promise<readonly string[] | undefined>,
+  signal: AbortSignal,
+): Promise<readonly Read[]> {
+  const needs: ReadOptions['needs'] = async (stream) => {
+    const only = stream === 'publisher' ? await names() : undefined;
+    if (only === undefined) return () => true;
+    const subjects = new Set(only.filter(isToken).map((name) => `egressip.${token(name)}`));
+    return (subject) => !subject.startsWith('egressip.') || subjects.has(subject);
+  };
+  const events: Read[] = [];
+  const last = { streams, from: 'last-per-subject', needs } as const;
+  for await (const read of readToEnd(log, last, signal)) events.push(read);
+  return events;
+}
+
 /** What describes nodes. Of the publisher, that is not its thousands of events on EgressIPs. */
 export async function readAboutNodes(log: Readable, signal: AbortSignal): Promise<readonly Read[]> {
   const events = await readLatest(log, ['watcher', 'assigner', 'aws-sync', 'bgp'], signal);
   return [...events, ...(await readLatest(log, ['publisher'], signal, 'node.*'))];
+}
+
+/** The oldest event of a stream. */
+export async function firstOf(
+  log: Readable,
+  stream: StreamName,
+  signal: AbortSignal,
+): Promise<Read | undefined> {
+  const oldest = { streams: [stream], from: 'all', isBrief: true } as const;
+  for await (const read of readToEnd(log, oldest, signal)) return read;
+  return undefined;
+}
+
+/** Those of the events that the streams of the services still have. */
+export async function readAt(
+  log: Readable,
+  positions: readonly Cause[],
+  signal: AbortSignal,
+): Promise<readonly Read[]> {
+  const events: Read[] = [];
+  for (const [stream, own] of Map.groupBy(positions, (one) => one.stream)) {
+    const wanted = new Set(own.map(({ sequence }) => sequence));
+    const some = { streams: [stream], from: 'all', sequences: [...wanted] } as const;
+    for await (const read of readToEnd(log, some, signal))
+      if (wanted.has(read.sequence)) events.push(read);
+  }
+  return events;
 }
 
 /** Whether there is a log, known within two seconds; also true when `signal` aborts before. */

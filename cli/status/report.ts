@@ -1,7 +1,7 @@
 /** Everything that `sluice status` shows: from the log, and from the components themselves. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { isolationOf } from '../../analysis/account.ts';
-import { headroomOf, type HeadroomReport } from '../../analysis/headroom.ts';
+import { type HeadroomReport, isAssured, outlookOf } from '../../analysis/headroom.ts';
 import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
 import {
   aboutEgressIPs,
@@ -13,7 +13,7 @@ import {
   type Topic,
   unprocessed,
 } from '../../analysis/problems.ts';
-import { decideAll, type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
   type BuiltInProblem,
   builtInProblems,
@@ -30,7 +30,12 @@ import { type SelectionReport, selectionReportOf } from '../../analysis/why.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import type { Failover } from '../../core/ways.ts';
-import { type ComponentNow, type Components, withIsolation } from '../shared/components.ts';
+import {
+  type ComponentNow,
+  type Components,
+  leaderOf,
+  withIsolation,
+} from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { addressIn } from '../shared/object-name.ts';
 import { type BgpReport, bgpReportOf } from './bgp.ts';
@@ -85,6 +90,12 @@ export interface Filter {
 /** People wait for the answer: headroom may take this long, even in the largest cluster. */
 const HEADROOM_MS = 2_000;
 
+/** The time counts from the first question. */
+function lateAfter(ms: number): () => boolean {
+  let endMs: number | undefined;
+  return () => performance.now() >= (endMs ??= performance.now() + ms);
+}
+
 /** Collects events, and makes a report of them whenever it is asked. */
 export class StatusReader {
   readonly #snapshot: Snapshot;
@@ -121,11 +132,15 @@ export class StatusReader {
     const found = problemsOf(this.#snapshot, nowMs, asked);
     const problems = isFiltered ? concerning(found, chosen, this.#filter) : found;
     const last = lastEventsOf(this.#snapshot);
-    const assigner = this.#snapshot.takeAssigner();
-    const backlog = { ...status, pendingDecisions: decideAll(assigner) };
+    const selectors = selectionReportOf(this.#snapshot, names);
+    const failover = failoverIn(this.#snapshot);
+    const chosenBy = chooserOf(this.#snapshot.assigner);
+    const { pendingDecisions, headroom } = outlookOf(this.#snapshot, {
+      isAssured: isAssured(leaderOf(asked, 'assigner'), last),
+      ...(!isFiltered && { isLate: lateAfter(HEADROOM_MS) }),
+    });
+    const backlog = { ...status, pendingDecisions };
     const components = all.map((now) => componentReport(now, last, backlog, nowMs));
-    const endMs = performance.now() + HEADROOM_MS;
-    const isLate = (): boolean => performance.now() >= endMs;
     return {
       events: last.values().reduce((sum, { sequence }) => sum + sequence, 0),
       checkedMs,
@@ -137,15 +152,15 @@ export class StatusReader {
       egressIPs,
       hostsSilent,
       isolated,
-      chosenBy: chooserOf(assigner),
-      failover: failoverIn(this.#snapshot),
+      chosenBy,
+      failover,
       builtInProblems: troubles,
       labels,
       maintenance,
-      headroom: isFiltered ? undefined : headroomOf(this.#snapshot, isLate, assigner),
+      headroom,
       bgp,
       isFiltered,
-      selectors: selectionReportOf(this.#snapshot, names),
+      selectors,
       fine: isWell(problems),
       problems,
     };
@@ -248,6 +263,6 @@ function componentReport(
     events: own?.sequence ?? 0,
     lastMs: own?.atMs,
     pending,
-    copies,
+    copies: copies.map((copy) => ({ ...copy, assured: undefined })),
   };
 }

@@ -1,5 +1,5 @@
-/** Since when addresses are on their nodes. It takes up to 64 earlier decisions per EgressIP. */
-import { AssignmentHistory } from '../../analysis/assignment-history.ts';
+/** Since when addresses are on their nodes. Only earlier releases leave that to the past. */
+import { AssignmentHistory, isDated } from '../../analysis/assignment-history.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { type EgressIPReport, withHistory } from '../../analysis/status.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
@@ -12,7 +12,7 @@ const MOST_SUBJECTS = 100;
 export class SinceReader {
   readonly #snapshot: Snapshot;
   readonly #history = new AssignmentHistory();
-  /** The EgressIPs whose earlier decisions were read. */
+  /** The EgressIPs that the history follows. */
   readonly #names = new Set<string>();
 
   constructor(snapshot: Snapshot) {
@@ -23,15 +23,16 @@ export class SinceReader {
     if (this.#names.has(topicOf(stored.event).name)) this.#history.add(stored);
   }
 
-  /** Reads the decisions on these EgressIPs once, up to those of the snapshot. */
+  /** Reads the earlier decisions on these EgressIPs once, where the last one does not suffice. */
   async read(log: Readable, names: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     const unread = names.difference(this.#names);
-    const tokens = unread.size > MOST_SUBJECTS ? ['*'] : [...unread].map(token);
+    const undated = new Set([...unread].filter((name) => !isDated(this.#latest(name)?.event)));
+    const tokens = undated.size > MOST_SUBJECTS ? ['*'] : [...undated].map(token);
     const readOne = async (one: string): Promise<void> => {
       const past = { streams: ['assigner'], filter: `egressip.${one}`, from: 'all' } as const;
       for await (const read of readToEnd(log, past, signal)) {
         const { name } = topicOf(read.event);
-        if (unread.has(name) && read.sequence < (this.#latest(name)?.sequence ?? 0))
+        if (undated.has(name) && read.sequence < (this.#latest(name)?.sequence ?? 0))
           this.#history.add(read);
       }
     };

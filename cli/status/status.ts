@@ -7,12 +7,13 @@ import {
   type Answering,
   type Components,
   componentsNow,
+  leaderOf,
   noneAnswers,
   warningLines,
   withoutOldPods,
 } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { readLatest } from '../shared/read.ts';
+import { readWithOutcomesOn } from '../shared/read.ts';
 import type { Rows } from '../shared/rows.ts';
 import { CLEAR, type Terminal, writeJson } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
@@ -35,14 +36,18 @@ const DELAY_MS = 200;
 /** How often the components are asked with `watch`. */
 const COMPONENTS_MS = 2_000;
 
+/** Reading all outcomes is quicker than waiting for a component that is down. */
+const ASSURANCE_MS = 500;
+
 /** Exit code 0 when everything is fine, else 1; with `watch`, as it was at the end. */
 export async function status(log: Answering, ask: StatusAsk, terminal: Terminal): Promise<number> {
   const reader = new StatusReader(ask.settings, ask);
   const startMs = terminal.nowMs();
   // Side by side, because a lost node delays both.
+  const answers = componentsNow(log, terminal.nowMs, terminal.signal);
   const [reading, asked] = await Promise.allSettled([
-    readLatest(log, serviceNames, terminal.signal),
-    componentsNow(log, terminal.nowMs, terminal.signal),
+    readWithOutcomesOn(log, serviceNames, () => troubledOf(answers, terminal), terminal.signal),
+    answers,
   ]);
   if (reading.status === 'rejected') {
     // If there is no log, a component that is down may be the reason.
@@ -71,6 +76,15 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   await asking;
   await delayed.cancel();
   return screen.exitCode;
+}
+
+/** The EgressIPs whose outcomes matter, if the publisher names them soon. */
+async function troubledOf(
+  answers: Promise<Components>,
+  { signal }: Terminal,
+): Promise<readonly string[] | undefined> {
+  const found = await Promise.race([answers.catch(() => undefined), sleep(ASSURANCE_MS, signal)]);
+  return found ? leaderOf(found, 'publisher')?.assured?.troubled : undefined;
 }
 
 async function datedReport(

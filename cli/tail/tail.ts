@@ -94,13 +94,16 @@ export async function* eventsOf(
     return yield* log.read({ streams, ...filtered, from: 'new', follow }, signal);
   const start = sinceMs === undefined ? {} : { sinceMs };
   const known = new Map<ServiceName, StoredEvent>();
-  const past = { streams: ['history' as const], ...filtered, ...start, from: 'all' as const };
+  const writer = streams.length === 1 ? order.find((one) => one === streams[0]) : undefined;
+  const wanted = { ...filtered, ...start, ...(writer && { writer }) };
+  const past = { streams: ['history' as const], ...wanted, from: 'all' as const };
   const isNew = (read: Read): boolean => read.sequence > (known.get(read.stream)?.sequence ?? 0);
   async function* newest(): AsyncGenerator<Read> {
     const live = { streams, ...filtered, ...laterStart(known, streams.length, sinceMs) };
+    const after = Object.fromEntries(known.values().map((one) => [one.stream, one.sequence]));
     const coming = follow
       ? log.read({ ...live, from: 'all', follow }, signal)
-      : readToEnd(log, { ...live, from: 'all' }, signal);
+      : readToEnd(log, { ...live, after, from: 'all' }, signal);
     for await (const read of coming) if (isNew(read)) yield read;
   }
   async function* untilNow(): AsyncGenerator<Read> {

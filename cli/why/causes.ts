@@ -1,7 +1,7 @@
 /** Follows an event back through the log to the events that caused it. */
 import type { Cause, ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
-import { type Readable, readToEnd } from '../shared/read.ts';
+import { type Readable, readAt, readToEnd } from '../shared/read.ts';
 import { SKEW_MS } from '../shared/time.ts';
 
 export interface Link {
@@ -30,13 +30,15 @@ export async function causesOf(
   most: number,
   signal: AbortSignal,
 ): Promise<readonly Link[]> {
-  const events = new Map([...known].map((stored) => [keyOf(stored), stored]));
+  const events = new Map<string, StoredEvent>();
   const { stream, sequence } = start;
   const links: Link[] = [{ stream, sequence, stored: start, depth: 0 }];
   const seen = new Set([keyOf(start)]);
   for (let depth = 1, level: readonly StoredEvent[] = [start]; level.length > 0; depth++) {
     const causes = level.flatMap((stored) => stored.causes).filter((cause) => isNew(seen, cause));
     const shown = causes.slice(0, most - links.length);
+    for (const one of shown.length > 0 ? known : [])
+      if (shown.some((cause) => cause.sequence === one.sequence)) events.set(keyOf(one), one);
     await search(log, shown, level, events, signal);
     const found = shown.map((cause) => ({ ...cause, stored: events.get(keyOf(cause)), depth }));
     links.push(...found);
@@ -95,7 +97,9 @@ async function search(
   events: Map<string, StoredEvent>,
   signal: AbortSignal,
 ): Promise<void> {
-  const missing = new Set(causes.map(keyOf).filter((key) => !events.has(key)));
+  const wanted = causes.filter((cause) => !events.has(keyOf(cause)));
+  for (const read of await readAt(log, wanted, signal)) events.set(keyOf(read), read);
+  const missing = new Set(wanted.map(keyOf).filter((key) => !events.has(key)));
   if (missing.size === 0) return;
   const times = effects.map(({ atMs }) => atMs);
   const sinceMs = Math.max(0, Math.min(...times) - BEFORE_MS);

@@ -48,7 +48,7 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   const { address, egressIP, state, because, assignment, status, causes } = answer;
   const { actual } = status;
   const unwritten = isWritten(status) ? '' : unwrittenReason(status, nowMs);
-  const atMs = assignment?.stored.atMs;
+  const atMs = assignment?.sinceMs;
   const ago = withAge && atMs !== undefined ? ` (${age(nowMs - atMs)})` : '';
   const since = atMs === undefined ? '' : ` since ${moment(atMs, nowMs)}${ago}`;
   if (state.kind !== 'placed') {
@@ -190,7 +190,7 @@ export function recordOf(answer: Answer, nowMs: number): object {
     statusNode: status.actual,
     ...(!isWritten(status) && { failure: status.failure }),
     ...(assignment !== undefined && {
-      since: new Date(assignment.stored.atMs).toISOString(),
+      since: new Date(assignment.sinceMs).toISOString(),
       previous: assignment.previous,
     }),
     state: description,

@@ -13,6 +13,16 @@ export interface Placement {
   readonly previous: string;
 }
 
+/** Since when an address has been on its node, or without one. No decision depends on it. */
+export interface Stay {
+  readonly address: string;
+  readonly sinceMs: number;
+  /** The last other node, or ''. Absent if its placement or refusal says the same. */
+  readonly previous?: string;
+  /** Without a node: the other node before `previous`, in case the address returns to that one. */
+  readonly earlier?: string;
+}
+
 /** An address gets a node, changes it, or loses it. */
 export interface Transition {
   readonly address: string;
@@ -136,6 +146,8 @@ export type EgressDecision =
        * or none: if they are too large, or an earlier release decided.
        */
       readonly transitions?: readonly Transition[];
+      /** Lacks addresses that have not moved since a decision of an earlier release. */
+      readonly stays?: readonly Stay[];
       /** Assist: the built-in controller has chosen the nodes, and Sluice writes nothing. */
       readonly followed?: true;
       /** Assist: only a controller with this reading leaves the addresses where they are. */

@@ -83,6 +83,16 @@ export interface EgressIP {
   readonly conditions?: readonly ObservedCondition[];
 }
 
+/**
+ * The addresses that earlier facts on the name of an EgressIP have, and this one lacks. Earlier
+ * releases do not tell. No decision depends on it.
+ */
+export interface Former {
+  readonly addresses: readonly string[];
+  /** Facts before this time may have others; 0 = there are none. */
+  readonly sinceMs: number;
+}
+
 /** A CloudPrivateIPConfig as far as Sluice needs it (rule C2). */
 export interface CloudPrivateIPConfig {
   /** The object's name: an IPv4 address, or eight groups of four hex digits joined by dots. */
@@ -142,8 +152,14 @@ export type Fact =
       readonly egressIP: EgressIP;
       /** The fields that differ from the fact before. No decision depends on it. */
       readonly specChanges?: readonly SpecField[];
+      readonly former?: Former;
     }
-  | { readonly kind: 'EgressIPDeleted'; readonly name: string; readonly uid: string }
+  | {
+      readonly kind: 'EgressIPDeleted';
+      readonly name: string;
+      readonly uid: string;
+      readonly former?: Former;
+    }
   | { readonly kind: 'CloudPrivateIPConfigObserved'; readonly config: CloudPrivateIPConfig }
   | { readonly kind: 'CloudPrivateIPConfigDeleted'; readonly name: string; readonly uid: string }
   /** Where the cluster runs, by `Infrastructure/cluster` or a setting: `AWS`, `None`, … */

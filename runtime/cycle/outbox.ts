@@ -25,6 +25,7 @@ export class Outbox {
   /** The last sequence on the stream. */
   #last = 0;
   #hasWritten = false;
+  #isSending = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -32,6 +33,11 @@ export class Outbox {
 
   get isEmpty(): boolean {
     return this.#unsent.length === 0;
+  }
+
+  /** Everything that was decided is on the log. */
+  get isStored(): boolean {
+    return this.isEmpty && !this.#isSending;
   }
 
   /** It must be sent now, even if the service has more to decide. */
@@ -46,9 +52,11 @@ export class Outbox {
   /** `withHeadStart`: the first events are appended alone, so that other services begin early. */
   async send(withHeadStart: boolean): Promise<void> {
     const events = this.#unsent.splice(0);
+    this.#isSending = true;
     const first = withHeadStart ? HEAD_START : 0;
     for (const batch of [events.slice(0, first), events.slice(first)])
       if (batch.length > 0) await this.#append(batch);
+    this.#isSending = false;
     this.#parts.rateLimiter.sent(events.length);
   }
 

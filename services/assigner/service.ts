@@ -14,7 +14,10 @@ export function assigner(settings: Settings): Service<State, never, never> {
     initialState: () => new State(settings),
     apply,
     observe: () => {},
-    advanceTime: (state, nowMs) => state.advanceTime(nowMs),
+    advanceTime: (state, nowMs) => {
+      state.cycleMs = nowMs;
+      state.advanceTime(nowMs);
+    },
     decide,
     notReadyReason: (state) => (!isComplete(state) ? 'the watcher to list the whole cluster' : ''),
   };

@@ -7,6 +7,7 @@ import { observe } from './observe.ts';
 import type { Action, Input } from './reconcile/actions.ts';
 import { publisherMetrics } from './report/metrics.ts';
 import type { EvidenceSettings } from './state/standing.ts';
+import { troubledNames } from './targets/egressip/state.ts';
 import { initialState, type State } from './targets/kinds.ts';
 import { beginLooking } from './way/look.ts';
 import { holdMetrics, wayChecks } from './way/report.ts';
@@ -47,6 +48,10 @@ export function publisher(
     decide,
     metrics: (state) => [...publisherMetrics(state), ...holdMetrics(state)],
     checks: wayChecks,
+    assures(state) {
+      const troubled = troubledNames(state);
+      return troubled === undefined ? {} : { troubled };
+    },
     notReadyReason,
   };
 }

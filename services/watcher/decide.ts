@@ -8,6 +8,7 @@ import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
 import { servedChange } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
+import { withFormer, withoutFormer } from './objects/former.ts';
 import { isHeld, releaseHeld } from './objects/held.ts';
 import { fixedShareOf } from './probes/isolation.ts';
 import type { Reported } from './probes/node.ts';
@@ -63,8 +64,9 @@ function topicChange(state: State, kind: string, name: string): NewEvent | undef
     default:
   }
   const cache = state.caches.find((one) => one.kind.topic === kind);
-  const change = cache?.change(name, state.reported.get(`${kind}/${name}`));
-  return change && emit(state, change.event, change.summary);
+  const reported = state.reported.get(`${kind}/${name}`);
+  const change = cache?.change(name, withoutFormer(reported));
+  return change && emit(state, withFormer(change.event, reported, state.nowMs), change.summary);
 }
 
 /**

@@ -206,6 +206,7 @@ function egress(values: Values) {
       problemReasons: later(() => of('reason').reason),
       cloudFailures: later(() => of('address node')),
       transitions: later(() => of('address from to because')),
+      stays: later(() => of('address sinceMs# previous earlier')),
     },
     EgressIPForgotten: of(`${WHO} mark# markSerial#`),
     NodeDecided: { ...of(`${WHO} problems*`), kubeEvents: kubeEvents() },

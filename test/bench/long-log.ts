@@ -1,11 +1,16 @@
 /** The log of a large cluster: each node and EgressIP has all events that a stream keeps. */
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { supposed } from '../../analysis/snapshot.ts';
+import { readLatest } from '../../cli/shared/read.ts';
 import type { Event, NewEvent, ServiceName } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { noFailure } from '../../core/events/write-failure.ts';
+import type { Assurance } from '../../core/service.ts';
+import { staysOf } from '../../services/assigner/emit/stays.ts';
 import { assigner } from '../../services/assigner/service.ts';
 import type { Decided } from '../../services/assigner/state/entities.ts';
+import { publisher } from '../../services/publisher/service.ts';
+import { withFormer } from '../../services/watcher/objects/former.ts';
 import { forever } from '../adapters/nats-words.ts';
 import { egressIPAt, nodeAt, nodeName, sees } from './cluster.ts';
 import { range } from './measure.ts';
@@ -23,8 +28,17 @@ export async function appendTo(
   await log.append(stream, events, await log.endOf(stream).catch(() => 0), forever);
 }
 
-/** There are twice as many EgressIPs as nodes. The last decisions are the real assigner's. */
-export async function writeLongLog(log: NatsLog, size: number, rounds = KEPT): Promise<void> {
+/**
+ * There are twice as many EgressIPs as nodes. The last decisions are the real assigner's. Each
+ * round changes every node and EgressIP, so the events of one object are spread over the whole log.
+ */
+export async function writeLongLog(
+  logOf: (service: ServiceName) => NatsLog,
+  size: number,
+  rounds = KEPT,
+): Promise<void> {
+  const append = (stream: ServiceName, events: readonly NewEvent[]): Promise<void> =>
+    appendTo(logOf(stream), stream, events);
   const nodes = range(size).map((index) => nodeAt(index));
   const egressIPs = range(2 * size).map(egressIPAt);
   const probes = nodes.map(({ name, uid }): Fact => {
@@ -33,20 +47,38 @@ export async function writeLongLog(log: NatsLog, size: number, rounds = KEPT): P
   const once: Fact[] = [...probes, { kind: 'Synced', kinds: ['nodes'], probing: 'grpc' }];
   const created = egressIPs.map((egressIP): Fact => ({ kind: 'EgressIPObserved', egressIP }));
   const decisions = decisionsOn([...nodes.map(sees), ...created, ...once]);
-  await appendTo(log, 'watcher', once.map(plain));
+  await append('watcher', once.map(plain));
+  let before: { decided: readonly NewDecision[]; observed: readonly Fact[] } | undefined;
   for (const age of range(rounds).reverse()) {
-    const decided = decisions.map((one) => ({ ...one, event: earlier(one.event, age) }));
-    const observed = decided.map(({ event }): Fact => {
-      const egressIP = { ...egressIPAt(Number(event.name.split('-')[1])), items: itemsOf(event) };
-      return { kind: 'EgressIPObserved', egressIP };
+    const [atMs, end] = [Date.now(), await logOf('watcher').endOf('watcher')];
+    const decided = decisions.map((one, index) => {
+      const next = earlier(one.event, age);
+      const stays = staysOf(before?.decided[index]?.event, next, atMs);
+      // An event on a node in this round.
+      const causes = [{ stream: 'watcher', sequence: end + 1 + (index % size) } as const];
+      return { ...one, event: { ...next, stays }, causes, atMs };
     });
+    const observed = decided.map(({ event }, index): Fact => {
+      const egressIP = { ...egressIPAt(Number(event.name.split('-')[1])), items: itemsOf(event) };
+      return withFormer({ kind: 'EgressIPObserved', egressIP }, before?.observed[index], atMs);
+    });
+    before = { decided, observed };
     const flapped = nodes.map((node) => sees({ ...node, ready: age % 2 === 0 }));
     await Promise.all([
-      appendTo(log, 'watcher', [...flapped, ...observed].map(plain)),
-      appendTo(log, 'assigner', decided),
-      appendTo(log, 'publisher', decided.map(outcomeOf)),
+      append('watcher', [...flapped, ...observed].map(plain)),
+      append('assigner', decided),
+      append('publisher', decided.map(outcomeOf)),
     ]);
   }
+}
+
+/** What the real publisher would assure after it has read this log. */
+export async function assuranceOfPublisher(log: NatsLog): Promise<Assurance> {
+  const service = publisher();
+  const state = service.initialState();
+  for (const stored of await readLatest(log, service.subscribes, forever))
+    service.apply(state, stored);
+  return service.assures?.(state) ?? {};
 }
 
 type NewDecision = NewEvent & { readonly event: Decided };

@@ -59,7 +59,7 @@ export async function benchWhyPod(): Promise<readonly Row[]> {
 }
 
 async function writeLog(log: NatsLog): Promise<void> {
-  await writeLongLog(log, SIZE / 2, EVENTS);
+  await writeLongLog(() => log, SIZE / 2, EVENTS);
   const namespaces = range(SIZE + 1).map((index): Fact => {
     const name = tenantAt(index);
     const labels = { 'kubernetes.io/metadata.name': name, tenant: name };

@@ -16,7 +16,7 @@ import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
 import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
 import { isMissed, type Row } from './row.ts';
-import { benchStatus } from './status.ts';
+import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
 import { benchWatcher } from './watcher.ts';
 import { benchYear } from './year.ts';
@@ -34,7 +34,8 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'writes-slow-few': () => benchSlowWrites(100, 2_000),
   'writes-slow-many': () => benchSlowWrites(1_000, 5_000),
   ui: benchUi,
-  status: benchStatus,
+  'status-chart': benchStatus,
+  'status-long': benchLongLog,
   year: benchYear,
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),

@@ -1,83 +1,97 @@
-/** How long the installed `sluice` takes, from start to exit, on a log with full histories. */
+/** How long the installed `sluice` takes, from start to exit, at the designed size. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { openLog } from '../../adapters/nats/connect.ts';
-import type { NatsLog } from '../../adapters/nats/log.ts';
-import { startNatsServer } from '../adapters/nats-server.ts';
-import { bundle } from '../chart/installed.ts';
-import { allRun, finish } from '../cli/process.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { bundle } from '../chart/installed.ts';
+import { finish } from '../cli/process.ts';
 import { nodeAt, sees } from './cluster.ts';
-import { appendTo, plain, writeLongLog } from './long-log.ts';
+import { appendTo, plain } from './long-log.ts';
 import { median, range } from './measure.ts';
 import type { Row } from './row.ts';
+import { onSite, type Shape, type Site } from './status-site.ts';
 
 const NODES = 5_000;
-const ROUNDS = 5;
-const LIMIT_MS = 3_000;
+const ROUNDS = 3;
+/** How many times its time at a tenth of the size a command may take. */
+const GROWTH = 12;
 
-/** The median time of a command, whose output must match. */
-type Time = (command: string, expected: RegExp, rounds?: number) => Promise<number>;
+interface Command {
+  readonly line: string;
+  readonly expected: RegExp;
+  readonly limit: number;
+}
 
-const complete = /N\+1 ok[^]*000 addresses without a problem/;
-const others: readonly (readonly [command: string, expected: RegExp])[] = [
-  ['status egress-00007 -o json', /"since"/],
-  ['why egress-00007', /10\.56\.0\.14/],
-  ['nodes', /node/],
-  ['plan --lose node-00007', /node-00007/],
-  ['status -o json', /"since"/],
+const status = {
+  line: 'status',
+  expected: /N\+1 ok[^]*000 addresses without a problem/,
+  limit: 2_000,
+};
+const commands: readonly Command[] = [
+  status,
+  { line: 'nodes', expected: /00 nodes without a problem/, limit: 2_000 },
+  { line: 'why egress-00007', expected: /10\.56\.0\.14 of egress-00007 is on/, limit: 2_000 },
+  { line: 'status -o json', expected: /"fine": true[^]*"since"/, limit: 5_000 },
+  { line: 'history 10.56.0.14', expected: /← watcher .*node\/[^]*now +egress-00007/, limit: 3_000 },
 ];
 
-export async function benchStatus(): Promise<readonly Row[]> {
+/** The median time of a command. */
+async function timeOf(programs: string, env: NodeJS.ProcessEnv, command: Command): Promise<number> {
+  const { line, expected } = command;
+  const args = [join(programs, 'bin', 'sluice.mjs'), ...line.split(' ')];
+  const times: number[] = [];
+  for (const _ of range(ROUNDS)) {
+    const startMs = performance.now();
+    const ran = await finish(spawn(process.execPath, args, { env }));
+    times.push(performance.now() - startMs);
+    assert.ok(expected.test(ran.out), `sluice ${line}: ${ran.err}${ran.out.slice(0, 2_000)}`);
+  }
+  return median(times);
+}
+
+/** Each command at the designed size and at a tenth of it. */
+async function bench(
+  shape: Omit<Shape, 'nodes'>,
+  way: keyof Site['envs'],
+): Promise<readonly Row[]> {
   const programs = await bundle(temporaryFolder());
+  const rowOf = async ({ envs }: Site, command: Command, note = ''): Promise<Row> => {
+    const name = `${shape.rounds} events each, ${way}: ${command.line}${note}`;
+    return {
+      name,
+      value: await timeOf(programs, envs[way], command),
+      unit: 'ms',
+      limit: command.limit,
+    };
+  };
+  const each = async (site: Site): Promise<Row[]> => {
+    const rows: Row[] = [];
+    for (const command of commands) rows.push(await rowOf(site, command));
+    return rows;
+  };
   try {
-    const tenthMs = await onLog(programs, NODES / 10, (time) => time('status', complete));
-    return await onLog(programs, NODES, (time, log) => rowsOf(time, log, tenthMs));
+    const tenth = await onSite(programs, { ...shape, nodes: NODES / 10 }, each);
+    return await onSite(programs, { ...shape, nodes: NODES }, async (site) => {
+      const rows = await each(site);
+      const growth = rows.map(({ name, value }, index): Row => {
+        const times = value / (tenth[index]?.value ?? 0);
+        return { name: `${name}, a tenth = 1`, value: times, unit: '', limit: GROWTH };
+      });
+      await site.stopAssigner();
+      const failed = range(10).map((index) => plain(sees(nodeAt(index, false))));
+      await appendTo(site.watcher, 'watcher', failed);
+      const down = { ...status, expected: /node-\d+ +\d\w+ +NodeDown/, limit: 3_000 };
+      return [...rows, ...growth, await rowOf(site, down, ', ten nodes and the assigner down')];
+    });
   } finally {
     removeFolder(programs);
   }
 }
 
-async function rowsOf(time: Time, log: NatsLog, tenthMs: number): Promise<readonly Row[]> {
-  const name = (command: string): string => `${NODES} nodes: sluice ${command}`;
-  const ms = await time('status', complete);
-  const rows: Row[] = [
-    { name: name('status'), value: ms, unit: 'ms', limit: LIMIT_MS },
-    { name: name('status, a tenth of the size = 1'), value: ms / tenthMs, unit: '', limit: 12 },
-  ];
-  for (const [command, expected] of others)
-    rows.push({ name: name(command), value: await time(command, expected, 1), unit: 'ms' });
-  const failed = range(10).map((index) => plain(sees(nodeAt(index, false))));
-  await appendTo(log, 'watcher', failed);
-  const value = await time('status', /node-\d+ +\d\w+ +NodeDown/);
-  return [...rows, { name: name('status, ten nodes down'), value, unit: 'ms', limit: LIMIT_MS }];
-}
+/** As after `helm install`: three servers, and a kubeconfig that forwards a port to one. */
+export const benchStatus = (): Promise<readonly Row[]> =>
+  bench({ servers: 3, rounds: 3 }, 'kubeconfig');
 
-async function onLog<Result>(
-  programs: string,
-  nodes: number,
-  measure: (time: Time, log: NatsLog) => Promise<Result>,
-): Promise<Result> {
-  const server = await startNatsServer('8GB');
-  const log = await openLog({ servers: [server.url], name: 'bench' });
-  const time: Time = async (command, expected, rounds = ROUNDS) => {
-    const args = [join(programs, 'bin', 'sluice.mjs'), ...command.split(' ')];
-    const times: number[] = [];
-    for (const _ of range(rounds)) {
-      const startMs = performance.now();
-      const ran = await finish(spawn(process.execPath, args, { env: { NATS_URL: server.url } }));
-      times.push(performance.now() - startMs);
-      assert.ok(expected.test(ran.out), `sluice ${command}: ${ran.err}${ran.out.slice(0, 2_000)}`);
-    }
-    return median(times);
-  };
-  try {
-    await writeLongLog(log, nodes);
-    await allRun(log);
-    return await measure(time, log);
-  } finally {
-    await log.close();
-    await server.stop();
-  }
-}
+/** Every object has all events that a stream keeps. Three servers would take long to store them. */
+export const benchLongLog = (): Promise<readonly Row[]> =>
+  bench({ servers: 1, rounds: 64 }, 'login');

@@ -2,6 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { NatsLog } from '../../adapters/nats/log.ts';
+import type { CopyStatus } from '../../adapters/nats/services.ts';
+import type { ServiceName } from '../../core/events/event.ts';
 import { copy } from './stage.ts';
 
 const program = new URL('../../cli/sluice.ts', import.meta.url).pathname;
@@ -33,10 +35,14 @@ export async function textOf(stream: ChildProcess['stdout']): Promise<string> {
  * Answers for the components that every cluster has, as if they ran. Each holds its lease:
  * a command waits only for those that do.
  */
-export async function allRun(log: NatsLog): Promise<void> {
-  for (const service of ['watcher', 'assigner', 'publisher'] as const) {
+export async function allRun(
+  log: NatsLog,
+  more: (service: ServiceName) => Partial<CopyStatus> = () => ({}),
+  services: readonly ServiceName[] = ['watcher', 'assigner', 'publisher'],
+): Promise<void> {
+  for (const service of services) {
     const holder = `${service}-0`;
-    log.answerFor(service, () => copy(holder));
+    log.answerFor(service, () => copy(holder, more(service)));
     const lease = log.leaseOf(service);
     await lease.put({ holder, instance: '', term: '' }, (await lease.read()).revision);
   }

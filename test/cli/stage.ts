@@ -55,6 +55,12 @@ export function logOf(
   };
 }
 
+/** Without what later releases add so that commands need not read the past. */
+export function byEarlierRelease(stored: StoredEvent): StoredEvent {
+  const { stays: _, former: __, ...event } = { stays: [], former: {}, ...stored.event };
+  return { ...stored, event: event as StoredEvent['event'] };
+}
+
 async function* none(): AsyncGenerator<StoredEvent> {}
 
 export interface Screen extends Terminal {

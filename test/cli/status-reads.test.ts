@@ -1,11 +1,12 @@
-/** `sluice status` reads earlier decisions only for the rows that it prints. */
+/** `sluice status` reads earlier decisions only of earlier releases, for rows that it prints. */
 import assert from 'node:assert/strict';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import type { Answering } from '../../cli/shared/components.ts';
 import { status, type StatusAsk } from '../../cli/status/status.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
 import { range } from '../bench/measure.ts';
 import { egressIP, node, Scene, seen, START_MS, synced, where } from './scene.ts';
-import { logOf, screenAt } from './stage.ts';
+import { byEarlierRelease, logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 const pool = { pool: 'a' };
@@ -19,9 +20,12 @@ const scene = (): Scene =>
     .see(egressIP('web', ['203.0.113.9', '203.0.113.10'], where(pool)))
     .publish();
 
-async function run(more: Partial<StatusAsk>): Promise<{ text: string; filters: string[] }> {
+async function run(
+  more: Partial<StatusAsk>,
+  written: (stored: StoredEvent) => StoredEvent = byEarlierRelease,
+): Promise<{ text: string; filters: string[] }> {
   const { events, nowMs } = scene();
-  const [log, screen] = [logOf(events), screenAt(nowMs)];
+  const [log, screen] = [logOf(events.map(written)), screenAt(nowMs)];
   const filters: string[] = [];
   const read: Answering['read'] = (options, signal) => {
     if (options.from === 'all') filters.push(options.filter ?? '>');
@@ -49,6 +53,11 @@ describe('sluice status in a large cluster', () => {
     const minute = new Date(START_MS).toISOString().slice(0, 16);
     assert.equal(text.split(`"since": "${minute}`).length - 1, 121);
     assert.deepEqual(filters, ['egressip.*']);
+  });
+
+  it('gives the same JSON without any past where the decisions tell since when', async () => {
+    const { text } = await run({ output: 'json' });
+    assert.deepEqual(await run({ output: 'json' }, (stored) => stored), { text, filters: [] });
   });
 
   it('keeps no state for deleted names', () => {

@@ -20,6 +20,7 @@ import {
 } from './cloud-failures.ts';
 import { kubeEventsOf } from './kube-events.ts';
 import { describeDecision, describeMatchingNodes } from './sentences.ts';
+import { staysOf } from './stays.ts';
 import { ifFitting, transitionsOf } from './transitions.ts';
 
 const none: readonly never[] = [];
@@ -99,8 +100,9 @@ function eventOf(
   // The controller that assigns also records the Events.
   const kubeEvents = state.follows ? [] : summarize([...news, ...failures]);
   const cloudNews = [...failures.map(({ note }) => note), ...describeRecovered(egressIP)];
+  const stays = staysOf(egressIP.decided, decision, state.cycleMs);
   return {
-    event: { ...decision, kubeEvents, transitions: ifFitting(transitions) },
+    event: { ...decision, kubeEvents, transitions: ifFitting(transitions), stays },
     causes: egressIP.causes,
     summary: brief(describeDecision(egressIP, decision, pool, cloudNews)),
   };
@@ -187,7 +189,8 @@ export function emitRelease(state: State, egressIP: EgressIPState): NewEvent | u
   const placements = decided.placements.filter(
     ({ address }) => (state.assigneeOf(address) ?? egressIP) === egressIP,
   );
-  const event: Decided = { ...decided, placements, kubeEvents: [], transitions: [] };
+  const released: Decided = { ...decided, placements, kubeEvents: [], transitions: [] };
+  const event = { ...released, stays: staysOf(decided, released, state.cycleMs) };
   egressIP.decided = event;
   return { event, causes, summary: 'releases addresses that other EgressIPs take over' };
 }

@@ -50,6 +50,15 @@ export class Headroom {
     return this.#targets.pending + (this.#work === undefined ? 0 : 1);
   }
 
+  /** Nothing is left to decide or compute, and any one node or zone can be lost. */
+  get isMet(): boolean {
+    const state = this.#state;
+    if (!isAtRest(state) || state.nowMs >= this.#validUntilMs) return false;
+    // An address that waits for a node may take the room of another one.
+    const waits = [...state.groups].some(({ waiting }) => waiting.size > 0);
+    return this.pending + this.#losses.size === 0 && !waits;
+  }
+
   /** Works for some milliseconds. False when all is up to date, or the assigner has work to do. */
   step(): boolean {
     if (!isAtRest(this.#state)) return false;

@@ -1,4 +1,4 @@
-/** The assigner with more metrics. Headroom is computed only if somebody reads them. */
+/** The assigner with its headroom, for its metrics and for `sluice status`. */
 import type { InstallationPod } from '../../../core/events/fact.ts';
 import type { Metric, Service } from '../../../core/service.ts';
 import { apply } from '../apply.ts';
@@ -28,6 +28,7 @@ export const withHeadroom = <Input, Action>(
   },
   refreshMetrics: (state) => (state.headroom ??= new Headroom(state)).step(),
   metrics: headroomMetrics,
+  assures: ({ headroom }) => (headroom?.isMet === true ? { hasHeadroom: true } : {}),
 });
 
 function* headroomMetrics(state: StateWithHeadroom): Generator<Metric> {

@@ -67,6 +67,8 @@ export class State {
   readonly failures = new Map<string, Failure>();
   /** In milliseconds since 1970. */
   nowMs = 0;
+  /** The time that its next events get. `nowMs` is later if another component's clock is ahead. */
+  cycleMs = 0;
   readonly timers = new Timers<string>();
   readonly cycle = new Cycle();
   /** This process has emitted an event: from then on its stream contains only what it knows. */

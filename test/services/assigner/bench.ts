@@ -83,6 +83,11 @@ export class Bench {
     return this.#assigner.latest;
   }
 
+  /** Every event so far. */
+  get past(): readonly StoredEvent[] {
+    return this.#driver.events;
+  }
+
   /** Restarts the assigner, which reads the log in the given order. */
   replay(
     order = (log: readonly StoredEvent[]): readonly StoredEvent[] => log,

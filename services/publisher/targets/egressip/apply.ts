@@ -30,6 +30,9 @@ export function applyToEgressIPs(state: EgressIPState, stored: StoredEvent): voi
       return forgetEgressIP(state, egressIP);
     }
     case 'EgressIPPublished': {
+      const isPlain = event.failure === '' && event.conflictingWriter === '' && !event.shadow;
+      if (isPlain) state.troubled.delete(event.name);
+      else state.troubled.add(event.name);
       // What was recorded or reported before a restart is not repeated.
       const egressIP = egressIPOf(state, event.name);
       if (event.shadow) egressIP.shadowed = stored.causes[0]?.sequence ?? 0;

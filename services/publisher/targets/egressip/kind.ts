@@ -33,6 +33,7 @@ export const egressIPKind: EgressIPKind = {
     egressIPs: new Map(),
     holders: new Map(),
     formerHolders: new Map(),
+    troubled: new Set(),
     waitingFor: new Map(),
     statusSubresource: undefined,
     keepsConditions: false,

@@ -17,6 +17,8 @@ export interface OwnEgressIPState {
   readonly formerHolders: Map<string, Set<EgressIPTarget>>;
   /** Address → the EgressIPs that may have it as soon as its holder has released it. */
   readonly waitingFor: Map<string, Set<EgressIPTarget>>;
+  /** Names whose last outcome on the log reports a failure, a conflict or shadow mode. */
+  readonly troubled: Set<string>;
   /** Whether EgressIPs have one. Undefined until the API server has answered. */
   statusSubresource: boolean | undefined;
   /** Whether the CRD of EgressIP has conditions. If not, the API server would drop them. */
@@ -52,6 +54,25 @@ export function egressIPOf({ egressIPs }: EgressIPState, name: string): EgressIP
   const egressIP = egressIPs.get(name) ?? new EgressIPTarget(name);
   egressIPs.set(name, egressIP);
   return egressIP;
+}
+
+/** The answer of a replica must stay small. */
+const MOST_CHARACTERS = 1_000;
+
+/** Undefined if they are too many. Deleted EgressIPs do not count. */
+export function troubledNames({
+  troubled,
+  egressIPs,
+}: EgressIPState): readonly string[] | undefined {
+  const names: string[] = [];
+  let characters = 0;
+  for (const name of troubled) {
+    if ((egressIPs.get(name)?.uid ?? '') === '') continue;
+    characters += name.length + 3;
+    if (characters > MOST_CHARACTERS) return undefined;
+    names.push(name);
+  }
+  return names;
 }
 
 /** The mark that the publisher still has to write; 0 = none. */

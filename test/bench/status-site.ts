@@ -1,0 +1,128 @@
+/**
+ * A large log on the chart's NATS, with its TLS and logins. The assigner is the chart's. Watcher
+ * and publisher only answer, because the API server has none of the objects of the log.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { openLog } from '../../adapters/nats/connect.ts';
+import type { NatsLog } from '../../adapters/nats/log.ts';
+import { readLatest } from '../../cli/shared/read.ts';
+import type { ServiceName } from '../../core/events/event.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { forever } from '../adapters/nats-words.ts';
+import { Installed, namespace, openInstalled } from '../chart/installed.ts';
+import { playKubelet, runningPods } from '../chart/kubelet.ts';
+import { type PodPlace, secretOf } from '../chart/pods.ts';
+import { allRun } from '../cli/process.ts';
+import { egressIPAt } from './cluster.ts';
+import { assuranceOfPublisher, writeLongLog } from './long-log.ts';
+
+export interface Shape {
+  readonly nodes: number;
+  /** Events for each node and EgressIP. */
+  readonly rounds: number;
+  readonly servers: 1 | 3;
+}
+
+export interface Site {
+  /** What `sluice` needs to connect: the login for people, or only a kubeconfig. */
+  readonly envs: Readonly<Record<'login' | 'kubeconfig', NodeJS.ProcessEnv>>;
+  readonly watcher: NatsLog;
+  readonly stopAssigner: () => Promise<void>;
+}
+
+/** Syncing each event would only make the log take longer to write. */
+class Unsynced extends Installed {
+  override get place(): PodPlace {
+    return { ...super.place, here: { 'sync_interval: always': '' } };
+  }
+}
+
+export async function onSite<Result>(
+  programs: string,
+  shape: Shape,
+  measure: (site: Site) => Promise<Result>,
+): Promise<Result> {
+  const { plane, helm } = await openInstalled();
+  const system = new Unsynced(plane, helm);
+  const closers: (() => unknown)[] = [() => system.stop()];
+  try {
+    const { status, err } = await system.upgrade({ 'nats.replicas': shape.servers });
+    if (status !== 0) throw new Error(err);
+    const NATS_CA = join((await system.startNats()).folder, 'etc/nats-certs/ca.crt');
+    const servers = system.servers.map(({ url }) => url);
+    const open = async (user: string, name = user): Promise<NatsLog> => {
+      const login = { user, password: await system.password(user), tls: { caFile: NATS_CA } };
+      const streams = { makes: user === 'publisher', replicas: shape.servers };
+      const log = await openLog({ servers, name: `sluice-${name}`, ...login, ...streams });
+      closers.unshift(() => log.close());
+      return log;
+    };
+    const [watcher, assigner] = [await open('watcher'), await open('assigner')];
+    const [publisher, reader] = [await open('publisher'), await open('sre', 'cli')];
+    // Its first subscription creates the streams.
+    for await (const _ of publisher.subscribe(['publisher'], forever)) break;
+    const logs: Partial<Record<ServiceName, NatsLog>> = { watcher, assigner };
+    await writeLongLog((service) => logs[service] ?? publisher, shape.nodes, shape.rounds);
+    await untilInHistory(reader, shape.nodes);
+    const assured = await assuranceOfPublisher(reader);
+    await allRun(publisher, () => ({ assured }), ['publisher']);
+    await allRun(watcher, () => ({}), ['watcher']);
+    closers.unshift(await forwardPorts(system));
+    await startAssigner(system, programs, reader);
+    const NATS_PASSWORD = await system.password('sre');
+    const login = { NATS_URL: servers.join(), NATS_CA, NATS_USER: 'sre', NATS_PASSWORD };
+    const envs = { login, kubeconfig: { KUBECONFIG: plane.kubeconfig } };
+    return await measure({ envs, watcher, stopAssigner: () => system.stopComponents() });
+  } finally {
+    for (const close of closers) await close();
+  }
+}
+
+const patiently = { withinMs: 600_000, everyMs: 500 };
+
+/** The history copies the streams, and keeps the server busy until it has caught up. */
+async function untilInHistory(log: NatsLog, nodes: number): Promise<void> {
+  const filter = `egressip.${egressIPAt(2 * nodes - 1).name}`;
+  const sum = (events: readonly { sequence: number }[]): number =>
+    events.reduce((all, { sequence }) => all + sequence, 0);
+  const last = sum(await readLatest(log, ['watcher', 'assigner', 'publisher'], forever, filter));
+  await eventually('the history has caught up', patiently, async () => {
+    const copied = {
+      streams: ['history'],
+      filter,
+      from: 'last-per-subject',
+      follow: false,
+    } as const;
+    const events: { sequence: number }[] = [];
+    for await (const read of log.read(copied, forever)) events.push(read);
+    return sum(events) === last;
+  });
+}
+
+async function startAssigner(system: Installed, programs: string, log: NatsLog): Promise<void> {
+  const deployments = `/apis/apps/v1/namespaces/${namespace}/deployments`;
+  for (const other of ['watcher', 'publisher', 'bgp', 'aws-sync'])
+    await system.plane.api.call('DELETE', `${deployments}/sluice-${other}`);
+  await system.startComponents(programs);
+  await eventually('the assigner is at rest', patiently, async () => {
+    const services = await log.servicesNow(forever);
+    return services.some(({ copies }) => copies[0]?.assured?.hasHeadroom === true);
+  });
+}
+
+/** Returns how to end that. */
+async function forwardPorts(system: Installed): Promise<() => void> {
+  const files = await secretOf(system.plane.api, namespace, 'sluice-nats-tls');
+  const ports = system.servers.flatMap(({ folder }, ordinal) => {
+    const config = readFileSync(join(folder, 'etc/nats/nats.conf'), 'utf8');
+    const portOf = (key: string): number =>
+      Number(new RegExp(`^${key}: ".*:(\\d+)"`, 'm').exec(config)?.[1]);
+    const pod = `sluice-nats-${ordinal}`;
+    return [[`${pod}:4222`, portOf('listen')] as const, [`${pod}:8222`, portOf('http')] as const];
+  });
+  const identity = { cert: files['tls.crt'] ?? '', key: files['tls.key'] ?? '' };
+  const kubelet = await playKubelet(identity, new Map(ports));
+  await runningPods(system.place, kubelet.port);
+  return () => kubelet.close();
+}
