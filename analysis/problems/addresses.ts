@@ -31,16 +31,18 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
     if (observed === undefined) continue;
     const statuses = addressStatuses(snapshot, name);
     const about = { object: `egressip/${name}`, egressIPs: [name] };
-    if (statuses.values().every(isFine)) {
-      if (isPublished(egressIP) || outcomeOf(snapshot, name)?.shadow === true) continue;
-      const others = observed.items.filter((item) => !statuses.has(item.egressIP));
+    const areFine = statuses.values().every(isFine);
+    if (areFine && isPublished(egressIP)) continue;
+    const others = observed.items.filter((item) => !statuses.has(item.egressIP));
+    const isUnreleased = areFine || (others.length > 0 && !isPublished(egressIP));
+    if (isUnreleased && outcomeOf(snapshot, name)?.shadow !== true) {
       const cause = `the status of ${name} has entries that Sluice has not decided`;
       const sinceMs = snapshot.latest('assigner', 'egressip', name)?.atMs ?? 0;
       const nodes = others.map(({ node }) => node);
       const remedy = `see sluice history ${name}`;
       problems.push({ kind: UNRELEASED, ...about, cause, remedy, nodes, sinceMs });
-      continue;
     }
+    if (areFine) continue;
     // A text on the page must not name a time that passes.
     for (const { address, reason } of addressReports(snapshot, egressIP, Infinity)) {
       const status = statuses.get(address);
