@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { serviceNames } from '../../../core/events/event.ts';
 import {
+  CONFIGS,
   EGRESSIPS,
   FRR_CONFIGURATIONS,
   NAMESPACES,
@@ -24,8 +25,8 @@ import {
   type Shape,
   windowMs,
 } from '../../simulator/plan.ts';
-import { namespaceObject, routingSpec } from '../../simulator/routing/objects.ts';
-import { configOf, isLive, metaOf } from '../../simulator/routing/truth.ts';
+import { configSpec, namespaceObject, routingSpec } from '../../simulator/routing/objects.ts';
+import { configOf, isLive, metaOf, zoneIn } from '../../simulator/routing/truth.ts';
 import { applyConfig, remove } from '../../simulator/routing/workload.ts';
 import { servicesOf } from '../../simulator/services.ts';
 import { Simulation } from '../../simulator/simulation.ts';
@@ -60,6 +61,8 @@ function plansOf(first: number, fits: (shape: Shape) => boolean): readonly Plan[
 interface Sample extends Moment {
   /** What has lasted so long that every component can know it. */
   readonly harms: readonly Harm[];
+  /** What an all-clear at this moment shows. Without any, the law would hold for no reason. */
+  readonly ifClear: string;
 }
 
 const healing = new Set([EGRESSIPS, NODES, FRR_CONFIGURATIONS, SESSIONS, ROUTINGS, NAMESPACES]);
@@ -86,15 +89,15 @@ class Observer {
     );
   }
 
-  async run(ms: number): Promise<void> {
+  async run(ms: number, ifClear = 'clear'): Promise<void> {
     for (let left = ms; left > 0; left -= STEP_MS) {
       await this.state.run(STEP_MS);
       assert.equal(this.state.failure, undefined);
-      this.samples.push(this.#sample());
+      this.samples.push({ ...this.#sample(), ifClear });
     }
   }
 
-  #sample(): Sample {
+  #sample(): Omit<Sample, 'ifClear'> {
     const { log, scheduler, processes, shape, plan } = this.state;
     const { nowMs } = scheduler;
     this.#look(this.state);
@@ -140,10 +143,16 @@ async function silences(state: Simulation, observer: Observer): Promise<void> {
     server.set(NODES, metadata.name, { ...node, metadata });
   }
   if (!isLive(configOf(state))) applyConfig(state, draw(plan.seed, 'all-clear'));
+  if (plan.shape.routing === 'named') {
+    const zones = [...new Set(server.list(NODES).map((node) => zoneIn(node).slice(-1)))];
+    const spec = configSpec({ localASN: 65_001, bfd: false, zones }, undefined);
+    server.set(CONFIGS, 'cluster', { ...configOf(state), spec });
+  }
   if (server.get(NAMESPACES, 'in-blue') === undefined)
     server.set(NAMESPACES, 'in-blue', namespaceObject('in-blue', 'blue'));
   server.set(ROUTINGS, 'last', { spec: routingSpec('blue', '10.150.0.0/16') });
   await observer.run(420_000);
+  await observer.run(STEP_MS, 'clear with a routing');
   const sleepMs = windowMs(plan) + 30_000;
   for (const change of [
     () => remove(server, FRR_CONFIGURATIONS, copiesIn(state)[0]?.metadata.name ?? ''),
@@ -157,8 +166,8 @@ async function silences(state: Simulation, observer: Observer): Promise<void> {
 
 /** The last moments of each sort, and some before them. */
 function chosen(samples: readonly Sample[]): readonly Sample[] {
-  const sortOf = ({ harms }: Sample): string =>
-    [...new Set(harms.map(({ kind }) => kind))].toSorted().join();
+  const sortOf = ({ harms, ifClear }: Sample): string =>
+    [ifClear, ...new Set(harms.map(({ kind }) => kind))].toSorted().join();
   return [...Map.groupBy(samples, sortOf).values()].flatMap((own) => {
     const every = Math.ceil(own.length / MOMENTS);
     return own.filter((_, index) => (own.length - 1 - index) % every === 0);
@@ -195,16 +204,14 @@ describe('the all-clear, judged by the cluster,', () => {
       for (const plan of plans)
         for (const sample of chosen(await samplesOf(plan))) {
           const harms = [...new Map(sample.harms.map((one) => [one.kind, one])).values()];
-          if (harms.length === 0 && (await judge(sample, undefined, plan.seed))) seen.add('clear');
+          if (harms.length === 0 && (await judge(sample, undefined, plan.seed)))
+            seen.add(sample.ifClear);
           for (const harm of harms) await judge(sample, harm, plan.seed);
           for (const { kind } of harms) seen.add(kind);
         }
       const isRouted = plans[0]?.shape.routing !== 'none';
-      const required = [
-        'clear',
-        'no node',
-        ...(isRouted ? ['missing route', 'unwanted route'] : []),
-      ];
+      const ofRoutes = ['clear with a routing', 'missing route', 'unwanted route'];
+      const required = ['no node', ...(isRouted ? ofRoutes : ['clear'])];
       assert.deepEqual(
         required.filter((one) => !seen.has(one)),
         [],
