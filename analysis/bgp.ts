@@ -352,3 +352,15 @@ export function adviceOn(
   const sentence = special ?? advice[reason] ?? '';
   return sentence.replace('NAMESPACE ', `${frrNamespace} `).replace('LABEL', missing);
 }
+
+export function configViewOf(snapshot: Snapshot, id: string): ConfigView | undefined {
+  const config = snapshot.bgp.configs.get(id);
+  return config && configView(snapshot, config);
+}
+
+/** What a person can do: a sentence each. */
+export function adviceFor(view: ConfigView | RoutingView, { bgp }: Snapshot): readonly string[] {
+  const missingLabels = 'missingLabels' in view ? view.missingLabels : '';
+  const advice = view.conditions.map((one) => adviceOn(one, missingLabels, bgp, view.api));
+  return [...new Set(advice)].filter((sentence) => sentence !== '');
+}

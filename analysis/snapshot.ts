@@ -1,6 +1,7 @@
 /** The last event on each subject of the log, and what assigner and bgp know from these events. */
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
+import type { TopicKind } from '../core/kinds.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { decide } from '../services/assigner/decide.ts';
 import { type Settings, State } from '../services/assigner/state/state.ts';
@@ -10,10 +11,13 @@ import { State as BgpState } from '../services/bgp/state.ts';
 export type { Settings };
 export { supposed } from '../services/assigner/headroom/settle.ts';
 
+/** The states of the services are for `analysis/` alone; `test/tidy.test.ts` checks that. */
 export class Snapshot {
   readonly settings: Settings;
-  /** By stream, kind and name. */
-  readonly #latest = new Map<string, StoredEvent>();
+  /** In the order in which their subjects appeared. */
+  readonly #events: StoredEvent[] = [];
+  /** Their positions, by stream, kind and name. */
+  readonly #index: Partial<Record<ServiceName, Map<TopicKind, Map<string, number>>>> = {};
   #assigner: State | undefined = undefined;
   #decided: State | undefined = undefined;
   #bgp: BgpState | undefined = undefined;
@@ -30,22 +34,27 @@ export class Snapshot {
   /** An event that is older than the known one on its subject changes nothing. */
   add(stored: StoredEvent): void {
     const { kind, name } = topicOf(stored.event);
-    const key = keyOf(stored.stream, kind, name);
-    const known = this.#latest.get(key);
-    if (known !== undefined && known.sequence >= stored.sequence) return;
-    this.#latest.set(key, stored);
+    const kinds = (this.#index[stored.stream] ??= new Map());
+    const names: Map<string, number> = kinds.get(kind) ?? new Map();
+    const position = names.get(name) ?? this.#events.length;
+    if ((this.#events[position]?.sequence ?? -1) >= stored.sequence) return;
+    kinds.set(kind, names.set(name, position));
+    this.#events[position] = stored;
+    // Neither service reads outcomes.
+    if (stored.stream === 'publisher') return;
     this.#assigner = undefined;
     this.#decided = undefined;
     this.#bgp = undefined;
     if (this.nodeCounts.size > 0) this.nodeCounts.clear();
   }
 
-  latest(stream: ServiceName, kind: string, name: string): StoredEvent | undefined {
-    return this.#latest.get(keyOf(stream, kind, name));
+  latest(stream: ServiceName, kind: TopicKind, name: string): StoredEvent | undefined {
+    const position = this.#index[stream]?.get(kind)?.get(name);
+    return position === undefined ? undefined : this.#events[position];
   }
 
   [Symbol.iterator](): Iterator<StoredEvent> {
-    return this.#latest.values();
+    return this.#events.values();
   }
 
   /** The assigner's state as of the log. Do not change it. */
@@ -58,6 +67,7 @@ export class Snapshot {
   takeAssigner(): State {
     const state = this.assigner;
     this.#assigner = undefined;
+    if (this.#decided === state) this.#decided = undefined;
     return state;
   }
 
@@ -68,6 +78,11 @@ export class Snapshot {
       decideAll(this.#decided);
     }
     return this.#decided;
+  }
+
+  /** The assigner has nothing to decide on these events, which saves building a second state. */
+  markDecided(): void {
+    this.#decided = this.assigner;
   }
 
   /** BGP routing is switched off, so what the log has about it is out of date. */
@@ -95,6 +110,11 @@ export class Snapshot {
     return state;
   }
 
+  /** The nodes that the log knows, with those that only a decision names. */
+  get nodeNames(): readonly string[] {
+    return [...this.assigner.nodes.keys()];
+  }
+
   /** What the watcher reported about a node: the object and its probe. */
   factsOf(node: string): readonly StoredEvent[] {
     const facts = [this.latest('watcher', 'node', node), this.latest('watcher', 'probe', node)];
@@ -102,18 +122,16 @@ export class Snapshot {
   }
 }
 
-const keyOf = (stream: string, kind: string, name: string): string => `${stream} ${kind} ${name}`;
-
 /** The events of these streams, one stream after the other. */
 const inOrder = (
   events: Iterable<StoredEvent>,
   streams: readonly ServiceName[],
-): readonly StoredEvent[] =>
-  [...events]
-    .filter(({ stream }) => streams.includes(stream))
-    .sort(
-      (a, b) => streams.indexOf(a.stream) - streams.indexOf(b.stream) || a.sequence - b.sequence,
-    );
+): readonly StoredEvent[] => {
+  const all = [...events];
+  return streams.flatMap((one) =>
+    all.filter(({ stream }) => stream === one).sort((a, b) => a.sequence - b.sequence),
+  );
+};
 
 /** Runs the assigner's rules until nothing is left to decide. Returns the number of events. */
 export function decideAll(state: State): number {

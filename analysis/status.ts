@@ -16,7 +16,7 @@ import type { AssignmentHistory } from './assignment-history.ts';
 import type { Snapshot } from './snapshot.ts';
 import { describeState, explainState, stateOf } from './why/address-state.ts';
 
-export { type Chooser, chooserOf, type LabelReport, labelReports } from './why/assist.ts';
+export { type Chooser, chooserIn, type LabelReport, labelReports } from './why/assist.ts';
 export { type BuiltInProblem, builtInProblems, failoverIn } from './why/built-in.ts';
 
 /** `other keeps changing the status`, or '' when that was long ago. */

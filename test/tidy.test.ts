@@ -193,6 +193,24 @@ describe('the project', function () {
     assert.deepEqual(full, []);
   });
 
+  it('hands no state of a service to the command line', () => {
+    const names = '(assigner|assignerFrom|takeAssigner|decided|bgp)';
+    const taken = new RegExp(
+      `snapshot\\)?\\.${names}\\b|\\{[^{}]*\\b${names}\\b[^{}]*\\}(: | = [\\w.#]*)snapshot\\b`,
+      'i',
+    );
+    const [bad, good] = [
+      ['this.#snapshot.assigner', '{ bgp }: Snapshot', '{ decided } = snapshot'],
+      ['snapshot.isBgpOff', 'report.bgp'],
+    ];
+    assert.deepEqual(
+      [...bad, ...good].filter((text) => taken.test(text)),
+      bad,
+    );
+    const takers = sources.filter((file) => file.startsWith('cli/') && taken.test(read(file)));
+    assert.deepEqual(takers, [], 'add a function to analysis/ that returns the answer');
+  });
+
   it('imports each I/O package in one file', () => {
     assert.deepEqual(sharedPackages(imports), []);
   });

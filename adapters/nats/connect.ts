@@ -228,7 +228,7 @@ async function request(
   // When the connection breaks first, nothing awaits the client's own rejection.
   asked.catch(() => {});
   try {
-    return deliveryOf(await line.orBroken(asked));
+    return new Received(await line.orBroken(asked));
   } catch (error) {
     if (!(error instanceof NatsError) || !doubtful.has(error.code)) throw error;
     // NATS tells no client of an error of its disk: it leaves the write unanswered.
@@ -245,23 +245,37 @@ function subscribe(
 ): Subscription {
   // An error means that a permission is missing: the request with this inbox fails as well.
   const callback = (error: Error | null, message: Msg) => {
-    if (!error) listener(deliveryOf(message, inbox));
+    if (!error) listener(new Received(message, inbox));
   };
   const subscription = connection.subscribe(inbox, { callback });
   return { inbox, close: () => subscription.unsubscribe() };
 }
 
-function deliveryOf(message: Msg, inbox?: string): Delivery {
-  const { _rdata: bytes, _msg: line } = message as MsgImpl;
-  const headers = new RawHeaders(bytes, line.hdr);
-  return {
-    subject: message.subject,
-    reply: message.reply ?? '',
-    data: message.data,
+/** Subject and reply are decoded on demand: a direct get needs neither. */
+class Received implements Delivery {
+  readonly #message: Msg;
+  readonly data: Uint8Array;
+  readonly status: number;
+  readonly header: Delivery['header'];
+
+  constructor(message: Msg, inbox?: string) {
+    const { _rdata: bytes, _msg: line } = message as MsgImpl;
+    const headers = new RawHeaders(bytes, line.hdr);
+    const { status } = headers;
+    this.#message = message;
+    this.data = message.data;
     // Messages of the server itself arrive on the inbox's own subject.
-    status: message.subject === inbox ? headers.status : 0,
-    header: (name) => headers.get(name),
-  };
+    this.status = status !== 0 && message.subject === inbox ? status : 0;
+    this.header = (name) => headers.get(name);
+  }
+
+  get subject(): string {
+    return this.#message.subject;
+  }
+
+  get reply(): string {
+    return this.#message.reply ?? '';
+  }
 }
 
 function headersOption(given: Headers): { headers?: MsgHdrs } {

@@ -1,4 +1,5 @@
 /** All that a change would do, and the problems that it would cause (ADR 74). */
+import { topicKinds } from '../../core/kinds.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { apply } from '../../services/assigner/apply.ts';
@@ -102,7 +103,8 @@ function hadTraffic(snapshot: Snapshot, lost: ReadonlySet<string>, problem: Prob
   const { kind, object, address } = problem;
   if (kind === NO_NODE) return lost.has(`${object} ${address}`);
   const [topic = '', name = ''] = object.split('/');
-  const fact = snapshot.latest('watcher', topic, name)?.event;
+  const known = topicKinds.get(topic);
+  const fact = known && snapshot.latest('watcher', known, name)?.event;
   return topic === 'component' || fact?.kind.endsWith('Observed') === true;
 }
 

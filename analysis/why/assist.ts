@@ -16,6 +16,8 @@ export type Chooser = 'Sluice' | typeof BUILT_IN;
 export const chooserOf = ({ roles }: State): Chooser =>
   roles.chooses === 'built-in' ? BUILT_IN : 'Sluice';
 
+export const chooserIn = ({ assigner }: Snapshot): Chooser => chooserOf(assigner);
+
 /** Why the removal of a label does not move the addresses of the EgressIP, or ''. */
 export const hindranceOf = (state: State, egressIP: EgressIPState): string =>
   state.follows ? describeInvalid(egressIP) || describeUnsteerable(state, egressIP) : '';

@@ -121,7 +121,7 @@ function nearby(
     }
     for (const name of awaitedBy(assigner, competitor)) nodes.add(name);
   }
-  const events = ['sync', 'platform', 'prober'].map((kind) =>
+  const events = (['sync', 'platform', 'prober'] as const).map((kind) =>
     snapshot.latest('watcher', kind, 'cluster'),
   );
   for (const { name } of competitors)

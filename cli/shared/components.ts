@@ -111,7 +111,8 @@ export async function warned(log: Answering, terminal: Terminal): Promise<Termin
   const { warnings, unconfirmed } = withIsolation(components, isolationIn(prober?.event));
   err(warningLines(warnings));
   const current: Terminal['current'] = (events) => withoutOldPods(events, components);
-  return { ...terminal, warnings, unconfirmed, current };
+  const assignerAnswer = leaderOf(components, 'assigner');
+  return { ...terminal, assignerAnswer, warnings, unconfirmed, current };
 }
 
 /** Neither a component nor its lease could be reached. */

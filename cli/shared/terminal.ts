@@ -1,4 +1,5 @@
 /** What a command gets from the process: output, environment, clock and Ctrl-C. */
+import type { CopyStatus } from '../../adapters/nats/services.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { OptionSpec } from '../../adapters/command-line.ts';
 import { deceptive, escapeOf } from '../../core/sentences.ts';
@@ -20,6 +21,8 @@ export interface Terminal {
   readonly warnings?: readonly string[];
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
+  /** What the active assigner has answered, if it works. */
+  readonly assignerAnswer?: CopyStatus | undefined;
   /** Leaves out the events that the running components show to be out of date. */
   readonly current?: (events: readonly StoredEvent[]) => readonly StoredEvent[];
   /** Adds fields to each record of `writeJson`. */

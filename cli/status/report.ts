@@ -18,7 +18,7 @@ import {
   type BuiltInProblem,
   builtInProblems,
   type Chooser,
-  chooserOf,
+  chooserIn,
   type EgressIPReport,
   failoverIn,
   type LabelReport,
@@ -134,7 +134,7 @@ export class StatusReader {
     const last = lastEventsOf(this.#snapshot);
     const selectors = selectionReportOf(this.#snapshot, names);
     const failover = failoverIn(this.#snapshot);
-    const chosenBy = chooserOf(this.#snapshot.assigner);
+    const chosenBy = chooserIn(this.#snapshot);
     const { pendingDecisions, headroom } = outlookOf(this.#snapshot, {
       isAssured: isAssured(leaderOf(asked, 'assigner'), last),
       ...(!isFiltered && { isLate: lateAfter(HEADROOM_MS) }),
@@ -203,9 +203,9 @@ function filtered(
   if (names.length === 0 && node === undefined) return all;
   const known = new Set(all.map(({ name }) => name));
   for (const name of names) if (!known.has(name)) throw unknown('EgressIP', name, known);
-  const { assigner } = snapshot;
-  if (node !== undefined && !assigner.nodes.has(node) && snapshot.factsOf(node).length === 0)
-    throw unknown('node', node, assigner.nodes.keys());
+  const { nodeNames } = snapshot;
+  if (node !== undefined && !nodeNames.includes(node) && snapshot.factsOf(node).length === 0)
+    throw unknown('node', node, nodeNames);
   const chosen = names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
   if (node === undefined) return chosen;
   return chosen

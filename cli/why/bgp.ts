@@ -1,8 +1,8 @@
 /** `sluice why cudnbgprouting/NAME`: its state, the reason, and what to do. */
 import {
-  adviceOn,
+  adviceFor,
   type ConfigView,
-  configView,
+  configViewOf,
   mainCondition,
   type RoutingView,
   routingViews,
@@ -68,8 +68,7 @@ export async function whyBgp(
 }
 
 function configNamed(snapshot: Snapshot, { kind, name }: BgpTarget): ConfigView {
-  const config = snapshot.bgp.configs.get(idOf({ name, ...apiOfTopic(kind) }));
-  const view = config && configView(snapshot, config);
+  const view = configViewOf(snapshot, idOf({ name, ...apiOfTopic(kind) }));
   if (view !== undefined) return view;
   throw new Failure(
     exit.notFine,
@@ -119,13 +118,6 @@ function networkLine(view: RoutingView): string {
   return (
     printable(`Network ${network} (${subnets.join(', ')}) is ${cudn}, in ${where}${whose}.`) + '\n'
   );
-}
-
-/** What a person can do: a sentence each. */
-function adviceFor(view: ConfigView | RoutingView, { bgp }: Snapshot): readonly string[] {
-  const missingLabels = 'missingLabels' in view ? view.missingLabels : '';
-  const advice = view.conditions.map((one) => adviceOn(one, missingLabels, bgp, view.api));
-  return [...new Set(advice)].filter((sentence) => sentence !== '');
 }
 
 const conditionTable = (conditions: readonly Condition[]): string =>

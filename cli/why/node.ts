@@ -48,7 +48,8 @@ export async function whyNode(
   const report = requireNode(nodeReports(snapshot), name);
   const { node, ready, reachable } = report;
   const histories = await nodeHistoryOf(log, [{ node, ready, reachable, matches: true }], signal);
-  const uid = snapshot.assigner.nodes.get(name)?.uid ?? '';
+  const fact = snapshot.latest('watcher', 'node', name)?.event;
+  const uid = fact?.kind === 'NodeObserved' ? fact.node.uid : '';
   const { addresses: changes } = planOf(snapshot, [{ kind: 'NodeDeleted', name, uid }], nowMs());
   const answer: Answer = {
     ...report,

@@ -1,14 +1,15 @@
 /** `sluice why`: explains where each address of an EgressIP is, and the state of BGP routing. */
 import { type Assignment, AssignmentHistory } from '../../analysis/assignment-history.ts';
+import { isAssured } from '../../analysis/headroom.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { unconfirmedOf } from '../../analysis/account.ts';
-import { aboutEgressIPs, isWell, problemsOf } from '../../analysis/problems.ts';
+import { aboutEgressIPs, isWell, lastEventsOf, problemsOf } from '../../analysis/problems.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
-import { token } from '../../core/events/subject.ts';
+import { isToken, token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
-import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
+import { type Readable, readLatest, readToEnd, readWithOutcomesOn } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
@@ -36,11 +37,17 @@ export async function why(log: Readable, ask: WhyAsk, terminal: Terminal): Promi
 
 async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Promise<number> {
   const streams = ['watcher', 'assigner', 'publisher'] as const;
-  const events = await readLatest(log, streams, terminal.signal);
+  const { signal } = terminal;
+  const pastOf = pastsFor(log, ask.target, signal);
+  const events = await readWithOutcomesOn(log, streams, async () => [], signal);
   const snapshot = new Snapshot(ask.settings, events);
+  if (isAssured(terminal.assignerAnswer, lastEventsOf(snapshot))) snapshot.markDecided();
   await refuseDeleted(log, snapshot, ask.target, terminal);
   refuseOtherKind(snapshot, ask.target);
   const questions = questionsOf(listedAddresses(snapshot), ask.target, ask.address);
+  for (const { egressIP } of questions)
+    for (const read of await readLatest(log, ['publisher'], signal, `egressip.${token(egressIP)}`))
+      snapshot.add(read);
   const answers: Answer[] = [];
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
@@ -55,7 +62,13 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     // Problems come first where not everything is shown.
     const byUrgency = addresses.toSorted((a, b) => Number(isBad(b)) - Number(isBad(a)));
     const shown = isLong ? byUrgency.slice(0, MAX_ADDRESSES) : addresses;
-    const own = await answersTo(log, snapshot, { egressIP, addresses: shown }, terminal);
+    const own = await answersTo(
+      log,
+      snapshot,
+      { egressIP, addresses: shown },
+      await pastOf(egressIP),
+      terminal,
+    );
     answers.push(...own.map((answer) => ({ ...answer, unconfirmed })));
     if (isLong) terminal.err(moreText(egressIP, addresses.length - shown.length));
   }
@@ -76,19 +89,35 @@ const moreText = (name: string, others: number): string =>
   `${count(others, 'more address', 'more addresses')} of ${name}: ` +
   `sluice why ${name} ADDRESS explains one, --all explains all.\n`;
 
+/** Reads the decisions on an EgressIP. That begins at once for the one that the target names. */
+function pastsFor(
+  log: Readable,
+  target: string,
+  signal: AbortSignal,
+): (egressIP: string) => Promise<AssignmentHistory> {
+  const read = async (egressIP: string): Promise<AssignmentHistory> => {
+    const history = new AssignmentHistory();
+    const filter = `egressip.${token(egressIP)}`;
+    for await (const one of readToEnd(log, { streams: ['assigner'], filter, from: 'all' }, signal))
+      history.add(one);
+    return history;
+  };
+  const { name } = parseObjectName(target);
+  const early = isToken(name) ? read(name) : undefined;
+  // The target may turn out to be something else.
+  early?.catch(() => {});
+  return (egressIP) => (egressIP === name && early ? early : read(egressIP));
+}
+
 async function answersTo(
   log: Readable,
   snapshot: Snapshot,
   { egressIP, addresses }: Question,
+  history: AssignmentHistory,
   { signal }: Terminal,
 ): Promise<readonly Answer[]> {
-  const history = new AssignmentHistory();
-  const past = {
-    streams: ['assigner'],
-    filter: `egressip.${token(egressIP)}`,
-    from: 'all',
-  } as const;
-  for await (const read of readToEnd(log, past, signal)) history.add(read);
+  const last = snapshot.latest('assigner', 'egressip', egressIP);
+  if (last !== undefined) history.add(last);
   const answers: Answer[] = [];
   for (const address of addresses) {
     const assignment = history.of(egressIP, address);

@@ -72,7 +72,7 @@ export const sources: Readonly<Record<Exclude<Event['kind'], 'TooLarge'>, Servic
 };
 
 /** Fields by which the code looks something up in a table, with their values. */
-const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
+const closedLists = new Map<string, ReadonlySet<unknown>>([
   [
     'object',
     new Set(['FRRConfiguration', 'ClusterUserDefinedNetwork', 'RouteAdvertisements', 'Network']),
@@ -86,7 +86,7 @@ const closedLists: readonly (readonly [string, ReadonlySet<unknown>])[] = [
   ['beside', new Set(allWays.flatMap(({ beside }) => beside ?? []))],
   ['way', new Set(wayNames)],
   ['builtIn', new Set(builtInStates)],
-];
+]);
 
 /** A date cannot be later, in milliseconds since 1970. */
 const LAST_MS = 8_640_000_000_000_000;
@@ -114,8 +114,8 @@ export function whyIgnored(stored: Omit<StoredEvent, 'sequence'>, nowMs: number)
 }
 
 function invalidField(fields: object): string | undefined {
-  for (const [key, all] of closedLists)
-    if (key in fields && !all.has((fields as Record<string, unknown>)[key])) return key;
+  for (const key in fields)
+    if (closedLists.get(key)?.has((fields as Record<string, unknown>)[key]) === false) return key;
   return undefined;
 }
 
@@ -123,5 +123,7 @@ function invalidField(fields: object): string | undefined {
 function areDates(value: unknown): boolean {
   if (typeof value === 'number') return Math.abs(value) <= LAST_MS;
   if (typeof value !== 'object' || value === null) return true;
-  return (Array.isArray(value) ? value : Object.values(value)).every(areDates);
+  if (Array.isArray(value)) return value.every(areDates);
+  for (const key in value) if (!areDates((value as Record<string, unknown>)[key])) return false;
+  return true;
 }
