@@ -22,8 +22,11 @@ const scene = (): Scene =>
 const ask = ({ events, nowMs }: Scene): Promise<Asked> =>
   askAll(logOf(events), events, nowMs, 'shop', 'worker-1');
 
-const codesOf = ({ headline, ...commands }: Asked): string =>
-  [...Object.values(commands).map(({ code }) => code), headline.isWell ? 'well' : 'bad'].join(' ');
+function codesOf({ headline, json, ...commands }: Asked): string {
+  assert.equal(json.code, commands.status.code, 'status exits alike with -o json');
+  const codes = Object.values(commands).map(({ code }) => code);
+  return [...codes, headline.isWell ? 'well' : 'bad'].join(' ');
+}
 
 const drained = (n: number) => seen(node(`worker-${n}`, n, dmz, { drainReason: 'annotation' }));
 
