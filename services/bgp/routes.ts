@@ -68,7 +68,11 @@ export class ObservedRoutes implements Routes {
       };
       if (copies?.get(placeOf(router))?.some(hasAll) !== true) missing.add(router.node);
     }
-    return { expected: [...expected].toSorted(), missing: [...missing].toSorted() };
+    // OVN-Kubernetes sets this condition only with dynamic allocation.
+    const isDynamic = network.conditions.some(({ type }) => type === 'NodesSelected');
+    if (isDynamic && missing.size < expected.size)
+      return { expected: [...expected.difference(missing)].toSorted(), missing: [], isDynamic };
+    return { expected: [...expected].toSorted(), missing: [...missing].toSorted(), isDynamic };
   }
 
   isAdvertised(advertisements: string, network: ManagedObject): boolean {

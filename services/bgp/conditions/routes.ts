@@ -62,7 +62,10 @@ export function missingRoutes(
   const what = `the network is not advertised from ${list(coverage.missing, MAX_NAMED)}`;
   if (waitForRoutes(state, pendingTimes) !== 'too long')
     return inProgress(type, waiting, `${what} yet`);
-  const cause = likelyCause(state, routes, advertisements);
+  const dynamic = coverage.isDynamic
+    ? 'with dynamic allocation a router needs a pod of it; else '
+    : '';
+  const cause = dynamic + likelyCause(state, routes, advertisements);
   return failed(type, failureReasons.RouteAdvertisements, `${what}: ${cause}`);
 }
 

@@ -64,6 +64,22 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
     assert.equal(cluster.routingState('prod').phase, 'Ready');
   });
 
+  it('needs only one router node if networks are allocated dynamically', async () => {
+    const cluster = await advertising();
+    cluster.ovnStopped = true;
+    const [copy, other] = [...cluster.objects.values()].filter(({ advertised }) => advertised);
+    const { name, conditions } = cluster.object(CUDN, 'cluster-udn-prod') ?? assert.fail();
+    const selected = { ...(conditions[0] ?? assert.fail()), type: 'NodesSelected' };
+    cluster.put(CUDN, name, { conditions: [...conditions, selected] });
+    await cluster.remove('FRRConfiguration', copy?.name ?? '').rest();
+    await cluster.pass(60_000);
+    assert.equal(cluster.routingState().phase, 'Ready');
+    await cluster.remove('FRRConfiguration', other?.name ?? '').rest();
+    await cluster.pass(60_000);
+    assert.equal(cluster.routingState().phase, 'Degraded');
+    assert.match(cluster.message(TYPE, 'prod'), /with dynamic allocation a router needs a pod/);
+  });
+
   it('names a router node without annotations, which also holds up a deletion', async () => {
     const cluster = await advertising();
     cluster.bareNodes.add('new');
