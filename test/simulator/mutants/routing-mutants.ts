@@ -29,8 +29,8 @@ export const routingMutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/bgp/conditions/routing.ts',
-        'results: [cudnDeletion(ours)], finalizer: true, desired',
-        'results: [cudnDeletion(ours)], finalizer: false, desired',
+        'cudnDeletion(ours)], finalizer: true, desired',
+        'cudnDeletion(ours)], finalizer: false, desired',
       ),
       heedless,
     ],
