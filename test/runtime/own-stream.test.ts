@@ -66,6 +66,25 @@ describe('a service', () => {
     assert.equal(guard, 7);
   });
 
+  it('assures nothing while the log has not stored its events', async () => {
+    const [over, stats] = [new AbortController(), initialStats()];
+    let whileAppending: unknown = 'never asked';
+    const log: Log = {
+      async *subscribe() {
+        yield { stream: 'watcher', events: [], pending: 0 };
+        await once(over.signal, 'abort');
+      },
+      append: async () => {
+        whileAppending = stats.assures();
+        over.abort();
+        return [1];
+      },
+    };
+    const assuring = { ...service, assures: () => ({ hasHeadroom: true }) as const };
+    await runService(assuring, { log, clock: openClock() }, stats, over.signal);
+    assert.deepEqual([whileAppending, stats.assures()], [undefined, { hasHeadroom: true }]);
+  });
+
   it('does not decode the events that it has appended itself', async () => {
     const failing = (last: number, message: string): EventBatch => ({
       stream: 'watcher',
