@@ -1,24 +1,14 @@
 /** All API calls to one region: each waits for a token, and is counted. */
 import { backoffMs } from '../../core/backoff.ts';
-import type { Answer, Call, Failure } from '../../core/cloud-port.ts';
+import type { Answer, Call } from '../../core/cloud-port.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { type Clock, StaleWriter } from '../../core/ports.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
 import type { Ec2, Ec2Action } from './ec2.ts';
 import { failureOf } from './failure.ts';
 
 /** More pages mean that the token does not advance. */
 const MOST_PAGES = 1000;
-
-/** A call failed; it ends the operation that it belongs to. */
-export class CallFailed extends Error {
-  override readonly name = 'CallFailed';
-  readonly failure: Failure;
-
-  constructor(failure: Failure) {
-    super(failure.message);
-    this.failure = failure;
-  }
-}
 
 /** What an operation has cost so far. */
 export class ApiCaller {

@@ -9,12 +9,13 @@ import type {
 import { isOwnedBy } from '../../core/events/clouds.ts';
 import { property } from '../../core/json.ts';
 import type { Clock } from '../../core/ports.ts';
-import { ApiCaller, CallFailed, Limiter } from './api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
+import { InvalidEnvironment } from '../cloud/network.ts';
+import { ApiCaller, Limiter } from './api-caller.ts';
 import { discover, listPeers, OWNER_TAG, peerOf } from './discover.ts';
 import { type Connection, type Ec2, openEc2 } from './ec2.ts';
 import { failureOf } from './failure.ts';
 import { callerIdentity } from './sts.ts';
-import { InvalidEnvironment } from './transport.ts';
 
 export interface AwsOptions {
   readonly clock: Clock;

@@ -9,7 +9,8 @@ import type {
   Failure,
 } from '../../core/cloud-port.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
-import { type ApiCaller, CallFailed } from './api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
+import type { ApiCaller } from './api-caller.ts';
 import type { Ec2 } from './ec2.ts';
 
 /** The largest page that EC2's model allows. */

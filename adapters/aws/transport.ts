@@ -1,11 +1,5 @@
-/** The way to AWS: proxies and authorities from the environment, and only replies of AWS itself. */
-import { readFileSync } from 'node:fs';
-import { getCACertificates } from 'node:tls';
-
-/** A variable of the environment cannot be used. */
-export class InvalidEnvironment extends Error {
-  override readonly name = 'InvalidEnvironment';
-}
+/** The SDK's way to AWS: through the proxy, and only replies of AWS itself. */
+import { authorities, proxyEnvOf } from '../cloud/network.ts';
 
 class UnexpectedReply extends Error {
   override readonly name = 'UnexpectedReply';
@@ -32,36 +26,6 @@ export function transportOf({
   const httpAgent = { proxyEnv: { ...proxyEnv, NO_PROXY }, timeout };
   const httpsAgent = { proxyEnv, timeout, ...authorities(process.env['AWS_CA_BUNDLE'] ?? '') };
   return { requestTimeout, connectionTimeout, throwOnRequestTimeout: true, httpAgent, httpsAgent };
-}
-
-/** For an agent of Node. @throws InvalidEnvironment */
-export const proxyEnvOf = (): Record<'HTTPS_PROXY' | 'HTTP_PROXY' | 'NO_PROXY', string> => ({
-  HTTPS_PROXY: proxyOf('HTTPS_PROXY'),
-  HTTP_PROXY: proxyOf('HTTP_PROXY'),
-  NO_PROXY: variable('NO_PROXY'),
-});
-
-const variable = (name: string): string =>
-  process.env[name.toLowerCase()] || process.env[name] || '';
-
-/** As for curl and Go, `proxy:3128` means HTTP. The value may contain a password. */
-function proxyOf(name: string): string {
-  const value = variable(name).trim();
-  if (value === '') return '';
-  const url = URL.parse(value.includes('://') ? value : `http://${value}`);
-  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.href;
-  throw new InvalidEnvironment(`${name} is not the URL of an HTTP or HTTPS proxy`);
-}
-
-function authorities(file: string): { readonly ca?: readonly string[] } {
-  if (file === '') return {};
-  try {
-    const bundle = readFileSync(file, 'utf8');
-    if (!bundle.includes('CERTIFICATE-----')) throw new Error(`${file} has no PEM certificate`);
-    return { ca: [...getCACertificates(), bundle] };
-  } catch (error) {
-    throw new InvalidEnvironment(`AWS_CA_BUNDLE cannot be used: ${(error as Error).message}`);
-  }
 }
 
 /** Several times a page of 1,000 instances. */

@@ -1,6 +1,6 @@
 /** The conventions of Azure Resource Manager: versions, pages, and what "not found" looks like. */
 import { type JsonObject, textOf } from '../../core/json.ts';
-import { CallFailed } from '../aws/api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
 import { failed, type JsonApi, type JsonReply } from '../cloud/json-client.ts';
 
 const VERSION = 'api-version=2024-05-01';

@@ -1,7 +1,7 @@
 /** The primary network interfaces of virtual machines, and their IP forwarding. */
 import type { CloudChange, CloudInstance, CloudSnapshot } from '../../core/cloud-port.ts';
 import { isObject, listOf, property, textOf } from '../../core/json.ts';
-import { CallFailed } from '../aws/api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
 import { type Arm, isGone } from './arm.ts';
 
 const INTERFACES = 'Microsoft.Network/networkInterfaces';

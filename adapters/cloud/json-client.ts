@@ -4,9 +4,9 @@ import { Agent, type AgentOptions, request as secureRequest } from 'node:https';
 import type { Answer, Call, Failure, FailureClass } from '../../core/cloud-port.ts';
 import { isObject, type JsonObject, parseJson } from '../../core/json.ts';
 import { type Clock, StaleWriter } from '../../core/ports.ts';
-import { CallFailed } from '../aws/api-caller.ts';
-import { InvalidEnvironment, proxyEnvOf } from '../aws/transport.ts';
 import { orAborted, within } from '../deadline.ts';
+import { CallFailed } from './call-failed.ts';
+import { InvalidEnvironment, proxyEnvOf } from './network.ts';
 
 export interface JsonRequest {
   /** The permission that the call needs, as the cloud names it; also its name in the metrics. */

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { type JsonObject, property, textOf } from '../../core/json.ts';
 import type { Clock } from '../../core/ports.ts';
-import { CallFailed } from '../aws/api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
 import { failed, type JsonApi, type JsonRequest } from '../cloud/json-client.ts';
 import { failureOf } from './failure.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { Agent, type AgentOptions } from 'node:https';
 import type { AuthClient } from 'google-auth-library';
 import { isObject, parseJson, property, textOf } from '../../core/json.ts';
-import { proxyEnvOf } from '../aws/transport.ts';
+import { proxyEnvOf } from '../cloud/network.ts';
 import { failed, type Login } from '../cloud/json-client.ts';
 import { plain } from './failure.ts';
 

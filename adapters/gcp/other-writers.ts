@@ -1,6 +1,6 @@
 /** Whose change a write to a router may have undone. Only the region's operations show it. */
 import { listOf, property, textOf } from '../../core/json.ts';
-import { CallFailed } from '../aws/api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
 import { type Google, pathOf } from './google.ts';
 
 const MOST_USERS = 5;

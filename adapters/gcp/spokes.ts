@@ -7,7 +7,7 @@ import {
   infrastructureNameOf,
 } from '../../core/events/clouds.ts';
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
-import { CallFailed } from '../aws/api-caller.ts';
+import { CallFailed } from '../cloud/call-failed.ts';
 import { failed, type JsonRequest } from '../cloud/json-client.ts';
 import { failureOf, plain } from './failure.ts';
 import { type Google, instanceIn, linkOf, pathOf, unreadable } from './google.ts';

@@ -1,6 +1,7 @@
 /** The two APIs of BGP routing: how their objects are told apart, and which config leads. */
 import { canonicalJson } from '../json.ts';
 import type { Api, BgpConfig, BgpRouting, Resource } from './bgp.ts';
+import { cloudPlaceOf } from './clouds.ts';
 
 /** An object of either API, or an event about it. */
 export interface Named {
@@ -95,7 +96,7 @@ function meaningOf(config: BgpConfig): readonly (readonly [string, string, unkno
     value,
   ];
   return [
-    ['spec.aws', 'spec.platform', aws === undefined ? 'none' : aws.region.includes(':')],
+    ['spec.aws', 'spec.platform', aws === undefined ? 'none' : cloudPlaceOf(aws.region).cloud],
     ['spec.aws.region', 'spec.aws.region', aws?.region],
     ['spec.aws.routeServerIDs', 'spec.aws.routeServerIDs', aws?.routeServerIDs.toSorted()],
     ['spec.bgp.localASN', 'spec.bgp.localASN', config.localASN],

@@ -98,9 +98,8 @@ const traits: Readonly<Record<Cloud, Traits>> = {
   },
 };
 
-/** `region` is the key of a place. That of AWS is the name of its region. */
-export const traitsOf = (region: string): Traits =>
-  region.startsWith('azure:') ? traits.azure : region.startsWith('gcp:') ? traits.gcp : traits.aws;
+/** `region` is the key of a place. */
+export const traitsOf = (region: string): Traits => traits[cloudPlaceOf(region).cloud];
 
 export interface AzurePlace {
   readonly subscription: string;
@@ -114,6 +113,18 @@ export interface GcpPlace {
   readonly router: string;
   readonly hub: string;
   readonly spokePrefix: string;
+}
+
+export type CloudPlace =
+  | { readonly cloud: 'aws'; readonly region: string }
+  | ({ readonly cloud: 'azure' } & AzurePlace)
+  | ({ readonly cloud: 'gcp' } & GcpPlace);
+
+/** Only this tells the cloud from a key. The key of a place in AWS is the name of its region. */
+export function cloudPlaceOf(key: string): CloudPlace {
+  if (key.startsWith('azure:')) return { cloud: 'azure', ...azurePlaceOf(key) };
+  if (key.startsWith('gcp:')) return { cloud: 'gcp', ...gcpPlaceOf(key) };
+  return { cloud: 'aws', region: key };
 }
 
 // A key holds the whole place: after an edit of the spec, the cleanup has nothing else.
@@ -140,10 +151,10 @@ export function gcpPlaceOf(key: string): GcpPlace {
 
 /** For people: `us-east-1`, `resource group net of subscription 1234`. */
 export function placeText(key: string): string {
-  const [first, second] = partsOf(key);
-  const { cloud } = traitsOf(key);
-  if (cloud === 'azure') return `resource group ${second} of subscription ${first}`;
-  return cloud === 'gcp' ? `${second} of project ${first}` : key;
+  const place = cloudPlaceOf(key);
+  if (place.cloud === 'azure')
+    return `resource group ${place.resourceGroup} of subscription ${place.subscription}`;
+  return place.cloud === 'gcp' ? `${place.region} of project ${place.project}` : place.region;
 }
 
 /** Where names are unique only within a place, the ID of an endpoint ends in a hash of its key. */

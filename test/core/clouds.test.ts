@@ -1,13 +1,6 @@
 /** The keys of places in Azure and Google Cloud. */
 import assert from 'node:assert/strict';
-import {
-  azureKey,
-  azurePlaceOf,
-  endpointID,
-  gcpKey,
-  gcpPlaceOf,
-  traitsOf,
-} from '../../core/events/clouds.ts';
+import { azureKey, cloudPlaceOf, endpointID, gcpKey, traitsOf } from '../../core/events/clouds.ts';
 import { isToken } from '../../core/events/subject.ts';
 
 describe('the key of a place', () => {
@@ -16,7 +9,10 @@ describe('the key of a place', () => {
       const azure = { subscription: '1', resourceGroup: text, routeServer: text };
       const gcp = { project: text, region: 'r', router: 'X', hub: text, spokePrefix: text };
       const keys = [azureKey(azure), gcpKey(gcp)] as const;
-      assert.deepEqual([azurePlaceOf(keys[0]), gcpPlaceOf(keys[1])], [azure, gcp]);
+      assert.deepEqual(keys.map(cloudPlaceOf), [
+        { cloud: 'azure', ...azure },
+        { cloud: 'gcp', ...gcp },
+      ]);
       assert.deepEqual(
         keys.map((key) => traitsOf(key).cloud),
         ['azure', 'gcp'],

@@ -2,6 +2,7 @@
 import type { Cloud } from '../../../core/events/clouds.ts';
 
 export interface Instance {
+  readonly cloud: Cloud;
   /** AWS: `i-…`. Azure: the resource ID in lower case. Google: `project/zone/name`. */
   readonly id: string;
   /** '' = not given. */
@@ -12,11 +13,11 @@ export interface Instance {
 export function instanceOf(providerID: string): Instance | undefined {
   if (providerID.startsWith('azure://')) {
     const id = providerID.slice('azure://'.length).toLowerCase();
-    return AZURE_MACHINE.test(id) ? { id, zone: '' } : undefined;
+    return AZURE_MACHINE.test(id) ? { cloud: 'azure', id, zone: '' } : undefined;
   }
   if (!providerID.startsWith('gce://')) return ec2InstanceOf(providerID);
   const [, id, zone = ''] = /^gce:\/\/([\w.:-]+\/([a-z0-9-]+)\/[a-z0-9-]+)$/.exec(providerID) ?? [];
-  return id === undefined ? undefined : { id, zone };
+  return id === undefined ? undefined : { cloud: 'gcp', id, zone };
 }
 
 /** The interfaces of a scale set cannot be written one by one. */
@@ -25,9 +26,6 @@ const AZURE_MACHINE = new RegExp(
     '/providers/microsoft\\.compute/virtualmachines/[\\w.-]+$',
 );
 
-export const cloudOfInstance = (id: string): Cloud =>
-  id.startsWith('/') ? 'azure' : id.includes('/') ? 'gcp' : 'aws';
-
 /** `aws:///zone/i-…`, `aws:////i-…`, `aws:///i-…`, `aws://zone/i-…` or `i-…`. */
 function ec2InstanceOf(providerID: string): Instance | undefined {
   const rest = providerID.startsWith('aws://') ? providerID.slice('aws://'.length) : providerID;
@@ -35,5 +33,5 @@ function ec2InstanceOf(providerID: string): Instance | undefined {
   const parts = rest.split('/').filter((part) => part !== '');
   const id = parts.at(-1) ?? '';
   if (!/^i-[0-9a-f]+$/.test(id) || parts.length > 2) return undefined;
-  return { id, zone: parts.length === 2 ? (parts[0] ?? '') : '' };
+  return { cloud: 'aws', id, zone: parts.length === 2 ? (parts[0] ?? '') : '' };
 }

@@ -3,10 +3,11 @@ import { contains, parseAddress, parseCidr } from '../../../core/address.ts';
 import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
 import type { CloudInstance } from '../../../core/cloud-port.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import type { State } from '../state.ts';
-import { cloudOfInstance, instanceOf } from './instances.ts';
+import { instanceOf } from './instances.ts';
 import type { Region } from './region.ts';
 
 export interface RouterStatus {
@@ -44,7 +45,7 @@ function routerStatusOf(node: Node, region: Region): RouterStatus {
   };
   const frozen = (because: string): RouterStatus => ({ ...base, state: 'frozen', because });
   const { cloud, machine, compute } = region.traits;
-  if (named === undefined || cloudOfInstance(named.id) !== cloud)
+  if (named?.cloud !== cloud)
     return frozen(node.providerID === '' ? 'has no providerID' : `is not ${machine}`);
   const addresses = ipv4AddressesOf(node);
   if (addresses.length === 0)
@@ -159,11 +160,12 @@ export function instancesToDiscover(
   const scope = config.aws;
   for (const node of state.nodes.values()) {
     const isManaged = scope !== undefined && isScoped(node, config, scope);
-    const id = isManaged ? state.instances.get(node.name) : undefined;
-    if (id !== undefined) ids.add(id);
+    const named = isManaged ? instanceOf(node.providerID) : undefined;
+    if (named?.cloud === traits.cloud) ids.add(named.id);
   }
   if (scope?.restoreSourceDestCheck === true)
     for (const { change } of state.interfaceChanges.values())
-      if (change.sourceDestCheck === 'off') ids.add(change.instance);
-  return [...ids].filter((id) => cloudOfInstance(id) === traits.cloud).sort();
+      if (change.sourceDestCheck === 'off' && traitsOf(change.region).cloud === traits.cloud)
+        ids.add(change.instance);
+  return [...ids].sort();
 }

@@ -10,17 +10,24 @@ describe('the providerID', function () {
   this.timeout(60_000);
   const zone = 'us-east-1a';
   for (const [text, expected] of [
-    ['aws:///us-east-1a/i-0abc123', { id: 'i-0abc123', zone }],
-    ['aws:////i-0abc123', { id: 'i-0abc123', zone: '' }],
-    ['aws:///i-0abc123', { id: 'i-0abc123', zone: '' }],
-    ['aws://us-east-1a/i-0abc123', { id: 'i-0abc123', zone }],
-    ['i-0abc123', { id: 'i-0abc123', zone: '' }],
-    ['aws:///us-east-1-bos-1a/i-0abc123', { id: 'i-0abc123', zone: 'us-east-1-bos-1a' }],
+    ['aws:///us-east-1a/i-0abc123', { cloud: 'aws', id: 'i-0abc123', zone }],
+    ['aws:////i-0abc123', { cloud: 'aws', id: 'i-0abc123', zone: '' }],
+    ['aws:///i-0abc123', { cloud: 'aws', id: 'i-0abc123', zone: '' }],
+    ['aws://us-east-1a/i-0abc123', { cloud: 'aws', id: 'i-0abc123', zone }],
+    ['i-0abc123', { cloud: 'aws', id: 'i-0abc123', zone: '' }],
+    [
+      'aws:///us-east-1-bos-1a/i-0abc123',
+      { cloud: 'aws', id: 'i-0abc123', zone: 'us-east-1-bos-1a' },
+    ],
     ['gce:///zone/instance', undefined],
-    ['gce://shop/europe-west1-b/w-1', { id: 'shop/europe-west1-b/w-1', zone: 'europe-west1-b' }],
+    [
+      'gce://shop/europe-west1-b/w-1',
+      { cloud: 'gcp', id: 'shop/europe-west1-b/w-1', zone: 'europe-west1-b' },
+    ],
     [
       'azure:///subscriptions/1/resourceGroups/G/providers/Microsoft.Compute/virtualMachines/W1',
       {
+        cloud: 'azure',
         id: '/subscriptions/1/resourcegroups/g/providers/microsoft.compute/virtualmachines/w1',
         zone: '',
       },
