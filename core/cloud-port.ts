@@ -33,6 +33,8 @@ export interface Failure {
   readonly failureClass: FailureClass;
   /** `ec2:CreateRouteServerPeer`: as the cloud's message names it, else the call's own name. */
   readonly action: string;
+  /** Where the permission is missing, if the cloud's message says so. */
+  readonly scope?: string;
   readonly code: string;
   /** Without account ids, request ids and encoded messages. */
   readonly message: string;
@@ -113,6 +115,8 @@ export interface CloudInstance {
   readonly sourceDestCheck: string;
   /** Absent where Sluice does not manage it. */
   readonly nestedVirtualization?: boolean;
+  /** Why this one instance could not be read. */
+  readonly failure?: Failure;
 }
 
 /** The complete list of a region. */

@@ -72,9 +72,11 @@ export function failureOf(error: unknown, action: string, environment: boolean):
       message: redact(message),
     };
   const trouble = failureClassOf(code, status);
+  const scope = trouble === 'permission' ? / on resource: (\S+)/.exec(message)?.[1] : undefined;
   return {
     failureClass: trouble,
     action: trouble === 'permission' ? (missing(message) ?? call) : call,
+    ...(scope !== undefined && { scope: redact(scope) }),
     code,
     message: redact(message),
   };
@@ -103,6 +105,7 @@ export const redact = (text: string): string =>
     .replaceAll(/\/\/[^\s/]*@/g, '//…@')
     .replaceAll(/\s*\(?Request ?ID:? ?[\w-]+\)?/gi, '')
     .replaceAll(uuid, '…')
+    .replaceAll(/(:assumed-role\/[^\s/]+)\/\S+/g, '$1')
     .replaceAll(/\b\d{12}\b/g, '…')
     .replaceAll(/\b(AKIA|ASIA)[A-Z0-9]{12,}\b/g, '…')
     .trim();

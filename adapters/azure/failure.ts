@@ -39,22 +39,36 @@ export function failureOf(
   const code = textOf(property(body, 'error', 'code')) || `HTTP${status}`;
   const text = textOf(property(body, 'error', 'message'));
   const failureClass = classOf(status, code);
-  // For a linked resource, the missing permission is the last one that the message names.
-  const named = [...text.matchAll(/perform action(?:\(s\))? '([\w./]+)'/g)].at(-1)?.[1];
-  const action = (failureClass === 'permission' && named) || called;
-  const message =
+  const missing = failureClass === 'permission' || code === DENIED ? missingIn(text) : undefined;
+  const action = missing?.action ?? called;
+  const scope = missing?.scope && { scope: plain(missing.scope, LONGEST_SCOPES) };
+  // The first half of a message on linked resources names the permission that is granted.
+  const sentence = plain(text.split(/; however, /).at(-1) ?? '') || `HTTP status ${status}`;
+  const remedy =
     code === DENIED
-      ? `a deny assignment forbids ${action}: turn on IP forwarding through the platform`
+      ? ` (a deny assignment forbids ${action}; see docs/guide/azure.md#aro)`
       : failureClass === 'quota'
-        ? `${plain(text)} (select fewer router nodes, or delete other peers)`
-        : plain(text) || `HTTP status ${status}`;
-  return { failureClass, action, code: plain(code), message };
+        ? ' (select fewer router nodes, or delete other peers)'
+        : '';
+  return { failureClass, action, ...scope, code: plain(code), message: sentence + remedy };
+}
+
+/** An interface may link to a subnet, several pools and a security group. */
+const LONGEST_SCOPES = 1_000;
+
+/** The last actions that the message names are the missing ones. Commas separate several. */
+function missingIn(text: string): { readonly action: string; readonly scope: string } | undefined {
+  const named =
+    /perform action(?:\(s\))? '([\w./, ]{1,500})'(?:[^']{0,40}scope(?:\(s\))? '([^']+)')?/g;
+  const [, action, scope = ''] = [...text.matchAll(named)].at(-1) ?? [];
+  const listed = (some: string): string => some.split(/, */).join(' and ');
+  return action === undefined ? undefined : { action: listed(action), scope: listed(scope) };
 }
 
 /** Without IDs, which are secret or differ with each request. */
-export const plain = (text: string): string =>
+export const plain = (text: string, most = 400): string =>
   text
-    .slice(0, 400)
+    .slice(0, most)
     .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi, '…')
     .replaceAll(/\s+/g, ' ')
     .trim();

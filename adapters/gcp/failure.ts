@@ -4,7 +4,11 @@ import { listOf, property, textOf } from '../../core/json.ts';
 import type { JsonReply } from '../cloud/json-client.ts';
 
 /** Compute names a reason, the other API a status, and an operation a code in capitals. */
-function classOf(status: number, code: string): FailureClass {
+function classOf(status: number, code: string, text: string): FailureClass {
+  // A policy has the code of a stale fingerprint, and a disabled API that of a permission.
+  if (/\bconstraints\/\w/.test(text)) return 'refused';
+  if (status === 403 && /has not been used in project|it is disabled/.test(text))
+    return 'configuration';
   const word = code.toLowerCase().replaceAll('_', '');
   if (word.endsWith('ratelimitexceeded') || status === 429) return 'throttled';
   if (['quotaexceeded', 'limitexceeded', 'resourceexhausted'].includes(word) || status === 413)
@@ -41,12 +45,14 @@ export function failureOf(
     textOf(property(first, 'reason') ?? property(first, 'code') ?? property(error, 'status')) ||
     (statuses.get(property(error, 'code')) ?? `HTTP${status}`);
   const text = textOf(property(error, 'message') ?? property(first, 'message'));
-  const failureClass = classOf(status, code);
+  const failureClass = classOf(status, code, text);
   const named = /'((?:compute|networkconnectivity|iam)\.\w+\.\w+)'/.exec(text)?.[1];
+  const scope = /(?:permission for|denied on(?: resource)?) '([^']+)'/.exec(text)?.[1];
   const remedy = failureClass === 'quota' ? ' (raise the quota, or select fewer router nodes)' : '';
   return {
     failureClass,
     action: (failureClass === 'permission' && named) || called,
+    ...(failureClass === 'permission' && scope !== undefined && { scope: plain(scope) }),
     code: plain(code),
     message: `${plain(text) || `HTTP status ${status}`}${remedy}`,
   };

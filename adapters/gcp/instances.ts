@@ -29,7 +29,8 @@ export async function readInstances(
     try {
       return [instanceOf(id, await google.get(GET, url, name))];
     } catch (error) {
-      if (isOf('server', error)) return [instanceOf(id, { status: 'UNREADABLE' })];
+      if (isOf('server', error))
+        return [{ ...instanceOf(id, { status: 'UNREADABLE' }), failure: error.failure }];
       if (isOf('gone', error)) return [];
       throw error;
     }

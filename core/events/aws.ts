@@ -172,6 +172,15 @@ export type AwsDecision =
   | ({ readonly kind: 'InterfaceIntended'; readonly because: string } & InterfaceChange);
 
 /** The result of a call that changes something. */
+/** The failures of one change since it last succeeded. */
+export interface Streak {
+  readonly failures: number;
+  /** When the first one ended, in milliseconds since 1970. */
+  readonly sinceMs: number;
+  /** It does not pass by itself, so a condition names it. */
+  readonly isReported: boolean;
+}
+
 export interface CallResult {
   /** `gone`: the resource does not exist. `unknown`: the change may have been made. */
   readonly result: 'done' | 'gone' | 'refused' | 'unknown';
@@ -181,6 +190,8 @@ export interface CallResult {
   readonly code: string;
   /** For people, without account ids and encoded messages; '' when done. */
   readonly message: string;
+  /** Absent when done. */
+  readonly streak?: Streak;
 }
 
 export type AwsOutcome =

@@ -174,13 +174,27 @@ const usableStates: ReadonlySet<string> = new Set(['available', 'failing', VANIS
 
 type CallResult = Omit<ChangeRecord<unknown>, 'change'>;
 
-const resultOnly = ({ result, failureClass, code, message, atMs }: CallResult): CallResult => ({
+const resultOnly = ({
   result,
   failureClass,
   code,
   message,
   atMs,
+  streak,
+}: CallResult): CallResult => ({
+  result,
+  failureClass,
+  code,
+  message,
+  atMs,
+  ...(streak && { streak }),
 });
+
+/** A new attempt of the same change keeps the last failure until it has a result of its own. */
+function continued(result: CallResult, last: CallResult | undefined): CallResult {
+  if (result.result !== 'open' || last?.streak === undefined) return resultOnly(result);
+  return { ...resultOnly(result), message: last.message, streak: last.streak };
+}
 
 const noResult = { result: 'open', failureClass: '', code: '', message: '' } as const;
 
@@ -188,7 +202,9 @@ function recallPeer(state: State, of: PeerChange, result: CallResult): void {
   const { change, region, server, endpoint, address, id, asn, liveness, node, isOurs } = of;
   const whole = { change, region, server, endpoint, address, id, asn, liveness, node, isOurs };
   const { atMs } = result;
-  state.peerChanges.set(placeOf(of), { ...resultOnly(result), change: whole });
+  const last = state.peerChanges.get(placeOf(of));
+  const same = last?.change.change === change ? last : undefined;
+  state.peerChanges.set(placeOf(of), { ...continued(result, same), change: whole });
   if (change === 'delete' && result.result === 'open') noteDeletion(state, server, atMs);
   if (result.result === 'done') applyPeerChange(state, of, atMs);
 }
@@ -222,7 +238,9 @@ function recallInterface(state: State, of: InterfaceChange, result: CallResult):
     reverts,
     ...(restarts && { restarts }),
   };
-  state.interfaceChanges.set(node, { ...resultOnly(result), change });
+  const last = state.interfaceChanges.get(node);
+  const isSame = last?.change.interface === id && last.change.sourceDestCheck === sourceDestCheck;
+  state.interfaceChanges.set(node, { ...continued(result, isSame ? last : undefined), change });
   if (result.result === 'done')
     state.region(region).setSourceDestCheck(instance, id, sourceDestCheck);
 }

@@ -2,7 +2,8 @@
 import type { CloudPeer, Failure } from '../../core/cloud-port.ts';
 import type { CallResult, PeerChange } from '../../core/events/aws.ts';
 import type { Applied, Discovered, Input } from './actions.ts';
-import { placeOf, type State } from './state.ts';
+import { failureText, streakAfter } from './plan/retries.ts';
+import { type ChangeRecord, placeOf, type State } from './state.ts';
 import { interfaceChangeSummary, peerChangeSummary } from './status/sentences.ts';
 
 export function observe(state: State, input: Input): void {
@@ -37,13 +38,18 @@ const credentialFailures: ReadonlySet<string> = new Set(['identity', 'environmen
 /** After these the change may have happened or not: the next list shows it. */
 const uncertainFailures: ReadonlySet<string> = new Set(['network', 'server']);
 
-function observeChange(state: State, { action, answer }: Applied): void {
+function observeChange(state: State, { action, answer, nowMs }: Applied): void {
   const failure = 'failure' in answer ? answer.failure : undefined;
   if (failure !== undefined && credentialFailures.has(failure.failureClass))
     state.region(action.change.region).discoveredMs = 0;
   if (action.kind === 'ApplyInterface') {
     state.inFlight.delete(action.change.node);
-    const result = resultOf(failure, 'check');
+    const result = resultOf(
+      failure,
+      'check',
+      state.interfaceChanges.get(action.change.node),
+      nowMs,
+    );
     const event = { kind: 'InterfaceChanged' as const, ...action.change, ...result };
     state.outcomes.push({ event, causes: [], summary: interfaceChangeSummary(event) });
     return;
@@ -52,7 +58,11 @@ function observeChange(state: State, { action, answer }: Applied): void {
   const { change } = action.change;
   const peer = 'value' in answer ? answer.value : null;
   const isGone = peer?.state === 'deleted' && change === 'delete';
-  const result = { ...resultOf(failure, change), ...(isGone && { result: 'gone' as const }) };
+  const last = state.peerChanges.get(placeOf(action.change));
+  const result = {
+    ...resultOf(failure, change, last, nowMs),
+    ...(isGone && { result: 'gone' as const }),
+  };
   const { otherWriters } = answer;
   const event = {
     kind: 'PeerChanged' as const,
@@ -72,11 +82,13 @@ function afterChange(change: PeerChange, peer: CloudPeer | null): PeerChange {
 function resultOf(
   failure: Failure | undefined,
   change: PeerChange['change'] | 'check',
+  last: ChangeRecord<unknown> | undefined,
+  nowMs: number,
 ): CallResult {
   if (failure === undefined) return { result: 'done', failureClass: '', code: '', message: '' };
-  const { failureClass, code, action } = failure;
-  const message = failureClass === 'permission' ? `${action} is not allowed` : failure.message;
+  const { failureClass, code } = failure;
   const isGone = failureClass === 'gone' && change !== 'create';
   const result = uncertainFailures.has(failureClass) ? 'unknown' : isGone ? 'gone' : 'refused';
-  return { result, failureClass, code, message };
+  const streak = streakAfter(last, failure, nowMs);
+  return { result, failureClass, code, message: failureText(failure), streak };
 }

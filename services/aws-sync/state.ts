@@ -1,6 +1,6 @@
 /** What aws-sync knows: the cluster, each AWS region, and the changes that it has made. */
 import type { Answer, FailureClass } from '../../core/cloud-port.ts';
-import type { AwsDecision, InterfaceChange, PeerChange } from '../../core/events/aws.ts';
+import type { AwsDecision, InterfaceChange, PeerChange, Streak } from '../../core/events/aws.ts';
 import type { BgpConfig, Session } from '../../core/events/bgp.ts';
 import type { Event, NewEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
@@ -24,6 +24,8 @@ export interface ChangeRecord<Change> {
   readonly code: string;
   readonly message: string;
   readonly atMs: number;
+  /** Absent = no failure. While a further attempt is open, it and `message` are still the last. */
+  readonly streak?: Streak;
 }
 
 export type AwsDecided = Extract<AwsDecision, { kind: 'AwsDecided' }>;

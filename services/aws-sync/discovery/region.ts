@@ -30,6 +30,8 @@ export class Region {
   readonly usableEndpoints = new Map<string, UsableEndpoint>();
   /** Why no instance can be read. */
   instancesFailure: Failure | undefined;
+  /** Since which discovery some instance has a `failure`; 0 = none has. */
+  unreadableSinceMs = 0;
   /** The instances that the last discovery asked for. */
   requestedInstances: ReadonlySet<string> = new Set();
   /** When the last successful discovery began; 0 = none yet. */

@@ -3,14 +3,13 @@ import { backoffMs } from '../../../core/backoff.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Discovery } from '../actions.ts';
 import type { Plan } from '../plan/draft.ts';
+import { LONGEST_MS } from '../plan/retries.ts';
 import type { State } from '../state.ts';
 import type { Region } from './region.ts';
 import { instancesToDiscover } from './routers.ts';
 
 /** New nodes come in groups: one discovery serves them all. */
 const GROUP_MS = 2_000;
-/** The longest interval between retries. */
-const MAX_BACKOFF_MS = 60_000;
 
 /** These failures usually need a person. */
 const persistent: ReadonlySet<string> = new Set([
@@ -39,10 +38,10 @@ export function nextDiscoveryOf(
   if (discoveredMs === 0 || region.generation !== config.generation)
     return { atMs: 0, what: 'all' };
   if (failure !== undefined || snapshotMs === 0) {
-    const backoff = { firstMs: times.pendingMs, longestMs: MAX_BACKOFF_MS };
-    const waitMs = backoffMs(backoff, Math.max(0, failures - 1));
     const isPersistent = failure !== undefined && persistent.has(failure.failureClass);
-    return { atMs: discoveredMs + (isPersistent ? times.retryMs : waitMs), what: 'all' };
+    const firstMs = isPersistent ? times.retryMs : times.pendingMs;
+    const waitMs = backoffMs({ firstMs, longestMs: LONGEST_MS }, Math.max(0, failures - 1));
+    return { atMs: discoveredMs + waitMs, what: 'all' };
   }
   // Changes wait for discoveries: one that outlasts the interval must leave them some time.
   const dueMs = snapshotMs + times.refreshMs;

@@ -3,6 +3,7 @@ import type { CloudPeer } from '../../../core/cloud-port.ts';
 import { isOwnedBy } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { placeOf, type State } from '../state.ts';
+import { retryAtMs } from './retries.ts';
 
 export type Owner = 'ours' | 'untagged' | 'other';
 
@@ -29,7 +30,7 @@ export function isMade(state: State, peer: CloudPeer): boolean {
  */
 export function readyMs(state: State, region: Region, place: string): number {
   const entry = state.peerChanges.get(place);
-  const { pendingMs, retryMs, lagMs } = state.settings.times;
+  const { pendingMs, lagMs } = state.settings.times;
   if (entry === undefined) {
     const { knownFromMs = -Infinity } = state;
     return region.peers.listedMs >= knownFromMs + lagMs ? 0 : Infinity;
@@ -38,16 +39,13 @@ export function readyMs(state: State, region: Region, place: string): number {
     case 'done':
       return 0;
     case 'gone':
-      return entry.atMs + pendingMs;
+      return Math.max(entry.atMs + pendingMs, retryAtMs(state, entry));
     case 'open':
     case 'unknown': {
       const seenMs = entry.atMs + (entry.change.change === 'create' ? lagMs : 1);
-      return region.peers.listedMs >= seenMs ? 0 : Infinity;
+      return region.peers.listedMs >= seenMs ? retryAtMs(state, entry) : Infinity;
     }
     case 'refused':
-      return entry.atMs + (passing.has(entry.failureClass) ? pendingMs : retryMs);
+      return retryAtMs(state, entry);
   }
 }
-
-/** Failures that pass by themselves. */
-export const passing: ReadonlySet<string> = new Set(['throttled', 'state', 'exists', 'identity']);

@@ -5,10 +5,11 @@ import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { placeOf, type State } from '../state.ts';
-import { isMade, type Owner, ownerOf, passing, readyMs } from './change-history.ts';
+import { isMade, type Owner, ownerOf, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
 import type { DesiredPeer } from './desired-peers.ts';
 import { type Attributes, attributesOf, type Draft, differs, type Stage } from './draft.ts';
+import { reportedFailure } from './retries.ts';
 
 export class DesiredPeerPlan {
   readonly #state: State;
@@ -165,6 +166,7 @@ export class DesiredPeerPlan {
       if (stage?.replaceable.has(peer.endpoint) !== true)
         return this.#draft.at(stage?.nextMs ?? Infinity);
     }
+    this.#removals.reportFailure(peer);
     this.#removals.delete(peer, desired.node, 'a new peer replaces it', true);
   }
 
@@ -179,11 +181,12 @@ export class DesiredPeerPlan {
     const state = this.#state;
     const last = state.peerChanges.get(place);
     const dueMs = readyMs(state, this.#region, place);
-    const refused =
-      last?.result === 'refused' && !passing.has(last.failureClass) ? last : undefined;
+    const failure = last?.change.change === change.change ? reportedFailure(last) : '';
     const why = waitingFor(last?.result, change, dueMs);
-    if (refused === undefined) this.#draft.wait(what, why, dueMs);
-    else this.#draft.fail(what, refused.message, dueMs);
+    if (failure === '') this.#draft.wait(what, why, dueMs);
+    else this.#draft.fail(what, failure, dueMs);
+    // The next attempt waits for a list that shows the result of the last.
+    this.#draft.pending ||= dueMs === Infinity;
     if (dueMs > state.nowMs || state.inFlight.has(place)) return false;
     this.#draft.steps.push({ kind: 'peer', change, call, because });
     return true;

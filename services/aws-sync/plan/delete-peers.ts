@@ -5,8 +5,9 @@ import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { isConfigured, type Mode } from '../discovery/scope.ts';
 import { placeOf, type State } from '../state.ts';
-import { isMade, ownerOf, passing, readyMs } from './change-history.ts';
+import { isMade, ownerOf, readyMs } from './change-history.ts';
 import type { Draft } from './draft.ts';
+import { reportedFailure } from './retries.ts';
 
 interface UnwantedScope {
   readonly mode: Mode;
@@ -101,7 +102,11 @@ function deleteWhenDue(
     isOver ? 0 : sinceMs + graceMs,
     state.emptySinceMs === 0 ? 0 : state.emptySinceMs + emptyMs,
   );
-  if (dueMs > state.nowMs) return draft.at(dueMs);
+  if (dueMs > state.nowMs) {
+    // The wait begins again with each start of aws-sync.
+    deletions.reportFailure(peer);
+    return draft.at(dueMs);
+  }
   deletions.report(peer, because);
   deletions.delete(peer, node, because, true);
 }
@@ -178,13 +183,20 @@ export class PeerDeletions {
 
   /** Adds the state of the deletion to the plan. */
   report(peer: CloudPeer, because: string): void {
-    const what = `peer ${peer.address} at ${peer.endpoint}`;
+    if (!this.reportFailure(peer))
+      this.#draft.wait(titleOf(peer), `${because}: it will be deleted`);
+  }
+
+  /** Returns whether its deletion fails. */
+  reportFailure(peer: CloudPeer): boolean {
     const last = this.#state.peerChanges.get(placeOf(peer));
-    const isRefused = last?.result === 'refused' && last.change.change === 'delete';
-    if (isRefused && !passing.has(last.failureClass)) return this.#draft.fail(what, last.message);
-    this.#draft.wait(what, `${because}: it will be deleted`);
+    const failure = last?.change.change === 'delete' ? reportedFailure(last) : '';
+    if (failure !== '') this.#draft.fail(titleOf(peer), failure);
+    return failure !== '';
   }
 }
+
+const titleOf = ({ address, endpoint }: CloudPeer): string => `peer ${address} at ${endpoint}`;
 
 const MINUTE_MS = 60_000;
 

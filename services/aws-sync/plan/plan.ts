@@ -12,6 +12,7 @@ import { Draft, type Plan } from './draft.ts';
 import { planRestarts } from './restarts.ts';
 import { planSourceDestChecks } from './source-dest-checks.ts';
 import { stagesOf } from './stages.ts';
+import { reportUnreadable } from './unreadable.ts';
 
 /** `mode` is `keep` or `clean`, and the region was discovered completely. */
 export function planRegion(state: State, mode: Mode, region: Region): Plan {
@@ -35,8 +36,10 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   if (isAssigned) {
     const peers = new DesiredPeerPlan(state, region, mode.config, mode.scope, draft, deletions);
     for (const desired of desiredPeers)
-      for (const extra of peers.plan(desired, stages.get(desired.group)))
+      for (const extra of peers.plan(desired, stages.get(desired.group))) {
+        deletions.reportFailure(extra);
         deletions.delete(extra, desired.node, 'another peer exists for the same address', true);
+      }
   }
   for (const name of nodesOverCapacity) {
     const because = `its endpoints are full (${peersPerEndpoint} peers each)`;
@@ -47,6 +50,7 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   deleteUnwantedPeers(state, region, { mode, desired, routers, settled }, draft, deletions);
   planSourceDestChecks(state, mode, region, draft);
   if (isAssigned && mode.scope.nestedVirtualization) planRestarts(state, region, routers, draft);
+  if (isAssigned) reportUnreadable(state, region, draft);
   draft.pending ||= mayBeUndone(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
   const { steps, items, pending, nextMs } = draft;

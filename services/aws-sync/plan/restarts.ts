@@ -2,8 +2,8 @@
 import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import type { State } from '../state.ts';
-import { passing } from './change-history.ts';
 import type { Draft } from './draft.ts';
+import { reportedFailure, retryAtMs } from './retries.ts';
 
 const MINUTE_MS = 60_000;
 /** A node that restarts may look Ready, and its sessions established, for this long. */
@@ -34,12 +34,12 @@ export function planRestarts(
     const what = `nested virtualization of ${node.name}`;
     const known = state.interfaceChanges.get(node.name);
     const last = known?.change.restarts && known.change.instance === instance ? known : undefined;
-    const dueMs = last === undefined ? 0 : last.atMs + againMs[last.result];
+    const dueMs =
+      last === undefined ? 0 : Math.max(last.atMs + againMs[last.result], retryAtMs(state, last));
     const isAlone =
       routers.length > 1 && !routers.some((one) => one.node !== node && isUp(state, one));
     const why = obstacle || (isAlone ? 'waiting for a session on another node' : '');
-    if (last?.result === 'refused' && !passing.has(last.failureClass))
-      draft.fail(what, last.message, dueMs);
+    if (reportedFailure(last) !== '') draft.fail(what, reportedFailure(last), dueMs);
     else if (last?.result === 'done' && region.snapshotMs > last.atMs)
       draft.fail(what, 'it was turned off again outside Sluice', dueMs);
     else draft.wait(what, why || 'it restarts next', dueMs);

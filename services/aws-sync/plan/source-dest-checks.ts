@@ -9,8 +9,8 @@ import type { Region } from '../discovery/region.ts';
 import { isScoped } from '../discovery/routers.ts';
 import type { Mode } from '../discovery/scope.ts';
 import type { State } from '../state.ts';
-import { passing } from './change-history.ts';
 import type { Draft } from './draft.ts';
+import { failureText, reportedFailure, retryAtMs } from './retries.ts';
 
 const MINUTE_MS = 60_000;
 /** How long to wait before the check is turned off again, by the number of reverts. */
@@ -23,7 +23,7 @@ const TOLERATED_REVERTS = 2;
 export function planSourceDestChecks(state: State, mode: Mode, region: Region, draft: Draft): void {
   const checks = region.traits.cloud === 'aws' ? 'source/destination checks' : 'IP forwarding';
   if (region.instancesFailure !== undefined)
-    draft.fail(checks, `${region.instancesFailure.action} is not allowed`);
+    draft.fail(checks, failureText(region.instancesFailure));
   const known = [...state.instances].filter(([, id]) => region.instances.has(id));
   for (const [name, id] of known.toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     const node = state.nodes.get(name);
@@ -61,8 +61,8 @@ function turnOff(
   const because = wasOff
     ? `it was turned ${other} again outside Sluice, ${count(reverts, 'time')} so far`
     : `it must be ${wanted} on router nodes`;
-  if (isSame && last.result === 'refused' && !passing.has(last.failureClass))
-    draft.fail(what, last.message, dueMs);
+  const failure = isSame ? reportedFailure(last) : '';
+  if (failure !== '') draft.fail(what, failure, dueMs);
   else if (wasOff && reverts > TOLERATED_REVERTS) draft.fail(what, because, dueMs);
   else draft.wait(what, because, dueMs);
   if (dueMs > state.nowMs || state.inFlight.has(node.name)) return;
@@ -73,12 +73,12 @@ function turnOff(
 type Last = NonNullable<ReturnType<State['interfaceChanges']['get']>>;
 
 function dueOf(state: State, region: Region, last: Last, wasOff: boolean, reverts: number): number {
-  const { retryMs, pendingMs } = state.settings.times;
-  if (last.result === 'refused')
-    return last.atMs + (passing.has(last.failureClass) ? pendingMs : retryMs);
+  const dueMs = retryAtMs(state, last);
+  if (last.result === 'refused') return dueMs;
   if (last.result === 'open' || last.result === 'unknown')
-    return region.snapshotMs > last.atMs ? 0 : Infinity;
-  if (last.result === 'gone') return region.snapshotMs > last.atMs ? last.atMs + retryMs : Infinity;
+    return region.snapshotMs > last.atMs ? dueMs : Infinity;
+  const goneMs = Math.max(dueMs, last.atMs + state.settings.times.retryMs);
+  if (last.result === 'gone') return region.snapshotMs > last.atMs ? goneMs : Infinity;
   if (!wasOff) return 0;
   // A list from before the change does not show its result.
   if (region.snapshotMs <= last.atMs) return Infinity;
@@ -117,9 +117,11 @@ function retryRestore(
   draft: Draft,
 ): void {
   if (last.result === 'gone' || last.change.interface !== instance.interface) return;
-  const dueMs = last.atMs + state.settings.times.retryMs;
+  const dueMs = Math.max(last.atMs + state.settings.times.retryMs, retryAtMs(state, last));
   const what = titleOf(node.name, last.change.region);
-  draft.wait(what, last.message || 'it will be turned on again', dueMs);
+  const failure = reportedFailure(last);
+  if (failure === '') draft.wait(what, last.message || 'it will be turned on again', dueMs);
+  else draft.fail(what, failure, dueMs);
   if (dueMs > state.nowMs || state.inFlight.has(node.name)) return;
   const change = changeOf(node, last.change.region, instance, 'on', 0);
   draft.steps.push({ kind: 'check', change, because: 'the node no longer needs it off' });

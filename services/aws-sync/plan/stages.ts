@@ -6,9 +6,10 @@ import type { CloudPeer } from '../../../core/cloud-port.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Region } from '../discovery/region.ts';
 import type { State } from '../state.ts';
-import { ownerOf, passing } from './change-history.ts';
+import { ownerOf } from './change-history.ts';
 import type { DesiredPeer, Group } from './desired-peers.ts';
 import { type Attributes, attributesOf, differs, type Stage } from './draft.ts';
+import { reportedFailure } from './retries.ts';
 
 /** The stage of each group. At most one group is being changed at a time. */
 export function stagesOf(
@@ -139,8 +140,7 @@ function endpointPeersOf(
 function canHavePeer(state: State, region: Region, place: string): boolean {
   const here = region.peers.atPlace(place);
   if (here.length > 0) return here.some((peer) => ownerOf(state, peer) === 'ours');
-  const last = state.peerChanges.get(place);
-  return last?.result !== 'refused' || passing.has(last.failureClass);
+  return reportedFailure(state.peerChanges.get(place)) === '';
 }
 
 /** All peers are replaced and available; a failed one does not block the change. */

@@ -8,6 +8,7 @@ import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { missingServers } from '../discovery/scope.ts';
 import type { Item, Plan } from '../plan/draft.ts';
+import { failureText } from '../plan/retries.ts';
 import type { State } from '../state.ts';
 
 /** A resource that is pending for longer than this is stuck. */
@@ -146,9 +147,9 @@ export function conditionForFailure(
         message: `${name} refuses the credentials, ${code}: ${message}`,
       };
     case 'permission':
-      return { reason: DISCOVERY_FAILED, message: `${action} is not allowed` };
+      return { reason: DISCOVERY_FAILED, message: failureText(failure) };
     case 'throttled':
-      return { reason: DISCOVERY_FAILED, message: `${name} throttles ${action}` };
+      return { reason: DISCOVERY_FAILED, message: `${name} throttles ${action}: ${message}` };
     default:
       return { reason: DISCOVERY_FAILED, message: `${action}, ${code}: ${message}` };
   }

@@ -104,7 +104,7 @@ describe('aws-sync on Azure', () => {
   for (const [reply, remedy] of [
     [forbidden('Microsoft.Network/networkInterfaces/write'), /Interfaces\/write is not allowed/],
     [refusal(403, 'LinkedAuthorizationFailed', linked), /subnets\/join\/action is not allowed/],
-    [refusal(403, 'DenyAssignmentAuthorizationFailed'), /deny assignment.*through the platform/],
+    [refusal(403, 'DenyAssignmentAuthorizationFailed'), /deny assignment.*azure\.md#aro/],
   ] as const)
     it(`serves the others if one interface may not be written: ${remedy.source}`, async () => {
       const bench = new AzureBench();

@@ -108,7 +108,7 @@ describe('the source/destination check', function () {
     assert.match(message(s.bench), /6 of 9 .* ready, 3 failed/);
     assert.ok(calls(s, CALL) <= 3 * 5, 'every 30 s, not more often');
     s.bench.aws.allow(CALL);
-    await s.bench.run(MINUTE);
+    await s.bench.run(1.5 * MINUTE);
     assert.equal(standing(s.bench), 'True Reconciled');
     s.bench.observe(gone('worker-0'));
   });

@@ -32,7 +32,7 @@ describe('aws-sync', function () {
     const tries = s.bench.aws.calls().length;
     assert.ok(tries <= 12, `${tries} calls in five minutes`);
     s.bench.key = good;
-    await s.bench.run(MINUTE);
+    await s.bench.run(2 * MINUTE);
     assert.equal(s.bench.last('AwsDecided')?.phase, 'Ready');
     assert.equal(living(s).length, 6);
   });
@@ -71,7 +71,7 @@ describe('aws-sync', function () {
     assert.equal(calls(s, 'ModifyNetworkInterfaceAttribute'), 3);
     assert.ok(calls(s, 'CreateRouteServerPeer') <= 6 * 5);
     s.bench.aws.allow('ec2:AuthorizeSecurityGroupIngress');
-    await s.bench.run(MINUTE);
+    await s.bench.run(2 * MINUTE);
     assert.equal(standing(s.bench), 'True Reconciled');
   });
 
