@@ -56,6 +56,8 @@ describe('sluice on a real log', function () {
       log = await openLog({ servers: [nats.url], name: 'test' });
       await allRun(log);
       scene = new Scene((service, event) => written.push({ service, event }));
+      // A decision dates its addresses by the clock of the assigner.
+      scene.wait(Date.now() - scene.nowMs);
       scene.see(
         synced('grpc'),
         seen(node('worker-1', 1, production)),
