@@ -117,6 +117,10 @@ export interface CloudInstance {
   readonly nestedVirtualization?: boolean;
   /** Why this one instance could not be read. */
   readonly failure?: Failure;
+  /** Its machine type, if that has no nested virtualization. */
+  readonly unsupportedType?: string;
+  /** In milliseconds since 1970; absent or 0 = not known. */
+  readonly createdMs?: number;
 }
 
 /** The complete list of a region. */

@@ -11,8 +11,12 @@ export interface Origins {
   readonly ncc: string;
 }
 
-/** After this many polls, one each second, the result of a write counts as unknown. */
-const MOST_POLLS = 60;
+/** After this time, or this many failed polls in a row, the result of a write is unknown. */
+const LONGEST_MINUTES = 10;
+const MOST_FAILED_POLLS = 3;
+/** An operation is polled each second at first, and then less often. */
+const QUICK_POLLS = 15;
+const SLOW_POLL_MS = 5_000;
 
 export const pathOf = (...parts: readonly string[]): string =>
   parts.map(encodeURIComponent).join('/');
@@ -56,25 +60,47 @@ export class Google {
     await this.finish(request, scope, await this.start(request));
   }
 
-  async finish(request: JsonRequest, scope: string, name: string): Promise<void> {
+  finish(request: JsonRequest, scope: string, name: string): Promise<void> {
     const action = `compute.${scope.includes('/zones/') ? 'zone' : 'region'}Operations.get`;
-    for (let polls = 0; polls < MOST_POLLS; polls++) {
-      await this.sleep(1_000);
-      const url = `${this.compute}/${scope}/operations/${pathOf(name)}`;
-      const body = await this.get(action, url, name).catch(unknownUnlessForbidden);
-      if (body['status'] !== 'DONE') continue;
+    const url = `${this.compute}/${scope}/operations/${pathOf(name)}`;
+    return this.#follow(request, () => this.get(action, url, name));
+  }
+
+  /** The same for the Network Connectivity Center. */
+  async writeSpoke(request: JsonRequest): Promise<void> {
+    const name = await this.start(request);
+    const url = `${this.ncc}/${pathOf(...name.split('/'))}`;
+    await this.#follow(request, () => this.get('networkconnectivity.operations.get', url, name));
+  }
+
+  async #follow({ action }: JsonRequest, poll: () => Promise<JsonObject>): Promise<void> {
+    const untilMs = this.nowMs() + LONGEST_MINUTES * 60_000;
+    for (let polls = 0, failures = 0; this.nowMs() < untilMs; polls++) {
+      await this.sleep(polls < QUICK_POLLS ? 1_000 : SLOW_POLL_MS);
+      const body = await poll().catch((error: unknown) => missedPoll(error, ++failures));
+      if (body === undefined) continue;
+      failures = 0;
+      if (body['status'] !== 'DONE' && body['done'] !== true) continue;
       if (body['error'] === undefined) return;
-      const status = Number(property(body, 'httpErrorStatusCode') ?? 400);
-      throw new CallFailed(failureOf({ status, body }, request.action));
+      throw errorIn(body, action);
     }
-    throw failed('server', request.action, 'NotDone', `not done after ${MOST_POLLS} s`);
+    throw failed('server', action, 'NotDone', `not done after ${LONGEST_MINUTES} minutes`);
   }
 }
 
 /** The write was accepted, so a poll that fails is no refusal of it. */
-function unknownUnlessForbidden(error: unknown): never {
+function missedPoll(error: unknown, inRow: number): undefined {
   if (!(error instanceof CallFailed) || error.failure.failureClass === 'permission') throw error;
+  if (inRow < MOST_FAILED_POLLS) return undefined;
   throw new CallFailed({ ...error.failure, failureClass: 'network' });
+}
+
+/** The result of an operation that has ended is known, and what it misses may be another thing. */
+function errorIn(body: JsonObject, action: string): CallFailed {
+  const status = Number(property(body, 'httpErrorStatusCode') ?? 400);
+  const failure = failureOf({ status, body }, action);
+  const isVague = failure.failureClass === 'server' || failure.failureClass === 'gone';
+  return new CallFailed(isVague ? { ...failure, failureClass: 'refused' } : failure);
 }
 
 export const unreadable = (action: string): CallFailed =>
@@ -87,6 +113,10 @@ export const isOf = (failureClass: string, error: unknown): error is CallFailed 
 export const instanceIn = (link: unknown): string =>
   /projects\/([^/]+)\/zones\/([^/]+)\/instances\/([^/]+)$/.exec(textOf(link))?.slice(1).join('/') ??
   '';
+
+/** `region/name`: a link may have the number of the project instead of its ID. */
+export const subnetIn = (link: unknown): string =>
+  /regions\/([^/]+)\/subnetworks\/([^/]+)$/.exec(textOf(link))?.slice(1).join('/') ?? '';
 
 export function linkOf(instance: string): string {
   const [project, zone, name] = instance.split('/');

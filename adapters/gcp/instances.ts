@@ -1,7 +1,7 @@
 /** The instances of Compute Engine: IP forwarding and nested virtualization. */
 import type { CloudChange, CloudInstance, CloudSnapshot } from '../../core/cloud-port.ts';
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
-import { type Google, isOf, pathOf, unreadable } from './google.ts';
+import { type Google, isOf, pathOf, subnetIn, unreadable } from './google.ts';
 
 const GET = 'compute.instances.get';
 const AT_ONCE = 8;
@@ -49,19 +49,26 @@ export async function readInstances(
 function instanceOf(id: string, json: JsonObject): CloudInstance {
   const [primary] = listOf(json['networkInterfaces']);
   const status = textOf(json['status']);
+  const type = textOf(json['machineType']).split('/').at(-1) ?? '';
   const nested = property(json, 'advancedMachineFeatures', 'enableNestedVirtualization');
   return {
     id,
     zone: id.split('/')[1] ?? '',
-    subnet: '',
+    subnet: subnetIn(property(primary, 'subnetwork')),
     state: states.get(status) ?? status.toLowerCase(),
     // The instance forwards, not its interface.
     interface: primary === undefined ? '' : id,
     address: textOf(property(primary, 'networkIP')),
     sourceDestCheck: json['canIpForward'] === true ? 'off' : 'on',
     nestedVirtualization: nested === true,
+    ...(cannotNest(type, textOf(json['cpuPlatform'])) && { unsupportedType: type }),
+    createdMs: Date.parse(textOf(json['creationTimestamp'])) || 0,
   };
 }
+
+/** Google excludes E2, the memory-optimized series, and processors of AMD and Arm. */
+const cannotNest = (type: string, processor: string): boolean =>
+  /^(e2|[mx]\d+)-/.test(type) || /\b(AMD|Ampere|Axion|Grace)\b/i.test(processor);
 
 /** The whole instance goes back, with its fingerprint. Only `restarts` may restart it. */
 export async function updateInstance(

@@ -9,7 +9,7 @@ import type {
 import { endpointID, gcpPlaceOf, infrastructureNameOf } from '../../core/events/clouds.ts';
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
 import { failed } from '../cloud/json-client.ts';
-import { type Google, instanceIn, isOf, linkOf, pathOf, unreadable } from './google.ts';
+import { type Google, instanceIn, isOf, linkOf, pathOf, subnetIn, unreadable } from './google.ts';
 import { otherWritersOf } from './other-writers.ts';
 
 const GET = 'compute.routers.get';
@@ -71,7 +71,7 @@ export class Router {
         id,
         server: this.#name,
         state: 'available',
-        subnet: '',
+        subnet: subnetIn(property(face, 'subnetwork')),
         address: addressOf(face),
         because: '',
       };

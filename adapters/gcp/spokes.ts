@@ -7,9 +7,8 @@ import {
   infrastructureNameOf,
 } from '../../core/events/clouds.ts';
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
-import { CallFailed } from '../cloud/call-failed.ts';
 import { failed, type JsonRequest } from '../cloud/json-client.ts';
-import { failureOf, plain } from './failure.ts';
+import { plain } from './failure.ts';
 import { type Google, instanceIn, linkOf, pathOf, unreadable } from './google.ts';
 
 const SPOKES = 'networkconnectivity.spokes';
@@ -48,8 +47,8 @@ export class Spokes {
   readonly endpoint: CloudEndpoint;
   readonly #place: GcpPlace;
   readonly #path: string;
-  /** The last write. It takes minutes, so the next one looks whether it has failed. */
-  #operation = '';
+  /** The spokes with a write in progress, as they were before it; undefined = not there. */
+  readonly #before = new Map<string, Spoke | undefined>();
 
   constructor(key: string) {
     this.#place = gcpPlaceOf(key);
@@ -67,9 +66,12 @@ export class Spokes {
     };
   }
 
+  /** A write takes minutes, and may still fail. It does not show until its operation has ended. */
   async members(google: Google, owner: string): Promise<readonly CloudPeer[]> {
+    const before = new Map(this.#before);
     const spokes = await this.#list(google, owner);
     return spokes
+      .flatMap((spoke) => (before.has(spoke.id) ? (before.get(spoke.id) ?? []) : spoke))
       .filter((spoke) => spoke.owner === owner || spoke.owner === '')
       .flatMap((spoke) => spoke.members.map((member) => this.#peerOf(spoke, member)));
   }
@@ -87,13 +89,14 @@ export class Spokes {
     const id = free?.id ?? this.#unusedID(spokes);
     if (free !== undefined) await this.#setMembers(google, free, [...free.members, member]);
     else {
+      const { project, hub } = this.#place;
       const body = {
-        hub: `projects/${this.#place.project}/locations/global/hubs/${this.#place.hub}`,
+        hub: hub.includes('/') ? hub : `projects/${project}/locations/global/hubs/${hub}`,
         labels: { [LABEL]: infrastructureNameOf(owner) },
         [LINKED]: { siteToSiteDataTransfer, instances: [member] },
       };
       const url = `${google.ncc}/${this.#path}?spokeId=${pathOf(id)}`;
-      await this.#start(google, { action: `${SPOKES}.create`, method: 'POST', url, body });
+      await this.#write(google, { action: `${SPOKES}.create`, method: 'POST', url, body }, id);
     }
     return this.#peerOf({ id, state: 'pending', owner, members: [], json: {} }, member);
   }
@@ -102,8 +105,9 @@ export class Spokes {
     const spoke = await this.#spokeOf(google, id, owner, owner);
     const rest = spoke.members.filter((member) => memberID(spoke.id, member) !== id);
     const url = `${google.ncc}/${this.#path}/${pathOf(spoke.id)}`;
+    const request = { action: `${SPOKES}.delete`, method: 'DELETE', url } as const;
     if (rest.length > 0) await this.#setMembers(google, spoke, rest);
-    else await this.#start(google, { action: `${SPOKES}.delete`, method: 'DELETE', url });
+    else await this.#write(google, request, spoke.id, spoke);
     return null;
   }
 
@@ -133,26 +137,24 @@ export class Spokes {
     return this.#patch(google, spoke, `${LINKED}.instances`, { [LINKED]: { instances } });
   }
 
-  #patch(google: Google, { id, json }: Spoke, mask: string, fields: object): Promise<void> {
+  #patch(google: Google, spoke: Spoke, mask: string, fields: object): Promise<void> {
+    const { id, json } = spoke;
     const url = `${google.ncc}/${this.#path}/${pathOf(id)}?updateMask=${mask}`;
     const body = { ...fields, etag: json['etag'] };
-    return this.#start(google, { action: `${SPOKES}.update`, method: 'PATCH', url, body });
+    return this.#write(
+      google,
+      { action: `${SPOKES}.update`, method: 'PATCH', url, body },
+      id,
+      spoke,
+    );
   }
 
-  async #start(google: Google, request: JsonRequest): Promise<void> {
-    this.#operation = await google.start(request);
+  async #write(google: Google, request: JsonRequest, id: string, before?: Spoke): Promise<void> {
+    this.#before.set(id, before);
+    await google.writeSpoke(request).finally(() => this.#before.delete(id));
   }
 
   async #whenIdle(google: Google, owner: string): Promise<readonly Spoke[]> {
-    const action = 'networkconnectivity.operations.get';
-    const name = this.#operation;
-    this.#operation = '';
-    const url = `${google.ncc}/${pathOf(...name.split('/'))}`;
-    const { body } =
-      name === ''
-        ? { body: {} as JsonObject }
-        : await google.api.call({ action, method: 'GET', url }).catch(ignored);
-    if (body['error'] !== undefined) throw new CallFailed(failureOf({ status: 400, body }, action));
     const spokes = await this.#list(google, owner);
     const busy = spokes.find(
       (one) => [owner, ''].includes(one.owner) && ['pending', 'deleting'].includes(one.state),
@@ -187,7 +189,7 @@ export class Spokes {
 
   #spokeIn(json: JsonObject, owner: string): Spoke {
     const label = textOf(property(json, 'labels', LABEL));
-    const isHere = lastOf(property(json, 'hub')) === this.#place.hub;
+    const isHere = lastOf(property(json, 'hub')) === lastOf(this.#place.hub);
     const isOurs = isHere && label === infrastructureNameOf(owner);
     return {
       id: lastOf(property(json, 'name')),
@@ -213,14 +215,9 @@ export class Spokes {
       bfd: '',
       owner,
       because: state === 'failing' ? plain(because) : '',
-      instance: instanceIn(property(member, 'virtualMachine')),
+      // Its instance is not in the spoke until that exists.
+      instance: json['state'] === 'CREATING' ? '' : instanceIn(property(member, 'virtualMachine')),
       siteToSiteDataTransfer: property(json, LINKED, 'siteToSiteDataTransfer') === true,
     };
   }
-}
-
-/** The operation only adds the text of a failure. */
-function ignored(error: unknown): { readonly body: JsonObject } {
-  if (error instanceof CallFailed) return { body: {} };
-  throw error;
 }

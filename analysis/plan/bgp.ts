@@ -52,7 +52,7 @@ export interface BgpPlan {
   readonly lostNetworks: readonly string[];
   readonly objects: readonly ObjectChange[];
   readonly phases: readonly PhaseChange[];
-  /** Router nodes on Google Cloud that restart if they lack nested virtualization. */
+  /** Router nodes on Google Cloud that restart for nested virtualization if they are idle. */
   readonly restarts?: readonly string[];
   /** Absent = the sessions that stay are not interrupted. */
   readonly reset?: Reset;

@@ -116,8 +116,9 @@ export function bgpText(plan: BgpPlan): string {
 function restartText({ restarts }: BgpPlan): string {
   if (restarts === undefined) return '';
   return (
-    'Nested virtualization restarts each router node that lacks it, one at a time: ' +
-    `${list(restarts, 10)}. To avoid that, set spec.gcp.enableNestedVirtualization to false.\n`
+    `Nested virtualization may restart these nodes, one at a time: ${list(restarts, 10)}. ` +
+    'A node restarts only if it lacks it, is new or cordoned, and has no peers yet. Nothing is ' +
+    'drained. To avoid that, set spec.gcp.enableNestedVirtualization to false.\n'
   );
 }
 

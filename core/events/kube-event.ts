@@ -33,6 +33,8 @@ export type KubeEventReason =
   | 'WriteRefused'
   | 'WriteFailed'
   /** On a CUDNBgpConfig or CUDNBgpRouting. */
+  | 'NestedVirtualizationOff'
+  | 'SpokesShareASN'
   | 'Ready'
   | 'Deleting';
 

@@ -1,5 +1,5 @@
 /** Decides on AWS: reads regions, plans changes, reports the status of the CUDNBgpConfig. */
-import type { AwsDecision } from '../../core/events/aws.ts';
+import type { AwsDecision, InterfaceChange } from '../../core/events/aws.ts';
 import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
 import type { Region } from './discovery/region.ts';
@@ -94,7 +94,9 @@ function startActions(
   if (mode.kind !== 'keep' && mode.kind !== 'clean') return;
   const next = nextDiscoveryOf(state, region, mode.config, plan);
   if (next.atMs <= state.nowMs) {
-    const isBusy = [...state.inFlight.values()].includes(region.name);
+    const isBusy = [...state.inFlight].some(
+      ([place, at]) => at === region.name && !isSlow(state, region, place),
+    );
     if (!isBusy) output.actions.push(startDiscovery(state, region, mode.config, next.what));
     return;
   }
@@ -103,17 +105,31 @@ function startActions(
   if (plan === undefined || !region.isUpToDate || region.isDiscovering || isWaiting) return;
   if (isHeld(state)) return;
   for (const step of plan.steps) {
-    const isTaken = step.kind !== 'peer' || takesPeer(state, region, step.change.endpoint, output);
+    const isTaken =
+      step.kind === 'peer'
+        ? takesPeer(state, region, step.change.endpoint, output)
+        : takesCheck(step.change, output);
     if (isTaken && state.inFlight.size < MAX_CHANGES) startChange(state, step, output);
   }
 }
+
+/** A write to a spoke and a restart take minutes. Discoveries and other changes go on meanwhile. */
+const isSlow = (state: State, { membership }: Region, place: string): boolean =>
+  state.interfaceChanges.get(place)?.change.restarts === true ||
+  (membership !== undefined && place.startsWith(`${membership.id}:`));
+
+/** The plan knows how a restart has ended once its outcome is on the log. */
+const takesCheck = ({ restarts }: InterfaceChange, { events }: OutputDraft): boolean =>
+  !restarts || !events.some(({ event }) => event.kind === 'InterfaceChanged');
 
 /** Whether the cloud accepts another change of a peer now. Only places of peers have a colon. */
 function takesPeer(state: State, region: Region, endpoint: string, output: OutputDraft): boolean {
   const { name, traits, peers, membership } = region;
   const running = [...state.inFlight].filter(([place, at]) => at === name && place.includes(':'));
-  if (running.length >= traits.writesAtOnce) return false;
-  if (!traits.isLockedByPending && endpoint !== membership?.id) return true;
+  const isSpoke = endpoint === membership?.id;
+  const rivals = running.filter(([place]) => isSlow(state, region, place) === isSpoke);
+  if (rivals.length >= traits.writesAtOnce) return false;
+  if (!traits.isLockedByPending && !isSpoke) return true;
   // The peer of a call that has just ended is known once its outcome is on the log.
   if (output.events.some(({ event }) => event.kind === 'PeerChanged')) return false;
   return !peers.atEndpoint(endpoint).some(({ state: is }) => is === 'pending' || is === 'deleting');

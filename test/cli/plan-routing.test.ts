@@ -100,7 +100,8 @@ spec:
     { project: shop, region: us-east1, cloudRouterName: r, ncc: { hubName: h, spokePrefix: p } }
 `;
     const text = planned(BgpSimulation.withNodes('ab'), file);
-    assert.match(text, /^Nested virtualization restarts .* one at a time: worker-a, worker-b\./);
+    assert.match(text, /^Nested virtualization may restart .* one at a time: worker-a, worker-b\./);
+    assert.match(text, /new or cordoned, and has no peers yet\. Nothing is drained\./);
     const beside = planned(await field(), file);
     assert.match(beside, /^bgpcloudconfiguration\/cluster +– → Degraded +spec\.platform differs/m);
     assert.doesNotMatch(beside, /Nested/);

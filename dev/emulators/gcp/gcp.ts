@@ -5,11 +5,15 @@ import { COMPUTE, type Operation, Operations, PLACE, refusal } from './conventio
 import { Spokes } from './spokes.ts';
 
 const REGION = `${COMPUTE}/regions/${PLACE.region}`;
-const subnetwork = `${REGION}/subnetworks/nodes`;
+export const subnetLink = (name: string): string => `${REGION}/subnetworks/${name}`;
+const subnetwork = subnetLink('nodes');
+const ASN = 64_512;
 const ROUTER = `${REGION}/routers/${PLACE.router}`;
 const SLUICE = `sluice@${PLACE.project}.iam.gserviceaccount.com`;
 /** A new peer comes back with fields that were not sent. */
 const DEFAULTS = { bfd: { sessionInitializationMode: 'DISABLED', multiplier: 5 } };
+
+type OperationError = { readonly code: string; readonly message: string };
 
 export class GcpEmulator {
   writeMs = 4_000;
@@ -18,7 +22,12 @@ export class GcpEmulator {
   /** Of the list of operations. */
   pageSize = 20;
   /** The next write to the router is accepted, and its operation ends with this error. */
-  nextError: { readonly code: string; readonly message: string } | undefined;
+  nextError: OperationError | undefined;
+  /** The same for each write to the router, and for each update of an instance. */
+  routerError: OperationError | undefined;
+  instanceError: OperationError | undefined;
+  /** The organization policies that are enforced, such as `compute.vmCanIpForward`. */
+  readonly constraints = new Set<string>();
   /** Answers in the place of Google where it returns a reply. */
   fault: (request: Request) => Reply | undefined = () => undefined;
   interfaces: readonly JsonObject[] = [
@@ -46,12 +55,20 @@ export class GcpEmulator {
       name,
       selfLink: `${COMPUTE}/zones/${zone}/instances/${name}`,
       status: 'RUNNING',
+      creationTimestamp: new Date(this.operations.nowMs()).toISOString(),
+      machineType: `${COMPUTE}/zones/${zone}/machineTypes/n2-standard-4`,
+      cpuPlatform: 'Intel Cascade Lake',
       canIpForward,
       fingerprint: `${++this.#version}`,
       disks: [{ boot: true }],
-      networkInterfaces: [{ name: 'nic0', networkIP: address }],
+      networkInterfaces: [{ name: 'nic0', networkIP: address, subnetwork }],
     });
     return { providerID: `gce://${PLACE.project}/${zone}/${name}`, address, zone };
+  }
+
+  /** Replaces fields of an instance. */
+  alter(name: string, fields: JsonObject): void {
+    this.instances.set(name, { ...this.instances.get(name), ...fields });
   }
 
   /** Another user starts a patch of the router, which takes as long as any. */
@@ -89,7 +106,7 @@ export class GcpEmulator {
     return ok({
       name,
       network: `${COMPUTE}/global/networks/vpc`,
-      bgp: { asn: 64_512 },
+      bgp: { asn: ASN },
       ...(interfaces.length > 0 && { interfaces }),
       ...(bgpPeers.length > 0 && { bgpPeers }),
     });
@@ -109,7 +126,12 @@ export class GcpEmulator {
     if (peers.length > this.mostPeers) return refusal(403, 'quotaExceeded', 'Too many peers.');
     if (machines.some((machine) => this.spokes.of(machine) === undefined))
       return refusal(400, 'invalid', 'The instance is in no spoke.');
-    const error = this.nextError && { errors: [this.nextError] };
+    if (peers.some((peer) => this.#isOutside(peer)))
+      return refusal(400, 'invalid', 'The instance is not in the subnetwork of the interface.');
+    if (peers.some(({ peerAsn }) => peerAsn === ASN))
+      return refusal(400, 'invalid', 'The ASN of a peer must differ from that of the router.');
+    const cause = this.nextError ?? this.routerError;
+    const error = cause && { errors: [cause] };
     this.nextError = undefined;
     const isNew = ({ name }: JsonObject): boolean =>
       !this.peers.some((one) => one['name'] === name);
@@ -122,6 +144,14 @@ export class GcpEmulator {
     return this.#reply(this.operations.start(requestId, this.writeMs, effect, error), ROUTER, user);
   }
 
+  #isOutside({ interfaceName, routerApplianceInstance: link }: JsonObject): boolean {
+    const face = this.interfaces.find(({ name }) => name === interfaceName);
+    const instance = this.instances.get(textOf(link).split('/').at(-1) ?? '');
+    const [primary] = listOf(instance?.['networkInterfaces']);
+    if (face === undefined || primary === undefined) return false;
+    return property(primary, 'subnetwork') !== face['subnetwork'];
+  }
+
   #update(instance: JsonObject, body: unknown, { searchParams }: URL): Reply {
     const sent = body as JsonObject;
     const nested = (json: unknown): unknown =>
@@ -131,12 +161,18 @@ export class GcpEmulator {
     if (sent['fingerprint'] !== instance['fingerprint']) return refusal(412, 'conditionNotMet');
     if (restarts && searchParams.get('mostDisruptiveAllowedAction') !== 'RESTART')
       return refusal(400, 'invalid', 'This change needs RESTART.');
+    const constraint = restarts ? 'compute.disableNestedVirtualization' : 'compute.vmCanIpForward';
+    if (this.constraints.has(constraint))
+      return refusal(412, 'conditionNotMet', `Constraint constraints/${constraint} violated.`);
+    if (restarts && /\/(e2|n2d|t2a)-[^/]*$/.test(textOf(instance['machineType'])))
+      return refusal(400, 'invalid', 'This machine type has no nested virtualization.');
     const name = textOf(instance['name']);
-    if (restarts) this.instances.set(name, { ...instance, status: 'STOPPING' });
+    const error = this.instanceError && { errors: [this.instanceError] };
+    if (restarts && error === undefined) this.alter(name, { status: 'STOPPING' });
     const effect = (): unknown =>
       this.instances.set(name, { ...sent, fingerprint: `${++this.#version}` });
     const ms = restarts ? this.restartMs : this.writeMs;
-    const operation = this.operations.start(searchParams.get('requestId') ?? '', ms, effect);
+    const operation = this.operations.start(searchParams.get('requestId') ?? '', ms, effect, error);
     return this.#reply(operation, textOf(instance['selfLink']), SLUICE);
   }
 

@@ -26,8 +26,12 @@ export class Spokes {
   updateMs = 30_000;
   pageSize = 2;
   isUnreachable = false;
-  /** The next creation is accepted, and ends with this error and without a spoke. */
+  /** The next write is accepted, and ends with this error and without an effect. */
   nextError: { readonly code: number; readonly message: string } | undefined;
+  /** The same for each write. */
+  lastingError: Spokes['nextError'];
+  /** The path of the only hub. */
+  hub = `projects/${PLACE.project}/locations/global/hubs/${PLACE.hub}`;
   readonly all = new Map<string, Spoke>();
   readonly #operations: Operations;
   readonly #forwards: (machine: string) => boolean;
@@ -63,12 +67,13 @@ export class Spokes {
     if (spoke.state !== 'ACTIVE') return nccRefusal(409, 'ABORTED');
     if (method === 'PATCH') return this.#update(id, spoke, searchParams, body);
     spoke.state = 'DELETING';
-    return this.#reply(this.#operations.start(requestId, this.updateMs, () => this.all.delete(id)));
+    const undo = (): unknown => (spoke.state = 'ACTIVE');
+    return this.#start(requestId, this.updateMs, () => this.all.delete(id), undo);
   }
 
   #create(id: string, body: unknown, requestId: string): Reply {
     const members = listOf(property(body, LINKED, 'instances'));
-    if (!textOf(property(body, 'hub')).endsWith(`/locations/global/hubs/${PLACE.hub}`))
+    if (property(body, 'hub') !== this.hub)
       return nccRefusal(404, 'NOT_FOUND', 'The hub was not found.');
     if (this.all.has(id)) return nccRefusal(409, 'ALREADY_EXISTS');
     const problem = this.#problemOf(id, members);
@@ -76,10 +81,14 @@ export class Spokes {
     const transfer = property(body, LINKED, 'siteToSiteDataTransfer') === true;
     const spoke = this.add(id, members, (property(body, 'labels') ?? {}) as JsonObject, transfer);
     spoke.state = 'CREATING';
-    const error = this.nextError;
+    const effect = (): unknown => (spoke.state = 'ACTIVE');
+    return this.#start(requestId, this.createMs, effect, () => this.all.delete(id));
+  }
+
+  #start(requestId: string, ms: number, effect: () => void, undo: () => void): Reply {
+    const error = this.nextError ?? this.lastingError;
     this.nextError = undefined;
-    const effect = (): unknown => (error ? this.all.delete(id) : (spoke.state = 'ACTIVE'));
-    const operation = this.#operations.start(requestId, this.createMs, effect);
+    const operation = this.#operations.start(requestId, ms, error ? undo : effect);
     this.#errors.set(operation.name, error);
     return this.#reply(operation);
   }
@@ -96,7 +105,8 @@ export class Spokes {
     spoke.state = 'UPDATING';
     const done = { state: 'ACTIVE', members, labels, etag: `${++this.#version}` };
     const effect = (): unknown => Object.assign(spoke, done);
-    return this.#reply(this.#operations.start(query.get('requestId') ?? '', this.updateMs, effect));
+    const undo = (): unknown => (spoke.state = 'ACTIVE');
+    return this.#start(query.get('requestId') ?? '', this.updateMs, effect, undo);
   }
 
   #problemOf(id: string, members: readonly unknown[]): string {

@@ -1,5 +1,6 @@
 /** The desired peers: one per router at each endpoint of its group, within the quota. */
 import type { CloudEndpoint, CloudPeer } from '../../../core/cloud-port.ts';
+import type { NeighborGroup } from '../../../core/events/aws.ts';
 import type { AwsScope } from '../../../core/events/bgp.ts';
 import type { Region, UsableEndpoint } from '../discovery/region.ts';
 import { hostnameOf, type RouterStatus } from '../discovery/routers.ts';
@@ -73,7 +74,7 @@ function inOrderOfService(group: Group, region: Region): Group['routers'] {
 
 /** Endpoints and nodes that can have sessions: a zone, or one of its subnets. */
 export interface Group {
-  /** The zone, or `zone/subnet`. */
+  /** The zone, or `zone/subnet`. Without zones, the server takes the place of the zone. */
   readonly key: string;
   readonly zone: string;
   /** The neighbors of the nodes, sorted by ID. */
@@ -94,7 +95,7 @@ export function groupsOf(
   routers: readonly RouterStatus[],
 ): readonly Group[] {
   const served = usableEndpointsOf(state, scope, region);
-  if (!region.traits.isZonal) return wholeGroup(served, routers);
+  if (!region.traits.isZonal) return groupsWithoutZones(state, region, served, routers);
   const zones = [...new Set(served.map(({ zone }) => zone))].toSorted();
   return zones.flatMap((zone) => {
     const here = served.filter((one) => one.zone === zone);
@@ -108,21 +109,63 @@ export function groupsOf(
   });
 }
 
-/** Without zones, every router peers with every endpoint. The group has the name of the server. */
-function wholeGroup(
+/**
+ * A group for each subnet with router nodes; where endpoints have no subnet, one for all. The first
+ * has the name of the server. A group keeps its name, and so its FRRConfiguration.
+ */
+function groupsWithoutZones(
+  state: State,
+  region: Region,
   served: readonly UsableEndpoint[],
   routers: readonly RouterStatus[],
 ): readonly Group[] {
-  const [first] = served;
-  if (first === undefined) return [];
-  const endpoints = served.map(({ endpoint }) => endpoint);
-  const asns = served.map(({ asn }) => asn);
-  const ready = routers.filter(({ state }) => state === 'ready');
+  const server = served[0]?.endpoint.server;
+  if (server === undefined) return [];
+  const reported = state.lastReported('NeighborsObserved', 'neighbors/cluster')?.groups ?? [];
+  const named = [...new Set(served.map(({ endpoint }) => endpoint.subnet))].filter(Boolean);
   // Deleting a peer takes minutes. A node that FRR leaves out withdraws its routes in seconds.
   const staying = routers.filter(({ state }) => state !== 'gone');
-  const hosts = staying.length < routers.length ? staying.map(({ host }) => host).toSorted() : [];
-  return [{ key: first.endpoint.server, zone: '', endpoints, asns, routers: ready, hosts }];
+  const groups = (named.length === 0 ? [''] : named).flatMap((subnet) => {
+    const own = served.filter(({ endpoint }) => [subnet, ''].includes(endpoint.subnet));
+    const endpoints = own.map(({ endpoint }) => endpoint);
+    const last = reported.find(({ neighbors }) =>
+      neighbors.some(({ address }) => endpoints.some((one) => one.address === address)),
+    );
+    const fitting = staying.filter((router) => {
+      if (subnet === '' || router.subnet === subnet) return true;
+      if (router.subnet !== '') return hasPeerAt(region, endpoints, router);
+      return last === undefined ? reported.length === 0 : selects(last, router);
+    });
+    const isByHost = fitting.length < routers.length && staying.length > 0;
+    const byHost = fitting.map(({ host }) => host).toSorted();
+    const former = last && named.length > 1 ? lastHosts(state, last.key, routers) : [];
+    const hosts = fitting.length === 0 ? former : isByHost ? byHost : [];
+    const isOnlyOne = staying.length === 0 && (named.length <= 1 || last?.nodes.length === 0);
+    if (fitting.length === 0 && hosts.length === 0 && !isOnlyOne) return [];
+    const ready = fitting.filter(({ state }) => state === 'ready');
+    const group = { zone: '', endpoints, asns: own.map(({ asn }) => asn), routers: ready, hosts };
+    const key = `${server}/${subnet.split('/').at(-1)}`;
+    return [{ group, key, lastKey: last?.key }];
+  });
+  const first =
+    groups.find(({ lastKey }) => lastKey === server) ??
+    groups.find(({ key, lastKey }) => lastKey !== key);
+  return groups
+    .map((one) => ({ ...one.group, key: one === first ? server : one.key }))
+    .toSorted((a, b) => (a.key < b.key ? -1 : 1));
 }
+
+/** While its subnet is not known, a node stays where it was. */
+const selects = ({ nodes }: NeighborGroup, { host }: RouterStatus): boolean =>
+  nodes.length === 0 || nodes.includes(host);
+
+/** What the cloud has accepted counts more than the rule about subnets. */
+const hasPeerAt = (
+  { peers }: Region,
+  endpoints: readonly CloudEndpoint[],
+  { instance }: RouterStatus,
+): boolean =>
+  endpoints.some(({ id }) => peers.atEndpoint(id).some((peer) => peer.instance === instance));
 
 /**
  * Existing nodes that were routers of the group until now. bgp decides how long it keeps their

@@ -3,6 +3,7 @@ import type { CloudChange, CloudPeer } from '../../../core/cloud-port.ts';
 import type { InterfaceChange, PeerChange } from '../../../core/events/aws.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Traits } from '../../../core/events/clouds.ts';
+import type { KubeEvent, KubeEventReason } from '../../../core/events/kube-event.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import type { Group } from './desired-peers.ts';
 
@@ -27,6 +28,8 @@ export type Step =
 export interface Plan {
   readonly steps: readonly Step[];
   readonly items: readonly Item[];
+  /** What people should know, although the phase stays. */
+  readonly warnings: readonly KubeEvent[];
   readonly groups: readonly Group[];
   readonly stages: ReadonlyMap<string, Stage>;
   readonly routers: readonly RouterStatus[];
@@ -43,10 +46,13 @@ export interface Plan {
   readonly nextMs: number;
 }
 
+const MOST_WARNINGS = 5;
+
 /** Collects a plan. Steps are carried out in their order. */
 export class Draft {
   readonly steps: Step[] = [];
   readonly items: Item[] = [];
+  readonly warnings: KubeEvent[] = [];
   nextMs = Infinity;
   pending = false;
   readonly #nowMs: number;
@@ -68,6 +74,10 @@ export class Draft {
   fail(what: string, because: string, untilMs = Infinity): void {
     this.items.push({ what, state: 'failed', because });
     this.at(untilMs);
+  }
+
+  warn(reason: KubeEventReason, note: string): void {
+    if (this.warnings.length < MOST_WARNINGS) this.warnings.push({ reason, type: 'Warning', note });
   }
 
   /** A time in the past has no effect: that change is a step already, or needs a new list first. */

@@ -4,6 +4,7 @@ import type { Region } from '../discovery/region.ts';
 import { type RouterStatus, routersOf } from '../discovery/routers.ts';
 import { type Mode, missingServers } from '../discovery/scope.ts';
 import type { State } from '../state.ts';
+import { checkASN } from './asn-limits.ts';
 import { ownerOf } from './change-history.ts';
 import { DesiredPeerPlan } from './create-peers.ts';
 import { deleteUnwantedPeers, nodeOf, oursIn, PeerDeletions } from './delete-peers.ts';
@@ -35,7 +36,7 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
     mode.kind === 'keep' ? stagesOf(state, mode.config, region, groups, desiredPeers) : new Map();
   if (isAssigned) {
     const peers = new DesiredPeerPlan(state, region, mode.config, mode.scope, draft, deletions);
-    for (const desired of desiredPeers)
+    for (const desired of dueNow(state, mode, region, routers, desiredPeers, draft))
       for (const extra of peers.plan(desired, stages.get(desired.group))) {
         deletions.reportFailure(extra);
         deletions.delete(extra, desired.node, 'another peer exists for the same address', true);
@@ -49,14 +50,31 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   const settled = isSettled(state, mode);
   deleteUnwantedPeers(state, region, { mode, desired, routers, settled }, draft, deletions);
   planSourceDestChecks(state, mode, region, draft);
-  if (isAssigned && mode.scope.nestedVirtualization) planRestarts(state, region, routers, draft);
   if (isAssigned) reportUnreadable(state, region, draft);
   draft.pending ||= mayBeUndone(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
-  const { steps, items, pending, nextMs } = draft;
+  const { steps, items, warnings, pending, nextMs } = draft;
   const uncovered = isAssigned ? uncoveredOf(routers, desiredPeers, nodesOverCapacity) : [];
   const whole = { steps, items, pending, nextMs, desiredPeers: desiredPeers.length, ownPeers };
-  return { ...whole, groups, stages, routers, uncovered, nodesOverCapacity };
+  return { ...whole, warnings, groups, stages, routers, uncovered, nodesOverCapacity };
+}
+
+/** Without the peers that the cloud would refuse, and those of nodes that restart first. */
+function dueNow(
+  state: State,
+  { config, scope }: Extract<Mode, { kind: 'keep' }>,
+  region: Region,
+  routers: readonly RouterStatus[],
+  desired: readonly DesiredPeer[],
+  draft: Draft,
+): readonly DesiredPeer[] {
+  if (!checkASN(config, scope, region, desired, draft)) return [];
+  if (!scope.nestedVirtualization) return desired;
+  const served = routers.filter(
+    ({ node, state: is }) => is === 'frozen' || desired.some((one) => one.node === node.name),
+  );
+  const waiting = planRestarts(state, region, served, draft);
+  return desired.filter(({ node }) => !waiting.has(node));
 }
 
 /** Another writer that read the list before our write ends its own within this time. */

@@ -91,12 +91,13 @@ export function inventory({ routers }: Plan, selector: Labels): Condition {
 export function coverage({ uncovered }: Plan, traits: Traits, discovery: Condition): Condition {
   const type = 'ZonesCovered';
   const { isZonal, server } = traits;
-  // Without zones, all nodes have the same endpoints, and the discovery says why there are none.
-  if (!isZonal && (uncovered.length > 0 || discovery.status !== 'True')) {
+  // Without zones, the discovery says why there are no endpoints.
+  if (!isZonal && discovery.status !== 'True') {
     const message = `no address of the ${server} is known`;
     return { type, status: 'Unknown', reason: 'NotDiscovered', message };
   }
-  if (!isZonal) return condition(type, true, 'Covered', `the ${server} serves all zones`);
+  if (!isZonal && uncovered.length === 0)
+    return condition(type, true, 'Covered', `the ${server} serves all zones`);
   if (uncovered.length === 0)
     return condition(type, true, 'Covered', 'every router node has an endpoint in its subnet');
   return condition(type, false, 'ZonesUncovered', list(uncovered.map(uncoveredText), 10));

@@ -44,7 +44,7 @@ export function decideStatus(
   const decision = decisionOf(state, mode, regions, plans, config, previous);
   const held = heldOf(state, plans.values());
   if (decision !== undefined)
-    emit({ ...decision, ...held }, previous, traitsIn(state, regions), output);
+    emit({ ...decision, ...held }, previous, traitsIn(state, regions), plans, output);
   for (const region of regions) output.wakeBy(failureToReport(state, region).nextMs);
   const atMs = stuckAtMs(state);
   if (atMs > state.nowMs) output.wakeBy(atMs);
@@ -124,11 +124,16 @@ function conditionsOf(
   const selector = state.config?.routerNodeSelector ?? {};
   return [
     first,
-    reconciled(state, items, wasReconciled),
+    withWarnings(reconciled(state, items, wasReconciled), plan),
     inventory(plan, selector),
     coverage(plan, region.traits, first),
   ];
 }
+
+const withWarnings = (condition: Condition, { warnings }: Plan): Condition => ({
+  ...condition,
+  message: [condition.message, ...warnings.map(({ note }) => note)].join('; '),
+});
 
 /** Without a discovery the condition is neither true nor false (rule B14). */
 const unknown = ({ type }: Condition, { name }: Traits): Condition => ({
@@ -162,6 +167,7 @@ function emit(
   decision: AwsDecided,
   previous: AwsDecided | undefined,
   traits: Traits,
+  plans: Plans,
   output: OutputDraft,
 ): void {
   const warnings = otherWritersIn(output);
@@ -171,9 +177,15 @@ function emit(
   const problems = conditions.filter(({ status }) => status !== 'True');
   const why = problems.map(({ message }) => message).join('; ');
   const summary = problems.length === 0 ? phase : `${phase}: ${why}`;
-  const kubeEvents = [...kubeEventsOf(decision, previous), ...warnings];
+  const fresh = [...plans.values()]
+    .flatMap((plan) => plan.warnings)
+    .filter(({ note }) => says(decision, note) && !says(previous, note));
+  const kubeEvents = [...kubeEventsOf(decision, previous), ...warnings, ...fresh];
   output.emit({ ...decision, kubeEvents }, released ? allDeleted(traits) : summary);
 }
+
+const says = (decision: AwsDecided | undefined, text: string): boolean =>
+  decision?.conditions.some(({ message }) => message.includes(text)) === true;
 
 /** One for each write that has just ended, and may have undone another's. */
 const otherWritersIn = ({ events }: OutputDraft): readonly KubeEvent[] =>

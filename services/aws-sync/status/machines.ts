@@ -7,7 +7,7 @@ import type { Mode } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
 import { nodeOf, oursIn } from '../plan/delete-peers.ts';
 import type { Item } from '../plan/draft.ts';
-import type { State } from '../state.ts';
+import { placeOf, type State } from '../state.ts';
 
 /** Returns the hooks that are not as decided. */
 export function decideHooks(
@@ -54,7 +54,8 @@ function holds(state: State, region: Region, machine: Machine, output: OutputDra
         change.node === machine.node &&
         change.change === 'create' &&
         result !== 'refused' &&
-        region.peers.listedMs < atMs + state.settings.times.lagMs,
+        ((result === 'open' && state.inFlight.has(placeOf(change))) ||
+          region.peers.listedMs < atMs + state.settings.times.lagMs),
     );
   return (
     !region.isUpToDate ||

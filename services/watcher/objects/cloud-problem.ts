@@ -14,7 +14,8 @@ import { compile } from '../../../core/selector.ts';
 type Rule = readonly [field: string, form: RegExp, expected: string];
 
 const GOOGLE_NAME = /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/;
-const NCC_NAME = /^[a-z]([-\w]{0,59}[a-z0-9])?$/i;
+const HUB =
+  /^(projects\/[-a-z0-9.:]{1,100}\/locations\/global\/hubs\/)?[a-zA-Z]([-\w]{0,59}[a-zA-Z0-9])?$/;
 
 const fields: Readonly<Record<Cloud, readonly Rule[]>> = {
   aws: [['region', /^[a-z]{2,8}(-[a-z]{1,16}){1,3}-\d{1,2}$/, 'a region, such as us-east-1']],
@@ -27,7 +28,7 @@ const fields: Readonly<Record<Cloud, readonly Rule[]>> = {
     ['project', /^[a-z0-9][-a-z0-9.:]{0,98}[a-z0-9]$/, 'the ID of a project'],
     ['region', /^[a-z]{2,20}-[a-z]{2,20}\d{1,2}$/, 'a region, such as europe-west1'],
     ['cloudRouterName', GOOGLE_NAME, 'the name of a Cloud Router'],
-    ['ncc.hubName', NCC_NAME, 'the name of a hub, without its path'],
+    ['ncc.hubName', HUB, 'the name of a hub, or projects/PROJECT/locations/global/hubs/NAME'],
     ['ncc.spokePrefix', /^[a-z][-a-z0-9]{0,59}$/, 'up to 60 lower-case letters, digits and dashes'],
   ],
 };

@@ -55,11 +55,16 @@ function placeOf(spec: unknown): Place | undefined {
     }
     case 'GCP': {
       const router = text('gcp', 'cloudRouterName');
+      const project = text('gcp', 'project');
       const region = gcpKey({
-        project: text('gcp', 'project'),
+        project,
         region: text('gcp', 'region'),
         router,
-        hub: text('gcp', 'ncc', 'hubName'),
+        // Both spellings of a hub in this project are the same place.
+        hub: text('gcp', 'ncc', 'hubName').replace(
+          `projects/${project}/locations/global/hubs/`,
+          '',
+        ),
         spokePrefix: text('gcp', 'ncc', 'spokePrefix'),
       });
       return {

@@ -37,22 +37,25 @@ describe('at a shared Cloud Router, Sluice', function () {
     assertTheirs();
   });
 
-  it('restarts three nodes for nested virtualization one after another', async () => {
-    const { instances } = Object.assign(site.cloud.emulator, { restartMs: MINUTE });
+  it('restarts only a new node for nested virtualization, before it gets peers', async () => {
+    const { instances } = Object.assign(site.cloud.emulator, { restartMs: 10_000 });
     await site.peered(upTo(3));
+    const sessions = site.sessions();
     const place = site.cloud.spec['gcp'] as object;
-    await site.apply({ gcp: { ...place, enableNestedVirtualization: true } });
-    const isDone = (): boolean => {
-      const all = [...instances.values()];
-      assert.ok(all.filter(({ status }) => status === 'RUNNING').length >= 2);
-      assert.ok(site.sessions().length > 0);
-      return all.every((one) =>
-        property(one, 'advancedMachineFeatures', 'enableNestedVirtualization'),
-      );
-    };
-    await site.until('all have restarted', isDone, 15 * MINUTE);
+    await site.configure({ gcp: { ...place, enableNestedVirtualization: true } });
+    await site.says(/nested virtualization is off on worker-1, worker-2, worker-3/);
+    await site.addNode(4);
+    const isNested = (name: string): boolean =>
+      property(instances.get(name), 'advancedMachineFeatures', 'enableNestedVirtualization') ===
+      true;
+    await site.until('it has restarted', () => {
+      assert.ok(isNested('worker-4') || !site.cloud.addresses().includes(addressOf(4)));
+      return isNested('worker-4');
+    });
+    await site.peered(upTo(4), 3 * MINUTE);
+    assert.deepEqual([...instances.keys()].filter(isNested), ['worker-4']);
+    site.assertKept(sessions);
     await site.configure();
-    await site.peered(upTo(3));
   });
 
   it('ends with the peers of two clusters that write at the same moment', async () => {
@@ -64,13 +67,13 @@ describe('at a shared Cloud Router, Sluice', function () {
       await second.configure();
       site.cloud.emulator.writeMs = 4_000;
       const startMs = Date.now();
-      await Promise.all([site.addNode(4), second.addNode(102)]);
+      await Promise.all([site.addNode(5), second.addNode(102)]);
       for (const [one, nodes] of [
-        [site, upTo(4)],
+        [site, upTo(5)],
         [second, [101, 102]],
       ] as const)
         await one.peered(nodes, 5 * MINUTE);
-      await site.until('all peers are there', () => site.cloud.emulator.peers.length === 16);
+      await site.until('all peers are there', () => site.cloud.emulator.peers.length === 18);
       console.log(`      both clusters have their peers after ${Date.now() - startMs} ms`);
       site.cloud.emulator.writeMs = 200;
       await second.api.delete(CONFIG);
@@ -78,8 +81,8 @@ describe('at a shared Cloud Router, Sluice', function () {
     } finally {
       await second.stop();
     }
-    await site.peered(upTo(4));
-    assert.equal(site.cloud.emulator.peers.length, 12);
+    await site.peered(upTo(5));
+    assert.equal(site.cloud.emulator.peers.length, 14);
     assertTheirs();
   });
 

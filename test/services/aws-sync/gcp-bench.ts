@@ -46,6 +46,14 @@ export class GcpBench extends JsonBench {
     return this;
   }
 
+  /** The Kubernetes Events of type Warning with this reason. */
+  warnings(reason: string): string[] {
+    return this.events
+      .flatMap(({ event }) => (event.kind === 'AwsDecided' ? event.kubeEvents : []))
+      .filter((one) => one.type === 'Warning' && one.reason === reason)
+      .map(({ note }) => note);
+  }
+
   get peers(): string[] {
     this.gcp.operations.settle();
     return this.gcp.peers.map(({ name }) => textOf(name)).sort();

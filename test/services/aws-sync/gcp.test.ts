@@ -1,7 +1,6 @@
 /** aws-sync on Google Cloud (`docs/guide/google-cloud.md`). */
 import assert from 'node:assert/strict';
 import { gcpKey } from '../../../core/events/clouds.ts';
-import { property } from '../../../core/json.ts';
 import { PLACE, refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { gone, message } from './cluster.ts';
 import { foreignPeer, GcpBench, ours } from './gcp-bench.ts';
@@ -244,31 +243,6 @@ describe('aws-sync on Google Cloud', () => {
     assert.equal(JSON.stringify(bench.gcp.peers).match(/instances\/fresh/g)?.length, 2);
   });
 
-  it('restarts nodes for nested virtualization one at a time, beside a session', async () => {
-    const bench = new GcpBench(3, true, { nestedVirtualization: true }).inherit(3);
-    const names = ['worker-1', 'worker-2', 'worker-3'];
-    const isUp = (name: string): boolean => bench.gcp.instances.get(name)?.['status'] === 'RUNNING';
-    await bench.run(5 * MINUTE);
-    assert.match(
-      message(bench),
-      /virtualization of worker-1: waiting for a session on another node/,
-    );
-    assert.doesNotMatch(bench.gcp.writes.join(), /instances/);
-    // As in a real cluster, the sessions of a node that restarts are still reported as up.
-    for (const node of names) {
-      const session = { name: node, uid: node, node, peer: '10.0.0.5', vrf: '', bfdStatus: '' };
-      bench.observe({ kind: 'SessionObserved', session: { ...session, bgpStatus: 'Established' } });
-    }
-    await bench.until('Ready', 12 * MINUTE, () => {
-      assert.ok(names.filter(isUp).length >= 2);
-      const nested = (json: unknown) =>
-        property(json, 'advancedMachineFeatures', 'enableNestedVirtualization');
-      return [...bench.gcp.instances.values()].every(nested);
-    });
-    assert.equal(bench.gcp.writes.filter((one) => one.includes('instances')).length, 3);
-    assert.deepEqual(bench.peers, ours(1, 2, 3));
-  });
-
   for (const method of ['GET', 'PUT'])
     it(`serves the others while one instance answers ${method} with 503`, async () => {
       const bench = new GcpBench();
@@ -323,6 +297,7 @@ describe('aws-sync on Google Cloud', () => {
   for (const [name, [cause, remedy]] of Object.entries(troubles))
     it(`names ${name}`, async () => {
       const bench = new GcpBench(1, true);
+      bench.gcp.spokes.createMs = 20_000;
       cause(bench);
       await bench.until('Degraded', 2 * MINUTE, () => bench.phase === 'Degraded');
       assert.match(message(bench), remedy);

@@ -1,6 +1,7 @@
 /** What the watcher makes of a BGPCloudConfiguration, and what aws-sync then does. */
 import assert from 'node:assert/strict';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
+import { gcpPlaceOf } from '../../../core/events/clouds.ts';
 import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS } from '../../../core/kinds.ts';
 import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
 import {
@@ -50,6 +51,16 @@ describe('a BGPCloudConfiguration', () => {
       [second.aws?.region, second.aws?.nestedVirtualization, second.problem],
       ['gcp:shop:europe-west1:routes:hub:prod', true, undefined],
     );
+  });
+
+  it('takes the path of a hub, which is the same place as its name', () => {
+    const withHub = (hubName: string): BgpConfig =>
+      projected({ platform: 'GCP', gcp: { ...gcp, ncc: { ...ncc, hubName } } });
+    assert.deepEqual(withHub('projects/shop/locations/global/hubs/hub'), withHub('hub'));
+    const hub = 'projects/network/locations/global/hubs/hub';
+    const { problem, aws } = withHub(hub);
+    assert.deepEqual([problem, gcpPlaceOf(aws?.region ?? '').hub], [undefined, hub]);
+    assert.match(withHub('projects/shop/hubs/hub').problem ?? '', /^spec\.gcp\.ncc\.hubName/);
   });
 
   it('has its peer groups and the annotations of Sluice', () => {
