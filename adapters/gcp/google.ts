@@ -17,6 +17,8 @@ const MOST_FAILED_POLLS = 3;
 /** An operation is polled each second at first, and then less often. */
 const QUICK_POLLS = 15;
 const SLOW_POLL_MS = 5_000;
+/** An operation of the Network Connectivity Center has this number instead of HTTP status 403. */
+const PERMISSION_DENIED = 7;
 
 export const pathOf = (...parts: readonly string[]): string =>
   parts.map(encodeURIComponent).join('/');
@@ -97,7 +99,8 @@ function missedPoll(error: unknown, inRow: number): undefined {
 
 /** The result of an operation that has ended is known, and what it misses may be another thing. */
 function errorIn(body: JsonObject, action: string): CallFailed {
-  const status = Number(property(body, 'httpErrorStatusCode') ?? 400);
+  const isDenied = property(body, 'error', 'code') === PERMISSION_DENIED;
+  const status = Number(property(body, 'httpErrorStatusCode') ?? (isDenied ? 403 : 400));
   const failure = failureOf({ status, body }, action);
   const isVague = failure.failureClass === 'server' || failure.failureClass === 'gone';
   return new CallFailed(isVague ? { ...failure, failureClass: 'refused' } : failure);

@@ -264,7 +264,7 @@ spec:
                       properties:
                         hubName:
                           type: string
-                          description: Name of the hub.
+                          description: Name of the hub, or its full path.
                           minLength: 1
                           maxLength: 253
                         spokePrefix:
@@ -280,8 +280,9 @@ spec:
                     enableNestedVirtualization:
                       type: boolean
                       description: >-
-                        Turns nested virtualization on for the router nodes, which
-                        restarts them one at a time.
+                        Turns nested virtualization on for router nodes that are new or
+                        cordoned and have no peers yet. That restarts them one at a time,
+                        without a drain.
                       default: true
             status:
               type: object

@@ -120,6 +120,6 @@ describe('an operation of Google Cloud', () => {
       return refusal(503, 'backendError');
     };
     await bench.until('Degraded', 3 * MINUTE, () => bench.phase === 'Degraded');
-    assert.match(message(bench), /compute\.networks\.get/);
+    assert.match(message(bench), /compute\.networks\.get is not allowed/);
   });
 });

@@ -10,6 +10,7 @@ import { MINUTE } from './json-bench.ts';
 
 async function onGoogle(method: string, part: string, reply: Reply): Promise<GcpBench> {
   const bench = new GcpBench();
+  bench.gcp.spokes.createMs = 10_000;
   bench.gcp.fault = (request) =>
     request.method === method && request.url.includes(part) ? reply : undefined;
   await bench.run(2 * MINUTE);
