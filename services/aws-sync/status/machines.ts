@@ -47,6 +47,10 @@ function holds(state: State, region: Region, machine: Machine, output: OutputDra
   if (hookMs === 0 || untilMs <= state.nowMs) return false;
   output.wakeBy(untilMs);
   const addresses = state.nodes.get(machine.node)?.internalIPs ?? [];
+  // A peer whose call has just ended is known once its outcome is on the log.
+  const hasEnded = output.events.some(
+    ({ event }) => event.kind === 'PeerChanged' && event.node === machine.node,
+  );
   const mayBeMade = state.peerChanges
     .values()
     .some(
@@ -54,7 +58,8 @@ function holds(state: State, region: Region, machine: Machine, output: OutputDra
         change.node === machine.node &&
         change.change === 'create' &&
         result !== 'refused' &&
-        ((result === 'open' && state.inFlight.has(placeOf(change))) ||
+        (hasEnded ||
+          state.inFlight.has(placeOf(change)) ||
           region.peers.listedMs < atMs + state.settings.times.lagMs),
     );
   return (

@@ -51,6 +51,18 @@ describe('the hook of a Machine', () => {
     assert.deepEqual([bench.peers, bench.spokes], [ours(2, 3), ['prod-0: worker-2 worker-3']]);
   });
 
+  it('stays while its node joins a spoke, until it has left again', async () => {
+    const bench = new GcpBench(1, true);
+    bench.observe(bench.node(2, true));
+    see(bench, true);
+    await bench.run(20_000);
+    see(bench, true, bench.clock.nowMs());
+    const isReleased = (): boolean =>
+      bench.events.some(({ event }) => event.kind === 'MachineDecided' && !event.hook);
+    await bench.until('it is released', 10 * MINUTE, isReleased);
+    assert.doesNotMatch(bench.spokes.join(), /worker-1/);
+  });
+
   it('stays on Google Cloud while the cloud fails, unless the peers are orphaned', async () => {
     const bench = await onGoogle();
     bench.gcp.fault = () => refusal(503, 'backendError');
