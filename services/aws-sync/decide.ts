@@ -1,5 +1,5 @@
 /** Decides on AWS: reads regions, plans changes, reports the status of the CUDNBgpConfig. */
-import type { AwsDecision, InterfaceChange } from '../../core/events/aws.ts';
+import type { AwsDecision } from '../../core/events/aws.ts';
 import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
 import type { Region } from './discovery/region.ts';
@@ -105,10 +105,7 @@ function startActions(
   if (plan === undefined || !region.isUpToDate || region.isDiscovering || isWaiting) return;
   if (isHeld(state)) return;
   for (const step of plan.steps) {
-    const isTaken =
-      step.kind === 'peer'
-        ? takesPeer(state, region, step.change.endpoint, output)
-        : takesCheck(step.change, output);
+    const isTaken = step.kind !== 'peer' || takesPeer(state, region, step.change.endpoint, output);
     if (isTaken && state.inFlight.size < MAX_CHANGES) startChange(state, step, output);
   }
 }
@@ -117,10 +114,6 @@ function startActions(
 const isSlow = (state: State, { membership }: Region, place: string): boolean =>
   state.interfaceChanges.get(place)?.change.restarts === true ||
   (membership !== undefined && place.startsWith(`${membership.id}:`));
-
-/** The plan knows how a restart has ended once its outcome is on the log. */
-const takesCheck = ({ restarts }: InterfaceChange, { events }: OutputDraft): boolean =>
-  !restarts || !events.some(({ event }) => event.kind === 'InterfaceChanged');
 
 /** Whether the cloud accepts another change of a peer now. Only places of peers have a colon. */
 function takesPeer(state: State, region: Region, endpoint: string, output: OutputDraft): boolean {

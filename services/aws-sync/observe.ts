@@ -43,7 +43,7 @@ function observeChange(state: State, { action, answer, nowMs }: Applied): void {
   if (failure !== undefined && credentialFailures.has(failure.failureClass))
     state.region(action.change.region).discoveredMs = 0;
   if (action.kind === 'ApplyInterface') {
-    state.inFlight.delete(action.change.node);
+    endFlight(state, state.interfaceChanges, action.change.node);
     const result = resultOf(
       failure,
       'check',
@@ -54,7 +54,7 @@ function observeChange(state: State, { action, answer, nowMs }: Applied): void {
     state.outcomes.push({ event, causes: [], summary: interfaceChangeSummary(event) });
     return;
   }
-  state.inFlight.delete(placeOf(action.change));
+  endFlight(state, state.peerChanges, placeOf(action.change));
   const { change } = action.change;
   const peer = 'value' in answer ? answer.value : null;
   const isGone = peer?.state === 'deleted' && change === 'delete';
@@ -71,6 +71,17 @@ function observeChange(state: State, { action, answer, nowMs }: Applied): void {
     ...(otherWriters && { otherWriters }),
   };
   state.outcomes.push({ event, causes: [], summary: peerChangeSummary(event) });
+}
+
+/** Until the outcome is on the log, no list from the time of the call may stand in for it. */
+function endFlight<Change>(
+  state: State,
+  records: Map<string, ChangeRecord<Change>>,
+  place: string,
+): void {
+  state.inFlight.delete(place);
+  const record = records.get(place);
+  if (record?.result === 'open') records.set(place, { ...record, atMs: state.nowMs });
 }
 
 /** A created peer has an ID now, and is ours even before its tags are listed. */

@@ -112,7 +112,7 @@ export function recordedPeers(state: State): readonly RecordedPeer[] {
     if (change.change !== 'create' || places.has(place)) continue;
     const listedMs = state.regions.get(region)?.peers.listedMs ?? 0;
     const isOpen = result === 'open' || result === 'unknown' || result === 'done';
-    if (isOpen && listedMs < atMs + state.settings.times.lagMs)
+    if (isOpen && (state.inFlight.has(place) || listedMs < atMs + state.settings.times.lagMs))
       all.push({ region, server, endpoint, id, address });
   }
   return all.sort((a, b) => compare(a.endpoint, b.endpoint) || compare(a.address, b.address));

@@ -47,10 +47,6 @@ function holds(state: State, region: Region, machine: Machine, output: OutputDra
   if (hookMs === 0 || untilMs <= state.nowMs) return false;
   output.wakeBy(untilMs);
   const addresses = state.nodes.get(machine.node)?.internalIPs ?? [];
-  // A peer whose call has just ended is known once its outcome is on the log.
-  const hasEnded = output.events.some(
-    ({ event }) => event.kind === 'PeerChanged' && event.node === machine.node,
-  );
   const mayBeMade = state.peerChanges
     .values()
     .some(
@@ -58,8 +54,7 @@ function holds(state: State, region: Region, machine: Machine, output: OutputDra
         change.node === machine.node &&
         change.change === 'create' &&
         result !== 'refused' &&
-        (hasEnded ||
-          state.inFlight.has(placeOf(change)) ||
+        (state.inFlight.has(placeOf(change)) ||
           region.peers.listedMs < atMs + state.settings.times.lagMs),
     );
   return (

@@ -110,6 +110,20 @@ describe('an operation of Google Cloud', () => {
     assert.deepEqual([bench.spokes, bench.peers], [['prod-0: worker-1'], ours(1)]);
   });
 
+  for (const [name, end] of Object.entries({
+    deleted: { deleting: true },
+    edited: { aws: undefined },
+  }))
+    it(`on a spoke is awaited and undone, if the config is ${name} meanwhile`, async () => {
+      const bench = new GcpBench(1, true);
+      await bench.run(50_000);
+      bench.edit(end);
+      const isReleased = (): boolean =>
+        bench.events.some(({ event }) => event.kind === 'AwsDecided' && event.released);
+      await bench.until('released', 10 * MINUTE, isReleased);
+      assert.deepEqual(bench.spokes, []);
+    });
+
   it('keeps its error if one poll fails', async () => {
     const bench = new GcpBench(1, true);
     const { gcp } = bench;
