@@ -23,6 +23,7 @@ import {
   configOwner,
   type DesiredObject,
   decidedOn,
+  FRR_PREFIX,
   frrLabels,
   isAsDesired,
   notOursText,
@@ -42,7 +43,7 @@ import {
   type Step,
   successorOf,
 } from './rollout.ts';
-import { type Group, isTakenOver, type Named, namesOf } from './zones.ts';
+import { type Group, isTakenOver, type Named, namesOf, nodesOf, sameNodes } from './zones.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 const object = 'FRRConfiguration';
@@ -164,9 +165,32 @@ function zoneObjectsOf(
     const name = names.get(group) ?? '';
     const spec = specs.get(name) ?? '';
     const takenOver = isTakenOver(group, { name, spec }) ? spec : '';
-    return zoneObjectOf(state, group, name, frrSpecOf(config, group, takenOver), old);
+    const one = zoneObjectOf(state, group, name, frrSpecOf(config, group, takenOver), old);
+    return config.aws === undefined ? one : afterOthers(state, one, old);
   });
   return all.toSorted(byName);
+}
+
+/** A node that gets other settings leaves its former object, and that one's copy, first. */
+function afterOthers(state: State, one: ZoneObject, old: readonly Named[]): ZoneObject {
+  if (['applied', 'blocked', 'foreign'].includes(one.state)) return one;
+  const nodes = new Set(nodesOf(state, one.group));
+  const copies = [...state.copies.all()].filter(({ node }) => nodes.has(node));
+  const other = ownFrrConfigurations(state).find(
+    (own) =>
+      own.name !== one.name &&
+      areIncompatible(own.spec, one.spec) &&
+      (sharesNode(state, own, one.group) || copies.some(({ source }) => source === own.name)),
+  );
+  const orphan = copies.find(
+    ({ source }) =>
+      source !== one.name && source.startsWith(FRR_PREFIX) && !state.object(object, source),
+  );
+  const former = other?.name ?? orphan?.source;
+  if (former === undefined) return one;
+  const text = `${one.name} gets its nodes once they have left ${former}`;
+  const isOld = old.some(({ name }) => name === former);
+  return { ...one, state: 'blocked', text, ...(isOld && { blocker: former }) };
 }
 
 function zoneObjectOf(
@@ -181,7 +205,9 @@ function zoneObjectOf(
   if (foreign !== undefined) return { ...zone, state: 'foreign', text: notOursText(object, name) };
   if (ours !== undefined) {
     if (areIncompatible(ours.spec, spec)) return { ...zone, state: 'incompatible' };
-    const isApplied = isAsDesired({ labels: frrLabels, removedLabels: [], spec }, ours);
+    // The server may add fields, but one more term in the selector selects other nodes.
+    const isApplied =
+      isAsDesired({ labels: frrLabels, removedLabels: [], spec }, ours) && sameNodes(group, ours);
     if (isApplied) return { ...zone, state: 'applied' };
     return { ...zone, state: closesSessions(state, ours.spec, group) ? 'closing' : 'pending' };
   }

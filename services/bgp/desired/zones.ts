@@ -4,7 +4,7 @@ import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
 import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
-import { canonicalJson, listOf, parseJson, property, textOf } from '../../../core/json.ts';
+import { canonicalJson, listOf, parseJson, property, same, textOf } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
 import type { State } from '../state.ts';
 import { FRR_PREFIX } from './object.ts';
@@ -39,7 +39,11 @@ export interface Group {
 export function groupsOf(state: State, config: BgpConfig): readonly Group[] | undefined {
   if (config.aws === undefined) return explicitGroups(config);
   if (state.neighbors?.uid !== config.uid) return undefined;
-  return state.neighbors.groups.map((group) => cloudGroup(config, group));
+  const { groups } = state.neighbors;
+  // While its nodes change their settings one by one, a zone has several groups, and one title.
+  const titleFor = ({ neighbors, key }: NeighborGroup): string =>
+    groups.find((one) => neighbors.length > 0 && same(one.neighbors, neighbors))?.key ?? key;
+  return groups.map((group) => ({ ...cloudGroup(config, group), title: titleFor(group) }));
 }
 
 /** The selector of a zone extends `routerNodeSelector`, and wins where both have a key. */
@@ -174,7 +178,11 @@ export function namesOf(
 ): ReadonlyMap<Group, string> {
   const names = new Map<Group, string>();
   const free = new Map(ours.map((object) => [object.name, object]));
-  for (const fits of [sameNodes, sameName, sameZone, sameNeighbors])
+  const unlessSuperseded =
+    (fits: Fits): Fits =>
+    (group, object) =>
+      fits(group, object) && !isSuperseded(group, object, [...free.values()]);
+  for (const fits of [sameNodes, sameName, ...[sameZone, sameNeighbors].map(unlessSuperseded)])
     for (const group of groups) {
       if (names.has(group)) continue;
       const found = [...free.values()].find((object) => fits(group, object));
@@ -194,7 +202,7 @@ export function namesOf(
 
 type Fits = (group: Group, object: Named) => boolean;
 
-const sameNodes: Fits = (group, { spec }) =>
+export const sameNodes: Fits = (group, { spec }) =>
   selectorText(property(parseJson(spec), 'nodeSelector')) === selectorText(nodeSelectorOf(group));
 
 /** A server may leave out empty fields. */
@@ -213,8 +221,27 @@ const sameZone: Fits = (group, { name, spec }) => {
   return group.zone !== '' && property(labels, ZONE) === group.zone;
 };
 
-const sameNeighbors: Fits = (group, { name, spec }) => {
-  if (!isTakenOver(group, { name, spec })) return false;
+const sameNeighbors: Fits = (group, object) =>
+  isTakenOver(group, object) && hasNeighbors(group, object);
+
+/**
+ * Its nodes have moved to an object of ours. It must not get them back: it keeps the timers that it
+ * was taken over with, so all their sessions would restart together.
+ */
+const isSuperseded = (group: Group, object: Named, free: readonly Named[]): boolean =>
+  !hasSettings(group, object) &&
+  free.some(
+    (one) => !isTakenOver(group, one) && hasNeighbors(group, one) && hasSettings(group, one),
+  );
+
+const hasSettings: Fits = ({ localASN, livenessDetection, traits }, { spec }) => {
+  const bgp = property(parseJson(spec), 'bgp');
+  const hasBfd = listOf(property(bgp, 'bfdProfiles')).length > 0;
+  const isSameLiveness = traits?.hasBfd === false || hasBfd === (livenessDetection === 'bfd');
+  return isSameLiveness && property(listOf(property(bgp, 'routers'))[0], 'asn') === localASN;
+};
+
+const hasNeighbors: Fits = (group, { spec }) => {
   const [router] = listOf(property(parseJson(spec), 'bgp', 'routers'));
   const addresses = listOf(property(router, 'neighbors')).map((one) =>
     textOf(property(one, 'address')),
