@@ -113,6 +113,8 @@ export interface CloudInstance {
   readonly address: string;
   /** on, off (it forwards), or '' = the answer did not say. */
   readonly sourceDestCheck: string;
+  /** A write of its interface has been accepted, and has not ended. */
+  readonly isChanging?: true;
   /** Absent where Sluice does not manage it. */
   readonly nestedVirtualization?: boolean;
   /** Why this one instance could not be read. */

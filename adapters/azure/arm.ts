@@ -1,16 +1,25 @@
 /** The conventions of Azure Resource Manager: versions, pages, and what "not found" looks like. */
+import type { Failure } from '../../core/cloud-port.ts';
 import { type JsonObject, textOf } from '../../core/json.ts';
 import { CallFailed } from '../cloud/call-failed.ts';
 import { failed, type JsonApi, type JsonReply } from '../cloud/json-client.ts';
+import { failureOf } from './failure.ts';
 
 const VERSION = 'api-version=2024-05-01';
+
+export const READ_OPERATION = 'Microsoft.Network/locations/operations/read';
+
+export const operationOf = ({ headers }: JsonReply): string =>
+  textOf(headers['azure-asyncoperation']);
 
 /** The calls of one operation. Each throws CallFailed. */
 export class Arm {
   readonly #api: JsonApi;
   readonly #endpoint: string;
+  readonly sleep: (ms: number) => Promise<void>;
 
-  constructor(api: JsonApi, endpoint: string) {
+  constructor(api: JsonApi, endpoint: string, sleep: Arm['sleep']) {
+    this.sleep = sleep;
     this.#api = api;
     this.#endpoint = endpoint;
   }
@@ -45,11 +54,15 @@ export class Arm {
     return this.#api.call({ action, method: 'DELETE', url: this.#urlOf(path) });
   }
 
-  /** Undefined if it cannot be read. */
-  async operation(url: string): Promise<JsonObject | undefined> {
-    const action = 'Microsoft.Network/locations/operations/read';
+  /**
+   * Why an accepted write has failed; undefined = not known. Its operation is outside the resource,
+   * so Sluice may lack the right to read it.
+   */
+  async failureAt(url: string, write: string): Promise<Failure | undefined> {
+    if (url === '') return undefined;
     try {
-      return url === '' ? undefined : (await this.#api.call({ action, method: 'GET', url })).body;
+      const { body } = await this.#api.call({ action: READ_OPERATION, method: 'GET', url });
+      return body['error'] ? failureOf({ status: 400, body }, write) : undefined;
     } catch (error) {
       if (error instanceof CallFailed) return undefined;
       throw error;

@@ -34,7 +34,9 @@ export function openAzureCloud({ env, login: given, ...options }: AzureOptions):
     const server = servers.get(key) ?? new RouteServer(key);
     servers.set(key, server);
     return client.operate(signal, async (api) => {
-      if (endpoint?.startsWith('https://') === true) return work(new Arm(api, endpoint), server);
+      const sleep = (ms: number): Promise<void> => options.clock.sleep(ms, signal);
+      if (endpoint?.startsWith('https://') === true)
+        return work(new Arm(api, endpoint, sleep), server);
       const message = 'AZURE_RESOURCE_MANAGER_ENDPOINT is not an HTTPS URL';
       throw failed('configuration', 'login', 'InvalidEnvironment', message);
     });

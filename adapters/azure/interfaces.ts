@@ -2,9 +2,17 @@
 import type { CloudChange, CloudInstance, CloudSnapshot } from '../../core/cloud-port.ts';
 import { isObject, listOf, property, textOf } from '../../core/json.ts';
 import { CallFailed } from '../cloud/call-failed.ts';
-import { type Arm, isGone } from './arm.ts';
+import { failed } from '../cloud/json-client.ts';
+import { type Arm, isGone, operationOf, READ_OPERATION } from './arm.ts';
 
 const INTERFACES = 'Microsoft.Network/networkInterfaces';
+const WRITE = `${INTERFACES}/write`;
+
+/** The pauses between readings after a write. Discoveries follow one that takes longer. */
+const pausesMs = [1, 2, 3, 4, 5, 5, 5, 5, 10, 10, 10].map((seconds) => seconds * 1_000);
+
+const stateOf = (nic: unknown): string => textOf(property(nic, 'properties', 'provisioningState'));
+const hasFailed = (nic: unknown): boolean => ['Failed', 'Canceled'].includes(stateOf(nic));
 
 /** An interface names its machine, so no permission on machines is needed. */
 export async function readInstances(
@@ -39,8 +47,8 @@ function instanceOf(id: string, nic: unknown): CloudInstance {
   const properties = property(nic, 'properties');
   const configuration = primaryOf(listOf(property(properties, 'ipConfigurations')));
   const forwards = property(properties, 'enableIPForwarding');
-  // After a write that failed, the field has the new value although the network does not.
-  const hasFailed = property(properties, 'provisioningState') === 'Failed';
+  // The field has the new value as soon as a write is accepted, and keeps it if the write fails.
+  const isKnown = typeof forwards === 'boolean' && stateOf(nic) === 'Succeeded';
   return {
     id,
     state: 'running',
@@ -48,7 +56,8 @@ function instanceOf(id: string, nic: unknown): CloudInstance {
     subnet: '',
     interface: textOf(property(nic, 'id')),
     address: textOf(property(configuration, 'properties', 'privateIPAddress')),
-    sourceDestCheck: typeof forwards !== 'boolean' || hasFailed ? '' : forwards ? 'off' : 'on',
+    sourceDestCheck: isKnown ? (forwards ? 'off' : 'on') : '',
+    ...(stateOf(nic) === 'Updating' && { isChanging: true }),
   };
 }
 
@@ -62,6 +71,26 @@ export async function setForwarding(
   if (!isObject(properties) || listOf(properties['ipConfigurations']).length === 0)
     throw arm.unreadable(`${INTERFACES}/read`);
   const changed = { ...properties, enableIPForwarding: sourceDestCheck === 'off' };
-  await arm.put(`${INTERFACES}/write`, id, { ...nic, properties: changed }, textOf(etag));
-  return null;
+  const reply = await arm.put(WRITE, id, { ...nic, properties: changed }, textOf(etag));
+  if (!hasFailed(await whenEnded(arm, id, reply.body))) return null;
+  const failure = await arm.failureAt(operationOf(reply), WRITE);
+  const unnamed = `Azure accepted the write, which then failed; ${READ_OPERATION} shows why`;
+  throw failed('refused', WRITE, failure?.code ?? 'Failed', failure?.message ?? unnamed);
+}
+
+/** The interface after its write. Reading it needs no further permission, unlike the operation. */
+async function whenEnded(arm: Arm, id: string, accepted: unknown): Promise<unknown> {
+  const hasEnded = (nic: unknown): boolean => stateOf(nic) === 'Succeeded' || hasFailed(nic);
+  if (hasEnded(accepted)) return accepted;
+  for (const ms of pausesMs) {
+    await arm.sleep(ms);
+    const nic = await arm.get(`${INTERFACES}/read`, id).catch((error: unknown) => {
+      // The write was accepted, so a reading that fails is no refusal of it.
+      throw error instanceof CallFailed
+        ? new CallFailed({ ...error.failure, failureClass: 'network' })
+        : error;
+    });
+    if (hasEnded(nic)) return nic;
+  }
+  throw failed('server', WRITE, 'NotDone', 'Azure accepted the write, but has not finished it');
 }

@@ -4,8 +4,7 @@ import type { CloudChange, CloudPeer, CloudSnapshot } from '../../core/cloud-por
 import { azurePlaceOf, endpointID, infrastructureNameOf } from '../../core/events/clouds.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { failed } from '../cloud/json-client.ts';
-import type { Arm } from './arm.ts';
-import { failureOf } from './failure.ts';
+import { type Arm, operationOf } from './arm.ts';
 
 const HUBS = 'Microsoft.Network/virtualHubs';
 const CONNECTIONS = `${HUBS}/bgpConnections`;
@@ -39,12 +38,19 @@ function isOurs(name: string, owner: string): boolean {
 
 type Of<Kind> = Extract<CloudChange, { kind: Kind }>;
 
+interface Cause {
+  /** Why the last write that has ended failed; '' = not known, or none has. */
+  readonly text: string;
+  /** The operation of a later write, or ''. */
+  readonly url: string;
+}
+
 export class RouteServer {
   readonly #name: string;
   readonly #path: string;
   readonly #endpoint: string;
-  /** By connection: why its last write failed, or where to ask. A restart loses only the text. */
-  readonly #causes = new Map<string, { readonly text: string } | { readonly url: string }>();
+  /** By connection, until a write succeeds. A restart loses only the text. */
+  readonly #causes = new Map<string, Cause>();
 
   constructor(key: string) {
     const { subscription, resourceGroup, routeServer } = azurePlaceOf(key);
@@ -88,32 +94,36 @@ export class RouteServer {
     const all = await arm.list(`${CONNECTIONS}/read`, `${this.#path}/bgpConnections`);
     const peers: CloudPeer[] = [];
     for (const peer of all.map((one) => this.#peerOf(arm, one, owner)))
-      peers.push(
-        peer.state === 'failed' ? { ...peer, because: await this.#cause(arm, peer.id) } : peer,
-      );
+      peers.push({ ...peer, because: await this.#cause(arm, peer) });
     for (const id of this.#causes.keys())
-      if (!peers.some((peer) => peer.id === id)) this.#causes.delete(id);
+      if (!peers.some((peer) => peer.id === id && peer.state !== 'available'))
+        this.#causes.delete(id);
     return peers;
   }
 
-  /** It reads first, because a write that is refused leaves a dead connection behind. */
+  /**
+   * It reads first, because a write that is refused leaves a dead connection behind. One of ours
+   * that has failed is written again in place: it may still have its sessions.
+   */
   async create(arm: Arm, { address, asn, owner }: Of<'create'>): Promise<CloudPeer> {
     const action = `${CONNECTIONS}/write`;
     const peers = await this.#whenIdle(arm, action, owner);
     const known = peers.find((peer) => peer.address === address);
-    if (known !== undefined) {
+    const isRepair = known?.owner === owner && known.state === 'failed' && known.asn === asn;
+    if (known !== undefined && !isRepair) {
       const failureClass = known.owner === owner ? 'exists' : 'foreign';
       throw failed(failureClass, action, 'AddressTaken', `${known.id} has this address`);
     }
-    const name = `${prefixOf(owner)}${address.replaceAll('.', '-')}`;
+    const name = known?.id ?? `${prefixOf(owner)}${address.replaceAll('.', '-')}`;
     const body = { properties: { peerIp: address, peerAsn: asn } };
     const reply = await arm
       .put(action, `${this.#path}/bgpConnections/${name}`, body)
       .catch((error: unknown) => {
-        this.#causes.set(name, { text: (error as Error).message });
+        this.#causes.set(name, { text: (error as Error).message, url: '' });
         throw error;
       });
-    this.#causes.set(name, { url: textOf(reply.headers['azure-asyncoperation']) });
+    const text = isRepair ? known.because || 'its cause is not known' : '';
+    this.#causes.set(name, { text, url: operationOf(reply) });
     return this.#peerOf(arm, reply.body, owner);
   }
 
@@ -160,13 +170,13 @@ export class RouteServer {
     };
   }
 
-  /** The operation is outside the Route Server, so Sluice may lack the right to read it. */
-  async #cause(arm: Arm, id: string): Promise<string> {
-    const cause = this.#causes.get(id);
-    if (cause === undefined || 'text' in cause) return cause?.text ?? '';
-    const body = await arm.operation(cause.url);
-    const text = body?.['error'] ? failureOf({ status: 400, body }, '').message : '';
-    this.#causes.set(id, { text });
-    return text;
+  /** While a connection is written again, it keeps the cause of the failure before. */
+  async #cause(arm: Arm, { id, state }: CloudPeer): Promise<string> {
+    const { text = '', url = '' } = this.#causes.get(id) ?? {};
+    if (state !== 'failed') return state === 'pending' ? text : '';
+    if (url === '') return text;
+    const { message = '' } = (await arm.failureAt(url, `${CONNECTIONS}/write`)) ?? {};
+    this.#causes.set(id, { text: message, url: '' });
+    return message;
   }
 }

@@ -145,27 +145,28 @@ const isOpen = (state: State, session: SessionState): boolean =>
     ? session.state === 'established'
     : session.state !== 'no-node';
 
-/** Zones change one after the other, so only a cloud with several zones keeps a session. */
+/** In a cloud the nodes change one after the other, so a second one keeps a session (rule A3). */
 function resetOf(before: State, after: State): Reset | undefined {
   const [old, now] = [before.config, after.config];
   if (old === undefined || now === undefined || configSpecProblem(now) !== undefined)
     return undefined;
-  const zones = (zonesOf(before) ?? [])
-    .map(({ sessions }) => sessions.filter((one) => isOpen(before, one)))
-    .filter(({ length }) => length > 0);
-  if (zones.length === 0) return undefined;
+  const open = (zonesOf(before) ?? []).flatMap(({ sessions }) =>
+    sessions.filter((one) => isOpen(before, one)),
+  );
+  if (open.length === 0) return undefined;
   const cloud = now.aws && traitsOf(now.aws.region);
-  if (old.localASN === now.localASN) {
-    const neighbors = new Set(zones.flat().map(({ address }) => address));
-    if (!cloud?.hasBfd || old.livenessDetection === now.livenessDetection) return undefined;
-    const because = `a new livenessDetection replaces all peers and sessions in ${cloud.name}`;
-    return { because, isCutOff: neighbors.size === 1 };
-  }
-  const ends = `the new localASN ${now.localASN} ends all BGP sessions`;
+  const isNewAsn = old.localASN !== now.localASN;
+  if (!isNewAsn && (!cloud?.hasBfd || old.livenessDetection === now.livenessDetection))
+    return undefined;
+  const what = isNewAsn ? `the new localASN ${now.localASN}` : 'a new livenessDetection';
+  const ends = `${what} ends all BGP sessions`;
   if (cloud === undefined)
     return { because: `${ends}, until their neighbors expect it`, isCutOff: true };
-  if (zones.length > 1) return { because: `${ends}, one zone at a time`, isCutOff: false };
-  return { because: `${ends}, until their peers in ${cloud.name} are replaced`, isCutOff: true };
+  const staying = new Set(nodesOf(after, { matchLabels: now.routerNodeSelector, hosts: [] }));
+  if (new Set(open.map(({ node }) => node)).intersection(staying).size > 1)
+    return { because: `${ends}, one node at a time`, isCutOff: false };
+  const until = `until their peers in ${cloud.name} are replaced`;
+  return { because: `${ends}, ${until}: no second node has a session`, isCutOff: true };
 }
 
 /** Undefined while the neighbors are unknown or the spec is invalid: then bgp changes nothing. */

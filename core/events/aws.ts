@@ -5,7 +5,10 @@ import type { KubeEvent } from './kube-event.ts';
 
 /** Nodes with the same neighbors: a zone, or one subnet of a zone that has several. */
 export interface NeighborGroup {
-  /** The zone, or `zone/subnet` where the zone has endpoints in several subnets. Stable. */
+  /**
+   * The zone, or `zone/subnet` where the zone has endpoints in several subnets. Stable. Nodes that
+   * have other settings than the rest for now follow in a group such as `zone-as65002`.
+   */
   readonly key: string;
   /** '' = the cloud has no zones for BGP: the group has all router nodes. */
   readonly zone: string;

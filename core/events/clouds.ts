@@ -25,7 +25,9 @@ export interface Traits {
   readonly listsDeleted: boolean;
   /** How long after it was accepted a write may still fail, beyond the usual. */
   readonly writeMs: number;
-  /** A node gets a new peer only when it forwards. */
+  /** A peer that has failed may still work, and another write repairs it in place. */
+  readonly repairsInPlace: boolean;
+  /** A new peer needs proof that its node forwards. Elsewhere it needs no proof of the opposite. */
   readonly forwardsFirst: boolean;
   /** How long a Machine that is deleted waits for its peers at most; 0 = it gets no hook. */
   readonly hookMs: number;
@@ -50,6 +52,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasRaces: false,
     listsDeleted: true,
     writeMs: 0,
+    repairsInPlace: false,
     forwardsFirst: false,
     hookMs: 0,
     hasBfd: true,
@@ -71,6 +74,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasRaces: false,
     listsDeleted: false,
     writeMs: 240_000,
+    repairsInPlace: true,
     forwardsFirst: true,
     hookMs: 600_000,
     hasBfd: false,
@@ -90,6 +94,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     hasRaces: true,
     listsDeleted: false,
     writeMs: 0,
+    repairsInPlace: false,
     forwardsFirst: true,
     hookMs: Infinity,
     hasBfd: false,

@@ -38,7 +38,7 @@ export function apply(state: State, stored: StoredEvent): void {
       state.nodesKnown = true;
       break;
     default:
-      if (!isBgp(event) || !applyBgp(state, event)) return;
+      if (!isBgp(event) || !applyBgp(state, event, stored.atMs)) return;
   }
   state.dirty = true;
   state.revision++;
@@ -66,7 +66,7 @@ const kinds: ReadonlySet<string> = new Set<BgpFact['kind']>([
 const isBgp = (event: Event): event is BgpFact => kinds.has(event.kind);
 
 /** Returns whether the event matters to aws-sync. */
-function applyBgp(state: State, event: BgpFact): boolean {
+function applyBgp(state: State, event: BgpFact, atMs: number): boolean {
   switch (event.kind) {
     case 'BgpConfigObserved':
       if (event.config.name !== CONFIG) return false;
@@ -92,8 +92,10 @@ function applyBgp(state: State, event: BgpFact): boolean {
       return event.object === 'FRRConfiguration' && state.frrConfigurations.delete(event.name);
     case 'SessionObserved':
       state.sessions.set(event.session.name, event.session);
+      state.sessionsMs.set(event.session.name, atMs);
       return true;
     case 'SessionDeleted':
+      state.sessionsMs.delete(event.name);
       return state.sessions.delete(event.name);
     case 'KindObserved':
       state.kindsKnown.add(event.plural);
@@ -129,9 +131,6 @@ function applyOwn(state: State, { event, atMs }: StoredEvent): void {
       return recallInterface(state, event, { ...noResult, atMs });
     case 'InterfaceChanged':
       return recallInterface(state, event, { ...event, atMs });
-    case 'NeighborsObserved':
-      noteEffective(state, event, atMs);
-      break;
     case 'RouteServersObserved':
       recallEndpoints(state, event, atMs);
       break;
@@ -243,18 +242,4 @@ function recallInterface(state: State, of: InterfaceChange, result: CallResult):
   state.interfaceChanges.set(node, { ...continued(result, isSame ? last : undefined), change });
   if (result.result === 'done')
     state.region(region).setSourceDestCheck(instance, id, sourceDestCheck);
-}
-
-/** Since when each group expects its current ASN and liveness detection. */
-function noteEffective(
-  state: State,
-  { groups }: Extract<Event, { kind: 'NeighborsObserved' }>,
-  atMs: number,
-): void {
-  const before = state.lastReported('NeighborsObserved', 'neighbors/cluster')?.groups ?? [];
-  for (const { key, localASN, livenessDetection } of groups) {
-    const old = before.find((group) => group.key === key);
-    if (old?.localASN === localASN && old.livenessDetection === livenessDetection) continue;
-    state.effectiveMs.set(key, atMs);
-  }
 }

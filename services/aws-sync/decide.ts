@@ -162,7 +162,7 @@ function reportFacts(
     const revision = `${state.revision}/${region.revision}`;
     if (region.reportedRevision !== revision) reportRegion(state, mode, region, plan, output);
     region.reportedRevision = revision;
-    reportNeighbors(mode, region, plan, output);
+    reportNeighbors(state, mode, region, plan, output);
   }
   if (regions.some(({ snapshotMs }) => snapshotMs > 0)) forgetInterfaces(state, regions, output);
 }

@@ -54,6 +54,8 @@ export class State {
   /** Kinds that the watcher has reported completely, or as not served. */
   readonly kindsKnown = new Set<string>();
   readonly sessions = new Map<string, Session>();
+  /** When each of them was last observed. */
+  readonly sessionsMs = new Map<string, number>();
   readonly regions = new Map<string, Region>();
   /** The last change of the peer at each `endpoint:address`. */
   readonly peerChanges = new Map<string, ChangeRecord<PeerChange>>();
@@ -76,8 +78,6 @@ export class State {
   emptySinceMs = 0;
   /** Since when the deletion of AWS resources waits for the FRRConfigurations; 0 = it does not. */
   withdrawingSinceMs = 0;
-  /** Group → since when its current ASN and liveness detection are reported. */
-  readonly effectiveMs = new Map<string, number>();
   /** Counts what was learned of the cluster. */
   revision = 0;
   /** Something was learned since the last decision. */

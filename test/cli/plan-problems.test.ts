@@ -70,7 +70,7 @@ describe('the problems of a plan', () => {
     assert.deepEqual({ code, safe }, { code: 3, safe: false });
   });
 
-  it('has a new ASN, unless another zone of a cloud carries the traffic meanwhile', async () => {
+  it('has a new ASN, unless another node in a cloud carries the traffic meanwhile', async () => {
     const manual = await BgpSimulation.ready('ab');
     const edited = configObject({ localASN: 65002, availabilityZones: zones3.slice(0, 2) });
     const { code, reasons } = await planned(manual.log, manual.nowMs, [edited]);
@@ -78,9 +78,11 @@ describe('the problems of a plan', () => {
     for (const [letters, expected] of [
       ['a', [2, 'problem SessionsReset']],
       ['ab', [0, 'warning SessionsReset']],
+      ['aa', [0, 'warning SessionsReset']],
     ] as const) {
-      const field = BgpSimulation.withNodes(letters);
-      const groups = letters.split('').map((one, at) => awsEndpoints(one, `10.0.${at}.5`));
+      const field = BgpSimulation.withNodes('');
+      for (const [at, letter] of letters.split('').entries()) field.addNode(`worker-${at}`, letter);
+      const groups = [...new Set(letters)].map((one, at) => awsEndpoints(one, `10.0.${at}.5`));
       field.config(givenConfig({ zones: [], aws: givenAws }));
       await field.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups }).rest();
       const object = configObject({ localASN: 65002 });

@@ -11,6 +11,16 @@ export interface Connection {
   atMs: number;
   /** The running write will fail with this message. */
   failure?: string | undefined;
+  /** A write of it has succeeded. It goes on working while later ones run, and if they fail. */
+  hasWorked: boolean;
+}
+
+/** The last write of a network interface. */
+interface InterfaceWrite {
+  readonly atMs: number;
+  readonly failure: string | undefined;
+  /** Whether the network forwarded before it. */
+  readonly forwarded: boolean;
 }
 
 export const PLACE = {
@@ -18,6 +28,9 @@ export const PLACE = {
   resourceGroup: 'Net',
   routeServer: 'Routes',
 };
+
+/** Of the Route Server. */
+export const ADDRESSES: readonly string[] = ['10.0.1.5', '10.0.1.4'];
 
 const GROUPS = `/subscriptions/${PLACE.subscription}/resourceGroups`;
 const HUB = `${GROUPS}/${PLACE.resourceGroup}/providers/Microsoft.Network/virtualHubs/Routes`;
@@ -42,6 +55,9 @@ export const forbidden = (action: string): Reply =>
 export class AzureEmulator {
   /** Real writes were seen to take 141 to 220 s. */
   writeMs = 150_000;
+  interfaceWriteMs = 8_000;
+  /** By the name of a machine: writes of its interface are accepted, and fail with this message. */
+  readonly interfaceFailures = new Map<string, string>();
   mostPeers = 16;
   pageSize = 3;
   exists = true;
@@ -52,10 +68,11 @@ export class AzureEmulator {
   /** Answers in the place of Azure where it returns a reply. */
   fault: (request: Request) => Reply | undefined = () => undefined;
   readonly tokens = new Set<string>();
-  readonly interfaces = new Map<string, JsonObject>();
   /** `PUT bgpConnections/NAME 201`, for each write. */
   readonly writes: string[] = [];
   readonly #connections = new Map<string, Connection>();
+  readonly #interfaces = new Map<string, JsonObject>();
+  readonly #interfaceWrites = new Map<string, InterfaceWrite>();
   readonly #nowMs: () => number;
   #version = 0;
 
@@ -69,8 +86,34 @@ export class AzureEmulator {
       if (one.atMs > this.#nowMs()) continue;
       if (one.state === 'Deleting') this.#connections.delete(name);
       if (one.state === 'Updating') one.state = one.failure === undefined ? 'Succeeded' : 'Failed';
+      if (one.state === 'Succeeded') one.hasWorked = true;
     }
     return this.#connections;
+  }
+
+  /** Writes that are due have ended. After a failure the fields keep the values that were sent. */
+  get interfaces(): Map<string, JsonObject> {
+    for (const [id, { atMs, failure }] of this.#interfaceWrites) {
+      const known = this.#interfaces.get(id);
+      if (known !== undefined && stateOf(known) === 'Updating' && atMs <= this.#nowMs())
+        this.#interfaces.set(id, inState(known, failure === undefined ? 'Succeeded' : 'Failed'));
+    }
+    return this.#interfaces;
+  }
+
+  /** The connections with which a node can have a session now. */
+  get working(): Connection[] {
+    return [...this.connections.values()].filter(
+      ({ state, hasWorked }) => hasWorked && state !== 'Deleting',
+    );
+  }
+
+  /** Whether the network forwards for this machine, whatever its interface says. */
+  forwards(name: string): boolean {
+    const id = `${INTERFACES}/${name}-nic`.toLowerCase();
+    const known = this.interfaces.get(id);
+    if (stateOf(known) !== 'Succeeded') return this.#interfaceWrites.get(id)?.forwarded ?? false;
+    return property(known, 'properties', 'enableIPForwarding') === true;
   }
 
   machine(name: string, address: string, zone = '1', enableIPForwarding = false): Machine {
@@ -99,7 +142,8 @@ export class AzureEmulator {
 
   /** A connection that has been there for long. */
   connect(name: string, peerIp: string, peerAsn = 65_001): Connection {
-    const connection: Connection = { name, peerIp, peerAsn, state: 'Succeeded', atMs: 0 };
+    const settled = { state: 'Succeeded', atMs: 0, hasWorked: true } as const;
+    const connection: Connection = { name, peerIp, peerAsn, ...settled };
     this.#connections.set(name, connection);
     return connection;
   }
@@ -123,7 +167,7 @@ export class AzureEmulator {
     if (is(`${OPERATIONS}/operationResults/`))
       return ok(undefined, this.connections.has(name) ? 202 : 204);
     if (is(OPERATIONS)) return this.#operation(name);
-    if (is(`${INTERFACES}/`)) return this.#interface(request, path);
+    if (is(`${INTERFACES}/`)) return this.#interface(request, path, url);
     if (is(INTERFACES)) return this.#page([...this.interfaces.values()], url);
     if (!this.exists || !(is(`${HUB}/`) || path === HUB.toLowerCase()))
       return refusal(404, 'ResourceNotFound');
@@ -138,7 +182,7 @@ export class AzureEmulator {
       provisioningState: 'Succeeded',
       sku: 'Standard',
       virtualRouterAsn: isReady ? 65_515 : 0,
-      virtualRouterIps: isReady ? ['10.0.1.5', '10.0.1.4'] : [],
+      virtualRouterIps: isReady ? ADDRESSES : [],
       routingState: isReady ? 'Provisioned' : 'None',
     };
     const type = 'Microsoft.Network/virtualHubs';
@@ -157,8 +201,8 @@ export class AzureEmulator {
     const all = [...this.connections.values()];
     const isLocked = all.some(({ state }) => state === 'Updating' || state === 'Deleting');
     const atMs = this.#nowMs() + this.writeMs;
-    const operation = `${origin}${OPERATIONS}/operations/${name}?api-version=2024-05-01`;
-    const headers = { 'azure-asyncoperation': operation, 'retry-after': '10' };
+    const headers = accepted(origin, name);
+    const operation = headers['azure-asyncoperation'];
     if (method === 'GET') return known ? ok(jsonOf(known)) : refusal(404, 'NotFound');
     if (method === 'DELETE') {
       if (known === undefined) return ok(undefined, 204);
@@ -174,36 +218,65 @@ export class AzureEmulator {
     if (known === undefined && all.length >= this.mostPeers)
       return refusal(400, 'BgpConnectionLimitReached', 'The Route Server has all its peers.');
     if (isLocked) {
-      if (known === undefined) this.connect(name, peerIp, peerAsn).state = 'Failed';
+      if (known === undefined)
+        Object.assign(this.connect(name, peerIp, peerAsn), { state: 'Failed', hasWorked: false });
       return refusal(409, 'AnotherOperationInProgress');
     }
+    const hasWorked = known?.hasWorked === true && known.peerAsn === peerAsn;
     const made = this.connect(name, peerIp, peerAsn);
-    Object.assign(made, { state: 'Updating', atMs, failure: this.nextFailure });
+    Object.assign(made, { state: 'Updating', atMs, failure: this.nextFailure, hasWorked });
     this.nextFailure = undefined;
     return ok(jsonOf(made), known === undefined ? 201 : 200, headers);
   }
 
   #operation(name: string): Reply {
-    const { state = 'Succeeded', failure } = this.connections.get(name) ?? {};
+    const id = `${INTERFACES}/${name}`.toLowerCase();
+    const write = this.#interfaceWrites.get(id);
+    const ofInterface = write && { ...write, state: stateOf(this.interfaces.get(id)) };
+    const { state = 'Succeeded', failure } = ofInterface ?? this.connections.get(name) ?? {};
     if (state === 'Failed') return ok({ status: state, error: { code: state, message: failure } });
     return ok({ status: state === 'Succeeded' ? state : 'InProgress' });
   }
 
   /** What a PUT leaves out is lost. */
-  #interface({ method, body, headers }: Request, id: string): Reply {
+  #interface({ method, body, headers }: Request, id: string, { origin }: URL): Reply {
     const known = this.interfaces.get(id);
     if (known === undefined) return refusal(404, 'ResourceNotFound');
     if (method === 'GET') return ok(known);
     const etag = headers?.['if-match'];
     if (etag !== undefined && etag !== known['etag']) return refusal(412, 'PreconditionFailed');
-    this.interfaces.set(id, { ...(body as JsonObject), etag: this.#etag() });
-    return ok(this.interfaces.get(id));
+    if (stateOf(known) === 'Updating') return refusal(429, 'RetryableErrorDueToAnotherOperation');
+    const name = textOf(known['name']);
+    const machine = name.replace(/-nic$/, '');
+    this.#interfaceWrites.set(id, {
+      atMs: this.#nowMs() + this.interfaceWriteMs,
+      failure: this.interfaceFailures.get(machine),
+      forwarded: this.forwards(machine),
+    });
+    const written = inState({ ...(body as JsonObject), etag: this.#etag() }, 'Updating');
+    this.#interfaces.set(id, written);
+    return ok(written, 200, accepted(origin, name));
   }
 
   #etag(): string {
     return `W/"${++this.#version}"`;
   }
 }
+
+const accepted = (
+  origin: string,
+  name: string,
+): Record<'azure-asyncoperation' | 'retry-after', string> => ({
+  'azure-asyncoperation': `${origin}${OPERATIONS}/operations/${name}?api-version=2024-05-01`,
+  'retry-after': '10',
+});
+
+const stateOf = (nic: unknown): string => textOf(property(nic, 'properties', 'provisioningState'));
+
+const inState = (nic: JsonObject, provisioningState: string): JsonObject => ({
+  ...nic,
+  properties: { ...(nic['properties'] as JsonObject), provisioningState },
+});
 
 /** Like a recorded real one, it has no `connectionState`. */
 const jsonOf = ({ name, state, peerIp, peerAsn }: Connection): JsonObject => ({

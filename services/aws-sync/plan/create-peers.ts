@@ -5,11 +5,14 @@ import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { placeOf, type State } from '../state.ts';
+import { isHeld } from '../status/held.ts';
 import { isMade, type Owner, ownerOf, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
 import type { DesiredPeer } from './desired-peers.ts';
 import { type Attributes, attributesOf, type Draft, differs, type Stage } from './draft.ts';
 import { reportedFailure } from './retries.ts';
+import { SessionReports } from './session-reports.ts';
+import { mayAttract } from './source-dest-checks.ts';
 
 export class DesiredPeerPlan {
   readonly #state: State;
@@ -69,6 +72,10 @@ export class DesiredPeerPlan {
         if (peer.owner === '') return this.#tag(desired, peer, 'its tag is missing');
         return draft.ok(what);
       case 'wait':
+        if (peer.state === 'pending' && peer.because !== '' && this.#region.traits.repairsInPlace) {
+          draft.pending = true;
+          return draft.fail(what, `the peer ${peer.id} is written again: ${peer.because}`);
+        }
         return draft.wait(what, `the peer ${peer.id} is ${peer.state}`);
       case 'adopt':
         return this.#tag(desired, peer, 'it has no owner tag, and the node needs it');
@@ -78,18 +85,21 @@ export class DesiredPeerPlan {
       case 'unknown':
         return draft.fail(what, problemOf(peer));
       case 'replace':
-        return this.#replace(desired, peer, stage);
+        return differs(peer, this.#target) && !isForAnother(desired, peer)
+          ? this.#replace(desired, peer, stage)
+          : this.#repair(desired, peer);
     }
   }
 
   /** At a full endpoint the creation waits, because AWS would refuse it. */
   #create(desired: DesiredPeer): void {
-    const { endpoint, address, node, place, instance } = desired;
+    const { endpoint, address, instance } = desired;
     const what = titleOf(desired);
     const state = this.#region.endpoints.get(endpoint.id)?.state ?? 'not listed';
     if (state !== 'available') return this.#draft.wait(what, `the endpoint is ${state}`);
-    const forwards = this.#region.instances.get(instance)?.sourceDestCheck === 'off';
-    if (this.#region.traits.forwardsFirst && !forwards)
+    // While changes are only recorded, the check stays on, and `sluice diff` lists the peers too.
+    const isRecorded = isHeld(this.#state) && !this.#region.traits.forwardsFirst;
+    if (!mayAttract(this.#region, instance) && !isRecorded)
       return this.#draft.wait(what, 'the node does not forward yet');
     const { membership, peers } = this.#region;
     const members = membership && peers.atPlace(placeOf({ endpoint: membership.id, address }));
@@ -104,6 +114,12 @@ export class DesiredPeerPlan {
         what,
         `the endpoint is full (${count} peers): waiting for others to be deleted`,
       );
+    if (this.#write(desired, 'the node has no peer at this endpoint'))
+      this.#counts.set(endpoint.id, count + 1);
+  }
+
+  #write(desired: DesiredPeer, because: string): boolean {
+    const { endpoint, address, node, place, instance } = desired;
     const target = endpoint.isMembership ? { asn: 0, liveness: '' } : this.#target;
     const { siteToSiteDataTransfer } = this.#scope;
     const made: PeerChange = {
@@ -126,8 +142,7 @@ export class DesiredPeerPlan {
       instance,
       ...(siteToSiteDataTransfer && { siteToSiteDataTransfer }),
     };
-    if (!this.#try(what, place, made, call, 'the node has no peer at this endpoint')) return;
-    this.#counts.set(endpoint.id, count + 1);
+    return this.#try(titleOf(desired), place, made, call, because);
   }
 
   #tag(desired: DesiredPeer, peer: CloudPeer, because: string): void {
@@ -148,26 +163,54 @@ export class DesiredPeerPlan {
     this.#try(titleOf(desired), place, change, call, because);
   }
 
+  /** A peer with other settings. */
   #replace(desired: DesiredPeer, peer: CloudPeer, stage: Stage | undefined): void {
-    const what = titleOf(desired);
-    const { times } = this.#state.settings;
-    if (peer.state === 'failed') {
-      const { atMs = 0, result } = this.#state.peerChanges.get(desired.place) ?? {};
-      const writeMs = result === 'done' ? this.#region.traits.writeMs : 0;
-      const untilMs = atMs + writeMs + 2 * times.retryMs;
-      this.#draft.fail(what, problemOf(peer), untilMs);
-      if (untilMs > this.#state.nowMs) return;
-    } else {
-      const { asn, liveness } = this.#target;
-      this.#draft.wait(
-        what,
-        `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}`,
-      );
-      if (stage?.replaceable.has(peer.endpoint) !== true)
-        return this.#draft.at(stage?.nextMs ?? Infinity);
+    const { asn, liveness } = this.#target;
+    const when = stage?.waitsFor ? ` ${stage.waitsFor}` : '';
+    this.#draft.waitForReplacement(
+      titleOf(desired),
+      `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}${when}`,
+    );
+    if (stage?.replaceable === peer.id) this.#delete(desired, peer);
+  }
+
+  /** A peer that has failed. It is never deleted while it has a session. */
+  #repair(desired: DesiredPeer, peer: CloudPeer): void {
+    const [state, region, what] = [this.#state, this.#region, titleOf(desired)];
+    const { repairsInPlace, writeMs } = region.traits;
+    const node = state.nodes.get(desired.node);
+    const isKept = !repairsInPlace && node !== undefined && !isForAnother(desired, peer);
+    if (isKept && new SessionReports(state, region).isUp(node, peer))
+      return this.#draft.fail(what, `${problemOf(peer)}; it stays while its session is up`);
+    const { atMs = 0, result } = state.peerChanges.get(desired.place) ?? {};
+    const untilMs = atMs + (result === 'done' ? writeMs : 0) + 2 * state.settings.times.retryMs;
+    if (untilMs > state.nowMs) {
+      // The last list may be older than the write.
+      this.#draft.pending ||= repairsInPlace && region.peers.listedMs <= atMs;
+      return this.#draft.fail(what, problemOf(peer), untilMs);
     }
+    if (repairsInPlace) return this.#writeAgain(desired, peer);
+    this.#draft.fail(what, problemOf(peer));
+    this.#delete(desired, peer);
+  }
+
+  #writeAgain(desired: DesiredPeer, peer: CloudPeer): void {
+    const [{ peerChanges }, { items }] = [this.#state, this.#draft];
+    // Only a list shows that another failed peer is being written, which locks the server.
+    const isListed = peerChanges.values().every(({ atMs }) => atMs < this.#region.peers.listedMs);
+    const { length } = items;
+    if (isListed && mayAttract(this.#region, desired.instance))
+      this.#write(desired, problemOf(peer));
+    this.#draft.pending ||= !isListed;
+    // It stays failed while the write is pending; a refusal of the write says more.
+    if (items[length]?.state === 'failed') return;
+    items.length = length;
+    this.#draft.fail(titleOf(desired), problemOf(peer));
+  }
+
+  #delete({ node }: DesiredPeer, peer: CloudPeer): void {
     this.#removals.reportFailure(peer);
-    this.#removals.delete(peer, desired.node, 'a new peer replaces it', true);
+    this.#removals.delete(peer, node, 'a new peer replaces it', true);
   }
 
   /** Returns whether the change starts now; if not, the item says why. */
@@ -194,8 +237,11 @@ export class DesiredPeerPlan {
 }
 
 /** A new instance may have got the address of an old one. */
-const servingOf = ({ instance }: DesiredPeer, peer: CloudPeer): CloudPeer =>
-  peer.state === 'available' && peer.instance && peer.instance !== instance
+const isForAnother = ({ instance }: DesiredPeer, peer: CloudPeer): boolean =>
+  Boolean(peer.instance) && peer.instance !== instance;
+
+const servingOf = (desired: DesiredPeer, peer: CloudPeer): CloudPeer =>
+  peer.state === 'available' && isForAnother(desired, peer)
     ? { ...peer, state: 'failed', because: 'it names another instance' }
     : peer;
 
@@ -208,7 +254,7 @@ type PeerAction =
   | 'adopt'
   /** It belongs to someone else, or has other settings: it is left alone and reported. */
   | 'conflict'
-  /** It is deleted; then a new one is created. */
+  /** It is deleted, then a new one is created; or it is written again where that repairs it. */
   | 'replace'
   /** It fails, but AWS may repair it: it is kept and reported. */
   | 'failing'

@@ -14,6 +14,8 @@ export interface Item {
   readonly state: 'ok' | 'pending' | 'failed';
   /** Why it is not ok. */
   readonly because: string;
+  /** It is pending, and its session will be interrupted. */
+  readonly interrupts?: true;
 }
 
 export type Step =
@@ -31,6 +33,7 @@ export interface Plan {
   /** What people should know, although the phase stays. */
   readonly warnings: readonly KubeEvent[];
   readonly groups: readonly Group[];
+  /** By the name of the node. */
   readonly stages: ReadonlyMap<string, Stage>;
   readonly routers: readonly RouterStatus[];
   /** Ready routers that have no endpoint in their subnet. */
@@ -71,6 +74,11 @@ export class Draft {
     this.at(untilMs);
   }
 
+  waitForReplacement(what: string, because: string): void {
+    this.items.push({ what, state: 'pending', because, interrupts: true });
+    this.pending = true;
+  }
+
   fail(what: string, because: string, untilMs = Infinity): void {
     this.items.push({ what, state: 'failed', because });
     this.at(untilMs);
@@ -101,11 +109,14 @@ export const attributesOf = (config: BgpConfig, { hasBfd }: Traits): Attributes 
 export const differs = (peer: CloudPeer, { asn, liveness }: Attributes): boolean =>
   (peer.asn !== asn || peer.liveness !== liveness) && !(peer.asn === 0 && peer.liveness === '');
 
+/** Where a router node stands in a change of these settings. */
 export interface Stage {
-  /** The settings that the nodes of the group use now. */
+  readonly group: string;
+  readonly host: string;
+  /** The settings that FRR on the node uses now. */
   readonly effective: Attributes;
-  /** The endpoints whose peers may be replaced now. */
-  readonly replaceable: ReadonlySet<string>;
-  /** When the next change is due. */
-  readonly nextMs: number;
+  /** The ID of the peer that may be replaced now. */
+  readonly replaceable: string | undefined;
+  /** When its peers are replaced, as the end of a sentence; '' = now. */
+  readonly waitsFor: string;
 }

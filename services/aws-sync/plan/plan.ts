@@ -33,11 +33,13 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
     keeps,
   );
   const stages =
-    mode.kind === 'keep' ? stagesOf(state, mode.config, region, groups, desiredPeers) : new Map();
+    mode.kind === 'keep'
+      ? stagesOf(state, mode.config, region, routers, groups, desiredPeers)
+      : new Map();
   if (isAssigned) {
     const peers = new DesiredPeerPlan(state, region, mode.config, mode.scope, draft, deletions);
     for (const desired of dueNow(state, mode, region, routers, desiredPeers, draft))
-      for (const extra of peers.plan(desired, stages.get(desired.group))) {
+      for (const extra of peers.plan(desired, stages.get(desired.node))) {
         deletions.reportFailure(extra);
         deletions.delete(extra, desired.node, 'another peer exists for the same address', true);
       }

@@ -37,6 +37,12 @@ export function planSourceDestChecks(state: State, mode: Mode, region: Region, d
   }
 }
 
+/** Whether the node may get a new peer, with which it attracts traffic. */
+export function mayAttract({ instances, traits }: Region, instance: string): boolean {
+  const check = instances.get(instance)?.sourceDestCheck;
+  return traits.forwardsFirst ? check === 'off' : check !== 'on';
+}
+
 const titleOf = (node: string, region: string): string =>
   `${traitsOf(region).cloud === 'aws' ? 'source/destination check' : 'IP forwarding'} of ${node}`;
 
@@ -52,16 +58,22 @@ function turnOff(
   if (instance.sourceDestCheck === 'off') return draft.ok(what);
   const last = state.interfaceChanges.get(node.name);
   const isSame = last?.change.interface === instance.interface;
+  const failure = isSame ? reportedFailure(last) : '';
+  if (instance.isChanging && failure !== '') return draft.fail(what, failure);
+  if (instance.isChanging) return draft.wait(what, 'a write of its interface has not ended');
   const wasOff = isSame && last.result === 'done' && last.change.sourceDestCheck === 'off';
   const isOld = last !== undefined && state.nowMs - last.atMs >= FORGET_REVERTS_MS;
   const before = isSame && !isOld ? last.change.reverts : 0;
   const reverts = wasOff && !isOld ? before + 1 : before;
   const dueMs = last === undefined || !isSame ? 0 : dueOf(state, region, last, wasOff, reverts);
   const [wanted, other] = region.traits.cloud === 'aws' ? ['off', 'on'] : ['on', 'off'];
+  const undone =
+    instance.sourceDestCheck === ''
+      ? `${region.traits.name} does not report it as ${wanted}`
+      : `it was turned ${other} again outside Sluice`;
   const because = wasOff
-    ? `it was turned ${other} again outside Sluice, ${count(reverts, 'time')} so far`
+    ? `${undone}, ${count(reverts, 'time')} so far`
     : `it must be ${wanted} on router nodes`;
-  const failure = isSame ? reportedFailure(last) : '';
   if (failure !== '') draft.fail(what, failure, dueMs);
   else if (wasOff && reverts > TOLERATED_REVERTS) draft.fail(what, because, dueMs);
   else draft.wait(what, because, dueMs);

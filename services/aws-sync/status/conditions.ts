@@ -38,7 +38,7 @@ export function reconciled(state: State, items: readonly Item[], was: boolean): 
   if (pending.length === 0)
     return { type: RECONCILED, status: 'True', reason: 'Reconciled', message: counts };
   const isStuck = state.nowMs - state.pendingSinceMs >= STUCK_MS;
-  if (was && !isStuck)
+  if (was && !isStuck && !pending.some(({ interrupts }) => interrupts))
     return { type: RECONCILED, status: 'True', reason: 'Reconciled', message: counts };
   const message = `${counts}: ${which(pending)}`;
   return { type: RECONCILED, status: 'False', reason: 'Reconciling', message };

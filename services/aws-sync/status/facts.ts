@@ -15,7 +15,7 @@ import type { OutputDraft } from '../output.ts';
 import { ownerOf } from '../plan/change-history.ts';
 import { nodeOf } from '../plan/delete-peers.ts';
 import { placesOf } from '../plan/desired-peers.ts';
-import { attributesOf, type Plan } from '../plan/draft.ts';
+import { type Attributes, attributesOf, type Plan } from '../plan/draft.ts';
 import { placeOf, type State, VANISHED } from '../state.ts';
 import { interfaceSummary, peersSummary, routeServersSummary } from './sentences.ts';
 
@@ -169,23 +169,56 @@ export function forgetAll(state: State, output: OutputDraft): void {
  * The neighbors that bgp configures in FRR. Nothing is reported until a configured Route Server is
  * found: with a wrong region bgp must not conclude that there are no neighbors (rule A1).
  */
-export function reportNeighbors(mode: Mode, region: Region, plan: Plan, output: OutputDraft): void {
+export function reportNeighbors(
+  state: State,
+  mode: Mode,
+  region: Region,
+  plan: Plan,
+  output: OutputDraft,
+): void {
   if (mode.kind !== 'keep' || mode.scope.region !== region.name) return;
   const { config, scope } = mode;
   if (missingServers(scope, region).length === scope.routeServerIDs.length) return;
-  const groups = neighborGroupsOf(config, region, plan);
+  const whole = neighborGroupsOf(config, region, plan);
+  const groups = whole.flatMap((group) => bySettings(state, group, plan));
   const event: AwsFact = { kind: 'NeighborsObserved', uid: config.uid, groups };
-  const neighbors = groups.reduce((sum, group) => sum + group.neighbors.length, 0);
+  const neighbors = whole.reduce((sum, group) => sum + group.neighbors.length, 0);
   output.emitIfChanged(
     event,
     `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}`,
   );
 }
 
+/**
+ * While the nodes of a group change their settings one by one, there is a group for each setting.
+ * The key stays with the settings that it had, so that the nodes which wait are not disturbed.
+ */
+function bySettings(state: State, group: NeighborGroup, { stages }: Plan): NeighborGroup[] {
+  const suffixOf = ({ asn, liveness }: Attributes): string =>
+    `-as${asn}${liveness === 'bfd' ? '-bfd' : ''}`;
+  const own = stages.values().filter((stage) => stage.group === group.key);
+  const parts = Map.groupBy(own, ({ effective }) => suffixOf(effective));
+  if (parts.size === 0) return [group];
+  const suffixIn = ({ localASN: asn, livenessDetection: liveness }: NeighborGroup): string =>
+    suffixOf({ asn, liveness });
+  const reported = state.lastReported('NeighborsObserved', 'neighbors/cluster');
+  const last = reported?.groups.find(({ key }) => key === group.key);
+  const main = last ? suffixIn(last) : parts.keys().find((one) => one !== suffixIn(group));
+  const groups = [...parts].map(([suffix, members]): NeighborGroup => {
+    const { asn = 0, liveness = '' } = members[0]?.effective ?? {};
+    const part = { ...group, localASN: asn, livenessDetection: liveness };
+    if (parts.size === 1) return part;
+    const nodes = members.map(({ host }) => host).toSorted();
+    return { ...part, key: suffix === main ? group.key : `${group.key}${suffix}`, nodes };
+  });
+  return byKey(groups, ({ key }) => key);
+}
+
+/** With the settings that all nodes have in the end. */
 export function neighborGroupsOf(config: BgpConfig, region: Region, plan: Plan): NeighborGroup[] {
   return plan.groups.map((group): NeighborGroup => {
     const { key, zone, hosts, endpoints, asns } = group;
-    const effective = plan.stages.get(key)?.effective ?? attributesOf(config, region.traits);
+    const { asn, liveness } = attributesOf(config, region.traits);
     return {
       key,
       zone,
@@ -197,8 +230,8 @@ export function neighborGroupsOf(config: BgpConfig, region: Region, plan: Plan):
           ...(region.traits.neighbor === 'multi-hop' && { ebgpMultiHop: true as const }),
         })),
       ),
-      localASN: effective.asn,
-      livenessDetection: effective.liveness,
+      localASN: asn,
+      livenessDetection: liveness,
     };
   });
 }

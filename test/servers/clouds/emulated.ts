@@ -85,7 +85,7 @@ export async function aws(folder: string): Promise<Cloud<RegionControl>> {
 /** Writes take half a second until a test says otherwise. */
 export async function azure(folder: string): Promise<Cloud<AzureEmulator>> {
   const { cloud, env, close } = await openAzure(folder);
-  cloud.writeMs = 500;
+  Object.assign(cloud, { writeMs: 500, interfaceWriteMs: 500 });
   const { subscription: subscriptionID, resourceGroup, routeServer: routeServerName } = AZURE;
   const secret = {
     azure_tenant_id: env['AZURE_TENANT_ID'] ?? '',
@@ -100,8 +100,7 @@ export async function azure(folder: string): Promise<Cloud<AzureEmulator>> {
     secret,
     spec: { platform: 'Azure', azure: { subscriptionID, resourceGroup, routeServerName } },
     machine: (name, address, zone) => cloud.machine(name, address, `${zone}`),
-    answers: (_, address) =>
-      all().some(({ peerIp, state }) => peerIp === address && state === 'Succeeded'),
+    answers: (_, address) => cloud.working.some(({ peerIp }) => peerIp === address),
     addresses: () => all().map(({ peerIp }) => peerIp),
     writes: () => cloud.writes.length,
     addPeer: (address) => cloud.connect('by-hand', address, 65_900),

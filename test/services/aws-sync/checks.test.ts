@@ -100,12 +100,13 @@ describe('the source/destination check', function () {
     assert.equal(calls(s, CALL), 4);
   });
 
-  it('does not delay the peers while the permission for it is missing', async () => {
+  it('delays new peers while the permission for it is missing', async () => {
     const s = scene();
     s.bench.aws.deny(CALL);
     await s.bench.run(2 * MINUTE);
     assert.equal(standing(s.bench), 'False AWSReconcileFailed');
-    assert.match(message(s.bench), /6 of 9 .* ready, 3 failed/);
+    assert.match(message(s.bench), /0 of 9 .* ready, 6 pending, 3 failed/);
+    assert.equal(calls(s, 'CreateRouteServerPeer'), 0);
     assert.ok(calls(s, CALL) <= 3 * 5, 'every 30 s, not more often');
     s.bench.aws.allow(CALL);
     await s.bench.run(1.5 * MINUTE);

@@ -65,7 +65,7 @@ describe('aws-sync on Google Cloud', () => {
     await untilReady(bench, 10);
     assert.equal(bench.spokes.at(-1), 'prod-2: worker-1 worker-2');
     bench.edit({ localASN: 65_111 });
-    await bench.run(15 * MINUTE);
+    await bench.run(30 * MINUTE);
     assert.equal(bench.gcp.peers.filter(({ peerAsn }) => peerAsn === 65_111).length, 4);
     bench.edit({ deleting: true });
     await bench.until('released', 10 * MINUTE, () => bench.isReleased);

@@ -1,10 +1,10 @@
-/** AWS: another ASN, or another way to detect dead peers, zone by zone (rule A3). */
+/** AWS: another ASN, or another way to detect dead peers, node by node (rule A3). */
 import assert from 'node:assert/strict';
 import { existingPeer, node, OWNER, scene, standing, type Scene } from './cluster.ts';
 
 const MINUTE = 60_000;
 
-/** FRR follows the decisions for its zone after `lateMs`. */
+/** FRR follows the decisions for its node after `lateMs`. */
 function followFrr({ bench, made }: Scene, lateMs = 0): void {
   let latest = bench.last('NeighborsObserved');
   let latestMs = 0;
@@ -14,8 +14,10 @@ function followFrr({ bench, made }: Scene, lateMs = 0): void {
     latest = now;
     if (bench.clock.nowMs() < latestMs + lateMs) return;
     const groups = latest?.groups ?? [];
-    for (const machine of made.nodes) {
-      const group = groups.find(({ zone }) => zone === machine.zone);
+    for (const [index, machine] of made.nodes.entries()) {
+      const group = groups.find(({ zone, nodes }) =>
+        nodes.length > 0 ? nodes.includes(`worker-${index}`) : zone === machine.zone,
+      );
       if (group === undefined) continue;
       const { localASN: asn, livenessDetection } = group;
       bench.region.setSpeaker(machine.address, { asn, bfd: livenessDetection === 'bfd' });
@@ -46,7 +48,7 @@ for (const [what, edit, isNew] of [
 ] as const)
   describe(`changing to ${what}`, function () {
     this.timeout(60_000);
-    it('replaces the peers of one endpoint at a time, zone by zone', async () => {
+    it('replaces the peers of one endpoint at a time, in one zone at a time', async () => {
       const s = scene({ size: { nodes: 6 } });
       followFrr(s);
       await s.bench.run(2 * MINUTE);

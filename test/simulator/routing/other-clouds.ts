@@ -56,11 +56,11 @@ function azure(nowMs: () => number): OtherCloud {
     spec: { platform: 'Azure', azure: { subscriptionID, resourceGroup, routeServerName } },
     open: (wiring) => openAzureCloud({ ...wiring, env }),
     peers: () =>
-      [...emulator.connections.values()].map(({ name, peerIp, peerAsn, state }) => ({
+      [...emulator.connections.values()].map(({ name, peerIp, peerAsn }) => ({
         name,
         address: peerIp,
         asn: peerAsn,
-        neighbors: state === 'Succeeded' ? neighbors : [],
+        neighbors: emulator.working.some((one) => one.name === name) ? neighbors : [],
       })),
     addForeign: (name, address) => void emulator.connect(name, address),
     remove: (name) => void emulator.connections.delete(name),

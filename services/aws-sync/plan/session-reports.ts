@@ -1,0 +1,56 @@
+/** Whether a peer has a session, according to the cloud and to FRR. */
+import type { CloudPeer } from '../../../core/cloud-port.ts';
+import type { Session } from '../../../core/events/bgp.ts';
+import type { Node } from '../../../core/events/fact.ts';
+import type { Region } from '../discovery/region.ts';
+import { placeOf, type State } from '../state.ts';
+
+export class SessionReports {
+  readonly #state: State;
+  readonly #region: Region;
+  /** The established sessions, by node. */
+  readonly #established: ReadonlyMap<string, readonly Session[]>;
+
+  constructor(state: State, region: Region) {
+    this.#state = state;
+    this.#region = region;
+    this.#established = Map.groupBy(
+      state.sessions.values().filter((one) => one.vrf === '' && one.bgpStatus === 'Established'),
+      ({ node }) => node,
+    );
+  }
+
+  /** One of them says so. */
+  isUp(node: Node, peer: CloudPeer): boolean {
+    return peer.bgp === 'up' || this.#sessionsOf(node, peer).length > 0;
+  }
+
+  /** Where neither reports sessions, each peer that can have one counts. */
+  mayBeUp(node: Node, peer: CloudPeer): boolean {
+    if (this.#state.sessions.size > 0 || peer.bgp !== '') return this.isUp(node, peer);
+    return peer.state === 'available' || this.#region.traits.repairsInPlace;
+  }
+
+  /** It is up with its liveness detection, and the report is not about an earlier peer. */
+  hasComeUp(node: Node, peer: CloudPeer): boolean {
+    const { sessions, sessionsMs, peerChanges } = this.#state;
+    const wantsBfd = peer.liveness === 'bfd';
+    if (sessions.size === 0) return peer.bgp === 'up' && (!wantsBfd || peer.bfd === 'up');
+    const last = peerChanges.get(placeOf(peer));
+    const madeMs = last?.change.change === 'create' ? last.atMs : 0;
+    const { hasBfd } = this.#region.traits;
+    return this.#sessionsOf(node, peer).some(
+      ({ name, bfdStatus }) =>
+        ((sessionsMs.get(name) ?? 0) >= madeMs || peer.bgp === 'up') &&
+        (!hasBfd || (wantsBfd ? bfdStatus === 'Up' : !['Up', 'Down'].includes(bfdStatus))),
+    );
+  }
+
+  /** The last report of a node that has died stays. */
+  #sessionsOf({ name, ready }: Node, peer: CloudPeer): readonly Session[] {
+    const { endpoints, usableEndpoints } = this.#region;
+    const at = endpoints.get(peer.endpoint) ?? usableEndpoints.get(peer.endpoint)?.endpoint;
+    const own = ready ? (this.#established.get(name) ?? []) : [];
+    return own.filter((one) => one.peer === at?.address || one.peer === at?.secondAddress);
+  }
+}

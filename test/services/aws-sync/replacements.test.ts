@@ -1,0 +1,199 @@
+/** Nothing that works is destroyed to repair it, and nodes change one at a time (rule A3). */
+import assert from 'node:assert/strict';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
+import { refusal } from '../../../dev/emulators/azure/azure.ts';
+import { AzureBench, ours } from './azure-bench.ts';
+import { calls, message, scene } from './cluster.ts';
+import { GcpBench } from './gcp-bench.ts';
+import { MINUTE } from './json-bench.ts';
+import { azureAnswers, googleAnswers, Sessions, type Speaker } from './sessions.ts';
+import type { SyncBench } from './sync-bench.ts';
+
+const NEW = 65_111;
+
+const speakers = (nodes: number): Speaker[] =>
+  Array.from({ length: nodes }, (_, at) => ({
+    name: `worker-${at + 1}`,
+    address: `10.0.2.${at + 1}`,
+  }));
+
+interface Site {
+  readonly bench: SyncBench;
+  readonly sessions: Sessions;
+  edit(given: Partial<BgpConfig>): void;
+  /** Of each peer. */
+  asns(): readonly unknown[];
+}
+
+function onAzure(nodes: number): Site & { readonly bench: AzureBench } {
+  const bench = new AzureBench(nodes, true);
+  for (const { address } of speakers(nodes))
+    bench.azure.connect(`test-cluster-bgp-${address.replaceAll('.', '-')}`, address);
+  const sessions = new Sessions(bench, speakers(nodes), azureAnswers(bench));
+  const asns = (): number[] => bench.azure.working.map(({ peerAsn }) => peerAsn);
+  return { bench, sessions, asns, edit: (given) => bench.edit(given) };
+}
+
+function onGoogle(nodes: number): Site {
+  const bench = new GcpBench(nodes, true);
+  const sessions = new Sessions(bench, speakers(nodes), googleAnswers(bench));
+  const asns = (): unknown[] => bench.gcp.peers.map(({ peerAsn }) => peerAsn);
+  return { bench, sessions, asns, edit: (given) => bench.edit(given) };
+}
+
+function onAws(nodes: number): Site {
+  const s = scene({ size: { zones: 1, nodes } });
+  const { bench, made } = s;
+  const all = made.nodes.map(({ address, zone }, at) => ({ name: `worker-${at}`, address, zone }));
+  const available = () => bench.region.livePeers().filter(({ state }) => state === 'available');
+  const sessions = new Sessions(bench, all, ({ address }, neighbor, { localASN }) => {
+    const id = made.endpoints.find((one) => one.address === neighbor)?.id;
+    return available().some(
+      (one) => one.address === address && one.endpointId === id && one.asn === localASN,
+    );
+  });
+  return { bench, sessions, asns: () => available().map(({ asn }) => asn), edit: s.edit };
+}
+
+const isReady = ({ bench }: Site): boolean => bench.last('AwsDecided')?.phase === 'Ready';
+
+async function settled<Some extends Site>(site: Some): Promise<Some> {
+  assert.ok(await site.sessions.runUntil(15 * MINUTE, () => isReady(site)));
+  await site.sessions.runUntil(MINUTE);
+  return site;
+}
+
+const nodesWith = (site: Site, asn: number): readonly string[] =>
+  site.bench.last('NeighborsObserved')?.groups.find((one) => one.localASN === asn)?.nodes ?? [];
+
+for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google: onGoogle }))
+  describe(`a new localASN on ${cloud}`, function () {
+    this.timeout(60_000);
+
+    for (const restarts of [false, true])
+      it(`changes node by node, then is Ready${restarts ? ', with restarts' : ''}`, async () => {
+        const site = await settled(open(3));
+        const before = site.bench.last('NeighborsObserved')?.groups ?? [];
+        const { length } = site.asns();
+        site.edit({ localASN: NEW });
+        let turn = 0;
+        const isDone = (): boolean => {
+          if (restarts && ++turn % 23 === 0) site.bench.restart();
+          return isReady(site);
+        };
+        assert.ok(await site.sessions.runUntil(40 * MINUTE, isDone), message(site.bench));
+        assert.deepEqual(site.asns(), Array(length).fill(NEW));
+        assert.ok(site.sessions.fewest >= 2, `${site.sessions.fewest} nodes were left`);
+        assert.deepEqual(
+          site.bench.last('NeighborsObserved')?.groups,
+          before.map((group) => ({ ...group, localASN: NEW })),
+        );
+      });
+
+    it('stops at the first node if that gets no session, and can be undone', async () => {
+      const site = await settled(open(3));
+      const [first = ''] = site.sessions.up;
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
+      site.sessions.silent.add(first);
+      await site.sessions.runUntil(30 * MINUTE);
+      assert.deepEqual([site.sessions.fewest, nodesWith(site, NEW)], [2, [first]]);
+      assert.match(message(site.bench), new RegExp(`when ${first} has a session`));
+      site.edit({ localASN: 65_001 });
+      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
+      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [2, new Set([65_001])]);
+    });
+
+    it('leaves the node with the last session alone until another has one', async () => {
+      const site = await settled(open(2));
+      const [first = '', second = ''] = site.sessions.up;
+      site.sessions.silent.add(second);
+      await site.sessions.runUntil(10_000);
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(30 * MINUTE);
+      assert.deepEqual([site.sessions.fewest, nodesWith(site, 65_001)], [1, [first]]);
+      site.sessions.silent.clear();
+      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
+      assert.deepEqual([site.sessions.fewest > 0, new Set(site.asns())], [true, new Set([NEW])]);
+    });
+
+    it('takes no report from before the change for a new session', async () => {
+      const site = await settled(open(2));
+      site.sessions.isReporting = false;
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(4 * MINUTE);
+      assert.equal(nodesWith(site, NEW).length, 1);
+    });
+  });
+
+describe('a peer that has failed', function () {
+  this.timeout(60_000);
+
+  it('is written again in place on Azure, and keeps its session', async () => {
+    const site = await settled(onAzure(3));
+    const { bench, sessions } = site;
+    for (const one of bench.azure.connections.values()) one.state = 'Failed';
+    await sessions.runUntil(12 * MINUTE);
+    assert.deepEqual(
+      [sessions.fewest, bench.connections, bench.phase],
+      [3, ours(1, 2, 3), 'Ready'],
+    );
+    assert.deepEqual(
+      bench.peerWrites.map((one) => one.replace(/ \S+/, '')),
+      Array(3).fill('PUT 200'),
+    );
+  });
+
+  it('stays reported on Azure while writing it again fails too', async () => {
+    const bench = new AzureBench(1, true);
+    bench.onCall = () => void (bench.azure.nextFailure = 'The ASN is reserved.');
+    await bench.until('Degraded', 4 * MINUTE, () => bench.phase === 'Degraded');
+    const { length } = bench.events;
+    await bench.run(20 * MINUTE);
+    for (const { event, summary } of bench.events.slice(length))
+      if (event.kind === 'AwsDecided') assert.match(summary, /^Degraded.*The ASN is reserved/);
+    assert.ok(bench.peerWrites.length > 2 && bench.peerWrites.length < 8);
+  });
+
+  it('stays on AWS while FRR has a session with it', async () => {
+    const s = scene({ size: { zones: 1, nodes: 1 } });
+    await s.bench.run(MINUTE);
+    const { id = '', endpointId } = s.bench.region.livePeers()[0] ?? {};
+    const peer = s.made.endpoints.find((one) => one.id === endpointId)?.address ?? '';
+    const report = (bgpStatus: string): void => {
+      const of = { name: 'a', uid: 'a', node: 'worker-0', peer, vrf: '', bfdStatus: '' };
+      s.bench.observe({ kind: 'SessionObserved', session: { ...of, bgpStatus } });
+    };
+    report('Established');
+    s.bench.region.setPeer(id, { state: 'failed' });
+    await s.bench.run(10 * MINUTE);
+    assert.equal(calls(s, 'DeleteRouteServerPeer'), 0);
+    assert.match(message(s.bench), /is failed; it stays while its session is up/);
+    report('Active');
+    await s.bench.run(MINUTE);
+    assert.equal(calls(s, 'DeleteRouteServerPeer'), 1);
+  });
+});
+
+describe('a new localASN', function () {
+  this.timeout(60_000);
+
+  it('does not reach FRR on a node whose peer cannot be replaced', async () => {
+    const site = await settled(onAzure(2));
+    site.bench.azure.fault = ({ url }) =>
+      url.includes('networkInterfaces') ? refusal(403, 'AuthorizationFailed') : undefined;
+    site.edit({ localASN: NEW });
+    await site.sessions.runUntil(10 * MINUTE);
+    assert.deepEqual([site.sessions.fewest, site.bench.peerWrites], [2, []]);
+  });
+
+  it('deletes no second peer while the first cannot be made again', async () => {
+    const site = await settled(onAzure(3));
+    site.bench.azure.fault = ({ method }) =>
+      method === 'PUT' ? refusal(400, 'ReservedAsn', 'The ASN is reserved.') : undefined;
+    site.edit({ localASN: NEW });
+    await site.sessions.runUntil(40 * MINUTE);
+    assert.equal(site.sessions.fewest, 2);
+    assert.match(message(site.bench), /The ASN is reserved/);
+  });
+});
