@@ -74,6 +74,9 @@ export const FIRST_DRAIN_SEED = 1_800_000;
 /** From this seed on the peers are in another cloud: Azure in even ones, Google in odd ones. */
 export const FIRST_CLOUD_SEED = 2_000_000;
 
+/** From this seed on edits replace the peers in each cloud, and no one else ends sessions. */
+export const FIRST_EDIT_SEED = 3_000_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
   (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
@@ -95,7 +98,9 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
     shape.routing = shape.cloud ? 'aws' : 'named';
   if (seed >= FIRST_CLOUD_SEED)
     Object.assign(shape, { cloud: false, routing: seed % 2 === 0 ? 'azure' : 'gcp' });
+  if (seed >= FIRST_EDIT_SEED) shape.routing = clouds[seed % clouds.length] ?? 'aws';
   if (shape.routing === 'aws') shape.movesInPlace = false;
+  if (seed >= FIRST_EDIT_SEED) return only(keep, editsOf(seed, shape, random));
   const chaosMs = random.between(4, 20) * 60_000;
   const usualShares = sharesOf(random);
   const usualSteps = stepsOf(random, shape, chaosMs);
@@ -122,18 +127,49 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
     ...rest,
     ...sequences.flatMap((sequence) => sequence.steps),
   ].sort(byTime);
-  if (keep === undefined) return { seed, shape, shares, steps, chaosMs };
+  return only(keep, { seed, shape, shares, steps, chaosMs });
+}
+
+function only(keep: ReadonlySet<number> | undefined, plan: Plan): Plan {
+  if (keep === undefined) return plan;
+  const { shares, steps } = plan;
   return {
-    seed,
-    shape,
-    chaosMs,
+    ...plan,
     shares: shares.filter((_, index) => keep.has(index)),
     steps: steps.filter((_, index) => keep.has(shares.length + index)),
   };
 }
 
+const clouds = ['aws', 'azure', 'gcp'] as const;
+
+/** Sluice's own faults, and those of the controllers that carry out its changes. */
+const duringEdits: readonly Step['kind'][] = [
+  ...(['process killed', 'process paused', 'rival process', 'API server away'] as const),
+  ...(['log away', 'all streams lost', 'webhook away', 'OVN-Kubernetes asleep'] as const),
+];
+
+/** The edits begin when all sessions are up. Some come before the one before has ended. */
+function editsOf(seed: number, shape: Shape, draw: Draw): Plan {
+  const [calmMs, editsMs] = [12 * 60_000, 12 * 60_000];
+  const late = (kind: Step['kind'], withinMs: number): Step => {
+    const step = stepOf(draw, kind, withinMs);
+    return { ...step, afterMs: calmMs + step.afterMs };
+  };
+  const steps = [
+    stepOf(draw, 'config applied', 0),
+    stepOf(draw, 'routing applied', 0),
+    late('ASN changed', 0),
+    ...Array.from({ length: draw.between(0, 2) }, () => late('config edited', editsMs)),
+    ...Array.from({ length: draw.between(0, 6) }, () => late(draw.one(duringEdits), editsMs)),
+  ].sort(byTime);
+  const shares = [...sharesOf(draw), ...awsShares(draw), ...constantShares];
+  const few = { nodes: draw.between(1, 4), egressIPs: 1, probing: 'off' } as const;
+  return { seed, shape: { ...shape, ...few }, shares, steps, chaosMs: calmMs + editsMs };
+}
+
 /** The faults that are named after AWS stand for every cloud. */
-const hasCloudPeers = ({ routing }: Shape): boolean => routing !== 'none' && routing !== 'named';
+export const hasCloudPeers = ({ routing }: Shape): boolean =>
+  routing !== 'none' && routing !== 'named';
 
 function shapeOf(draw: Draw): Omit<Shape, 'routing' | 'movesInPlace'> & { movesInPlace: boolean } {
   const cloud = draw.chance(0.4);

@@ -13,6 +13,7 @@ import {
   validStays,
 } from './egressips.ts';
 import { asDecided, assigned, factsTrue, ready } from './end.ts';
+import { lastSession } from './last-session.ts';
 import {
   accepted,
   causesKnown,
@@ -58,6 +59,7 @@ export const allCheckers = (): readonly Checker[] => [
   finalizer(),
   routed(),
   otherClouds(),
+  lastSession(),
   leavesBuiltIn(),
   lastLabelStays(),
   labelsAsIntended(),

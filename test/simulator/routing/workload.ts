@@ -18,7 +18,7 @@ import {
   subnetChoices,
 } from './objects.ts';
 import type { ExternalSystems } from './systems.ts';
-import { configsOf } from './truth.ts';
+import { configsOf, specOf } from './truth.ts';
 
 export const routingWorkload = [
   'config applied',
@@ -34,7 +34,7 @@ export const routingWorkload = [
 ] as const;
 
 /** What only scenes play; were they drawn like the others, every seed would be another one. */
-const sceneDeeds = ['routing taken down', 'every routing deleted'] as const;
+const sceneDeeds = ['routing taken down', 'every routing deleted', 'ASN changed'] as const;
 
 export type RoutingStep = (typeof routingWorkload)[number] | (typeof sceneDeeds)[number];
 
@@ -54,6 +54,13 @@ const acts: Readonly<Record<RoutingStep, (land: Ground, draw: Draw) => string>> 
     const known = land.server.get(configsOf(land.shape), 'cluster');
     if (known === undefined || isDying(known)) return '';
     return applyConfig(land, draw);
+  },
+  'ASN changed': ({ server, shape }) => {
+    const known = server.get(configsOf(shape), 'cluster');
+    if (known === undefined) return '';
+    const spec = { ...specOf(known), bgp: { ...specOf(known).bgp, localASN: 65_020 } };
+    server.set(configsOf(shape), 'cluster', { ...known, spec });
+    return '65020';
   },
   'config deleted': ({ server, shape }, draw) => {
     if (server.get(configsOf(shape), 'cluster') === undefined || draw.chance(0.5)) return '';

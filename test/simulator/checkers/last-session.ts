@@ -1,0 +1,104 @@
+/** At any time in a cloud: Sluice's changes take the last session only if `plan` exited with 2. */
+import { bgpPlanOf } from '../../../analysis/plan.ts';
+import { Snapshot } from '../../../analysis/snapshot.ts';
+import { FRR_PODS, NODES, SESSIONS } from '../../../core/kinds.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import type { Change } from '../api-server.ts';
+import type { Checker } from '../checker.ts';
+import type { Append } from '../log-server.ts';
+import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
+import { changedSince, configOf, isLive, metaOf, specOf, statusOf } from '../routing/truth.ts';
+import { BEGINNING_MS, type Simulation } from '../simulation.ts';
+
+const NAME = 'anytime-last-session';
+
+/** A node is without a session for this long at most while its peers are made. */
+const REPLACEMENT_MS = 300_000;
+
+/** With these, others end sessions. */
+const cuts: ReadonlySet<Step['kind']> = new Set<Step['kind']>([
+  'BGP neighbour down',
+  'BGP received in one direction only',
+  'object changed by somebody',
+  'object deleted by somebody',
+  'label taken away by somebody',
+  'AWS peer deleted by somebody',
+  'AWS peer deleted late',
+]);
+
+export const lastSession = (): Checker => {
+  let generation = '';
+  /** The last edit, or one whose replacements it interrupted. */
+  let editedMs = 0;
+  let isAnnounced = false;
+  return {
+    name: NAME,
+    onAppend: (state, append) => {
+      const { event } = append.stored;
+      if (event.kind !== 'BgpConfigObserved' || !hasCloudPeers(state.shape)) return;
+      const now = `${event.config.uid} ${event.config.generation}`;
+      if (now === generation) return;
+      generation = now;
+      const isOverlapping = editedMs > 0 && statusOf(configOf(state)).phase !== 'Ready';
+      if (!isOverlapping) editedMs = append.atMs;
+      isAnnounced = (isAnnounced && isOverlapping) || isCutOffIn(state, append);
+    },
+    onChange: (state, { collection, before, object, type }) => {
+      if (collection !== SESSIONS || !hasCloudPeers(state.shape)) return;
+      if (!isUp(before ?? object) || (type !== 'DELETED' && isUp(object))) return;
+      if (!isLive(configOf(state))) return;
+      const sinceMs = state.scheduler.nowMs - REPLACEMENT_MS - windowMs(state.plan);
+      const isCalm = !isDisturbed(state, sinceMs);
+      if (state.server.list(SESSIONS).some(isUp)) {
+        if (isCalm) state.sometimes(`${state.shape.routing} replaced a session beside another`);
+      } else if (isAnnounced) state.sometimes('plan announced the loss of the last session');
+      else if (isCalm && !haveRoutersChanged(state, editedMs) && hadSessionAt(state, editedMs))
+        state.fail(NAME, `${object.metadata.name} was the last session, and plan did not say so`);
+    },
+  };
+};
+
+const isUp = (session: KubeObject): boolean => statusOf(session).bgpStatus === 'Established';
+
+/** What `sluice plan` would have said of this edit, a moment before it. */
+function isCutOffIn({ log }: Simulation, { stored, atMs }: Append): boolean {
+  if (stored.event.kind !== 'BgpConfigObserved') return false;
+  const before = log.appends.map((one) => one.stored).filter((one) => one !== stored);
+  const plan = bgpPlanOf(new Snapshot({ excluded: undefined }, before), [stored.event], atMs);
+  return plan.reset?.isCutOff === true || plan.cutOff.length > 0;
+}
+
+/** An edit before the first session has none to announce. The creation of the config is no edit. */
+function hadSessionAt(state: Simulation, atMs: number): boolean {
+  const up = new Map<string, boolean>();
+  for (const { collection, object, type, atMs: changedMs } of state.server.history)
+    if (collection === SESSIONS && changedMs <= atMs)
+      up.set(object.metadata.name, type !== 'DELETED' && isUp(object));
+  return metaOf(configOf(state)).generation === 1 || up.values().some(Boolean);
+}
+
+function isDisturbed(state: Simulation, sinceMs: number): boolean {
+  const isRecent = ({ afterMs }: Step): boolean =>
+    BEGINNING_MS + afterMs >= sinceMs && BEGINNING_MS + afterMs <= state.scheduler.nowMs;
+  return (
+    state.plan.steps.some((step) => cuts.has(step.kind) && isRecent(step)) ||
+    changedSince(state, FRR_PODS, sinceMs) ||
+    haveRoutersChanged(state, sinceMs)
+  );
+}
+
+const routerText = (node: KubeObject | undefined): string =>
+  JSON.stringify([
+    metaOf(node).labels?.bgp_router,
+    specOf(node).providerID,
+    statusOf(node).conditions?.map(({ status }: { status: string }) => status),
+  ]);
+
+const haveRoutersChanged = (state: Simulation, sinceMs: number): boolean =>
+  changedSince(
+    state,
+    NODES,
+    sinceMs,
+    ({ type, before, object }: Change) =>
+      type !== 'MODIFIED' || routerText(before) !== routerText(object),
+  );

@@ -1,0 +1,20 @@
+/** Edits of the ASN and the liveness detection in all three clouds, while Sluice has faults. */
+import { assertNoneFailed, assertSometimes } from './passing.ts';
+import { FIRST_EDIT_SEED } from './plan.ts';
+import { simulateMany } from './threads.ts';
+
+/** `make simulate FROM=3000000` runs more of them. */
+const SEEDS = 12;
+
+describe('edits that replace the peers in a cloud, in simulations', function () {
+  this.timeout(600_000);
+
+  it('never take the last session, except where plan exits with 2', async () => {
+    const tally = await simulateMany(FIRST_EDIT_SEED, SEEDS);
+    assertNoneFailed(tally);
+    assertSometimes(tally, [
+      ...['aws', 'azure', 'gcp'].map((cloud) => `${cloud} replaced a session beside another`),
+      'plan announced the loss of the last session',
+    ]);
+  });
+});
