@@ -3,7 +3,7 @@ import { isCloud } from '../core/cloud-private-ip.ts';
 import { networkOperator } from './cluster/bgp-objects.ts';
 import type { ControlPlane } from './controlplane/controlplane.ts';
 import { ClusterManager } from './emulators/built-in-controller.ts';
-import { openFrrDaemonSet } from './emulators/frrk8s/daemon-set.ts';
+import { type Accepts, openFrrDaemonSet } from './emulators/frrk8s/daemon-set.ts';
 import { NetworkOperator } from './emulators/network-operator.ts';
 import { openOvnk } from './emulators/ovnk/ovnk.ts';
 import { hasBuiltIn, type Settings } from './up-settings.ts';
@@ -18,10 +18,11 @@ export async function startStandIns(
   plane: ControlPlane,
   settings: Settings,
   started: Started,
+  accepts: Accepts,
 ): Promise<void> {
   if (hasBuiltIn(settings.way)) await startBuiltIn(plane, settings, started);
   if (settings.play.length > 0) await plane.api.apply(networkOperator);
-  if (settings.play.includes('frr-k8s')) started.push(await openFrrDaemonSet(plane));
+  if (settings.play.includes('frr-k8s')) started.push(await openFrrDaemonSet(plane, accepts));
   if (settings.play.includes('ovn-kubernetes')) started.push(openOvnk(plane));
 }
 

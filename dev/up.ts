@@ -6,6 +6,7 @@ import { openAws } from './emulators/aws/open.ts';
 import { topology } from './emulators/aws/region.ts';
 import { followSpeakers } from './emulators/aws/speakers.ts';
 import { emulatedClouds } from './emulators/clouds.ts';
+import type { Accepts } from './emulators/frrk8s/daemon-set.ts';
 import { startCloud } from './controlplane/cloud-controller.ts';
 import { type ControlPlane, startControlPlane } from './controlplane/controlplane.ts';
 import {
@@ -55,13 +56,15 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
   started.push(plane);
   const refusals = printRefusals(plane);
   started.push(refusals);
-  await startStandIns(plane, settings, started);
+  let accepts: Accepts = () => true;
+  await startStandIns(plane, settings, started, (neighbor, address) => accepts(neighbor, address));
   // Addresses are assigned only after a cloud has confirmed them.
   if (isCloud(settings.platformType)) started.push(await startCloud(plane.kubeconfig));
   const other = settings.cloud === '' ? undefined : emulatedClouds[settings.cloud];
   const aws =
     settings.aws === 'emulator' ? await startAws(plane, settings) : await other?.(plane.folder);
   if (aws !== undefined) started.push(aws);
+  accepts = aws?.accepts ?? accepts;
   const awsEnv = aws?.env ?? awsEnvironment(process.env);
   const env = { ...environmentOf(plane), ...aws?.env };
   if (settings.before !== '') {
@@ -135,7 +138,13 @@ async function startAws(plane: ControlPlane, { play }: Settings) {
     stopSpeakers?.();
     return aws.close();
   };
-  return { env: aws.env, machines: nodes, stop };
+  const accepts: Accepts = (neighbor, address) => {
+    const { endpoints, peers } = aws.cloud.region('us-east-1');
+    const id = endpoints.find((endpoint) => endpoint.address === neighbor)?.id;
+    const own = peers.filter((peer) => peer.endpointId === id && peer.address === address);
+    return id === undefined || own.some(({ state }) => state === 'available');
+  };
+  return { env: aws.env, machines: nodes, accepts, stop };
 }
 
 const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptions => ({

@@ -3,7 +3,7 @@ import type { Aws } from './open.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { type FrrConfiguration, frrConfigurations, type Labels } from '../frrk8s/objects.ts';
-import { sessionsOf } from '../frrk8s/rules.ts';
+import { selects, sessionsOf } from '../frrk8s/rules.ts';
 
 interface Node extends KubeObject {
   readonly metadata: KubeObject['metadata'] & { readonly labels?: Labels };
@@ -22,7 +22,8 @@ export async function followSpeakers(
     const all = [...configs.objects.values()];
     for (const { metadata, status } of nodes.objects.values()) {
       const sessions = sessionsOf(metadata.name, metadata.labels ?? {}, all) ?? [];
-      const asn = all[0]?.spec?.bgp?.routers?.[0]?.asn ?? 0;
+      const asn =
+        all.find((one) => selects(one, metadata.labels ?? {}))?.spec?.bgp?.routers?.[0]?.asn ?? 0;
       const service = { asn, neighbors: sessions.map(({ peer }) => peer) };
       for (const { address } of status?.addresses ?? [])
         aws.cloud.region(region).setSpeaker(address, service);

@@ -1,18 +1,31 @@
 /** frr-k8s as it is installed: the webhook, and a Ready pod on each node that exists or joins. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { listOf, property, textOf } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
 import { Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { openFrr } from './daemon.ts';
+import type { Session } from './rules.ts';
 import { openWebhook } from './webhook.ts';
 
 const POLL_MS = 200;
 
-/** Runs until `stop`. Every neighbor accepts its session. */
-export async function openFrrDaemonSet(plane: ControlPlane): Promise<{ stop(): Promise<void> }> {
-  const frr = await openFrr(plane);
-  const webhook = await openWebhook(plane.api);
+/** Whether a neighbor accepts the session of a node that has this address. */
+export type Accepts = (neighbor: string, address: string) => boolean;
+
+/** Runs until `stop`. */
+export async function openFrrDaemonSet(
+  plane: ControlPlane,
+  accepts: Accepts,
+): Promise<{ stop(): Promise<void> }> {
   const nodes = await new Watched(plane, NODES).start();
+  const answers = ({ node, peer }: Session): boolean => {
+    const all = listOf(property(nodes.objects.get(node), 'status', 'addresses'));
+    const own = all.find((one) => property(one, 'type') === 'InternalIP');
+    return accepts(peer, textOf(property(own, 'address')));
+  };
+  const frr = await openFrr(plane, { answers });
+  const webhook = await openWebhook(plane.api);
   const withPod = new Set<string>();
   const update = async (): Promise<void> => {
     for (const node of new Set(nodes.objects.keys()).difference(withPod)) {
