@@ -2,6 +2,7 @@
 import type { CloudEndpoint, CloudPeer } from '../../../core/cloud-port.ts';
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import type { AwsScope } from '../../../core/events/bgp.ts';
+import { canonicalJson } from '../../../core/json.ts';
 import type { Region, UsableEndpoint } from '../discovery/region.ts';
 import { hostnameOf, type RouterStatus } from '../discovery/routers.ts';
 import { placeOf, type State } from '../state.ts';
@@ -121,7 +122,7 @@ function groupsWithoutZones(
 ): readonly Group[] {
   const server = served[0]?.endpoint.server;
   if (server === undefined) return [];
-  const reported = state.lastReported('NeighborsObserved', 'neighbors/cluster')?.groups ?? [];
+  const reported = reportedGroups(state);
   const named = [...new Set(served.map(({ endpoint }) => endpoint.subnet))].filter(Boolean);
   // Deleting a peer takes minutes. A node that FRR leaves out withdraws its routes in seconds.
   const staying = routers.filter(({ state }) => state !== 'gone');
@@ -155,6 +156,13 @@ function groupsWithoutZones(
     .toSorted((a, b) => (a.key < b.key ? -1 : 1));
 }
 
+/** While its nodes change their ASN one by one, a group is reported in parts. This joins them. */
+function reportedGroups(state: State): readonly NeighborGroup[] {
+  const groups = state.lastReported('NeighborsObserved', 'neighbors/cluster')?.groups ?? [];
+  const parts = Map.groupBy(groups, ({ neighbors }) => canonicalJson(neighbors)).values();
+  return [...parts].map((own) => own.reduce((a, b) => ({ ...a, nodes: [...a.nodes, ...b.nodes] })));
+}
+
 /** While its subnet is not known, a node stays where it was. */
 const selects = ({ nodes }: NeighborGroup, { host }: RouterStatus): boolean =>
   nodes.length === 0 || nodes.includes(host);
@@ -172,8 +180,7 @@ const hasPeerAt = (
  * sessions and needs their names.
  */
 function lastHosts(state: State, key: string, routers: readonly RouterStatus[]): readonly string[] {
-  const reported = state.lastReported('NeighborsObserved', 'neighbors/cluster');
-  const last = reported?.groups.find((group) => group.key === key)?.nodes ?? [];
+  const last = reportedGroups(state).find((group) => group.key === key)?.nodes ?? [];
   if (last.length === 0) return last;
   const there = new Set([...state.nodes.values()].map(hostnameOf));
   return last.filter((name) => there.has(name) && !routers.some(({ host }) => host === name));
