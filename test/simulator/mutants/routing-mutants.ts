@@ -90,7 +90,7 @@ export const routingMutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/aws-sync/plan/change-history.ts',
-        'return region.peers.listedMs >= seenMs ? 0 : Infinity;',
+        'return region.peers.listedMs >= seenMs ? retryAtMs(state, entry) : Infinity;',
         "return entry.result === 'unknown' || region.peers.listedMs >= seenMs ? 0 : Infinity;",
       ),
     ],
@@ -108,8 +108,8 @@ export const routingMutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/aws-sync/plan/delete-peers.ts',
-        'if (dueMs > state.nowMs) return draft.at(dueMs);',
-        'if (dueMs > 0) return;',
+        'if (dueMs > state.nowMs) {',
+        'if (dueMs > 0) {',
       ),
     ],
   },
