@@ -8,8 +8,8 @@ import { type Arm, isGone, operationOf, READ_OPERATION } from './arm.ts';
 const INTERFACES = 'Microsoft.Network/networkInterfaces';
 const WRITE = `${INTERFACES}/write`;
 
-/** The pauses between readings after a write. Discoveries follow one that takes longer. */
-const pausesMs = [1, 2, 3, 4, 5, 5, 5, 5, 10, 10, 10].map((seconds) => seconds * 1_000);
+/** The pauses between readings after a write, ten minutes in all. Then discoveries follow it. */
+const pausesMs = Array.from({ length: 65 }, (_, index) => Math.min(index + 1, 10) * 1_000);
 
 const stateOf = (nic: unknown): string => textOf(property(nic, 'properties', 'provisioningState'));
 const hasFailed = (nic: unknown): boolean => ['Failed', 'Canceled'].includes(stateOf(nic));

@@ -110,8 +110,12 @@ function startActions(
   }
 }
 
-/** A write to a spoke and a restart take minutes. Discoveries and other changes go on meanwhile. */
-const isSlow = (state: State, { membership }: Region, place: string): boolean =>
+/**
+ * A write to a spoke and a restart take minutes, and so may one to an interface on Azure.
+ * Discoveries and other changes go on meanwhile.
+ */
+const isSlow = (state: State, { membership, traits }: Region, place: string): boolean =>
+  (traits.cloud === 'azure' && state.interfaceChanges.has(place)) ||
   state.interfaceChanges.get(place)?.change.restarts === true ||
   (membership !== undefined && place.startsWith(`${membership.id}:`));
 

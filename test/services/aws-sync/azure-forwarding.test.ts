@@ -27,7 +27,7 @@ describe('IP forwarding on Azure', function () {
 
   for (const [what, writeMs, restarts] of [
     ['takes half a minute', 30_000, false],
-    ['takes longer than the adapter waits', 5 * MINUTE, false],
+    ['takes longer than the adapter waits', 12 * MINUTE, false],
     ['outlasts the process', 2 * MINUTE, true],
   ] as const)
     it(`counts only when a write that ${what} has succeeded`, async () => {
@@ -35,7 +35,7 @@ describe('IP forwarding on Azure', function () {
       bench.azure.interfaceWriteMs = writeMs;
       await bench.run(10_000);
       if (restarts) bench.restart();
-      await bench.until('Ready', 10 * MINUTE, () => bench.phase === 'Ready');
+      await bench.until('Ready', 20 * MINUTE, () => bench.phase === 'Ready');
       assert.deepEqual([bench.connections, interfaceWrites(bench).length], [ours(1), 1]);
     });
 
@@ -56,6 +56,17 @@ describe('IP forwarding on Azure', function () {
     bench.azure.interfaceFailures.clear();
     await bench.until('Ready', 20 * MINUTE, () => bench.phase === 'Ready');
     assert.deepEqual(bench.connections, ours(1, 2));
+  });
+
+  it('names the error of a slow write, and serves the other nodes meanwhile', async () => {
+    const bench = watched(new AzureBench(1));
+    bench.observe(bench.node(2, true));
+    bench.azure.interfaceWriteMs = 5 * MINUTE;
+    bench.azure.interfaceFailures.set('worker-1', 'It took too long.');
+    await bench.run(4 * MINUTE);
+    assert.match(message(bench), /^2 of 4 peers and interfaces ready, 2 pending/);
+    await bench.run(2 * MINUTE);
+    assert.match(message(bench), /IP forwarding of worker-1: .*It took too long/);
   });
 
   it('reports a failed write whose operation may not be read', async () => {
