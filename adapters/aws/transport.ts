@@ -1,5 +1,5 @@
 /** The SDK's way to AWS: through the proxy, and only replies of AWS itself. */
-import { authorities, proxyEnvOf } from '../cloud/network.ts';
+import { proxyEnvOf, secureOptionsOf } from '../cloud/network.ts';
 
 class UnexpectedReply extends Error {
   override readonly name = 'UnexpectedReply';
@@ -24,7 +24,7 @@ export function transportOf({
   // An emulator on this machine is out of a proxy's reach.
   const NO_PROXY = `localhost,127.0.0.1,${proxyEnv.NO_PROXY}`;
   const httpAgent = { proxyEnv: { ...proxyEnv, NO_PROXY }, timeout };
-  const httpsAgent = { proxyEnv, timeout, ...authorities(process.env['AWS_CA_BUNDLE'] ?? '') };
+  const httpsAgent = secureOptionsOf(timeout);
   return { requestTimeout, connectionTimeout, throwOnRequestTimeout: true, httpAgent, httpsAgent };
 }
 

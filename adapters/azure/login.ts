@@ -1,8 +1,9 @@
 /** Tokens for Azure Resource Manager (package `@azure/identity`), loaded at the first login. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TokenCredential } from '@azure/identity';
+import type { TokenCredential, TokenCredentialOptions } from '@azure/identity';
 import { failed, type Login } from '../cloud/json-client.ts';
+import { LoginRequests } from '../cloud/login-requests.ts';
 import { plain } from './failure.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -10,22 +11,24 @@ type Env = Readonly<Record<string, string | undefined>>;
 const ACTION = 'login';
 
 export function loginOf(env: Env, endpoint: string): Login {
+  const requests = new LoginRequests();
   let credential: TokenCredential | undefined;
   return {
     forget: () => void (credential = undefined),
     token: async (abortSignal) => {
-      credential ??= await credentialOf(env);
+      credential ??= await credentialOf(env, requests);
+      requests.failure = undefined;
       try {
         return (await credential.getToken(`${endpoint}/.default`, { abortSignal }))?.token ?? '';
       } catch (error) {
-        throw refusal(error);
+        throw requests.failure ?? refusal(error);
       }
     },
   };
 }
 
 /** Never the library's default chain: it would ask the metadata address. */
-async function credentialOf(env: Env): Promise<TokenCredential> {
+async function credentialOf(env: Env, requests: LoginRequests): Promise<TokenCredential> {
   const [tenantId = '', clientId = '', secret = '', tokenFilePath = ''] = await Promise.all(
     ['TENANT_ID', 'CLIENT_ID', 'CLIENT_SECRET', 'FEDERATED_TOKEN_FILE'].map((name) =>
       valueOf(env, `AZURE_${name}`),
@@ -36,6 +39,7 @@ async function credentialOf(env: Env): Promise<TokenCredential> {
   const { ClientSecretCredential, WorkloadIdentityCredential } = await import('@azure/identity');
   const authorityHost = env['AZURE_AUTHORITY_HOST'];
   const options = {
+    ...transportOf(requests),
     retryOptions: { maxRetries: 0 },
     disableInstanceDiscovery: true,
     ...(authorityHost && { authorityHost }),
@@ -48,6 +52,23 @@ async function credentialOf(env: Env): Promise<TokenCredential> {
     throw failed('identity', ACTION, 'InvalidCredentials', plain((error as Error).message));
   }
 }
+
+const transportOf = (requests: LoginRequests): TokenCredentialOptions => ({
+  // Never used. Without one the library parses the proxy variables, by rules of its own.
+  proxyOptions: { host: 'http://localhost', port: 1 },
+  httpClient: {
+    sendRequest: async (request) => {
+      const { method, url, headers, body } = request;
+      // The library asks for compressed replies, which only its own client unpacks.
+      headers.delete('accept-encoding');
+      const text = typeof body === 'string' && body !== '' ? body : undefined;
+      const reply = await requests.send({ method, url, headers: headers.toJSON(), text });
+      // Its type of headers has no public constructor, and a login needs none of a reply's.
+      for (const name of Object.keys(headers.toJSON())) headers.delete(name);
+      return { request, status: reply.status, headers, bodyAsText: reply.text };
+    },
+  },
+});
 
 /** The variable, or the file of that name in lower case in a mounted Secret of OpenShift. */
 async function valueOf(env: Env, name: string): Promise<string> {

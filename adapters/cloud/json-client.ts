@@ -1,12 +1,10 @@
 /** Calls to a cloud that speaks JSON: token, deadline, proxy, throttling and the lease. */
-import { type IncomingMessage, request as plainRequest } from 'node:http';
-import { Agent, type AgentOptions, request as secureRequest } from 'node:https';
 import type { Answer, Call, Failure, FailureClass } from '../../core/cloud-port.ts';
 import { isObject, type JsonObject, parseJson } from '../../core/json.ts';
 import { type Clock, StaleWriter } from '../../core/ports.ts';
 import { orAborted, within } from '../deadline.ts';
 import { CallFailed } from './call-failed.ts';
-import { InvalidEnvironment, proxyEnvOf } from './network.ts';
+import { Network, networkFailure } from './network.ts';
 
 export interface JsonRequest {
   /** The permission that the call needs, as the cloud names it; also its name in the metrics. */
@@ -53,7 +51,6 @@ export interface ClientOptions {
 
 /** For the token, the request and the whole reply. */
 const CALL_MS = 30_000;
-const LARGEST_BYTES = 32 * 1024 * 1024;
 /** More pages mean that the link does not advance. */
 const MOST_PAGES = 1_000;
 /** The pause after throttling without `Retry-After`, and the longest one. */
@@ -69,7 +66,7 @@ export const failed = (
 
 export class JsonClient {
   readonly #options: ClientOptions;
-  #agent: Agent | undefined;
+  readonly #network = new Network();
   #pausedUntilMs = 0;
 
   constructor(options: ClientOptions) {
@@ -103,7 +100,7 @@ export class JsonClient {
   }
 
   close(): void {
-    this.#agent?.destroy();
+    this.#network.close();
   }
 
   async #call(request: JsonRequest, signal: AbortSignal): Promise<JsonReply> {
@@ -129,10 +126,11 @@ export class JsonClient {
       throw new StaleWriter('the lease ran out before a write to the cloud');
     const whole = { ...request, headers: { ...request.headers, authorization } };
     if (transport !== undefined) return transport(whole, signal);
-    // The agent's own limit closes a tunnel that the proxy never completes.
-    const options = { keepAlive: true, proxyEnv: proxyEnvOf(), timeout: 2 * CALL_MS };
-    this.#agent ??= new Agent(options as AgentOptions);
-    return orAborted(overHttp(whole, this.#agent, signal), signal);
+    const { method, url, body } = request;
+    const text = body === undefined ? undefined : JSON.stringify(body);
+    const type = text !== undefined && { 'content-type': 'application/json' };
+    const headers = { accept: 'application/json', ...type, ...whole.headers };
+    return this.#network.send({ method, url, headers, text }, signal);
   }
 
   #refusal(reply: JsonReply, action: string): CallFailed {
@@ -173,33 +171,5 @@ export class JsonApi {
 
 function rethrow(error: unknown, action: string): never {
   if (error instanceof CallFailed || error instanceof StaleWriter) throw error;
-  const { name, message, code } = error as Error & { readonly code?: unknown };
-  const failureClass = error instanceof InvalidEnvironment ? 'configuration' : 'network';
-  throw failed(failureClass, action, typeof code === 'string' ? code : name, message);
-}
-
-/** Plain HTTP is for an emulator on this machine, which is out of a proxy's reach. */
-async function overHttp(
-  { method, url, headers, body }: JsonRequest,
-  agent: Agent,
-  signal: AbortSignal,
-): ReturnType<Transport> {
-  const text = body === undefined ? undefined : JSON.stringify(body);
-  const type = text !== undefined && { 'content-type': 'application/json' };
-  const options = { method, signal, headers: { accept: 'application/json', ...type, ...headers } };
-  const reply = await new Promise<IncomingMessage>((resolve, reject) => {
-    const sent = url.startsWith('https:')
-      ? secureRequest(url, { ...options, agent }, resolve)
-      : plainRequest(url, options, resolve);
-    sent.on('error', reject).end(text);
-  });
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of reply as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > LARGEST_BYTES) throw new Error('the reply is larger than 32 MiB');
-    chunks.push(chunk);
-  }
-  const status = reply.statusCode ?? 0;
-  return { status, headers: reply.headers, text: Buffer.concat(chunks).toString() };
+  throw networkFailure(error, action);
 }

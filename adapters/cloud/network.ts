@@ -1,11 +1,97 @@
 /** The way to any cloud: proxies and authorities from the environment. */
 import { readFileSync } from 'node:fs';
+import { type IncomingHttpHeaders, type IncomingMessage, request as plainRequest } from 'node:http';
+import { Agent, type AgentOptions, request as secureRequest } from 'node:https';
 import { getCACertificates } from 'node:tls';
+import { orAborted } from '../deadline.ts';
+import { CallFailed } from './call-failed.ts';
 
 /** A variable of the environment cannot be used. */
 export class InvalidEnvironment extends Error {
   override readonly name = 'InvalidEnvironment';
 }
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly text: string | undefined;
+}
+
+export interface HttpReply {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly text: string;
+}
+
+const LARGEST_BYTES = 32 * 1024 * 1024;
+/** Longer than any call. It closes idle connections, and a tunnel that is never completed. */
+const SOCKET_MS = 60_000;
+
+/** Sends the calls and the logins of Azure and Google Cloud. It follows no redirect. */
+export class Network {
+  #agent: Agent | undefined;
+
+  /** After an error, the next request reads the authorities again. */
+  async send(request: HttpRequest, signal: AbortSignal): Promise<HttpReply> {
+    this.#agent ??= new Agent({ ...secureOptionsOf(SOCKET_MS), keepAlive: true });
+    try {
+      return await orAborted(exchange(request, this.#agent, signal), signal);
+    } catch (error) {
+      this.#agent = undefined;
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#agent?.destroy();
+  }
+}
+
+/** An error of `send` in the network's own words, without the password of a proxy. */
+export function networkFailure(error: unknown, action: string, prefix: string = ''): CallFailed {
+  // If every address of a host fails, only the errors inside have a message.
+  const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
+  const { name, message, code } = first as Error & { readonly code?: unknown };
+  return new CallFailed({
+    failureClass: error instanceof InvalidEnvironment ? 'configuration' : 'network',
+    action,
+    code: typeof code === 'string' ? code : name,
+    message: prefix + message.replaceAll(/\/\/[^\s/]*@/g, '//…@'),
+  });
+}
+
+/** Plain HTTP is for an emulator on this machine, which is out of a proxy's reach. */
+async function exchange(
+  { method, url, headers, text }: HttpRequest,
+  agent: Agent,
+  signal: AbortSignal,
+): Promise<HttpReply> {
+  const options = { method, signal, headers };
+  const reply = await new Promise<IncomingMessage>((resolve, reject) => {
+    const sent = url.startsWith('https:')
+      ? secureRequest(url, { ...options, agent }, resolve)
+      : plainRequest(url, options, resolve);
+    sent.on('error', reject).end(text);
+  });
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of reply as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > LARGEST_BYTES) throw new Error('the reply is larger than 32 MiB');
+    chunks.push(chunk);
+  }
+  const status = reply.statusCode ?? 0;
+  return { status, headers: reply.headers, text: Buffer.concat(chunks).toString() };
+}
+
+/** For the HTTPS agent of any cloud. @throws InvalidEnvironment */
+export const secureOptionsOf = (timeout: number): AgentOptions =>
+  ({
+    proxyEnv: proxyEnvOf(),
+    timeout,
+    ...authorities(process.env['AWS_CA_BUNDLE'] ?? ''),
+  }) as AgentOptions;
 
 /** For an agent of Node. @throws InvalidEnvironment */
 export const proxyEnvOf = (): Record<'HTTPS_PROXY' | 'HTTP_PROXY' | 'NO_PROXY', string> => ({
@@ -26,7 +112,7 @@ function proxyOf(name: string): string {
   throw new InvalidEnvironment(`${name} is not the URL of an HTTP or HTTPS proxy`);
 }
 
-export function authorities(file: string): { readonly ca?: readonly string[] } {
+function authorities(file: string): { readonly ca?: readonly string[] } {
   if (file === '') return {};
   try {
     const bundle = readFileSync(file, 'utf8');

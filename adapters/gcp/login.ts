@@ -1,10 +1,9 @@
 /** Tokens for Google Cloud (package `google-auth-library`), loaded at the first login. */
 import { readFile } from 'node:fs/promises';
-import { Agent, type AgentOptions } from 'node:https';
 import type { AuthClient } from 'google-auth-library';
 import { isObject, parseJson, property, textOf } from '../../core/json.ts';
-import { proxyEnvOf } from '../cloud/network.ts';
 import { failed, type Login } from '../cloud/json-client.ts';
+import { LoginRequests } from '../cloud/login-requests.ts';
 import { plain } from './failure.ts';
 
 const ACTION = 'login';
@@ -12,29 +11,35 @@ const scopes = ['https://www.googleapis.com/auth/cloud-platform'];
 
 /** `file` is GOOGLE_APPLICATION_CREDENTIALS. */
 export function loginOf(file: string): Login {
+  const requests = new LoginRequests();
   let client: AuthClient | undefined;
   return {
     forget: () => void (client = undefined),
     token: async () => {
-      client ??= await clientOf(file);
+      client ??= await clientOf(file, requests);
+      requests.failure = undefined;
       try {
         const headers = await client.getRequestHeaders();
         return (headers.get('authorization') ?? '').replace('Bearer ', '');
       } catch (error) {
-        throw refusal(error);
+        throw requests.failure ?? refusal(error);
       }
     },
   };
 }
 
 /** Never the library's default chain: it would ask the metadata address, or run a program. */
-async function clientOf(file: string): Promise<AuthClient> {
+async function clientOf(file: string, requests: LoginRequests): Promise<AuthClient> {
   const text = file === '' ? '' : await readFile(file, 'utf8').catch(() => '');
   if (text === '') throw failed('environment', ACTION, 'NoCredentials', 'there are no credentials');
   const json = parseJson(text);
   // In a bundle, a CommonJS package has only its default export.
   const { IdentityPoolClient, JWT } = (await import('google-auth-library')).default;
   const field = (...path: readonly string[]): string => textOf(property(json, ...path));
+  if (!['', 'googleapis.com'].includes(field('universe_domain'))) {
+    const message = 'the credentials are those of a sovereign cloud, which is not supported';
+    throw failed('configuration', ACTION, 'OtherUniverse', message);
+  }
   if (field('type') === 'service_account') {
     const client = new JWT({ email: field('client_email'), key: field('private_key'), scopes });
     // As Google's own clients do: the key signs the token, and no login server is asked.
@@ -51,16 +56,14 @@ async function clientOf(file: string): Promise<AuthClient> {
     throw failed('identity', ACTION, 'InvalidCredentials', message);
   }
   const impersonation = field('service_account_impersonation_url');
-  // The library's own agent for proxies cannot be loaded from a bundle.
-  const agent = new Agent({ proxyEnv: proxyEnvOf(), timeout: 20_000 } as AgentOptions);
   const client = new IdentityPoolClient({
     audience: field('audience'),
     subject_token_type: field('subject_token_type'),
     credential_source: { file: field('credential_source', 'file') },
     ...(field('token_url') !== '' && { token_url: field('token_url') }),
     ...(impersonation !== '' && { service_account_impersonation_url: impersonation }),
-    // A call has 30 s, and a request that outlives it would hold up all later ones.
-    transporterOptions: { timeout: 10_000, agent },
+    // The library is kept from its own agent for proxies, which a bundle cannot load.
+    transporterOptions: { fetchImplementation: fetchOf(requests), noProxy: [/^/] },
     scopes,
   });
   // The exchange of the token has a transporter of its own, which ignores those options.
@@ -68,10 +71,20 @@ async function clientOf(file: string): Promise<AuthClient> {
   return client;
 }
 
+const fetchOf =
+  (requests: LoginRequests): typeof fetch =>
+  async (url, { method = 'GET', headers, body } = {}) => {
+    const { status, text } = await requests.send({
+      method,
+      url: url instanceof Request ? url.url : url.toString(),
+      headers: Object.fromEntries(new Headers(headers)),
+      text: (await new Response(body).text()) || undefined,
+    });
+    return new Response(text, { status, headers: { 'content-type': 'application/json' } });
+  };
+
 function refusal(error: unknown): Error {
-  const { message, config, status = 0 } = error as Error & { config?: unknown; status?: number };
-  if (status >= 500 || status === 429 || (status === 0 && config !== undefined))
-    return failed('network', ACTION, 'LoginFailed', plain(message));
+  const { message } = error as Error;
   const remedy = 'check the key, or the pool and the role roles/iam.workloadIdentityUser';
   return failed('identity', ACTION, 'LoginRefused', `${plain(message)} (${remedy})`);
 }

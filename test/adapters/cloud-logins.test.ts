@@ -108,6 +108,13 @@ describe('the login at Google Cloud', () => {
     assert.match(await discover(file), /^identity InvalidCredentials/);
   });
 
+  it('refuses the credentials of a sovereign cloud', async () => {
+    const file = join(folder, 'sovereign.json');
+    const key = JSON.parse(readFileSync(gcp.files.key, 'utf8'));
+    writeFileSync(file, JSON.stringify({ ...key, universe_domain: 'cloud.example' }));
+    assert.match(await discover(file), /^configuration OtherUniverse: .* not supported$/);
+  });
+
   it('names a refusal and its remedy', async () => {
     writeFileSync(gcp.files.token, 'wrong');
     assert.match(await discover(), /^identity .*The audience does not match.*workloadIdentityUser/);
