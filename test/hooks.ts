@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import type { Context, RootHookObject } from 'mocha';
 import { takeAllRefusals } from '../dev/controlplane/refusals.ts';
 
+// Without credentials, the SDK of AWS would ask the metadata address of the machine.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+
 type Body = (this: Context) => unknown;
 
 /**
