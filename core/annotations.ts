@@ -24,6 +24,9 @@ export const DRAIN = 'sluice.dev/drain';
 /** On a Node whose `egress-assignable` Sluice has removed: the value that the label had. */
 export const REMOVED_LABEL = 'sluice.dev/removed-egress-assignable';
 
+/** On a Node: `true` takes the hook from its Machine, whatever the cloud still has of it. */
+export const RELEASE_MACHINE: string = 'sluice.dev/release-machine';
+
 /** Everything that is read of a Node's annotations (rule E3). */
 export const nodeAnnotations: readonly string[] = [
   PRIMARY_IFADDR,
@@ -32,6 +35,7 @@ export const nodeAnnotations: readonly string[] = [
   EGRESS_IPCONFIG,
   DRAIN,
   REMOVED_LABEL,
+  RELEASE_MACHINE,
   GATEWAY_CONFIG,
   JOIN_IFADDRS,
   TRANSIT_IFADDR,

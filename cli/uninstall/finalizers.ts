@@ -50,7 +50,7 @@ function patchOf(
 }
 
 /** Without its CRD, a kind has no objects. */
-async function listed(
+export async function listed(
   cluster: OpenCluster,
   collection: Collection,
   signal: AbortSignal,

@@ -3,6 +3,7 @@ import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { MACHINE_HOOK } from '../../core/events/machine.ts';
 import { FIELD_MANAGER, kinds } from '../../core/kinds.ts';
 import { machineOf } from '../../core/kube-object.ts';
+import { listed } from './finalizers.ts';
 
 /** Tries once, and returns a line for each Machine with the hook. Throws KubeFailure. */
 export async function removeHooks(
@@ -11,7 +12,7 @@ export async function removeHooks(
 ): Promise<readonly string[]> {
   const { collection } = kinds.Machine;
   const lines: string[] = [];
-  for (const { name, hooks } of (await cluster.list(collection, signal)).map(machineOf)) {
+  for (const { name, hooks } of (await listed(cluster, collection, signal)).map(machineOf)) {
     const index = hooks.indexOf(MACHINE_HOOK.name);
     if (index < 0) continue;
     const at = `/spec/lifecycleHooks/preTerminate/${index}`;

@@ -1,4 +1,4 @@
-/** The chart's hook after an uninstall, or the end of `assist`: what Helm cannot undo (ADR 44). */
+/** The chart's hook after an uninstall or a change of settings: what Helm cannot undo (ADR 44). */
 import { parseArgs } from 'node:util';
 import { sleep } from '../../adapters/clock.ts';
 import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
@@ -12,7 +12,7 @@ const DEADLINE_MS = 60_000;
 const ROUNDS = 10;
 /** Also lets a last write of the publisher arrive, which the next round then finds. */
 const PAUSE_MS = 500;
-/** Until every API server knows that the publisher has lost its rights on nodes. */
+/** Until every API server knows that the publisher has lost its rights on nodes or Machines. */
 const REVOKED_MS = 2_000;
 
 interface Work {
@@ -51,7 +51,7 @@ async function round(
 
 async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
   const signal = AbortSignal.timeout(DEADLINE_MS);
-  if (work.labels) await sleep(REVOKED_MS, signal);
+  if (work.labels || work.hooks) await sleep(REVOKED_MS, signal);
   for (let left = ROUNDS; left > 0 && !signal.aborted; left--) {
     const lines = await round(cluster, work, signal);
     if (lines.length === 0) return exit.fine;

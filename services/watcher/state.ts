@@ -68,8 +68,10 @@ export class State {
     this.nodes = new ObjectCache(nodeKindWith(settings.drainOn ?? []));
     const bgpKinds = [...resourceKinds, ...routingKindsWith(settings.frrNamespace)];
     const bgp = bgpKinds.map((kind) => new ObjectCache(kind as WatchedKind<ObservedObject>));
-    const machines = settings.watchesMachines ? [new ObjectCache(machineKind)] : [];
-    this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp, ...machines];
+    const machines = new ObjectCache(machineKind);
+    // Without a watch, the Machines that an earlier watcher reported are withdrawn.
+    if (!settings.watchesMachines) machines.replace([]);
+    this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp, machines];
     this.probes = new Probes(settings);
     this.installation = new Installation(settings.pods);
     this.platform = settings.platform;

@@ -133,6 +133,25 @@ true
 {{- if eq (dig "SLUICE_MACHINE_API" "" (.Values.config | default dict)) "openshift" }}true{{ end }}
 {{- end -}}
 
+{{/* Whether the publisher can no longer remove hooks that it may have added. */}}
+{{- define "sluice.leavesMachines" -}}
+{{- $isShadow := eq (include "sluice.way" .) "shadow" -}}
+{{- if and .Release.IsUpgrade (or $isShadow (not (include "sluice.watchesMachines" .))) -}}
+{{- $name := printf "%s-config" (include "sluice.fullname" .) -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" "SLUICE_MACHINE_API" "" -}}
+{{- $leaves := and (eq $installed "openshift") (ne (include "sluice.installedWay" .) "shadow") -}}
+{{- /* An earlier upgrade may have left some. Beside shadow mode, they may be those of another release. */ -}}
+{{- if and (not $isShadow) (.Capabilities.APIVersions.Has "machine.openshift.io/v1beta1/Machine") -}}
+{{- range (lookup "machine.openshift.io/v1beta1" "Machine" "openshift-machine-api" "").items -}}
+{{- range dig "spec" "lifecycleHooks" "preTerminate" list . -}}
+{{- $leaves = or $leaves (eq .name "sluice.dev/peers") -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if $leaves }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Not empty if a policy limits the publisher to its own RouteAdvertisements, so that its role need not (ADR 63). */}}
 {{- define "sluice.limitsAdvertisements" -}}
 {{- if and .Values.bgp.enabled (dig "enabled" true (.Values.advertisementsPolicy | default dict)) }}true{{ end }}

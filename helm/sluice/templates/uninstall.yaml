@@ -1,5 +1,5 @@
 {{- /*
-After `helm uninstall`: removes Sluice's finalizers and the pod of `helm test`, and restores the labels of nodes.
+After `helm uninstall`: removes Sluice's finalizers, its hooks on Machines and the pod of `helm test`, and restores the labels of nodes.
 By then the publisher has lost its rights, so it cannot undo that (ADR 44).
 */}}
 {{- $way := include "sluice.way" . }}
@@ -7,7 +7,12 @@ By then the publisher has lost its rights, so it cannot undo that (ADR 44).
 {{- $finalizers := and .Values.bgp.enabled (ne $way "shadow") }}
 {{- $leaves := include "sluice.leavesAssist" . }}
 {{- $labels := or (eq $way "assist") $leaves }}
-{{- include "sluice.cleanup" (dict "root" . "component" "uninstall" "hook" "post-delete" "pod" true "finalizers" $finalizers "labels" $labels "hooks" (include "sluice.watchesMachines" .)) }}
+{{- $leavesMachines := include "sluice.leavesMachines" . }}
+{{- $hooks := or (include "sluice.watchesMachines" .) $leavesMachines }}
+{{- include "sluice.cleanup" (dict "root" . "component" "uninstall" "hook" "post-delete" "pod" true "finalizers" $finalizers "labels" $labels "hooks" $hooks) }}
 {{- if $leaves }}
 {{- include "sluice.cleanup" (dict "root" . "component" "restore-labels" "hook" "post-upgrade" "labels" true) }}
+{{- end }}
+{{- if $leavesMachines }}
+{{- include "sluice.cleanup" (dict "root" . "component" "remove-hooks" "hook" "post-upgrade" "hooks" true) }}
 {{- end }}

@@ -1,4 +1,5 @@
 /** Which Machines get a hook, so that their instance outlives its peers. */
+import { RELEASE_MACHINE } from '../../../core/annotations.ts';
 import { type Machine, MACHINE_HOOK } from '../../../core/events/machine.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
@@ -17,14 +18,18 @@ export function decideHooks(
   output: OutputDraft,
 ): readonly Item[] {
   const items: Item[] = [];
-  if (mode.kind === 'unknown' || !state.kindsKnown.has('cudnbgpconfigs')) return items;
+  const isKnown = mode.kind !== 'unknown' && state.kindsKnown.has('cudnbgpconfigs');
   for (const machine of state.machines.values()) {
     const { name, uid, hooks, deletingMs } = machine;
     const has = hooks.includes(MACHINE_HOOK.name);
+    const isReleased = state.nodes.get(machine.node)?.annotations[RELEASE_MACHINE] === 'true';
+    if (!isKnown && !isReleased) continue;
     const hook =
-      needsHook(state, mode, machine) ||
-      (has && regions.some((region) => holds(state, region, machine, output)));
-    const summary = hook ? 'needs the hook: its peers go first' : 'needs no hook';
+      !isReleased &&
+      (needsHook(state, mode, machine) ||
+        (has && regions.some((region) => holds(state, region, machine, output))));
+    const without = isReleased ? `is released by ${RELEASE_MACHINE}` : 'needs no hook';
+    const summary = hook ? 'needs the hook: its peers go first' : without;
     if (has || hook || state.reported.has(`machine/${name}`))
       output.emitIfChanged({ kind: 'MachineDecided', name, uid, hook }, summary);
     if (hook === has || (hook && deletingMs > 0)) continue;

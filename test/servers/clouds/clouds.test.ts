@@ -1,10 +1,12 @@
 /** The programs of the image on each cloud, with the chart's permissions and the real logins. */
 import assert from 'node:assert/strict';
+import { RELEASE_MACHINE } from '../../../core/annotations.ts';
 import { MACHINE_HOOK } from '../../../core/events/machine.ts';
+import { NODES } from '../../../core/kinds.ts';
 import { openApi } from '../../../dev/controlplane/api.ts';
 import { namespace } from '../../chart/installed.ts';
 import { tokenOf } from '../../../dev/controlplane/rights.ts';
-import { uninstall } from '../../chart/runbook.ts';
+import { runHook, uninstall } from '../../chart/runbook.ts';
 import { aws, azure, gcp } from './emulated.ts';
 import { MACHINES } from './platform.ts';
 import { openProxy } from './proxy.ts';
@@ -89,10 +91,39 @@ for (const name of ['azure', 'gcp'] as const)
       assert.deepEqual([await site.hooksOf('worker-1'), established()], [OTHER_HOOK.name, 2]);
     });
 
+    it('releases a Machine while its node has the annotation', async () => {
+      for (const [value, hooks] of [
+        ['true', OTHER_HOOK.name],
+        [null, BOTH],
+      ] as const) {
+        const annotations = { [RELEASE_MACHINE]: value };
+        await site.api.patch(`${NODES}/worker-2`, { metadata: { annotations } });
+        await site.until(`it has ${hooks}`, async () => (await site.hooksOf('worker-2')) === hooks);
+      }
+    });
+
+    if (name === 'azure')
+      it('removes its hooks in an upgrade that ends the setting', async () => {
+        const { installed, programs } = site;
+        const none = { 'config.SLUICE_MACHINE_API': 'none' };
+        await installed.stopComponents();
+        await runHook(installed, programs, 'remove-hooks', installed.upgrade(none));
+        assert.equal(await site.hooksOf('worker-2'), OTHER_HOOK.name);
+        // As an earlier release has left it.
+        const lifecycleHooks = { preTerminate: [OTHER_HOOK, MACHINE_HOOK] };
+        await site.api.patch(`${MACHINES}/worker-2`, { spec: { lifecycleHooks } });
+        await runHook(installed, programs, 'remove-hooks', installed.upgrade(none));
+        assert.equal(await site.hooksOf('worker-2'), OTHER_HOOK.name);
+        const { status, err } = await installed.upgrade({
+          'config.SLUICE_MACHINE_API': 'openshift',
+        });
+        assert.equal(status, 0, err);
+        await site.api.patch(`${MACHINES}/worker-2`, { spec: { lifecycleHooks } });
+      });
+
     if (name === 'azure')
       it('removes its hooks when it is uninstalled', async () => {
-        // Helm takes the rights first; here no controller ends the pods.
-        await site.installed.components.get('publisher')?.child.stop();
+        assert.equal(await site.hooksOf('worker-2'), BOTH);
         await uninstall(site.installed, site.programs);
         assert.equal(await site.hooksOf('worker-2'), OTHER_HOOK.name);
       });

@@ -1,6 +1,6 @@
 /** The hook that keeps the instance of a router node until its peers are deleted. */
 import assert from 'node:assert/strict';
-import { ORPHAN_AWS } from '../../../core/annotations.ts';
+import { ORPHAN_AWS, RELEASE_MACHINE } from '../../../core/annotations.ts';
 import { MACHINE_HOOK } from '../../../core/events/machine.ts';
 import { refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { AzureBench } from './azure-bench.ts';
@@ -72,6 +72,22 @@ describe('the hook of a Machine', () => {
     bench.edit({ deleting: true, annotations: { [ORPHAN_AWS]: 'true' } });
     await bench.run(1_000);
     assert.equal(hookOf(bench), false);
+  });
+
+  it('goes at once when the node has the annotation, although the cloud fails', async () => {
+    const bench = await onGoogle();
+    bench.gcp.fault = () => refusal(503, 'backendError');
+    see(bench, true, bench.clock.nowMs());
+    const seen = bench.node(1, true);
+    assert.ok(seen.kind === 'NodeObserved');
+    for (const [value, hook] of [
+      ['false', true],
+      ['true', false],
+    ] as const) {
+      bench.observe({ ...seen, node: { ...seen.node, annotations: { [RELEASE_MACHINE]: value } } });
+      await bench.run(1_000);
+      assert.equal(hookOf(bench), hook);
+    }
   });
 
   it('goes on Azure after ten minutes at the latest', async () => {
