@@ -87,7 +87,7 @@ awsSync:
   audience: sts.amazonaws.com
   # -- Lets aws-sync reach the agent of EKS Pod Identity. Use it instead of `roleArn`.
   podIdentity: false
-  # -- `aws`, `azure` or `gcp`: asks OpenShift for a login with a CredentialsRequest. Use it instead of any other login.
+  # -- `aws`, `azure` or `gcp`: asks OpenShift for a login with a CredentialsRequest, instead of any other login. That may be a copy of the cluster's own credential; on Azure it always is. Not on ROSA or OpenShift Dedicated.
   credentialsRequest: ""
   azure:
     # -- Client ID of the identity that aws-sync uses through its ServiceAccount (workload identity).

@@ -361,7 +361,11 @@ describe('the surroundings of the chart', function () {
         [providerSpec.kind, env.find(({ name }: { name: string }) => name === variable).value],
         [kind, volumeMounts.at(-1).mountPath + file],
       );
-      assert.deepEqual(volumes.at(-1).secret, { secretName: secretRef.name, optional: true });
+      // The last one wins. The first is that of earlier releases.
+      assert.deepEqual(
+        volumes.at(-1).projected.sources,
+        ['sluice-cloud', secretRef.name].map((name) => ({ secret: { name, optional: true } })),
+      );
     });
 
   it('give the size of the store to its alert, in the units of NATS', async () => {

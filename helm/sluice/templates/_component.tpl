@@ -91,6 +91,12 @@
 {{- end }}
 {{- end -}}
 
+{{/* When a CredentialsRequest is answered with the credential of the whole cluster. */}}
+{{- define "sluice.copiedCredential" -}}
+{{- if eq .Values.awsSync.credentialsRequest "azure" }}On Azure{{ else }}Unless the operator can mint credentials{{ end -}}
+, that is a copy of the CLUSTER'S OWN CLOUD CREDENTIAL, with all its permissions.
+{{- end -}}
+
 {{/* How people and `helm test` reach the event log: with a login that can only read. */}}
 {{- define "sluice.readerEnv" -}}
 {{- $full := include "sluice.fullname" . -}}
@@ -225,8 +231,12 @@
   secret: { secretName: {{ .values.gcp.secret | quote }}, optional: true }
 {{- end }}
 {{- if .values.credentialsRequest }}
+# The first is the Secret of earlier releases. The second replaces its files once it is there.
 - name: cloud
-  secret: { secretName: {{ include "sluice.fullname" .root }}-cloud, optional: true }
+  projected:
+    sources:
+      - secret: { name: {{ include "sluice.fullname" .root }}-cloud, optional: true }
+      - secret: { name: {{ include "sluice.fullname" .root }}-cloud-login, optional: true }
 {{- end }}
 {{- with .values.caConfigMap }}
 - name: aws-ca

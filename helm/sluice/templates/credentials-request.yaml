@@ -4,15 +4,31 @@
 {{- fail "awsSync.credentialsRequest is a login of its own: unset it, or the other login in awsSync" }}
 {{- end }}
 {{- $full := include "sluice.fullname" . }}
+{{- $name := printf "%s-%s" .Release.Namespace $full }}
+{{- if .Capabilities.APIVersions.Has "managed.openshift.io/v1alpha1" }}
+{{- /* A release that has its request was installed by someone whom the platform lets through. */}}
+{{- $isInstalled := false }}
+{{- if .Release.IsUpgrade }}
+{{- range list .Release.Namespace "openshift-cloud-credential-operator" }}
+{{- $isInstalled = or $isInstalled (lookup "cloudcredential.openshift.io/v1" "CredentialsRequest" . $name) }}
+{{- end }}
+{{- end }}
+{{- if not $isInstalled }}
+{{- fail "ROSA and OpenShift Dedicated do not let you make a CredentialsRequest. Unset awsSync.credentialsRequest, and set awsSync.roleArn (docs/guide/aws.md) or awsSync.gcp (docs/guide/google-cloud.md)." }}
+{{- end }}
+{{- end }}
 # OpenShift's Cloud Credential Operator answers with the Secret that aws-sync mounts.
+# {{ include "sluice.copiedCredential" . }}
 apiVersion: cloudcredential.openshift.io/v1
 kind: CredentialsRequest
 metadata:
-  name: {{ .Release.Namespace }}-{{ $full }}
-  namespace: openshift-cloud-credential-operator
+  name: {{ $name }}
+  # In the operator's own namespace, a request that fails would degrade the cluster operator.
+  namespace: {{ .Release.Namespace }}
   labels: {{- include "sluice.labels" (dict "root" . "component" "aws-sync") | nindent 4 }}
 spec:
-  secretRef: { name: {{ $full }}-cloud, namespace: {{ .Release.Namespace | quote }} }
+  # Not the Secret of earlier releases: the operator deletes that one with their request.
+  secretRef: { name: {{ $full }}-cloud-login, namespace: {{ .Release.Namespace | quote }} }
   serviceAccountNames: [{{ $full }}-aws-sync]
   providerSpec:
     apiVersion: cloudcredential.openshift.io/v1
@@ -37,6 +53,7 @@ spec:
         action: [ec2:ModifyNetworkInterfaceAttribute]
     {{- else if eq $sync.credentialsRequest "azure" }}
     kind: AzureProviderSpec
+    # The operator ignores this list. It is for tools that make an identity from a request.
     permissions:
       - Microsoft.Network/virtualHubs/read
       - Microsoft.Network/virtualHubs/bgpConnections/read

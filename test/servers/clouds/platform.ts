@@ -3,11 +3,11 @@ import { kinds } from '../../../core/kinds.ts';
 import type { Api, ApiObject } from '../../../dev/controlplane/api.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 
-const CREDENTIALS = 'openshift-cloud-credential-operator';
+export const CREDENTIALS = 'openshift-cloud-credential-operator';
 const REQUEST_API = 'cloudcredential.openshift.io/v1';
 
 export const MACHINES = kinds.Machine.collection;
-export const REQUESTS = `/apis/${REQUEST_API}/namespaces/${CREDENTIALS}/credentialsrequests`;
+export const REQUESTS = `/apis/${REQUEST_API}/credentialsrequests`;
 
 /** As far as hooks need it: they are a list with names as keys. */
 const hooks = {
@@ -23,7 +23,7 @@ const hooks = {
 const free = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 const lifecycleHooks = { type: 'object', properties: { preDrain: hooks, preTerminate: hooks } };
 
-function crdOf(apiVersion: string, kind: string, spec: object): ApiObject {
+export function crdOf(apiVersion: string, kind: string, spec: object): ApiObject {
   const [group, name] = apiVersion.split('/');
   const plural = `${kind.toLowerCase()}s`;
   const openAPIV3Schema = { type: 'object', properties: { spec, status: free } };

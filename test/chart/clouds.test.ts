@@ -1,0 +1,66 @@
+/** The logins of the clouds in the chart, and the examples and commands of their guides. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { asArgs, chart, helm3, objectsIn, Rendered } from '../../dev/controlplane/helm.ts';
+import { documented, documentedBlock } from '../e2e/documented.ts';
+
+const MANAGED = '--api-versions=managed.openshift.io/v1alpha1';
+
+/** Renders the command of a guide that contains the words. */
+async function renderedBy(guide: string, words: string, ...flags: string[]): Promise<Rendered> {
+  const [program, verb, ...args] = documented(`docs/guide/${guide}.md`, words).split(/[\s\\]+/);
+  assert.deepEqual([program, verb], ['helm', 'install']);
+  const given = args.map((arg) => (arg === 'helm/sluice' ? chart : arg));
+  const { status, out, err } = await (await helm3()).run(['template', ...given, ...flags]);
+  assert.equal(status, 0, err);
+  return new Rendered(objectsIn(out));
+}
+
+describe('the guide', () => {
+  for (const guide of ['azure', 'google-cloud'])
+    it(`${guide}.md has the objects of the example, which test/servers applies`, () => {
+      const example = readFileSync(join(repository, 'examples', `${guide}.yaml`), 'utf8');
+      const block = documentedBlock(`docs/guide/${guide}.md`, 'kind: BGPCloudConfiguration');
+      assert.deepEqual(objectsIn(block), objectsIn(example));
+    });
+
+  for (const [guide, words, variable, flags] of [
+    ['azure', 'awsSync.azure.clientID', 'AZURE_FEDERATED_TOKEN_FILE', []],
+    ['azure', 'awsSync.credentialsRequest', 'AZURE_CREDENTIALS_FOLDER', []],
+    ['google-cloud', 'awsSync.gcp.provider', 'GOOGLE_APPLICATION_CREDENTIALS', [MANAGED]],
+    ['aws', 'awsSync.roleArn', 'AWS_WEB_IDENTITY_TOKEN_FILE', [MANAGED]],
+  ] as const)
+    it(`${guide}.md installs with ${words}, and gives aws-sync a login`, async () => {
+      const rendered = await renderedBy(guide, words, ...flags);
+      const pod = rendered.one('Deployment', 'sluice-aws-sync').spec.template.spec;
+      const [{ env, volumeMounts }] = pod.containers;
+      const { value } = env.find(({ name }: { name: string }) => name === variable);
+      assert.ok(value.startsWith(volumeMounts.at(-1).mountPath), value);
+      assert.equal(pod.securityContext.runAsUser, undefined);
+    });
+});
+
+describe('a CredentialsRequest', () => {
+  for (const cloud of ['aws', 'azure', 'gcp']) {
+    const values = { 'awsSync.credentialsRequest': cloud };
+
+    it(`for ${cloud} is outside the namespace that counts for the cluster operator`, async () => {
+      const rendered = await (await helm3()).objects(values);
+      const { metadata } = rendered.one('CredentialsRequest', 'sluice-sluice');
+      assert.equal(metadata.namespace, 'sluice');
+    });
+
+    it(`for ${cloud} is refused on ROSA and OpenShift Dedicated`, async () => {
+      const { status, err } = await (await helm3()).run([
+        'template',
+        chart,
+        MANAGED,
+        ...asArgs(values),
+      ]);
+      assert.equal(status, 1);
+      assert.match(err, /do not let you make a CredentialsRequest.*awsSync\.roleArn/);
+    });
+  }
+});
