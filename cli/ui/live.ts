@@ -11,6 +11,7 @@ import {
   type Components,
   componentsNow,
   withIsolation,
+  withoutOldPods,
 } from '../shared/components.ts';
 import { readToEnd } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
@@ -109,7 +110,8 @@ export class Live {
     this.#health = health;
     this.#timeline = new Timeline();
     for (const read of this.#copy.events) this.#timeline.add(read);
-    this.#view = new View(this.settings, this.#copy.events, this.nowMs, health);
+    const events = withoutOldPods(this.#copy.events, this.#answer ?? { all: [] });
+    this.#view = new View(this.settings, events, this.nowMs, health);
   }
 
   /** Follows the log from its end until the signal aborts. */
