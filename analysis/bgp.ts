@@ -113,7 +113,10 @@ function missingLabelsOf(state: State, config: BgpConfig, groups: readonly Group
 function zonesOf(state: State, groups: readonly Group[]): readonly ZoneView[] {
   const names = namesOf(groups, ownFrrConfigurations(state));
   const sessions = sessionsOf(state, groups, readyNodes(state));
-  const zones = groups.map((group, index) => ({
+  // In a cloud, the groups of a zone whose nodes change their ASN have their sessions in one list.
+  const isFirst = (group: Group): boolean =>
+    state.config?.aws === undefined || groups.find(({ title }) => title === group.title) === group;
+  const zones = groups.filter(isFirst).map((group, index) => ({
     zone: group.title,
     frrConfiguration: names.get(group) ?? '',
     nodes: sessions[index]?.nodes ?? [],

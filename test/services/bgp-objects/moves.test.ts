@@ -1,5 +1,7 @@
 /** In a cloud, nodes move one by one to an FRRConfiguration with a new ASN (ADR 75). */
 import assert from 'node:assert/strict';
+import { configView } from '../../../analysis/bgp.ts';
+import { Snapshot } from '../../../analysis/snapshot.ts';
 import { HOSTNAME } from '../../../core/annotations.ts';
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import { canonicalJson } from '../../../core/json.ts';
@@ -90,5 +92,10 @@ describe('nodes in a cloud that get another ASN', () => {
     await cluster.rest();
     await cluster.pass(300_000);
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
+    const { zones = [] } = configView(new Snapshot({ excluded: undefined }, cluster.log)) ?? {};
+    assert.deepEqual(
+      zones.map(({ zone, sessions }) => [zone, sessions.length]),
+      [['edge', 6]],
+    );
   });
 });
