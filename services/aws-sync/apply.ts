@@ -124,6 +124,7 @@ function applyOwn(state: State, { event, atMs }: StoredEvent): void {
   state.dirty ||= affectsPlan.has(event.kind);
   switch (event.kind) {
     case 'PeerIntended':
+      state.peerIntentsMs.set(placeOf(event), atMs);
       return recallPeer(state, event, { ...noResult, atMs });
     case 'PeerChanged':
       return recallPeer(state, event, { ...event, atMs });

@@ -59,6 +59,8 @@ export class State {
   readonly regions = new Map<string, Region>();
   /** The last change of the peer at each `endpoint:address`. */
   readonly peerChanges = new Map<string, ChangeRecord<PeerChange>>();
+  /** When the last change at each of them was requested. */
+  readonly peerIntentsMs = new Map<string, number>();
   /** The last change of each node's source/destination check. */
   readonly interfaceChanges = new Map<string, ChangeRecord<InterfaceChange>>();
   /** When peers of each Route Server were deleted, in the last minute. */

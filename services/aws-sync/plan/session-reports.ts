@@ -33,11 +33,13 @@ export class SessionReports {
 
   /** It is up with its liveness detection, and the report is not about an earlier peer. */
   hasComeUp(node: Node, peer: CloudPeer): boolean {
-    const { sessions, sessionsMs, peerChanges } = this.#state;
+    const { sessions, sessionsMs, peerChanges, peerIntentsMs } = this.#state;
     const wantsBfd = peer.liveness === 'bfd';
     if (sessions.size === 0) return peer.bgp === 'up' && (!wantsBfd || peer.bfd === 'up');
     const last = peerChanges.get(placeOf(peer));
-    const madeMs = last?.change.change === 'create' ? last.atMs : 0;
+    // A session may come up before the cloud has confirmed its peer.
+    const madeMs =
+      last?.change.change === 'create' ? (peerIntentsMs.get(placeOf(peer)) ?? last.atMs) : 0;
     const { hasBfd } = this.#region.traits;
     return this.#sessionsOf(node, peer).some(
       ({ name, bfdStatus }) =>

@@ -178,6 +178,22 @@ describe('a peer that has failed', function () {
 describe('a new localASN', function () {
   this.timeout(60_000);
 
+  it('goes on at once if a session comes up before the cloud has confirmed its peer', async () => {
+    const site = await settled(onGoogle(3));
+    const { gcp } = site.bench as GcpBench;
+    const serve = gcp.serve.bind(gcp);
+    const polls = new Map<string, number>();
+    gcp.serve = (request) => {
+      const reply = serve(request);
+      if (!/\/operations\/./.test(request.url)) return reply;
+      polls.set(request.url, (polls.get(request.url) ?? 0) + 1);
+      if ((polls.get(request.url) ?? 0) > 12) return reply;
+      return { ...reply, body: { ...(reply.body as object), status: 'RUNNING' } };
+    };
+    site.edit({ localASN: NEW });
+    assert.ok(await site.sessions.runUntil(8 * MINUTE, () => isReady(site)));
+  });
+
   it('does not reach FRR on a node whose peer cannot be replaced', async () => {
     const site = await settled(onAzure(2));
     site.bench.azure.fault = ({ url }) =>
