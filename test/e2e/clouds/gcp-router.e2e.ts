@@ -39,6 +39,7 @@ describe('at a shared Cloud Router, Sluice', function () {
 
   it('restarts only a new node for nested virtualization, before it gets peers', async () => {
     const { instances } = Object.assign(site.cloud.emulator, { restartMs: 10_000 });
+    await site.configure();
     await site.peered(upTo(3));
     const sessions = site.sessions();
     const place = site.cloud.spec['gcp'] as object;
