@@ -30,6 +30,7 @@ function kind<const Plural extends string, const Name extends string>(
 
 const OURS = 'networking.openshift.io/v1alpha1';
 const BETA = 'networking.openshift.io/v1beta1';
+const SLUICE = 'sluice.dev/v1alpha1';
 const FRR_K8S = 'frrk8s.metallb.io/v1beta1';
 
 export const kinds = {
@@ -40,6 +41,9 @@ export const kinds = {
   /** Those about cluster-scoped objects. */
   Event: kind('events.k8s.io/v1', 'events', '', 'default'),
   EgressIP: kind('k8s.ovn.org/v1', 'egressips', 'egressip'),
+  EgressIPRange: kind(SLUICE, 'egressipranges', 'egressiprange'),
+  /** Its objects have namespaces; `collection` lists those of all. */
+  EgressIPClaim: kind(SLUICE, 'egressipclaims', 'egressipclaim'),
   ClusterUserDefinedNetwork: kind(
     'k8s.ovn.org/v1',
     'clusteruserdefinednetworks',
@@ -78,7 +82,7 @@ export const advisoryTopics = [...selectionTopics, 'mismatch'] as const;
 const otherTopics = [
   ...(['probe', 'prober', 'sync', 'kind', 'installation', 'clusternetworks'] as const),
   ...(['neighbors', 'routeservers', 'routeserverpeers', 'peer'] as const),
-  ...(['interface', 'sourcedestcheck'] as const),
+  ...(['interface', 'sourcedestcheck', 'claimlist'] as const),
   ...advisoryTopics,
 ] as const;
 
@@ -98,6 +102,10 @@ export const topicKinds: ReadonlyMap<string, TopicKind> = new Map([
   ),
   ...otherTopics.map((topic): [string, TopicKind] => [topic, topic]),
   ['eip', 'egressip'],
+  ['eipr', 'egressiprange'],
+  ['range', 'egressiprange'],
+  ['eipc', 'egressipclaim'],
+  ['claim', 'egressipclaim'],
   ['bgpcc', 'bgpcloudconfiguration'],
   ['bgpr', 'bgprouting'],
   ['cudn', 'clusteruserdefinednetwork'],
@@ -127,6 +135,8 @@ export const NAMESPACES = kinds.Namespace.collection;
 export const FRR_PODS = kinds.Pod.collection;
 export const EVENTS = kinds.Event.collection;
 export const EGRESSIPS = kinds.EgressIP.collection;
+export const RANGES = kinds.EgressIPRange.collection;
+export const CLAIMS = kinds.EgressIPClaim.collection;
 export const CUDNS = kinds.ClusterUserDefinedNetwork.collection;
 export const ADVERTISEMENTS = kinds.RouteAdvertisements.collection;
 export const CLOUD_PRIVATE_IP_CONFIGS = kinds.CloudPrivateIPConfig.collection;

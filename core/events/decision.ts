@@ -2,6 +2,7 @@
 import type { AwsDecision } from './aws.ts';
 import type { BgpDecision } from './bgp.ts';
 import type { KubeEvent } from './kube-event.ts';
+import type { ClaimDecision } from './claims.ts';
 import type { MachineDecision } from './machine.ts';
 
 /** An address and the node that hosts it. */
@@ -107,7 +108,7 @@ export interface LabelDecision {
 /** Assist: what the built-in controller does with `egressNodeSelector`. */
 export type Reading = 'obeyed' | 'ignored';
 
-export type Decision = EgressDecision | BgpDecision | AwsDecision | MachineDecision;
+export type Decision = EgressDecision | BgpDecision | AwsDecision | MachineDecision | ClaimDecision;
 
 /** Decisions of the assigner. */
 export type EgressDecision =

@@ -47,6 +47,8 @@ const leftovers: ReadonlySet<Event['kind']> = new Set([
   'ResourcePublished',
   'SelectionPublished',
   'MachineDecided',
+  'ClaimPublished',
+  'RangePublished',
   'InterfaceIntended',
   'InterfaceChanged',
 ]);

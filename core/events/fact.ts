@@ -6,10 +6,14 @@ import type { Labels } from '../annotations.ts';
 import type { DrainReason } from '../node-annotations.ts';
 import type { AwsFact } from './aws.ts';
 import type { BgpFact, ObservedCondition } from './bgp.ts';
+import type { ClaimFact, Owner } from './claims.ts';
+import type { LabelSelector } from './label-selector.ts';
 import type { MachineFact } from './machine.ts';
 import type { MismatchFact } from './mismatch.ts';
 import type { SelectionFact } from './selection.ts';
 import type { Beside } from '../ways.ts';
+
+export type { LabelSelector, Requirement } from './label-selector.ts';
 
 /** A Node as far as Sluice needs it (rule E3). */
 export interface Node {
@@ -40,19 +44,6 @@ export interface Item {
   readonly node: string;
 }
 
-export interface Requirement {
-  readonly key: string;
-  /** In, NotIn, Exists or DoesNotExist; the CRD's schema admits any text. */
-  readonly operator: string;
-  readonly values: readonly string[];
-}
-
-/** A LabelSelector of Kubernetes; it may be invalid. */
-export interface LabelSelector {
-  readonly matchLabels: Labels;
-  readonly matchExpressions: readonly Requirement[];
-}
-
 /** An EgressIP as far as Sluice needs it (rule E7). */
 export interface EgressIP {
   readonly name: string;
@@ -76,6 +67,8 @@ export interface EgressIP {
   readonly podSelector?: LabelSelector | undefined;
   /** Selects EgressTrafficClasses (OKEP-6227). Absent = all traffic of these pods. */
   readonly trafficSelector?: LabelSelector | undefined;
+  /** From its labels. Absent = Sluice has not made it for a claim. */
+  readonly claim?: Owner | undefined;
   readonly items: readonly Item[];
   /** Only the annotations named in `core/annotations.ts`. */
   readonly annotations: Labels;
@@ -143,6 +136,7 @@ export type Fact =
   | BgpFact
   | AwsFact
   | MachineFact
+  | ClaimFact
   | SelectionFact
   | MismatchFact
   | { readonly kind: 'NodeObserved'; readonly node: Node }

@@ -5,10 +5,17 @@ import type { BuiltIn, WayName } from '../ways.ts';
 import type { AwsOutcome } from './aws.ts';
 import type { BgpOutcome } from './bgp.ts';
 import type { Item } from './fact.ts';
+import type { ClaimOutcome } from './claims.ts';
 import type { SelectionOutcome } from './selection.ts';
 import type { Failing, WriteFailure } from './write-failure.ts';
 
-export type Outcome = EgressOutcome | BgpOutcome | AwsOutcome | SelectionOutcome | WayReported;
+export type Outcome =
+  | EgressOutcome
+  | BgpOutcome
+  | AwsOutcome
+  | SelectionOutcome
+  | WayReported
+  | ClaimOutcome;
 
 /** What has become of the way in this cluster. */
 export interface WayReported {

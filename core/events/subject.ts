@@ -4,6 +4,7 @@ import { kinds, type TopicKind } from '../kinds.ts';
 import { configTopic, routingTopic } from './apis.ts';
 import type { AwsDecision, AwsFact, AwsOutcome } from './aws.ts';
 import type { BgpDecision, BgpFact, BgpOutcome } from './bgp.ts';
+import { type ClaimDecision, type ClaimFact, claimKey, type ClaimOutcome } from './claims.ts';
 import type { Event, ServiceName } from './event.ts';
 
 /** Names of Kubernetes and AWS, and addresses. The first character keeps `..` out of paths. */
@@ -78,6 +79,29 @@ export function topicOf(event: Event): Topic {
     case 'TooLarge':
       // Its writer had it from here.
       return { kind: event.about as TopicKind, name: event.name };
+    default:
+      return claimTopicOf(event);
+  }
+}
+
+function claimTopicOf(event: ClaimFact | ClaimDecision | ClaimOutcome | BgpEvent): Topic {
+  switch (event.kind) {
+    case 'RangeObserved':
+      return { kind: 'egressiprange', name: event.range.name };
+    case 'RangeDeleted':
+    case 'RangeDecided':
+    case 'RangeForgotten':
+    case 'RangePublished':
+      return { kind: 'egressiprange', name: event.name };
+    case 'ClaimObserved':
+      return { kind: 'egressipclaim', name: claimKey(event.claim) };
+    case 'ClaimDeleted':
+    case 'ClaimDecided':
+    case 'ClaimForgotten':
+    case 'ClaimPublished':
+      return { kind: 'egressipclaim', name: event.name };
+    case 'ClaimListObserved':
+      return { kind: 'claimlist', name: 'cluster' };
     default:
       return bgpTopicOf(event);
   }

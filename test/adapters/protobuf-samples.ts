@@ -1,5 +1,6 @@
 /** An event of each kind, from values that a caller chooses: for tests of the wire format. */
 import type { Event } from '../../core/events/event.ts';
+import { claimSamples } from './protobuf-claims.ts';
 
 /** Where the values come from. */
 export interface Values {
@@ -251,6 +252,7 @@ function egress(values: Values) {
       more: 2,
     },
     MismatchForgotten: { name: 'n' },
+    ...claimSamples,
   };
 }
 

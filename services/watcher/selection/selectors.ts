@@ -1,8 +1,11 @@
 /** Which namespaces and pods an EgressIP selects, by the rules of OVN-Kubernetes. */
 import type { Labels } from '../../../core/annotations.ts';
-import type { EgressIP, LabelSelector, Requirement } from '../../../core/events/fact.ts';
+import type { EgressIP, LabelSelector } from '../../../core/events/fact.ts';
+import { everything } from '../../../core/events/label-selector.ts';
 import { omittedCount } from '../../../core/limits.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
+
+export { areSatisfiable, everything, requirementsOf } from '../../../core/events/label-selector.ts';
 
 export type Selecting = Pick<
   EgressIP,
@@ -17,16 +20,6 @@ export interface PodSelection {
   /** `its podSelector is invalid: …`, or ''. Such an EgressIP selects nothing. */
   readonly invalid: string;
 }
-
-export const everything: LabelSelector = { matchLabels: {}, matchExpressions: [] };
-
-/** All requirements of a selector, `matchLabels` included. */
-export const requirementsOf = (selector: LabelSelector): readonly Requirement[] => [
-  ...Object.entries(selector.matchLabels).map(
-    ([key, value]): Requirement => ({ key, operator: 'In', values: [value] }),
-  ),
-  ...selector.matchExpressions,
-];
 
 export const isEmpty = ({ matchLabels, matchExpressions }: LabelSelector): boolean =>
   matchExpressions.length === 0 && Object.keys(matchLabels).length === 0;
@@ -64,22 +57,3 @@ export function podSelectionOf(egressIP: Selecting): PodSelection | undefined {
 
 export const selectsNamespace = (selection: PodSelection, labels: Labels): boolean =>
   selection.invalid === '' && selection.namespaces.matches(labels);
-
-/** Whether some labels satisfy all of these valid requirements. */
-export const areSatisfiable = (requirements: readonly Requirement[]): boolean =>
-  Map.groupBy(requirements, ({ key }) => key)
-    .values()
-    .every(hasValue);
-
-/** The same for requirements on one key. */
-function hasValue(requirements: readonly Requirement[]): boolean {
-  const valuesOf = (wanted: string): readonly (readonly string[])[] =>
-    requirements.filter(({ operator }) => operator === wanted).map(({ values }) => values);
-  const [first, ...others] = valuesOf('In');
-  if (valuesOf('DoesNotExist').length > 0)
-    return first === undefined && valuesOf('Exists').length === 0;
-  if (first === undefined) return true;
-  const allowed = others.map((values) => new Set(values));
-  const excluded = new Set(valuesOf('NotIn').flat());
-  return first.some((value) => !excluded.has(value) && allowed.every((set) => set.has(value)));
-}

@@ -1,0 +1,177 @@
+/** Self-service: ranges of addresses, and the claims of tenants on them (ADR 78). */
+import type { Labels } from '../annotations.ts';
+import type { Condition } from './bgp.ts';
+import type { LabelSelector } from './label-selector.ts';
+
+export const MOST_GROUPS = 8;
+export const MOST_ENTRIES = 64;
+/** Of `holds`, and of `others`, in the status of one range. */
+export const MOST_HOLDS = 2_000;
+/** Counts end here, so that each is exact in JSON. */
+export const MOST_COUNTED = 1e15;
+
+/** The labels of an EgressIP that Sluice has made for a claim. */
+export const claimLabels = {
+  name: 'sluice.dev/claim',
+  namespace: 'sluice.dev/claim-namespace',
+  namespaceUid: 'sluice.dev/claim-namespace-uid',
+  range: 'sluice.dev/range',
+} as const;
+
+/** What those labels say. */
+export type Owner = { readonly [Key in keyof typeof claimLabels]: string };
+
+type Named = Pick<Owner, 'namespace' | 'name'>;
+
+/** The name of a claim on the log: `shop:web`. */
+export const claimKey = ({ namespace, name }: Named): string => `${namespace}:${name}`;
+
+export function claimOfKey(key: string): Named {
+  const [namespace = '', name = ''] = key.split(':');
+  return { namespace, name };
+}
+
+/** A namespace has no dot in its name, so no two claims get the same. */
+export const egressIPNameOf = ({ namespace, name }: Named): string => `claim.${namespace}.${name}`;
+
+export interface Group {
+  readonly name: string;
+  /** Verbatim: addresses, `FIRST-LAST`, or CIDRs. */
+  readonly addresses: readonly string[];
+}
+
+/** An address that was released, and that firewalls may still trust. */
+export interface Hold {
+  readonly address: string;
+  /** It ends `holdFor` after this time. Whole seconds, in milliseconds since 1970. */
+  readonly sinceMs: number;
+  /** `shop:web`, which gets it back in the same namespace; '' = an EgressIP of others had it. */
+  readonly claim: string;
+  readonly namespaceUid: string;
+}
+
+export interface GroupCount {
+  readonly name: string;
+  readonly total: number;
+  readonly free: number;
+}
+
+export interface RangeStatus {
+  readonly total: number;
+  /** By claims, other EgressIPs, nodes and the network itself. */
+  readonly used: number;
+  readonly held: number;
+  readonly free: number;
+  readonly groups: readonly GroupCount[];
+  /** Sorted by address text, as the next. */
+  readonly holds: readonly Hold[];
+  /** Addresses of the range that EgressIPs of others list. One that they drop is held. */
+  readonly others: readonly string[];
+  /** There were too many holds to record, so all free addresses are held since then; 0 = no. */
+  readonly allHeldSinceMs: number;
+  /** Without times; the publisher keeps `lastTransitionTime`. */
+  readonly conditions: readonly Condition[];
+  readonly observedGeneration: number;
+}
+
+export interface Range {
+  readonly name: string;
+  readonly uid: string;
+  readonly createdMs: number;
+  readonly generation: number;
+  readonly groups: readonly Group[];
+  readonly namespaceSelector: LabelSelector;
+  readonly maxPerNamespace: number;
+  /** -1 = `holdFor` cannot be read. */
+  readonly holdForMs: number;
+  /** `spec.endHolds`, verbatim: these addresses are not held. */
+  readonly endHolds: readonly string[];
+  readonly nodeSelector?: LabelSelector | undefined;
+  /** Absent = none is written yet. */
+  readonly status?: RangeStatus | undefined;
+}
+
+export interface ClaimStatus {
+  readonly addresses: readonly string[];
+  /** '' = it has none. */
+  readonly egressIP: string;
+  readonly conditions: readonly Condition[];
+  readonly observedGeneration: number;
+}
+
+export interface Claim {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly createdMs: number;
+  readonly generation: number;
+  /** '' = the watcher has not seen the namespace yet; the claim then waits. */
+  readonly namespaceUid: string;
+  readonly namespaceLabels: Labels;
+  readonly range: string;
+  readonly podSelector?: LabelSelector | undefined;
+  /** `spec.addresses`, verbatim. */
+  readonly addresses: readonly string[];
+  readonly status?: ClaimStatus | undefined;
+}
+
+export type ClaimFact =
+  | { readonly kind: 'RangeObserved'; readonly range: Range }
+  | { readonly kind: 'RangeDeleted'; readonly name: string; readonly uid: string }
+  | { readonly kind: 'ClaimObserved'; readonly claim: Claim }
+  /** `name` is the key of the claim, as in all its events. */
+  | { readonly kind: 'ClaimDeleted'; readonly name: string; readonly uid: string }
+  /**
+   * All ranges, claims, namespaces and EgressIPs are on the log. While it is false or missing,
+   * nothing is decided or written for claims.
+   */
+  | { readonly kind: 'ClaimListObserved'; readonly listed: boolean };
+
+/** The EgressIP of a claim. */
+export interface Allocation {
+  readonly range: string;
+  readonly namespaceUid: string;
+  /** Canonical, one for each group. */
+  readonly addresses: readonly string[];
+  readonly podSelector?: LabelSelector | undefined;
+  readonly nodeSelector?: LabelSelector | undefined;
+}
+
+export interface ClaimDecided {
+  readonly kind: 'ClaimDecided';
+  readonly name: string;
+  /** '' = the claim is gone. */
+  readonly uid: string;
+  /** Absent = it has no addresses. */
+  readonly allocation?: Allocation | undefined;
+  /**
+   * `create`: create the EgressIP of `allocation` if it is missing, else as `update`.
+   * `update`: make an existing one equal, but create none.
+   * `delete`: delete the one with `egressIPUid`.
+   */
+  readonly write: 'create' | 'update' | 'delete' | 'nothing';
+  /** Of the EgressIP when this was decided, or ''. */
+  readonly egressIPUid: string;
+  /** The addresses have reached the claim's status or are decided for it, so they never change. */
+  readonly isGranted: boolean;
+  /** Absent = the status stays as it is, for a moment. */
+  readonly status?: ClaimStatus | undefined;
+}
+
+export interface RangeDecided {
+  readonly kind: 'RangeDecided';
+  readonly name: string;
+  readonly uid: string;
+  readonly status: RangeStatus;
+}
+
+export type ClaimDecision =
+  | ClaimDecided
+  | RangeDecided
+  | { readonly kind: 'ClaimForgotten'; readonly name: string }
+  | { readonly kind: 'RangeForgotten'; readonly name: string };
+
+/** Only where a write fails, and when it succeeds after that. The facts show all other writes. */
+export type ClaimOutcome =
+  | { readonly kind: 'ClaimPublished'; readonly name: string; readonly failure: string }
+  | { readonly kind: 'RangePublished'; readonly name: string; readonly failure: string };
