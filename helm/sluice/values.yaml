@@ -182,7 +182,7 @@ nats:
 
 crds:
   # -- CRDs that Helm upgrades. `none`: Helm only installs missing ones. `own`: those of
-  # networking.openshift.io. `all`: EgressIP too (ADR 24).
+  # networking.openshift.io and sluice.dev. `all`: EgressIP too (ADR 24).
   managed: none
 
 markPolicy:

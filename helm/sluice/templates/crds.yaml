@@ -1,5 +1,5 @@
 {{- if ne .Values.crds.managed "none" }}
-{{- $pattern := ternary "crds/*.yaml" "crds/networking.openshift.io_*.yaml" (eq .Values.crds.managed "all") }}
+{{- $pattern := ternary "crds/*.yaml" "crds/{networking.openshift.io,sluice.dev}_*.yaml" (eq .Values.crds.managed "all") }}
 {{- range $path, $text := .Files.Glob $pattern }}
 {{- $crd := $text | toString | fromYaml }}
 {{- $annotations := merge (dict "helm.sh/resource-policy" "keep") ($crd.metadata.annotations | default dict) }}
