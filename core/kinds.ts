@@ -152,3 +152,7 @@ export const SERVICE_CIDRS = '/apis/networking.k8s.io/v1/servicecidrs';
 
 /** Ends the path of every write: Kubernetes then shows Sluice as the manager of the fields. */
 export const FIELD_MANAGER = 'fieldManager=sluice';
+
+/** The path of the claims in one namespace. */
+export const claimsIn = (namespace: string): string =>
+  kind(SLUICE, kinds.EgressIPClaim.plural, '', namespace).collection;

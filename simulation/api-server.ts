@@ -1,5 +1,6 @@
 /** Serves one request as kube-apiserver does: preconditions, patches, validation. */
 import { isObject, type JsonObject, property, textOf } from '../core/json.ts';
+import { CLAIMS, NAMESPACES } from '../core/kinds.ts';
 import type { Collection, KubeAnswer, KubeObject, KubeRequest } from '../core/ports.ts';
 import { admit, problemOf, withDefaults } from './admission.ts';
 import { hasStatusPath } from './kinds.ts';
@@ -32,8 +33,8 @@ export function serve(
   if (place.subresource !== '' && !(split && place.subresource === 'status'))
     return failure(404, 'the server could not find the requested resource');
   if (request.method === 'POST') return create(store, place, split, request.body, review);
-  if (request.method === 'GET' && place.name === '') return listing(store.list(collection));
-  const object = store.get(place.collection, place.name);
+  if (request.method === 'GET' && place.name === '') return listing(objectsIn(store, place));
+  const object = store.get(place.collection, keyIn(place, place.name));
   if (object === undefined) return failure(404, `${kindOf(place)} "${place.name}" not found`);
   if (request.method === 'GET') return success(200, object);
   if (request.method === 'DELETE') return remove(store, place, object, request.body);
@@ -41,6 +42,17 @@ export function serve(
 }
 
 const kindOf = ({ collection }: Place): string => collection.split('/').at(-1) ?? '';
+
+const keyIn = ({ namespace }: Place, name: string): string =>
+  namespace === undefined ? name : `${namespace}/${name}`;
+
+const objectsIn = (
+  store: Store,
+  { collection, namespace }: Pick<Place, 'collection' | 'namespace'>,
+): readonly KubeObject[] =>
+  store
+    .list(collection)
+    .filter(({ metadata }) => !namespace || property(metadata, 'namespace') === namespace);
 
 function create(
   store: Store,
@@ -53,7 +65,9 @@ function create(
   if (!isObject(body)) return failure(400, 'the request body is not an object');
   const name = nameFor(store, place.collection, body);
   if (!nameForm.test(name)) return failure(422, `metadata.name: Invalid value: "${name}"`);
-  if (store.get(place.collection, name) !== undefined)
+  if (place.namespace !== undefined && store.get(NAMESPACES, place.namespace) === undefined)
+    return failure(404, `namespaces "${place.namespace}" not found`);
+  if (store.get(place.collection, keyIn(place, name)) !== undefined)
     return failure(409, `${kindOf(place)} "${name}" already exists`, 'AlreadyExists');
   const object = withDefaults(place.collection, split ? admit({}, body, 'object') : body);
   const problem = problemOf(place.collection, object);
@@ -62,7 +76,7 @@ function create(
   const named = { ...object, metadata: { ...(property(object, 'metadata') as object), name } };
   const denied = review(place.collection, named, undefined);
   if (denied !== undefined) return denied;
-  return success(201, store.create(place.collection, name, object));
+  return success(201, store.create(place.collection, keyIn(place, name), object));
 }
 
 function nameFor(store: Store, collection: Collection, body: JsonObject): string {
@@ -75,6 +89,10 @@ function nameFor(store: Store, collection: Collection, body: JsonObject): string
 function remove(store: Store, place: Place, object: KubeObject, body: unknown): KubeAnswer {
   const conflict = conflictOf(object, property(body, 'preconditions'));
   if (conflict !== undefined) return conflict;
+  // As the namespace controller does.
+  if (place.collection === NAMESPACES)
+    for (const claim of objectsIn(store, { collection: CLAIMS, namespace: place.name }))
+      store.delete(CLAIMS, claim);
   return success(200, store.delete(place.collection, object));
 }
 
@@ -180,6 +198,8 @@ export interface Place {
   readonly collection: Collection;
   readonly name: string;
   readonly subresource: string;
+  /** Only of claims, whose `collection` is that of all namespaces. */
+  readonly namespace?: string;
 }
 
 const form =
@@ -190,5 +210,7 @@ const form =
  */
 export function placeOf(path: string): Place | undefined {
   const [, collection, name = '', subresource = ''] = form.exec(path.split('?')[0] ?? '') ?? [];
+  const namespace = /\/namespaces\/([^/]+)\/egressipclaims$/.exec(collection ?? '')?.[1];
+  if (namespace !== undefined) return { collection: CLAIMS, name, subresource, namespace };
   return collection === undefined ? undefined : { collection, name, subresource };
 }

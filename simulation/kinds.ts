@@ -2,6 +2,7 @@
 import {
   ADVERTISEMENTS,
   BGP_ROUTINGS,
+  CLAIMS,
   CLOUD_CONFIGURATIONS,
   CLOUD_PRIVATE_IP_CONFIGS,
   CONFIGS,
@@ -12,6 +13,7 @@ import {
   NAMESPACES,
   NODES,
   OPERATOR_NETWORKS,
+  RANGES,
   ROUTINGS,
   SESSIONS,
 } from '../core/kinds.ts';
@@ -32,6 +34,9 @@ export const routingCollections: readonly Collection[] = [
   NAMESPACES,
 ];
 
+/** The kinds that claims need. */
+export const claimCollections: readonly Collection[] = [RANGES, CLAIMS, NAMESPACES];
+
 /** Each change of their spec increases the generation. */
 const withGeneration = new Set([
   CONFIGS,
@@ -42,6 +47,8 @@ const withGeneration = new Set([
   FRR_CONFIGURATIONS,
   CUDNS,
   ADVERTISEMENTS,
+  RANGES,
+  CLAIMS,
 ]);
 
 export const hasGeneration = (collection: Collection): boolean => withGeneration.has(collection);

@@ -16,6 +16,7 @@ import { SimulatedClock } from './clock.ts';
 import type { SimulatedCloud } from './cloud.ts';
 import { CloudController } from './cloud-controller.ts';
 import { SimulatedCluster } from './cluster.ts';
+import { claimCollections } from './kinds.ts';
 import { SimulatedLog } from './log.ts';
 import { SimulatedProber } from './prober.ts';
 
@@ -35,6 +36,8 @@ export interface SimulatedService {
 interface SimulationOptions {
   readonly services: readonly SimulatedService[];
   readonly statusSubresource?: boolean;
+  /** Ranges, claims and namespaces are served. The watcher has a setting of the same name. */
+  readonly claims?: boolean | undefined;
   readonly startMs?: number;
   /** The cluster is on a cloud: OpenShift's kinds are served, and a cloud controller runs. */
   readonly cloud?: SimulatedCloud | undefined;
@@ -80,6 +83,8 @@ export class Simulation {
     for (const collection of options.cloud === undefined
       ? []
       : [CLOUD_PRIVATE_IP_CONFIGS, INFRASTRUCTURES])
+      this.cluster.setServed(collection, true);
+    for (const collection of options.claims ? claimCollections : [])
       this.cluster.setServed(collection, true);
     this.#maxRounds = options.maxRounds ?? MAX_ROUNDS;
   }

@@ -1,12 +1,19 @@
 /** The objects of a simulated cluster, with their versions. */
 import { isDeepStrictEqual } from 'node:util';
 import { isObject, type JsonObject, property, textOf } from '../core/json.ts';
+import { CLAIMS } from '../core/kinds.ts';
 import type { Clock, Collection, KubeObject, WatchEvent } from '../core/ports.ts';
 import { isSame, withDefaults } from './admission.ts';
 import { hasGeneration } from './kinds.ts';
 
 /** `version` is the resource version after the event. */
 type Notify = (event: WatchEvent, version: number) => void;
+
+/** The name of an object in the store. That of a claim is `NAMESPACE/NAME`. */
+const keyOf = (collection: Collection, { metadata }: KubeObject): string =>
+  collection === CLAIMS
+    ? `${textOf(property(metadata, 'namespace'))}/${metadata.name}`
+    : metadata.name;
 
 export class Store {
   readonly #clock: Pick<Clock, 'nowMs'>;
@@ -30,15 +37,16 @@ export class Store {
   /** Sorted by name, as etcd keeps them. */
   list(collection: Collection): readonly KubeObject[] {
     const objects = [...(this.#objects.get(collection)?.values() ?? [])];
-    return objects.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+    return objects.sort((a, b) => (keyOf(collection, a) < keyOf(collection, b) ? -1 : 1));
   }
 
   create(collection: Collection, name: string, given: JsonObject): KubeObject {
+    const [namespace, local] = name.split('/');
     const created = {
       creationTimestamp: new Date(this.#clock.nowMs()).toISOString().replace(/\.\d+Z$/, 'Z'),
       ...metadataOf(given),
       ...(hasGeneration(collection) && { generation: 1 }),
-      name,
+      ...(collection === CLAIMS ? { namespace, name: local } : { name }),
       uid: `00000000-0000-4000-8000-${String(++this.#uids).padStart(12, '0')}`,
     };
     return this.#put(collection, { ...given, metadata: created });
@@ -50,6 +58,7 @@ export class Store {
     const metadata = {
       ...metadataOf(after),
       ...generationOf(collection, before, after),
+      ...(collection === CLAIMS && { namespace: property(before.metadata, 'namespace') }),
       uid,
       name,
     };
@@ -77,7 +86,7 @@ export class Store {
     const metadata = { ...known, ...held, resourceVersion };
     const object = freeze({ ...filled, metadata } as unknown as KubeObject);
     const all = this.#objects.get(collection) ?? new Map<string, KubeObject>();
-    this.#objects.set(collection, all.set(object.metadata.name, object));
+    this.#objects.set(collection, all.set(keyOf(collection, object), object));
     this.#notify({ kind: 'Upserted', collection, object }, this.#version);
     return object;
   }
@@ -85,7 +94,7 @@ export class Store {
   #remove(collection: Collection, object: KubeObject): KubeObject {
     const { name, uid } = object.metadata;
     this.#version++;
-    this.#objects.get(collection)?.delete(name);
+    this.#objects.get(collection)?.delete(keyOf(collection, object));
     this.#notify({ kind: 'Deleted', collection, name, uid }, this.#version);
     return object;
   }

@@ -239,6 +239,12 @@ export const environment = {
     oneOf('none', 'openshift'),
     'none',
   ),
+  claims: setting(
+    'SLUICE_CLAIMS',
+    'With on, each EgressIPClaim gets an EgressIP with addresses of its EgressIPRange.',
+    oneOf('on', 'off'),
+    'off',
+  ),
   drainOn: setting('SLUICE_DRAIN_ON', 'What drains a node besides its annotation.', drainCauses),
   noHostSubnetNodes: setting(
     'SLUICE_NO_HOSTSUBNET_NODES',

@@ -19,6 +19,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly beside: Beside | undefined;
   readonly bgp: BgpLimit | undefined;
   readonly watchesMachines: boolean;
+  readonly claims: boolean;
   readonly frrNamespace: string;
   readonly clusterCidrs: readonly string[];
 }
@@ -33,6 +34,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   slotMs: SLOT_MS,
   bgp: config.bgp === 'on' ? undefined : config.bgp,
   watchesMachines: config.machineApi === 'openshift',
+  claims: config.claims === 'on',
   frrNamespace: config.frrNamespace,
   clusterCidrs: config.clusterCidrs.map(({ address, bits }) => `${address.text}/${bits}`),
   platform: config.platformType === '' ? undefined : config.platformType,

@@ -39,6 +39,8 @@ export interface Settings extends Tuning {
   /** With `off`, no kind of BGP routing is read, and the facts about them stay as they are. */
   readonly bgp?: BgpLimit | undefined;
   readonly watchesMachines?: boolean;
+  /** Ranges and claims are watched. */
+  readonly claims?: boolean;
   /** Absent = that of OpenShift. */
   readonly frrNamespace?: string | undefined;
   /** Networks that no routed network may overlap. */

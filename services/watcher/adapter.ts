@@ -1,11 +1,13 @@
 /** Connects the watcher to Kubernetes and to the health ports of the nodes. */
 import {
   BGP_ROUTINGS,
+  CLAIMS,
   CLOUD_CONFIGURATIONS,
   INFRASTRUCTURES,
   NAMESPACES,
   NODES,
   OPERATOR_NETWORKS,
+  RANGES,
   SERVICE_CIDRS,
 } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
@@ -29,7 +31,9 @@ export function watcherSources(
     const collections = [...egressIPKinds.map(({ collection }) => collection), INFRASTRUCTURES];
     const watches = [
       ...collections.map((collection) => cluster.watch(collection, signal)),
-      watchOptional(optional, NAMESPACES, clock, signal),
+      ...[NAMESPACES, ...(settings.claims ? [RANGES, CLAIMS] : [])].map((collection) =>
+        watchOptional(optional, collection, clock, signal),
+      ),
       ...(settings.watchesMachines ? [optional.watch(machineKind.collection, signal)] : []),
       ...routingWatches({ cluster, optional, clock }, settings, signal),
     ];

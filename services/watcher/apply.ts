@@ -7,6 +7,7 @@ import type { State } from './state.ts';
 export function apply(state: State, { stream, event }: StoredEvent): void {
   if (stream !== 'watcher' || !isFact(event) || state.selections.apply(event)) return;
   if (state.mismatches.record(event)) return;
+  state.claims.apply(event);
   state.dirty.add(state.record(event));
   if (event.kind === 'ProberObserved') state.probes.isolation.isolated = event.isolated;
 }

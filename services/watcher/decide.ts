@@ -38,6 +38,7 @@ export function decide(state: State): Output<Action> {
   const more = state.dirty.size > 0;
   if (!more) events.push(...installationChange(state), ...syncedChange(state));
   if (!more) events.push(...selectionChanges(state), ...mismatchChanges(state));
+  if (!more) events.push(...claimChanges(state));
   return { events, actions: state.actions.splice(0), more, wakeAtMs: state.planWakeUp() };
 }
 
@@ -221,6 +222,11 @@ function mismatchChanges(state: State): readonly NewEvent[] {
     return node?.ready === true && !isSilent ? node : undefined;
   };
   return state.mismatches.next(state.nowMs, living).map((change) => ({ ...change, causes: [] }));
+}
+
+function claimChanges(state: State): readonly NewEvent[] {
+  const changes = state.claims.next(state.reported, state.nowMs);
+  return changes.map(({ event, summary }) => emit(state, event, summary));
 }
 
 function clusterNetworksChange(state: State): NewEvent | undefined {

@@ -5,6 +5,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { Mismatches } from './mismatches/mismatches.ts';
 import { ObjectCache } from './objects/cache.ts';
+import { Claims } from './objects/claims.ts';
 import { ClusterNetworks } from './objects/cluster-networks.ts';
 import { Installation } from './objects/installation.ts';
 import {
@@ -36,6 +37,7 @@ export class State {
   readonly successor = new Successor();
   readonly selections = new Selections();
   readonly mismatches = new Mismatches();
+  readonly claims: Claims;
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);
   readonly cloudConfigs = new ObjectCache(cloudConfigKind);
@@ -72,6 +74,7 @@ export class State {
     // Without a watch, the Machines that an earlier watcher reported are withdrawn.
     if (!settings.watchesMachines) machines.replace([]);
     this.caches = [this.nodes, this.egressIPs, this.cloudConfigs, ...bgp, machines];
+    this.claims = new Claims(settings.claims === true, this.selections.namespaces, this.egressIPs);
     this.probes = new Probes(settings);
     this.installation = new Installation(settings.pods);
     this.platform = settings.platform;
@@ -112,6 +115,7 @@ export class State {
       this.#nowMs + probes.idleMs,
       selections.wakeAtMs,
       mismatches.wakeAtMs,
+      this.claims.wakeAtMs,
     );
     return this.#wakeAtMs;
   }

@@ -2,7 +2,7 @@
 import type { Fact } from '../../../core/events/fact.ts';
 import { same } from '../../../core/json.ts';
 import { managerOf } from '../../../core/kube-object.ts';
-import type { KubeObject } from '../../../core/ports.ts';
+import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 import { count } from '../../../core/sentences.ts';
 import type { ObservedObject, WatchedKind } from './kinds.ts';
 
@@ -24,6 +24,8 @@ export class ObjectCache<T extends ObservedObject> {
   readonly #deleted = new Map<string, string>();
   /** Who made the last change, where Kubernetes knows. */
   readonly #editors = new Map<string, string>();
+  /** Uid → key, for a kind with `keyOf`: the event of a deletion names no namespace. */
+  readonly #keys = new Map<string, string>();
   /** The first complete list has come; before it no object counts as deleted. */
   listed = false;
   /** How often in a row the server did not serve the kind. */
@@ -33,9 +35,16 @@ export class ObjectCache<T extends ObservedObject> {
     this.kind = kind;
   }
 
+  observe(event: WatchEvent): readonly string[] {
+    if (event.kind === 'Replaced') return this.replace(event.objects);
+    if (event.kind === 'Upserted') return this.upsert(event.object);
+    if (event.kind === 'NotServed') return this.markNotServed();
+    return this.delete(this.#keys.get(event.uid) ?? event.name, event.uid);
+  }
+
   /** A complete list: objects that are not in it do not exist. */
   replace(objects: readonly KubeObject[]): readonly string[] {
-    const now = new Set(objects.map(({ metadata }) => metadata.name));
+    const now = new Set(objects.map((one) => this.kind.keyOf?.(one) ?? one.metadata.name));
     const lost = [...this.objects.keys()].filter((name) => !now.has(name));
     for (const name of lost) this.#remove(name);
     this.listed = true;
@@ -55,6 +64,8 @@ export class ObjectCache<T extends ObservedObject> {
     if (this.kind.written === true && before !== undefined && !same(before, projected))
       this.#changed.add(projected.name);
     this.objects.set(projected.name, projected);
+    if (before !== undefined) this.#keys.delete(before.uid);
+    if (this.kind.keyOf !== undefined) this.#keys.set(projected.uid, projected.name);
     return [projected.name];
   }
 
@@ -80,6 +91,7 @@ export class ObjectCache<T extends ObservedObject> {
   #remove(name: string): void {
     const known = this.objects.get(name);
     if (this.kind.written === true && known !== undefined) this.#deleted.set(name, known.uid);
+    if (known !== undefined) this.#keys.delete(known.uid);
     this.objects.delete(name);
   }
 

@@ -50,6 +50,8 @@ export interface WatchedKind<T extends ObservedObject> {
   readonly written?: boolean;
   /** `KindObserved` follows when all objects are on the log, or if the kind is not served. */
   readonly announced?: boolean;
+  /** For objects in many namespaces: the `name` that `project` gives. */
+  keyOf?(object: KubeObject): string;
   /** The fields that Sluice needs; undefined = it does not need the object. */
   project(object: KubeObject): T | undefined;
   /** Completes the object with what the cluster showed before, and hides now. */

@@ -7,6 +7,7 @@ import {
 } from '../../../core/annotations.ts';
 import { isEgressIPCondition } from '../../../core/conditions.ts';
 import type { ObservedCondition } from '../../../core/events/bgp.ts';
+import { claimLabels, egressIPNameOf, type Owner } from '../../../core/events/claims.ts';
 import type {
   CloudPrivateIPConfig,
   EgressIP,
@@ -107,18 +108,35 @@ export function egressIPOf(object: KubeObject): EgressIP {
       (text) => cut(text, LENGTH.policy),
     ),
     conditions: egressIPConditions(object['status']),
+    ...claimLabelsOf(object.metadata),
   };
+}
+
+/** An EgressIP is that of a claim only with all four labels, and with the name that they give. */
+function claimLabelsOf(metadata: KubeObject['metadata']): Pick<EgressIP, 'claim'> {
+  const label = (key: keyof Owner): string =>
+    cut(textOf(property(metadata, 'labels', claimLabels[key])), LENGTH.value);
+  const claim = {
+    name: label('name'),
+    namespace: label('namespace'),
+    namespaceUid: label('namespaceUid'),
+    range: label('range'),
+  };
+  const isComplete = !Object.values(claim).includes('') && !claim.namespace.includes('.');
+  return isComplete && metadata.name === egressIPNameOf(claim) ? { claim } : {};
+}
+
+/** One that is too large becomes an invalid one. */
+export function limitedSelectorOf(selector: unknown): LabelSelector {
+  const { length } = JSON.stringify(selector);
+  if (length <= MOST.podSelection) return selectorOf(selector);
+  const tooLarge = { key: omitted(length, MOST.podSelection), operator: 'Exists', values: [] };
+  return { matchLabels: {}, matchExpressions: [tooLarge] };
 }
 
 /** To OVN-Kubernetes, a missing selector is an empty one. */
 function podSelectorsOf(spec: unknown): Omit<Selecting, 'name' | 'uid'> {
-  const read = (field: string): LabelSelector => {
-    const selector = property(spec, field) ?? {};
-    const { length } = JSON.stringify(selector);
-    if (length <= MOST.podSelection) return selectorOf(selector);
-    const tooLarge = { key: omitted(length, MOST.podSelection), operator: 'Exists', values: [] };
-    return { matchLabels: {}, matchExpressions: [tooLarge] };
-  };
+  const read = (field: string): LabelSelector => limitedSelectorOf(property(spec, field) ?? {});
   const [namespaceSelector, podSelector] = [read('namespaceSelector'), read('podSelector')];
   const hasTraffic = isObject(property(spec, 'trafficSelector'));
   return {

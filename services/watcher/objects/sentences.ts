@@ -296,10 +296,9 @@ function statusChange(before: WithStatus, now: WithStatus): string[] {
   return same(before.status, now.status) ? [] : ['its status changed'];
 }
 
-function conditionChanges(
-  before: readonly ObservedCondition[],
-  now: readonly ObservedCondition[],
-): string[] {
+type Stated = Pick<ObservedCondition, 'type' | 'status' | 'reason'>;
+
+export function conditionChanges(before: readonly Stated[], now: readonly Stated[]): string[] {
   const changed = now.filter((one) => {
     const known = before.find(({ type }) => type === one.type);
     return known?.status !== one.status || known.reason !== one.reason;

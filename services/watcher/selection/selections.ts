@@ -3,7 +3,12 @@
  * small slices with pauses between them, so that no fact about a node waits behind it.
  */
 import type { Fact } from '../../../core/events/fact.ts';
-import { type Selection, type SelectionFact, warningOf } from '../../../core/events/selection.ts';
+import {
+  type Namespace,
+  type Selection,
+  type SelectionFact,
+  warningOf,
+} from '../../../core/events/selection.ts';
 import { same } from '../../../core/json.ts';
 import type { WatchEvent } from '../../../core/ports.ts';
 import { count } from '../../../core/sentences.ts';
@@ -72,14 +77,11 @@ export class Selections {
   observe(event: WatchEvent): void {
     if (event.collection !== namespaceLabelsKind.collection) return;
     this.#hasChanged ||= event.kind === 'Replaced' && !this.#namespaces.listed;
-    for (const name of this.#changedNames(event)) this.#dirtyNamespaces.add(name);
+    for (const name of this.#namespaces.observe(event)) this.#dirtyNamespaces.add(name);
   }
 
-  #changedNames(event: WatchEvent): readonly string[] {
-    const cache = this.#namespaces;
-    if (event.kind === 'Replaced') return cache.replace(event.objects);
-    if (event.kind === 'Upserted') return cache.upsert(event.object);
-    return event.kind === 'Deleted' ? cache.delete(event.name, event.uid) : cache.markNotServed();
+  get namespaces(): ObjectCache<Namespace> {
+    return this.#namespaces;
   }
 
   /** Undefined = it does not exist. */
