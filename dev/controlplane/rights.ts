@@ -39,7 +39,8 @@ export async function installRights(
 ): Promise<void> {
   const given = deciding.filter((name) => env[name]);
   const config = Object.fromEntries(given.map((name) => [`config.${name}`, env[name]]));
-  const args = asArgs({ ...config, ...values });
+  const claims = env['SLUICE_CLAIMS'] === 'on' ? { 'claims.enabled': true } : {};
+  const args = asArgs({ ...config, ...claims, ...values });
   const before = releases.get(plane);
   if (before?.args === args.join(' ')) return;
   const rendered = await render(plane, args);

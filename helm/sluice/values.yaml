@@ -120,6 +120,12 @@ awsSync:
   # -- Additional environment variables, in the format of a container's `env`.
   env: []
 
+claims:
+  # -- Lets tenants claim egress IPs from an EgressIPRange. The publisher may then create and delete the
+  # EgressIPs of claims, within an admission policy that does not depend on `publisherPolicy`. The roles
+  # `admin` and `edit` may write claims, and `view` may read them.
+  enabled: false
+
 ui:
   # -- Runs the map and the timeline (`docs/guide/ui.md`) in the cluster. Open it with `kubectl port-forward`.
   enabled: false

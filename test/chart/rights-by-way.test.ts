@@ -2,7 +2,16 @@
 import assert from 'node:assert/strict';
 import { type Way, wayNames, wayOf, type Written } from '../../core/ways.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
-import { asArgs, chart, helm3, objectsIn, Rendered } from '../../dev/controlplane/helm.ts';
+import {
+  asArgs,
+  chart,
+  helm3,
+  objectsIn,
+  Rendered,
+  type Values,
+} from '../../dev/controlplane/helm.ts';
+
+const RBAC = 'rbac.authorization.k8s.io';
 
 const needed: Readonly<Record<Written, readonly string[]>> = {
   statuses: ['egressips', 'egressips/status'],
@@ -53,21 +62,67 @@ function writableBy(rendered: Rendered, account: string): readonly string[] {
   return [...new Set(resources)].sort();
 }
 
+async function render(values: Values): Promise<Rendered> {
+  const args = ['template', 'sluice', chart, '--kube-version', '1.36.0', ...asArgs(values)];
+  const { status, out, err } = await (await helm3()).run(args);
+  assert.equal(status, 0, err);
+  return new Rendered(objectsIn(out)).withoutHooks;
+}
+
+describe('the rights for claims', function () {
+  this.timeout(60_000);
+  const forClaims = ['egressipclaims/status', 'egressipranges/status', 'egressips'];
+
+  for (const name of wayNames)
+    for (const mode of ['enforce', 'shadow'] as const)
+      it(`come with their policy, in the way ${name} and the mode ${mode}`, async () => {
+        const rendered = await render({
+          'config.SLUICE_TAKE_OVER': name,
+          'config.SLUICE_MODE': mode,
+          'config.SLUICE_MACHINE_API': 'openshift',
+          'claims.enabled': true,
+          'publisherPolicy.enabled': false,
+        });
+        const way = wayOf(name, mode);
+        const expected = new Set([...expectedOf(way), ...(way.isShadow ? [] : forClaims)]);
+        assert.deepEqual(writableBy(rendered, 'sluice-publisher'), [...expected].sort());
+        assert.deepEqual(writableBy(rendered, 'sluice-watcher'), []);
+        const bindings = rendered.names('ValidatingAdmissionPolicyBinding');
+        assert.equal(bindings.includes('sluice-publisher-claims'), !way.isShadow);
+      });
+
+  it('are missing by default, and with the values of an older release', async () => {
+    for (const values of [{}, { claims: null }]) {
+      const text = JSON.stringify((await render(values)).all);
+      assert.doesNotMatch(text, /egressipclaims|egressipranges|SLUICE_CLAIMS|publisher-claims/);
+    }
+  });
+
+  it('give the roles of a namespace claims, but no status and no range', async () => {
+    const roles = (await render({ 'claims.enabled': true })).of('ClusterRole');
+    const rulesOf = (role: string): Role['rules'] =>
+      (roles as (ApiObject & Role)[])
+        .filter(({ metadata }) => metadata.labels?.[`${RBAC}/aggregate-to-${role}`] === 'true')
+        .flatMap(({ rules }) => rules);
+    for (const role of ['admin', 'edit', 'view']) {
+      const [rule, ...more] = rulesOf(role);
+      assert.deepEqual([rule?.resources, more], [['egressipclaims'], []]);
+      assert.equal(rule?.verbs.includes('create'), role !== 'view');
+    }
+  });
+});
+
 describe('the rights of the chart', function () {
   this.timeout(60_000);
   for (const name of wayNames)
     for (const mode of ['enforce', 'shadow'] as const)
       it(`are those of the way ${name} in the mode ${mode}`, async () => {
-        const helm = await helm3();
         const values = {
           'config.SLUICE_TAKE_OVER': name,
           'config.SLUICE_MODE': mode,
           'config.SLUICE_MACHINE_API': 'openshift',
         };
-        const args = ['template', 'sluice', chart, '--kube-version', '1.36.0', ...asArgs(values)];
-        const { status, out, err } = await helm.run(args);
-        assert.equal(status, 0, err);
-        const { withoutHooks } = new Rendered(objectsIn(out));
+        const withoutHooks = await render(values);
         const way = wayOf(name, mode);
         assert.deepEqual(writableBy(withoutHooks, 'sluice-publisher'), expectedOf(way));
         for (const other of ['watcher', 'assigner', 'bgp', 'aws-sync'])

@@ -20,6 +20,7 @@ const all: Values = {
   'prometheusRule.enabled': true,
   'dashboard.enabled': true,
   'ui.enabled': true,
+  'claims.enabled': true,
   'crds.managed': 'all',
 };
 

@@ -17,6 +17,9 @@ spec:
     - name: publisher
       expression: "request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'"
   variables:
+    # With claims.enabled, the chart makes this true for the names of claims. policies/claims.yaml then limits
+    # their spec, labels and annotations.
+    - { name: isOfClaim, expression: "false" }
     - name: now
       expression: "has(object.metadata.annotations) ? object.metadata.annotations : {}"
     - name: before
@@ -41,19 +44,20 @@ spec:
         object.spec.egressIPs.map(one,
         isIP(one) ? string(ip(one)) : one.lowerAscii().replace('::ffff:', ''))
   validations:
-    - expression: "object.spec == oldObject.spec"
+    - expression: "variables.isOfClaim || object.spec == oldObject.spec"
       message: "The publisher may not change the spec of an EgressIP."
     - expression: >-
-        variables.now.all(key, key == 'k8s.ovn.org/egressip-mark'
+        variables.isOfClaim || variables.now.all(key, key == 'k8s.ovn.org/egressip-mark'
         || (key in variables.before && variables.before[key] == variables.now[key]))
         && variables.before.all(key, key in variables.now)
       message: "The publisher may only change the mark among the annotations of an EgressIP."
     - expression: >-
-        (has(object.metadata.labels) ? object.metadata.labels : {})
-        == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {})
+        (variables.isOfClaim || (has(object.metadata.labels) ? object.metadata.labels : {})
+        == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}))
+        && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences
         && (has(object.metadata.finalizers) ? object.metadata.finalizers : [])
         == (has(oldObject.metadata.finalizers) ? oldObject.metadata.finalizers : [])
-      message: "The publisher may not change labels or finalizers of an EgressIP."
+      message: "The publisher may not change labels, finalizers or owners of an EgressIP."
     - expression: >-
         variables.items.all(item, item.egressIP in variables.addresses || item in variables.oldItems)
       message: "The publisher may only assign addresses that the spec of the EgressIP lists."

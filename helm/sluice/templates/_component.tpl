@@ -35,6 +35,10 @@
 - name: SLUICE_BGP
   value: {{ ternary "without-cloud" "off" .root.Values.bgp.enabled | quote }}
 {{- end }}
+{{- if and (include "sluice.usesApi" .component) (include "sluice.hasClaims" .root) }}
+- name: SLUICE_CLAIMS
+  value: "on"
+{{- end }}
 {{- if eq .component "watcher" }}
 - name: SLUICE_PODS
   value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}

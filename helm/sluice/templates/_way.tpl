@@ -156,3 +156,13 @@ true
 {{- define "sluice.limitsAdvertisements" -}}
 {{- if and .Values.bgp.enabled (dig "enabled" true (.Values.advertisementsPolicy | default dict)) }}true{{ end }}
 {{- end -}}
+
+{{/* Not empty if ranges and claims are switched on. The values of older releases have no `claims`. */}}
+{{- define "sluice.hasClaims" -}}
+{{- if (.Values.claims).enabled }}true{{ end }}
+{{- end -}}
+
+{{/* Not empty if the publisher may write for claims. A policy then limits that right (ADR 63). */}}
+{{- define "sluice.writesClaims" -}}
+{{- if and (include "sluice.hasClaims" .) (ne (include "sluice.way" .) "shadow") }}true{{ end }}
+{{- end -}}

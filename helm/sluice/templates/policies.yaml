@@ -41,8 +41,16 @@
 {{- if include "sluice.limitsAdvertisements" . }}
 {{- $texts = append $texts (.Files.Get "policies/advertisements.yaml") }}
 {{- end }}
+{{- if include "sluice.writesClaims" . }}
+{{- $texts = append $texts (.Files.Get "policies/claims.yaml") }}
+{{- end }}
 {{- if $texts }}
 {{- $text := compact $texts | join "---\n" | replace "system:serviceaccount:sluice:sluice-publisher" $user }}
+{{- if include "sluice.writesClaims" . }}
+{{- $writesStatuses := include "sluice.writes" . | splitList " " | has "statuses" }}
+{{- $text = $text | replace `isOfClaim, expression: "false"` `isOfClaim, expression: "object.metadata.name.startsWith('claim.')"` }}
+{{- $text = $text | replace `writesStatuses, expression: "true"` (printf `writesStatuses, expression: "%t"` $writesStatuses) }}
+{{- end }}
 {{- if semverCompare "<1.31-0" .Capabilities.KubeVersion.Version }}
 {{- /* Kubernetes 1.30 cannot compare IP addresses in expressions, so IPv6 addresses are not checked. */}}
 {{- $text = $text | replace "isIP(one) ? string(ip(one)) :" "" }}

@@ -27,6 +27,18 @@ rules:
     resources: [egressips/status]
     verbs: [patch]
   {{- end }}
+  {{- if include "sluice.writesClaims" . }}
+  # policies/claims.yaml limits this to the EgressIPs of claims.
+  - apiGroups: [k8s.ovn.org]
+    resources: [egressips]
+    verbs: [create, patch, delete]
+  - apiGroups: [sluice.dev]
+    resources: [egressipclaims]
+    verbs: [get]
+  - apiGroups: [sluice.dev]
+    resources: [egressipclaims/status, egressipranges/status]
+    verbs: [patch]
+  {{- end }}
   {{- if has "cloud" $writes }}
   - apiGroups: [cloud.network.openshift.io]
     resources: [cloudprivateipconfigs]

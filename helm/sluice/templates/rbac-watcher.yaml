@@ -19,6 +19,11 @@ rules:
   - apiGroups: [config.openshift.io]
     resources: [infrastructures]
     verbs: [get, list, watch]
+  {{- if include "sluice.hasClaims" . }}
+  - apiGroups: [sluice.dev]
+    resources: [egressipranges, egressipclaims]
+    verbs: [get, list, watch]
+  {{- end }}
   {{- if .Values.bgp.enabled }}
   - apiGroups: [k8s.ovn.org]
     resources: [clusteruserdefinednetworks, routeadvertisements]

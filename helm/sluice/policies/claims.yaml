@@ -1,0 +1,96 @@
+# For claims.enabled. The publisher may create, change and delete only the EgressIPs of claims, and each of these
+# selects one namespace. The policy comes with that right, so it does not depend on publisherPolicy (ADR 63).
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-claims
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["k8s.ovn.org"]
+        apiVersions: ["*"]
+        operations: ["CREATE", "UPDATE", "DELETE"]
+        resources: ["egressips"]
+  matchConditions:
+    - name: publisher
+      expression: "request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'"
+  variables:
+    # The chart makes this false in the ways in which the built-in controller writes statuses and marks.
+    - { name: writesStatuses, expression: "true" }
+    - name: keys
+      expression: >-
+        ['sluice.dev/claim', 'sluice.dev/claim-namespace', 'sluice.dev/claim-namespace-uid', 'sluice.dev/range']
+    - name: creates
+      expression: "request.operation == 'CREATE'"
+    - name: deletes
+      expression: "request.operation == 'DELETE'"
+    - name: now
+      expression: "dyn(object)"
+    - name: before
+      expression: "variables.creates ? dyn({'metadata': {}, 'spec': {}}) : dyn(oldObject)"
+    - name: labels
+      expression: "variables.now.metadata.?labels.orValue({})"
+    - name: oldLabels
+      expression: "variables.before.metadata.?labels.orValue({})"
+    - name: annotations
+      expression: "variables.now.metadata.?annotations.orValue({})"
+    - name: oldAnnotations
+      expression: "variables.before.metadata.?annotations.orValue({})"
+    # The stored object decides, so new labels make nothing the publisher's own. Its selector does not count:
+    # the publisher must be able to repair or delete an EgressIP that somebody has edited.
+    - name: wasOwn
+      expression: >-
+        variables.keys.all(key, key in variables.oldLabels)
+        && variables.before.metadata.name == 'claim.' + variables.oldLabels['sluice.dev/claim-namespace']
+        + '.' + variables.oldLabels['sluice.dev/claim']
+    - name: isOwn
+      expression: >-
+        (variables.creates || variables.wasOwn) && variables.keys.all(key, key in variables.labels)
+        && !variables.labels['sluice.dev/claim-namespace'].contains('.')
+        && variables.now.metadata.name == 'claim.' + variables.labels['sluice.dev/claim-namespace']
+        + '.' + variables.labels['sluice.dev/claim']
+    - name: keepsSpec
+      expression: "variables.now.spec == variables.before.spec"
+    - name: fields
+      expression: "['egressIPs', 'namespaceSelector', 'podSelector', 'egressNodeSelector']"
+    - name: changedAnnotations
+      expression: >-
+        variables.annotations.filter(key,
+        !(key in variables.oldAnnotations) || variables.oldAnnotations[key] != variables.annotations[key])
+        + variables.oldAnnotations.filter(key, !(key in variables.annotations))
+  validations:
+    - expression: "!variables.deletes || variables.wasOwn"
+      message: "The publisher may only delete the EgressIP of a claim."
+    - expression: >-
+        variables.deletes || variables.isOwn
+        || (!variables.creates && variables.keepsSpec && variables.labels == variables.oldLabels)
+      message: >-
+        The publisher may only create an EgressIP, or change its spec or labels, if it has the labels and the name of a claim.
+    - expression: >-
+        variables.deletes || !variables.isOwn || variables.keepsSpec
+        || variables.now.spec.namespaceSelector
+        == {'matchLabels': {'kubernetes.io/metadata.name': variables.labels['sluice.dev/claim-namespace']}}
+      message: "The publisher may only select the namespace of the claim."
+    - expression: >-
+        variables.deletes || variables.keepsSpec
+        || (variables.now.spec.egressIPs.size() <= 8 && variables.now.spec.all(key, key in variables.fields
+        || (key in variables.before.spec && variables.before.spec[key] == variables.now.spec[key])))
+      message: "The publisher may only write up to 8 addresses, and the selectors of namespace, pods and nodes."
+    - expression: >-
+        variables.deletes
+        || (variables.labels.all(key, key in variables.keys
+        || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key]))
+        && variables.oldLabels.all(key, key in variables.labels)
+        && variables.now.metadata.?finalizers == variables.before.metadata.?finalizers
+        && variables.now.metadata.?ownerReferences == variables.before.metadata.?ownerReferences)
+      message: "The publisher may not change other labels, the finalizers or the owners of an EgressIP."
+    - expression: >-
+        variables.deletes || variables.changedAnnotations.all(key,
+        (key == 'sluice.dev/egress-node-selector' && variables.isOwn)
+        || (key == 'k8s.ovn.org/egressip-mark' && variables.writesStatuses && !variables.creates))
+      message: "The publisher may not write this annotation of an EgressIP."
+    - expression: >-
+        variables.deletes || (variables.writesStatuses && !variables.creates)
+        || variables.now.?status == variables.before.?status
+      message: "The publisher may not write the status of a new EgressIP, or beside the built-in controller."
