@@ -10,6 +10,7 @@ import { advisoryTopics } from '../../core/kinds.ts';
 import { compile } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
+import { applyToClaims } from './claims/apply.ts';
 import { ownerOf } from './placement/ownership.ts';
 import { holdLost } from './placement/taken.ts';
 import { failuresIn, observeCloudPrivateIPConfig } from './state/cloud.ts';
@@ -31,6 +32,7 @@ export function apply(state: State, stored: StoredEvent): void {
   // A replay reads what the running assigner skips, and must have the same time.
   if (ignored.has(topicOf(event).kind)) return undefined;
   state.advanceTime(stored.atMs);
+  applyToClaims(state, stored);
   switch (event.kind) {
     case 'NodeObserved':
       return observeNode(state, event.node.name, event.node, cause, stored.atMs);

@@ -6,6 +6,7 @@ import { follow, predictBlocked } from './assist/follow.ts';
 import { steerLabels } from './assist/labels.ts';
 import { obstacleTo } from './assist/obstacles.ts';
 import { setEvidence, shownReading, weighEvidence } from './assist/selectors.ts';
+import { decideClaims } from './claims/decide.ts';
 import { emitDecision, emitRelease, losesAddresses, onlyChangesNodes } from './emit/decision.ts';
 import { emitNodeDecisions } from './emit/node-decision.ts';
 import { isDisplaced, place } from './placement/place.ts';
@@ -52,7 +53,10 @@ export function decide(state: State): Output<never> {
   const events = step === undefined ? emitNodeDecisions(state) : steps[step](state);
   state.hasEmitted ||= events.length > 0;
   if (step !== undefined || cycle.nodesToEmit.size > 0) return unfinished(events);
-  return { events, actions: [], more: false, wakeAtMs: Math.min(state.timers.nextMs, labelsMs) };
+  const claimed = decideClaims(state);
+  state.hasEmitted ||= claimed.events.length > 0;
+  const wakeAtMs = Math.min(state.timers.nextMs, labelsMs, claimed.wakeAtMs);
+  return { ...claimed, events: [...events, ...claimed.events], wakeAtMs };
 }
 
 /** Whether the watcher has listed the whole cluster, with all CloudPrivateIPConfigs on a cloud. */

@@ -42,7 +42,12 @@ export async function sampleMetrics(): Promise<Record<ServiceName, readonly Metr
   });
   return {
     watcher: metricsOf(watcher(usualSettings)),
-    assigner: metricsOf(withHeadroom(assigner({ excluded: undefined }))),
+    assigner: metricsOf(withHeadroom(assigner({ excluded: undefined })), ({ claims }) => {
+      const status = { used: 0, held: 0, free: 0, groups: [] };
+      claims.listed = true;
+      claims.ranges.set('dmz', { decided: { status } as never });
+      claims.entries.set('', { key: '', observed: {} as never, addresses: [], nodes: [] });
+    }),
     bgp: metricsOf(bgp()),
     'aws-sync': metricsOf(awsSync(), ({ counters }) => {
       counters.calls.set('', { action: 'DescribeSubnets', code: '', count: 1 });

@@ -2,6 +2,7 @@
 import type { InstallationPod } from '../../../core/events/fact.ts';
 import type { Metric, Service } from '../../../core/service.ts';
 import { apply } from '../apply.ts';
+import { claimMetrics } from '../claims/report.ts';
 import type { State } from '../state/state.ts';
 import { Headroom } from './headroom.ts';
 import type { UnassignedAddress } from './impact.ts';
@@ -36,6 +37,7 @@ function* headroomMetrics(state: StateWithHeadroom): Generator<Metric> {
   const help = '1 for each node or zone whose loss would stop Sluice itself.';
   for (const { lost } of stopsOf(state, state.pods))
     yield { kind, name: 'stopped_if_lost', help, value: 1, labels: { lost } };
+  yield* claimMetrics(state);
   if (state.headroom === undefined) return;
   for (const lost of ['node', 'zone'] as const)
     for (const [selector, value] of worstLosses(state, state.headroom, lost))

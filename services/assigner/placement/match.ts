@@ -4,7 +4,9 @@
  */
 import { must } from '../../../core/assert.ts';
 import { byLoadThenName, type NodeState } from '../state/entities.ts';
-import type { Candidate } from './candidates.ts';
+import type { Candidate as Ranked } from './candidates.ts';
+
+type Candidate = Pick<Ranked, 'node' | 'penalty'>;
 
 /** The smallest penalty outweighs any load. */
 const PENALTY_COST = 1_000_000;

@@ -6,6 +6,7 @@ import { MultiMap } from '../../../core/collections/multimap.ts';
 import { Timers } from '../../../core/collections/timers.ts';
 import type { Selector } from '../../../core/selector.ts';
 import { type Beside, type Roles, rolesOf } from '../../../core/ways.ts';
+import { Claims } from '../claims/state.ts';
 import { Cycle } from './cycle.ts';
 import { EgressIPState, type Failure, NodeState, type SelectorGroup } from './entities.ts';
 import { IncompleteNodes } from './incomplete-nodes.ts';
@@ -25,6 +26,7 @@ export class State {
   readonly egressIPs = new Map<string, EgressIPState>();
   readonly pools = new NodePools();
   readonly marks = new Marks();
+  readonly claims = new Claims();
   /** EgressIPs with the annotation `sluice.dev/rebalance`. */
   readonly rebalancers = new Set<EgressIPState>();
   /** Address → the EgressIP that has it on a node, or had it there last and still requests it. */

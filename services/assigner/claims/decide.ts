@@ -1,0 +1,159 @@
+/** Decides on ranges and claims, in slices, while no address waits for a node (ADR 78). */
+import type { Condition } from '../../../core/events/bgp.ts';
+import {
+  type Claim,
+  type ClaimDecided,
+  claimOfKey,
+  type ClaimStatus,
+  egressIPNameOf,
+} from '../../../core/events/claims.ts';
+import type { NewEvent } from '../../../core/events/event.ts';
+import { same } from '../../../core/json.ts';
+import { list } from '../../../core/sentences.ts';
+import { type Output, unfinished } from '../../../core/service.ts';
+import type { State } from '../state/state.ts';
+import { enqueueNamespace, index } from './apply.ts';
+import { ASSIGNING, type Verdict, verdictOn } from './claim.ts';
+import { decideRanges } from './ranges.ts';
+import type { Claims, Entry } from './state.ts';
+
+const SLICE = 100;
+
+/** Most claims are Ready within these times, so their first status waits: one write is enough. */
+const CREATING_MS = 60_000;
+const ASSIGNING_MS = 10_000;
+
+export function decideClaims(state: State): Output<never> {
+  const { claims, nowMs } = state;
+  const rest = (events: readonly NewEvent[], wakeAtMs: number): Output<never> => ({
+    events,
+    actions: [],
+    more: false,
+    wakeAtMs,
+  });
+  if (!claims.listed) return rest([], Infinity);
+  // The holds must be known before an address is chosen.
+  if (claims.rangesDueMs <= nowMs) return unfinished(decideRanges(state));
+  for (const key of claims.timers.due(nowMs)) {
+    const entry = claims.entries.get(key);
+    if (entry !== undefined) claims.enqueue(entry);
+  }
+  const events: NewEvent[] = [];
+  for (let done = 0; done < SLICE; done++) {
+    const entry = claims.take();
+    if (entry !== undefined) events.push(...decideClaim(state, entry));
+    else if (claims.rangesDueMs <= nowMs) break;
+    else return rest(events, Math.min(claims.rangesDueMs, claims.timers.nextMs));
+  }
+  return unfinished(events);
+}
+
+function decideClaim(state: State, entry: Entry): readonly NewEvent[] {
+  const { claims } = state;
+  const { key: name, observed: claim, egressIP, decided: before, cause } = entry;
+  if (claim?.namespaceUid === '' || claims.entries.get(name) !== entry) return [];
+  const hadNodes = entry.nodes.length > 0;
+  expect(claims, entry, []);
+  const verdict = verdictOn(state, entry);
+  const { allocation, write, isGranted } = verdict;
+  track(state, entry, verdict, hadNodes);
+  const status = claim && statusOf(state, entry, claim, verdict);
+  const event: ClaimDecided = {
+    kind: 'ClaimDecided',
+    name,
+    uid: claim?.uid ?? '',
+    ...(allocation && { allocation }),
+    write,
+    egressIPUid: egressIP?.uid ?? '',
+    isGranted,
+    ...(status && { status }),
+  };
+  const isGone = claim === undefined && allocation === undefined;
+  if (!isGone && same(before, event)) return [];
+  Object.assign(entry, { decided: isGone ? undefined : event, cause: undefined });
+  const { namespace } = claimOfKey(name);
+  const wasSeated = new Set(claims.seated.of(namespace)).has(entry);
+  index(claims, entry);
+  const isChanged =
+    wasSeated !== new Set(claims.seated.of(namespace)).has(entry) ||
+    !same(before?.allocation, allocation);
+  if (isGone) {
+    claims.entries.delete(name);
+    claims.byNamespace.delete(namespace, entry);
+  }
+  if (isChanged) enqueueNamespace(claims, namespace);
+  const causes = cause === undefined ? [] : [cause];
+  if (!isGone) return [{ event, causes, summary: summaryOf(verdict) }];
+  return before === undefined
+    ? []
+    : [{ event: { kind: 'ClaimForgotten', name }, causes, summary: 'is gone' }];
+}
+
+/** These pass when something else changes than the claim, its namespace or a spec. */
+const outside: ReadonlySet<string> = new Set([
+  'RangeFull',
+  'NoNode',
+  'AddressUnavailable',
+  'TooManyHolds',
+]);
+
+function track(state: State, entry: Entry, verdict: Verdict, hadNodes: boolean): void {
+  const { claims, cloud } = state;
+  const { allocation, isReleasing, write, refusal, nodes = [] } = verdict;
+  if (cloud) expect(claims, entry, nodes);
+  if (hadNodes && nodes.length === 0 && entry.egressIP === undefined) claims.reconsider('waiting');
+  if (write === 'create' || outside.has(refusal?.reason ?? '')) claims.waiting.add(entry);
+  else claims.waiting.delete(entry);
+  if (claims.releasing.has(entry) !== (isReleasing === true)) claims.recount();
+  if (isReleasing && allocation !== undefined) claims.releasing.set(entry, allocation);
+  else claims.releasing.delete(entry);
+}
+
+/** On a cloud, an EgressIP that does not exist yet will take room on nodes. */
+function expect({ expected }: Claims, entry: Entry, nodes: readonly string[]): void {
+  for (const node of entry.nodes) expected.set(node, (expected.get(node) ?? 1) - 1);
+  for (const node of nodes) expected.set(node, (expected.get(node) ?? 0) + 1);
+  for (const node of entry.nodes) if (expected.get(node) === 0) expected.delete(node);
+  entry.nodes = nodes;
+}
+
+function statusOf(
+  state: State,
+  entry: Entry,
+  claim: Claim,
+  verdict: Verdict,
+): ClaimStatus | undefined {
+  const { refusal, allocation, isGranted, warning } = verdict;
+  const { egressIP, decided } = entry;
+  const hasStatus =
+    claim.status !== undefined || (decided?.uid === claim.uid && decided.status !== undefined);
+  const dueMs =
+    egressIP === undefined ? claim.createdMs + CREATING_MS : egressIP.createdMs + ASSIGNING_MS;
+  if (refusal === ASSIGNING && !hasStatus && dueMs > state.nowMs) {
+    state.claims.timers.set(entry.key, dueMs);
+    return undefined;
+  }
+  state.claims.timers.delete(entry.key);
+  const ready: Condition =
+    refusal === undefined
+      ? { type: 'Ready', status: 'True', reason: 'Assigned', message: 'each address has a node' }
+      : { type: 'Ready', status: 'False', ...refusal };
+  return {
+    addresses: isGranted ? (allocation?.addresses ?? []) : [],
+    egressIP: isGranted ? egressIPNameOf(claim) : '',
+    conditions: warning === undefined ? [ready] : [ready, warning],
+    observedGeneration: claim.generation,
+  };
+}
+
+function summaryOf({ allocation, write, refusal, isReleasing, isGranted }: Verdict): string {
+  const addresses = list(allocation?.addresses ?? []);
+  if (isReleasing)
+    return `releases ${addresses}${write === 'delete' ? '' : ' once the hold is recorded'}`;
+  if (allocation === undefined) return `has no address: ${refusal?.message ?? ''}`;
+  if (write === 'create')
+    return `gets ${addresses}${isGranted ? ' again' : ''} of range ${allocation.range}`;
+  return refusal === undefined
+    ? `has ${addresses}, and is Ready`
+    : `has ${addresses}; ${refusal.message}`;
+}

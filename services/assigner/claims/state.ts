@@ -1,0 +1,139 @@
+/** What the assigner knows of ranges and claims, and what it has to look at again. */
+import { Heap } from '../../../core/collections/heap.ts';
+import { MultiMap } from '../../../core/collections/multimap.ts';
+import { Timers } from '../../../core/collections/timers.ts';
+import type {
+  Allocation,
+  Claim,
+  ClaimDecided,
+  Hold,
+  Range,
+  RangeDecided,
+} from '../../../core/events/claims.ts';
+import type { Cause } from '../../../core/events/event.ts';
+import type { EgressIP } from '../../../core/events/fact.ts';
+import type { Block } from './blocks.ts';
+import { type GroupLayout, Layout } from './layout.ts';
+import type { Rivals } from './rivals.ts';
+
+/** A claim, or what is left of one. */
+export interface Entry {
+  readonly key: string;
+  observed?: Claim | undefined;
+  egressIP?: EgressIP | undefined;
+  decided?: ClaimDecided | undefined;
+  /** The event that leads to its next decision. */
+  cause?: Cause | undefined;
+  /** As it stands in `Claims.allocated`. */
+  addresses: readonly string[];
+  /** The nodes that its EgressIP will need, as it stands in `Claims.expected`. */
+  nodes: readonly string[];
+}
+
+export interface RangeEntry {
+  observed?: Range | undefined;
+  decided?: RangeDecided | undefined;
+  cause?: Cause | undefined;
+}
+
+interface Turn {
+  readonly entry: Entry;
+  readonly createdMs: number;
+}
+
+/** What the nodes offer to a range. */
+export interface Hosts {
+  /** The networks of the nodes that it selects, each with those that work, by name. */
+  readonly networks: readonly (Block & { readonly nodes: readonly string[] })[];
+  /** The addresses of all these networks, and of those with a node that works. */
+  readonly reachable: readonly Block[];
+  readonly working: readonly Block[];
+  /** Addresses at the ends of these networks that no host may have. */
+  readonly reserved: ReadonlySet<string>;
+}
+
+export class Claims {
+  /** All ranges, claims and EgressIPs are known. */
+  listed = false;
+  readonly ranges = new Map<string, RangeEntry>();
+  readonly entries = new Map<string, Entry>();
+  readonly byNamespace = new MultiMap<Entry>();
+  /** By namespace: the claims that have addresses or wait for some, and so count for its limit. */
+  readonly seated = new MultiMap<Entry>();
+  /** Address → the claims whose decision or status has it. */
+  readonly allocated = new MultiMap<Entry>();
+  /** Those that wait for an address or a node. */
+  readonly waiting = new Set<Entry>();
+  /** Those that give up these addresses, once their holds are recorded. */
+  readonly releasing = new Map<Entry, Allocation>();
+  /** The holds of all ranges as last decided, by address and by the uid of their namespace. */
+  holds = new Map<string, Hold & { readonly range: string }>();
+  heldIn = new Map<string, readonly (Hold & { readonly range: string })[]>();
+  /** Addresses that EgressIPs of others had at the last decision, with their range. */
+  others = new Map<string, string>();
+  /** Node → how many addresses are on their way to it. */
+  readonly expected = new Map<string, number>();
+  /** By the text of a selector, until a node changes. */
+  readonly hosts = new Map<string, Hosts>();
+  /** No address of the group below this one is free, until something is released. */
+  readonly lowest = new Map<GroupLayout, bigint>();
+  /** Undefined until the first claim needs it. */
+  rivals: Rivals | undefined;
+  /** By the key of a claim. */
+  readonly timers = new Timers<string>();
+  /** When the ranges must be decided again, and when they were last. */
+  rangesDueMs = 0;
+  rangesDecidedMs = -Infinity;
+  #layout: Layout | undefined;
+  readonly #queued = new Set<Entry>();
+  readonly #queue = new Heap<Turn>(
+    (a, b) => (a.createdMs - b.createdMs || (a.entry.key < b.entry.key ? -1 : 1)) < 0,
+  );
+  /** Many events may concern many claims, so these are gathered when a claim is needed. */
+  #wide: 'none' | 'waiting' | 'all' = 'none';
+
+  get layout(): Layout {
+    this.#layout ??= new Layout(
+      this.ranges.values().flatMap(({ observed }) => (observed ? [observed] : [])),
+    );
+    return this.#layout;
+  }
+
+  /** The spec of a range has changed. */
+  changeLayout(): void {
+    this.#layout = undefined;
+    this.rangesDueMs = 0;
+    this.reconsider('all');
+  }
+
+  /** The counts of a range may have changed. Its status is written at most once a second. */
+  recount(): void {
+    this.rangesDueMs = Math.min(this.rangesDueMs, this.rangesDecidedMs + 1_000);
+  }
+
+  /** An address or a node may have become free. */
+  reconsider(which: 'waiting' | 'all'): void {
+    if (this.#wide !== 'all') this.#wide = which;
+    this.lowest.clear();
+  }
+
+  enqueue(entry: Entry): void {
+    if (this.#queued.has(entry)) return;
+    this.#queued.add(entry);
+    this.#queue.push({ entry, createdMs: entry.observed?.createdMs ?? 0 });
+  }
+
+  /** The oldest claim that needs a decision. Deleted ones come first. */
+  take(): Entry | undefined {
+    const many = { none: [], waiting: this.waiting, all: this.entries.values() }[this.#wide];
+    for (const entry of many) this.enqueue(entry);
+    this.#wide = 'none';
+    for (let turn = this.#queue.pop(); turn !== undefined; turn = this.#queue.pop()) {
+      const { entry, createdMs } = turn;
+      this.#queued.delete(entry);
+      if (createdMs === (entry.observed?.createdMs ?? 0)) return entry;
+      this.enqueue(entry);
+    }
+    return undefined;
+  }
+}

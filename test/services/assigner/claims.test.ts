@@ -1,0 +1,197 @@
+/** The rules of ranges and claims. */
+import assert from 'node:assert/strict';
+import { MOST_HOLDS } from '../../../core/events/claims.ts';
+import { addressesOfRange } from '../../../services/assigner/claims/report.ts';
+import { node, nodeObserved, on } from './bench.ts';
+import { withCapacity } from './capacity-bench.ts';
+import { ClaimBench, HOUR } from './claims-bench.ts';
+
+const THREE = [['10.0.0.100-10.0.0.102']];
+const [WEB, BANK] = ['shop:web', 'bank:web'];
+const withWeb = (): ClaimBench => new ClaimBench().range(THREE).claim(WEB);
+
+describe('a claim', () => {
+  it('gets the lowest address that nobody has, and a restart writes nothing', () => {
+    const site = new ClaimBench()
+      .handMade('old', '10.0.0.3')
+      .range([['10.0.0.0/29']])
+      .claim(WEB);
+    assert.equal(site.state(WEB), 'Assigned 10.0.0.4');
+    assert.equal(site.counts(), 'Available 5 0 3');
+    for (const first of ['watcher', 'assigner'] as const)
+      assert.deepEqual(site.bench.replayFrom(first), []);
+    assert.deepEqual(
+      addressesOfRange(site.bench.state, 'dmz')?.map(({ address, owner }) => `${address} ${owner}`),
+      [
+        '10.0.0.0 network',
+        '10.0.0.1 node/a',
+        '10.0.0.2 node/b',
+        '10.0.0.3 egressip/old',
+        '10.0.0.4 claim/shop/web',
+        '10.0.0.5-10.0.0.7 ',
+      ],
+    );
+  });
+
+  it('gets one address of each group, also of a /64', () => {
+    const nodes = [1, 2].map((at) => node(`n${at}`, at, { hosts: [`fd00::${at}/64`] }));
+    const site = new ClaimBench(nodes).range([...THREE, ['fd00::/64']]).claim(WEB);
+    assert.equal(site.state(WEB), 'Assigned 10.0.0.100 fd00::3');
+    assert.equal(site.counts(), 'Available 5 0 1000000000000000');
+  });
+
+  it('waits until everything is listed, and the oldest comes first', () => {
+    const site = new ClaimBench()
+      .see({ kind: 'ClaimListObserved', listed: false })
+      .range([['10.0.0.100']]);
+    site.claim(WEB, { createdMs: 2 }).claim(BANK, { createdMs: 1 });
+    assert.equal(site.egressIPs.size, 0);
+    site.see({ kind: 'ClaimListObserved', listed: true });
+    assert.deepEqual(
+      [site.state(BANK), site.state(WEB), site.counts()],
+      ['Assigned 10.0.0.100', 'RangeFull', 'Full 1 0 0'],
+    );
+    assert.equal(site.range(THREE).state(WEB), 'Assigned 10.0.0.101');
+  });
+
+  it('keeps its address when its range shrinks or goes, and when its EgressIP is deleted', () => {
+    const site = withWeb().range([['10.0.0.102']]);
+    assert.equal(site.state(WEB), 'Assigned OutsideRange 10.0.0.100');
+    site.drop('Range', 'dmz').drop('EgressIP', 'claim.shop.web');
+    assert.equal(site.state(WEB), 'Assigned RangeNotFound 10.0.0.100');
+    assert.deepEqual(site.egressIPs.get('claim.shop.web')?.addresses, ['10.0.0.100']);
+  });
+
+  it('gets no EgressIP until nodes can host all its addresses', () => {
+    const site = new ClaimBench([node('a', 1)]).range([['10.0.0.100'], ['10.0.0.200']]).claim(WEB);
+    assert.deepEqual([site.state(WEB), site.egressIPs.size], ['NoNode', 0]);
+    assert.equal(site.see(nodeObserved(node('b', 2))).state(WEB), 'Assigned 10.0.0.100 10.0.0.200');
+  });
+
+  it('skips what a cloud reserves, and counts the room that others are about to take', () => {
+    const site = new ClaimBench([withCapacity(node('a', 9), { ipv4: 1 })], 'AWS').range([
+      ['10.0.0.0/28'],
+    ]);
+    site.see(site.claimFact(WEB), site.claimFact(BANK));
+    assert.deepEqual(
+      [...site.egressIPs.values()].map((one) => one.addresses),
+      [['10.0.0.4']],
+    );
+    assert.equal(site.state(BANK), 'NoNode');
+  });
+
+  it('is refused beside an EgressIP for the same pods, without its name', () => {
+    const site = new ClaimBench().range(THREE).handMade('secret', '10.0.0.50', 'shop').claim(WEB);
+    assert.equal(site.state(WEB), 'SelectsSamePods');
+    assert.doesNotMatch(JSON.stringify(site.claims.get(WEB)), /secret/);
+    assert.equal(site.drop('EgressIP', 'secret').state(WEB), 'Assigned 10.0.0.100');
+  });
+
+  it('cannot widen its pods to those of another claim', () => {
+    const site = new ClaimBench().range(THREE, { maxPerNamespace: 3 });
+    const pods = (app: string) => ({ podSelector: on({ app }) });
+    site.see(
+      site.claimFact(WEB, pods('web')),
+      site.claimFact('shop:db', pods('db')),
+      site.claimFact('shop:x', pods('db')),
+    );
+    assert.equal(site.state('shop:x'), 'SelectsSamePods');
+    assert.equal(
+      site.claim(WEB, { podSelector: undefined }).state(WEB),
+      'SelectsSamePods 10.0.0.100',
+    );
+    assert.deepEqual(site.egressIPs.get('claim.shop.web')?.podSelector, on({ app: 'web' }));
+    assert.equal(site.state('shop:db'), 'Assigned 10.0.0.101');
+  });
+
+  it('says why it is refused', () => {
+    const site = withWeb().range([['10.0.0.110']], {
+      name: 'vip',
+      namespaceSelector: on({ vip: 'yes' }),
+    });
+    const invalid = {
+      matchLabels: {},
+      matchExpressions: [{ key: 'a', operator: 'In', values: [] }],
+    };
+    for (const [key, more, reason] of [
+      ['a:x', { range: 'none' }, 'RangeNotFound'],
+      ['b:x', { range: 'vip' }, 'NotAllowed'],
+      ['shop:x', {}, 'TooManyClaims'],
+      ['c:x', { podSelector: invalid }, 'InvalidSelector'],
+      ['d:x', { addresses: ['10.0.0.110'] }, 'InvalidAddresses'],
+      ['e:x', { addresses: ['10.0.0.100'] }, 'AddressUnavailable'],
+      ['f:x', { addresses: ['10.0.0.102'] }, 'Assigned 10.0.0.102'],
+    ] as const)
+      assert.equal(site.claim(key, more).state(key), reason);
+  });
+});
+
+describe('a released address', () => {
+  it('is recorded before its EgressIP goes', () => {
+    const site = withWeb();
+    site.isRangeStuck = true;
+    assert.equal(site.drop('Claim', WEB).pass(HOUR).egressIPs.size, 1);
+  });
+
+  it('returns to the same claim in the same namespace, and to others after its hold', () => {
+    const site = withWeb().drop('Claim', WEB);
+    assert.deepEqual([site.egressIPs.size, site.counts()], [0, 'Available 0 1 2']);
+    assert.equal(site.claim(BANK).claim(WEB).state(WEB), 'Assigned 10.0.0.100');
+    site.drop('Claim', WEB).claim(WEB, { namespaceUid: 'another' }).claim('c:x');
+    assert.deepEqual([site.state(WEB), site.state('c:x')], ['Assigned 10.0.0.102', 'RangeFull']);
+    assert.equal(site.pass(HOUR).state('c:x'), 'Assigned 10.0.0.100');
+  });
+
+  it('is held after an EgressIP of others, until an administrator ends that', () => {
+    const site = new ClaimBench().range(THREE).handMade('old', '10.0.0.100', 'shop');
+    site.claim(WEB, { addresses: ['10.0.0.100'] }).drop('EgressIP', 'old');
+    assert.deepEqual([site.state(WEB), site.counts()], ['AddressUnavailable', 'Available 0 1 2']);
+    assert.equal(site.range(THREE, { endHolds: ['10.0.0.100'] }).state(WEB), 'Assigned 10.0.0.100');
+  });
+
+  it('is free at once with holdFor 0s', () => {
+    const site = withWeb().range(THREE, { holdForMs: 0 }).drop('Claim', WEB);
+    assert.equal(site.claim(BANK).state(BANK), 'Assigned 10.0.0.100');
+  });
+
+  it('counts for its namespace, so a loop takes two addresses', () => {
+    const site = new ClaimBench().range([['10.0.0.100-10.0.0.199']]);
+    for (let at = 0; at < 20; at++) {
+      site.claim(`shop:c${at}`).drop('Claim', `shop:c${at}`);
+      site.claim('shop:c0', { addresses: [`10.0.0.${150 + at}`] }).drop('Claim', 'shop:c0');
+    }
+    assert.equal(site.counts(), 'Available 0 2 98');
+  });
+
+  it('holds all free addresses when the holds do not fit into the status', () => {
+    const site = new ClaimBench([node('a', 1, { hosts: ['10.1.0.1/16'] })]).range([
+      ['10.1.16.0/20'],
+    ]);
+    const keys = Array.from({ length: MOST_HOLDS + 1 }, (_, at) => `n${at}:web`);
+    site.see(...keys.map((key) => site.claimFact(key)));
+    site.see(...keys.map((name) => ({ kind: 'ClaimDeleted', name, uid: '' }) as const)).claim(WEB);
+    assert.deepEqual(
+      [site.egressIPs.size, site.counts(), site.state(WEB)],
+      [0, 'TooManyHolds 0 4096 0', 'RangeFull'],
+    );
+    assert.equal(site.pass(HOUR).state(WEB), 'Assigned 10.1.16.0');
+  }).timeout(60_000);
+});
+
+describe('a range', () => {
+  it('says what is wrong with it, and hurts no other', () => {
+    const site = new ClaimBench().range(THREE);
+    for (const [name, entry, expected] of [
+      ['reversed', '10.0.0.120-10.0.0.110', /^Invalid .*write 10.0.0.110-10.0.0.120/],
+      ['shifted', '10.0.0.130/28', /^Invalid .*write 10.0.0.128\/28/],
+      ['younger', '10.0.0.102-10.0.0.103', /^Overlaps 10.0.0.102 .* range dmz; remove/],
+      ['far', '192.0.2.0/24', /^Unreachable .*192.0.2.0-192.0.2.255; correct/],
+    ] as const) {
+      const [ready] = site.range([[entry]], { name }).ranges.get(name)?.status?.conditions ?? [];
+      assert.match(`${ready?.reason} ${ready?.message}`, expected);
+    }
+    assert.equal(site.claim(BANK, { range: 'younger' }).state(BANK), 'Assigned 10.0.0.103');
+    assert.equal(site.claim('c:x', { range: 'reversed' }).state('c:x'), 'RangeInvalid');
+    assert.equal(site.counts(), 'Available 0 0 3');
+  });
+});
