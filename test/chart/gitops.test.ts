@@ -36,8 +36,10 @@ describe('docs/install/gitops.md', function () {
       data: Readonly<Record<string, string>>;
     };
 
-    const ready = (status: string, reason: string): object => ({
+    const ready = (status: string, reason: string, generation = 1): object => ({
+      metadata: { generation },
       status: {
+        observedGeneration: 1,
         conditions: [
           { type: 'Other', status: 'True' },
           { type: 'Ready', status, reason },
@@ -52,6 +54,13 @@ describe('docs/install/gitops.md', function () {
       ['networking.openshift.io_CUDNBgpConfig', ready('True', 'Ready'), 'Healthy'],
       ['networking.openshift.io_CUDNBgpConfig', {}, 'Progressing'],
       ['networking.openshift.io_CUDNBgpRouting', ready('False', 'Degraded'), 'Degraded'],
+      ['sluice.dev_EgressIPClaim', { metadata: { generation: 1 } }, 'Progressing'],
+      ['sluice.dev_EgressIPClaim', ready('False', 'Assigning'), 'Progressing'],
+      ['sluice.dev_EgressIPClaim', ready('True', 'Assigned'), 'Healthy'],
+      ['sluice.dev_EgressIPClaim', ready('True', 'Assigned', 2), 'Progressing'],
+      ['sluice.dev_EgressIPClaim', ready('False', 'NotAllowed'), 'Degraded'],
+      ['sluice.dev_EgressIPRange', ready('True', 'Available'), 'Healthy'],
+      ['sluice.dev_EgressIPRange', ready('False', 'Overlaps'), 'Degraded'],
     ] as const)
       it(`calls ${kind} ${expected} with ${JSON.stringify(object)}`, function () {
         const check = data[`resource.customizations.health.${kind}`];
@@ -109,7 +118,7 @@ describe('docs/install/gitops.md', function () {
         .flatMap(({ current, failed }) => [current, failed])
         .filter((text) => text !== undefined)
         .map((text) => ({ expression: text.replaceAll(/\b(status|spec)\./g, 'object.$1.') }));
-      assert.equal(validations.length, 5);
+      assert.equal(validations.length, 6);
       const apiVersion = 'admissionregistration.k8s.io/v1';
       const rule = {
         apiGroups: ['*'],
