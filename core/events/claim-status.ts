@@ -66,7 +66,7 @@ export function rangeStatusOf(status: unknown): RangeStatus | undefined {
   };
 }
 
-export const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
+const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 
 const orNull = <T extends { readonly length: number }>(value: T): T | null =>
   value.length === 0 ? null : value;

@@ -34,6 +34,19 @@ export function claimOfKey(key: string): Named {
 /** A namespace has no dot in its name, so no two claims get the same. */
 export const egressIPNameOf = ({ namespace, name }: Named): string => `claim.${namespace}.${name}`;
 
+/** An EgressIP is that of a claim only with all four labels, and with the name that they give. */
+export function ownerOf(egressIP: string, labels: Labels): Owner | undefined {
+  const label = (key: keyof Owner): string => labels[claimLabels[key]] ?? '';
+  const owner = {
+    name: label('name'),
+    namespace: label('namespace'),
+    namespaceUid: label('namespaceUid'),
+    range: label('range'),
+  };
+  const isComplete = !Object.values(owner).includes('') && !owner.namespace.includes('.');
+  return isComplete && egressIP === egressIPNameOf(owner) ? owner : undefined;
+}
+
 export interface Group {
   readonly name: string;
   /** Verbatim: addresses, `FIRST-LAST`, or CIDRs. */

@@ -45,6 +45,7 @@ function takeNext(state: State, actions: Action[]): boolean {
   return (
     take(lanes.write, (_, target) => write(state, target, 'write'), isWritable) ||
     take(lanes.retry, (_, target) => write(state, target, 'retry')) ||
+    take(lanes.claim, (_, target) => write(state, target, 'claim'), noWriteWaits) ||
     take(lanes.record, record, isQuiet) ||
     take(lanes.read, read)
   );
@@ -74,6 +75,8 @@ function isWritable(state: State, { writeClass }: Target): boolean {
   const isRouting = writeClass === 'routing' || writeClass === 'routingStatus';
   return isRouting || !state.mayWrite('statuses') || state.statusSubresource !== undefined;
 }
+
+const noWriteWaits = ({ lanes }: State): boolean => lanes.write.queue.first === undefined;
 
 /** Kubernetes Events come after all writes, except those that are slow or keep failing. */
 function isQuiet(state: State): boolean {

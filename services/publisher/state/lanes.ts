@@ -1,4 +1,4 @@
-/** The four kinds of work. Each has a queue and a limit, so none waits for another (ADR 67). */
+/** The five kinds of work. Each has a queue and a limit, so none waits for another (ADR 67). */
 import type { EventSubject } from './event-subject.ts';
 import { ConcurrencyLimit } from './limit.ts';
 import { WorkQueue } from './queue.ts';
@@ -9,7 +9,7 @@ export interface Lane<Item> {
   readonly limit: ConcurrencyLimit<Item>;
 }
 
-export type WriteLane = 'write' | 'retry';
+export type WriteLane = 'write' | 'retry' | 'claim';
 
 export interface Lanes extends Readonly<Record<WriteLane | 'read', Lane<Target>>> {
   readonly record: Lane<EventSubject>;
@@ -30,6 +30,7 @@ const priorities: Readonly<Record<WriteClass, number>> = {
   /** First statuses: no traffic depends on them yet. */
   first: 3,
   cloud: 4,
+  claim: 5,
 };
 
 export function newLanes(nowMs: () => number): Lanes {
@@ -44,6 +45,8 @@ export function newLanes(nowMs: () => number): Lanes {
       queue: new WorkQueue(({ writes }) => nowMs() + writes.tookMs),
       limit: new ConcurrencyLimit(WRITES / 2, FAIR_SHARE),
     },
+    // Claims and ranges, also where they fail: tenants must not fill the slots of a failover.
+    claim: { queue: new WorkQueue(), limit: new ConcurrencyLimit(WRITES) },
     // Kubernetes Events.
     record: { queue: new WorkQueue(), limit: new ConcurrencyLimit(4) },
     // Objects that were written, and not yet observed.

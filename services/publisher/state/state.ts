@@ -76,7 +76,7 @@ export class SharedState {
 
   /** The object may need a write: now, or at that time. */
   enqueue(target: Target, dueMs = 0): void {
-    this.lanes.write.queue.add(target, dueMs);
+    this.lanes[target.writeClass === 'claim' ? 'claim' : 'write'].queue.add(target, dueMs);
   }
 
   /** A time further away than any wait comes from a clock that was put back, and means nothing. */

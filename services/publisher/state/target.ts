@@ -20,7 +20,7 @@ export interface Target {
   readonly retries: readonly Retry[];
 }
 
-export type WriteClass = 'routing' | 'routingStatus' | 'move' | 'first' | 'cloud';
+export type WriteClass = 'routing' | 'routingStatus' | 'move' | 'first' | 'cloud' | 'claim';
 
 /** One write that brings an object closer to what is desired. */
 export interface Step {

@@ -6,6 +6,7 @@ import { SharedState } from '../state/state.ts';
 import type { Target } from '../state/target.ts';
 import { bgpObjectKind } from './bgp-object/kind.ts';
 import { bgpStatusKind } from './bgp-status/kind.ts';
+import { claimKind } from './claim/kind.ts';
 import { cloudConfigKind } from './cloudprivateipconfig/kind.ts';
 import { egressIPKind } from './egressip/kind.ts';
 import { machineKind } from './machine/kind.ts';
@@ -15,7 +16,7 @@ import { selectionKind } from './selection/kind.ts';
 export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind, selectionKind] as const;
 export const routingKinds = [bgpObjectKind, bgpStatusKind, machineKind] as const;
 
-type Listed = (typeof egressKinds | typeof routingKinds)[number];
+type Listed = (typeof egressKinds | typeof routingKinds)[number] | typeof claimKind;
 
 /** `A & B` of `A | B`. */
 type All<U> = (U extends unknown ? (one: U) => void : never) extends (all: infer I) => void
@@ -24,7 +25,11 @@ type All<U> = (U extends unknown ? (one: U) => void : never) extends (all: infer
 
 export type State = SharedState & All<ReturnType<Listed['initialState']>>;
 
-export const allKinds: readonly Kind<object, State>[] = [...egressKinds, ...routingKinds];
+export const allKinds: readonly Kind<object, State>[] = [
+  ...egressKinds,
+  ...routingKinds,
+  claimKind,
+];
 
 export const initialState = (way: Way, quietMs: number, frrNamespace?: string): State =>
   Object.assign(
@@ -47,6 +52,7 @@ export const isSwitchedOff = ({ isBgpOff }: SharedState, kind: string): boolean 
 
 /** Whether objects of this kind are at most compared, and not written. */
 export function isShadowed(state: SharedState, kind: string): boolean {
+  if (claimKind.names.includes(kind)) return state.way.isShadow;
   if (!egressNames.has(kind))
     return !state.mayWrite('routing') || state.successor !== undefined || state.isBgpOff;
   // Where Sluice assigns, it returns a label that assist has removed, or says that it cannot.

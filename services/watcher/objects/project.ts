@@ -7,7 +7,7 @@ import {
 } from '../../../core/annotations.ts';
 import { isEgressIPCondition } from '../../../core/conditions.ts';
 import type { ObservedCondition } from '../../../core/events/bgp.ts';
-import { claimLabels, egressIPNameOf, type Owner } from '../../../core/events/claims.ts';
+import { ownerOf } from '../../../core/events/claims.ts';
 import type {
   CloudPrivateIPConfig,
   EgressIP,
@@ -95,6 +95,7 @@ const isUnreachable = (spec: unknown): boolean =>
 export function egressIPOf(object: KubeObject): EgressIP {
   const spec = object['spec'];
   const selector = property(spec, 'egressNodeSelector');
+  const claim = ownerOf(object.metadata.name, textsOf(property(object.metadata, 'labels')));
   return {
     name: object.metadata.name,
     uid: object.metadata.uid,
@@ -108,22 +109,8 @@ export function egressIPOf(object: KubeObject): EgressIP {
       (text) => cut(text, LENGTH.policy),
     ),
     conditions: egressIPConditions(object['status']),
-    ...claimLabelsOf(object.metadata),
+    ...(claim && { claim }),
   };
-}
-
-/** An EgressIP is that of a claim only with all four labels, and with the name that they give. */
-function claimLabelsOf(metadata: KubeObject['metadata']): Pick<EgressIP, 'claim'> {
-  const label = (key: keyof Owner): string =>
-    cut(textOf(property(metadata, 'labels', claimLabels[key])), LENGTH.value);
-  const claim = {
-    name: label('name'),
-    namespace: label('namespace'),
-    namespaceUid: label('namespaceUid'),
-    range: label('range'),
-  };
-  const isComplete = !Object.values(claim).includes('') && !claim.namespace.includes('.');
-  return isComplete && metadata.name === egressIPNameOf(claim) ? { claim } : {};
 }
 
 /** One that is too large becomes an invalid one. */

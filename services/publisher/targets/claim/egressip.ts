@@ -1,0 +1,234 @@
+/** The EgressIP of a claim: it is created, kept as decided, and deleted. */
+import { canonicalAddress } from '../../../../core/address.ts';
+import { EGRESS_NODE_SELECTOR, type Labels } from '../../../../core/annotations.ts';
+import {
+  type Allocation,
+  type ClaimDecided,
+  claimLabels,
+  claimOfKey,
+  egressIPNameOf,
+  type Owner,
+  ownerOf,
+} from '../../../../core/events/claims.ts';
+import type { EgressIP, LabelSelector } from '../../../../core/events/fact.ts';
+import {
+  isObject,
+  type JsonObject,
+  listOf,
+  property,
+  same,
+  textOf,
+} from '../../../../core/json.ts';
+import { claimsIn, EGRESSIPS, kinds } from '../../../../core/kinds.ts';
+import { textsOf } from '../../../../core/kube-object.ts';
+import type { KubeObject, KubeRequest } from '../../../../core/ports.ts';
+import {
+  compile,
+  EVERY_NODE,
+  isDefaultSelector,
+  selectorInAnnotation,
+} from '../../../../core/selector.ts';
+import {
+  createRequest,
+  deleteRequest,
+  getRequest,
+  jsonPatch,
+  objectPath,
+} from '../../reconcile/requests.ts';
+import { type ClaimStep, ClaimTarget } from './target.ts';
+
+/** What Sluice writes of an EgressIP. The selectors are texts, which are equal if they mean the same. */
+interface Shape {
+  readonly uid: string;
+  /** Undefined = the EgressIP has the name, but belongs to others. */
+  readonly owner: Owner | undefined;
+  readonly addresses: readonly string[];
+  readonly namespaces: string;
+  readonly pods: string;
+  readonly nodes: string;
+}
+
+type Spec = Pick<
+  EgressIP,
+  'uid' | 'claim' | 'addresses' | 'namespaceSelector' | 'podSelector' | 'nodeSelector'
+>;
+
+const everything: LabelSelector = { matchLabels: {}, matchExpressions: [] };
+
+export const shapeOf = (spec: Spec): Shape => ({
+  uid: spec.uid,
+  owner: spec.claim,
+  addresses: spec.addresses,
+  namespaces: compile(spec.namespaceSelector ?? everything).text,
+  pods: compile(spec.podSelector ?? everything).text,
+  nodes: nodesText(spec.nodeSelector),
+});
+
+/** In the syntax of the annotation, which has no empty selector: no node has this label. */
+function nodesText(selector: LabelSelector | undefined): string {
+  const { text } = compile(selector);
+  return text === EVERY_NODE ? '!sluice.dev/no-node' : text;
+}
+
+export const claimPath = (key: string): string =>
+  objectPath(claimsIn(claimOfKey(key).namespace), claimOfKey(key).name);
+
+export class ClaimEgressIP extends ClaimTarget<Shape> {
+  readonly objectName: string;
+
+  constructor(key: string) {
+    const name = egressIPNameOf(claimOfKey(key));
+    super({
+      kind: 'egressipclaim',
+      name: key,
+      title: `EgressIP ${name}`,
+      path: objectPath(EGRESSIPS, name),
+    });
+    this.objectName = name;
+  }
+
+  protected read({ metadata, spec }: KubeObject): Shape {
+    const field = selectorIn(property(spec, 'egressNodeSelector'));
+    const text = property(metadata, 'annotations', EGRESS_NODE_SELECTOR);
+    const isAnnotated = typeof text === 'string' && isDefaultSelector(field);
+    return shapeOf({
+      uid: metadata.uid,
+      claim: ownerOf(metadata.name, textsOf(property(metadata, 'labels'))),
+      addresses: listOf(property(spec, 'egressIPs')).map(String),
+      namespaceSelector: selectorIn(property(spec, 'namespaceSelector')),
+      podSelector: selectorIn(property(spec, 'podSelector')),
+      nodeSelector: isAnnotated ? selectorInAnnotation(text) : field,
+    });
+  }
+
+  /** `claimUid` is that of the claim in the last fact. */
+  stepTo(decided: ClaimDecided, claimUid: string | undefined): ClaimStep | undefined {
+    const { known } = this;
+    const { write, allocation, egressIPUid: uid } = decided;
+    // A decision on another state of the EgressIP is about to be replaced.
+    if (known !== undefined && (known.owner === undefined || known.uid !== uid)) return undefined;
+    if (write === 'delete') return known && this.#deletion(decided);
+    if (write === 'nothing' || allocation === undefined) return undefined;
+    if (claimUid !== decided.uid || (known === undefined && write !== 'create')) return undefined;
+    const spec = specOf(this.name, uid, allocation);
+    const shape = shapeOf(spec);
+    if (same(known, shape)) return undefined;
+    const content = JSON.stringify(shape);
+    const { addresses } = spec;
+    if (known !== undefined) {
+      const requestsFor = (current: unknown): readonly KubeRequest[] | undefined =>
+        this.#isOwn(current, uid) ? [patchOf(this.path, current, spec)] : undefined;
+      return { uid, content, addresses, write: { requests: [], requestsFor } };
+    }
+    const { labels, annotations, spec: fields } = partsOf(spec);
+    const metadata = { name: this.objectName, labels, annotations };
+    const body = {
+      apiVersion: kinds.EgressIP.apiVersion,
+      kind: 'EgressIP',
+      metadata,
+      spec: fields,
+    };
+    const requests = [createRequest(EGRESSIPS, body)];
+    return {
+      uid: '',
+      content,
+      addresses,
+      write: { requests, readExisting: getRequest(this.path) },
+    };
+  }
+
+  #isOwn(current: unknown, uid: string): boolean {
+    const labels = textsOf(property(current, 'metadata', 'labels'));
+    return uidOf(current) === uid && ownerOf(this.objectName, labels) !== undefined;
+  }
+
+  /** A claim that no fact shows yet may take the EgressIP over, so that no traffic is cut. */
+  #deletion({ uid: claimUid, egressIPUid: uid }: ClaimDecided): ClaimStep {
+    const requests = [deleteRequest(this.path, uid)];
+    const holds = (claim: unknown): boolean => claim === undefined || uidOf(claim) === claimUid;
+    const requestsFor = (current: unknown): readonly KubeRequest[] | undefined =>
+      this.#isOwn(current, uid) ? requests : undefined;
+    const preconditions = [{ path: claimPath(this.name), holds }];
+    return { uid, content: '', write: { requests, preconditions, requestsFor } };
+  }
+}
+
+const uidOf = (object: unknown): unknown => property(object, 'metadata', 'uid');
+
+function specOf(
+  key: string,
+  uid: string,
+  allocation: Allocation,
+): Spec & { readonly claim: Owner } {
+  const { range, namespaceUid, addresses, podSelector, nodeSelector } = allocation;
+  const claim = { ...claimOfKey(key), range, namespaceUid };
+  const matchLabels = { 'kubernetes.io/metadata.name': claim.namespace };
+  const namespaceSelector = { ...everything, matchLabels };
+  return {
+    uid,
+    claim,
+    addresses: addresses.map(canonicalAddress),
+    namespaceSelector,
+    podSelector,
+    nodeSelector,
+  };
+}
+
+interface Parts {
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  readonly spec: JsonObject;
+}
+
+/** The selector of nodes is written twice: a CRD without the field prunes it (ADR 52). */
+function partsOf(spec: ReturnType<typeof specOf>): Parts {
+  const { claim, addresses, namespaceSelector = everything, podSelector, nodeSelector } = spec;
+  const keys = Object.keys(claimLabels) as readonly (keyof Owner)[];
+  const pool = isDefaultSelector(nodeSelector) ? undefined : nodeSelector;
+  return {
+    labels: Object.fromEntries(keys.map((key) => [claimLabels[key], claim[key]])),
+    annotations: pool === undefined ? {} : { [EGRESS_NODE_SELECTOR]: nodesText(pool) },
+    spec: {
+      egressIPs: addresses,
+      namespaceSelector: selectorBody(namespaceSelector),
+      ...(podSelector && { podSelector: selectorBody(podSelector) }),
+      ...(pool && { egressNodeSelector: selectorBody(pool) }),
+    },
+  };
+}
+
+/** It keeps what others have added, and holds only for the version that was read. */
+function patchOf(path: string, current: unknown, desired: ReturnType<typeof specOf>): KubeRequest {
+  const parts = partsOf(desired);
+  const put = (at: readonly string[], ours: JsonObject, ...removed: string[]): JsonObject => {
+    const others = Object.entries(property(current, ...at) ?? {});
+    const kept = Object.fromEntries(others.filter(([key]) => !removed.includes(key)));
+    return { op: 'add', path: `/${at.join('/')}`, value: { ...kept, ...ours } };
+  };
+  const version = property(current, 'metadata', 'resourceVersion');
+  return jsonPatch(path, [
+    { op: 'test', path: '/metadata/resourceVersion', value: version },
+    put(['metadata', 'labels'], parts.labels),
+    put(['metadata', 'annotations'], parts.annotations, EGRESS_NODE_SELECTOR),
+    put(['spec'], parts.spec, 'podSelector', 'egressNodeSelector'),
+  ]);
+}
+
+const selectorBody = ({ matchLabels, matchExpressions }: LabelSelector): JsonObject => ({
+  ...(Object.keys(matchLabels).length > 0 && { matchLabels }),
+  ...(matchExpressions.length > 0 && {
+    matchExpressions: matchExpressions.map(({ values, ...rest }) =>
+      values.length === 0 ? rest : { ...rest, values },
+    ),
+  }),
+});
+
+function selectorIn(selector: unknown): LabelSelector | undefined {
+  if (!isObject(selector)) return undefined;
+  const matchExpressions = listOf(selector['matchExpressions']).map((one) => ({
+    key: textOf(property(one, 'key')),
+    operator: textOf(property(one, 'operator')),
+    values: listOf(property(one, 'values')).map(String),
+  }));
+  return { matchLabels: textsOf(selector['matchLabels']), matchExpressions };
+}

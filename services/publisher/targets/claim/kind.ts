@@ -1,0 +1,116 @@
+/** Claims and ranges: their statuses, and the EgressIP of each claim (ADR 78). */
+import type { ClaimDecided, ClaimStatus } from '../../../../core/events/claims.ts';
+import type { KubeObject } from '../../../../core/ports.ts';
+import type { Failed, TargetKind } from '../../reconcile/kind.ts';
+import { AGAIN, becauseOf } from '../../reconcile/outcome.ts';
+import { ClaimEgressIP } from './egressip.ts';
+import {
+  type AnyTarget,
+  applyToClaims,
+  cannotWrite,
+  type ClaimEntry,
+  Claims,
+  type ClaimState,
+  type OwnClaimState,
+  targetsOf,
+} from './state.ts';
+import type { ClaimStep } from './target.ts';
+
+/** A failure is reported at this attempt, after about a second. */
+const LASTING = 3;
+
+export const claimKind: TargetKind<OwnClaimState, ClaimState, AnyTarget, ClaimStep> = {
+  names: ['egressipclaim', 'egressiprange'],
+  initialState: () => ({ claims: new Claims() }),
+  apply: applyToClaims,
+  targets: ({ claims }) => (claims.listed ? claims.targets() : []),
+  next(state, target) {
+    if (!state.claims.listed) return undefined;
+    const step = stepOf(state, target);
+    if (step !== undefined) return step;
+    target.writes.retry.clear();
+    report(state, target, '');
+    return undefined;
+  },
+  begin({ claims }, target, { write, addresses = [] }) {
+    if (target instanceof ClaimEgressIP)
+      claims.setAddresses(target.objectName, [...(target.known?.addresses ?? []), ...addresses]);
+    return write;
+  },
+  finish(state, target, step, attempt) {
+    const { done } = attempt;
+    const isDeletion = step.write.requests[0]?.method === 'DELETE';
+    if (isDeletion && (attempt.isAccepted || done?.result === 'gone')) target.learn(undefined);
+    else if (attempt.isAccepted && done?.stored !== undefined) target.learn(done.stored);
+    updateAddresses(state, target);
+    if (attempt.isAccepted) report(state, target, '');
+    else reportFailed(state, target, attempt);
+  },
+  found(state, target, stored: KubeObject | undefined) {
+    target.learn(stored);
+    updateAddresses(state, target);
+    state.enqueue(target);
+  },
+  // Nothing else would write these objects, so there is nothing to compare with.
+  compare: () => ({ differences: [] }),
+};
+
+function updateAddresses({ claims }: ClaimState, target: AnyTarget): void {
+  if (target instanceof ClaimEgressIP)
+    claims.setAddresses(target.objectName, target.known?.addresses);
+}
+
+function stepOf({ claims, nowMs }: ClaimState, target: AnyTarget): ClaimStep | undefined {
+  const range = claims.ranges.get(target.name);
+  if (target === range?.status) return range.decided && range.status.stepTo(range.decided, nowMs);
+  const claim = claims.claims.get(target.name);
+  if (claim?.decided === undefined) return undefined;
+  const { decided, status, egressIP } = claim;
+  if (target === status)
+    return status.stepTo({ uid: decided.uid, status: statusOf(claim, decided) }, nowMs);
+  const step = target === egressIP ? egressIP.stepTo(decided, status.known?.uid) : undefined;
+  const taken = step?.addresses?.find((one) => claims.isTaken(one, egressIP.objectName));
+  return step && taken !== undefined
+    ? { ...step, objection: `another EgressIP lists ${taken}` }
+    : step;
+}
+
+/** The words of the server stay on the log: they may name other tenants. */
+function statusOf(
+  { egressIP, status }: ClaimEntry,
+  decided: ClaimDecided,
+): ClaimStatus | undefined {
+  if (egressIP.failure === '') return decided.status;
+  const empty = { addresses: [], egressIP: '', conditions: [], observedGeneration: 0 };
+  const usual: ClaimStatus = decided.status ?? status.known?.status ?? empty;
+  const message =
+    'Sluice cannot write the EgressIP of this claim and keeps trying; ask an administrator';
+  const ready = { type: 'Ready', status: 'False', reason: 'WriteFailed', message } as const;
+  return {
+    ...usual,
+    conditions: [ready, ...usual.conditions.filter(({ type }) => type !== 'Ready')],
+  };
+}
+
+function reportFailed(state: ClaimState, target: AnyTarget, { retry }: Failed): void {
+  if (retry.failing !== '' && retry.failed >= LASTING)
+    report(state, target, `${cannotWrite(target)}${retry.failure}`);
+}
+
+/** The last outcome on a claim says all: what fails for its EgressIP, or else for its status. */
+function report(state: ClaimState, target: AnyTarget, now: string): void {
+  if (target.failure === now) return;
+  target.failure = now;
+  target.writes.lived = true;
+  const { name } = target;
+  const isRange = target.kind === 'egressiprange';
+  const entry = state.claims[isRange ? 'ranges' : 'claims'].get(name);
+  const targets = entry === undefined ? [] : targetsOf(entry);
+  for (const one of targets) state.enqueue(one);
+  const failure = targets.find((one) => one.failure !== '')?.failure ?? '';
+  state.events.push({
+    event: { kind: isRange ? 'RangePublished' : 'ClaimPublished', name, failure },
+    causes: becauseOf('assigner', entry?.sequence),
+    summary: failure === '' ? 'is up to date' : `${failure}; ${AGAIN}`,
+  });
+}
