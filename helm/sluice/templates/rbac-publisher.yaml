@@ -33,7 +33,7 @@ rules:
     resources: [egressips]
     verbs: [create, patch, delete]
   - apiGroups: [sluice.dev]
-    resources: [egressipclaims]
+    resources: [egressipclaims, egressipranges]
     verbs: [get]
   - apiGroups: [sluice.dev]
     resources: [egressipclaims/status, egressipranges/status]

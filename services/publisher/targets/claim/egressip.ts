@@ -37,7 +37,7 @@ import {
 } from '../../reconcile/requests.ts';
 import { type ClaimStep, ClaimTarget } from './target.ts';
 
-/** What Sluice writes of an EgressIP. The selectors are texts, which are equal if they mean the same. */
+/** What Sluice writes of an EgressIP. Equal selectors have equal texts. */
 interface Shape {
   readonly uid: string;
   /** Undefined = the EgressIP has the name, but belongs to others. */

@@ -46,7 +46,7 @@ export abstract class ClaimTarget<Shape extends { readonly uid: string }> implem
 
   protected abstract read(stored: KubeObject): Shape;
 
-  /** A fact from before our last write would cause that write again. If none follows, it is read. */
+  /** A fact from before our last write must not cause that write again. */
   observe(shape: Shape | undefined): void {
     this.#confirmed = shape;
     this.#isAhead &&= shape?.uid === this.known?.uid && !same(shape, this.known);
