@@ -47,6 +47,7 @@ const well: readonly Series[] = [
   of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="zone/a"'),
   of('watcher', 'sluice_unreachable_nodes', '0x120'),
   of('assigner', 'sluice_headroom_unassigned_addresses', '0x120', 'lost="node",selector="a=b"'),
+  of('assigner', 'sluice_range_free_ratio', '0.11x120', 'range="dmz"'),
   of('publisher', 'sluice_unassigned_addresses', '0x120', 'reason="NoMatch"'),
   of('publisher', 'sluice_writes_total', '0+10x120', 'result="done"'),
   of('publisher', 'sluice_writes_total', '0x120', 'result="failed"'),
@@ -96,6 +97,7 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   SluiceNoHeadroom: [
     of('assigner', 'sluice_headroom_unassigned_addresses', '1x120', 'lost="node",selector="a=b"'),
   ],
+  SluiceRangeAlmostFull: [of('assigner', 'sluice_range_free_ratio', '0.1x120', 'range="dmz"')],
   SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
   SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
   SluiceDuplicateMarks: [of('watcher', 'sluice_egressip_duplicate_marks', '1x120')],

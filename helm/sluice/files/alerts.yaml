@@ -108,6 +108,13 @@
   description: >-
     The nodes that match {{ $labels.selector }} cannot take over the addresses of each other.
     Add a node.
+- alert: SluiceRangeAlmostFull
+  expr: min by (namespace, range) (sluice_range_free_ratio{SCOPE}) <= 0.1
+  for: 15m
+  severity: warning
+  summary: "The range {{ $labels.range }} has {{ $value | humanizePercentage }} of its addresses free"
+  description: >-
+    When one of its groups is full, new claims get no address. Add addresses, or end holds.
 - alert: SluiceLabelRemoved
   expr: max by (namespace) (sluice_node_labels_removed{SCOPE}) > 0
   for: 1h
