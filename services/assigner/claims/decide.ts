@@ -104,7 +104,7 @@ function track(state: State, entry: Entry, verdict: Verdict, hadNodes: boolean):
   if (hadNodes && nodes.length === 0 && entry.egressIP === undefined) claims.reconsider('waiting');
   if (write === 'create' || outside.has(refusal?.reason ?? '')) claims.waiting.add(entry);
   else claims.waiting.delete(entry);
-  if (claims.releasing.has(entry) !== (isReleasing === true)) claims.recount();
+  if (isReleasing ? write !== 'delete' : claims.releasing.has(entry)) claims.recount();
   if (isReleasing && allocation !== undefined) claims.releasing.set(entry, allocation);
   else claims.releasing.delete(entry);
 }

@@ -45,6 +45,9 @@ function holderOf(
   return holder && mayHold(holder, address) ? holder : undefined;
 }
 
+/** Traffic flows until the EgressIP is gone. If that takes a minute, the hold begins anew. */
+const isRecent = ({ nowMs }: State, sinceMs: number): boolean => nowMs - sinceMs < 60_000;
+
 /** Whether the cluster has the holds of these addresses, so that their EgressIP may go. */
 export function areRecorded(state: State, entry: Entry, allocation: Allocation): boolean {
   return allocation.addresses.every((address) => {
@@ -53,7 +56,8 @@ export function areRecorded(state: State, entry: Entry, allocation: Allocation):
     const { observed, decided } = state.claims.ranges.get(holder.spec.name) ?? {};
     const sinceMs = state.claims.holds.get(address)?.sinceMs;
     const [written, wanted] = [observed?.status, decided?.status];
-    if (sinceMs !== undefined) return recordedIn(written).get(address) === sinceMs;
+    if (sinceMs !== undefined)
+      return isRecent(state, sinceMs) && recordedIn(written).get(address) === sinceMs;
     return (wanted?.allHeldSinceMs ?? 0) > 0 && written?.allHeldSinceMs === wanted?.allHeldSinceMs;
   });
 }
@@ -98,9 +102,14 @@ export function holdsOf(state: State, range: RangeLayout): Holds {
       if (holderOf(claims, address, allocation) !== range || userOf(state, address, entry) !== '')
         continue;
       // A hold that only an outdated status has may be of an earlier release of the address.
-      const before = recordedIn(own ?? observed?.status).get(address);
+      const before = recordedIn(own ?? observed?.status).get(address) ?? -Infinity;
       const { namespaceUid } = allocation;
-      holds.set(address, { address, sinceMs: before ?? sinceMs, claim: entry.key, namespaceUid });
+      holds.set(address, {
+        address,
+        sinceMs: isRecent(state, before) ? before : sinceMs,
+        claim: entry.key,
+        namespaceUid,
+      });
     }
   return limited(
     [...holds.values()],

@@ -127,10 +127,13 @@ describe('a claim', () => {
 });
 
 describe('a released address', () => {
-  it('is recorded before its EgressIP goes', () => {
+  it('is recorded before its EgressIP goes, and held from then on', () => {
     const site = withWeb();
     site.isRangeStuck = true;
     assert.equal(site.drop('Claim', WEB).pass(HOUR).egressIPs.size, 1);
+    site.isRangeStuck = false;
+    site.range([['10.0.0.100']]).pass(HOUR / 2);
+    assert.deepEqual([site.egressIPs.size, site.counts()], [0, 'Full 0 1 0']);
   });
 
   it('returns to the same claim in the same namespace, and to others after its hold', () => {
