@@ -35,6 +35,10 @@ rules:
   - apiGroups: [sluice.dev]
     resources: [egressipclaims, egressipranges]
     verbs: [get]
+  # A held address returns only to the same namespace, not to a later one of its name.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: [sluice.dev]
     resources: [egressipclaims/status, egressipranges/status]
     verbs: [patch]

@@ -52,7 +52,7 @@ export function verdictOn(state: State, entry: Entry): Verdict {
 }
 
 /** The addresses that this very claim was given. They never change. */
-function grantOf({ decided }: Entry, claim: Claim): Allocation | undefined {
+function grantOf({ decided, egressIP }: Entry, claim: Claim): Allocation | undefined {
   const { range, namespaceUid, status, uid } = claim;
   if (
     decided?.uid === uid &&
@@ -61,7 +61,9 @@ function grantOf({ decided }: Entry, claim: Claim): Allocation | undefined {
   )
     return decided.allocation;
   const addresses = status?.addresses.map(canonicalAddress) ?? [];
-  return addresses.length === 0 ? undefined : { range, namespaceUid, addresses };
+  // The fact on a deleted claim may name the successor of its namespace for a moment.
+  const own = egressIP?.claim?.namespaceUid ?? namespaceUid;
+  return addresses.length === 0 ? undefined : { range, namespaceUid: own, addresses };
 }
 
 function earlierOf({ egressIP, decided }: Entry): Allocation | undefined {
@@ -128,7 +130,7 @@ function keep(
   const nodeSelector = range?.invalid === '' ? range.spec.nodeSelector : last?.nodeSelector;
   const allocation = {
     range: claim.range,
-    namespaceUid: claim.namespaceUid,
+    namespaceUid: earlier.namespaceUid,
     addresses,
     ...(podSelector && { podSelector }),
     ...(nodeSelector && { nodeSelector }),

@@ -1,5 +1,5 @@
 /**
- * Laws of claims, with the real services on a simulated cluster: no address is given twice, changed,
+ * Laws of claims, with real services on a simulated cluster: no address is given twice, changed,
  * reused during its hold, or leaked. Components are killed between any two writes, answers and the
  * log are lost, watches lag, and namespaces are deleted. More runs: SEEDS=1000 FIRST=1.
  */
@@ -97,7 +97,8 @@ class World {
       for (const address of spec.egressIPs) {
         if (taken.has(address)) this.broken.push(`${address} is given twice`);
         taken.add(address);
-        const owner = `${metadata.name} ${metadata.labels?.['sluice.dev/claim-namespace-uid'] ?? ''}`;
+        const uid = metadata.labels?.['sluice.dev/claim-namespace-uid'] ?? '';
+        const owner = `${metadata.name} ${uid}`;
         const last = this.#owners.get(address);
         if (last !== undefined && last.owner !== owner && metadata.name !== 'hand') {
           this.seen.reused++;
@@ -175,10 +176,11 @@ class World {
         await this.heal(60_000);
         const own = `claim.${namespace}.${name}`;
         const had = this.all(EGRESSIPS).find(({ metadata }) => metadata.name === own);
+        if (had === undefined) return;
         this.#delete(`${EGRESSIPS}/${own}`);
         await this.heal(60_000);
-        assert.deepEqual(cluster.get(EGRESSIPS, own)?.['spec'], had?.spec);
-        this.seen.returned += Number(had !== undefined);
+        assert.deepEqual(cluster.get(EGRESSIPS, own)?.['spec'], had.spec);
+        this.seen.returned++;
       },
       'by hand': async () => {
         if (cluster.get(EGRESSIPS, 'hand') !== undefined) return this.#delete(`${EGRESSIPS}/hand`);

@@ -75,6 +75,8 @@ export const claimPath = (key: string): string =>
 
 export class ClaimEgressIP extends ClaimTarget<Shape> {
   readonly objectName: string;
+  /** The uid of the claim for which this process has created it, or ''. */
+  createdFor = '';
 
   constructor(key: string) {
     const name = egressIPNameOf(claimOfKey(key));

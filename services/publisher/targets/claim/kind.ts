@@ -1,9 +1,12 @@
 /** Claims and ranges: their statuses, and the EgressIP of each claim (ADR 78). */
-import type { ClaimDecided, ClaimStatus } from '../../../../core/events/claims.ts';
+import { type ClaimDecided, claimOfKey, type ClaimStatus } from '../../../../core/events/claims.ts';
+import { property } from '../../../../core/json.ts';
+import { NAMESPACES } from '../../../../core/kinds.ts';
 import type { KubeObject } from '../../../../core/ports.ts';
 import type { Failed, TargetKind } from '../../reconcile/kind.ts';
 import { AGAIN, becauseOf } from '../../reconcile/outcome.ts';
-import { ClaimEgressIP } from './egressip.ts';
+import { objectPath } from '../../reconcile/requests.ts';
+import { ClaimEgressIP, claimPath } from './egressip.ts';
 import {
   type AnyTarget,
   applyToClaims,
@@ -43,6 +46,8 @@ export const claimKind: TargetKind<OwnClaimState, ClaimState, AnyTarget, ClaimSt
     if (isDeletion && (attempt.isAccepted || done?.result === 'gone')) target.learn(undefined);
     else if (attempt.isAccepted && done?.stored !== undefined) target.learn(done.stored);
     updateAddresses(state, target);
+    if (attempt.isAccepted && step.uid === '' && target instanceof ClaimEgressIP)
+      target.createdFor = state.claims.claims.get(target.name)?.decided?.uid ?? '';
     if (attempt.isAccepted) report(state, target, '');
     else reportFailed(state, target, attempt);
   },
@@ -66,13 +71,34 @@ function stepOf({ claims, nowMs }: ClaimState, target: AnyTarget): ClaimStep | u
   const claim = claims.claims.get(target.name);
   if (claim?.decided === undefined) return undefined;
   const { decided, status, egressIP } = claim;
-  if (target === status)
-    return status.stepTo({ uid: decided.uid, status: statusOf(claim, decided) }, nowMs);
-  const step = target === egressIP ? egressIP.stepTo(decided, status.known?.uid) : undefined;
+  if (target === status) {
+    const step = status.stepTo({ uid: decided.uid, status: statusOf(claim, decided) }, nowMs);
+    const isFirst = decided.isGranted && (status.known?.status?.addresses ?? []).length === 0;
+    return step && isFirst && egressIP.createdFor !== decided.uid ? verified(step, decided) : step;
+  }
+  const own = target === egressIP ? egressIP.stepTo(decided, status.known?.uid) : undefined;
+  const step = own?.uid === '' ? verified(own, decided) : own;
   const taken = step?.addresses?.find((one) => claims.isTaken(one, egressIP.objectName));
   return step && taken !== undefined
     ? { ...step, objection: `another EgressIP lists ${taken}` }
     : step;
+}
+
+/**
+ * Claims and namespaces are watched apart, so a claim may be seen in an earlier namespace of that
+ * name, or in a later one. It must not get the addresses of that other tenant.
+ */
+function verified(step: ClaimStep, { name, uid, allocation, isGranted }: ClaimDecided): ClaimStep {
+  const has = (path: string, wanted: string | undefined) => ({
+    path,
+    holds: (object: unknown): boolean => property(object, 'metadata', 'uid') === wanted,
+  });
+  const namespace = objectPath(NAMESPACES, claimOfKey(name).namespace);
+  const preconditions = [
+    has(namespace, allocation?.namespaceUid),
+    ...(isGranted ? [has(claimPath(name), uid)] : []),
+  ];
+  return { ...step, write: { ...step.write, preconditions } };
 }
 
 /** The words of the server stay on the log: they may name other tenants. */
