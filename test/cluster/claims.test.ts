@@ -111,7 +111,7 @@ for (const [way, open] of [
       tenant = await openTenant(cluster.plane, 'shop');
     });
     after(async () => {
-      await tenant?.close();
+      tenant?.close();
       await cluster?.stop();
     });
 
