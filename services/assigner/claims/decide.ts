@@ -105,6 +105,8 @@ function track(state: State, entry: Entry, verdict: Verdict, hadNodes: boolean):
   if (write === 'create' || outside.has(refusal?.reason ?? '')) claims.waiting.add(entry);
   else claims.waiting.delete(entry);
   if (isReleasing ? write !== 'delete' : claims.releasing.has(entry)) claims.recount();
+  if (verdict.isGranted && allocation?.addresses.some((one) => claims.holds.has(one)))
+    claims.recount();
   if (isReleasing && allocation !== undefined) claims.releasing.set(entry, allocation);
   else claims.releasing.delete(entry);
 }

@@ -89,12 +89,10 @@ export function holdsOf(state: State, range: RangeLayout): Holds {
   for (const address of dropped)
     if (!state.requesters.has(address))
       known.set(address, { address, sinceMs, claim: '', namespaceUid: '' });
-  const isInUse = (address: string): boolean =>
-    state.requesters.has(address) || claims.allocated.has(address);
   const holds = new Map(
     [...known].filter(
       ([address, one]) =>
-        mayHold(range, address) && endMs(range, one.sinceMs) > nowMs && !isInUse(address),
+        mayHold(range, address) && endMs(range, one.sinceMs) > nowMs && !isTaken(state, one),
     ),
   );
   for (const [entry, allocation] of claims.releasing)
@@ -117,6 +115,13 @@ export function holdsOf(state: State, range: RangeLayout): Holds {
     nowMs,
     Math.max(0, ...records.map((one) => one.allHeldSinceMs)),
   );
+}
+
+/** Until its own claim is granted the address again, that claim may still be releasing it. */
+function isTaken(state: State, { address, claim }: Hold): boolean {
+  if (!state.requesters.has(address) && !state.claims.allocated.has(address)) return false;
+  const own = state.claims.entries.get(claim);
+  return own?.decided?.isGranted === true || userOf(state, address, own) !== '';
 }
 
 /** Holds that do not fit into the status are replaced by one on all free addresses. */

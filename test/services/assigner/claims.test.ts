@@ -136,6 +136,14 @@ describe('a released address', () => {
     assert.deepEqual([site.egressIPs.size, site.counts()], [0, 'Full 0 1 0']);
   });
 
+  it('keeps its hold when the assigner restarts before the EgressIP is gone', () => {
+    const site = withWeb();
+    const decisions = site.bench.observe([{ kind: 'ClaimDeleted', name: WEB, uid: '' }]);
+    const decided = decisions.find((one) => one.kind === 'RangeDecided');
+    assert.equal(decided?.status.holds.length, 1);
+    assert.deepEqual(site.bench.replay(), []);
+  });
+
   it('returns to the same claim in the same namespace, and to others after its hold', () => {
     const site = withWeb().drop('Claim', WEB);
     assert.deepEqual([site.egressIPs.size, site.counts()], [0, 'Available 0 1 2']);
