@@ -46,6 +46,7 @@ describe('the settings', () => {
       awsPeersPerEndpoint: 20,
       machineApi: 'none',
       bgp: 'on',
+      claims: 'off',
       restoreLabels: 'always',
       requirePolicy: false,
       frrNamespace: 'openshift-frr-k8s',
