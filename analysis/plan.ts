@@ -8,10 +8,12 @@ export {
   stoppedBy,
 } from './plan/addresses.ts';
 export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from './plan/bgp.ts';
+export type { ClaimChange } from './plan/claims.ts';
 export { type Forecast, forecastOf } from './plan/forecast.ts';
 export type { NamespacePlan } from './plan/namespaces.ts';
 
 // Changes can come as Kubernetes objects: these make facts of them as the watcher would.
 export { betaRoutingOf, cloudConfigurationOf } from '../services/watcher/objects/project-beta.ts';
 export { configOf, routingOf } from '../services/watcher/objects/project-bgp.ts';
+export { claimOf, rangeOf } from '../services/watcher/objects/project-claims.ts';
 export { egressIPOf, namespaceLabelsOf, nodeOf } from '../services/watcher/objects/project.ts';

@@ -3,6 +3,7 @@
  * print this list, and a plan compares it before and after a change.
  */
 import { addressProblems } from './problems/addresses.ts';
+import { claimProblems } from './problems/claims.ts';
 import { componentProblems, type Health } from './problems/components.ts';
 import { mismatchProblems } from './problems/mismatches.ts';
 import { nodeProblems } from './problems/nodes.ts';
@@ -22,6 +23,7 @@ const sources: readonly Source[] = [
   nodeProblems,
   mismatchProblems,
   selectorProblems,
+  claimProblems,
 ];
 
 /** Problems come before warnings; within each, the order is that of the sources and objects. */

@@ -29,6 +29,7 @@ import { neededTogether, remediesFor, type Remedy } from './why/remedies.ts';
 import { correctSelector, type SelectorCorrection } from './why/selector-typo.ts';
 
 export * from './why/address-periods.ts';
+export * from './why/claims.ts';
 export * from './why/mismatches.ts';
 export * from './why/pods.ts';
 export * from './why/selections.ts';

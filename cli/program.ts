@@ -17,9 +17,11 @@ import {
   settingsOf,
   withCurrentLog,
 } from './shared/connection.ts';
+import { withNamespace } from './shared/object-name.ts';
 import { output, type Terminal } from './shared/terminal.ts';
 import { versionCommand } from './shared/version-command.ts';
 import { status } from './status/command.ts';
+import { ranges } from './status/ranges/command.ts';
 import { supportBundleOf } from './support-bundle/command.ts';
 import { tail } from './tail/command.ts';
 import { ui } from './ui/command.ts';
@@ -30,6 +32,7 @@ export function programOf(terminal: Terminal): ProgramSpec {
     tail(terminal),
     status(terminal),
     nodes(terminal),
+    ranges(terminal),
     why(terminal),
     history(terminal),
     ui(terminal),
@@ -69,7 +72,8 @@ const why = (terminal: Terminal): CommandSpec => ({
     [
       '<target>',
       'egressip/NAME, NAME, an address, pod/NAMESPACE/NAME, namespace/NAME, node/NAME, ' +
-        'cudnbgprouting/NAME, cudnbgpconfig/cluster, bgprouting/NAME, bgpcc/cluster',
+        'claim/NAMESPACE/NAME, range/NAME, cudnbgprouting/NAME, cudnbgpconfig/cluster, ' +
+        'bgprouting/NAME, bgpcc/cluster',
     ],
     ['[address]', 'one of its addresses; all without'],
   ],
@@ -85,10 +89,12 @@ const why = (terminal: Terminal): CommandSpec => ({
     ['sluice why 203.0.113.10', 'every EgressIP that asks for it'],
     ['sluice why pod/shop/cart', 'the egress IP of a pod; also pod/cart -n shop'],
     ['sluice why namespace/shop', 'the EgressIPs that select a namespace'],
+    ['sluice why claim/shop/web', 'whether a claim is Ready; also eipc web -n shop'],
     ['sluice why node/worker-1', 'what a node hosts, and whether it can'],
     ['sluice why cudnbgprouting/prod', 'a network that is routed, or not'],
   ],
-  run: async ([target = '', address], given) => {
+  run: async ([operand = '', address], typed) => {
+    const [target, given] = withNamespace(operand, typed);
     const [{ why: run }, { podOf }, { checkTarget }] = await Promise.all([
       import('./why/why.ts'),
       import('./why/pod.ts'),

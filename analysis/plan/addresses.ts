@@ -1,10 +1,12 @@
 /** Which addresses some changes would move or leave without a node, by the assigner's own rules. */
 import type { Fact } from '../../core/events/fact.ts';
+import { apply } from '../../services/assigner/apply.ts';
 import { isComplete } from '../../services/assigner/decide.ts';
 import { type Change, changesBy } from '../../services/assigner/headroom/changes.ts';
-import { finish, type Steps } from '../../services/assigner/headroom/settle.ts';
+import { finish, type Steps, supposed } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import { isIsolatedBy } from '../../services/watcher/probes/isolation.ts';
+import { isPublished } from '../account.ts';
 import { podsOf, stoppedWithout } from '../installation.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { isHostSilent } from '../status.ts';
@@ -74,6 +76,17 @@ export function* planSteps(state: State, changes: readonly Fact[]): Steps<Plan> 
     statusWrites,
     undecided,
   };
+}
+
+/** Each status becomes as decided. */
+export function publish(state: State): void {
+  for (const egressIP of [...state.egressIPs.values()]) {
+    const { observed, decided } = egressIP;
+    if (observed === undefined || isPublished(egressIP)) continue;
+    const items = decided?.placements.map(({ address, node }) => ({ egressIP: address, node }));
+    const written = { ...observed, items: items ?? [] };
+    apply(state, supposed({ kind: 'EgressIPObserved', egressIP: written }));
+  }
 }
 
 const hasNoNode = ({ what }: Change): boolean => what === 'unassigned' || what === 'refused';

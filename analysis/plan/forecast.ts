@@ -2,16 +2,15 @@
 import { topicKinds } from '../../core/kinds.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
-import { apply } from '../../services/assigner/apply.ts';
 import { finish, settle } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { State as BgpState } from '../../services/bgp/state.ts';
-import { isPublished } from '../account.ts';
 import { type Problem, problemsOf } from '../problems.ts';
 import { NO_NODE } from '../problems/addresses.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
-import { type Plan, planSteps } from './addresses.ts';
+import { type Plan, planSteps, publish } from './addresses.ts';
 import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
+import { type ClaimChange, claimPlanOf } from './claims.ts';
 import { lossesOf } from './losses.ts';
 import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
 
@@ -20,16 +19,18 @@ export interface Forecast {
   /** Undefined = BGP routing was not planned. */
   readonly bgp: BgpPlan | undefined;
   readonly tenants: NamespacePlan;
+  readonly claims: readonly ClaimChange[];
   /** What the change causes. Here a problem makes it unsafe, and a warning does not. */
   readonly problems: readonly Problem[];
 }
 
 export function forecastOf(
   snapshot: Snapshot,
-  facts: readonly Fact[],
+  given: readonly Fact[],
   nowMs: number,
   withBgp: boolean,
 ): Forecast {
+  const { facts, claims } = claimPlanOf(snapshot, given, nowMs);
   const routed = (changes: readonly Fact[]): BgpState | undefined =>
     withBgp ? settledBgp(snapshot, changes, nowMs) : undefined;
   const [bgpBefore, bgpAfter] = [routed([]), routed(facts)];
@@ -52,7 +53,7 @@ export function forecastOf(
     .filter((one) => !one.kind.passes && keysOf(one).some((key) => !known.has(key)))
     .map((one) => judged(one, hadTraffic(snapshot, lost, one)));
   const losses = lossesOf(snapshot, facts, { plan, bgp, tenants });
-  return { plan, bgp, tenants, problems: [...losses, ...caused].map((one) => judged(one)) };
+  return { plan, bgp, tenants, claims, problems: [...losses, ...caused].map((one) => judged(one)) };
 }
 
 /** The log as it would be at rest after some changes, with the states that a plan has reached. */
@@ -61,9 +62,11 @@ class Predicted extends Snapshot {
   readonly #bgp: BgpState | undefined;
 
   constructor(now: Snapshot, facts: readonly Fact[], assigner: State, bgp: BgpState | undefined) {
-    // Whether a write would fail is not predicted.
+    // Whether a write would fail is not predicted. The facts have the statuses of claims.
     const isKept = ({ stream, event }: StoredEvent): boolean =>
-      stream !== 'publisher' || event.kind === 'WayReported';
+      stream === 'publisher'
+        ? event.kind === 'WayReported'
+        : !/^(Claim|Range)Decided/.test(event.kind);
     super(now.settings, [...[...now].filter(isKept), ...facts.map((fact) => supposed(fact))]);
     this.#assigner = assigner;
     this.#bgp = bgp;
@@ -75,17 +78,6 @@ class Predicted extends Snapshot {
 
   override get bgp(): BgpState {
     return this.#bgp ?? super.bgp;
-  }
-}
-
-/** Each status becomes as decided. */
-function publish(state: State): void {
-  for (const egressIP of [...state.egressIPs.values()]) {
-    const { observed, decided } = egressIP;
-    if (observed === undefined || isPublished(egressIP)) continue;
-    const items = decided?.placements.map(({ address, node }) => ({ egressIP: address, node }));
-    const written = { ...observed, items: items ?? [] };
-    apply(state, supposed({ kind: 'EgressIPObserved', egressIP: written }));
   }
 }
 

@@ -13,6 +13,7 @@ export type Topic =
   | 'NODES'
   | 'PROBER'
   | 'SELECTORS'
+  | 'CLAIMS'
   | 'BGP';
 
 export interface Kind {

@@ -54,8 +54,8 @@ export const canSharePods = (a: Match, b: Match): boolean =>
 
 export interface NearMiss {
   readonly egressIP: string;
-  /** The selector that does not match. */
-  readonly selector: 'namespaceSelector' | 'podSelector';
+  /** The selector that does not match; absent = a claim waits for this EgressIP. */
+  readonly selector?: 'namespaceSelector' | 'podSelector';
   /** Follows the name of the EgressIP. */
   readonly because: string;
 }

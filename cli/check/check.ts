@@ -10,10 +10,12 @@ import {
   type Finding,
   ok,
   platformOf,
+  problem,
   routingFeatureFindings,
   unread,
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
+import { crdOf, kinds } from '../../core/kinds.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { count } from '../../core/sentences.ts';
 import { wayNames, wayOf } from '../../core/ways.ts';
@@ -117,14 +119,30 @@ async function inCluster(
     way: wayOf(name, setting('SLUICE_MODE') === 'shadow' ? 'shadow' : 'enforce'),
     platform: setting('SLUICE_PLATFORM_TYPE'),
   };
+  const hasClaims = setting('SLUICE_CLAIMS') === 'on';
+  const frrNamespace = setting('SLUICE_FRR_NAMESPACE');
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
     ...(userOf(release, 'bgp') === ''
       ? []
       : [bgpFinding(answers), ...routingFeatureFindings(answers)]),
-    await rightsFinding(cluster, release, setup, setting('SLUICE_FRR_NAMESPACE'), signal),
+    ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
+    await rightsFinding(cluster, release, setup, frrNamespace, signal, hasClaims),
   ];
+}
+
+/** Every user may read which kinds an API group serves. */
+async function claimsFinding(cluster: OpenCluster, signal: AbortSignal): Promise<Finding> {
+  const answer = await cluster.get(`/apis/${kinds.EgressIPClaim.apiVersion}`, signal);
+  if (answer.status !== 200 && answer.status !== 404) return unread('claims', answer);
+  const served = listOf(property(answer.body, 'resources')).map((one) => property(one, 'name'));
+  const missing = [kinds.EgressIPRange, kinds.EgressIPClaim]
+    .filter(({ plural }) => !served.includes(plural))
+    .map(crdOf);
+  return missing.length === 0
+    ? ok('claims', 'the CRDs of ranges and claims are installed')
+    : problem('claims', `missing CRDs: ${missing.join(', ')}`, 'install them from the chart');
 }
 
 /** The ConfigMap from which the components take their environment. */
@@ -181,8 +199,8 @@ function textOfFindings(findings: readonly Finding[], { colours, columns }: Term
 }
 
 function summaryOf(findings: readonly Finding[]): string {
-  const { problem = [], unknown = [] } = Object.groupBy(findings, ({ state }) => state);
-  if (problem.length > 0) return `${problem.length} of ${findings.length} checks found a problem.`;
+  const { problem: bad = [], unknown = [] } = Object.groupBy(findings, ({ state }) => state);
+  if (bad.length > 0) return `${bad.length} of ${findings.length} checks found a problem.`;
   if (unknown.length === 0) return 'No problem found.';
   return `No problem found, but ${count(unknown.length, 'check')} could not be made.`;
 }

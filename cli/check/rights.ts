@@ -36,6 +36,18 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
   ],
 };
 
+const claimWatches: readonly Right[] = [
+  ['watcher', 'watch', kinds.EgressIPRange],
+  ['watcher', 'watch', kinds.EgressIPClaim],
+];
+
+const claimWrites: readonly Right[] = [
+  ['publisher', 'patch', kinds.EgressIPRange, 'status'],
+  ['publisher', 'patch', kinds.EgressIPClaim, 'status'],
+  ['publisher', 'create', kinds.EgressIP],
+  ['publisher', 'delete', kinds.EgressIP],
+];
+
 const eventRight: Right = ['publisher', 'create', kinds.Event];
 
 /** An installation may do without it (ADR 63). */
@@ -47,6 +59,7 @@ export async function rightsFinding(
   setup: Setup,
   frrNamespace: string,
   signal: AbortSignal,
+  hasClaims = false,
 ): Promise<Finding> {
   const check = 'rights';
   const absent = ['watcher', 'publisher'].find((one) => userOf(release, one) === '');
@@ -58,7 +71,8 @@ export async function rightsFinding(
     ...egressWatches,
     ...(hasBgp ? bgpWatches : []),
     ...writes.flatMap((what) => writeRights[what]),
-    ...(setup.way.isShadow ? [] : [eventRight]),
+    ...(hasClaims ? claimWatches : []),
+    ...(setup.way.isShadow ? [] : [eventRight, ...(hasClaims ? claimWrites : [])]),
   ];
   const asked = writes.includes('routing') ? [...rights, referenceRight] : rights;
   const answers = await Promise.all(

@@ -26,7 +26,12 @@ export interface HistoryAsk {
 }
 
 /** The facts of existing objects that `sluice why` can explain. */
-const explained: ReadonlySet<string> = new Set(['EgressIPObserved', 'BgpRoutingObserved']);
+const explained: ReadonlySet<string> = new Set([
+  'EgressIPObserved',
+  'BgpRoutingObserved',
+  'ClaimObserved',
+  'RangeObserved',
+]);
 
 /** Exit code 0. Throws Failure 1 when there was no event about the object by then. */
 export async function historyAt(

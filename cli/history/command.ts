@@ -6,6 +6,7 @@ import {
   settingsOf,
   withCurrentLog,
 } from '../shared/connection.ts';
+import { withNamespace } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
 
@@ -18,7 +19,11 @@ export const history = (terminal: Terminal): CommandSpec => ({
     'EgressIP or a CUDNBgpRouting what "sluice why" would have answered. Of an address: which ' +
     'EgressIP had it when, on which node, and for which namespaces.',
   operands: [
-    ['<target>', 'egressip/NAME, an address, namespace/NAME, cudnbgprouting/NAME or node/NAME'],
+    [
+      '<target>',
+      'egressip/NAME, an address, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
+        'cudnbgprouting/NAME or node/NAME',
+    ],
   ],
   options: [
     { flags: '--since <time>', description: 'start at: 90s, 1h30m, 2d (ago) or a time (UTC)' },
@@ -33,7 +38,8 @@ export const history = (terminal: Terminal): CommandSpec => ({
     ["sluice history egressip/prod-web --at '2026-11-29 10:14'", 'where it was then, and why'],
     ['sluice history 203.0.113.10 --at 07:07', 'whose address it was then'],
   ],
-  run: async ([operand = ''], options) => {
+  run: async ([word = ''], given) => {
+    const [operand, options] = withNamespace(word, given);
     const [{ history: run }, { targetOf }] = await Promise.all([
       import('./history.ts'),
       import('./target.ts'),

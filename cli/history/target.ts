@@ -19,6 +19,7 @@ export interface Target {
 const kinds = [
   ...(['egressip', 'cudnbgprouting', 'cudnbgpconfig', 'node'] as const),
   ...(['cloudprivateipconfig', 'namespace', 'bgprouting', 'bgpcloudconfiguration'] as const),
+  ...(['egressipclaim', 'egressiprange'] as const),
 ];
 
 /** `egressip/web`, `web` for the same, `node/worker-1`, an address. Throws Failure 64. */

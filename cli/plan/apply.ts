@@ -1,11 +1,13 @@
 /** Applies objects to a draft, as `kubectl apply` would. */
 import {
   betaRoutingOf,
+  claimOf,
   cloudConfigurationOf,
   configOf,
   egressIPOf,
   namespaceLabelsOf,
   nodeOf,
+  rangeOf,
   routingOf,
 } from '../../analysis/plan.ts';
 import { apiOfTopic, idOf, isRoutingTopic } from '../../core/events/apis.ts';
@@ -16,6 +18,7 @@ import { textsOf } from '../../core/kube-object.ts';
 import type { DrainReason } from '../../core/node-annotations.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { defaultSelector, isDefaultSelector } from '../../core/selector.ts';
+import { claimNamed } from '../shared/object-name.ts';
 import type { Draft } from './draft.ts';
 import type { Planned } from './file.ts';
 import { keyOf } from './live.ts';
@@ -41,6 +44,8 @@ export function knownOf(
   if (kind === 'Node') return draft.knownNode(name);
   if (kind === 'EgressIP') return draft.knownEgressIP(name);
   if (kind === 'Namespace') return draft.knownNamespace(name);
+  if (kind === 'EgressIPRange') return draft.knownRange(name);
+  if (kind === 'EgressIPClaim') return draft.knownClaim(name);
   const { topic } = kinds[kind];
   const id = idOf({ name, ...apiOfTopic(topic) });
   return isRoutingTopic(topic) ? draft.knownRouting(id) : draft.knownConfig(id);
@@ -136,6 +141,9 @@ function put(draft: Draft, kind: Planned['kind'], object: KubeObject, nowMs: num
   const { name } = object.metadata;
   if (kind === 'Node') return draft.putNode(nodeAfter(draft.knownNode(name), object));
   if (kind === 'Namespace') return draft.putNamespace(namespaceLabelsOf(object));
+  if (kind === 'EgressIPRange') return draft.putRange(rangeOf(object), nowMs);
+  if (kind === 'EgressIPClaim')
+    return draft.putClaim({ ...claimOf(object), ...claimNamed(name) }, nowMs);
   if (kind === 'EgressIP') {
     const { createdMs = nowMs, items = [] } = draft.knownEgressIP(name) ?? {};
     // Who wrote a field says nothing about it once the file has removed it.

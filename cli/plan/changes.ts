@@ -68,10 +68,14 @@ function dropLabels(draft: Draft, name: string, keys: readonly string[], isCheck
 }
 
 function remove(draft: Draft, word: string): void {
-  const form = 'egressip/NAME, node/NAME, cudnbgpconfig/NAME or cudnbgprouting/NAME';
+  const form =
+    'egressip/NAME, node/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
+    'cudnbgpconfig/NAME or cudnbgprouting/NAME';
   const { kind, name } = target(word, '--delete', form);
   if (kind === 'node') draft.loseNode(draft.node(name));
   else if (kind === 'egressip') draft.deleteEgressIP(name);
+  else if (kind === 'egressipclaim') draft.deleteClaim(name.replace(':', '/'));
+  else if (kind === 'egressiprange') draft.deleteRange(name);
   else if (isResource(kind)) draft.deleteResource(kind, name);
   else throw usage(`invalid --delete ${word}; use ${form}`);
 }

@@ -29,7 +29,9 @@ export const plan = (terminal: Terminal): CommandSpec => ({
     { flags: '-R, --recursive', description: 'with -f: also the folders in a folder' },
     {
       flags: '--delete <what...>',
-      description: 'egressip/, node/, cudnbgprouting/, cudnbgpconfig/, bgprouting/ or bgpcc/NAME',
+      description:
+        'egressip/, node/, range/, claim/NAMESPACE/, cudnbgprouting/, cudnbgpconfig/, ' +
+        'bgprouting/ or bgpcc/NAME',
     },
     output('table', 'json'),
     excludedOption,

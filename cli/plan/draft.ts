@@ -10,8 +10,10 @@ import {
   routingTopic,
 } from '../../core/events/apis.ts';
 import type { BgpConfig, BgpRouting, Resource } from '../../core/events/bgp.ts';
+import { type Claim, claimKey, type Range } from '../../core/events/claims.ts';
 import type { EgressIP, Fact, Node } from '../../core/events/fact.ts';
 import type { Namespace } from '../../core/events/selection.ts';
+import { same } from '../../core/json.ts';
 import { didYouMean } from '../../core/names.ts';
 import { exit, Failure } from '../shared/failure.ts';
 
@@ -21,6 +23,9 @@ export class Draft {
   readonly #namespaces = new Map<string, Namespace>();
   readonly #configs = new Map<string, BgpConfig>();
   readonly #routings = new Map<string, BgpRouting>();
+  readonly #ranges = new Map<string, Range>();
+  /** By `NAMESPACE/NAME`. */
+  readonly #claims = new Map<string, Claim>();
   /** By object: only its last change counts. */
   readonly #facts = new Map<string, Fact>();
   /** The lost nodes that fall silent, and are not just deleted. */
@@ -34,6 +39,8 @@ export class Draft {
         this.#egressIPs.set(event.egressIP.name, event.egressIP);
       if (event.kind === 'NamespaceLabelsObserved')
         this.#namespaces.set(event.namespace.name, event.namespace);
+      if (event.kind === 'RangeObserved') this.#ranges.set(event.range.name, event.range);
+      if (event.kind === 'ClaimObserved') this.#claims.set(pathOf(event.claim), event.claim);
       if (isBgpOff) continue;
       if (event.kind === 'BgpConfigObserved') this.#configs.set(idOf(event.config), event.config);
       if (event.kind === 'BgpRoutingObserved')
@@ -62,6 +69,64 @@ export class Draft {
     const namespace = { name, uid, labels: { ...labels, 'kubernetes.io/metadata.name': name } };
     this.#namespaces.set(name, namespace);
     this.#facts.set(`namespace/${name}`, { kind: 'NamespaceLabelsObserved', namespace });
+    for (const claim of this.#claims.values())
+      if (claim.namespace === name) this.#setClaim({ ...claim, namespaceLabels: namespace.labels });
+  }
+
+  knownRange(name: string): Range | undefined {
+    return this.#ranges.get(name);
+  }
+
+  knownClaim(path: string): Claim | undefined {
+    return this.#claims.get(path);
+  }
+
+  putRange(given: Range, nowMs: number): void {
+    const known = this.#ranges.get(given.name);
+    const range = { ...given, ...this.#kept(known, nowMs), status: known?.status };
+    this.#ranges.set(range.name, range);
+    this.#facts.set(`range/${range.name}`, { kind: 'RangeObserved', range });
+  }
+
+  /** Throws Failure 64 where the API server would refuse it. */
+  putClaim(given: Claim, nowMs: number): void {
+    const known = this.#claims.get(pathOf(given));
+    const { uid: namespaceUid, labels: namespaceLabels } =
+      this.#namespaces.get(given.namespace) ??
+      unknown('namespace', given.namespace, this.#namespaces.keys());
+    if (known && !same([known.range, known.addresses], [given.range, given.addresses]))
+      throw new Failure(
+        exit.usage,
+        `range and addresses of claim ${pathOf(given)} cannot be changed`,
+      );
+    const kept = this.#kept(known, nowMs);
+    this.#setClaim({ ...given, ...kept, namespaceUid, namespaceLabels, status: known?.status });
+  }
+
+  #setClaim(claim: Claim): void {
+    this.#claims.set(pathOf(claim), claim);
+    this.#facts.set(`claim/${pathOf(claim)}`, { kind: 'ClaimObserved', claim });
+  }
+
+  /** The oldest comes first, and kubectl creates objects in the order of the file. */
+  #kept(known: Range | Claim | undefined, nowMs: number): Pick<Range, 'createdMs' | 'generation'> {
+    const { createdMs = nowMs + this.#facts.size, generation = 0 } = known ?? {};
+    return { createdMs, generation: generation + 1 };
+  }
+
+  /** Throws Failure 64 if there is none, as the next. */
+  deleteRange(name: string): void {
+    const { uid } = this.#ranges.get(name) ?? unknown('EgressIPRange', name, this.#ranges.keys());
+    this.#facts.set(`range/${name}`, { kind: 'RangeDeleted', name, uid });
+  }
+
+  deleteClaim(path: string): void {
+    const claim = this.#claims.get(path) ?? unknown('EgressIPClaim', path, this.#claims.keys());
+    this.#facts.set(`claim/${path}`, {
+      kind: 'ClaimDeleted',
+      name: claimKey(claim),
+      uid: claim.uid,
+    });
   }
 
   /** Whether nodes can have BGP sessions. */
@@ -153,6 +218,8 @@ const beingDeleted = <T extends BgpConfig | BgpRouting>(known: T): T => ({
   deleting: true,
   generation: known.generation + 1,
 });
+
+const pathOf = ({ namespace, name }: Claim): string => `${namespace}/${name}`;
 
 function unknown(kind: string, name: string, known: Iterable<string>): never {
   throw new Failure(exit.usage, `there is no ${kind} "${name}".${didYouMean(name, known)}`);

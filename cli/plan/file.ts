@@ -11,6 +11,8 @@ const planned = [
   'BGPCloudConfiguration',
   'BGPRouting',
   'Namespace',
+  'EgressIPRange',
+  'EgressIPClaim',
 ] as const;
 
 export type Planned = Manifest<(typeof planned)[number]>;

@@ -1,8 +1,9 @@
 /** Reads the objects that a file changes: only the cluster knows what was applied before. */
 import type { Options } from '../../adapters/command-line.ts';
-import { isObject, type JsonObject } from '../../core/json.ts';
+import { isObject, type JsonObject, property, textOf } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
 import { Failure } from '../shared/failure.ts';
+import { claimPath } from '../shared/object-name.ts';
 import type { Planned } from './file.ts';
 
 /** Those of the objects that can be read, by `Kind/name`. */
@@ -27,13 +28,17 @@ export const liveReader =
     const cluster = openCluster(config);
     const read = async ([kind, objects]: [Planned['kind'], Planned[]]): Promise<void> => {
       const { collection } = kinds[kind];
+      const isClaim = kind === 'EgressIPClaim';
       if (objects.length > MOST_SINGLE) {
-        for (const one of await cluster.list(collection, signal).catch(() => []))
-          found.set(keyOf({ kind, name: one.metadata.name }), one);
+        for (const one of await cluster.list(collection, signal).catch(() => [])) {
+          const namespace = isClaim ? `${textOf(property(one.metadata, 'namespace'))}/` : '';
+          found.set(keyOf({ kind, name: namespace + one.metadata.name }), one);
+        }
         return;
       }
       const get = async (one: Planned): Promise<void> => {
-        const { status, body } = await cluster.get(`${collection}/${one.name}`, signal);
+        const path = isClaim ? claimPath(one.name) : `${collection}/${one.name}`;
+        const { status, body } = await cluster.get(path, signal);
         if (status === 200 && isObject(body)) found.set(keyOf(one), body);
       };
       await Promise.all(objects.map(get));

@@ -12,12 +12,15 @@ import {
 import { isWell, problemRecord } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { failoverIn } from '../../analysis/status.ts';
+import { hasClaims } from '../../analysis/why.ts';
 import { printable } from '../../core/sentences.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
+import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { claimsAreOff } from '../why/claims.ts';
 import { applyObjects, knownOf } from './apply.ts';
 import { type Changes, makeChanges } from './changes.ts';
 import { type Doubt, doubtOf } from './doubt.ts';
@@ -29,6 +32,7 @@ import {
   ASSIST_TEXT,
   bgpText,
   changesBgp,
+  claimText,
   isolationText,
   problemText,
   recordOf,
@@ -66,7 +70,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const withBgp = changed.bgp || draft.hasBgpConfig;
   if (withBgp) requireBgp(snapshot);
   const forecast = forecastOf(snapshot, facts, nowMs, withBgp);
-  const { plan: found, bgp, tenants, problems } = forecast;
+  const { plan: found, bgp, tenants, claims, problems } = forecast;
   const stopped = stoppedBy(snapshot, facts);
   const failover = failoverIn(snapshot);
   const isolates = isolatesProber(snapshot, draft.silent);
@@ -86,6 +90,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
       ...(failover !== 'sluice' && { failover }),
       ...(unwritten.length > 0 && { unwritten }),
       ...namespaceFields(tenants),
+      ...(claims.length > 0 && { claims }),
       ...(notes.length > 0 && { notes }),
     };
     writeJson(
@@ -102,7 +107,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     if (stopped.length > 0) terminal.out(stopText(stopped, failover));
     if (isolates) terminal.out(isolationText(failover));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
-    terminal.out(namespaceText(tenants));
+    terminal.out(namespaceText(tenants) + claimText(claims));
     if (failover === 'assisted' && found.addresses.some(({ to }) => to !== ''))
       terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
@@ -125,6 +130,10 @@ async function draftOf(
   ask: PlanAsk,
   nowMs: number,
 ): Promise<{ draft: Draft; doubtAbout: (found: Forecast) => Doubt | undefined }> {
+  const isClaimed = (kind: string): boolean => /^egressip(range|claim)$/i.test(kind);
+  const kinds = [...objects, ...ask.delete.map((word) => parseObjectName(word))];
+  if (kinds.some(({ kind }) => isClaimed(kind)) && !hasClaims(snapshot))
+    throw claimsAreOff(exit.unavailable);
   const draft = new Draft(snapshot);
   const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
   const live = (existing.length > 0 && (await ask.readLive?.(existing))) || new Map();

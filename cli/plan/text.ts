@@ -1,6 +1,12 @@
 /** A plan as text and as JSON. */
 import { stoppedText } from '../../analysis/installation.ts';
-import type { AddressChange, BgpPlan, ObjectChange, Plan } from '../../analysis/plan.ts';
+import type {
+  AddressChange,
+  BgpPlan,
+  ClaimChange,
+  ObjectChange,
+  Plan,
+} from '../../analysis/plan.ts';
 import type { Problem } from '../../analysis/problems.ts';
 import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
@@ -58,6 +64,19 @@ function headLine(addresses: readonly AddressChange[], statusWrites: number): st
 
 function rowOf({ address, egressIP, from, to, because }: AddressChange): string[] {
   return [address, egressIP, from || NONE, to || NONE, because || NONE];
+}
+
+/** Ranges and claims as they would be afterwards. */
+export function claimText(changes: readonly ClaimChange[]): string {
+  const rows = changes.map(({ object, conditions, addresses = [], counts }) => {
+    const { status = NONE, reason = 'Deleted' } =
+      conditions.find(({ type }) => type === 'Ready') ?? {};
+    const own = counts
+      ? `${counts.used} used, ${counts.held} held, ${counts.free} free`
+      : addresses.join(', ');
+    return [object, status, reason, own || NONE];
+  });
+  return rows.length === 0 ? '' : table(['OBJECT', 'READY', 'REASON', 'ADDRESSES'], rows);
 }
 
 /** The tables show these already. */

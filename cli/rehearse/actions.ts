@@ -18,6 +18,11 @@ export const actionReaders = (names: Names): Readers<ScriptAction> => ({
       const object = egressIPFrom(name, inside);
       return applyAction(names.define('egressip', name), object, inside);
     }),
+  namespaces: (place) =>
+    place.entries().map(([name, labels]) => {
+      const metadata = { name, labels: labels.value === null ? {} : textsOf(labels, '') };
+      return applyAction(names.define('namespace', name), { metadata }, labels);
+    }),
   apply: (place) => place.items().flatMap((item) => readObjects(item, names)),
   label: (place) => metadataActions('label', place, names),
   annotate: (place) => metadataActions('annotate', place, names),

@@ -1,5 +1,6 @@
 /** Checks an expectation. */
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
+import { listOf, property } from '../../core/json.ts';
 import { list } from '../../core/sentences.ts';
 import { configDifference, observedConfig } from './cloud-config.ts';
 import type { Check, ExpectedAddress } from './script.ts';
@@ -37,6 +38,8 @@ export function examine(check: Check, stage: Stage, since: Since): Finding {
       const instead = configDifference(config, observedConfig(stage.simulation, config.address));
       return { what: `CloudPrivateIPConfig of ${config.address} on ${config.node}`, instead };
     }
+    case 'fields':
+      return checkFields(check, stage);
     case 'tail': {
       const found = since.summaries.some((summary) => summary.includes(check.text));
       return { what: `tail: "${check.text}"`, instead: found ? undefined : 'no such event' };
@@ -47,6 +50,23 @@ export function examine(check: Check, stage: Stage, since: Since): Finding {
 function compare(what: string, expected: string | number, got: string | number): Finding {
   return { what, instead: expected === got ? undefined : `got ${got === '' ? 'none' : got}` };
 }
+
+function checkFields({ on, fields }: Extract<Check, { of: 'fields' }>, stage: Stage): Finding {
+  const status = property(stage.simulation.cluster.get(on.collection, on.name), 'status');
+  const conditions = listOf(property(status, 'conditions'));
+  const ready = conditions.find((one) => property(one, 'type') === 'Ready');
+  const keys = Object.keys(fields);
+  const found = keys.map((key) => [key, property(key === 'reason' ? ready : status, key)] as const);
+  const [expected, got] = [fieldsText(Object.entries(fields)), fieldsText(found)];
+  return compare(`${on.kind}/${on.name}: ${expected}`, expected, got);
+}
+
+const fieldsText = (fields: readonly (readonly [string, unknown])[]): string =>
+  fields
+    .map(
+      ([key, value]) => `${key} ${[value ?? []].flat().map(String).toSorted().join(' ') || 'none'}`,
+    )
+    .join(', ');
 
 function checkStatus(
   name: string,

@@ -1,10 +1,11 @@
 /** Reads what a step expects. */
 import { parseAddress } from '../../core/address.ts';
+import type { JsonObject } from '../../core/json.ts';
 import { readConfig } from './cloud-config.ts';
-import { count, parsed, text } from './forms.ts';
+import { count, listOf, mapping, parsed, text } from './forms.ts';
 import type { Names } from './names.ts';
 import { failKey, type Place } from './place.ts';
-import type { Check, ExpectedAddress } from './script.ts';
+import type { Check, ExpectedAddress, Reference } from './script.ts';
 
 export function readChecks(expect: Place, names: Names): readonly Check[] {
   return expect.readEach<Check>({
@@ -21,10 +22,30 @@ export function readChecks(expect: Place, names: Names): readonly Check[] {
         position: config.keyPosition,
         config: readConfig(addressOf(address, config), config),
       })),
+    egressipclaims: (place) => readFields('egressipclaim', claimFields, place, names),
+    egressipranges: (place) => readFields('egressiprange', rangeFields, place, names),
     tail: (place) =>
       place.items().map((item) => ({ of: 'tail', position: item.position, text: item.read(text) })),
   });
 }
+
+const address = parsed((given) => parseAddress(given)?.text, 'a valid IP address');
+const claimFields = mapping({ reason: text, addresses: listOf(address) }).partial();
+const rangeFields = mapping({ reason: text, used: count, held: count, free: count }).partial();
+
+/** `shop/web: {reason: Assigned, addresses: [10.0.1.100]}`: some fields of the status. */
+const readFields = (
+  kind: Reference['kind'],
+  form: typeof claimFields | typeof rangeFields,
+  all: Place,
+  names: Names,
+): readonly Check[] =>
+  all.entries().map(([name, place]) => {
+    const on = names.defined(kind, name, failKey(place));
+    const fields = place.read<JsonObject>(form);
+    if (Object.keys(fields).length === 0) place.fail('name at least one field');
+    return { of: 'fields', position: place.keyPosition, on, fields };
+  });
 
 const addressOf = (key: string, place: Place): string =>
   parseAddress(key)?.text ?? place.failKey(`"${key}" is not a valid IP address`);

@@ -1,8 +1,10 @@
 /** Reads complete Kubernetes objects, as kubectl takes and prints them. */
 import { z } from 'zod';
 import type { JsonObject } from '../../core/json.ts';
+import { textsOf } from '../../core/kube-object.ts';
 import { problemOf } from '../../simulation/admission.ts';
 import { nameForm } from '../../simulation/api-server.ts';
+import { claimNamed } from '../shared/object-name.ts';
 import { mapping, mustBe, recordOf } from './forms.ts';
 import type { Names } from './names.ts';
 import type { Place } from './place.ts';
@@ -40,15 +42,21 @@ export function readObjects(place: Place, names: Names): readonly ScriptAction[]
     // Sluice writes conditions and no items for an EgressIP that never had a node.
     const items = kind === 'EgressIP' && { items: status?.['items'] ?? [] };
     const object = status ? { ...rest, status: { ...status, ...items } } : rest;
+    if (kind === 'EgressIPClaim')
+      names.defined('namespace', claimNamed(name).namespace, (message) => inside.fail(message));
     const on = names.define(kind.toLowerCase() as Lowercase<typeof kind>, name);
     return applyAction(on, object, inside);
   });
 }
 
 export function applyAction(on: Reference, object: JsonObject, place: Place): ScriptAction {
-  if (!nameForm.test(on.name))
+  if (on.kind !== 'egressipclaim' && !nameForm.test(on.name))
     place.failKey(`"${on.name}" is not a valid name; use lowercase letters, digits, - and .`);
   const problem = problemOf(on.collection, object);
   if (problem !== undefined) return place.fail(`${on.kind} ${on.name} is invalid: ${problem}`);
-  return { do: 'apply', on, object };
+  if (on.kind !== 'namespace') return { do: 'apply', on, object };
+  // The API server sets the label with the name.
+  const metadata = object['metadata'] as JsonObject;
+  const labels = { ...textsOf(metadata['labels']), 'kubernetes.io/metadata.name': on.name };
+  return { do: 'apply', on, object: { ...object, metadata: { ...metadata, labels } } };
 }

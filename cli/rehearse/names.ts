@@ -1,7 +1,17 @@
 /** The objects that a rehearsal has defined so far, to find mistyped names. */
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
-import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { egressIPNameOf } from '../../core/events/claims.ts';
+import {
+  CLAIMS,
+  CLOUD_PRIVATE_IP_CONFIGS,
+  EGRESSIPS,
+  INFRASTRUCTURES,
+  NAMESPACES,
+  NODES,
+  RANGES,
+} from '../../core/kinds.ts';
 import { ObjectReader } from '../shared/files/objects.ts';
+import { claimNamed, claimPath, kindOf } from '../shared/object-name.ts';
 import * as form from './forms.ts';
 import type { Place } from './place.ts';
 import type { Reference } from './script.ts';
@@ -11,15 +21,31 @@ const collections = {
   egressip: EGRESSIPS,
   cloudprivateipconfig: CLOUD_PRIVATE_IP_CONFIGS,
   infrastructure: INFRASTRUCTURES,
+  namespace: NAMESPACES,
+  egressiprange: RANGES,
+  egressipclaim: CLAIMS,
 };
+
+const referable = ['node', 'egressip', 'namespace', 'egressiprange', 'egressipclaim'] as const;
 
 export function reference(kind: Reference['kind'], name: string): Reference {
   return { kind, collection: collections[kind], name };
 }
 
+export const pathOf = ({ collection, name }: Reference): string =>
+  collection === CLAIMS ? claimPath(name) : `${collection}/${name}`;
+
 export class Names {
   readonly reader = new ObjectReader(
-    ['Node', 'EgressIP', 'CloudPrivateIPConfig', 'Infrastructure'],
+    [
+      'Node',
+      'EgressIP',
+      'CloudPrivateIPConfig',
+      'Infrastructure',
+      'Namespace',
+      'EgressIPRange',
+      'EgressIPClaim',
+    ],
     true,
   );
   readonly #known = {
@@ -27,6 +53,9 @@ export class Names {
     egressip: new Set<string>(),
     cloudprivateipconfig: new Set<string>(),
     infrastructure: new Set<string>(),
+    namespace: new Set<string>(),
+    egressiprange: new Set<string>(),
+    egressipclaim: new Set<string>(),
   };
 
   /** How many nodes there are: each new one gets the next number. */
@@ -34,8 +63,13 @@ export class Names {
     return this.#known.node.size;
   }
 
+  get hasClaims(): boolean {
+    return this.#known.egressiprange.size + this.#known.egressipclaim.size > 0;
+  }
+
   define(kind: Reference['kind'], name: string): Reference {
     this.#known[kind].add(name);
+    if (kind === 'egressipclaim') this.#known.egressip.add(egressIPNameOf(claimNamed(name)));
     return reference(kind, name);
   }
 
@@ -51,12 +85,14 @@ export class Names {
   refer(text: string, usual: Reference['kind'], fail: (message: string) => never): Reference {
     const slash = text.indexOf('/');
     if (slash < 0) return this.defined(usual, text, fail);
-    const kind = text.slice(0, slash).toLowerCase().replace(/s$/, '');
-    if (kind === 'node' || kind === 'egressip')
-      return this.defined(kind, text.slice(slash + 1), fail);
+    const kind = kindOf(text.slice(0, slash));
+    const own = referable.find((one) => one === kind);
+    if (own !== undefined) return this.defined(own, text.slice(slash + 1), fail);
     // The publisher creates these, so the script does not define them.
     if (kind === 'cloudprivateipconfig') return reference(kind, text.slice(slash + 1));
-    return fail(`"${text}" must be node/NAME or egressip/NAME`);
+    return fail(
+      `"${text}" must be node/NAME or egressip/NAME, or name a namespace, range or claim`,
+    );
   }
 }
 

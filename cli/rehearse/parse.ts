@@ -10,7 +10,7 @@ import type { Script, ScriptAction, Step } from './script.ts';
 import { readSettings } from './settings.ts';
 
 /** Steps that only define objects. Before the first other step, they exist when Sluice starts. */
-const describing = ['nodes', 'egressips', 'apply'];
+const describing = ['nodes', 'egressips', 'namespaces', 'apply'];
 
 /** @throws YamlError with line and column of the first error. */
 export function parseScript(given: string | readonly Input[], name = 'rehearsal'): Script {
@@ -48,7 +48,8 @@ export function parseScript(given: string | readonly Input[], name = 'rehearsal'
   flush();
   if (found.length + steps.length === 0 && first?.has('settings') !== true)
     first?.fail('there is no Node, no EgressIP and no step');
-  return { ...settings, found, steps, notes: names.reader.notes };
+  const own = { ...settings.settings, claims: names.hasClaims };
+  return { ...settings, settings: own, found, steps, notes: names.reader.notes };
 }
 
 function readStep(place: Place, names: Names): Step {

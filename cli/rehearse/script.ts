@@ -9,8 +9,16 @@ import type { ExpectedConfig } from './cloud-config.ts';
 import type { CloudChange } from './cloud.ts';
 
 export interface Reference {
-  readonly kind: 'node' | 'egressip' | 'cloudprivateipconfig' | 'infrastructure';
+  readonly kind:
+    | 'node'
+    | 'egressip'
+    | 'cloudprivateipconfig'
+    | 'infrastructure'
+    | 'namespace'
+    | 'egressiprange'
+    | 'egressipclaim';
   readonly collection: Collection;
+  /** Of a claim: `NAMESPACE/NAME`. */
   readonly name: string;
 }
 
@@ -54,6 +62,7 @@ export type Check = { readonly position: Position } & (
   | { readonly of: 'probed'; readonly nodes: readonly string[] }
   | { readonly of: 'mark'; readonly name: string; readonly mark: string }
   | { readonly of: 'cloudPrivateIPConfig'; readonly config: ExpectedConfig }
+  | { readonly of: 'fields'; readonly on: Reference; readonly fields: JsonObject }
   | { readonly of: 'tail'; readonly text: string }
 );
 

@@ -7,6 +7,7 @@ import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../
 import { type CloudBehavior, SimulatedCloud } from '../../simulation/cloud.ts';
 import { egressServices } from '../../simulation/services.ts';
 import { Simulation } from '../../simulation/simulation.ts';
+import { pathOf } from './names.ts';
 import type { Reference, Script, ScriptAction } from './script.ts';
 import { type Since, sinceOf } from './since.ts';
 
@@ -21,6 +22,8 @@ export class Stage {
   readonly cloud: SimulatedCloud | undefined;
   #events: StoredEvent[] = [];
   #requestsBefore = 0;
+  /** Of the namespaces in a dump: the simulated cluster gives them others. */
+  readonly #uids = new Map<unknown, unknown>();
 
   constructor(script: Script, stored: (stored: StoredEvent) => void) {
     const { settings, statusSubresource, startMs, platform } = script;
@@ -28,6 +31,7 @@ export class Stage {
     this.simulation = new Simulation({
       services: egressServices(settings),
       statusSubresource,
+      claims: settings.claims,
       cloud: this.cloud,
       ...(startMs === undefined ? {} : { startMs }),
     });
@@ -47,12 +51,11 @@ export class Stage {
     const { cluster, prober } = this.simulation;
     switch (action.do) {
       case 'apply':
-        return this.#apply(action.on, action.object);
+        return this.#applyDumped(action.on, action.object);
       case 'patch':
         return this.#patch(action);
       case 'delete': {
-        const { collection, name } = action.on;
-        const path = `${collection}/${name}`;
+        const path = pathOf(action.on);
         const answer = cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
         if (answer.status !== 200) throw new YamlError(answer.message, action.position);
         return;
@@ -79,6 +82,16 @@ export class Stage {
     }
   }
 
+  /** Holds and the EgressIPs of claims name their namespace by its uid. */
+  #applyDumped(on: Reference, object: JsonObject): void {
+    const isOwned = this.#uids.size > 0 && on.kind.startsWith('egressip');
+    const renamed = (_: string, value: unknown): unknown => this.#uids.get(value) ?? value;
+    this.#apply(on, isOwned ? JSON.parse(JSON.stringify(object, renamed)) : object);
+    const uid = property(object, 'metadata', 'uid');
+    if (on.kind === 'namespace' && uid)
+      this.#uids.set(uid, this.simulation.cluster.get(on.collection, on.name)?.metadata.uid);
+  }
+
   /** Like `kubectl apply`: spec and labels are replaced, status and annotations stay. */
   #apply({ collection, name }: Reference, object: JsonObject): void {
     const known = this.simulation.cluster.get(collection, name);
@@ -100,10 +113,11 @@ export class Stage {
   /** The status of some kinds has to be patched on a path of its own. */
   #patch({ on, body, position }: Extract<ScriptAction, { do: 'patch' }>): void {
     const { cluster } = this.simulation;
-    const split = on.collection === NODES || cluster.statusSubresource;
+    const split =
+      on.collection === NODES || /^egressip./.test(on.kind) || cluster.statusSubresource;
     const paths = split && property(body, 'status') !== undefined ? ['', '/status'] : [''];
     for (const subresource of paths) {
-      const path = `${on.collection}/${on.name}${subresource}`;
+      const path = `${pathOf(on)}${subresource}`;
       const contentType = 'application/merge-patch+json';
       const answer = cluster.action({ method: 'PATCH', path, contentType, body });
       if (answer.status !== 200) throw new YamlError(answer.message, position);

@@ -1,7 +1,9 @@
 /** How people name an object or an address: as they type it, or as another program printed it. */
-import type { CommandSpec } from '../../adapters/command-line.ts';
+import type { CommandSpec, Options } from '../../adapters/command-line.ts';
 import { parseAddress, parseCidr } from '../../core/address.ts';
-import { kinds } from '../../core/kinds.ts';
+import { claimOfKey } from '../../core/events/claims.ts';
+import { textOf } from '../../core/json.ts';
+import { claimsIn, kinds } from '../../core/kinds.ts';
 import { exit, Failure } from './failure.ts';
 
 export interface ObjectName {
@@ -16,6 +18,8 @@ const spellings: ReadonlyMap<string, string> = spellingsOf({
   BGPRouting: 'bgpr',
   ClusterUserDefinedNetwork: 'cudn',
   EgressIP: 'eip',
+  EgressIPClaim: 'eipc',
+  EgressIPRange: 'eipr',
   Namespace: 'ns',
   Node: 'no',
   Pod: 'po',
@@ -35,15 +39,39 @@ function spellingsOf(shortNames: Readonly<Record<string, string>>): Map<string, 
 /** A kind of another API group stays unknown: `node.config.openshift.io` is not a node. */
 export function kindOf(word: string): string {
   const lower = word.toLowerCase();
-  return spellings.get(lower) ?? lower.replace(/s$/, '');
+  const kind = spellings.get(lower) ?? lower.replace(/s$/, '');
+  return kind === 'claim' || kind === 'range' ? `egressip${kind}` : kind;
 }
 
 /** A name without a kind is of the `usual` one. The kind may be unknown. */
 export function parseObjectName(text: string, usual = 'egressip'): ObjectName {
   const slash = text.indexOf('/');
   if (slash < 0) return { kind: usual, name: text };
-  return { kind: kindOf(text.slice(0, slash)), name: text.slice(slash + 1) };
+  const [kind, name] = [kindOf(text.slice(0, slash)), text.slice(slash + 1)];
+  return { kind, name: kind === 'egressipclaim' ? name.replace('/', ':') : name };
 }
+
+/**
+ * The target with the namespace of a claim, and the options for the log. After `claim/NAME`, `-n`
+ * is the namespace of the claim, as for kubectl. Throws Failure 64.
+ */
+export function withNamespace(target: string, options: Options): readonly [string, Options] {
+  const { kind, name } = parseObjectName(target);
+  if (kind !== 'egressipclaim') return [target, options];
+  const isShort = !name.includes(':');
+  const key = isShort ? `${textOf(options['namespace'])}:${name}` : name;
+  if (/^[a-z0-9][a-z0-9-]{0,62}:[a-z0-9][a-z0-9.-]{0,252}$/.test(key))
+    return [`${kind}/${key}`, isShort ? { ...options, namespace: undefined } : options];
+  const advice = 'Use claim/NAMESPACE/NAME, or claim/NAME -n NAMESPACE';
+  throw new Failure(exit.usage, `"${target}" does not name a claim and its namespace`, advice);
+}
+
+/** Of `shop/web`. */
+export const claimNamed = (text: string): ReturnType<typeof claimOfKey> =>
+  claimOfKey(text.replace('/', ':'));
+
+export const claimPath = (text: string): string =>
+  `${claimsIn(claimNamed(text).namespace)}/${claimNamed(text).name}`;
 
 /** The kinds that `sluice why` explains. */
 export const explainedKinds: readonly string[] = [
@@ -55,9 +83,11 @@ export const explainedKinds: readonly string[] = [
   'cudnbgpconfig',
   'bgprouting',
   'bgpcloudconfiguration',
+  'egressipclaim',
+  'egressiprange',
 ];
 
-const titles = { egressip: 'an EgressIP', node: 'a node' } as const;
+const titles = { egressip: 'an EgressIP', node: 'a node', egressiprange: 'a range' } as const;
 
 /** The name, for a command that takes only one kind. Throws Failure 64 for any other. */
 export function nameOf(wanted: keyof typeof titles, text: string): string {

@@ -38,6 +38,9 @@ function parseTopic(word: string): Topic {
   const kind = (slash < 0 ? word : word.slice(0, slash)).toLowerCase();
   const name = slash < 0 ? '*' : word.slice(slash + 1);
   const known = topicKinds.get(kind) ?? topicKinds.get(kindOf(kind));
+  // Without a namespace, it is the claim of that name in each.
+  if (known === 'egressipclaim' && name !== '')
+    return { kinds: [known], name: /[/:]/.test(name) ? name.replace('/', ':') : `*:${name}` };
   if (known !== undefined && name !== '') return { kinds: topicsAbout(known), name };
   const hint = didYouMean(kind, [...topicKinds.keys(), ...(slash < 0 ? serviceNames : [])]);
   throw new Failure(

@@ -120,7 +120,7 @@ function networkLine(view: RoutingView): string {
   );
 }
 
-const conditionTable = (conditions: readonly Condition[]): string =>
+export const conditionTable = (conditions: readonly Condition[]): string =>
   table(
     ['CONDITION', 'STATUS', 'REASON', 'MESSAGE'],
     conditions.map((one) => [one.type, one.status, one.reason, one.message]),

@@ -1,5 +1,6 @@
 /** The answer of `sluice why` about a pod or a namespace, as text and as JSON. */
 import {
+  claimTitle,
   type Match,
   type NearMiss,
   trafficText,
@@ -7,6 +8,7 @@ import {
   type Usability,
 } from '../../analysis/why.ts';
 import type { Labels } from '../../core/annotations.ts';
+import type { Owner } from '../../core/events/claims.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { count, list, printable } from '../../core/sentences.ts';
 import type { Pod } from './pod.ts';
@@ -15,6 +17,7 @@ import { type Answer, headOf, warningLine } from './text.ts';
 /** An EgressIP that selects the pod, or pods of the namespace. */
 export interface Serving extends Usability {
   readonly name: string;
+  readonly claim: Owner | undefined;
   readonly selection: Match['selection'];
   /** On the addresses that can be used. */
   readonly answers: readonly Answer[];
@@ -93,12 +96,13 @@ function labelsText(labels: Labels): string {
 }
 
 function servingLines(serving: Serving, nowMs: number): string[] {
-  const { name, selection, answers, more, fine } = serving;
+  const { name, claim, selection, answers, more, fine } = serving;
   const { namespaces, pods, traffic } = selection;
   const which = pods.description + trafficText(traffic);
   return [
     '',
     `${name} (namespaces: ${namespaces.description}; pods: ${which})`,
+    ...(claim ? [`  It belongs to ${claimTitle(claim)}, of range ${claim.range}.`] : []),
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
     ...answers.flatMap(({ nodeWarnings }) => nodeWarnings.map((one) => `  ${warningLine(one)}`)),
     ...usabilityLines(serving),
@@ -136,6 +140,7 @@ export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
     fine,
     egressIPs: (pod?.skipped ? [] : serving).map((one) => ({
       name: one.name,
+      ...(one.claim && { claim: one.claim }),
       namespaceSelector: one.selection.namespaces.description,
       podSelector: one.selection.pods.description,
       ...(one.selection.traffic !== '' && { trafficSelector: one.selection.traffic }),

@@ -23,6 +23,7 @@ import {
   usabilityOf,
 } from '../../analysis/why.ts';
 import { PRIMARY_UDN } from '../../core/annotations.ts';
+import { egressIPNameOf } from '../../core/events/claims.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { isToken, token, topicOf } from '../../core/events/subject.ts';
@@ -153,7 +154,14 @@ async function missesOf(
   const unused = (await readFacts(log, ['selection.*'], signal)).flatMap(({ event }) =>
     event.kind === 'SelectionObserved' && event.selection.unmatched ? event.selection.name : [],
   );
-  return nearMissesOf(others, namespace, pod?.labels, new Set(unused));
+  const misses = nearMissesOf(others, namespace, pod?.labels, new Set(unused));
+  const waiting = (await readFacts(log, ['egressipclaim.*'], signal)).flatMap(({ event }) => {
+    if (event.kind !== 'ClaimObserved' || event.claim.namespace !== namespace.name) return [];
+    if (event.claim.status?.egressIP) return [];
+    const because = `does not exist: see sluice why claim/${namespace.name}/${event.claim.name}`;
+    return { egressIP: egressIPNameOf(event.claim), because };
+  });
+  return [...waiting.slice(0, MOST), ...misses];
 }
 
 /** Adds the decisions, outcomes and nodes of these EgressIPs to the snapshot. */
@@ -195,7 +203,7 @@ async function servingOf(
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   const listed = listedAddresses(snapshot);
   const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
-  return matches.map(({ egressIP: { name }, selection }) => {
+  return matches.map(({ egressIP: { name, claim }, selection }) => {
     const usability = usabilityOf(snapshot, name, network);
     const unusable = new Set(usability.unusable.map(({ address }) => address));
     const found = aboutEgressIPs(problems, new Set([name]), (one) => !unusable.has(one));
@@ -218,6 +226,7 @@ async function servingOf(
     const fine = addresses.length > 0 && isWell(found);
     return {
       name,
+      claim,
       selection,
       answers,
       more: addresses.length - answers.length,

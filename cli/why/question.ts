@@ -69,5 +69,6 @@ const unsupported = (target: string): Failure =>
   new Failure(
     exit.usage,
     `"why" does not support "${target}"; use egressip/NAME [ADDRESS], node/NAME, ` +
-      'pod/NAMESPACE/NAME, namespace/NAME, cudnbgprouting/NAME or cudnbgpconfig/cluster',
+      'pod/NAMESPACE/NAME, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
+      'cudnbgprouting/NAME or cudnbgpconfig/cluster',
   );

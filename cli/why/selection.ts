@@ -1,6 +1,7 @@
 /** What `sluice why` adds about an EgressIP as a whole: whom it selects, or that it was deleted. */
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import {
+  claimTitle,
   namespaceIndexOf,
   type Selected,
   selectedBy,
@@ -10,6 +11,7 @@ import {
   selectionWarningOf,
 } from '../../analysis/why.ts';
 import { parseAddress } from '../../core/address.ts';
+import type { Owner } from '../../core/events/claims.ts';
 import { token } from '../../core/events/subject.ts';
 import type { TopicKind } from '../../core/kinds.ts';
 import { list, moment, printable } from '../../core/sentences.ts';
@@ -21,6 +23,7 @@ import { age } from '../shared/time.ts';
 
 /** Absent = not known, and nothing to warn of. */
 export interface SelectionFields {
+  readonly claim?: Owner;
   readonly selects?: Selected;
   readonly selectorWarning?: SelectionWarning;
 }
@@ -31,11 +34,18 @@ export function selectionOf(snapshot: Snapshot, name: string): SelectionFields {
   const index = namespaceIndexOf(snapshot);
   const selects = selectedOf(event.egressIP, index && selectedBy(event.egressIP, index));
   const selectorWarning = selectionWarningOf(snapshot, name);
-  return { ...(selects && { selects }), ...(selectorWarning && { selectorWarning }) };
+  const { claim } = event.egressIP;
+  return {
+    ...(claim && { claim }),
+    ...(selects && { selects }),
+    ...(selectorWarning && { selectorWarning }),
+  };
 }
 
-export function selectionText(name: string, { selects, selectorWarning }: SelectionFields): string {
+export function selectionText(name: string, fields: SelectionFields): string {
+  const { claim, selects, selectorWarning } = fields;
   const lines = [
+    ...(claim ? [`${name} belongs to ${claimTitle(claim)}, of range ${claim.range}.`] : []),
     ...(selects?.namespaces ? [`${name} selects ${selectedText(selects)}.`] : []),
     ...(selectorWarning ? [`Warning: ${name} ${selectorWarning.message}.`] : []),
   ];
@@ -69,8 +79,8 @@ export function refuseOtherKind(snapshot: Snapshot, name: string): void {
     snapshot.latest('watcher', topic, name)?.event.kind.endsWith('Observed') === true;
   if (has('egressip') || parseAddress(name) !== undefined) return;
   const topics = ['node', 'namespacelabels', 'cudnbgprouting', 'bgprouting'] as const;
-  const kind = topics.find(has)?.replace('labels', '');
-  if (kind === undefined) return;
+  const kind = topics.find(has)?.replace('labels', '') ?? (has('egressiprange') ? 'range' : '');
+  if (kind === '') return;
   const advice = `See: sluice why ${kind}/${name}`;
   throw new Failure(exit.notFine, `"${name}" is a ${kind}, not an EgressIP`, advice);
 }

@@ -13,6 +13,7 @@ import { type Readable, readLatest, readToEnd, readWithOutcomesOn } from '../sha
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
+import { refuseHeld, whyClaim } from './claims.ts';
 import { whyNamespace } from './namespace.ts';
 import { nodeHistoryOf } from './node-history.ts';
 import { nodeTargetOf, whyNode } from './node.ts';
@@ -29,6 +30,8 @@ export async function why(log: Readable, ask: WhyAsk, terminal: Terminal): Promi
   const { kind, name } = parseObjectName(ask.target);
   const namespace = kind === 'namespace' ? name : ask.pod?.namespace;
   if (namespace !== undefined) return whyNamespace(log, namespace, ask, terminal);
+  if (kind === 'egressipclaim' || kind === 'egressiprange')
+    return whyClaim(log, { kind, name }, ask, terminal);
   const node = nodeTargetOf(ask.target);
   if (node !== undefined) return whyNode(log, node, ask, terminal);
   const bgp = bgpTargetOf(ask.target);
@@ -44,7 +47,9 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   if (isAssured(terminal.assignerAnswer, lastEventsOf(snapshot))) snapshot.markDecided();
   await refuseDeleted(log, snapshot, ask.target, terminal);
   refuseOtherKind(snapshot, ask.target);
-  const questions = questionsOf(listedAddresses(snapshot), ask.target, ask.address);
+  const listed = listedAddresses(snapshot);
+  refuseHeld(snapshot, listed, ask.target, terminal.nowMs());
+  const questions = questionsOf(listed, ask.target, ask.address);
   for (const { egressIP } of questions)
     for (const read of await readLatest(log, ['publisher'], signal, `egressip.${token(egressIP)}`))
       snapshot.add(read);

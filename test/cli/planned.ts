@@ -1,6 +1,7 @@
 /** `sluice plan -f` with these objects, on a log. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClaimChange } from '../../analysis/plan.ts';
 import type { ProblemRecord } from '../../analysis/problems.ts';
 import { plan } from '../../cli/plan/plan.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
@@ -10,6 +11,7 @@ import { logOf, screenAt } from './stage.ts';
 interface Planned {
   readonly code: number;
   readonly safe: boolean;
+  readonly claims: readonly ClaimChange[] | undefined;
   readonly problems: readonly ProblemRecord[];
   /** `problem NoNode`, for each. */
   readonly reasons: readonly string[];
@@ -29,10 +31,11 @@ export async function planned(
   const terminal = { ...screen, warnings, err: () => {} };
   try {
     const code = await plan(logOf(events), { ...none, files: [file], output: 'json' }, terminal);
-    const { safe, problems } = JSON.parse(screen.text()) as Planned;
+    const { safe, claims, problems } = JSON.parse(screen.text()) as Planned;
     return {
       code,
       safe,
+      claims,
       problems,
       reasons: problems.map((one) => `${one.severity} ${one.reason}`),
     };

@@ -11,14 +11,17 @@ const REST_MS = 5_000;
 
 export class Tenants {
   readonly events: StoredEvent[] = [];
-  readonly #simulation = new Simulation({
-    services: egressServices({ ...usualSettings, probing: 'off' }),
-    startMs: START_MS,
-  });
-  readonly cluster = this.#simulation.cluster;
+  readonly #simulation: Simulation;
+  readonly cluster: Simulation['cluster'];
 
-  static async open(): Promise<Tenants> {
-    const site = new Tenants();
+  constructor(claims: boolean) {
+    const services = egressServices({ ...usualSettings, probing: 'off', claims });
+    this.#simulation = new Simulation({ services, claims, startMs: START_MS });
+    this.cluster = this.#simulation.cluster;
+  }
+
+  static async open(claims = false): Promise<Tenants> {
+    const site = new Tenants(claims);
     const { cluster } = site;
     site.#simulation.log.onStored = (stored) => void site.events.push(stored);
     cluster.setServed(NAMESPACES, true);

@@ -18,6 +18,7 @@ export type KindName = keyof typeof kinds;
 /** A valid object of a kind that the command reads. */
 export interface Manifest<Kind extends KindName = KindName> {
   readonly kind: Kind;
+  /** Of a claim: `NAMESPACE/NAME`. */
   readonly name: string;
   readonly object: JsonObject;
   /** In its document. */
@@ -94,7 +95,11 @@ export class ObjectReader<Kind extends KindName> {
       fail('the object needs a metadata.name');
     if (problem !== undefined)
       fail(`${`${kind} ${cut(name, 253)}`.trim()} is invalid: ${problem.message}`, ...problem.path);
-    return [{ kind, name, object, path }];
+    if (kind !== 'EgressIPClaim') return [{ kind, name, object, path }];
+    const namespace = textOf(property(object, 'metadata', 'namespace'));
+    if (!/^[a-z0-9][-a-z0-9]{0,62}$/.test(namespace))
+      fail(`${kind} ${name} needs a valid metadata.namespace`, 'metadata');
+    return [{ kind, name: `${namespace}/${name}`, object, path }];
   }
 
   /** Undefined for another kind. What looks like a mistyped one of ours is an error. */

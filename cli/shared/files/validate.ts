@@ -57,6 +57,12 @@ const metadata = fields(
     'deletionTimestamp deletionGracePeriodSeconds ownerReferences managedFields',
 );
 
+/** The name of a range or a claim becomes the value of a label. */
+const short = fields({
+  ...metadata.properties,
+  name: { ...metadata.properties?.['name'], maxLength: 63 },
+});
+
 const taint = fields({ key: text, value: text, effect: text }, 'timeAdded');
 const specOf: Readonly<Record<string, Schema>> = {
   ...specs,
@@ -73,7 +79,10 @@ const specOf: Readonly<Record<string, Schema>> = {
 /** In the order of the file. */
 export function problemsOf(kind: string, object: JsonObject): readonly Problem[] {
   const spec = specOf[kind] ?? {};
-  const schema = fields({ metadata, spec }, 'apiVersion kind status');
+  const schema = fields(
+    { metadata: kind.match(/^EgressIP./) ? short : metadata, spec },
+    'apiVersion kind status',
+  );
   const required = Object.hasOwn(specs, kind) ? ['spec'] : [];
   return [...check({ ...schema, required }, object, [])];
 }

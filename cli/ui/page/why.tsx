@@ -41,6 +41,13 @@ interface BgpAnswer {
   }[];
 }
 
+/** The same of a claim or a range. */
+interface ClaimAnswer extends Pick<BgpAnswer, 'conditions'> {
+  readonly ready: boolean;
+  readonly summary: string;
+  readonly details: readonly string[];
+}
+
 interface Props {
   readonly target: string;
   readonly address: string | undefined;
@@ -52,10 +59,10 @@ interface Props {
 export function Why({ target, address, model, place, go }: Props) {
   const at = place.atMs === undefined ? [] : ([['at', Math.round(place.atMs)]] as const);
   const about = address === undefined ? [] : ([['address', address]] as const);
-  const { answer, error } = useAnswer<readonly WhyAnswer[] | BgpAnswer>(
+  const { answer, error } = useAnswer<readonly WhyAnswer[] | BgpAnswer | ClaimAnswer>(
     'why',
     [['target', target], ...about, ...at],
-    model.egressIPs,
+    /^egressip(claim|range)/.test(target) ? model : model.egressIPs,
   );
   if (error !== undefined) return <p class="warning">{error}</p>;
   if (answer === undefined) return <p class="note">Looking at each node …</p>;
@@ -63,14 +70,18 @@ export function Why({ target, address, model, place, go }: Props) {
   return answer.map((one) => <Explanation one={one} go={go} />);
 }
 
-function Conditions({ answer: { phase, advice, conditions } }: { readonly answer: BgpAnswer }) {
+function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
+  const [ready, summary, advice] =
+    'phase' in answer
+      ? [answer.phase === 'Ready', `is ${answer.phase || 'not decided yet'}.`, answer.advice]
+      : [answer.ready, answer.summary, answer.details];
   return (
     <>
-      <p class={phase === 'Ready' ? 'answer' : 'answer bad'}>is {phase || 'not decided yet'}.</p>
+      <p class={ready ? 'answer' : 'answer bad'}>{summary}</p>
       {advice.length > 0 && <p class="advice">{advice.join(' ')}</p>}
       <h3>Conditions</h3>
       <ul class="events">
-        {conditions.map(({ type, status, reason, message }) => (
+        {answer.conditions.map(({ type, status, reason, message }) => (
           <li key={type}>
             <b>{type}</b> {status}, {reason}
             {message !== '' && `: ${message}`}
@@ -167,7 +178,13 @@ export function titleOf(kind: string, name: string): string {
 /** The state right after the event, with its object. */
 export function placeOfEvent(kind: string, name: string, atMs: number): Partial<Place> {
   const kinds: Partial<Record<string, string>> = { probe: 'node', interface: 'node' };
-  const known = ['egressip', 'node', ...Object.keys(resourceKinds)];
+  const known = [
+    'egressip',
+    'node',
+    'egressipclaim',
+    'egressiprange',
+    ...Object.keys(resourceKinds),
+  ];
   const object = kinds[kind] ?? kind;
   return { atMs, speed: 0, ...(known.includes(object) && { on: `${object}/${name}` }) };
 }

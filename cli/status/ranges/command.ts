@@ -1,0 +1,47 @@
+/** The options and the help of `sluice ranges`. */
+import type { CommandSpec } from '../../../adapters/command-line.ts';
+import { textOf } from '../../../core/json.ts';
+import {
+  checkCurrentLog,
+  connectionOptions,
+  excludedOption,
+  settingsOf,
+} from '../../shared/connection.ts';
+import { nameOf } from '../../shared/object-name.ts';
+import { output, type Terminal } from '../../shared/terminal.ts';
+
+export const ranges = (terminal: Terminal): CommandSpec => ({
+  name: 'ranges',
+  summary: 'show the used, held and free addresses of each range',
+  description:
+    'Shows each EgressIPRange, and who has which of its addresses. Free addresses are shown as ' +
+    'blocks. Exit code 1 when a range is not Ready, claims are off, or the watcher is down, and ' +
+    '3 when another component is down.',
+  operands: [['[name...]', 'only these ranges']],
+  options: [
+    {
+      flags: '--state <state>',
+      description: 'only such addresses',
+      choices: ['used', 'held', 'free'],
+    },
+    { flags: '--all', description: 'every row of the table, however many there are' },
+    output('table', 'json', 'csv'),
+    excludedOption,
+    ...connectionOptions,
+  ],
+  examples: [
+    ['sluice ranges', 'all ranges and their addresses'],
+    ['sluice ranges dmz --state used -o csv', 'a list for a firewall'],
+  ],
+  run: async (operands, options) => {
+    const { ranges: run } = await import('./ranges.ts');
+    const ask = {
+      names: operands.map((name) => nameOf('egressiprange', name)),
+      state: textOf(options['state']),
+      all: options['all'] === true,
+      output: textOf(options['output']),
+      settings: settingsOf(options),
+    };
+    return checkCurrentLog(options, terminal, (log, to) => run(log, ask, to));
+  },
+});

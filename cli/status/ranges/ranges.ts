@@ -1,0 +1,91 @@
+/** `sluice ranges`: who has which address of each range. */
+import { unconfirmedOf } from '../../../analysis/account.ts';
+import { type Settings, Snapshot } from '../../../analysis/snapshot.ts';
+import { hasClaims, type RangeReport, rangeReport, rangeViews } from '../../../analysis/why.ts';
+import { byName } from '../../../core/names.ts';
+import { count, NONE, printable } from '../../../core/sentences.ts';
+import { exit } from '../../shared/failure.ts';
+import { type Readable, readLatest } from '../../shared/read.ts';
+import { table } from '../../shared/table.ts';
+import { type Terminal, writeJson } from '../../shared/terminal.ts';
+import { claimsAreOff, named } from '../../why/claims.ts';
+
+interface RangesAsk {
+  /** Empty = all, as the next. */
+  readonly names: readonly string[];
+  readonly state: string;
+  readonly all: boolean;
+  readonly output: string;
+  readonly settings: Settings;
+}
+
+const MOST_ROWS = 50;
+const columns = ['range', 'group', 'address', 'state', 'owner', 'until'];
+
+/** Exit code 1 when a range is not Ready. Throws Failure 1 for an unknown name. */
+export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal): Promise<number> {
+  const events = await readLatest(log, ['watcher', 'assigner'], terminal.signal);
+  const outcomes = await readLatest(log, ['publisher'], terminal.signal, 'egressiprange.*');
+  const snapshot = new Snapshot(ask.settings, [...events, ...outcomes]);
+  if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine);
+  const all = new Map(
+    rangeViews(snapshot)
+      .toSorted(byName)
+      .map((one) => [one.name, one]),
+  );
+  const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
+  const reports = [...(ask.names.length === 0 ? all.keys() : new Set(ask.names))].map((name) => {
+    const report = rangeReport(snapshot, named(snapshot, 'EgressIPRange', name, all));
+    const addresses = report.addresses.filter(({ state }) => ['', state].includes(ask.state));
+    const doubt = { ready: false, reason: 'Unconfirmed', message: unconfirmed };
+    return { ...report, addresses, ...(report.ready && unconfirmed !== '' && doubt) };
+  });
+  if (ask.output === 'json') writeJson(terminal, reports, 2);
+  else if (ask.output !== 'csv') terminal.out(textOf(reports, ask.all, terminal));
+  else {
+    for (const one of reports.filter(({ ready }) => !ready))
+      terminal.err(`WARNING  range ${one.name} is not Ready: ${printable(one.message)}\n`);
+    terminal.out([columns, ...rowsOf(reports, csvName)].map((row) => `${row.join()}\n`).join(''));
+  }
+  return unconfirmed === '' && reports.every(({ ready }) => ready) ? exit.fine : exit.notFine;
+}
+
+const rowsOf = (reports: readonly RangeReport[], text: (name: string) => string): string[][] =>
+  reports.flatMap(({ name, addresses }) =>
+    addresses.map(({ group, address, state, owner, until = '' }) => {
+      return [text(name), text(group), address, state, text(owner), until];
+    }),
+  );
+
+/** A spreadsheet would take these for a formula, a number, a date or a truth value. */
+const converted =
+  /^([^a-z]|(true|false)$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-. ]?\d+$)/i;
+
+function csvName(name: string): string {
+  const text = printable(converted.test(name) ? `'${name}` : name);
+  return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+function textOf(
+  reports: readonly RangeReport[],
+  all: boolean,
+  { columns: width }: Terminal,
+): string {
+  if (reports.length === 0) return 'There is no EgressIPRange.\n';
+  const counts = reports.map(({ name, total, used, held, free, ready, reason, message }) => [
+    name,
+    ...[total, used, held, free].map(String),
+    ready ? 'yes' : `no (${reason}): ${message}`,
+  ]);
+  const rows = rowsOf(reports, String).map((row) => row.map((cell) => cell || NONE));
+  const shown = all ? rows : rows.slice(0, MOST_ROWS);
+  const more = rows.length - shown.length;
+  return (
+    `${table(['RANGE', 'TOTAL', 'USED', 'HELD', 'FREE', 'READY'], counts, { width })}\n` +
+    table(
+      columns.map((head) => head.toUpperCase()),
+      shown,
+    ) +
+    (more === 0 ? '' : `${count(more, 'more row')}: --all\n`)
+  );
+}

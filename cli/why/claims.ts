@@ -1,0 +1,134 @@
+/** `sluice why` about a claim, a range, or an address that a range holds. */
+import { addressStatuses } from '../../analysis/account.ts';
+import { aboutEgressIPs, isWell, problemRecord, problemsOf } from '../../analysis/problems.ts';
+import { Snapshot } from '../../analysis/snapshot.ts';
+import {
+  CLAIMS_OFF,
+  claimTitle,
+  claimViews,
+  egressIPsIn,
+  hasClaims,
+  rangeViews,
+  type Readiness,
+} from '../../analysis/why.ts';
+import { claimKey, claimOfKey } from '../../core/events/claims.ts';
+import { didYouMean } from '../../core/names.ts';
+import { moment, printable } from '../../core/sentences.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { addressIn, type ObjectName } from '../shared/object-name.ts';
+import { type Readable, readLatest } from '../shared/read.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { conditionTable } from './bgp.ts';
+import { causesOf, MAX_CAUSES } from './causes.ts';
+import type { Listed, WhyAsk } from './question.ts';
+import { causesTable } from './text.ts';
+
+interface Subject {
+  readonly title: string;
+  readonly view: Readiness;
+  /** Sentences for people, and the same as fields for programs. */
+  readonly details: readonly string[];
+  readonly fields: object;
+  readonly egressIP?: string;
+}
+
+/** Exit code 0 when it is Ready, and the addresses of a claim are on their nodes. */
+export async function whyClaim(
+  log: Readable,
+  target: ObjectName,
+  { output, settings }: WhyAsk,
+  terminal: Terminal,
+): Promise<number> {
+  const events = await readLatest(log, ['watcher', 'assigner', 'publisher'], terminal.signal);
+  const snapshot = new Snapshot(settings, events);
+  const kind = target.kind === 'egressipclaim' ? 'egressipclaim' : 'egressiprange';
+  const subject = (kind === 'egressipclaim' ? claimNamed : rangeNamed)(snapshot, target.name);
+  const { title, view, details, fields, egressIP } = subject;
+  const all = problemsOf(snapshot, terminal.nowMs(), terminal);
+  const problems = aboutEgressIPs(all, new Set(egressIP ? [egressIP] : []));
+  const ready = view.ready && isWell(problems);
+  const { reason, message, conditions } = view;
+  const phase = ready ? 'Ready' : view.ready ? 'last reported as Ready' : `not Ready (${reason})`;
+  const summary = `${title} is ${phase}${message && `: ${message}`}.`;
+  const sentences = [...details, ...problems.map(({ cause }) => `Warning: ${cause}.`)];
+  if (output === 'json') {
+    const verdict = { ready, reason, summary, details: sentences, conditions };
+    writeJson(terminal, { kind, ...fields, ...verdict, problems: problems.map(problemRecord) }, 2);
+  } else {
+    const decided = snapshot.latest('assigner', kind, target.name);
+    const causes = decided && (await causesOf(log, decided, snapshot, MAX_CAUSES, terminal.signal));
+    const parts = [
+      [summary, ...sentences].map((line) => `${printable(line)}\n`).join(''),
+      conditions.length > 0 && conditionTable(conditions),
+      causes && `Because of:\n${causesTable(causes, terminal.nowMs())}`,
+    ];
+    terminal.out(parts.filter(Boolean).join('\n'));
+  }
+  return ready ? exit.fine : exit.notFine;
+}
+
+function claimNamed(snapshot: Snapshot, key: string): Subject {
+  const all = new Map(claimViews(snapshot).map((one) => [claimKey(one).replace(':', '/'), one]));
+  const view = named(snapshot, 'EgressIPClaim', key.replace(':', '/'), all);
+  const { namespace, name, range, status: { egressIP = '', addresses: own = [] } = {} } = view;
+  const exists = egressIPsIn(snapshot).some((one) => one.name === egressIP);
+  const statuses = exists ? addressStatuses(snapshot, egressIP) : undefined;
+  const addresses = own.map((address) => ({ address, node: statuses?.get(address)?.actual ?? '' }));
+  const places = addresses.map(({ address, node }) => `${address} on ${node || 'no node'}`);
+  const details = [
+    own.length === 0
+      ? `It has no address of range ${range}. See: sluice ranges ${range}`
+      : `From range ${range} it has ${places.join(', ')}.`,
+    ...(exists ? [`For the choice of nodes: sluice why ${egressIP}`] : []),
+  ];
+  const fields = { namespace, name, range, egressIP, addresses };
+  return { title: claimTitle(view), view, details, fields, egressIP };
+}
+
+function rangeNamed(snapshot: Snapshot, name: string): Subject {
+  const all = new Map(rangeViews(snapshot).map((one) => [one.name, one]));
+  const view = named(snapshot, 'EgressIPRange', name, all);
+  const { total = 0, used = 0, held = 0, free = 0, groups = [] } = view.status ?? {};
+  const details = [
+    `Addresses: ${used} used, ${held} held, ${free} free. See: sluice ranges ${name}`,
+    ...groups.map((group) => `Group ${group.name}: ${group.free} of ${group.total} free.`),
+  ];
+  const fields = { name, total, used, held, free, groups };
+  return { title: `range ${name}`, view, details: view.status ? details : [], fields };
+}
+
+/** Throws Failure 1 if there is no such object. */
+export function named<View>(
+  snapshot: Snapshot,
+  kind: string,
+  name: string,
+  all: ReadonlyMap<string, View>,
+): View {
+  const view = all.get(name);
+  if (view !== undefined) return view;
+  if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine);
+  throw new Failure(exit.notFine, `there is no ${kind} "${name}".${didYouMean(name, all.keys())}`);
+}
+
+export const claimsAreOff = (code: number): Failure =>
+  new Failure(code, CLAIMS_OFF, 'Set claims.enabled in the chart, or see: sluice check');
+
+/** Throws Failure 1 if the target is an address that a range holds, and no EgressIP lists. */
+export function refuseHeld(
+  snapshot: Snapshot,
+  listed: Listed,
+  target: string,
+  nowMs: number,
+): void {
+  const address = addressIn(target);
+  if (address === undefined || !hasClaims(snapshot)) return;
+  if (listed.has(target) || listed.values().some((own) => own.includes(address))) return;
+  for (const { name, status, holdForMs } of rangeViews(snapshot)) {
+    const hold = status?.holds.find((one) => one.address === address);
+    if (hold === undefined) continue;
+    const owner = hold.claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(hold.claim));
+    const until = holdForMs < 0 ? '' : ` until ${moment(hold.sinceMs + holdForMs, nowMs)}`;
+    const problem = `range ${name} holds ${address}${until}, because ${owner} released it`;
+    throw new Failure(exit.notFine, problem, 'To end the hold, list it in spec.endHolds');
+  }
+}

@@ -1,0 +1,276 @@
+/** The commands on ranges and claims, with the real services on a simulated cluster. */
+import assert from 'node:assert/strict';
+import { history } from '../../cli/history/history.ts';
+import { targetOf } from '../../cli/history/target.ts';
+import { plan } from '../../cli/plan/plan.ts';
+import { programOf } from '../../cli/program.ts';
+import { rehearse } from '../../cli/rehearse/rehearse.ts';
+import { warned } from '../../cli/shared/components.ts';
+import { checked } from '../../cli/shared/connection.ts';
+import { Failure } from '../../cli/shared/failure.ts';
+import { joinNames, withNamespace } from '../../cli/shared/object-name.ts';
+import type { Terminal } from '../../cli/shared/terminal.ts';
+import { ranges } from '../../cli/status/ranges/ranges.ts';
+import { parseFilter, passes } from '../../cli/tail/filter.ts';
+import { why } from '../../cli/why/why.ts';
+import type { JsonObject } from '../../core/json.ts';
+import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, NODES, RANGES } from '../../core/kinds.ts';
+import { askAll, logAt } from './all-commands.ts';
+import { planned } from './planned.ts';
+import { screenAt } from './stage.ts';
+import { Tenants } from './tenants.ts';
+
+const settings = { excluded: undefined };
+const installed = ['watcher', 'assigner', 'publisher'] as const;
+const apiVersion = 'sluice.dev/v1alpha1';
+
+const range = (name: string, addresses: string, more: object = {}) => ({
+  apiVersion,
+  kind: 'EgressIPRange',
+  metadata: { name },
+  spec: {
+    groups: [{ name: 'main', addresses: [addresses] }],
+    namespaceSelector: { matchLabels: { egress: 'allowed' } },
+    egressNodeSelector: {},
+    ...more,
+  },
+});
+
+const claim = (namespace: string, more: object = {}) => ({
+  apiVersion,
+  kind: 'EgressIPClaim',
+  metadata: { name: 'web', namespace },
+  spec: { range: 'dmz', ...more },
+});
+
+const DMZ = '203.0.113.100-203.0.113.150';
+
+describe('commands on ranges and claims', () => {
+  let site: Tenants;
+  let running: readonly string[];
+  const log = () => logAt({ events: site.events, nowMs: site.nowMs, running, installed });
+
+  async function run(command: (to: Terminal) => Promise<number>) {
+    const screen = screenAt(site.nowMs);
+    try {
+      const code = await command(await warned(log(), { ...screen, err: () => {} }));
+      return { code, text: screen.text() };
+    } catch (error) {
+      if (error instanceof Failure) return { code: error.exitCode, text: error.message };
+      throw error;
+    }
+  }
+
+  const list = (output: string, more: object = {}) =>
+    run(async (to) => {
+      const ask = { names: [], state: '', all: false, output, settings, ...more };
+      return checked(await ranges(log(), ask, to), to);
+    });
+  const explain = (target: string, output: 'text' | 'json' = 'text') =>
+    run((to) => why(log(), { target, address: undefined, output, all: false, settings }, to));
+  const planDeleting = (...words: string[]) =>
+    run((to) => {
+      const ask = { lose: [], label: [], unlabel: [], files: [], delete: words, settings };
+      return plan(log(), { ...ask, output: 'table' }, to);
+    });
+  const planApplying = (...objects: object[]) => planned(site.events, site.nowMs, objects);
+
+  async function put(object: { kind: string; metadata: { name: string; namespace?: string } }) {
+    const { name, namespace } = object.metadata;
+    const [collection, key] = namespace ? [CLAIMS, `${namespace}/${name}`] : [RANGES, name];
+    site.cluster.set(collection, key, object as JsonObject);
+    await site.pass(5_000);
+  }
+
+  async function release(namespace: string): Promise<void> {
+    const path = `${claimsIn(namespace)}/web`;
+    site.cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
+    await site.pass(5_000);
+  }
+
+  // The EgressIP `shop` has the first address, blog the second, and the third is held.
+  beforeEach(async () => {
+    running = installed;
+    site = await Tenants.open(true);
+    for (const name of ['blog', 'old', 'new'])
+      await site.namespace(name, { egress: 'allowed', 'kubernetes.io/metadata.name': name });
+    for (const object of [range('dmz', DMZ), claim('blog'), claim('old')]) await put(object);
+    await release('old');
+  });
+
+  afterEach(() => site.stop());
+
+  it('lists used, held and free addresses with their owners', async () => {
+    const { code, text } = await list('csv');
+    assert.equal(code, 0);
+    assert.deepEqual(text.replace(/2026-12-07T10:\d\d:\d\dZ/, 'TIME').split('\n'), [
+      'range,group,address,state,owner,until',
+      'dmz,main,203.0.113.100,used,egressip/shop,',
+      'dmz,main,203.0.113.101,used,claim/blog/web,',
+      'dmz,main,203.0.113.102,held,claim/old/web,TIME',
+      'dmz,main,203.0.113.103-203.0.113.150,free,,',
+      '',
+    ]);
+    assert.match((await list('table')).text, /^dmz +51 +2 +1 +48 +yes$/m);
+    const [json] = JSON.parse((await list('json', { state: 'held' })).text);
+    assert.deepEqual([json.ready, json.free, json.addresses.length], [true, 48, 1]);
+    assert.match((await list('table', { names: ['dnz'] })).text, /Did you mean "?dmz/);
+  });
+
+  it('shows a /64 as one row, and keeps names text in CSV', async () => {
+    const groups = [{ name: '=1+1,"x"', addresses: ['2001:db8::/64'] }];
+    await put(range('1e5', '', { groups }));
+    const { code, text } = await list('csv', { names: ['1e5'] });
+    assert.equal(code, 1, 'no node has that network');
+    const row = `'1e5,"'=1+1,""x""",2001:db8::-2001:db8::ffff:ffff:ffff:ffff,free,,`;
+    assert.deepEqual(text.split('\n').slice(1), [row, '']);
+    assert.equal((await explain('range/1e5')).code, 1);
+    assert.equal((await explain('eipr/dmz')).code, 0);
+  });
+
+  it('gives no all-clear while a component is down', async () => {
+    running = ['assigner', 'publisher'];
+    assert.match((await list('table')).text, /no \(Unconfirmed\)/);
+    for (const answer of [list('csv'), explain('claim/blog/web'), explain('range/dmz')])
+      assert.equal((await answer).code, 1);
+    running = ['watcher', 'publisher'];
+    assert.notEqual((await list('csv')).code, 0);
+  });
+
+  it('names the claim or the hold of an address, an EgressIP and a namespace', async () => {
+    const { code, text } = await explain('claim/blog/web');
+    assert.equal(code, 0);
+    assert.match(
+      text,
+      /^claim blog\/web is Ready.*\nFrom range dmz it has 203.0.113.101 on worker/,
+    );
+    for (const target of ['203.0.113.101', 'claim.blog.web', 'namespace/blog'])
+      assert.match((await explain(target)).text, /belongs to claim blog\/web, of range dmz/);
+    const held = await explain('203.0.113.102');
+    assert.equal(held.code, 1);
+    assert.match(held.text, /range dmz holds 203.0.113.102 until .*claim old\/web released it/);
+  });
+
+  it("only warns of a tenant's mistake, except where it is asked about", async () => {
+    await put(claim('new', { range: 'none' }));
+    const all = await askAll(log(), site.events, site.nowMs, 'claim/new/web', 'worker-1');
+    assert.deepEqual([all.status.code, all.why.code], [0, 1]);
+    assert.match(all.status.text, /CLAIMS +claim new\/web is not Ready \(RangeNotFound\)/);
+    const [{ object }] = JSON.parse(all.json.text).problems;
+    assert.equal(JSON.parse((await explain(object, 'json')).text).reason, 'RangeNotFound');
+    assert.match((await explain('namespace/new')).text, /see sluice why claim\/new\/web/);
+  });
+
+  it('takes the names as kubectl has them', async () => {
+    const { commands } = programOf(screenAt(0));
+    for (const words of ['eipc web', 'claims/web', 'egressipclaim.sluice.dev/web']) {
+      const [, target = ''] = joinNames(['why', ...words.split(' ')], commands);
+      const named = withNamespace(target, { namespace: 'blog' });
+      assert.deepEqual(named, ['egressipclaim/blog:web', { namespace: undefined }]);
+    }
+    assert.throws(() => withNamespace('claim/web', {}), /-n NAMESPACE/);
+    const found = (word: string) => site.events.filter((one) => passes(parseFilter([word]), one));
+    assert.ok(found('claim/old/web').length > 2);
+    assert.equal(
+      found('claim/web').length,
+      found('eipc/old/*').length + found('claim/blog:web').length,
+    );
+    const ask = { sinceMs: undefined, atMs: undefined, output: 'text', settings } as const;
+    const past = (name: string, more: object = {}) =>
+      run((to) => history(log(), { ...ask, target: targetOf(name), ...more }, to));
+    assert.match((await past('claim/old/web')).text, /gets 203.0.113.102.*releases/s);
+    assert.match((await past('claim/old/web', { atMs: site.nowMs - 6_000 })).text, /web is Ready/);
+  });
+
+  it('predicts the address that a claim then gets', async () => {
+    for (const [namespace, address] of [
+      ['new', '203.0.113.103'],
+      ['old', '203.0.113.102'],
+    ] as const) {
+      const { code, claims = [] } = await planApplying(claim(namespace));
+      assert.deepEqual([code, claims[0]?.addresses], [0, [address]]);
+      await put(claim(namespace));
+      const { addresses, conditions } = JSON.parse(
+        (await explain(`claim/${namespace}/web`, 'json')).text,
+      );
+      assert.deepEqual([addresses[0].address, conditions], [address, claims[0]?.conditions]);
+    }
+  });
+
+  it('calls a plan unsafe only if an edit cuts traffic', async () => {
+    const namespace = {
+      apiVersion: 'v1',
+      kind: 'Namespace',
+      metadata: { name: 'blog', labels: { egress: 'no' } },
+    };
+    const nowhere = { egressNodeSelector: { matchLabels: { pool: 'none' } } };
+    for (const [object, code, reasons] of [
+      [claim('blog'), 0, []],
+      [claim('bank'), 0, ['warning ClaimNotReady']],
+      [namespace, 0, ['warning ClaimNotInRange']],
+      [range('dmz', '203.0.113.110/31'), 0, ['warning ClaimNotInRange']],
+      [range('other', '203.0.113.9-203.0.113.5'), 0, ['warning RangeNotReady']],
+      [claim('blog', { podSelector: { matchLabels: { a: 'b' } } }), 2, ['problem PodsDeselected']],
+      [
+        range('dmz', DMZ, nowhere),
+        2,
+        ['problem NoNode', 'warning ClaimNotReady', 'warning RangeNotReady'],
+      ],
+    ] as const) {
+      const found = await planApplying(object);
+      assert.deepEqual([found.code, found.reasons], [code, reasons], JSON.stringify(object));
+    }
+    await assert.rejects(planApplying(claim('blog', { range: 'other' })), /cannot be changed/);
+    await assert.rejects(planApplying(claim('blgo')), /there is no namespace "blgo"/);
+    await assert.rejects(planApplying(claim('')), /needs a valid metadata.namespace/);
+  });
+
+  it('plans deletions', async () => {
+    const { code, text } = await planDeleting('claim/blog/web');
+    assert.equal(code, 0);
+    assert.match(text, /1 is released.*blog:web +– +Deleted.*1 used, 2 held, 48 free/s);
+    assert.match(
+      (await planDeleting('range/dmz')).text,
+      /^Nothing moves, 0 .*keeps its addresses/s,
+    );
+    assert.doesNotMatch((await planDeleting('egressip/claim.blog.web')).text, /released/);
+  });
+
+  it('rehearses from a dump without taking an address from its claim', async () => {
+    const kinds = {
+      Node: NODES,
+      Namespace: NAMESPACES,
+      EgressIP: EGRESSIPS,
+      EgressIPRange: RANGES,
+      EgressIPClaim: CLAIMS,
+    };
+    const items = Object.entries(kinds).flatMap(([kind, collection]) =>
+      site.cluster.list(collection).map((one) => ({ ...one, kind })),
+    );
+    const claims = {
+      'blog/web': { addresses: ['203.0.113.101'] },
+      'old/web': { addresses: ['203.0.113.102'] },
+    };
+    const documents = [
+      { settings: { start: new Date(site.nowMs).toISOString() } },
+      { kind: 'List', items },
+      {
+        step: 'it returns',
+        apply: claim('old'),
+        advance: '2s',
+        expect: { egressipclaims: claims },
+      },
+      { step: 'a wrong expectation fails', expect: { egressipranges: { dmz: { held: 1 } } } },
+    ];
+    const text = documents.map((one) => JSON.stringify(one)).join('\n---\n');
+    assert.deepEqual(await rehearse(text, { print: () => {} }), { passed: 2, failed: 1 });
+  });
+
+  it('says so where claims are off', async () => {
+    await site.stop();
+    site = await Tenants.open();
+    for (const { code, text } of [await list('csv'), await explain('range/dmz')])
+      assert.deepEqual([code, /claims are off/.test(text)], [1, true]);
+    await assert.rejects(planApplying(range('dmz', DMZ)), { exitCode: 69 });
+  });
+});
