@@ -7,6 +7,7 @@ import { clusterParts } from '../e2e/bench.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
 import { benchBeside } from './beside.ts';
+import { benchClaims } from './claims.ts';
 import { benchCloud } from './clouds.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchEgress } from './egress.ts';
@@ -41,6 +42,7 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'move-2000': () => benchLargeMove(2_000),
   'namespaces-why': benchWhyPod,
   'namespaces-move': benchMoveWithNamespaces,
+  claims: benchClaims,
   'reaction-standby': benchStandby,
   'reaction-nats': benchNats,
   'reaction-drift': benchDrift,

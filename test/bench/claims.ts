@@ -1,0 +1,130 @@
+/** How fast claims become Ready, compared with what the API server can write. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { property } from '../../core/json.ts';
+import { CLAIMS, NAMESPACES } from '../../core/kinds.ts';
+import { conditionsOf } from '../../core/kube-object.ts';
+import { claimObject, claimsIn, rangeObject, ranges } from '../../dev/cluster/claim-objects.ts';
+import { assignable, egressIPs } from '../../dev/cluster/objects.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
+import { type KubeObject, untilChanged, Watched } from '../../dev/cluster/watched.ts';
+import { namespaceObject } from '../cluster/tenants.ts';
+import { tenantAt } from './cluster.ts';
+import { costOf, each, median, range, timed } from './measure.ts';
+import type { Row } from './row.ts';
+
+const [FEW, MANY] = [1_000, 10_000];
+const SINGLES = 9;
+const NODES = 20;
+
+/** Each claim has the name of its namespace. */
+interface Scene {
+  readonly system: System;
+  readonly claims: Watched<KubeObject>;
+}
+
+export async function benchClaims(): Promise<readonly Row[]> {
+  const few = await withScene(FEW + SINGLES, async (scene) => {
+    const singles: number[] = [];
+    for (const index of range(SINGLES)) {
+      singles.push(await timeClaims(scene, [tenantAt(FEW + index)]));
+      await scene.system.untilIdle(300);
+    }
+    const ms = await timeClaims(scene, range(FEW).map(tenantAt));
+    return { singles, ms, apiServerMs: await timeSameWrites(scene) };
+  });
+  const manyMs = await withScene(MANY, (scene) => timeClaims(scene, range(MANY).map(tenantAt)));
+  const one = 'one claim is Ready';
+  return [
+    { name: `${one}, median of ${SINGLES}`, value: median(few.singles), unit: 'ms' },
+    { name: `${one}, worst`, value: Math.max(...few.singles), unit: 'ms', limit: 1_000 },
+    { name: `${FEW} claims are Ready`, value: few.ms, unit: 'ms' },
+    { name: `${FEW} claims, API server = 1`, value: few.ms / few.apiServerMs, unit: '', limit: 2 },
+    { name: `${MANY} claims are Ready`, value: manyMs, unit: 'ms' },
+    { name: `${MANY} claims, ${FEW} claims = 1`, value: manyMs / few.ms, unit: '', limit: 12 },
+  ];
+}
+
+async function withScene<T>(namespaces: number, work: (scene: Scene) => Promise<T>): Promise<T> {
+  const env = { SLUICE_CLAIMS: 'on' };
+  const system = await openSystem({ natsServers: 3, asAdministrator: true, env });
+  const claims = new Watched(system.plane, CLAIMS);
+  try {
+    await claims.start();
+    for (const index of range(NODES))
+      await system.node(`worker-${index}`, { labels: { [assignable]: '' } });
+    await system.post(ranges, rangeObject('dmz', ['10.0.64.0/18']));
+    await each(range(namespaces), (index) =>
+      system.post(NAMESPACES, namespaceObject(tenantAt(index), {})),
+    );
+    await system.untilIdle(3_000);
+    return await work({ system, claims });
+  } finally {
+    claims.stop();
+    await system.stop();
+  }
+}
+
+const createClaim = (system: System, namespace: string, name = namespace): Promise<void> =>
+  system.post(claimsIn(namespace), claimObject(namespace, name, { range: 'dmz' }));
+
+/** From the first request until a watch shows the last one as Ready. */
+async function timeClaims({ system, claims }: Scene, names: readonly string[]): Promise<number> {
+  const waiting = new Set(names);
+  let read = claims.history.length;
+  const areReady = (): boolean => {
+    for (const { object } of claims.history.slice(read)) {
+      const ready = conditionsOf(property(object, 'status')).find(({ type }) => type === 'Ready');
+      if (ready?.status === 'True') waiting.delete(object.metadata.name);
+    }
+    read = claims.history.length;
+    return waiting.size === 0;
+  };
+  const writes = (): number =>
+    claims.history.length + system.egressIPs.history.length + system.events.history.length;
+  const before = writes();
+  const processes = [...system.services.all, ...system.plane.children].filter(
+    ({ pid }) => pid !== 0,
+  );
+  const cpuMs = processes.map(({ pid }) => costOf(pid).cpuMs);
+  const ms = await timed(async () => {
+    await each(names, (name) => createClaim(system, name));
+    const snapshot = (): string => `${waiting.size} are not`;
+    await untilChanged([claims], 'all claims are Ready', areReady, { withinMs: 300_000, snapshot });
+  });
+  const used = processes.map(
+    ({ name, pid }, at) => `${name} ${costOf(pid).cpuMs - (cpuMs[at] ?? 0)}`,
+  );
+  const took = `${Math.round(ms)} ms, ${writes() - before} writes`;
+  if (names.length > 1)
+    console.error(`${names.length} claims: ${took}; CPU ms: ${used.join(', ')}`);
+  return ms;
+}
+
+/** Without Sluice, the four writes that a claim needs: it, its EgressIP, and both statuses. */
+async function timeSameWrites({ system, claims }: Scene): Promise<number> {
+  await system.services.stop();
+  await sleep(1_000);
+  return timed(() =>
+    each(range(FEW).map(tenantAt), async (namespace) => {
+      const model = system.egressIPs.objects.get(`claim.${namespace}.${namespace}`);
+      assert.ok(model);
+      const { metadata, spec, status } = model;
+      const name = `claim.${namespace}.copy`;
+      const copy = {
+        apiVersion: 'k8s.ovn.org/v1',
+        kind: 'EgressIP',
+        metadata: { name, labels: metadata.labels },
+        spec,
+      };
+      await createClaim(system, namespace, 'copy');
+      assert.equal((await system.api.call('POST', egressIPs, copy)).status, 201);
+      await system.api.patch(`${egressIPs}/${name}`, {
+        metadata: { annotations: metadata.annotations },
+        status,
+      });
+      const ready = property(claims.objects.get(namespace), 'status');
+      await system.api.patch(`${claimsIn(namespace)}/copy/status`, { status: ready });
+    }),
+  );
+}
