@@ -78,7 +78,7 @@ chaos: proto ## kills, freezes, restores and corrupts real servers: ROUNDS=200 S
 	@$(NODE) test/chaos/main.ts
 
 attack: proto ## hostile objects and stolen logins, with the chart's permissions
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/attack/attack.test.ts
+	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/attack/attack.test.ts test/attack/claim-writes.test.ts test/attack/tenant.test.ts
 
 shapes: proto ## the calls to Azure and Google Cloud, compared with the clouds' own descriptions; needs pip
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/shapes/clouds.shapes.ts

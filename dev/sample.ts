@@ -5,6 +5,7 @@ import { parseYamlDocuments } from '../adapters/yaml.ts';
 import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR, type Labels } from '../core/annotations.ts';
 import { HealthAgent } from './emulators/health-agent.ts';
 import type { Machine } from './emulators/https.ts';
+import { rangeObject } from './cluster/claim-objects.ts';
 import { nodeObject, nodes } from './cluster/objects.ts';
 import type { Api, ApiObject } from './controlplane/api.ts';
 import { repository } from './controlplane/go-module.ts';
@@ -91,6 +92,13 @@ export async function createTenants(api: Api, way: Way): Promise<void> {
     const isOld = hasBuiltIn(way) && object.kind === 'EgressIP';
     await api.apply(isOld ? forPlatformCrd(object, way) : object);
   }
+}
+
+/** Creates the range `sample`, from which every namespace may claim. */
+export async function createRange(api: Api, way: Way): Promise<void> {
+  const egressNodeSelector = { matchExpressions: [{ key: 'egress-pool', operator: 'Exists' }] };
+  const more = hasBuiltIn(way) ? {} : { egressNodeSelector };
+  await api.apply(rangeObject('sample', ['203.0.113.50-203.0.113.69'], more));
 }
 
 /** The platform's CRD has no egressNodeSelector. With pools, an annotation carries it. */

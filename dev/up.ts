@@ -16,7 +16,7 @@ import {
   sluiceAlias,
   startServices,
 } from './controlplane/services.ts';
-import { createTenants, nameCluster, startSample } from './sample.ts';
+import { createRange, createTenants, nameCluster, startSample } from './sample.ts';
 import { emulatorOf, hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
 import { startStandIns } from './up-stand-ins.ts';
 
@@ -76,6 +76,7 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
     const probePort = settings.probes === 'off' ? undefined : settings.probePort;
     const sample = { probePort, machines: aws?.machines ?? [], way: settings.way };
     started.push(await startSample(plane.api, sample));
+    await createRange(plane.api, settings.way);
     if (settings.way !== 'pools') await createTenants(plane.api, settings.way);
   }
   say('starting the components');
@@ -100,7 +101,7 @@ function announce(
 ): Promise<never> {
   for (const [name, value] of Object.entries(env)) console.log(`export ${name}='${value}'`);
   console.log(sluiceAlias);
-  if (settings.sample) say('four workers and two tenants are there: examples/README.md');
+  if (settings.sample) say('four workers, two tenants and a range are there: examples/README.md');
   say(`all components are ready; logs are in ${plane.folder}/log; Ctrl-C stops everything`);
   return interrupted;
 }
@@ -154,6 +155,7 @@ const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptio
   env: {
     SLUICE_MODE: settings.mode,
     SLUICE_TAKE_OVER: settings.way,
+    SLUICE_CLAIMS: 'on',
     SLUICE_PLATFORM_TYPE: settings.platformType,
     ...hostProbesOf(process.env),
   },

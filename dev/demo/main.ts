@@ -58,7 +58,7 @@ async function play(plane: ControlPlane, env: NodeJS.ProcessEnv): Promise<void> 
   started.push({ stop: () => aws.close() });
   const cluster = await makeCluster(plane, probePort);
   started.push(cluster);
-  const settings = { plane, probes: 'grpc', probePort } as const;
+  const settings = { plane, probes: 'grpc', probePort, env: { SLUICE_CLAIMS: 'on' } } as const;
   const services = await startServices({ ...settings, awsEnv: aws.env, supervisor: detail });
   started.push(services);
   await services.ready(60_000, detail);

@@ -1,5 +1,6 @@
 /** Part 2 of the demo: nodes of two tenants lose labels and fail (OKEP-6800, story 2). */
 import { HealthAgent } from '../emulators/health-agent.ts';
+import { claimObject, openTenant, rangeObject, untilClaim } from '../cluster/claim-objects.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import type { Services } from '../controlplane/services.ts';
@@ -85,7 +86,21 @@ export async function runNodeSteps(
     await cluster.egressIP('staging', [staging], { tier: 'production' });
     await cluster.untilAssigned('staging', / on production-/);
   });
+  await claimAddress(cluster, step);
   await restartAssigner(cluster, services, step);
+}
+
+async function claimAddress({ api, plane }: Cluster, step: Step): Promise<void> {
+  const egressNodeSelector = { matchLabels: { tier: 'staging' } };
+  await api.apply(rangeObject('dmz', ['10.0.3.10-10.0.3.19'], { egressNodeSelector }));
+  const tenant = await openTenant(plane, 'reports');
+  // The EgressIPs above select other pods by this label, in all namespaces.
+  const podSelector = { matchLabels: { egress: 'web' } };
+  const claim = claimObject('reports', 'web', { range: 'dmz', podSelector });
+  await step('a team with rights in one namespace claims an address of the range dmz', async () => {
+    await tenant.apply(claim);
+    await untilClaim(tenant, claim);
+  }).finally(() => tenant.close());
 }
 
 async function restartAssigner(cluster: Cluster, services: Services, step: Step): Promise<void> {

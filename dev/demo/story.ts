@@ -13,7 +13,7 @@ const MOST_ALIKE = 2;
 
 const peerVerbs = { create: 'created', tag: 'adopted', delete: 'deleted' } as const;
 
-/** The changes in their order, then the last decision on each resource of BGP routing. */
+/** The changes in their order, then the last decision on each claim and resource of BGP routing. */
 export function storyOf(lines: readonly LogLine[]): readonly string[] {
   const changes = Map.groupBy(lines, ({ event }) => sortOf(event));
   changes.delete(undefined);
@@ -46,4 +46,4 @@ function sortOf(event: Event): string | undefined {
 }
 
 const isResult = ({ event: { kind } }: LogLine): boolean =>
-  kind === 'BgpConfigDecided' || kind === 'BgpRoutingDecided' || kind === 'ResourceForgotten';
+  ['BgpConfigDecided', 'BgpRoutingDecided', 'ResourceForgotten', 'ClaimDecided'].includes(kind);

@@ -5,6 +5,7 @@ import { networkOperator } from '../../dev/cluster/bgp-objects.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
 import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
 import { applyCloudCrds } from '../../dev/controlplane/crd.ts';
+import type { Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 
 /** How many hostile objects exist at the same time. */
@@ -25,8 +26,8 @@ export class Site {
   }
 
   /** Starts Sluice, and places the address of the victim. */
-  async begin(): Promise<void> {
-    const { status, err } = await this.installed.upgrade();
+  async begin(values: Values = {}): Promise<void> {
+    const { status, err } = await this.installed.upgrade(values);
     assert.equal(status, 0, err);
     const { cluster } = this;
     await cluster.watch();

@@ -77,15 +77,15 @@ export async function offerNetwork(api: Api): Promise<void> {
   await api.patch(offeredNetwork, { metadata: { labels: { [NETWORK_REF]: metadata.uid } } });
 }
 
-interface Write {
+export interface Write {
   readonly method: 'POST' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly body?: object;
 }
 
-const patch = (path: string, body: object): Write => ({ method: 'PATCH', path, body });
-const post = (path: string, body: object): Write => ({ method: 'POST', path, body });
-const remove = (path: string): Write => ({ method: 'DELETE', path });
+export const patch = (path: string, body: object): Write => ({ method: 'PATCH', path, body });
+export const post = (path: string, body: object): Write => ({ method: 'POST', path, body });
+export const remove = (path: string): Write => ({ method: 'DELETE', path });
 const item = (egressIP: string): object => ({ status: { items: [{ egressIP, node: 'safe-1' }] } });
 const raw = { raw: { rawConfig: 'router bgp 666' } };
 const metadataServices = [

@@ -3,9 +3,12 @@ import assert from 'node:assert/strict';
 import { HOST_CIDRS } from '../../core/annotations.ts';
 import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { claimObject, rangeObject, untilClaim } from '../../dev/cluster/claim-objects.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { pathOf } from '../../dev/controlplane/api.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { fixture } from '../fixture.ts';
 import { serveKinds } from '../servers/clouds/platform.ts';
 import { openSite, type Site } from './site.ts';
@@ -107,6 +110,31 @@ describe('an upgrade that changes rights', function () {
     await routeAndWithdraw();
     await site.assertHealthyAndQuiet();
     assert.match(await answerTo('status'), /all 4 components running/);
+  });
+
+  it('keeps the address of a claim with claims.enabled=false, and releases it later', async () => {
+    const on = { 'claims.enabled': true };
+    const range = rangeObject('dmz', ['10.0.8.0/28']);
+    const claim = claimObject('app', 'web', { range: 'dmz' });
+    const made = `${egressIPs}/claim.app.web`;
+    await site.upgrade(on);
+    for (const object of [range, claim]) await site.api.apply(object);
+    await untilClaim(site.api, claim);
+    await site.assertHealthyAndQuiet();
+    const before = await site.api.get(made);
+
+    await site.upgrade();
+    await site.api.delete(pathOf(claim));
+    assert.equal((await site.api.call('GET', pathOf(claim))).status, 404);
+    await site.assertHealthyAndQuiet();
+    assert.deepEqual(await site.api.get(made), before);
+
+    await site.upgrade(on);
+    await eventually('the address is released', { withinMs: 30_000 }, async () => {
+      return (await site.api.call('GET', made)).status === 404;
+    });
+    assert.equal((await site.api.get(pathOf(range))).status.held, 1);
+    await site.assertHealthyAndQuiet();
   });
 
   it('leaves BGP routing alone with bgp.enabled=false, and takes it up again', async () => {

@@ -107,7 +107,11 @@ export class LabSystem {
 }
 
 /** Starts the lab and all components, with default settings, in about 15 s. */
-export async function openLabSystem(ground: Entrance, natsServers: 1 | 3 = 1): Promise<LabSystem> {
+export async function openLabSystem(
+  ground: Entrance,
+  natsServers: 1 | 3 = 1,
+  env: NodeJS.ProcessEnv = {},
+): Promise<LabSystem> {
   let lab: Lab | undefined;
   const labOf = (): Lab => {
     if (lab === undefined) throw new Error('the lab has not started');
@@ -115,6 +119,7 @@ export async function openLabSystem(ground: Entrance, natsServers: 1 | 3 = 1): P
   };
   const system = await openSystem({
     natsServers,
+    env,
     probes: 'grpc',
     enter: (...service) => labOf().enter(...service),
     before: async (cluster) => {

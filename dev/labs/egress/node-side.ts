@@ -3,13 +3,14 @@
  * and a translation of the source address, in OVN or in the kernel of the node.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { EgressIP } from '../../cluster/objects.ts';
+import type { EgressIP, Labels } from '../../cluster/objects.ts';
 import type { Box } from '../box.ts';
 import { addressesOf, type Dual, nodeNames, secondLan } from './addresses.ts';
 import { shell } from './machines.ts';
 import { addRoute, type Hop, joined, removeRoute, type Route } from './northbound.ts';
 
 interface Selecting {
+  readonly namespaceSelector?: { readonly matchLabels?: Labels };
   readonly podSelector?: { readonly matchLabels?: { readonly app?: string } };
 }
 
@@ -20,7 +21,7 @@ export interface NodeSide {
   stop(): Promise<void>;
 }
 
-/** `pods` by their label `app`. */
+/** `pods` by their label `app`. Without a pod selector, a namespace has the pod of its name. */
 export function startNodeSide(
   cluster: Cluster,
   boxes: ReadonlyMap<string, Box>,
@@ -61,8 +62,9 @@ const valuesOf = (entries: readonly (readonly [string, Route])[]): Route[] =>
   entries.map(([, route]) => route);
 
 function routesOf({ spec, status }: EgressIP, pods: ReadonlyMap<string, Dual>): Route[] {
-  const { podSelector } = spec as Selecting;
-  const pod = pods.get(podSelector?.matchLabels?.app ?? '');
+  const { namespaceSelector, podSelector } = spec as Selecting;
+  const namespace = namespaceSelector?.matchLabels?.['kubernetes.io/metadata.name'];
+  const pod = pods.get(podSelector?.matchLabels?.app ?? namespace ?? '');
   if (pod === undefined) return [];
   return (status?.items ?? []).map(({ egressIP, node }) => {
     return { pod: egressIP.includes(':') ? pod.ipv6 : pod.ipv4, egressIP, node };

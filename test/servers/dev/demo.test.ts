@@ -14,6 +14,7 @@ function assertIsShort(out: string): void {
 function assertTellsResults(out: string): void {
   const steps = out.split('▸');
   const expected: Readonly<Record<string, RegExp>> = {
+    'claims an address': /egressipclaim\/\S+ .*10\.0\.3\.1\d/,
     'frr-k8s becomes ready': /cudn-bgp-zone-a created[^]*cudnbgpconfig\/cluster Ready/,
     'a team creates': /cluster-udn-prod created[^]*cudnbgprouting\/prod Ready/,
     'names Route Server': /and 5 more peers created[^]*cudnbgpconfig\/cluster Ready/,

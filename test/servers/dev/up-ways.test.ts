@@ -1,5 +1,6 @@
 /** `make up` in each way, with the roles and admission policies that the chart has for it. */
 import assert from 'node:assert/strict';
+import { claimObject } from '../../../dev/cluster/claim-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import type { Way } from '../../../dev/up-settings.ts';
 import { UpSession } from './up-session.ts';
@@ -57,6 +58,13 @@ describe('make up SAMPLE=1', function () {
       if (assigns) assert.deepEqual([shop, next, bank], ['worker-1', 'worker-2', 'worker-3']);
       // With pools, the mark shows that the built-in controller runs.
       await up.sh(`kubectl wait egressip/shop --for=jsonpath='{${mark}}' --timeout=2m`);
+      const claim = JSON.stringify(claimObject('default', 'web', { range: 'sample' }));
+      await up.sh(`echo '${claim}' | kubectl create -f -`);
+      await up.sh('kubectl wait egressipclaim/web --for=condition=Ready --timeout=1m');
+      assert.match(
+        await up.sh('kubectl get eipc'),
+        /sample +\["203\.0\.113\.\d+"\] +True +Assigned/,
+      );
       assert.equal(await up.end(), 0, up.errors);
     });
 
