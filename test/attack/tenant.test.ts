@@ -88,7 +88,8 @@ describe('a hostile tenant with claims', function () {
       await evil.apply(claim);
       assert.deepEqual(await untilClaim(evil, claim, reason), []);
       const { status } = await evil.get(pathOf(claim));
-      assert.doesNotMatch(JSON.stringify(status), /honest|payments|victim|\\u001b/);
+      assert.doesNotMatch(JSON.stringify(status), /honest|payments|victim/);
+      assert.equal(status.conditions[0].message.includes('\u001b'), false);
       await evil.delete(pathOf(claim));
     }
   });

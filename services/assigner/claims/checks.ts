@@ -2,7 +2,7 @@
 import { type Claim, egressIPNameOf } from '../../../core/events/claims.ts';
 import { everything } from '../../../core/events/label-selector.ts';
 import { compile } from '../../../core/selector.ts';
-import { count } from '../../../core/sentences.ts';
+import { count, printable } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
 import type { RangeLayout } from './layout.ts';
 import { canSharePods, Rivals } from './rivals.ts';
@@ -70,7 +70,7 @@ export function podRefusal(state: State, entry: Entry, claim: Claim): Refusal | 
   const { claims } = state;
   const { problem } = compile(claim.podSelector ?? everything);
   if (problem !== undefined)
-    return { reason: 'InvalidSelector', message: `correct the podSelector: ${problem}` };
+    return { reason: 'InvalidSelector', message: `correct the podSelector: ${printable(problem)}` };
   if (claims.rivals === undefined) {
     claims.rivals = new Rivals();
     for (const { name, observed } of state.egressIPs.values()) claims.rivals.set(name, observed);

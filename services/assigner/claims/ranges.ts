@@ -4,6 +4,7 @@ import { MOST_COUNTED, MOST_HOLDS, type RangeStatus } from '../../../core/events
 import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
 import { compile } from '../../../core/selector.ts';
+import { printable } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
 import { sizeOf, textOfBlock, without } from './blocks.ts';
 import { endMs, type Holds, holdsOf } from './holds.ts';
@@ -138,7 +139,7 @@ function conditionOf(
   const { reachable } = hostsOf(state, spec.nodeSelector);
   const [outside] = groups.flatMap(({ blocks }) => without(blocks, reachable));
   const [reason, message] = Object.entries({
-    Invalid: invalid,
+    Invalid: printable(invalid),
     Overlaps: overlap,
     Unreachable:
       outside &&
