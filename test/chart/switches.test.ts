@@ -133,7 +133,11 @@ describe('an upgrade that changes rights', function () {
     await eventually('the address is released', { withinMs: 30_000 }, async () => {
       return (await site.api.call('GET', made)).status === 404;
     });
-    assert.equal((await site.api.get(pathOf(range))).status.held, 1);
+    const { holds } = (await site.api.get(pathOf(range))).status;
+    assert.deepEqual(
+      holds.map(({ address }: { address: string }) => address),
+      before.spec.egressIPs,
+    );
     await site.assertHealthyAndQuiet();
   });
 

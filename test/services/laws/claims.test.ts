@@ -26,7 +26,7 @@ interface Seen {
     uid: string;
     labels?: Record<string, string>;
   };
-  readonly spec: { egressIPs: string[] };
+  readonly spec: { egressIPs: string[]; addresses: string[] };
   readonly status?: {
     addresses?: string[];
     used?: number;
@@ -108,9 +108,10 @@ class World {
         const { 'sluice.dev/claim': name, 'sluice.dev/claim-namespace': namespace = '' } =
           metadata.labels ?? {};
         const isSame = owner.endsWith(this.cluster.get(NAMESPACES, namespace)?.metadata.uid ?? '?');
+        const claim = this.cluster.get(CLAIMS, `${namespace}/${name}`) as unknown as Seen;
+        // A new claim of the same name may ask for another address.
         const isWanted =
-          name === undefined ||
-          (isSame && this.cluster.get(CLAIMS, `${namespace}/${name}`) !== undefined);
+          name === undefined || (isSame && claim?.spec.addresses.every((one) => one === address));
         // An EgressIP may come to be after its claim has gone.
         if (isWanted) this.#owners.set(address, { owner, wantedMs: nowMs });
         else if (last?.owner !== owner) this.#owners.set(address, { owner, wantedMs: 0 });
