@@ -16,6 +16,7 @@ import type { Row } from './row.ts';
 const [FEW, MANY] = [1_000, 10_000];
 const SINGLES = 9;
 const NODES = 20;
+const ROUNDS = Number(process.env['ROUNDS'] || 5);
 
 /** Each claim has the name of its namespace. */
 interface Scene {
@@ -23,26 +24,40 @@ interface Scene {
   readonly claims: Watched<KubeObject>;
 }
 
+interface Round {
+  readonly singles: readonly number[];
+  readonly ms: number;
+  readonly apiServerMs: number;
+}
+
 export async function benchClaims(): Promise<readonly Row[]> {
-  const few = await withScene(FEW + SINGLES, async (scene) => {
-    const singles: number[] = [];
-    for (const index of range(SINGLES)) {
-      singles.push(await timeClaims(scene, [tenantAt(FEW + index)]));
-      await scene.system.untilIdle(300);
-    }
-    const ms = await timeClaims(scene, range(FEW).map(tenantAt));
-    return { singles, ms, apiServerMs: await timeSameWrites(scene) };
-  });
+  const rounds: Round[] = [];
+  while (rounds.length < ROUNDS) rounds.push(await withScene(FEW + SINGLES, playRound));
+  const singles = rounds.flatMap((round) => round.singles);
+  const fewMs = median(rounds.map(({ ms }) => ms));
+  const ratio = median(rounds.map(({ ms, apiServerMs }) => ms / apiServerMs));
   const manyMs = await withScene(MANY, (scene) => timeClaims(scene, range(MANY).map(tenantAt)));
   const one = 'one claim is Ready';
   return [
-    { name: `${one}, median of ${SINGLES}`, value: median(few.singles), unit: 'ms' },
-    { name: `${one}, worst`, value: Math.max(...few.singles), unit: 'ms', limit: 1_000 },
-    { name: `${FEW} claims are Ready`, value: few.ms, unit: 'ms' },
-    { name: `${FEW} claims, API server = 1`, value: few.ms / few.apiServerMs, unit: '', limit: 2 },
+    { name: `${one}, median of ${singles.length}`, value: median(singles), unit: 'ms' },
+    { name: `${one}, worst`, value: Math.max(...singles), unit: 'ms', limit: 1_000 },
+    { name: `${FEW} claims are Ready, median of ${ROUNDS}`, value: fewMs, unit: 'ms' },
+    { name: `${FEW} claims, API server = 1`, value: ratio, unit: '', limit: 2 },
     { name: `${MANY} claims are Ready`, value: manyMs, unit: 'ms' },
-    { name: `${MANY} claims, ${FEW} claims = 1`, value: manyMs / few.ms, unit: '', limit: 12 },
+    { name: `${MANY} claims, ${FEW} claims = 1`, value: manyMs / fewMs, unit: '', limit: 12 },
   ];
+}
+
+async function playRound(scene: Scene): Promise<Round> {
+  const singles: number[] = [];
+  for (const index of range(SINGLES)) {
+    singles.push(await timeClaims(scene, [tenantAt(FEW + index)]));
+    await scene.system.untilIdle(300);
+  }
+  const ms = await timeClaims(scene, range(FEW).map(tenantAt));
+  const apiServerMs = await timeSameWrites(scene);
+  console.error(`the same writes without Sluice: ${Math.round(apiServerMs)} ms`);
+  return { singles, ms, apiServerMs };
 }
 
 async function withScene<T>(namespaces: number, work: (scene: Scene) => Promise<T>): Promise<T> {
