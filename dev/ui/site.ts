@@ -18,7 +18,7 @@ export interface Site {
 
 /** Three zones with three nodes each; the first one of each zone is a router. */
 export async function openSite(): Promise<Site> {
-  const system = await openBgpSystem({ nodes: false, probes: 'off' });
+  const system = await openBgpSystem({ nodes: false, probes: 'off', env: { SLUICE_CLAIMS: 'on' } });
   const cluster = new Cluster(system.plane);
   const env = { NATS_URL: system.plane.natsUrl };
   const program = spawn(process.execPath, [sluiceProgram, 'ui', '--port', '0', '--no-browser'], {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Browser, Page } from 'playwright-core';
+import { claimObject, rangeObject, untilClaim } from '../../../dev/cluster/claim-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { finish, start } from '../../cli/process.ts';
 import { lacks } from '../../lacks.ts';
@@ -207,6 +208,28 @@ describeInBrowser('the page of sluice ui', function () {
     await site.cluster.egressIP('hostile', [hostile], { 'egress-pool': 'dmz' });
     await page.getByText(hostile).first().waitFor();
     assert.equal(await page.locator('img').count(), 0);
+  });
+
+  it('explains a claim that is refused, and then its address and its range', async function () {
+    this.timeout(60_000);
+    const { api } = site.cluster;
+    const podSelector = { matchLabels: { egress: 'claimed' } };
+    const claim = claimObject('default', 'web', { range: 'dmz', podSelector });
+    await api.apply(claim);
+    const troubles = page.getByLabel('Needs attention');
+    await troubles.getByRole('button', { name: /RangeNotFound/ }).click();
+    const details = page.locator('.details');
+    await details.locator('.answer.bad', { hasText: 'no EgressIPRange dmz' }).waitFor();
+    const egressNodeSelector = { matchLabels: { 'egress-pool': 'dmz' } };
+    await api.apply(rangeObject('dmz', ['10.0.40.10-10.0.40.19'], { egressNodeSelector }));
+    assert.deepEqual(await untilClaim(api, claim), ['10.0.40.10']);
+    await details.locator('.answer:not(.bad)', { hasText: '10.0.40.10' }).waitFor();
+    await page.locator('[data-key="egressip/claim.default.web/10.0.40.10"]').waitFor();
+    await visit('on=egressiprange/dmz');
+    await details
+      .getByText(/1 used/)
+      .first()
+      .waitFor();
   });
 
   const places = ['', `on=${key}`, 'on=node/worker-1', 'lose=node/worker-1'];
