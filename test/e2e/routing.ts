@@ -1,4 +1,5 @@
 /** A routed network on the cluster. Nothing speaks BGP: a sleeping pod stands for frr-k8s. */
+import { ADVERTISEMENTS, CUDNS, FRR_CONFIGURATIONS, NAMESPACES, NODES } from '../../core/kinds.ts';
 import {
   config,
   namespace,
@@ -9,6 +10,7 @@ import {
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { platformCrds } from '../../dev/controlplane/crd.ts';
 import { FRR_NAMESPACE } from '../../dev/emulators/frrk8s/objects.ts';
+import { reconcile } from '../../dev/emulators/ovnk/reconcile.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import { pauseImage } from './cluster/node-files.ts';
 
@@ -43,6 +45,24 @@ export async function createRouting(cluster: Cluster, subnet = '10.100.0.0/16'):
   await until('the network is advertised', async () => {
     return (await routedObjects(cluster)).length === kinds.length;
   });
+}
+
+/** One pass of the stand-in for OVN-Kubernetes, which accepts and advertises the network. */
+export async function advertise(cluster: Cluster): Promise<void> {
+  const all = async (collection: string) => (await cluster.get(collection)).items;
+  const seen = {
+    namespaces: await all(NAMESPACES),
+    nodes: await all(NODES),
+    networks: await all(CUDNS),
+    advertisements: await all(ADVERTISEMENTS),
+    configs: await all(FRR_CONFIGURATIONS),
+  };
+  const requests = reconcile(seen, Date.now());
+  for (let next = requests.next(); !next.done; next = requests.next({ status: 200, message: '' })) {
+    const { method, path, body, contentType } = next.value;
+    const write = ['-X', method, '-H', `Content-Type: ${contentType}`, '--data-binary', '@-'];
+    await cluster.run([...cluster.request(path), ...write], JSON.stringify(body ?? {}));
+  }
 }
 
 /** A line for each, which changes when it is edited, replaced or deleted. */

@@ -1,11 +1,12 @@
 /** What docs/install/upgrade.md promises, from each release, with history, probes and BGP. */
 import assert from 'node:assert/strict';
+import { GENERATED } from '../../dev/emulators/ovnk/objects.ts';
 import { Addresses } from './addresses.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import { loadSluice, workTree } from './cluster/images.ts';
 import { documentedBlock } from './documented.ts';
 import { install, podsOf, untilHealthy } from './release.ts';
-import { applyRoutingCrds, createRouting, routedObjects } from './routing.ts';
+import { advertise, applyRoutingCrds, createRouting, routedObjects } from './routing.ts';
 import { describeCluster } from './scene.ts';
 
 const upgrades = [
@@ -20,17 +21,13 @@ const eventsOf = async (cluster: Cluster): Promise<string[]> =>
 const phaseOf = (cluster: Cluster): Promise<string> =>
   cluster.shell("kubectl get cudnbgprouting prod -o jsonpath='{.status.phase}'");
 
-/** Stands in for OVN-Kubernetes, which reports that it has accepted the objects. */
 async function acceptRouting(cluster: Cluster): Promise<void> {
-  const types = { clusteruserdefinednetworks: 'NetworkCreated', routeadvertisements: 'Accepted' };
-  for (const [kind, type] of Object.entries(types)) {
-    const since = { lastTransitionTime: new Date().toISOString(), observedGeneration: 1 };
-    const conditions = [{ type, status: 'True', reason: type, message: '', ...since }];
-    const status = JSON.stringify({ status: { conditions } });
-    const patch = `--subresource=status --type=merge -p '${status}'`;
-    await cluster.shell(`kubectl patch $(kubectl get ${kind} -o name) ${patch}`);
-  }
-  await until('the network is Ready', async () => (await phaseOf(cluster)) === 'Ready');
+  await until('the network is Ready and advertised', async () => {
+    await advertise(cluster);
+    const isGenerated = (await routedObjects(cluster)).some((line) => line.includes(GENERATED));
+    return isGenerated && (await phaseOf(cluster)) === 'Ready';
+  });
+  await advertise(cluster);
 }
 
 for (const [commit, flag] of upgrades)
