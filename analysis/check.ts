@@ -25,7 +25,9 @@ import {
 } from '../services/publisher/report/refusals.ts';
 import type { Objection } from '../services/publisher/state/standing.ts';
 import { builtInProblems, MANAGER_REMEDY } from './why/built-in.ts';
-import { missingFeatures, routingFeatures, routingPaths } from './why/features.ts';
+import { missingFeatures, routingFeatures } from './why/features.ts';
+
+export { routingPaths } from './why/features.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -77,7 +79,6 @@ export const checkedPaths: readonly string[] = [
     nodes,
     bgpApi,
     betaApi,
-    ...routingPaths,
     platformPolicy,
     ownPolicy,
     ...evidencePaths,

@@ -12,6 +12,7 @@ import {
   platformOf,
   problem,
   routingFeatureFindings,
+  routingPaths,
   unread,
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
@@ -88,7 +89,12 @@ async function inCluster(
   { nowMs, signal }: Terminal,
 ): Promise<readonly Finding[]> {
   const read = async (path: string) => [path, await cluster.get(path, signal)] as const;
-  const paths = 'missing' in release ? [...checkedPaths, ...installPaths] : checkedPaths;
+  const hasBgp = 'missing' in release || userOf(release, 'bgp') !== '';
+  const paths = [
+    ...checkedPaths,
+    ...(hasBgp ? routingPaths : []),
+    ...('missing' in release ? installPaths : []),
+  ];
   const answers = new Map(await Promise.all(paths.map(read)));
   const silent = [...answers.values()].find(({ status }) => status === 0);
   if (silent !== undefined)
@@ -124,9 +130,7 @@ async function inCluster(
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
-    ...(userOf(release, 'bgp') === ''
-      ? []
-      : [bgpFinding(answers), ...routingFeatureFindings(answers)]),
+    ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
     await rightsFinding(cluster, release, setup, frrNamespace, signal, hasClaims),
   ];

@@ -27,6 +27,12 @@ rules:
     resources: [validatingadmissionpolicies]
     resourceNames: [egressip-mark-annotation-validation, sluice-egressip-mark]
     verbs: [get]
+  {{- if .Values.bgp.enabled }}
+  # Whether a routing needs a feature of OVN-Kubernetes that is off.
+  - apiGroups: [networking.openshift.io]
+    resources: [cudnbgproutings, bgproutings]
+    verbs: [list]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
