@@ -112,8 +112,8 @@ const isListing = ({ action, params }: Request): boolean =>
   (action === 'DescribeRouteServerPeers' && list(params, 'RouteServerPeerId').length === 0) ||
   (action === 'DescribeRouteServerEndpoints' && list(params, 'RouteServerEndpointId').length === 0);
 
-const readerOf = ({ region, key }: Request): string =>
-  `${region.account}/${region.name}/${key?.arn ?? ''}`;
+const readerOf = ({ region, key, client }: Request): string =>
+  `${region.account}/${region.name}/${key?.arn ?? ''}${client && ` as ${client}`}`;
 
 /** A change is suspect while a list of the same client is incomplete. */
 export function checkListings(request: Request): void {

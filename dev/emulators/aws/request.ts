@@ -8,6 +8,7 @@ export interface Request {
   readonly region: Region;
   /** Undefined for AssumeRoleWithWebIdentity, which is not signed. */
   readonly key: Key | undefined;
+  readonly client: string;
   readonly action: string;
   readonly params: Params;
   readonly nowMs: number;

@@ -76,6 +76,7 @@ function requestOf(
     account: accountOf(cloud, key?.account ?? ''),
     region: regionOf(cloud, key?.account ?? '', call.region),
     key,
+    client: call.client ?? '',
     action,
     params: call.params,
     nowMs,
@@ -127,6 +128,8 @@ export interface Call {
   readonly sessionToken: string;
   /** With `Action` and `Version`. */
   readonly params: Params;
+  /** Tells apart processes that share a key. */
+  readonly client?: string;
 }
 
 const versions = { ec2: '2016-11-15', sts: '2011-06-15' };

@@ -99,6 +99,7 @@ const socketError = (code: string): Error =>
 export interface Wire {
   readonly state: EmulatedCloud;
   readonly key: () => Key;
+  readonly client: string;
   readonly nowMs: () => number;
   /** On the way there, and back; when it was sent. */
   go(what: string): Promise<number>;
@@ -120,7 +121,7 @@ export async function call(
   const { id: keyId, sessionToken } = wire.key();
   const given = [['Action', action], ['Version', VERSIONS[service]], ...flat(input)] as const;
   const params = new Map<string, string>(given);
-  const rest = { keyId, sessionToken };
+  const rest = { keyId, sessionToken, client: wire.client };
   const answer = serve(wire.state, { service, region, params, ...rest }, wire.nowMs());
   wire.onAnswer(answer, sentMs);
   const hangMs = answer.delivery === 'hang' ? 20_000 : answer.afterMs;
@@ -149,6 +150,7 @@ export function wireOf(state: Simulation, simulation: ExternalSystems, process: 
   return {
     state: simulation.aws.state,
     key: () => simulation.key,
+    client: process.name,
     nowMs: () => scheduler.nowMs,
     go: async (what) => {
       // As in `adapters/aws/ec2.ts`: checked right before the request is sent.
