@@ -18,14 +18,18 @@ export function sluiceCrd(): ApiObject {
   return crd;
 }
 
-/** The same as the platform has it: without egressNodeSelector and conditions. */
+/** The same as the platform has it: it prunes egressNodeSelector, conditions and unknown fields. */
 export function platformCrd(): ApiObject {
   const crd = sluiceCrd();
   const [version] = property(crd, 'spec', 'versions') as readonly unknown[];
-  const fieldsOf = (part: string): object =>
-    property(version, 'schema', 'openAPIV3Schema', 'properties', part, 'properties') as object;
-  Reflect.deleteProperty(fieldsOf('spec'), 'egressNodeSelector');
-  Reflect.deleteProperty(fieldsOf('status'), 'conditions');
+  for (const [name, field] of Object.entries({
+    spec: 'egressNodeSelector',
+    status: 'conditions',
+  })) {
+    const part = property(version, 'schema', 'openAPIV3Schema', 'properties', name) as object;
+    Reflect.deleteProperty(property(part, 'properties') as object, field);
+    Reflect.deleteProperty(part, 'x-kubernetes-preserve-unknown-fields');
+  }
   return { ...crd, metadata: { name: crd.metadata.name } };
 }
 
