@@ -116,7 +116,7 @@ describe('the installed chart', function () {
       .flatMap((text) => text.match(/\b(sluice|ovnkube|process|nodejs)_[a-z0-9_]+/g) ?? []);
     assert.ok(asked.length > 25);
     const missing = asked
-      .filter((name) => !ofRouting.test(name))
+      .filter((name) => !ofOthers.test(name))
       .filter((name) => !pages.some((page) => page.has(name)));
     assert.deepEqual([...new Set(missing)], []);
   });
@@ -200,10 +200,10 @@ describe('the installed chart', function () {
   });
 });
 
-/** The names of the metrics on a page. */
-/** Metrics that exist only with BGP routing; other tests check them. */
-const ofRouting = /^sluice_(bgp_sessions|aws)_/;
+/** Metrics that exist only with BGP routing, a range or pods of Sluice; other tests check them. */
+const ofOthers = /^sluice_(bgp_sessions_|aws_|range_|stopped_if_lost$)/;
 
+/** The names of the metrics on a page. */
 async function metricsOf(url: string): Promise<ReadonlySet<string>> {
   const page = await bodyOf(`${url}/metrics`);
   return new Set([...page.matchAll(/^([a-z]\w*)(?=[{ ])/gm)].map(([, name = '']) => name));

@@ -15,8 +15,9 @@ import {
 } from '../../dev/cluster/claim-objects.ts';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { assignmentsOf } from '../../dev/cluster/objects.ts';
-import { openSystem } from '../../dev/cluster/system.ts';
+import { openSystem, type System } from '../../dev/cluster/system.ts';
 import type { Api } from '../../dev/controlplane/api.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { startServices } from '../../dev/controlplane/services.ts';
@@ -138,6 +139,22 @@ for (const [way, open] of [
       assert.match(await kubectl('get', 'eipc'), /^web .*10\.0\.1\.10.*True/m);
       await cluster.untilAssigned('claim.shop.web', /^10\.0\.1\.10 on [ab]$/);
     });
+
+    if (open === openTakenOver)
+      it('shows in the metrics, which the alert on a full range reads', async () => {
+        const { healthUrl } = (cluster as System).services.service('assigner');
+        const wanted = [
+          'sluice_range_free_ratio{range="dmz"} 0.9',
+          'sluice_range_addresses{range="dmz",state="used"} 1',
+          'sluice_claims{reason="Assigned"} 1',
+        ];
+        let lines: readonly string[] = [];
+        const detail = (): string => lines.filter((one) => /range|claim/.test(one)).join('\n');
+        await eventually('it is counted', { withinMs: 30_000, detail }, async () => {
+          lines = (await bodyOf(`${healthUrl}/metrics`)).split('\n');
+          return wanted.every((line) => lines.includes(line));
+        });
+      });
 
     it('follows its edits, and causes no write at rest', async () => {
       const podSelector = { matchLabels: { app: 'cart' } };
