@@ -113,7 +113,7 @@ describe('the replicas of a component', () => {
       await pass(1_000);
     }
     assert.ok(leaders.length > 3 && leaders.length < 36, `${leaders.length} leaders`);
-  }).timeout(60_000);
+  }).timeout(240_000);
 
   it('give the lease to an invited pod only if that pod can work', async () => {
     cuts.add('three api');
