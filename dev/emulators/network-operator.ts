@@ -119,6 +119,9 @@ export class NetworkOperator {
       const { status, body } = await this.#api.call('PATCH', path, object, type);
       if (status >= 300) throw new Error(`${path}: ${status} ${body?.message}`);
     }
+    // As the kubelets would report it. Whether the cluster manager runs shows in its lease.
+    const status = { replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 2 };
+    await this.#api.patch(`${pathOf(deployment(this.#release))}/status`, { status });
   }
 
   /** A new release of the platform. The caller restarts the cluster manager. */
