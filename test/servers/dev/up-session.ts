@@ -6,6 +6,7 @@ import { delimiter, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { repository } from '../../../dev/controlplane/go-module.ts';
 import { type Ran, run } from '../../../dev/controlplane/helm.ts';
+import { freePort } from '../../../dev/controlplane/port.ts';
 import { sluiceProgram } from '../../../dev/controlplane/services.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -23,7 +24,7 @@ export class UpSession {
   /** Resolves when all components are ready. */
   static async open(...settings: readonly string[]): Promise<UpSession> {
     const kubectl = (await findTools(['kubectl'])).get('kubectl') ?? '';
-    const session = new UpSession(settings);
+    const session = new UpSession([`PROBE_PORT=${await freePort()}`, ...settings]);
     const lines: string[] = [];
     for await (const line of createInterface({ input: session.#make.stdout! }))
       if (lines.push(line) === 2) break;
