@@ -6,7 +6,7 @@ import { NamespaceDetails } from './namespace.tsx';
 import { NodeDetails } from './node-details.tsx';
 import type { Go, Place } from './data/place.ts';
 import { useEffect, useRef } from './preact.ts';
-import { Why } from './why.tsx';
+import { shownName, Why } from './why.tsx';
 
 interface Props {
   readonly model: Model;
@@ -27,7 +27,7 @@ export function Details({ model, place, go }: Props) {
     <aside class="details chosen" aria-labelledby="chosen">
       <div class="bar">
         <h2 id="chosen" ref={title} tabIndex={-1}>
-          {address ?? (isConfigTopic(kind) ? 'BGP routing' : name)}
+          {address ?? (isConfigTopic(kind) ? 'BGP routing' : shownName(kind, name))}
         </h2>
         <button type="button" onClick={() => go({ on: '' })}>
           Close

@@ -4,6 +4,7 @@ import type { Go } from './data/place.ts';
 import { keyOf, type Model, type Placed } from './data/model.ts';
 import { useState } from './preact.ts';
 import { age } from '../../shared/time.ts';
+import { shownName } from './why.tsx';
 
 /** More than this are shown when a person asks for them. */
 const FEW = 12;
@@ -81,7 +82,7 @@ function rowsOf({ verdict, egressIPs, nodes }: Model): readonly Row[] {
     const node = kind === 'node' && address === undefined ? nodes.get(name) : undefined;
     return {
       on: kind === 'component' ? '' : object,
-      what: address ?? (isConfigTopic(kind) ? 'BGP routing' : name),
+      what: address ?? (isConfigTopic(kind) ? 'BGP routing' : shownName(kind, name)),
       who: node?.zone ?? (address === undefined ? '' : name),
       // A click shows what `sluice why` says.
       why: remedy.startsWith('see sluice why') ? cause : `${cause}. To do: ${remedy}`,

@@ -168,11 +168,15 @@ export function Causes({ causes, title, go }: CausesProps) {
   );
 }
 
+/** On the log, a claim is `NAMESPACE:NAME`. */
+export const shownName = (kind: string, name: string): string =>
+  kind === 'egressipclaim' ? name.replace(':', '/') : name;
+
 /** Of the objects that people have not named themselves, the kind is shown too. */
 export function titleOf(kind: string, name: string): string {
   if (isConfigTopic(kind)) return 'BGP routing';
   if (['egressip', 'node', 'probe', 'cudnbgprouting', 'bgprouting'].includes(kind)) return name;
-  return name === 'cluster' ? kind : `${kind}/${name}`;
+  return name === 'cluster' ? kind : `${kind}/${shownName(kind, name)}`;
 }
 
 /** The state right after the event, with its object. */

@@ -223,7 +223,9 @@ describeInBrowser('the page of sluice ui', function () {
     const egressNodeSelector = { matchLabels: { 'egress-pool': 'dmz' } };
     await api.apply(rangeObject('dmz', ['10.0.40.10-10.0.40.19'], { egressNodeSelector }));
     assert.deepEqual(await untilClaim(api, claim), ['10.0.40.10']);
-    await details.locator('.answer:not(.bad)', { hasText: '10.0.40.10' }).waitFor();
+    await details.getByRole('heading', { name: 'default/web' }).waitFor();
+    await details.locator('.answer:not(.bad)', { hasText: 'is Ready' }).waitFor();
+    await details.getByText('From range dmz it has 10.0.40.10').waitFor();
     await page.locator('[data-key="egressip/claim.default.web/10.0.40.10"]').waitFor();
     await visit('on=egressiprange/dmz');
     await details
