@@ -65,13 +65,14 @@ function compile(tool: ToolSource, options: BuildOptions, output: string): Promi
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
   return new Promise((resolve, reject) => {
-    child.on('error', (error: NodeJS.ErrnoException) => {
-      const missing = error.code === 'ENOENT';
-      reject(missing ? new Error('there is no go on PATH (1.26 or later is needed)') : error);
-    });
+    child.on('error', (error) => reject(explainedForGo(error)));
     child.on('close', (code) => {
       if (code === 0) return resolve();
       reject(new Error(`go build failed (${code}):\n${errors.split('\n').slice(-30).join('\n')}`));
     });
   });
 }
+
+/** The error of a call of `go`, as a sentence if the program is missing. */
+export const explainedForGo = (error: NodeJS.ErrnoException): Error =>
+  error.code === 'ENOENT' ? new Error('there is no go on PATH (1.26 or later is needed)') : error;

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { explainedForGo } from '../../controlplane/build.ts';
 import { moduleFolder, toolSources } from '../../controlplane/go-module.ts';
 import { findTools } from '../../controlplane/tools.ts';
 import { type Entrance, entrance, missingCommands } from '../namespaces.ts';
@@ -57,6 +58,8 @@ async function frrK8sSource(): Promise<string> {
   if (tool === undefined) throw new Error('frr-k8s-controller is no tool known here');
   const module = tool.package.split('/').slice(0, 3).join('/');
   const args = ['mod', 'download', '-json', module];
-  const { stdout } = await execute('go', args, { cwd: moduleFolder(tool) });
+  const { stdout } = await execute('go', args, { cwd: moduleFolder(tool) }).catch(
+    (error: NodeJS.ErrnoException) => Promise.reject(explainedForGo(error)),
+  );
   return (JSON.parse(stdout) as { Dir: string }).Dir;
 }
