@@ -61,7 +61,7 @@ const onceOnServers: readonly string[] = [
 /** Of files that vary one feature, the tests that show it once. Stories are cut only at the end. */
 const firstCases: Readonly<Record<string, RegExp>> = {
   'test/servers/clouds/clouds.test.ts': /becomes Available/,
-  'test/attack/claim-writes.test.ts': /(assist|confirmed) with all|switched off|a schema/,
+  'test/attack/claim-writes.test.ts': /assist with all|confirmed with all|switched off|a schema/,
   'test/cluster/beside-assist.test.ts': /is installed|of a dead node|unlabelled|label back/,
   'test/cluster/beside-pools.test.ts': /is installed|places new|invalid selector|of a dead node/,
   'test/cluster/claims.test.ts': /aggregates|is Ready|leaves a hold/,
