@@ -26,10 +26,10 @@ import {
 import type { Objection } from '../services/publisher/state/standing.ts';
 import { builtInProblems, MANAGER_REMEDY } from './why/built-in.ts';
 import { missingFeatures, routingFeatures } from './why/features.ts';
-
-export { routingPaths } from './why/features.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
+
+export { routingPaths } from './why/features.ts';
 
 /** `unknown` = it could not be checked; `warning` = it works, but is at risk. Neither fails. */
 export interface Finding {

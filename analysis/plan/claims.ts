@@ -1,7 +1,12 @@
 /** What ranges and claims would become after some changes, and what Sluice would write for them. */
 import { assert } from '../../core/assert.ts';
 import type { Condition } from '../../core/events/bgp.ts';
-import { type ClaimDecided, claimOfKey, egressIPNameOf } from '../../core/events/claims.ts';
+import {
+  type ClaimDecided,
+  claimOfKey,
+  egressIPNameOf,
+  namespaceSelectorOf,
+} from '../../core/events/claims.ts';
 import type { EgressIP, Fact } from '../../core/events/fact.ts';
 import { everything } from '../../core/events/label-selector.ts';
 import { topicOf } from '../../core/events/subject.ts';
@@ -118,8 +123,7 @@ function egressIPWrites(
   const { range, namespaceUid, addresses, podSelector, nodeSelector } = allocation;
   const claim = { ...claimOfKey(key), range, namespaceUid };
   const name = egressIPNameOf(claim);
-  const matchLabels = { 'kubernetes.io/metadata.name': claim.namespace };
-  const namespaceSelector = { ...everything, matchLabels };
+  const namespaceSelector = namespaceSelectorOf(claim);
   const base = known ?? {
     name,
     uid: `planned-${name}`,

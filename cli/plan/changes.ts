@@ -1,6 +1,7 @@
 /** Reads the changes of `sluice plan` from the command line. */
 import type { Labels } from '../../core/annotations.ts';
 import { isResource } from '../../core/events/apis.ts';
+import { textOfClaimKey } from '../../core/events/claims.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type ObjectName, parseObjectName } from '../shared/object-name.ts';
 import type { Draft } from './draft.ts';
@@ -74,7 +75,7 @@ function remove(draft: Draft, word: string): void {
   const { kind, name } = target(word, '--delete', form);
   if (kind === 'node') draft.loseNode(draft.node(name));
   else if (kind === 'egressip') draft.deleteEgressIP(name);
-  else if (kind === 'egressipclaim') draft.deleteClaim(name.replace(':', '/'));
+  else if (kind === 'egressipclaim') draft.deleteClaim(textOfClaimKey(name));
   else if (kind === 'egressiprange') draft.deleteRange(name);
   else if (isResource(kind)) draft.deleteResource(kind, name);
   else throw usage(`invalid --delete ${word}; use ${form}`);

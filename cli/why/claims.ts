@@ -11,7 +11,7 @@ import {
   rangeViews,
   type Readiness,
 } from '../../analysis/why.ts';
-import { claimKey, claimOfKey } from '../../core/events/claims.ts';
+import { claimKey, claimOfKey, textOfClaimKey } from '../../core/events/claims.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
@@ -68,8 +68,8 @@ export async function whyClaim(
 }
 
 function claimNamed(snapshot: Snapshot, key: string): Subject {
-  const all = new Map(claimViews(snapshot).map((one) => [claimKey(one).replace(':', '/'), one]));
-  const view = named(snapshot, 'EgressIPClaim', key.replace(':', '/'), all);
+  const all = new Map(claimViews(snapshot).map((one) => [textOfClaimKey(claimKey(one)), one]));
+  const view = named(snapshot, 'EgressIPClaim', textOfClaimKey(key), all);
   const { namespace, name, range, status: { egressIP = '', addresses: own = [] } = {} } = view;
   const exists = egressIPsIn(snapshot).some((one) => one.name === egressIP);
   const statuses = exists ? addressStatuses(snapshot, egressIP) : undefined;

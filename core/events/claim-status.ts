@@ -1,6 +1,12 @@
 /** The statuses of ranges and claims: how they are read from the cluster, and written to it. */
 import type { Condition } from './bgp.ts';
-import { type ClaimStatus, MOST_GROUPS, MOST_HOLDS, type RangeStatus } from './claims.ts';
+import {
+  type ClaimStatus,
+  MOST_GROUPS,
+  MOST_HOLDS,
+  type RangeStatus,
+  textOfClaimKey,
+} from './claims.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../json.ts';
 import { integerOf, parseTimeMs } from '../kube-object.ts';
 import { cut } from '../limits.ts';
@@ -84,7 +90,7 @@ export const rangeStatusFields = ({ allHeldSinceMs, ...status }: RangeStatus): J
     status.holds.map(({ address, sinceMs, claim, namespaceUid }) => ({
       address,
       since: timeText(sinceMs),
-      ...(claim !== '' && { claim: claim.replace(':', '/') }),
+      ...(claim !== '' && { claim: textOfClaimKey(claim) }),
       ...(namespaceUid !== '' && { namespaceUID: namespaceUid }),
     })),
   ),

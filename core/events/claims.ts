@@ -26,6 +26,9 @@ type Named = Pick<Owner, 'namespace' | 'name'>;
 /** The name of a claim on the log: `shop:web`. */
 export const claimKey = ({ namespace, name }: Named): string => `${namespace}:${name}`;
 
+/** The same as people write it: `shop/web`. */
+export const textOfClaimKey = (key: string): string => key.replace(':', '/');
+
 export function claimOfKey(key: string): Named {
   const [namespace = '', name = ''] = key.split(':');
   return { namespace, name };
@@ -33,6 +36,12 @@ export function claimOfKey(key: string): Named {
 
 /** A namespace has no dot in its name, so no two claims get the same. */
 export const egressIPNameOf = ({ namespace, name }: Named): string => `claim.${namespace}.${name}`;
+
+/** The EgressIP of a claim selects its namespace alone. */
+export const namespaceSelectorOf = ({ namespace }: Named): LabelSelector => ({
+  matchLabels: { 'kubernetes.io/metadata.name': namespace },
+  matchExpressions: [],
+});
 
 /** An EgressIP is that of a claim only with all four labels, and with the name that they give. */
 export function ownerOf(egressIP: string, labels: Labels): Owner | undefined {

@@ -1,5 +1,6 @@
 /** Why an address is where it is: the answer of `sluice why`. */
 import { isConfigTopic, resourceKinds } from '../../../core/events/apis.ts';
+import { textOfClaimKey } from '../../../core/events/claims.ts';
 import { useAnswer } from './data/cluster.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
@@ -170,7 +171,7 @@ export function Causes({ causes, title, go }: CausesProps) {
 
 /** On the log, a claim is `NAMESPACE:NAME`. */
 export const shownName = (kind: string, name: string): string =>
-  kind === 'egressipclaim' ? name.replace(':', '/') : name;
+  kind === 'egressipclaim' ? textOfClaimKey(name) : name;
 
 /** Of the objects that people have not named themselves, the kind is shown too. */
 export function titleOf(kind: string, name: string): string {

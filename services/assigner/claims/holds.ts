@@ -6,6 +6,7 @@ import {
   type Hold,
   MOST_HOLDS,
   type RangeStatus,
+  textOfClaimKey,
 } from '../../../core/events/claims.ts';
 import type { State } from '../state/state.ts';
 import type { RangeLayout } from './layout.ts';
@@ -14,7 +15,7 @@ import type { Claims, Entry } from './state.ts';
 /** `claim shop/web`, `egressip/web`, `node/worker-1`, `gateway`; '' = nobody but `own`. */
 export function userOf(state: State, address: string, own?: Entry): string {
   for (const { key } of state.claims.allocated.of(address))
-    if (key !== own?.key) return `claim/${key.replace(':', '/')}`;
+    if (key !== own?.key) return `claim/${textOfClaimKey(key)}`;
   for (const { name, observed } of state.requesters.of(address)) {
     const claim = observed?.claim;
     if (claim === undefined) return `egressip/${name}`;

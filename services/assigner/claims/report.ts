@@ -1,6 +1,7 @@
 /** The addresses of a range for people, and the counts of all ranges for Prometheus. */
 import { parseAddress } from '../../../core/address.ts';
 import type { Metric } from '../../../core/service.ts';
+import { textOfClaimKey } from '../../../core/events/claims.ts';
 import type { State } from '../state/state.ts';
 import { reasonOf } from './apply.ts';
 import { type Block, merged, numberOf, textOfBlock, without } from './blocks.ts';
@@ -44,7 +45,7 @@ export function addressesOfRange(state: State, name: string): readonly RangeAddr
       put({
         address,
         state: 'held',
-        owner: claim && `claim/${claim.replace(':', '/')}`,
+        owner: claim && `claim/${textOfClaimKey(claim)}`,
         ...until(sinceMs),
       });
     for (const address of usedIn.get(group) ?? [])

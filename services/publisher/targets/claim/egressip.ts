@@ -9,8 +9,10 @@ import {
   egressIPNameOf,
   type Owner,
   ownerOf,
+  namespaceSelectorOf,
 } from '../../../../core/events/claims.ts';
 import type { EgressIP, LabelSelector } from '../../../../core/events/fact.ts';
+import { everything } from '../../../../core/events/label-selector.ts';
 import {
   isObject,
   type JsonObject,
@@ -52,8 +54,6 @@ type Spec = Pick<
   EgressIP,
   'uid' | 'claim' | 'addresses' | 'namespaceSelector' | 'podSelector' | 'nodeSelector'
 >;
-
-const everything: LabelSelector = { matchLabels: {}, matchExpressions: [] };
 
 export const shapeOf = (spec: Spec): Shape => ({
   uid: spec.uid,
@@ -164,8 +164,7 @@ function specOf(
 ): Spec & { readonly claim: Owner } {
   const { range, namespaceUid, addresses, podSelector, nodeSelector } = allocation;
   const claim = { ...claimOfKey(key), range, namespaceUid };
-  const matchLabels = { 'kubernetes.io/metadata.name': claim.namespace };
-  const namespaceSelector = { ...everything, matchLabels };
+  const namespaceSelector = namespaceSelectorOf(claim);
   return {
     uid,
     claim,

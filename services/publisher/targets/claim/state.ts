@@ -12,6 +12,7 @@ import {
   type ClaimStatus,
   type RangeDecided,
   type RangeStatus,
+  textOfClaimKey,
 } from '../../../../core/events/claims.ts';
 import type { StoredEvent } from '../../../../core/events/event.ts';
 import type { EgressIP } from '../../../../core/events/fact.ts';
@@ -53,7 +54,7 @@ export class Claims {
   claim(key: string): ClaimEntry {
     const known = this.claims.get(key);
     if (known !== undefined) return known;
-    const title = `EgressIPClaim ${key.replace(':', '/')}`;
+    const title = `EgressIPClaim ${textOfClaimKey(key)}`;
     const names = { kind: 'egressipclaim', name: key, title, path: claimPath(key) } as const;
     const status = new StatusTarget(names, { read: claimStatusOf, fields: claimStatusFields });
     const entry = { sequence: 0, status, egressIP: new ClaimEgressIP(key) };
