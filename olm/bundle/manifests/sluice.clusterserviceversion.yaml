@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.3.0
+  name: sluice.v0.4.0
   labels:
     operatorframework.io/os.linux: supported
   annotations:
@@ -115,8 +115,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.3.0
-    olm.skipRange: <0.3.0
+    containerImage: sluice:0.4.0
+    olm.skipRange: <0.4.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -135,7 +135,7 @@ spec:
 
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
-  version: 0.3.0
+  version: 0.4.0
   replaces: sluice.v0.2.0
   maturity: alpha
   minKubeVersion: 1.31.0
@@ -185,7 +185,7 @@ spec:
       kind: EgressIP
   relatedImages:
     - name: sluice
-      image: sluice:0.3.0
+      image: sluice:0.4.0
   install:
     strategy: deployment
     spec:
@@ -215,7 +215,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.3.0
+                  app.kubernetes.io/version: 0.4.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
@@ -277,7 +277,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.3.0
+                    image: sluice:0.4.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -381,7 +381,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.3.0
+                  app.kubernetes.io/version: 0.4.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
@@ -443,7 +443,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.3.0
+                    image: sluice:0.4.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -547,7 +547,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.3.0
+                  app.kubernetes.io/version: 0.4.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
@@ -609,7 +609,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.3.0
+                    image: sluice:0.4.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -713,7 +713,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.3.0
+                  app.kubernetes.io/version: 0.4.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
@@ -775,7 +775,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.3.0
+                    image: sluice:0.4.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -887,7 +887,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.3.0
+                  app.kubernetes.io/version: 0.4.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
@@ -949,7 +949,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.3.0
+                    image: sluice:0.4.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
