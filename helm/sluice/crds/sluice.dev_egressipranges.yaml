@@ -172,6 +172,27 @@ spec:
                     type: string
                     maxLength: 45
                     pattern: '^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)$'
+                handOver:
+                  type: array
+                  maxItems: 2000
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [address]
+                  description: >-
+                    Only the named claim may get the address. It gets it despite a hold, once nothing
+                    else uses it, in place of the address that it has of that group.
+                  items:
+                    type: object
+                    description: An address and the claim that gets it.
+                    required: [address, claim]
+                    properties:
+                      address:
+                        type: string
+                        maxLength: 45
+                        description: An address of the range.
+                      claim:
+                        type: string
+                        maxLength: 127
+                        description: NAMESPACE/NAME of the claim.
                 egressNodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
