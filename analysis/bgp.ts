@@ -92,7 +92,7 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
     ...statusOf(snapshot, configTopic(shown), shown),
     ...(cloud !== 'aws' && { cloud: name }),
     ...(other && { other }),
-    ...heldStatusOf(snapshot),
+    ...pausedStatusOf(snapshot),
     localASN,
     livenessDetection,
     deleting,
@@ -239,7 +239,7 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
 export const OTHER_OPERATOR = 'OtherOperatorRuns';
 
 /** While bgp-cloud-connector runs, no decision is carried out, and the status is not Sluice's. */
-function heldStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
+function pausedStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
   const stored = snapshot.latest('watcher', 'platform', 'cluster');
   if (stored?.event.kind !== 'PlatformObserved' || stored.event.successor === undefined) return {};
   const message = `Sluice writes nothing while Deployment ${stored.event.successor} runs`;

@@ -1,7 +1,7 @@
 /** The differences between what the cluster has and what Sluice would write. */
 import { isRoutingTopic } from '../core/events/apis.ts';
 import type { Resource } from '../core/events/bgp.ts';
-import type { HeldChange } from '../core/events/aws.ts';
+import type { PendingChange } from '../core/events/aws.ts';
 import type { StoredEvent } from '../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../core/json.ts';
 import { wayOf } from '../core/ways.ts';
@@ -21,7 +21,7 @@ export type DiffKind = 'egressip' | Resource;
 export class ClusterDiff {
   readonly #state = publisher({ way: wayOf('ask', 'shadow') }).initialState();
   /** By the uid of a config: what aws-sync would change in its cloud. */
-  readonly #held = new Map<string, readonly Difference[]>();
+  readonly #pending = new Map<string, readonly Difference[]>();
 
   /** `events` are the last ones on each subject, one stream after the other. */
   constructor(events: Iterable<StoredEvent>) {
@@ -29,7 +29,7 @@ export class ClusterDiff {
     for (const stored of events) {
       apply(this.#state, stored);
       const { event } = stored;
-      if (event.kind === 'AwsDecided') this.#held.set(event.uid, heldIn(event.held ?? ''));
+      if (event.kind === 'AwsDecided') this.#pending.set(event.uid, pendingIn(event.held ?? ''));
     }
   }
 
@@ -40,8 +40,8 @@ export class ClusterDiff {
   get all(): readonly Difference[] {
     if (this.isBgpOff) return allDifferences(this.#state);
     const configs = [...this.#state.bgpStatuses.all()];
-    const held = configs.flatMap(({ observed }) => this.#held.get(observed?.uid ?? '') ?? []);
-    return [...allDifferences(this.#state), ...held, ...successorIn(this.#state.successor)];
+    const pending = configs.flatMap(({ observed }) => this.#pending.get(observed?.uid ?? '') ?? []);
+    return [...allDifferences(this.#state), ...pending, ...successorIn(this.#state.successor)];
   }
 
   /** The names of the objects of this kind that the cluster has. */
@@ -76,9 +76,9 @@ export class ClusterDiff {
   }
 }
 
-const heldIn = (held: string): readonly Difference[] =>
+const pendingIn = (held: string): readonly Difference[] =>
   listOf(parseJson(held)).map((one) => {
-    const field = (key: keyof HeldChange): string => textOf(property(one, key));
+    const field = (key: keyof PendingChange): string => textOf(property(one, key));
     return {
       kind: field('kind'),
       name: field('name'),

@@ -96,9 +96,9 @@ export type BuiltIn = (typeof builtInStates)[number];
 /** Who moves the addresses of a failed node. `assisted` = the built-in controller, made faster. */
 export type Failover = Controller | 'assisted';
 
-/** `isHeld` = the cluster lacks what the way needs, so the publisher writes only `routing`. */
-export function failoverOf({ writes }: Way, isHeld: boolean, builtIn: BuiltIn): Failover {
-  if (!isHeld && writes.includes('statuses')) return 'sluice';
-  if (!isHeld && writes.includes('labels')) return 'assisted';
+/** `isPaused` = the cluster lacks what the way needs, so the publisher writes only `routing`. */
+export function failoverOf({ writes }: Way, isPaused: boolean, builtIn: BuiltIn): Failover {
+  if (!isPaused && writes.includes('statuses')) return 'sluice';
+  if (!isPaused && writes.includes('labels')) return 'assisted';
   return builtIn === 'off' || builtIn === 'absent' ? 'sluice' : 'built-in';
 }

@@ -13,7 +13,7 @@ const MOST_PAGES = 1000;
 /** What an operation has cost so far. */
 export class ApiCaller {
   readonly calls: Call[] = [];
-  heldUpMs = 0;
+  queuedMs = 0;
   readonly #limiter: Limiter;
   readonly #environment: boolean;
   readonly #signal: AbortSignal;
@@ -32,7 +32,7 @@ export class ApiCaller {
 
   /** @throws CallFailed */
   async count<T>(action: string, make: () => Promise<T>): Promise<T> {
-    this.heldUpMs += await this.#limiter.take(action, this.#signal);
+    this.queuedMs += await this.#limiter.take(action, this.#signal);
     try {
       const answer = await make();
       this.calls.push({ action, code: '' });
@@ -74,10 +74,10 @@ export class ApiCaller {
   async answer<T>(operate: () => Promise<T>): Promise<Answer<T>> {
     try {
       const value = await operate();
-      return { calls: this.calls, queuedMs: this.heldUpMs, value };
+      return { calls: this.calls, queuedMs: this.queuedMs, value };
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error;
-      return { calls: this.calls, queuedMs: this.heldUpMs, failure: error.failure };
+      return { calls: this.calls, queuedMs: this.queuedMs, failure: error.failure };
     }
   }
 }

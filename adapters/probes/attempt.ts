@@ -1,7 +1,7 @@
 /** One probe: it repeats its question, and ends at its deadline or when it is cancelled. */
 import type { End } from './connect.ts';
 
-/** A timer that is later than this was held up by a busy event loop. */
+/** A timer that is later than this was delayed by a busy event loop. */
 const LATE_MS = 20;
 
 /**
@@ -89,24 +89,24 @@ export class Attempt {
 export class Callers {
   readonly #attempts = new Map<AbortSignal, Set<Attempt>>();
 
-  hold(signal: AbortSignal, attempt: Attempt): void {
+  add(signal: AbortSignal, attempt: Attempt): void {
     if (signal.aborted) return attempt.cancel();
-    const held = this.#attempts.get(signal);
-    if (held !== undefined) return void held.add(attempt);
+    const attempts = this.#attempts.get(signal);
+    if (attempts !== undefined) return void attempts.add(attempt);
     this.#attempts.set(signal, new Set([attempt]));
     signal.addEventListener('abort', this.#cancelAll);
   }
 
   release(signal: AbortSignal, attempt: Attempt): void {
-    const held = this.#attempts.get(signal);
-    held?.delete(attempt);
-    if (held?.size !== 0) return;
+    const attempts = this.#attempts.get(signal);
+    attempts?.delete(attempt);
+    if (attempts?.size !== 0) return;
     this.#attempts.delete(signal);
     signal.removeEventListener('abort', this.#cancelAll);
   }
 
   readonly #cancelAll = (event: globalThis.Event): void => {
-    const held = this.#attempts.get(event.target as AbortSignal) ?? [];
-    for (const attempt of [...held]) attempt.cancel();
+    const attempts = this.#attempts.get(event.target as AbortSignal) ?? [];
+    for (const attempt of [...attempts]) attempt.cancel();
   };
 }

@@ -84,7 +84,7 @@ class NodeProber implements Prober {
     // Another node of the same name, or new addresses: the old answer is useless.
     if (running !== undefined) this.forget(node);
     const attempt = new Attempt();
-    this.#callers.hold(signal, attempt);
+    this.#callers.add(signal, attempt);
     // A node without a connection may be dead and take its whole deadline: it goes first.
     const dials = request.mode === 'tcp' || this.#peers.get(node)?.connected !== true;
     const answer = this.#schedule

@@ -73,7 +73,7 @@ const sentenceOf = (node: string, { note }: Verdict): string => printable(`${nod
 const failureOf = (node: string, verdict: Verdict): Failure =>
   new Failure(exit.notFine, sentenceOf(node, verdict));
 
-/** What holds the drain up at its beginning, if anything does. */
+/** What delays the drain at its beginning, if anything does. */
 async function beginning(
   cluster: OpenCluster,
   progress: DrainProgress,
@@ -165,14 +165,14 @@ async function released(
   const name = printable(node);
   const addresses = new Set(requested.map(canonicalAddress));
   const within = AbortSignal.any([signal, timeout]);
-  const { state, held } = await awaitRelease(cluster, node, addresses, within, (some) =>
+  const { state, listed } = await awaitRelease(cluster, node, addresses, within, (some) =>
     out(`Waiting until ${name} has released ${list(some)}.\n`),
   );
   if (state === 'released') return '';
   if (state === 'dead')
-    return `It is not Ready, so it cannot confirm that it has released ${list(held)}.\n`;
+    return `It is not Ready, so it cannot confirm that it has released ${list(listed)}.\n`;
   if (signal.aborted) throw interrupted(name);
-  const what = state === 'held' ? `it still holds ${list(held)}` : 'the cluster did not answer';
+  const what = state === 'listed' ? `it still holds ${list(listed)}` : 'the cluster did not answer';
   const problem = `${name} is not drained after ${age(timeoutMs)}; ${what}`;
   throw new Failure(exit.notFine, problem, `See: sluice why node/${name}`);
 }

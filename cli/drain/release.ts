@@ -7,8 +7,8 @@ import { egressIPLists, egressIPListTexts } from '../../core/node-annotations.ts
 
 export interface Release {
   /** `dead`: the node is not Ready, so it cannot correct its lists. `unknown`: no answer came. */
-  readonly state: 'released' | 'dead' | 'held' | 'unknown';
-  readonly held: readonly string[];
+  readonly state: 'released' | 'dead' | 'listed' | 'unknown';
+  readonly listed: readonly string[];
 }
 
 const POLL_MS = 250;
@@ -19,16 +19,16 @@ export async function awaitRelease(
   node: string,
   addresses: ReadonlySet<string>,
   signal: AbortSignal,
-  tell: (held: readonly string[]) => void,
+  tell: (listed: readonly string[]) => void,
 ): Promise<Release> {
-  let last: Release = { state: 'unknown', held: [] };
+  let last: Release = { state: 'unknown', listed: [] };
   do {
     const { status, body } = await cluster.get(`${NODES}/${encodeURIComponent(node)}`, signal);
-    if (status === 404) return { state: 'released', held: [] };
+    if (status === 404) return { state: 'released', listed: [] };
     if (status !== 200) continue;
     const now = releaseOf(body, addresses);
-    if (now.state !== 'held') return now;
-    if (now.held.length !== last.held.length) tell(now.held);
+    if (now.state !== 'listed') return now;
+    if (now.listed.length !== last.listed.length) tell(now.listed);
     last = now;
   } while (await sleep(POLL_MS, true, { signal }).catch(() => false));
   return last;
@@ -37,10 +37,10 @@ export async function awaitRelease(
 function releaseOf(node: unknown, addresses: ReadonlySet<string>): Release {
   const texts = egressIPListTexts(property(node, 'metadata', 'annotations'));
   const { bridge = [], secondary = [] } = egressIPLists(texts);
-  const held = [...bridge, ...secondary].filter((address) => addresses.has(address));
-  if (held.length === 0) return { state: 'released', held };
+  const listed = [...bridge, ...secondary].filter((address) => addresses.has(address));
+  if (listed.length === 0) return { state: 'released', listed };
   const isReady = listOf(property(node, 'status', 'conditions')).some(
     (one) => property(one, 'type') === 'Ready' && property(one, 'status') === 'True',
   );
-  return { state: isReady ? 'held' : 'dead', held };
+  return { state: isReady ? 'listed' : 'dead', listed };
 }

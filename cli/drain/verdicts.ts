@@ -40,7 +40,7 @@ export class Verdicts {
     this.#earlier = events && new Set(events.map(({ key }) => key));
   }
 
-  /** Undefined = nothing holds the drain up, or the Events cannot be read. */
+  /** Undefined = nothing delays the drain, or the Events cannot be read. */
   async latest(signal: AbortSignal): Promise<Verdict | undefined> {
     const events = (await this.#read(signal))?.filter(({ key }) => !this.#earlier?.has(key)) ?? [];
     const failure = this.#earlier && events.findLast(({ reason }) => reason === 'DrainFailed');

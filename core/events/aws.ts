@@ -142,7 +142,7 @@ export interface InterfaceChange {
 }
 
 /** A change that waits for the end of shadow mode, or for bgp-cloud-connector to stop. */
-export interface HeldChange {
+export interface PendingChange {
   /** As in its topic. */
   readonly kind: 'peer' | 'interface';
   readonly name: string;
@@ -166,7 +166,7 @@ export type AwsDecision =
       readonly status: string;
       /** Nothing of Sluice is left in AWS, or it was orphaned: the finalizer can be removed. */
       readonly released: boolean;
-      /** A list of `HeldChange` as canonical JSON. */
+      /** A list of `PendingChange` as canonical JSON. */
       readonly held?: string;
       readonly kubeEvents: readonly KubeEvent[];
     }

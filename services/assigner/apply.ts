@@ -12,7 +12,7 @@ import { trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
 import { applyToClaims } from './claims/apply.ts';
 import { ownerOf } from './placement/ownership.ts';
-import { holdLost } from './placement/taken.ts';
+import { rememberLost } from './placement/taken.ts';
 import { failuresIn, observeCloudPrivateIPConfig } from './state/cloud.ts';
 import {
   type Decided,
@@ -217,7 +217,7 @@ function observeNode(
     if (atMs !== undefined && !same(observed?.labels, node?.labels))
       nodeState.label.changedMs = atMs;
     readNode(nodeState, node, excluded, state.cloud);
-    if (atMs !== undefined) holdLost(state, nodeState, hostAddresses, atMs);
+    if (atMs !== undefined) rememberLost(state, nodeState, hostAddresses, atMs);
     if (reserved !== nodeState.reserved) compareReserved(state, nodeState, reserved, cause);
     if (state.incomplete.track(nodeState, atMs ?? 0) && state.roles.chooses === 'built-in')
       for (const { waiting } of state.groups) for (const one of waiting) state.enqueue(one, cause);

@@ -12,7 +12,7 @@ import { placeOf, type State } from './state.ts';
 import { decideStatus } from './status/decision.ts';
 import { forgetAll, forgetInterfaces, reportNeighbors, reportRegion } from './status/facts.ts';
 import { decideHooks } from './status/machines.ts';
-import { isHeld } from './status/held.ts';
+import { isPaused } from './status/paused.ts';
 import { interfaceIntentSummary, peerIntentSummary } from './status/sentences.ts';
 
 /** Changes in flight at the same time. A discovery waits for them, and they wait for it. */
@@ -103,7 +103,7 @@ function startActions(
   output.wakeBy(next.atMs);
   const isWaiting = mode.kind === 'clean' && mode.waitingFor !== '';
   if (plan === undefined || !region.isUpToDate || region.isDiscovering || isWaiting) return;
-  if (isHeld(state)) return;
+  if (isPaused(state)) return;
   for (const step of plan.steps) {
     const isTaken = step.kind !== 'peer' || takesPeer(state, region, step.change.endpoint, output);
     if (isTaken && state.inFlight.size < MAX_CHANGES) startChange(state, step, output);

@@ -48,7 +48,7 @@ export function* awsMetrics(state: State): Generator<Metric> {
   yield {
     name: 'aws_rate_limited_seconds_total',
     kind: 'counter',
-    value: counters.heldUpMs / 1000,
+    value: counters.queuedMs / 1000,
     help: 'How long calls to AWS waited for the rate limit.',
   };
   yield {

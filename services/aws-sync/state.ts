@@ -129,14 +129,14 @@ export const placeOf = (peer: { readonly endpoint: string; readonly address: str
 export class Counters {
   /** By action and code. */
   readonly calls = new Map<string, { action: string; code: string; count: number }>();
-  heldUpMs = 0;
+  queuedMs = 0;
   /** How often a source/destination check was turned off again after someone had turned it on. */
   reverts = 0;
   desiredPeers = 0;
   settled = 0;
 
   count({ calls, queuedMs }: Answer<unknown>): void {
-    this.heldUpMs += queuedMs;
+    this.queuedMs += queuedMs;
     for (const { action, code } of calls) {
       const key = `${action} ${code}`;
       const known = this.calls.get(key) ?? { action, code, count: 0 };

@@ -10,7 +10,7 @@ import type { EvidenceSettings } from './state/standing.ts';
 import { troubledNames } from './targets/egressip/state.ts';
 import { initialState, type State } from './targets/kinds.ts';
 import { beginLooking } from './way/look.ts';
-import { holdMetrics, wayChecks } from './way/report.ts';
+import { pauseMetrics, wayChecks } from './way/report.ts';
 
 export interface Settings {
   readonly way: Way;
@@ -46,7 +46,7 @@ export function publisher(
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),
     decide,
-    metrics: (state) => [...publisherMetrics(state), ...holdMetrics(state)],
+    metrics: (state) => [...publisherMetrics(state), ...pauseMetrics(state)],
     checks: wayChecks,
     assures(state) {
       const troubled = troubledNames(state);

@@ -9,7 +9,7 @@ import type { Action } from './actions.ts';
 import { servedChange } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import { withFormer, withoutFormer } from './objects/former.ts';
-import { isHeld, releaseHeld } from './objects/held.ts';
+import { isDeferred, releaseDeferred } from './objects/deferred.ts';
 import { fixedShareOf } from './probes/isolation.ts';
 import type { Reported } from './probes/node.ts';
 import type { State } from './state.ts';
@@ -20,13 +20,13 @@ const SLICE = 500;
 export function decide(state: State): Output<Action> {
   const events: NewEvent[] = [];
   adoptProbes(state);
-  releaseHeld(state);
+  releaseDeferred(state);
   for (const topic of state.dirty.values().take(SLICE).toArray()) {
     state.dirty.delete(topic);
     const slash = topic.indexOf('/');
     const [kind, name] = [topic.slice(0, slash), topic.slice(slash + 1)];
-    const waits = isHeld(state, kind, name);
-    if (waits) state.held.add(topic);
+    const waits = isDeferred(state, kind, name);
+    if (waits) state.deferred.add(topic);
     const event = waits ? undefined : topicChange(state, kind, name);
     if (event !== undefined) events.push(event);
   }
@@ -195,9 +195,9 @@ function platformChange(state: State): NewEvent | undefined {
     ...(successor !== undefined && { successor }),
     ...(bgp !== undefined && { bgp }),
   };
-  const held = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
+  const left = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
   const limit = bgp === undefined ? '' : `; ${bgpLimits[bgp]}`;
-  const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : held}${limit}`;
+  const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : left}${limit}`;
   return beside === undefined
     ? emit(state, fact, summary)
     : emit(state, { ...fact, beside }, `${summary}; beside the built-in controller: ${beside}`);

@@ -51,7 +51,7 @@ export class State {
   /** Topics where the observed cluster may differ from the log. */
   readonly dirty = new Set<string>();
   /** Topics that wait for the list of the other API of BGP routing. */
-  readonly held = new Set<string>();
+  readonly deferred = new Set<string>();
   readonly actions: Action[] = [];
   #nowMs = 0;
   /** When the watcher wants to decide again. */

@@ -8,7 +8,7 @@ import { publisherPerform, publisherSources } from '../../services/publisher/ada
 import { withWayLog } from '../../services/publisher/adapters/way-log.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import type { EvidenceSettings } from '../../services/publisher/state/standing.ts';
-import { holdMetrics, wayChecks } from '../../services/publisher/way/report.ts';
+import { pauseMetrics, wayChecks } from '../../services/publisher/way/report.ts';
 import type { State } from '../../services/publisher/targets/kinds.ts';
 import { egressServices, simulated, usualSettings } from '../../simulation/services.ts';
 import type { SimulatedService } from '../../simulation/simulation.ts';
@@ -96,9 +96,9 @@ export class WayScene extends BuiltInScene {
     return this.#process.state === undefined ? [] : wayChecks(this.#process.state);
   }
 
-  /** The label `until` of the hold in the metrics, or ''. */
-  get heldUntil(): string {
-    const metrics = this.#process.state === undefined ? [] : holdMetrics(this.#process.state);
+  /** The label `until` of the pause in the metrics, or ''. */
+  get pausedUntil(): string {
+    const metrics = this.#process.state === undefined ? [] : pauseMetrics(this.#process.state);
     return metrics.find(({ value }) => value === 1)?.labels?.['until'] ?? '';
   }
 

@@ -61,7 +61,7 @@ export const hasFewNodes = (state: Simulation): boolean => workingNodes(state).l
  * A takeover waits while most nodes are silent (ADR 22). That ends when Kubernetes marks them as
  * NotReady, which the simulation otherwise leaves out.
  */
-export function endHeldTakeover({ server, ports, log }: Simulation): void {
+export function endPausedTakeover({ server, ports, log }: Simulation): void {
   if (log.latest('watcher').some(({ event }) => event.kind === 'Synced')) return;
   for (const node of server.list(NODES)) {
     const { name } = node.metadata;

@@ -23,7 +23,7 @@ import { type Append, LogServer } from './log-server.ts';
 import { Network } from './network.ts';
 import { Maintenance } from './maintenance.ts';
 import { nodeNames } from './objects.ts';
-import { endHeldTakeover, hasFewNodes } from './partitions.ts';
+import { endPausedTakeover, hasFewNodes } from './partitions.ts';
 import { hasPartitions, type Plan } from './plan.ts';
 import { Ports } from './probe-port.ts';
 import { Process, Processes } from './processes.ts';
@@ -264,7 +264,7 @@ export class Simulation {
       server.refusal = { ...refusal, untilMs: Math.min(refusal.untilMs, this.scheduler.nowMs) };
     log.awayUntilMs = 0;
     ports.heal();
-    if (hasPartitions(this.plan.seed)) endHeldTakeover(this);
+    if (hasPartitions(this.plan.seed)) endPausedTakeover(this);
     this.external?.heal();
     this.processes.heal();
     scheduler.trace('healed');

@@ -22,7 +22,7 @@ export function dated(service: Service<State, Input, Action>): Service<State, In
     decide: (state) => {
       const turn = service.decide(state);
       if (turn.more || state.statusSubresource === undefined) return turn;
-      if (state.standing.awaitsEvidence || state.standing.hold !== undefined) return turn;
+      if (state.standing.awaitsEvidence || state.standing.pause !== undefined) return turn;
       const [forgotten] = undatedIn(state);
       if (forgotten !== undefined)
         throw new Error(`${forgotten} is not as decided, and will not be tried again`);

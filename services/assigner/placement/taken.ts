@@ -6,7 +6,7 @@ import type { State } from '../state/state.ts';
 import { conflictOf } from './ownership.ts';
 
 /** A virtual IP is on no node for some seconds while it moves. */
-const HOLD_MS = 60_000;
+const GRACE_MS = 60_000;
 const MOST_NAMED = 5;
 
 type Taken = Pick<Refusal, 'node' | 'role' | 'heldUntilMs'>;
@@ -15,7 +15,7 @@ type Taken = Pick<Refusal, 'node' | 'role' | 'heldUntilMs'>;
 export function takenBy(state: State, egressIP: EgressIPState, address: string): Taken | undefined {
   const node = conflictOf(state, egressIP, address);
   if (node !== undefined) return { node: node.name };
-  return reservationOf(state, address) ?? holdOf(state, egressIP, address);
+  return reservationOf(state, address) ?? graceOf(state, egressIP, address);
 }
 
 /** What the address is in a network, by the first node that shows it. */
@@ -42,17 +42,17 @@ export function describeReserved(state: State, { assignments }: EgressIPState): 
 }
 
 /** The wait is part of the refusal, so that a restart does not end it. */
-function holdOf(state: State, { refusals }: EgressIPState, address: string): Taken | undefined {
+function graceOf(state: State, { refusals }: EgressIPState, address: string): Taken | undefined {
   const former = state.formerHosts.get(address);
   if (former !== undefined && former.heldUntilMs > state.nowMs) return former;
   const refusal = refusals.get(address);
   if (refusal?.reason !== 'HostConflict' || refusal.role !== undefined) return undefined;
-  const { node, heldUntilMs = state.nowMs + HOLD_MS } = refusal;
+  const { node, heldUntilMs = state.nowMs + GRACE_MS } = refusal;
   return heldUntilMs > state.nowMs ? { node, heldUntilMs } : undefined;
 }
 
 /** Remembers the addresses that a node has lost, for an EgressIP that comes a moment later. */
-export function holdLost(
+export function rememberLost(
   state: State,
   node: NodeState,
   before: readonly string[],
@@ -70,6 +70,6 @@ export function holdLost(
     // A node may list the egress IPs that it hosts.
     if (after.has(address) || state.owners.has(address)) continue;
     formerHosts.delete(address);
-    formerHosts.set(address, { node: node.name, heldUntilMs: atMs + HOLD_MS });
+    formerHosts.set(address, { node: node.name, heldUntilMs: atMs + GRACE_MS });
   }
 }

@@ -5,7 +5,7 @@ import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { placeOf, type State } from '../state.ts';
-import { isHeld } from '../status/held.ts';
+import { isPaused } from '../status/paused.ts';
 import { isMade, type Owner, ownerOf, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
 import type { DesiredPeer } from './desired-peers.ts';
@@ -98,7 +98,7 @@ export class DesiredPeerPlan {
     const state = this.#region.endpoints.get(endpoint.id)?.state ?? 'not listed';
     if (state !== 'available') return this.#draft.wait(what, `the endpoint is ${state}`);
     // While changes are only recorded, the check stays on, and `sluice diff` lists the peers too.
-    const isRecorded = isHeld(this.#state) && !this.#region.traits.forwardsFirst;
+    const isRecorded = isPaused(this.#state) && !this.#region.traits.forwardsFirst;
     if (!mayAttract(this.#region, instance) && !isRecorded)
       return this.#draft.wait(what, 'the node does not forward yet');
     const { membership, peers } = this.#region;

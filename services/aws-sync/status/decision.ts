@@ -25,7 +25,7 @@ import {
   stuckAtMs,
 } from './conditions.ts';
 import { neighborGroupsOf } from './facts.ts';
-import { heldOf } from './held.ts';
+import { pendingOf } from './paused.ts';
 import { undoneText } from './sentences.ts';
 
 type Plans = ReadonlyMap<Region, Plan>;
@@ -42,7 +42,7 @@ export function decideStatus(
   const last = state.lastReported('AwsDecided', `${configTopic(config)}/${config.name}`);
   const previous = last?.uid === config.uid ? last : undefined;
   const decision = decisionOf(state, mode, regions, plans, config, previous);
-  const held = heldOf(state, plans.values());
+  const held = pendingOf(state, plans.values());
   if (decision !== undefined)
     emit({ ...decision, ...held }, previous, traitsIn(state, regions), plans, output);
   for (const region of regions) output.wakeBy(failureToReport(state, region).nextMs);

@@ -27,7 +27,7 @@ export function decideHooks(
     const hook =
       !isReleased &&
       (needsHook(state, mode, machine) ||
-        (has && regions.some((region) => holds(state, region, machine, output))));
+        (has && regions.some((region) => isBlocking(state, region, machine, output))));
     const without = isReleased ? `is released by ${RELEASE_MACHINE}` : 'needs no hook';
     const summary = hook ? 'needs the hook: its peers go first' : without;
     if (has || hook || state.reported.has(`machine/${name}`))
@@ -46,7 +46,7 @@ function needsHook({ nodes }: State, mode: Mode, { node: name, deletingMs }: Mac
 }
 
 /** Whether the node may still have peers there. */
-function holds(state: State, region: Region, machine: Machine, output: OutputDraft): boolean {
+function isBlocking(state: State, region: Region, machine: Machine, output: OutputDraft): boolean {
   const { hookMs } = region.traits;
   const untilMs = machine.deletingMs === 0 ? Infinity : machine.deletingMs + hookMs;
   if (hookMs === 0 || untilMs <= state.nowMs) return false;

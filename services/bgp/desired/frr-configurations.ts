@@ -118,17 +118,17 @@ export function planFrrConfigurations(
     !isDeleted(state, one) &&
     !successorOf(state, one, groups) &&
     runningOf(state, one.spec).length > 0;
-  const isHeld = ({ name }: Named): boolean =>
+  const mustWait = ({ name }: Named): boolean =>
     closings.some((step) => step.name === name && step !== next && !step.isStarted);
-  const held = unused.filter((one) => isHeld(one) || isNeeded(one));
+  const delayed = unused.filter((one) => mustWait(one) || isNeeded(one));
   const desired = [
     ...free.flatMap((one) => updateOf(state, one, one.name === next?.name)),
     ...[...kept.values()].map(keep),
     ...unused
-      .filter((one) => !held.includes(one))
+      .filter((one) => !delayed.includes(one))
       .map(({ name }) => deletion(state, name, 'no zone uses it')),
   ];
-  return { desired, result: conditionOf(free, [...kept.keys()], held), changing: next?.zone };
+  return { desired, result: conditionOf(free, [...kept.keys()], delayed), changing: next?.zone };
 }
 
 /** The FRRConfiguration of a zone. */
@@ -367,7 +367,7 @@ function keep({ observed: { name, uid }, group, spec }: KeptZone): DesiredObject
 function conditionOf(
   zoneObjects: readonly ZoneObject[],
   kept: readonly string[],
-  held: readonly Named[],
+  delayed: readonly Named[],
 ): ConditionResult {
   const inState = (state: ZoneObject['state']): readonly ZoneObject[] =>
     zoneObjects.filter((one) => one.state === state);
@@ -384,7 +384,7 @@ function conditionOf(
         `${name} is updated, one zone at a time, once OVN-Kubernetes has deleted its copies`,
     ),
     ...inState('closing').map(({ name }) => `${name} is updated, one zone at a time`),
-    ...held.map(({ name }) => `${name} is deleted, one zone at a time`),
+    ...delayed.map(({ name }) => `${name} is deleted, one zone at a time`),
   ];
   if (replaced.length > 0) return inProgress(TYPE, 'ReplacingSessions', replaced.join('; '));
   const pending = inState('pending').map(({ name }) => name);

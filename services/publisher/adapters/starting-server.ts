@@ -1,6 +1,6 @@
 /**
  * Until a starting API server has read the roles and policies, it forbids every request. The
- * publisher must not take that for a missing right: it would hold its writes for a confirmation.
+ * publisher must not take that for a missing right: it would pause its writes for a confirmation.
  */
 import type { Cluster, KubeRequest } from '../../../core/ports.ts';
 

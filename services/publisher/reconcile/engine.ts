@@ -26,8 +26,8 @@ export function startWrite(
   const retry = step.retryOf?.('') ?? writes.retry;
   const restores = writes.restores(step);
   if (state.mustWait(target, retry.atMs)) return undefined;
-  const isHeld = restores && step.isUrgent !== true;
-  if (isHeld && state.mustWait(target, writes.conflict.heldUntilMs)) return undefined;
+  const backsOff = restores && step.isUrgent !== true;
+  if (backsOff && state.mustWait(target, writes.conflict.backoffUntilMs)) return undefined;
 
   const { objection = '' } = step;
   if (objection !== '') {
@@ -51,7 +51,7 @@ export function startWrite(
   return { kind: 'Write', target, lane, failed: retry.failed, readFirst, ...requests };
 }
 
-/** An object whose last write took this long is likely to be held by a webhook again. */
+/** An object whose last write took this long is likely to be delayed by a webhook again. */
 const SLOW_BEFORE_MS = 1_000;
 
 const isPatch = ({ requests }: WriteRequests): boolean => requests.at(-1)?.method === 'PATCH';

@@ -41,7 +41,7 @@ export const evidencePaths: readonly string[] = [evidence.crd, infrastructurePat
 
 /**
  * It shows no second writer. A rollout may only replace a cluster manager that is off by another.
- * With the old CRD, only EgressIPs without a selector are held.
+ * With the old CRD, only EgressIPs without a selector have to wait.
  */
 export const isDoubt = ({ kind }: Objection): boolean => kind !== 'controller' && kind !== 'lease';
 

@@ -11,17 +11,17 @@ export interface ConflictLimits {
 export const PEACE_MS = 120_000;
 /** This many restorations within `PEACE_MS` are reported: one may be an accident. */
 const REPORTED = 5;
-const HOLD = { firstMs: 10_000, longestMs: 60_000 };
+const BACKOFF = { firstMs: 10_000, longestMs: 60_000 };
 
 export class Conflict {
   /** When the object was restored lately, in milliseconds since 1970. */
   restoredMs: readonly number[] = [];
   /** The object is not restored before; 0 = at once. */
-  heldUntilMs = 0;
+  backoffUntilMs = 0;
   /** The field manager that keeps changing it; '' = no conflict. */
   writer = '';
-  /** How often in a row the object was held. */
-  #holds = 0;
+  /** How often in a row the publisher has backed off. */
+  #backoffs = 0;
   /** The last field manager that was seen to change it, or ''. */
   #lastWriter = '';
   readonly #limits: ConflictLimits;
@@ -37,9 +37,9 @@ export class Conflict {
     if (atMs - (this.restoredMs.at(-1) ?? 0) >= PEACE_MS) this.end();
     this.restoredMs = [...this.restoredMs, atMs].slice(-most);
     const recent = this.restoredMs.filter((restoredMs) => atMs - restoredMs < windowMs);
-    if (recent.length >= most || this.#holds > 0) {
-      this.heldUntilMs = atMs + backoffMs(HOLD, this.#holds);
-      this.#holds++;
+    if (recent.length >= most || this.#backoffs > 0) {
+      this.backoffUntilMs = atMs + backoffMs(BACKOFF, this.#backoffs);
+      this.#backoffs++;
     }
     if (this.restoredMs.length < REPORTED || this.writer !== '') return false;
     this.writer = this.#lastWriter || 'somebody';
@@ -48,9 +48,9 @@ export class Conflict {
 
   end(): void {
     this.restoredMs = [];
-    this.heldUntilMs = 0;
+    this.backoffUntilMs = 0;
     this.writer = '';
-    this.#holds = 0;
+    this.#backoffs = 0;
   }
 
   /** The log has a conflict from before the restart. */

@@ -4,7 +4,7 @@ import type { KubeAnswer } from '../../../core/ports.ts';
 import type { BuiltIn } from '../../../core/ways.ts';
 
 /** Why only BGP routing is written, whatever the way allows. */
-export interface Hold {
+export interface Pause {
   /** `repair`: writing resumes by itself when the cause has gone. */
   readonly until: 'confirmation' | 'repair';
   readonly because: string;
@@ -41,7 +41,7 @@ export class Standing {
   settings: EvidenceSettings | undefined;
   /** Nothing is written before the evidence that the way needs has been read. */
   awaitsEvidence = false;
-  hold: Hold | undefined;
+  pause: Pause | undefined;
   /** Undefined until all evidence has been read once. */
   found: Found | undefined;
   builtIn: BuiltIn = 'unknown';

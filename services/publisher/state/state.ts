@@ -53,7 +53,7 @@ export class SharedState {
   }
 
   mayWrite(what: Written): boolean {
-    return this.way.writes.includes(what) && (what === 'routing' || !this.standing.hold);
+    return this.way.writes.includes(what) && (what === 'routing' || !this.standing.pause);
   }
 
   /** When the service must decide again; Infinity = nothing waits for a time. */

@@ -36,7 +36,7 @@ export interface Step {
    * cannot make it write what no decision of Sluice would contain. '' = none does.
    */
   readonly objection?: string;
-  /** It removes something harmful: a conflict does not hold it back. */
+  /** It removes something harmful: a conflict does not delay it. */
   readonly isUrgent?: boolean;
   /** It waits among the retries although its own last attempt did not fail. */
   readonly isRetry?: boolean;
@@ -51,7 +51,7 @@ export type Result =
   | 'gone'
   /** The server will not accept it until somebody changes something. */
   | 'refused'
-  /** A precondition does not hold, or somebody was faster: the facts are late. */
+  /** A precondition is not met, or somebody was faster: the facts are late. */
   | 'stale'
   /** The status is elsewhere: the CRD got or lost its status subresource. */
   | 'moved'

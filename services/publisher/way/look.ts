@@ -8,7 +8,7 @@ import type { Answers } from '../report/refusals.ts';
 import type { EvidenceSettings } from '../state/standing.ts';
 import { egressKinds, type State, written } from '../targets/kinds.ts';
 import { evidenceOf, needOf } from './evidence.ts';
-import { judge } from './hold.ts';
+import { judge } from './pause.ts';
 import { newReport } from './report.ts';
 
 const LOOK_MS = 10_000;
@@ -72,10 +72,10 @@ export function finishLook(state: State, { answers, unsaved, atMs }: Looked): vo
     standing.record = Object.assign({}, property(all.get(settings.record)?.body, 'data'), unsaved);
     standing.unsaved = unsaved;
   }
-  const wasHeld = standing.hold !== undefined;
+  const wasPaused = standing.pause !== undefined;
   judge(standing, way, evidenceOf(way, settings).found(all, settings, atMs));
   standing.awaitsEvidence = false;
-  if (wasHeld !== (standing.hold !== undefined)) compareAgain(state);
+  if (wasPaused !== (standing.pause !== undefined)) compareAgain(state);
   observeBuiltIn(state, all, atMs);
   const report = newReport(state);
   if (report !== undefined) state.events.push(report);

@@ -1,4 +1,4 @@
-/** What people learn of the way and the hold: from `/readyz`, from metrics and from the log. */
+/** What people learn of the way and the pause: from `/readyz`, from metrics and from the log. */
 import type { NewEvent } from '../../../core/events/event.ts';
 import type { WayReported } from '../../../core/events/outcome.ts';
 import { same } from '../../../core/json.ts';
@@ -6,12 +6,12 @@ import type { Check, Metric } from '../../../core/service.ts';
 import type { BuiltIn, Way } from '../../../core/ways.ts';
 import { objectionsText } from '../report/objections.ts';
 import { gauge } from '../state/counters.ts';
-import type { Hold } from '../state/standing.ts';
+import type { Pause } from '../state/standing.ts';
 import type { SharedState } from '../state/state.ts';
 import { needOf } from './evidence.ts';
-import { unaccepted } from './hold.ts';
+import { unaccepted } from './pause.ts';
 
-export function holdSentence({ writes }: Way, { until, because }: Hold): string {
+export function pauseSentence({ writes }: Way, { until, because }: Pause): string {
   if (until === 'confirmation')
     return `waiting for your confirmation: ${because} (docs/install/platforms.md)`;
   const what = writes.includes('labels') ? 'touches no label' : 'writes no EgressIP';
@@ -19,12 +19,12 @@ export function holdSentence({ writes }: Way, { until, because }: Hold): string 
 }
 
 export function wayChecks({ way, standing }: SharedState): readonly Check[] {
-  const { settings, found, hold } = standing;
+  const { settings, found, pause } = standing;
   const need = settings && needOf(way, settings);
   if (found === undefined || need === 'nothing') return [];
   const name = need === 'label-policy' ? 'policy for labels' : 'other controllers';
-  if (hold !== undefined)
-    return [{ name, ok: false, needsPerson: true, state: holdSentence(way, hold) }];
+  if (pause !== undefined)
+    return [{ name, ok: false, needsPerson: true, state: pauseSentence(way, pause) }];
   if (need !== 'no-other-controller') return [{ name, ok: true, state: 'the policy exists' }];
   if (found.objections.length === 0) return [{ name, ok: true, state: 'none found' }];
   const ok = unaccepted(standing, found.objections).every(({ kind }) => kind === 'rollout');
@@ -32,10 +32,10 @@ export function wayChecks({ way, standing }: SharedState): readonly Check[] {
   return [{ name, ok, needsPerson: true, state }];
 }
 
-export function holdMetrics({ standing }: SharedState): readonly Metric[] {
+export function pauseMetrics({ standing }: SharedState): readonly Metric[] {
   const help = 'Whether no EgressIP is written until a confirmation, or until a repair.';
   return ['confirmation', 'repair'].map((until) =>
-    gauge('egressip_writes_held', help, Number(standing.hold?.until === until), { until }),
+    gauge('egressip_writes_held', help, Number(standing.pause?.until === until), { until }),
   );
 }
 
@@ -49,12 +49,12 @@ const builtInTexts: Readonly<Record<BuiltIn, string>> = {
 
 /** An event if the log says something else. The commands read it while the publisher is down. */
 export function newReport({ way, standing }: SharedState): NewEvent | undefined {
-  const { hold, builtIn, reported } = standing;
+  const { pause, builtIn, reported } = standing;
   const event: WayReported = {
     kind: 'WayReported',
     way: way.name,
     mode: way.isShadow ? 'shadow' : 'enforce',
-    held: hold !== undefined,
+    held: pause !== undefined,
     builtIn,
   };
   if (same(event, reported)) return undefined;
@@ -62,7 +62,7 @@ export function newReport({ way, standing }: SharedState): NewEvent | undefined 
   const parts = [
     `the way is ${way.name}${way.isShadow ? ', in shadow mode' : ''}`,
     `the built-in controller ${builtInTexts[builtIn]}`,
-    ...(hold === undefined ? [] : [holdSentence(way, hold)]),
+    ...(pause === undefined ? [] : [pauseSentence(way, pause)]),
   ];
   return { event, causes: [], summary: parts.join('; ') };
 }

@@ -25,8 +25,8 @@ describe('the first write of an installation', function () {
     scene.egressIP(name, [`10.0.1.${created}`]);
     await scene.advance(2_000);
     const isWritten = scene.nodesOf(name) === 'a';
-    assert.ok(!isWritten || scene.heldUntil === '', 'it writes although it is held');
-    return isWritten ? 'writes' : scene.heldUntil;
+    assert.ok(!isWritten || scene.pausedUntil === '', 'it writes during a pause');
+    return isWritten ? 'writes' : scene.pausedUntil;
   }
 
   async function start(way: WayName = 'ask', mode?: 'shadow'): Promise<string> {
@@ -223,7 +223,7 @@ describe('assist with SLUICE_REQUIRE_POLICY', function () {
   ] as const)
     it(`touches no label until the repair: ${because}`, async () => {
       await loseNode(true, ...found);
-      assert.deepEqual([scene.writesTo(NODES), scene.heldUntil], [[], 'repair']);
+      assert.deepEqual([scene.writesTo(NODES), scene.pausedUntil], [[], 'repair']);
       const remedy = 'kubectl apply -f olm/publisher-policies.yaml';
       assert.match(scene.checks[0]?.state ?? '', new RegExp(`no label: .*${because}.*${remedy}`));
       scene.answers.set(policy, answer(200)).set(binding, bound('Deny'));

@@ -1,4 +1,4 @@
-/** All EgressIPs, and which of them holds which address. */
+/** All EgressIPs, and which of them occupies which address. */
 import { canonicalAddress } from '../../../../core/address.ts';
 import type { Item } from '../../../../core/events/fact.ts';
 import type { Precondition } from '../../reconcile/actions.ts';
@@ -97,12 +97,12 @@ export function setItems(
   updateHolders(state, egressIP);
 }
 
-/** An EgressIP holds the addresses of its status, and those that a write in flight adds. */
+/** An EgressIP occupies the addresses of its status, and those that a write in flight adds. */
 export function updateHolders(state: EgressIPState, egressIP: EgressIPTarget): void {
   const items = [...egressIP.items, ...(egressIP.writes.inFlight?.items ?? [])];
-  const before = egressIP.held;
+  const before = egressIP.occupied;
   const after = new Set(items.map(({ egressIP: address }) => canonicalAddress(address)));
-  egressIP.held = after;
+  egressIP.occupied = after;
   for (const address of after) {
     const holders = state.holders.get(address) ?? new Set();
     state.holders.set(address, holders.add(egressIP));

@@ -84,7 +84,7 @@ export class EgressIPTarget extends EventSubject implements Target {
   confirmedMark = false;
   desired: DesiredEgressIP | undefined = undefined;
   /** The addresses that `state.holders` has for it. */
-  held: ReadonlySet<string> = new Set();
+  occupied: ReadonlySet<string> = new Set();
   /** Shadow mode: the decision that was last reported. */
   shadowed = 0;
 

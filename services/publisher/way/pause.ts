@@ -2,24 +2,24 @@
 import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
 import type { Way } from '../../../core/ways.ts';
 import { isDoubt, objectionsText } from '../report/objections.ts';
-import type { Found, Hold, Objection, Standing } from '../state/standing.ts';
+import type { Found, Pause, Objection, Standing } from '../state/standing.ts';
 
 /** The keys in the ConfigMap. */
 const ENFORCES = 'enforces';
 /** The objections that were confirmed and still exist, the way, and whether writing has stopped. */
 const ACCEPTED = 'accepted';
 
-/** Sets the hold by the record and the evidence, and notes what the record lacks. */
+/** Sets the pause by the record and the evidence, and notes what the record lacks. */
 export function judge(standing: Standing, way: Way, found: Found): void {
-  // Only a person ends this hold, with a setting.
-  if (standing.hold?.until === 'confirmation') return;
+  // Only a person ends this pause, with a setting.
+  if (standing.pause?.until === 'confirmation') return;
   const isFirst = standing.found === undefined;
   standing.found = found;
   if (way.needs !== 'no-other-controller') {
     if (isFirst) forgetTakeover(standing);
-    standing.hold = holdOf(standing, found, false);
+    standing.pause = pauseOf(standing, found, false);
   } else if (standing.accepted === undefined) takeOver(standing, way, found);
-  else update(standing, way, found, standing.hold !== undefined);
+  else update(standing, way, found, standing.pause !== undefined);
 }
 
 /** Another controller may take over now, so the next takeover looks again. */
@@ -44,25 +44,25 @@ function takeOver(standing: Standing, way: Way, found: Found): void {
 }
 
 /** An accepted objection that ends is forgotten: if it comes back, it is a new one. */
-function update(standing: Standing, way: Way, found: Found, wasHeld: boolean): void {
+function update(standing: Standing, way: Way, found: Found, wasPaused: boolean): void {
   const { objections } = found;
   if (!objections.some(({ kind }) => kind === 'unread'))
     standing.accepted = standing.accepted?.filter((one) => objections.map(keyOf).includes(one));
-  standing.hold = holdOf(standing, found, wasHeld);
+  standing.pause = pauseOf(standing, found, wasPaused);
   if (standing.accepted === undefined) return;
-  const held = standing.hold !== undefined;
+  const held = standing.pause !== undefined;
   const text = JSON.stringify({ way: way.name, objections: standing.accepted, held });
   if (text !== standing.acceptedText) standing.unsaved = { [ENFORCES]: 'true', [ACCEPTED]: text };
   standing.acceptedText = text;
 }
 
-/** A doubt prolongs a hold, but does not begin one. */
-function holdOf(standing: Standing, found: Found, isHeld: boolean): Hold | undefined {
+/** A doubt prolongs a pause, but does not begin one. */
+function pauseOf(standing: Standing, found: Found, isPaused: boolean): Pause | undefined {
   const { objections, refusals } = found;
   if (refusals.length > 0) return { until: 'repair', because: refusals.join('; ') };
   if (standing.accepted === undefined && objections.length > 0)
     return { until: 'confirmation', because: objectionsText(objections) };
-  const news = unaccepted(standing, objections).filter((one) => isHeld || !isDoubt(one));
+  const news = unaccepted(standing, objections).filter((one) => isPaused || !isDoubt(one));
   return news.length === 0 ? undefined : { until: 'repair', because: objectionsText(news) };
 }
 

@@ -10,7 +10,7 @@ const areListed = ({ caches }: State): boolean =>
   caches.every(({ kind, listed, missed }) => !isResource(kind.topic) || listed || missed > 0);
 
 /** Deletions, and the first report that a list is complete. */
-export function isHeld(state: State, kind: string, name: string): boolean {
+export function isDeferred(state: State, kind: string, name: string): boolean {
   if ((kind !== 'kind' && !isResource(kind)) || areListed(state)) return false;
   const cache = state.caches.find((one) =>
     kind === 'kind' ? one.kind.plural === name : one.kind.topic === kind,
@@ -21,13 +21,13 @@ export function isHeld(state: State, kind: string, name: string): boolean {
 }
 
 /** They follow the objects of the list that came last. */
-export function releaseHeld(state: State): void {
-  if (state.held.size === 0 || !areListed(state)) return;
+export function releaseDeferred(state: State): void {
+  if (state.deferred.size === 0 || !areListed(state)) return;
   const isList = (topic: string): boolean => topic.startsWith('kind/');
-  const lists = [...state.held, ...state.dirty].filter(isList);
-  for (const topic of [...state.held, ...lists]) {
+  const lists = [...state.deferred, ...state.dirty].filter(isList);
+  for (const topic of [...state.deferred, ...lists]) {
     state.dirty.delete(topic);
     state.dirty.add(topic);
   }
-  state.held.clear();
+  state.deferred.clear();
 }
