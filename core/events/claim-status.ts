@@ -2,9 +2,11 @@
 import type { Condition } from './bgp.ts';
 import {
   type ClaimStatus,
+  LONGEST_RECORD,
   MOST_GROUPS,
   MOST_HOLDS,
   type RangeStatus,
+  restoreAnnotations,
   textOfClaimKey,
 } from './claims.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../json.ts';
@@ -72,7 +74,10 @@ export function rangeStatusOf(status: unknown): RangeStatus | undefined {
   };
 }
 
-const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
+export const recordIn = (metadata: unknown): string =>
+  textAt(property(metadata, 'annotations'), restoreAnnotations.record, LONGEST_RECORD);
+
+export const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 
 const orNull = <T extends { readonly length: number }>(value: T): T | null =>
   value.length === 0 ? null : value;

@@ -18,8 +18,23 @@ export const claimLabels = {
   range: 'sluice.dev/range',
 } as const;
 
+/** A fifth label, which EgressIPs of version 0.3.0 lack. */
+export const KEY_DIGEST = 'sluice.dev/claim-key-digest';
+
 /** What those labels say. */
-export type Owner = { readonly [Key in keyof typeof claimLabels]: string };
+export type Owner = { readonly [Key in keyof typeof claimLabels]: string } & {
+  readonly keyDigest?: string | undefined;
+};
+
+/** A backup keeps these, unlike uids and statuses. `record` is on ranges, the others on claims. */
+export const restoreAnnotations = {
+  key: 'sluice.dev/restore-key',
+  addresses: 'sluice.dev/addresses',
+  record: 'sluice.dev/record',
+} as const;
+
+/** In characters. `kubectl apply` of a backup stores it twice, and 256 KiB are allowed. */
+export const LONGEST_RECORD = 100_000;
 
 type Named = Pick<Owner, 'namespace' | 'name'>;
 
@@ -45,7 +60,7 @@ export const namespaceSelectorOf = ({ namespace }: Named): LabelSelector => ({
 
 /** An EgressIP is that of a claim only with all four labels, and with the name that they give. */
 export function ownerOf(egressIP: string, labels: Labels): Owner | undefined {
-  const label = (key: keyof Owner): string => labels[claimLabels[key]] ?? '';
+  const label = (key: keyof typeof claimLabels): string => labels[claimLabels[key]] ?? '';
   const owner = {
     name: label('name'),
     namespace: label('namespace'),
@@ -53,7 +68,9 @@ export function ownerOf(egressIP: string, labels: Labels): Owner | undefined {
     range: label('range'),
   };
   const isComplete = !Object.values(owner).includes('') && !owner.namespace.includes('.');
-  return isComplete && egressIP === egressIPNameOf(owner) ? owner : undefined;
+  if (!isComplete || egressIP !== egressIPNameOf(owner)) return undefined;
+  const keyDigest = labels[KEY_DIGEST];
+  return keyDigest ? { ...owner, keyDigest } : owner;
 }
 
 export interface Group {
@@ -96,6 +113,13 @@ export interface RangeStatus {
   readonly observedGeneration: number;
 }
 
+/** Only this claim may get the address, and no hold keeps it from that. */
+export interface HandOver {
+  readonly address: string;
+  /** `shop:web`. */
+  readonly claim: string;
+}
+
 export interface Range {
   readonly name: string;
   readonly uid: string;
@@ -108,6 +132,9 @@ export interface Range {
   readonly holdForMs: number;
   /** `spec.endHolds`, verbatim: these addresses are not held. */
   readonly endHolds: readonly string[];
+  readonly handOver?: readonly HandOver[] | undefined;
+  /** Its annotation, verbatim: who has or had which address. */
+  readonly record?: string | undefined;
   readonly nodeSelector?: LabelSelector | undefined;
   /** Absent = none is written yet. */
   readonly status?: RangeStatus | undefined;
@@ -121,6 +148,15 @@ export interface ClaimStatus {
   readonly observedGeneration: number;
 }
 
+/** What the annotations of a claim say. */
+export interface Receipt {
+  readonly keyDigest: string;
+  /** The key is written, and so a part of each backup. */
+  readonly hasKey: boolean;
+  /** Verbatim. A claim without addresses asks for these. */
+  readonly addresses: readonly string[];
+}
+
 export interface Claim {
   readonly namespace: string;
   readonly name: string;
@@ -130,6 +166,8 @@ export interface Claim {
   /** '' = the watcher has not seen the namespace yet; the claim then waits. */
   readonly namespaceUid: string;
   readonly namespaceLabels: Labels;
+  readonly namespaceCreatedMs?: number | undefined;
+  readonly receipt?: Receipt | undefined;
   readonly range: string;
   readonly podSelector?: LabelSelector | undefined;
   /** `spec.addresses`, verbatim. */
@@ -153,10 +191,21 @@ export type ClaimFact =
 export interface Allocation {
   readonly range: string;
   readonly namespaceUid: string;
+  readonly keyDigest?: string | undefined;
   /** Canonical, one for each group. */
   readonly addresses: readonly string[];
   readonly podSelector?: LabelSelector | undefined;
   readonly nodeSelector?: LabelSelector | undefined;
+}
+
+/** The states of a claim's life, which `services/assigner/claims/life.ts` explains. */
+export type Stage = 'Refused' | 'Waiting' | 'Creating' | 'Bound' | 'Replacing' | 'Releasing';
+
+/** On a cloud: the addresses that Sluice has chosen, and that have never worked. */
+export interface Trial {
+  readonly untried: readonly string[];
+  /** The cloud has refused these, and they were replaced. */
+  readonly refused: readonly string[];
 }
 
 export interface ClaimDecided {
@@ -164,6 +213,9 @@ export interface ClaimDecided {
   readonly name: string;
   /** '' = the claim is gone. */
   readonly uid: string;
+  /** Absent in decisions of version 0.3.0. */
+  readonly stage?: Stage | undefined;
+  readonly trial?: Trial | undefined;
   /** Absent = it has no addresses. */
   readonly allocation?: Allocation | undefined;
   /**
@@ -183,8 +235,12 @@ export interface ClaimDecided {
 export interface RangeDecided {
   readonly kind: 'RangeDecided';
   readonly name: string;
+  /** '' = the range does not exist, and only this decision has its holds. */
   readonly uid: string;
   readonly status: RangeStatus;
+  /** The text of its annotation. Absent in decisions of version 0.3.0, as the next. */
+  readonly record?: string | undefined;
+  readonly holdForMs?: number | undefined;
 }
 
 export type ClaimDecision =

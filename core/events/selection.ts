@@ -6,6 +6,7 @@ export interface Namespace {
   readonly name: string;
   readonly uid: string;
   readonly labels: Labels;
+  readonly createdMs?: number | undefined;
 }
 
 /** Another EgressIP that can select the same pods. */

@@ -22,6 +22,7 @@ export const claimSamples = {
       maxPerNamespace: 1,
       holdForMs: -1,
       endHolds: addresses,
+      handOver: [],
       nodeSelector: selector,
       status: rangeStatus,
     },

@@ -4,8 +4,10 @@ import { EGRESS_NODE_SELECTOR, type Labels } from '../../core/annotations.ts';
 import {
   claimLabels,
   egressIPNameOf,
+  KEY_DIGEST,
   MOST_ENTRIES,
   MOST_GROUPS,
+  restoreAnnotations,
 } from '../../core/events/claims.ts';
 import { wayNames, wayOf } from '../../core/ways.ts';
 import { claimObject, claimsIn, rangeObject, ranges } from '../../dev/cluster/claim-objects.ts';
@@ -61,6 +63,12 @@ const owned = { ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: 'gone'
 const moved = { spec: { egressIPs: ['10.0.9.3'] } };
 
 const harmful: Readonly<Record<string, Write>> = {
+  'the spec of a range': patch(range, { spec: { holdFor: '0s' } }),
+  'the spec of a claim': patch(claim, { spec: { podSelector: {} } }),
+  'another annotation of a claim': patch(claim, { metadata: pooled }),
+  'a finalizer of a claim': patch(claim, { metadata: { finalizers: ['a.b/c'] } }),
+  'a label of a range': patch(range, { metadata: { labels: { a: 'b' } } }),
+  'an owner of a range': patch(range, { metadata: owned }),
   'a new one without labels': create({ labels: undefined }),
   'a new one with three labels': create({
     labels: { ...labelsOf('new'), [claimLabels.range]: undefined },
@@ -111,6 +119,13 @@ const usual: Readonly<Record<string, Write>> = {
   'other addresses and another pool': patch(own, { ...moved, metadata: pooled }),
   'another range': patch(own, { metadata: { labels: { [claimLabels.range]: 'other' } } }),
   'the repair of a selector': patch(edited, { spec: ofClaim('edited')['spec'] }),
+  'another key': patch(own, { metadata: { labels: { [KEY_DIGEST]: '0a' } } }),
+  'the key of a claim': patch(claim, {
+    metadata: { annotations: { [restoreAnnotations.key]: '1' } },
+  }),
+  'the record of a range': patch(range, {
+    metadata: { annotations: { [restoreAnnotations.record]: '' } },
+  }),
   'a deletion': remove(own),
   'the deletion of an edited one': remove(edited),
   'the status of a claim': patch(`${claim}/status`, { status: { addresses: ['10.0.9.1'] } }),
@@ -118,8 +133,6 @@ const usual: Readonly<Record<string, Write>> = {
 };
 
 const withoutRight: readonly Write[] = [
-  patch(range, { spec: { holdFor: '0s' } }),
-  patch(claim, { spec: { podSelector: {} } }),
   post(claimsIn('default'), claimObject('default', 'new', { range: 'dmz' })),
   ...[range, claim, egressIPs].map((path) => remove(path)),
 ];

@@ -79,7 +79,7 @@ spec:
       message: "The publisher may only write up to 8 addresses, and the selectors of namespace, pods and nodes."
     - expression: >-
         variables.deletes
-        || (variables.labels.all(key, key in variables.keys
+        || (variables.labels.all(key, key in variables.keys || key == 'sluice.dev/claim-key-digest'
         || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key]))
         && variables.oldLabels.all(key, key in variables.labels)
         && variables.now.metadata.?finalizers == variables.before.metadata.?finalizers
@@ -94,3 +94,33 @@ spec:
         variables.deletes || (variables.writesStatuses && !variables.creates)
         || variables.now.?status == variables.before.?status
       message: "The publisher may not write the status of a new EgressIP, or beside the built-in controller."
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-records
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["sluice.dev"]
+        apiVersions: ["*"]
+        operations: ["UPDATE"]
+        resources: ["egressipclaims", "egressipranges"]
+  matchConditions:
+    - name: publisher
+      expression: "request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'"
+  variables:
+    - { name: now, expression: "dyn(object.metadata)" }
+    - { name: before, expression: "dyn(oldObject.metadata)" }
+    - { name: annotations, expression: "variables.now.?annotations.orValue({})" }
+    - { name: oldAnnotations, expression: "variables.before.?annotations.orValue({})" }
+  validations:
+    - expression: >-
+        object.spec == oldObject.spec && variables.now.?labels == variables.before.?labels
+        && variables.now.?finalizers == variables.before.?finalizers
+        && variables.now.?ownerReferences == variables.before.?ownerReferences
+        && variables.oldAnnotations.all(key, key in variables.annotations)
+        && variables.annotations.all(key, key in ['sluice.dev/restore-key', 'sluice.dev/addresses', 'sluice.dev/record']
+        || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key]))
+      message: "The publisher may only write the status of a claim or a range, and its annotations for a restore."

@@ -32,9 +32,10 @@ rules:
   - apiGroups: [k8s.ovn.org]
     resources: [egressips]
     verbs: [create, patch, delete]
+  # The same file limits this to the annotations for a restore.
   - apiGroups: [sluice.dev]
     resources: [egressipclaims, egressipranges]
-    verbs: [get]
+    verbs: [get, patch]
   # A held address returns only to the same namespace, not to a later one of its name.
   - apiGroups: [""]
     resources: [namespaces]

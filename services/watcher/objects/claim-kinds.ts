@@ -38,9 +38,17 @@ export const claimKindIn = (namespaces: ReadonlyMap<string, Namespace>): Watched
   // The deletion of a namespace may be seen before that of its claims.
   recall: (before, { claim }) => {
     const known = before?.uid === claim.uid ? before.claim : claim;
-    const { uid = known.namespaceUid, labels = known.namespaceLabels } =
-      namespaces.get(claim.namespace) ?? {};
-    return keyed({ ...claim, namespaceUid: uid, namespaceLabels: labels });
+    const {
+      uid = known.namespaceUid,
+      labels = known.namespaceLabels,
+      createdMs = known.namespaceCreatedMs,
+    } = namespaces.get(claim.namespace) ?? {};
+    return keyed({
+      ...claim,
+      namespaceUid: uid,
+      namespaceLabels: labels,
+      namespaceCreatedMs: createdMs,
+    });
   },
   toFact: ({ claim }) => ({ kind: 'ClaimObserved', claim }),
   toDeletion: (name, uid) => ({ kind: 'ClaimDeleted', name, uid }),
@@ -56,6 +64,7 @@ const rangeFields = [
   ['maxPerNamespace', 'maxPerNamespace'],
   ['holdForMs', 'holdFor'],
   ['endHolds', 'endHolds'],
+  ['handOver', 'handOver'],
   ['nodeSelector', 'egressNodeSelector'],
 ] as const;
 
@@ -72,6 +81,7 @@ function rangeChange(before: Range | undefined, now: Range): string {
     ...rangeEdits(before, now).map((field) =>
       field === 'groups' ? `has ${groups}` : `${field} changed`,
     ),
+    ...(before.record === now.record ? [] : ['its record changed']),
     ...(counts(before) === counts(now) ? [] : [`status is ${counts(now)}`]),
     ...conditionChanges(before.status?.conditions ?? [], now.status?.conditions ?? []),
   ];
@@ -88,6 +98,7 @@ function claimChange(before: Claim | undefined, now: Claim): string {
     ...(isAlike('podSelector') ? [] : ['podSelector changed']),
     ...(isAlike('namespaceUid') ? [] : ['its namespace appeared']),
     ...(isAlike('namespaceLabels') ? [] : ['its namespace has other labels']),
+    ...(isAlike('receipt') ? [] : ['its annotations for a restore changed']),
     ...(addresses(before) === addresses(now) ? [] : [`has [${addresses(now)}]`]),
     ...conditionChanges(before.status?.conditions ?? [], now.status?.conditions ?? []),
   ];

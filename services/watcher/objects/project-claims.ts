@@ -1,13 +1,16 @@
 /** Turns ranges and claims into facts. What exceeds a limit makes the object invalid. */
+import { receiptOf } from '../../../core/claim-receipt.ts';
 import {
   claimStatusOf,
   LONGEST,
   rangeStatusOf,
+  recordIn,
   textAt,
 } from '../../../core/events/claim-status.ts';
 import {
   type Claim,
   type Group,
+  type HandOver,
   MOST_ENTRIES,
   MOST_GROUPS,
   MOST_HOLDS,
@@ -44,10 +47,17 @@ export function rangeOf({ metadata, spec, status }: KubeObject): Range {
     maxPerNamespace: integerOf(property(spec, 'maxPerNamespace') ?? 1),
     holdForMs: durationMs(textOf(property(spec, 'holdFor') ?? '168h')),
     endHolds: atMost(listOf(property(spec, 'endHolds')), MOST_HOLDS, LONGEST.word),
+    handOver: listOf(property(spec, 'handOver')).slice(0, MOST_HOLDS).map(handOverOf),
+    record: recordIn(metadata),
     nodeSelector: isObject(nodes) ? limitedSelectorOf(nodes) : undefined,
     status: rangeStatusOf(status),
   };
 }
+
+const handOverOf = (entry: unknown): HandOver => ({
+  address: textAt(entry, 'address'),
+  claim: textAt(entry, 'claim', 2 * LONGEST.word).replace('/', ':'),
+});
 
 /** `namespace` is the one of the claim, if it is known. */
 export function claimOf(
@@ -60,6 +70,7 @@ export function claimOf(
     namespace: textOf(property(metadata, 'namespace')),
     namespaceUid: namespace?.uid ?? '',
     namespaceLabels: namespace?.labels ?? {},
+    receipt: receiptOf({ metadata }),
     range: textAt(spec, 'range', LONGEST.name),
     podSelector: isEmpty(pods) ? undefined : pods,
     addresses: atMost(listOf(property(spec, 'addresses')), MOST_GROUPS, LONGEST.word),

@@ -134,7 +134,9 @@ function podSelectorsOf(spec: unknown): Omit<Selecting, 'name' | 'uid'> {
 }
 
 export function namespaceLabelsOf({ metadata }: KubeObject): Namespace {
-  return { name: metadata.name, uid: metadata.uid, labels: labelsOf(property(metadata, 'labels')) };
+  const labels = labelsOf(property(metadata, 'labels'));
+  const createdMs = parseTimeMs(property(metadata, 'creationTimestamp'));
+  return { name: metadata.name, uid: metadata.uid, labels, ...(createdMs > 0 && { createdMs }) };
 }
 
 /** A controller that keeps changing a condition of its own must not fill the log. */

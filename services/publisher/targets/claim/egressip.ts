@@ -7,6 +7,7 @@ import {
   claimLabels,
   claimOfKey,
   egressIPNameOf,
+  KEY_DIGEST,
   type Owner,
   ownerOf,
   namespaceSelectorOf,
@@ -112,7 +113,7 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
     if (write === 'delete') return known && this.#deletion(decided);
     if (write === 'nothing' || allocation === undefined) return undefined;
     if (claimUid !== decided.uid || (known === undefined && write !== 'create')) return undefined;
-    const spec = specOf(this.name, uid, allocation);
+    const spec = specOf(this.name, uid, { keyDigest: known?.owner?.keyDigest, ...allocation });
     const shape = shapeOf(spec);
     if (same(known, shape)) return undefined;
     const content = JSON.stringify(shape);
@@ -120,7 +121,8 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
     if (known !== undefined) {
       const requestsFor = (current: unknown): readonly KubeRequest[] | undefined =>
         this.#isOwn(current, uid) ? [patchOf(this.path, current, spec)] : undefined;
-      return { uid, content, addresses, write: { requests: [], requestsFor } };
+      const changesOwner = !same(known.owner, shape.owner);
+      return { uid, content, addresses, changesOwner, write: { requests: [], requestsFor } };
     }
     const { labels, annotations, spec: fields } = partsOf(spec);
     const metadata = { name: this.objectName, labels, annotations };
@@ -162,8 +164,8 @@ function specOf(
   uid: string,
   allocation: Allocation,
 ): Spec & { readonly claim: Owner } {
-  const { range, namespaceUid, addresses, podSelector, nodeSelector } = allocation;
-  const claim = { ...claimOfKey(key), range, namespaceUid };
+  const { range, namespaceUid, keyDigest, addresses, podSelector, nodeSelector } = allocation;
+  const claim = { ...claimOfKey(key), range, namespaceUid, keyDigest };
   const namespaceSelector = namespaceSelectorOf(claim);
   return {
     uid,
@@ -184,10 +186,13 @@ interface Parts {
 /** The selector of nodes is written twice: a CRD without the field prunes it (ADR 52). */
 function partsOf(spec: ReturnType<typeof specOf>): Parts {
   const { claim, addresses, namespaceSelector = everything, podSelector, nodeSelector } = spec;
-  const keys = Object.keys(claimLabels) as readonly (keyof Owner)[];
+  const keys = Object.keys(claimLabels) as readonly (keyof typeof claimLabels)[];
   const pool = isDefaultSelector(nodeSelector) ? undefined : nodeSelector;
   return {
-    labels: Object.fromEntries(keys.map((key) => [claimLabels[key], claim[key]])),
+    labels: {
+      ...Object.fromEntries(keys.map((key) => [claimLabels[key], claim[key]])),
+      ...(claim.keyDigest && { [KEY_DIGEST]: claim.keyDigest }),
+    },
     annotations: pool === undefined ? {} : { [EGRESS_NODE_SELECTOR]: nodesText(pool) },
     spec: {
       egressIPs: addresses,

@@ -1,6 +1,12 @@
 /** Claims and ranges: their statuses, and the EgressIP of each claim (ADR 78). */
-import { type ClaimDecided, claimOfKey, type ClaimStatus } from '../../../../core/events/claims.ts';
-import { property } from '../../../../core/json.ts';
+import type { Labels } from '../../../../core/annotations.ts';
+import {
+  type ClaimDecided,
+  claimOfKey,
+  type ClaimStatus,
+  restoreAnnotations,
+} from '../../../../core/events/claims.ts';
+import { property, same } from '../../../../core/json.ts';
 import { NAMESPACES } from '../../../../core/kinds.ts';
 import type { KubeObject } from '../../../../core/ports.ts';
 import type { Failed, TargetKind } from '../../reconcile/kind.ts';
@@ -15,6 +21,7 @@ import {
   Claims,
   type ClaimState,
   type OwnClaimState,
+  type RangeEntry,
   targetsOf,
 } from './state.ts';
 import type { ClaimStep } from './target.ts';
@@ -67,37 +74,58 @@ function updateAddresses({ claims }: ClaimState, target: AnyTarget): void {
 
 function stepOf({ claims, nowMs }: ClaimState, target: AnyTarget): ClaimStep | undefined {
   const range = claims.ranges.get(target.name);
-  if (target === range?.status) return range.decided && range.status.stepTo(range.decided, nowMs);
+  if (target === range?.status)
+    return range.decided && range.status.stepTo(range.decided, recordOf(range), nowMs);
   const claim = claims.claims.get(target.name);
   if (claim?.decided === undefined) return undefined;
   const { decided, status, egressIP } = claim;
   if (target === status) {
-    const step = status.stepTo({ uid: decided.uid, status: statusOf(claim, decided) }, nowMs);
+    const step = status.stepTo(
+      { uid: decided.uid, status: statusOf(claim, decided) },
+      receiptOf(claim),
+      nowMs,
+    );
     const isFirst = decided.isGranted && (status.known?.status?.addresses ?? []).length === 0;
     return step && isFirst && egressIP.createdFor !== decided.uid ? verified(step, decided) : step;
   }
   const own = target === egressIP ? egressIP.stepTo(decided, status.known?.uid) : undefined;
-  const step = own?.uid === '' ? verified(own, decided) : own;
+  const step = own?.uid === '' || own?.changesOwner ? verified(own, decided) : own;
   const taken = step?.addresses?.find((one) => claims.isTaken(one, egressIP.objectName));
   return step && taken !== undefined
     ? { ...step, objection: `another EgressIP lists ${taken}` }
     : step;
 }
 
+/** A watcher of version 0.3.0 reads no annotations. Until it is replaced, none is written. */
+function recordOf({ status: { known }, decided }: RangeEntry): Labels {
+  const record = known?.record === undefined ? undefined : decided?.record;
+  return record === undefined || record === known?.record
+    ? {}
+    : { [restoreAnnotations.record]: record };
+}
+
+function receiptOf({ status: { known }, decided }: ClaimEntry): Labels {
+  const addresses = decided?.status?.addresses ?? [];
+  if (known?.receipt === undefined || addresses.length === 0) return {};
+  return {
+    ...(!known.receipt.hasKey && { [restoreAnnotations.key]: known.uid }),
+    ...(!same(known.receipt.addresses, addresses) && {
+      [restoreAnnotations.addresses]: addresses.join(),
+    }),
+  };
+}
+
 /**
  * Claims and namespaces are watched apart, so a claim may be seen in an earlier namespace of that
  * name, or in a later one. It must not get the addresses of that other tenant.
  */
-function verified(step: ClaimStep, { name, uid, allocation, isGranted }: ClaimDecided): ClaimStep {
+function verified(step: ClaimStep, { name, uid, allocation }: ClaimDecided): ClaimStep {
   const has = (path: string, wanted: string | undefined) => ({
     path,
     holds: (object: unknown): boolean => property(object, 'metadata', 'uid') === wanted,
   });
   const namespace = objectPath(NAMESPACES, claimOfKey(name).namespace);
-  const preconditions = [
-    has(namespace, allocation?.namespaceUid),
-    ...(isGranted ? [has(claimPath(name), uid)] : []),
-  ];
+  const preconditions = [has(namespace, allocation?.namespaceUid), has(claimPath(name), uid)];
   return { ...step, write: { ...step.write, preconditions } };
 }
 

@@ -1,10 +1,12 @@
 /** The claims and ranges that the publisher knows, and how events change them. */
 import { canonicalAddress } from '../../../../core/address.ts';
+import { receiptOf } from '../../../../core/claim-receipt.ts';
 import {
   claimStatusFields,
   claimStatusOf,
   rangeStatusFields,
   rangeStatusOf,
+  recordIn,
 } from '../../../../core/events/claim-status.ts';
 import {
   type ClaimDecided,
@@ -21,7 +23,7 @@ import { RANGES } from '../../../../core/kinds.ts';
 import { objectPath } from '../../reconcile/requests.ts';
 import type { SharedState } from '../../state/state.ts';
 import { ClaimEgressIP, claimPath, shapeOf } from './egressip.ts';
-import { StatusTarget } from './status.ts';
+import { type Shape, StatusTarget } from './status.ts';
 
 export type AnyTarget = ClaimEgressIP | StatusTarget<ClaimStatus> | StatusTarget<RangeStatus>;
 
@@ -56,7 +58,11 @@ export class Claims {
     if (known !== undefined) return known;
     const title = `EgressIPClaim ${textOfClaimKey(key)}`;
     const names = { kind: 'egressipclaim', name: key, title, path: claimPath(key) } as const;
-    const status = new StatusTarget(names, { read: claimStatusOf, fields: claimStatusFields });
+    const status = new StatusTarget(names, {
+      read: claimStatusOf,
+      fields: claimStatusFields,
+      annotated: (object) => ({ receipt: receiptOf(object) }),
+    });
     const entry = { sequence: 0, status, egressIP: new ClaimEgressIP(key) };
     this.claims.set(key, entry);
     return entry;
@@ -67,7 +73,11 @@ export class Claims {
     if (known !== undefined) return known;
     const path = objectPath(RANGES, name);
     const names = { kind: 'egressiprange', name, title: `EgressIPRange ${name}`, path } as const;
-    const status = new StatusTarget(names, { read: rangeStatusOf, fields: rangeStatusFields });
+    const status = new StatusTarget(names, {
+      read: rangeStatusOf,
+      fields: rangeStatusFields,
+      annotated: ({ metadata }) => ({ record: recordIn(metadata) }),
+    });
     const entry = { sequence: 0, status };
     this.ranges.set(name, entry);
     return entry;
@@ -155,9 +165,10 @@ function changedEntry(
 
 function observe<Decided, Status extends ClaimStatus | RangeStatus, More>(
   entry: Entry<Decided, Status> & More,
-  object: { readonly uid: string; readonly status?: Status | undefined } | undefined,
+  object: Shape<Status> | undefined,
 ): Entry<Decided, Status> & More {
-  entry.status.observe(object && { uid: object.uid, status: object.status });
+  const { status, receipt, record } = object ?? {};
+  entry.status.observe(object && { uid: object.uid, status, receipt, record });
   return entry;
 }
 

@@ -1,6 +1,7 @@
-/** The status of a claim, or of a range. */
+/** The status of a claim, or of a range, and the annotations that keep it through a backup. */
+import type { Labels } from '../../../../core/annotations.ts';
 import type { Condition } from '../../../../core/events/bgp.ts';
-import type { ClaimStatus, RangeStatus } from '../../../../core/events/claims.ts';
+import type { ClaimStatus, RangeStatus, Receipt } from '../../../../core/events/claims.ts';
 import { type JsonObject, property, same } from '../../../../core/json.ts';
 import { conditionsOf } from '../../../../core/kube-object.ts';
 import type { KubeObject, KubeRequest } from '../../../../core/ports.ts';
@@ -8,12 +9,19 @@ import { conditionBody, timedCondition } from '../../reconcile/conditions.ts';
 import { mergePatch } from '../../reconcile/requests.ts';
 import { type ClaimStep, ClaimTarget } from './target.ts';
 
+/** What the annotations of a claim say, or those of a range. */
+interface Annotated {
+  readonly receipt?: Receipt | undefined;
+  readonly record?: string | undefined;
+}
+
 interface Format<Status> {
+  readonly annotated: (object: KubeObject) => Annotated;
   readonly read: (status: unknown) => Status | undefined;
   readonly fields: (status: Status) => JsonObject;
 }
 
-interface Shape<Status> {
+export interface Shape<Status> extends Annotated {
   readonly uid: string;
   readonly status?: Status | undefined;
 }
@@ -28,16 +36,29 @@ export class StatusTarget<Status extends ClaimStatus | RangeStatus> extends Clai
     this.#format = format;
   }
 
-  protected read({ metadata, status }: KubeObject): Shape<Status> {
-    return { uid: metadata.uid, status: this.#format.read(status) };
+  protected read(object: KubeObject): Shape<Status> {
+    const { annotated, read } = this.#format;
+    return { uid: object.metadata.uid, status: read(object['status']), ...annotated(object) };
   }
 
-  stepTo({ uid, status }: Shape<Status>, nowMs: number): ClaimStep | undefined {
+  /** `annotations` are those that differ. They come last, so a refusal keeps no status back. */
+  stepTo(
+    { uid, status }: Shape<Status>,
+    annotations: Labels,
+    nowMs: number,
+  ): ClaimStep | undefined {
     const { known, path } = this;
     if (status === undefined || known?.uid !== uid) return undefined;
     const fields = this.#format.fields(status);
+    const content = JSON.stringify([uid, fields, annotations]);
+    const annotating = same(annotations, {})
+      ? []
+      : [mergePatch(path, { metadata: { uid, annotations } })];
     // As a fact will show it, within the limits for what is read.
-    if (same(known.status, this.#format.read(fields))) return undefined;
+    if (same(known.status, this.#format.read(fields)))
+      return annotating.length === 0
+        ? undefined
+        : { uid, content, write: { requests: annotating } };
     const patchOf = (current: unknown): readonly KubeRequest[] => {
       const before = conditionsOf(property(current, 'status'));
       const conditions = status.conditions.map((one) =>
@@ -45,6 +66,7 @@ export class StatusTarget<Status extends ClaimStatus | RangeStatus> extends Clai
       );
       return [
         mergePatch(`${path}/status`, { metadata: { uid }, status: { ...fields, conditions } }),
+        ...annotating,
       ];
     };
     // No fact has the time of a condition, so one that keeps its status is read first.
@@ -52,6 +74,6 @@ export class StatusTarget<Status extends ClaimStatus | RangeStatus> extends Clai
       status.conditions.some((other) => other.type === one.type && other.status === one.status);
     const readsFirst = known.status?.conditions.some(isKept) === true;
     const write = { requests: patchOf(undefined), ...(readsFirst && { requestsFor: patchOf }) };
-    return { uid, content: JSON.stringify([uid, fields]), write };
+    return { uid, content, write };
   }
 }

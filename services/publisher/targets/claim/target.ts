@@ -9,6 +9,7 @@ export interface ClaimStep extends Step {
   readonly write: WriteRequests;
   /** What the EgressIP lists afterwards. */
   readonly addresses?: readonly string[];
+  readonly changesOwner?: boolean;
 }
 
 const CONFLICT_LIMITS = { most: 5, windowMs: 60_000 };
