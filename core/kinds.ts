@@ -75,15 +75,13 @@ export const withFrrIn = (namespace: string, usual: Kind): Kind =>
 /** Which pods the EgressIPs select. No decision depends on these. */
 export const selectionTopics = ['namespacelabels', 'namespacelist', 'selection'] as const;
 
-/** Only people need these, so the assigner does not read them. */
-export const advisoryTopics = [...selectionTopics, 'mismatch'] as const;
-
 /** What else the log has events about. */
 const otherTopics = [
   ...(['probe', 'prober', 'sync', 'kind', 'installation', 'clusternetworks'] as const),
   ...(['neighbors', 'routeservers', 'routeserverpeers', 'peer'] as const),
   ...(['interface', 'sourcedestcheck', 'claimlist'] as const),
-  ...advisoryTopics,
+  ...selectionTopics,
+  'mismatch',
 ] as const;
 
 export type TopicKind =

@@ -13,10 +13,13 @@ import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
 import { compile } from '../../core/selector.ts';
 import { apply } from '../../services/assigner/apply.ts';
+import { endMs, isSameTenant } from '../../services/assigner/claims/holds.ts';
+import type { Tenancy } from '../../services/assigner/claims/record.ts';
 import { finish, settle, supposed } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
+import type { Problem } from '../problems.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { hasClaims } from '../why/claims.ts';
+import { claimTitle, hasClaims } from '../why/claims.ts';
 import { publish } from './addresses.ts';
 
 /** The status after the change. One that is deleted has no conditions. */
@@ -33,16 +36,19 @@ interface ClaimPlan {
   /** The changes with all that Sluice would write for claims, one fact for each object. */
   readonly facts: readonly Fact[];
   readonly claims: readonly ClaimChange[];
+  readonly losses: readonly Problem[];
 }
 
 const objectOf = (fact: Fact): string => `${topicOf(fact).kind}/${topicOf(fact).name}`;
 
 export function claimPlanOf(snapshot: Snapshot, facts: readonly Fact[], nowMs: number): ClaimPlan {
-  if (!hasClaims(snapshot)) return { facts, claims: [] };
+  if (!hasClaims(snapshot)) return { facts, claims: [], losses: [] };
   const state = snapshot.assignerFrom(snapshot);
   state.advanceTime(nowMs);
   writesUntilRest(state);
   const before = statusesIn(state);
+  const holds = [...state.claims.ledger.values()].filter((one) => one.state === 'held');
+  const ends = new Map(holds.map((one) => [one, protectedUntil(state, one)]));
   for (const fact of facts) apply(state, supposed(fact));
   const writes = writesUntilRest(state).map((fact) => withoutMoves(snapshot, fact));
   const after = statusesIn(state);
@@ -52,8 +58,30 @@ export function claimPlanOf(snapshot: Snapshot, facts: readonly Fact[], nowMs: n
     .sort()
     .map((object) => after.get(object) ?? { object, conditions: [] });
   const last = new Map([...facts, ...writes].map((fact) => [objectOf(fact), fact]));
-  return { facts: [...last.values()], claims };
+  const losses = holds
+    .filter((one) => protectedUntil(state, one) < (ends.get(one) ?? 0))
+    .map(lossOf);
+  return { facts: [...last.values()], claims, losses };
 }
+
+/** Until when no other tenant can get a held address. */
+function protectedUntil({ claims }: State, hold: Tenancy): number {
+  const now = claims.ledger.get(hold.address);
+  if (now?.claim !== hold.claim) return 0;
+  const claim = claims.entries.get(hold.claim)?.observed;
+  // An administrator's EgressIP may take back what one of them had.
+  if (now.state !== 'held') return claim === undefined || isSameTenant(hold, claim) ? Infinity : 0;
+  const isHanded = claims.layout.ranges.get(now.range)?.handOver.has(hold.address);
+  return isHanded ? 0 : endMs(claims, now.range, now.sinceMs);
+}
+
+const lossOf = ({ address, claim, range }: Tenancy): Problem => ({
+  kind: { reason: 'HoldEnds', severity: 'problem', topic: 'CLAIMS', headline: () => 'a hold ends' },
+  object: `egressiprange/${range}`,
+  address,
+  cause: `the hold of ${address} would end early, and firewalls may still trust it for ${claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(claim))}`,
+  remedy: 'remove the address from those firewalls first',
+});
 
 /** Where its addresses go is left to the plan of addresses. */
 function withoutMoves(snapshot: Snapshot, fact: Fact): Fact {
@@ -101,8 +129,15 @@ function writesUntilRest(state: State): readonly Fact[] {
 function writesOf({ claims, nowMs }: State): readonly Fact[] {
   const facts: Fact[] = [];
   for (const { observed, decided } of claims.ranges.values())
-    if (observed && decided && !same(observed.status, decided.status))
-      facts.push({ kind: 'RangeObserved', range: { ...observed, status: decided.status } });
+    if (
+      observed &&
+      decided &&
+      !same([observed.status, observed.record], [decided.status, decided.record])
+    )
+      facts.push({
+        kind: 'RangeObserved',
+        range: { ...observed, status: decided.status, record: decided.record },
+      });
   for (const { observed, decided, egressIP } of claims.entries.values()) {
     if (decided === undefined) continue;
     facts.push(...egressIPWrites(decided, egressIP, nowMs));
@@ -120,8 +155,8 @@ function egressIPWrites(
   if (write === 'delete' && known)
     return [{ kind: 'EgressIPDeleted', name: known.name, uid: known.uid }];
   if (!allocation || !(write === 'create' || (write === 'update' && known))) return [];
-  const { range, namespaceUid, addresses, podSelector, nodeSelector } = allocation;
-  const claim = { ...claimOfKey(key), range, namespaceUid };
+  const { range, namespaceUid, keyDigest, addresses, podSelector, nodeSelector } = allocation;
+  const claim = { ...claimOfKey(key), range, namespaceUid, keyDigest };
   const name = egressIPNameOf(claim);
   const namespaceSelector = namespaceSelectorOf(claim);
   const base = known ?? {

@@ -7,6 +7,7 @@ import type { State } from '../../services/assigner/state/state.ts';
 import type { State as BgpState } from '../../services/bgp/state.ts';
 import { type Problem, problemsOf } from '../problems.ts';
 import { NO_NODE } from '../problems/addresses.ts';
+import { claimProblems } from '../problems/claims.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
 import { type Plan, planSteps, publish } from './addresses.ts';
 import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
@@ -30,7 +31,7 @@ export function forecastOf(
   nowMs: number,
   withBgp: boolean,
 ): Forecast {
-  const { facts, claims } = claimPlanOf(snapshot, given, nowMs);
+  const { facts, claims, losses: ended } = claimPlanOf(snapshot, given, nowMs);
   const routed = (changes: readonly Fact[]): BgpState | undefined =>
     withBgp ? settledBgp(snapshot, changes, nowMs) : undefined;
   const [bgpBefore, bgpAfter] = [routed([]), routed(facts)];
@@ -53,7 +54,11 @@ export function forecastOf(
     .filter((one) => !one.kind.passes && keysOf(one).some((key) => !known.has(key)))
     .map((one) => judged(one, hadTraffic(snapshot, lost, one)));
   const losses = lossesOf(snapshot, facts, { plan, bgp, tenants });
-  return { plan, bgp, tenants, claims, problems: [...losses, ...caused].map((one) => judged(one)) };
+  const lasting = claimProblems(snapshot, nowMs)
+    .filter(({ kind }) => kind.misleadsPlan)
+    .map((one) => judged(one, false));
+  const problems = [...losses, ...ended, ...caused, ...lasting].map((one) => judged(one));
+  return { plan, bgp, tenants, claims, problems };
 }
 
 /** The log as it would be at rest after some changes, with the states that a plan has reached. */

@@ -83,7 +83,8 @@ export class Draft {
 
   putRange(given: Range, nowMs: number): void {
     const known = this.#ranges.get(given.name);
-    const range = { ...given, ...this.#kept(known, nowMs), status: known?.status };
+    const record = given.record || known?.record;
+    const range = { ...given, ...this.#kept(known, nowMs), record, status: known?.status };
     this.#ranges.set(range.name, range);
     this.#facts.set(`range/${range.name}`, { kind: 'RangeObserved', range });
   }
@@ -99,7 +100,10 @@ export class Draft {
         exit.usage,
         `range and addresses of claim ${pathOf(given)} cannot be changed`,
       );
-    const kept = this.#kept(known, nowMs);
+    const kept = {
+      ...this.#kept(known, nowMs),
+      ...(known && !given.receipt?.hasKey && { receipt: known.receipt }),
+    };
     this.#setClaim({ ...given, ...kept, namespaceUid, namespaceLabels, status: known?.status });
   }
 

@@ -91,7 +91,9 @@ export function problemText(problems: readonly Problem[]): string {
     ...all
       .slice(0, MOST_PROBLEMS)
       .map(
-        ({ kind, cause }) => `${kind.severity === 'problem' ? 'Not safe' : 'Warning'}: ${cause}.`,
+        ({ kind, cause, remedy }) =>
+          `${kind.severity === 'problem' ? 'Not safe' : 'Warning'}: ${cause}.` +
+          (kind.topic === 'CLAIMS' && remedy ? ` To do: ${remedy}` : ''),
       ),
     ...(all.length > MOST_PROBLEMS
       ? [`And ${all.length - MOST_PROBLEMS} more with ${reason}: -o json lists them.`]

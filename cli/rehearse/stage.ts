@@ -85,7 +85,10 @@ export class Stage {
   /** Holds and the EgressIPs of claims name their namespace by its uid. */
   #applyDumped(on: Reference, object: JsonObject): void {
     const isOwned = this.#uids.size > 0 && on.kind.startsWith('egressip');
-    const renamed = (_: string, value: unknown): unknown => this.#uids.get(value) ?? value;
+    const renamed = (_: string, value: unknown): unknown =>
+      typeof value === 'string'
+        ? value.replace(/\S+/g, (word) => textOf(this.#uids.get(word) ?? word))
+        : value;
     this.#apply(on, isOwned ? JSON.parse(JSON.stringify(object, renamed)) : object);
     const uid = property(object, 'metadata', 'uid');
     if (on.kind === 'namespace' && uid)

@@ -11,7 +11,7 @@ import {
   rangeViews,
   type Readiness,
 } from '../../analysis/why.ts';
-import { claimKey, claimOfKey, textOfClaimKey } from '../../core/events/claims.ts';
+import { claimKey, claimOfKey, egressIPNameOf, textOfClaimKey } from '../../core/events/claims.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
@@ -29,7 +29,6 @@ interface Subject {
   /** Sentences for people, and the same as fields for programs. */
   readonly details: readonly string[];
   readonly fields: object;
-  readonly egressIP?: string;
 }
 
 /** Exit code 0 when it is Ready, and the addresses of a claim are on their nodes. */
@@ -42,15 +41,25 @@ export async function whyClaim(
   const events = await readLatest(log, ['watcher', 'assigner', 'publisher'], terminal.signal);
   const snapshot = new Snapshot(settings, events);
   const kind = target.kind === 'egressipclaim' ? 'egressipclaim' : 'egressiprange';
-  const subject = (kind === 'egressipclaim' ? claimNamed : rangeNamed)(snapshot, target.name);
-  const { title, view, details, fields, egressIP } = subject;
   const all = problemsOf(snapshot, terminal.nowMs(), terminal);
+  const egressIP = kind === 'egressipclaim' ? egressIPNameOf(claimOfKey(target.name)) : '';
+  const objects = [`egressip/${egressIP}`, `${kind}/${target.name}`];
+  const left = all.find((one) => one.kind.topic === 'CLAIMS' && objects.includes(one.object));
+  if (left && !snapshot.latest('watcher', kind, target.name)?.event.kind.endsWith('Observed'))
+    throw new Failure(exit.notFine, printable(left.cause), `To do: ${left.remedy}`);
+  const subject = (kind === 'egressipclaim' ? claimNamed : rangeNamed)(snapshot, target.name);
+  const { title, view, details, fields } = subject;
   const problems = aboutEgressIPs(all, new Set(egressIP ? [egressIP] : []));
   const ready = view.ready && isWell(problems);
   const { reason, message, conditions } = view;
   const phase = ready ? 'Ready' : view.ready ? 'last reported as Ready' : `not Ready (${reason})`;
   const summary = `${title} is ${phase}${message && `: ${message}`}.`;
-  const sentences = [...details, ...problems.map(({ cause }) => `Warning: ${cause}.`)];
+  const sentences = [
+    ...details,
+    ...problems.map(
+      ({ cause, remedy }) => `Warning: ${cause}.${remedy ? ` To do: ${remedy}` : ''}`,
+    ),
+  ];
   if (output === 'json') {
     const verdict = { ready, reason, summary, details: sentences, conditions };
     writeJson(terminal, { kind, ...fields, ...verdict, problems: problems.map(problemRecord) }, 2);
@@ -82,7 +91,7 @@ function claimNamed(snapshot: Snapshot, key: string): Subject {
     ...(exists ? [`For the choice of nodes: sluice why ${egressIP}`] : []),
   ];
   const fields = { namespace, name, range, egressIP, addresses };
-  return { title: claimTitle(view), view, details, fields, egressIP };
+  return { title: claimTitle(view), view, details, fields };
 }
 
 function rangeNamed(snapshot: Snapshot, name: string): Subject {
@@ -123,12 +132,20 @@ export function refuseHeld(
   const address = addressIn(target);
   if (address === undefined || !hasClaims(snapshot)) return;
   if (listed.has(target) || listed.values().some((own) => own.includes(address))) return;
-  for (const { name, status, holdForMs } of rangeViews(snapshot)) {
-    const hold = status?.holds.find((one) => one.address === address);
+  const { ranges, entries } = snapshot.assigner.claims;
+  for (const [name, { observed, decided }] of ranges) {
+    const hold = (decided ?? observed)?.status?.holds.find((one) => one.address === address);
     if (hold === undefined) continue;
-    const owner = hold.claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(hold.claim));
+    const { holdForMs = -1 } = observed ?? decided ?? {};
+    const { namespaceUid } = entries.get(hold.claim)?.observed ?? hold;
+    const earlier = namespaceUid === hold.namespaceUid ? '' : ' of an earlier namespace';
+    const owner = hold.claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(hold.claim)) + earlier;
     const until = holdForMs < 0 ? '' : ` until ${moment(hold.sinceMs + holdForMs, nowMs)}`;
     const problem = `range ${name} holds ${address}${until}, because ${owner} released it`;
-    throw new Failure(exit.notFine, problem, 'To end the hold, list it in spec.endHolds');
+    throw new Failure(
+      exit.notFine,
+      problem,
+      'To give it to one claim, use spec.handOver; to end the hold for all, spec.endHolds',
+    );
   }
 }

@@ -75,7 +75,7 @@ export function rangeStatusOf(status: unknown): RangeStatus | undefined {
 }
 
 export const recordIn = (metadata: unknown): string =>
-  textAt(property(metadata, 'annotations'), restoreAnnotations.record, LONGEST_RECORD);
+  textOf(property(metadata, 'annotations', restoreAnnotations.record)).slice(0, LONGEST_RECORD);
 
 export const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 

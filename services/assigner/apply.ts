@@ -6,7 +6,7 @@ import type { Cause, StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
-import { advisoryTopics } from '../../core/kinds.ts';
+import { selectionTopics } from '../../core/kinds.ts';
 import { compile } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
@@ -24,7 +24,7 @@ import {
 import { readNode } from './state/read-node.ts';
 import type { State } from './state/state.ts';
 
-const ignored: ReadonlySet<string> = new Set(advisoryTopics);
+const ignored: ReadonlySet<string> = new Set(selectionTopics);
 
 export function apply(state: State, stored: StoredEvent): void {
   const cause: Cause = { stream: stored.stream, sequence: stored.sequence };

@@ -1,5 +1,5 @@
 /** The assigner decides which node hosts which egress IP, or why none does. */
-import { advisoryTopics } from '../../core/kinds.ts';
+import { selectionTopics } from '../../core/kinds.ts';
 import type { Service } from '../../core/service.ts';
 import { apply } from './apply.ts';
 import { decide, isComplete } from './decide.ts';
@@ -9,7 +9,7 @@ export function assigner(settings: Settings): Service<State, never, never> {
   return {
     name: 'assigner',
     subscribes: ['watcher', 'assigner'],
-    ignores: advisoryTopics,
+    ignores: selectionTopics,
     replayable: true,
     initialState: () => new State(settings),
     apply,

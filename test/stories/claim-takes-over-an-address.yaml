@@ -3,6 +3,7 @@ nodes:
   worker-1: { address: 203.0.113.1/24, labels: { k8s.ovn.org/egress-assignable: "" } }
   worker-2: { address: 203.0.113.2/24, labels: { k8s.ovn.org/egress-assignable: "" } }
 namespaces:
+  lab: { egress: allowed }
   shop: { egress: allowed }
 egressips:
   shop: { addresses: [203.0.113.120] }
@@ -16,18 +17,25 @@ spec:
       addresses: [203.0.113.100-203.0.113.150]
   namespaceSelector: { matchLabels: { egress: allowed } }
 ---
+step: another tenant has long been asking for the address
+apply:
+  kind: EgressIPClaim
+  metadata: { name: web, namespace: lab }
+  spec: { range: dmz, addresses: [203.0.113.120] }
+advance: 1m
+---
+step: the address is meant for one claim
+patch: { range/dmz: { spec: { handOver: [{ address: 203.0.113.120, claim: shop/web }] } } }
+expect:
+  status: { shop: { 203.0.113.120: any } }
+---
 step: the claim waits while the EgressIP exists
 apply:
   kind: EgressIPClaim
   metadata: { name: web, namespace: shop }
-  spec: { range: dmz, addresses: [203.0.113.120] }
+  spec: { range: dmz }
 expect:
   egressipclaims: { shop/web: { reason: SelectsSamePods, addresses: [] } }
----
-step: the address will not be held
-patch: { range/dmz: { spec: { endHolds: [203.0.113.120] } } }
-expect:
-  status: { shop: { 203.0.113.120: any } }
 ---
 step: the EgressIP is deleted, and the claim has its address at once
 delete: shop
@@ -36,7 +44,7 @@ expect:
   status: { claim.shop.web: { 203.0.113.120: any } }
 ---
 step: the entry is removed
-patch: { range/dmz: { spec: { endHolds: null } } }
+patch: { range/dmz: { spec: { handOver: null } } }
 advance: 2s
 expect:
   egressipclaims: { shop/web: { reason: Assigned, addresses: [203.0.113.120] } }

@@ -45,8 +45,14 @@ export async function sampleMetrics(): Promise<Record<ServiceName, readonly Metr
     assigner: metricsOf(withHeadroom(assigner({ excluded: undefined })), ({ claims }) => {
       const status = { used: 0, held: 0, free: 0, groups: [] };
       claims.listed = true;
-      claims.ranges.set('dmz', { decided: { status } as never });
-      claims.entries.set('', { key: '', observed: {} as never, addresses: [], nodes: [] });
+      claims.ranges.set('dmz', { observed: {} as never, decided: { status } as never });
+      claims.entries.set('', {
+        key: '',
+        observed: {} as never,
+        addresses: [],
+        asked: [],
+        nodes: [],
+      });
     }),
     bgp: metricsOf(bgp()),
     'aws-sync': metricsOf(awsSync(), ({ counters }) => {

@@ -21,8 +21,8 @@ export const ranges = (terminal: Terminal): CommandSpec => ({
   options: [
     {
       flags: '--state <state>',
-      description: 'only such addresses',
-      choices: ['used', 'held', 'free'],
+      description: 'only such addresses; claimed = exactly those of claims',
+      choices: ['used', 'held', 'free', 'claimed'],
     },
     { flags: '--all', description: 'every row of the table, however many there are' },
     output('table', 'json', 'csv'),
@@ -31,7 +31,7 @@ export const ranges = (terminal: Terminal): CommandSpec => ({
   ],
   examples: [
     ['sluice ranges', 'all ranges and their addresses'],
-    ['sluice ranges dmz --state used -o csv', 'a list for a firewall'],
+    ['sluice ranges dmz --state claimed -o csv', 'a list for a firewall'],
   ],
   run: async (operands, options) => {
     const { ranges: run } = await import('./ranges.ts');

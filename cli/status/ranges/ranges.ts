@@ -1,7 +1,14 @@
 /** `sluice ranges`: who has which address of each range. */
 import { unconfirmedOf } from '../../../analysis/account.ts';
 import { type Settings, Snapshot } from '../../../analysis/snapshot.ts';
-import { hasClaims, type RangeReport, rangeReport, rangeViews } from '../../../analysis/why.ts';
+import {
+  claimedOf,
+  claimViews,
+  hasClaims,
+  type RangeReport,
+  rangeReport,
+  rangeViews,
+} from '../../../analysis/why.ts';
 import { byName } from '../../../core/names.ts';
 import { count, NONE, printable } from '../../../core/sentences.ts';
 import { exit } from '../../shared/failure.ts';
@@ -19,6 +26,11 @@ interface RangesAsk {
   readonly settings: Settings;
 }
 
+const DELETED: Omit<RangeReport, 'name'> = {
+  ...{ ready: false, reason: 'RangeNotFound', message: 'it is deleted' },
+  ...{ total: 0, used: 0, held: 0, free: 0, groups: [], addresses: [] },
+};
+
 const MOST_ROWS = 50;
 const columns = ['range', 'group', 'address', 'state', 'owner', 'until'];
 
@@ -34,15 +46,32 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
       .map((one) => [one.name, one]),
   );
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
-  const reports = [...(ask.names.length === 0 ? all.keys() : new Set(ask.names))].map((name) => {
-    const report = rangeReport(snapshot, named(snapshot, 'EgressIPRange', name, all));
-    const addresses = report.addresses.filter(({ state }) => ['', state].includes(ask.state));
+  const isList = ask.state === 'claimed';
+  // The claims of a deleted range keep their addresses, so a firewall still needs them.
+  const claimed = new Set(
+    (isList ? claimViews(snapshot) : []).flatMap(({ range, status }) =>
+      status?.addresses.length ? range : [],
+    ),
+  );
+  const names = new Set(ask.names.length === 0 ? [...all.keys(), ...claimed] : ask.names);
+  const reports = [...names].map((name) => {
+    const report =
+      claimed.has(name) && !all.has(name)
+        ? { name, ...DELETED }
+        : rangeReport(snapshot, named(snapshot, 'EgressIPRange', name, all));
+    const addresses = isList
+      ? claimedOf(snapshot.assigner, name)
+      : report.addresses.filter(({ state }) => ['', state].includes(ask.state));
     const doubt = { ready: false, reason: 'Unconfirmed', message: unconfirmed };
     return { ...report, addresses, ...(report.ready && unconfirmed !== '' && doubt) };
   });
   if (ask.output === 'json') writeJson(terminal, reports, 2);
   else if (ask.output !== 'csv') terminal.out(textOf(reports, ask.all, terminal));
   else {
+    if (ask.state === 'used')
+      terminal.err(
+        'WARNING  this also lists nodes and gateways; for a firewall use --state claimed\n',
+      );
     for (const one of reports.filter(({ ready }) => !ready))
       terminal.err(`WARNING  range ${one.name} is not Ready: ${printable(one.message)}\n`);
     terminal.out([columns, ...rowsOf(reports, csvName)].map((row) => `${row.join()}\n`).join(''));
@@ -50,10 +79,21 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
   return unconfirmed === '' && reports.every(({ ready }) => ready) ? exit.fine : exit.notFine;
 }
 
-const rowsOf = (reports: readonly RangeReport[], text: (name: string) => string): string[][] =>
+const rowsOf = (
+  reports: readonly RangeReport[],
+  text: (name: string) => string,
+  remark = '',
+): string[][] =>
   reports.flatMap(({ name, addresses }) =>
-    addresses.map(({ group, address, state, owner, until = '' }) => {
-      return [text(name), text(group), address, state, text(owner), until];
+    addresses.map(({ group, address, state, owner, until = '', earlierNamespace }) => {
+      return [
+        text(name),
+        text(group),
+        address,
+        state,
+        text(owner) + (earlierNamespace ? remark : ''),
+        until,
+      ];
     }),
   );
 
@@ -77,7 +117,9 @@ function textOf(
     ...[total, used, held, free].map(String),
     ready ? 'yes' : `no (${reason}): ${message}`,
   ]);
-  const rows = rowsOf(reports, String).map((row) => row.map((cell) => cell || NONE));
+  const rows = rowsOf(reports, String, ' (earlier namespace)').map((row) =>
+    row.map((cell) => cell || NONE),
+  );
   const shown = all ? rows : rows.slice(0, MOST_ROWS);
   const more = rows.length - shown.length;
   return (

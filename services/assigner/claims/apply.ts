@@ -3,8 +3,11 @@ import { canonicalAddress } from '../../../core/address.ts';
 import { type ClaimDecided, claimKey, claimOfKey } from '../../../core/events/claims.ts';
 import type { Cause, StoredEvent } from '../../../core/events/event.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
+import type { Mismatch } from '../../../core/events/mismatch.ts';
 import { same } from '../../../core/json.ts';
 import type { State } from '../state/state.ts';
+import { askedBy } from './holds.ts';
+import { isRestored } from './ledger.ts';
 import type { Claims, Entry, RangeEntry } from './state.ts';
 
 /** It is called before the event is applied to the rest of the state. */
@@ -34,6 +37,10 @@ export function applyToClaims(state: State, { event, stream, sequence }: StoredE
       return state.hasEmitted ? undefined : change(claims, event.name, { decided: event });
     case 'RangeDecided':
       return state.hasEmitted ? undefined : observeRange(claims, event.name, { decided: event });
+    case 'MismatchObserved':
+      return observeList(claims, event.name, event.mismatches);
+    case 'MismatchForgotten':
+      return observeList(claims, event.name, []);
     default:
       if (!onNodes.test(event.kind) || claims.ranges.size === 0) return undefined;
       claims.hosts.clear();
@@ -44,12 +51,24 @@ export function applyToClaims(state: State, { event, stream, sequence }: StoredE
 
 const onNodes = /^(Node(Observed|Deleted)|Reachability|CloudPrivateIPConfig|Platform|Synced)/;
 
+function observeList(claims: Claims, node: string, mismatches: readonly Mismatch[]): void {
+  const now = mismatches.flatMap(({ reason, address }) => (reason === 'NotTakenUp' ? address : []));
+  for (const address of [...(claims.notTakenUp.get(node) ?? []), ...now])
+    for (const entry of claims.allocated.of(address)) claims.enqueue(entry);
+  if (now.length === 0) claims.notTakenUp.delete(node);
+  else claims.notTakenUp.set(node, now);
+}
+
 function observeRange(claims: Claims, name: string, news: RangeEntry): void {
   const before = claims.ranges.get(name) ?? {};
   const after = { ...before, ...news };
   claims.ranges.set(name, after);
-  const specOf = ({ observed }: RangeEntry): unknown => ({ ...observed, status: undefined });
-  if (!same(specOf(before), specOf(after))) {
+  const specOf = ({ observed }: RangeEntry): unknown => ({
+    ...observed,
+    status: undefined,
+    record: undefined,
+  });
+  if (!same(specOf(before), specOf(after)) || isRestored(news)) {
     // While there was no range, changes of nodes were not followed.
     claims.hosts.clear();
     claims.changeLayout();
@@ -59,15 +78,12 @@ function observeRange(claims: Claims, name: string, news: RangeEntry): void {
 }
 
 function change(claims: Claims, key: string, news: Partial<Entry>): void {
-  const entry = claims.entries.get(key) ?? { key, addresses: [], nodes: [] };
+  const entry = claims.entries.get(key) ?? { key, addresses: [], asked: [], nodes: [] };
   claims.entries.set(key, Object.assign(entry, news));
   claims.byNamespace.add(claimOfKey(key).namespace, entry);
   index(claims, entry);
   claims.enqueue(entry);
 }
-
-/** A claim with these reasons has passed all checks of its own. */
-const patient: ReadonlySet<string> = new Set(['RangeFull', 'NoNode', 'AddressUnavailable']);
 
 export const reasonOf = (decided: ClaimDecided | undefined): string =>
   decided?.status?.conditions[0]?.reason ?? 'Assigning';
@@ -84,8 +100,17 @@ export function index(claims: Claims, entry: Entry): void {
     entry.addresses = addresses;
     claims.recount();
   }
+  // A claim is not decided until its namespace is seen, and must not lose its address meanwhile.
+  const isWaiting = decided?.stage === 'Waiting';
+  const reserves = isWaiting || decided?.stage === 'Releasing' || observed?.namespaceUid === '';
+  const asked = observed !== undefined && reserves ? askedBy(observed) : [];
+  for (const address of entry.asked) claims.asked.delete(address, entry);
+  for (const address of asked) claims.asked.add(address, entry);
+  if (entry.asked.some((one) => !asked.includes(one) && !addresses.includes(one)))
+    claims.reconsider('waiting');
+  entry.asked = asked;
   const { namespace } = claimOfKey(entry.key);
-  if (addresses.length > 0 || egressIP !== undefined || patient.has(reasonOf(decided)))
+  if (addresses.length > 0 || egressIP !== undefined || isWaiting)
     claims.seated.add(namespace, entry);
   else claims.seated.delete(namespace, entry);
 }
@@ -112,6 +137,7 @@ function observeEgressIP(
       for (const entry of claims.allocated.of(canonicalAddress(address))) claims.enqueue(entry);
   }
   if (same(selectorsOf(before), selectorsOf(now))) return undefined;
+  claims.recount();
   claims.rivals?.set(name, now);
   for (const one of [before, now]) {
     if (one?.claim !== undefined) enqueueNamespace(claims, one.claim.namespace);

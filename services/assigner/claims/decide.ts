@@ -13,7 +13,8 @@ import { list } from '../../../core/sentences.ts';
 import { type Output, unfinished } from '../../../core/service.ts';
 import type { State } from '../state/state.ts';
 import { enqueueNamespace, index } from './apply.ts';
-import { ASSIGNING, type Verdict, verdictOn } from './claim.ts';
+import { ASSIGNING, warningsOf } from './conditions.ts';
+import { type Verdict, verdictOn } from './life.ts';
 import { decideRanges } from './ranges.ts';
 import type { Claims, Entry } from './state.ts';
 
@@ -54,14 +55,17 @@ function decideClaim(state: State, entry: Entry): readonly NewEvent[] {
   if (claim?.namespaceUid === '' || claims.entries.get(name) !== entry) return [];
   const hadNodes = entry.nodes.length > 0;
   expect(claims, entry, []);
+  claims.timers.delete(name);
   const verdict = verdictOn(state, entry);
-  const { allocation, write, isGranted } = verdict;
+  const { stage, trial, allocation, write, isGranted } = verdict;
   track(state, entry, verdict, hadNodes);
   const status = claim && statusOf(state, entry, claim, verdict);
   const event: ClaimDecided = {
     kind: 'ClaimDecided',
     name,
     uid: claim?.uid ?? '',
+    stage,
+    ...(trial && { trial }),
     ...(allocation && { allocation }),
     write,
     egressIPUid: egressIP?.uid ?? '',
@@ -83,7 +87,7 @@ function decideClaim(state: State, entry: Entry): readonly NewEvent[] {
   }
   if (isChanged) enqueueNamespace(claims, namespace);
   const causes = cause === undefined ? [] : [cause];
-  if (!isGone) return [{ event, causes, summary: summaryOf(verdict) }];
+  if (!isGone) return [{ event, causes, summary: summaryOf(verdict, status) }];
   return before === undefined
     ? []
     : [{ event: { kind: 'ClaimForgotten', name }, causes, summary: 'is gone' }];
@@ -95,20 +99,27 @@ const outside: ReadonlySet<string> = new Set([
   'NoNode',
   'AddressUnavailable',
   'TooManyHolds',
+  'CloudRefused',
 ]);
 
+/** Notes what the next state depends on, so that its change leads to a decision. */
 function track(state: State, entry: Entry, verdict: Verdict, hadNodes: boolean): void {
   const { claims, cloud } = state;
-  const { allocation, isReleasing, write, refusal, nodes = [] } = verdict;
+  const { allocation, release, write, refusal, nodes = [] } = verdict;
   if (cloud) expect(claims, entry, nodes);
   if (hadNodes && nodes.length === 0 && entry.egressIP === undefined) claims.reconsider('waiting');
-  if (write === 'create' || outside.has(refusal?.reason ?? '')) claims.waiting.add(entry);
+  const handed = claims.layout.ranges.get(allocation?.range ?? '')?.handedTo.get(entry.key) ?? [];
+  const waits =
+    write === 'create' ||
+    outside.has(refusal?.reason ?? '') ||
+    (cloud && allocation && refusal === ASSIGNING) ||
+    handed.some((one) => !allocation?.addresses.includes(one));
+  if (waits) claims.waiting.add(entry);
   else claims.waiting.delete(entry);
-  if (isReleasing ? write !== 'delete' : claims.releasing.has(entry)) claims.recount();
-  if (verdict.isGranted && allocation?.addresses.some((one) => claims.holds.has(one)))
-    claims.recount();
-  if (isReleasing && allocation !== undefined) claims.releasing.set(entry, allocation);
-  else claims.releasing.delete(entry);
+  if (release ? write === 'nothing' : claims.releasing.has(entry)) claims.recount();
+  if (verdict.isGranted !== (entry.decided?.isGranted ?? false)) claims.recount();
+  if (release === undefined) claims.releasing.delete(entry);
+  else claims.releasing.set(entry, release);
 }
 
 /** On a cloud, an EgressIP that does not exist yet will take room on nodes. */
@@ -125,37 +136,44 @@ function statusOf(
   claim: Claim,
   verdict: Verdict,
 ): ClaimStatus | undefined {
-  const { refusal, allocation, isGranted, warning } = verdict;
+  const { refusal, allocation, isGranted } = verdict;
   const { egressIP, decided } = entry;
   const hasStatus =
     claim.status !== undefined || (decided?.uid === claim.uid && decided.status !== undefined);
   const dueMs =
     egressIP === undefined ? claim.createdMs + CREATING_MS : egressIP.createdMs + ASSIGNING_MS;
   if (refusal === ASSIGNING && !hasStatus && dueMs > state.nowMs) {
-    state.claims.timers.set(entry.key, dueMs);
+    state.claims.wake(entry.key, dueMs);
     return undefined;
   }
-  state.claims.timers.delete(entry.key);
+  const addresses = isGranted ? (allocation?.addresses ?? []) : [];
   const ready: Condition =
     refusal === undefined
       ? { type: 'Ready', status: 'True', reason: 'Assigned', message: 'each address has a node' }
       : { type: 'Ready', status: 'False', ...refusal };
   return {
-    addresses: isGranted ? (allocation?.addresses ?? []) : [],
+    addresses,
     egressIP: isGranted ? egressIPNameOf(claim) : '',
-    conditions: warning === undefined ? [ready] : [ready, warning],
+    conditions: [ready, ...(isGranted ? warningsOf(state, entry, claim, addresses) : [])],
     observedGeneration: claim.generation,
   };
 }
 
-function summaryOf({ allocation, write, refusal, isReleasing, isGranted }: Verdict): string {
-  const addresses = list(allocation?.addresses ?? []);
-  if (isReleasing)
-    return `releases ${addresses}${write === 'delete' ? '' : ' once the hold is recorded'}`;
+function summaryOf(verdict: Verdict, status: ClaimStatus | undefined): string {
+  const { stage, allocation, write, refusal, release, trial, isGranted } = verdict;
   if (allocation === undefined) return `has no address: ${refusal?.message ?? ''}`;
+  const addresses = list(allocation.addresses);
+  const when = write === 'nothing' ? ' once the hold is recorded' : '';
+  if (stage === 'Releasing') return `releases ${addresses}${when}`;
+  if (release !== undefined) {
+    const isRefused = release.addresses.some((one) => trial?.refused.includes(one));
+    return `has ${addresses}, and gives up ${list(release.addresses)}${isRefused ? ', which the cloud refuses' : when}`;
+  }
   if (write === 'create')
     return `gets ${addresses}${isGranted ? ' again' : ''} of range ${allocation.range}`;
-  return refusal === undefined
-    ? `has ${addresses}, and is Ready`
-    : `has ${addresses}; ${refusal.message}`;
+  const head =
+    refusal === undefined
+      ? `has ${addresses}, and is Ready`
+      : `has ${addresses}; ${refusal.message}`;
+  return [head, ...(status?.conditions.slice(1) ?? []).map(({ message }) => message)].join('; ');
 }

@@ -1,16 +1,20 @@
 /** Who has an address, and which released addresses nobody else may get yet. */
+import { canonicalAddress } from '../../../core/address.ts';
 import {
-  type Allocation,
-  egressIPNameOf,
+  type Claim,
+  claimKey,
   claimOfKey,
-  type Hold,
-  MOST_HOLDS,
+  egressIPNameOf,
   type RangeStatus,
   textOfClaimKey,
 } from '../../../core/events/claims.ts';
+import type { EgressIP } from '../../../core/events/fact.ts';
 import type { State } from '../state/state.ts';
-import type { RangeLayout } from './layout.ts';
-import type { Claims, Entry } from './state.ts';
+import type { Tenant } from './record.ts';
+import { addressesIn, type Claims, type Entry, type Release } from './state.ts';
+
+/** The default of `holdFor`, for a range that was never seen. */
+const WEEK_MS = 7 * 24 * 3_600_000;
 
 /** `claim shop/web`, `egressip/web`, `node/worker-1`, `gateway`; '' = nobody but `own`. */
 export function userOf(state: State, address: string, own?: Entry): string {
@@ -23,114 +27,87 @@ export function userOf(state: State, address: string, own?: Entry): string {
       return `claim/${claim.namespace}/${claim.name}`;
   }
   // A node may list an address that it has hosted for the claim, and so may the cloud.
-  if (own?.addresses.includes(address) === true) return '';
+  if (own?.addresses.includes(address) || addressesIn(own?.egressIP).includes(address)) return '';
   for (const { name } of state.hostAddresses.of(address)) return `node/${name}`;
   for (const { reserved } of state.reservedAddresses.of(address))
     return reserved.get(address) ?? '';
   return state.cloudConfigs.has(address) ? 'cloud' : '';
 }
 
-export const endMs = ({ spec }: RangeLayout, sinceMs: number): number =>
-  spec.holdForMs < 0 ? Infinity : sinceMs + spec.holdForMs;
-
-const mayHold = ({ spec, endHolds }: RangeLayout, address: string): boolean =>
-  spec.holdForMs !== 0 && !endHolds.has(address);
-
-/** The range whose status has the hold of an address that a claim releases. */
-function holderOf(
-  { layout }: Claims,
-  address: string,
-  { range }: Allocation,
-): RangeLayout | undefined {
-  const holder = layout.ranges.get(layout.groupOf(address)?.range ?? range);
-  return holder && mayHold(holder, address) ? holder : undefined;
+export function tenantOf(key: string, { claim, createdMs }: EgressIP): Tenant {
+  const { namespaceUid = '', keyDigest } = claim ?? {};
+  return { claim: key, namespaceUid, ...(keyDigest ? { keyDigest } : { createdMs }) };
 }
 
-/** Traffic flows until the EgressIP is gone. If that takes a minute, the hold begins anew. */
-const isRecent = ({ nowMs }: State, sinceMs: number): boolean => nowMs - sinceMs < 60_000;
+/**
+ * The claim has the same name, and the same namespace or key. An EgressIP of version 0.3.0 knows no
+ * key: it was restored for a namespace that is no younger, and left over from before any other.
+ */
+export function isSameTenant(tenant: Tenant, claim: Claim): boolean {
+  if (tenant.claim !== claimKey(claim)) return false;
+  if (tenant.namespaceUid === claim.namespaceUid) return true;
+  if (tenant.keyDigest !== undefined) return tenant.keyDigest === claim.receipt?.keyDigest;
+  return (tenant.createdMs ?? 0) >= (claim.namespaceCreatedMs ?? Infinity);
+}
 
-/** Whether the cluster has the holds of these addresses, so that their EgressIP may go. */
-export function areRecorded(state: State, entry: Entry, allocation: Allocation): boolean {
-  return allocation.addresses.every((address) => {
-    const holder = holderOf(state.claims, address, allocation);
-    if (holder === undefined || userOf(state, address, entry) !== '') return true;
-    const { observed, decided } = state.claims.ranges.get(holder.spec.name) ?? {};
-    const sinceMs = state.claims.holds.get(address)?.sinceMs;
-    const [written, wanted] = [observed?.status, decided?.status];
-    if (sinceMs !== undefined)
-      return isRecent(state, sinceMs) && recordedIn(written).get(address) === sinceMs;
-    return (wanted?.allHeldSinceMs ?? 0) > 0 && written?.allHeldSinceMs === wanted?.allHeldSinceMs;
+/** The addresses that are held for this claim, the latest first. */
+export const ownHolds = ({ heldFor }: Claims, claim: Claim): readonly string[] =>
+  (heldFor.get(claimKey(claim)) ?? [])
+    .filter((one) => isSameTenant(one, claim))
+    .sort((a, b) => b.sinceMs - a.sinceMs || (a.address < b.address ? -1 : 1))
+    .map(({ address }) => address);
+
+/** Those of its spec, or else those that it had before a restore. */
+export const askedBy = ({ addresses, receipt }: Claim): readonly string[] => {
+  const [asked, had] = [addresses.map(canonicalAddress), receipt?.addresses.map(canonicalAddress)];
+  return had !== undefined && asked.every((one) => had.includes(one)) ? had : asked;
+};
+
+/** The range that records an address: the one that has it, or else the last one. */
+export const homeOf = ({ layout }: Claims, address: string, last: string): string =>
+  layout.groupOf(address)?.range ?? last;
+
+/** -1 = it cannot be read, so no hold ends. A deleted range keeps its last one. */
+export function holdForMs({ ranges }: Claims, range: string): number {
+  const { observed, decided } = ranges.get(range) ?? {};
+  const last = decided?.holdForMs ?? -1;
+  return observed?.holdForMs ?? (last < 0 ? WEEK_MS : last);
+}
+
+export const endMs = (claims: Claims, range: string, sinceMs: number): number =>
+  holdForMs(claims, range) < 0 ? Infinity : sinceMs + holdForMs(claims, range);
+
+export const mayHold = (claims: Claims, range: string, address: string): boolean =>
+  holdForMs(claims, range) !== 0 && !claims.layout.ranges.get(range)?.endHolds.has(address);
+
+/** Traffic flows until the EgressIP is gone. If that takes a minute, the hold begins anew. */
+export const isRecent = ({ nowMs }: State, sinceMs: number): boolean =>
+  sinceMs > 0 && nowMs - sinceMs < 60_000;
+
+/** Whether the holds are in the cluster, or on the log if there is no range to take them. */
+export function areRecorded(state: State, entry: Entry, release: Release): boolean {
+  const { claims } = state;
+  return release.addresses.every((address) => {
+    const range = homeOf(claims, address, release.range);
+    const known = claims.ledger.get(address);
+    if (known?.state === 'refused' || userOf(state, address, entry) !== '') return true;
+    // Also without a hold, the ledger must have seen a release to know of a refusal.
+    if (!mayHold(claims, range, address)) return !entry.decided?.trial || claims.counted.has(entry);
+    const { observed, decided } = claims.ranges.get(range) ?? {};
+    const written = (observed ?? decided)?.status;
+    if (known?.state !== 'held' || known.claim !== entry.key) return false;
+    const sinceMs = recordedIn(written).get(address) === known.sinceMs ? known.sinceMs : 0;
+    return isRecent(state, sinceMs) || isRecent(state, written?.allHeldSinceMs ?? 0);
   });
 }
 
 /** A status never changes, and thousands of claims may ask about one. */
 const recorded = new WeakMap<RangeStatus, ReadonlyMap<string, number>>();
 
-function recordedIn(status: RangeStatus | undefined): ReadonlyMap<string, number> {
+export function recordedIn(status: RangeStatus | undefined): ReadonlyMap<string, number> {
   if (status === undefined) return new Map();
   const times =
     recorded.get(status) ?? new Map(status.holds.map((one) => [one.address, one.sinceMs]));
   recorded.set(status, times);
   return times;
-}
-
-export type Holds = Pick<RangeStatus, 'holds' | 'allHeldSinceMs'>;
-
-/** What the cluster has recorded and what was decided, with the releases since, until they end. */
-export function holdsOf(state: State, range: RangeLayout): Holds {
-  const { claims, nowMs } = state;
-  const { name, uid } = range.spec;
-  const { observed, decided } = claims.ranges.get(name) ?? {};
-  const own = decided?.uid === uid ? decided.status : undefined;
-  const records = [observed?.status, own].filter((one) => one !== undefined);
-  const known = new Map(records.flatMap(({ holds }) => holds).map((one) => [one.address, one]));
-  const sinceMs = Math.ceil(nowMs / 1_000) * 1_000;
-  const dropped = [...((own ?? observed?.status)?.others ?? [])];
-  for (const [address, of] of claims.others) if (of === name) dropped.push(address);
-  for (const address of dropped)
-    if (!state.requesters.has(address))
-      known.set(address, { address, sinceMs, claim: '', namespaceUid: '' });
-  const holds = new Map(
-    [...known].filter(
-      ([address, one]) =>
-        mayHold(range, address) && endMs(range, one.sinceMs) > nowMs && !isTaken(state, one),
-    ),
-  );
-  for (const [entry, allocation] of claims.releasing)
-    for (const address of allocation.addresses) {
-      if (holderOf(claims, address, allocation) !== range || userOf(state, address, entry) !== '')
-        continue;
-      // A hold that only an outdated status has may be of an earlier release of the address.
-      const before = recordedIn(own ?? observed?.status).get(address) ?? -Infinity;
-      const { namespaceUid } = allocation;
-      holds.set(address, {
-        address,
-        sinceMs: isRecent(state, before) ? before : sinceMs,
-        claim: entry.key,
-        namespaceUid,
-      });
-    }
-  return limited(
-    [...holds.values()],
-    range,
-    nowMs,
-    Math.max(0, ...records.map((one) => one.allHeldSinceMs)),
-  );
-}
-
-/** Until its own claim is granted the address again, that claim may still be releasing it. */
-function isTaken(state: State, { address, claim }: Hold): boolean {
-  if (!state.requesters.has(address) && !state.claims.allocated.has(address)) return false;
-  const own = state.claims.entries.get(claim);
-  return own?.decided?.isGranted === true || userOf(state, address, own) !== '';
-}
-
-/** Holds that do not fit into the status are replaced by one on all free addresses. */
-function limited(all: Hold[], range: RangeLayout, nowMs: number, allSinceMs: number): Holds {
-  all.sort((a, b) => a.sinceMs - b.sinceMs || (a.address < b.address ? -1 : 1));
-  const sinceMs = Math.max(allSinceMs, all.length > MOST_HOLDS ? (all.at(-1)?.sinceMs ?? 0) : 0);
-  return {
-    holds: all.slice(0, MOST_HOLDS).sort((a, b) => (a.address < b.address ? -1 : 1)),
-    allHeldSinceMs: range.spec.holdForMs !== 0 && endMs(range, sinceMs) > nowMs ? sinceMs : 0,
-  };
 }

@@ -1,5 +1,5 @@
 /** Reads the specs of all ranges: each address belongs to one group of the oldest range with it. */
-import { parseAddress } from '../../../core/address.ts';
+import { canonicalAddress, parseAddress } from '../../../core/address.ts';
 import { MOST_ENTRIES, MOST_GROUPS, type Range } from '../../../core/events/claims.ts';
 import { byName } from '../../../core/names.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
@@ -28,6 +28,9 @@ export interface RangeLayout {
   readonly namespaces: Selector;
   /** Canonical. */
   readonly endHolds: ReadonlySet<string>;
+  /** Address → the key of the only claim that may get it; and the same by claim. */
+  readonly handOver: ReadonlyMap<string, string>;
+  readonly handedTo: ReadonlyMap<string | undefined, readonly string[]>;
   /** Why it gives out no address, with the remedy; or ''. */
   readonly invalid: string;
   /** Which of its addresses belong to others, with the remedy; or ''. */
@@ -76,7 +79,20 @@ export class Layout {
       return group;
     });
     const endHolds = new Set(spec.endHolds.map((text) => parseAddress(text)?.text ?? text));
-    return { spec, groups, namespaces, endHolds, invalid: problems[0] ?? '', overlap };
+    const handOver = new Map(
+      spec.handOver?.map((one) => [canonicalAddress(one.address), one.claim]),
+    );
+    const handedTo = Map.groupBy(handOver.keys(), (address) => handOver.get(address));
+    return {
+      spec,
+      groups,
+      namespaces,
+      endHolds,
+      handOver,
+      handedTo,
+      invalid: problems[0] ?? '',
+      overlap,
+    };
   }
 }
 

@@ -1,25 +1,36 @@
 /** Decides the status of each range: its holds, its counts and its condition. */
 import type { Condition } from '../../../core/events/bgp.ts';
-import { MOST_COUNTED, MOST_HOLDS, type RangeStatus } from '../../../core/events/claims.ts';
+import {
+  MOST_COUNTED,
+  MOST_HOLDS,
+  type RangeDecided,
+  type RangeStatus,
+  textOfClaimKey,
+} from '../../../core/events/claims.ts';
 import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
 import { compile } from '../../../core/selector.ts';
-import { printable } from '../../../core/sentences.ts';
+import { count, list, printable } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
 import { sizeOf, textOfBlock, without } from './blocks.ts';
-import { endMs, type Holds, holdsOf } from './holds.ts';
+import { endMs, holdForMs, recordedIn } from './holds.ts';
 import { hostsOf } from './hosts.ts';
 import type { GroupLayout, RangeLayout } from './layout.ts';
+import { accountOf } from './ledger.ts';
+import { isPartial, recordText, type Tenancy } from './record.ts';
+import type { Claims } from './state.ts';
 
 /** By group: the addresses that claims, EgressIPs, nodes and networks have. */
 export function usedAddresses(
   state: State,
+  ledger: ReadonlyMap<string, Tenancy>,
 ): ReadonlyMap<GroupLayout | undefined, readonly string[]> {
   const { layout, entries } = state.claims;
   const all = new Set(state.cloudConfigs.keys());
   const add = (addresses: Iterable<string>): void => {
     for (const address of addresses) all.add(address);
   };
+  for (const one of ledger.values()) if (one.state === 'refused') all.add(one.address);
   for (const { addresses } of entries.values()) add(addresses);
   for (const { requested } of state.egressIPs.values()) add(requested.keys());
   for (const node of state.nodes.values()) add([...node.hostAddresses, ...node.reserved.keys()]);
@@ -29,74 +40,134 @@ export function usedAddresses(
 
 export function decideRanges(state: State): readonly NewEvent[] {
   const { claims, nowMs } = state;
-  const { ranges } = claims.layout;
-  const used = ranges.size === 0 ? new Map<GroupLayout, string[]>() : usedAddresses(state);
-  const holds = new Map([...ranges.values()].map((range) => [range, holdsOf(state, range)]));
-  const all = [...holds].flatMap(([{ spec }, own]) =>
-    own.holds.map((one) => ({ ...one, range: spec.name })),
-  );
-  const hadHolds = claims.holds;
-  claims.holds = new Map(all.map((one) => [one.address, one]));
-  const hasEnded = hadHolds.keys().some((address) => !claims.holds.has(address));
-  claims.heldIn = Map.groupBy(all, ({ namespaceUid }) => namespaceUid);
-  const hadOthers = claims.others;
-  claims.others = new Map();
-  for (const [group, addresses] of used)
-    for (const address of group === undefined ? [] : addresses)
-      if (isOfOthers(state, address)) claims.others.set(address, group?.range ?? '');
-  if (hasEnded || hadOthers.keys().some((one) => !claims.others.has(one)))
-    claims.reconsider('waiting');
+  const { ledger, allHeld } = accountOf(state);
+  adopt(claims, ledger);
+  const used =
+    claims.ranges.size === 0 ? new Map<GroupLayout, string[]>() : usedAddresses(state, ledger);
+  const byRange = Map.groupBy(ledger.values(), ({ range }) => range);
   claims.rangesDecidedMs = nowMs;
   claims.rangesDueMs = Infinity;
-  const events = [...holds].flatMap(([range, own]) => {
-    const endsMs = [...own.holds.map(({ sinceMs }) => sinceMs), own.allHeldSinceMs]
-      .map((sinceMs) => endMs(range, sinceMs))
-      .filter((atMs) => atMs > nowMs);
-    claims.rangesDueMs = Math.min(claims.rangesDueMs, ...endsMs);
-    return emit(state, range, statusOf(state, range, own, used));
+  return [...new Set([...claims.ranges.keys(), ...byRange.keys()])].sort().flatMap((name) => {
+    const range = claims.layout.ranges.get(name);
+    const own = (byRange.get(name) ?? []).concat(leaving(claims, name)).sort(byAddress);
+    if (range === undefined && own.length === 0) return forget(claims, name);
+    const allHeldSinceMs = allHeld.get(name) ?? 0;
+    for (const { sinceMs } of [...own, { sinceMs: allHeldSinceMs }])
+      if (sinceMs > 0 && endMs(claims, name, sinceMs) > nowMs)
+        claims.rangesDueMs = Math.min(claims.rangesDueMs, endMs(claims, name, sinceMs));
+    const held = own
+      .filter((one) => one.state === 'held')
+      .sort((a, b) => a.sinceMs - b.sinceMs)
+      .slice(0, MOST_HOLDS)
+      .sort(byAddress);
+    const tenancies = [...held, ...own.filter((one) => one.state !== 'held')];
+    const uid = range?.spec.uid ?? '';
+    const record = recordText({ uid, isComplete: allHeldSinceMs === 0, tenancies });
+    const holds = held.map(({ address, sinceMs, claim, namespaceUid }) => ({
+      address,
+      sinceMs,
+      claim,
+      namespaceUid,
+    }));
+    const others = own
+      .flatMap((one) => (one.state === 'used' && one.claim === '' ? one.address : []))
+      .slice(0, MOST_HOLDS);
+    const counts = range ? countsOf(state, range, held, allHeldSinceMs, used) : NO_COUNTS;
+    const conditions = [
+      ...counts.conditions,
+      ...(range ? warningsOf(claims, range, own, record) : []),
+    ];
+    const status = { ...counts, conditions, holds, others, allHeldSinceMs };
+    return emit(claims, {
+      kind: 'RangeDecided',
+      name,
+      uid,
+      status,
+      record,
+      holdForMs: holdForMs(claims, name),
+    });
   });
-  for (const [name, { observed, decided }] of claims.ranges) {
-    if (observed !== undefined) continue;
-    claims.ranges.delete(name);
-    const summary = 'is gone; its claims keep their addresses';
-    if (decided !== undefined)
-      events.push({ event: { kind: 'RangeForgotten', name }, causes: [], summary });
-  }
-  return events;
 }
 
-const isOfOthers = ({ requesters }: State, address: string): boolean =>
-  [...requesters.of(address)].some(({ observed }) => observed?.claim === undefined);
+const byAddress = (a: Tenancy, b: Tenancy): number => (a.address < b.address ? -1 : 1);
 
-function emit({ claims }: State, { spec }: RangeLayout, status: RangeStatus): NewEvent[] {
-  const { name, uid } = spec;
+/** The claims look again where the ledger has changed for them. */
+function adopt(claims: Claims, ledger: ReadonlyMap<string, Tenancy>): void {
+  const left = [...ledger.values()].filter(({ state }) => state !== 'used');
+  const heldFor = Map.groupBy(
+    left.filter(({ state }) => state === 'held'),
+    ({ claim }) => claim,
+  );
+  if (claims.ledger.values().some(({ address, state }) => ledger.get(address)?.state !== state))
+    claims.reconsider('waiting');
+  for (const key of new Set([...claims.heldFor.keys(), ...heldFor.keys()])) {
+    const entry = claims.entries.get(key);
+    if (entry !== undefined && !same(claims.heldFor.get(key), heldFor.get(key)))
+      claims.enqueue(entry);
+  }
+  for (const entry of claims.releasing.keys())
+    if (!claims.counted.has(entry)) claims.enqueue(entry);
+  claims.counted = new Set(claims.releasing.keys());
+  claims.leftBy = Map.groupBy(left, ({ namespaceUid }) => namespaceUid);
+  claims.heldFor = heldFor;
+  claims.ledger = ledger;
+}
+
+/** A hold whose address has moved to another range stays here too, until that one shows it. */
+const leaving = ({ ranges, ledger }: Claims, name: string): readonly Tenancy[] =>
+  (ranges.get(name)?.observed?.status?.holds ?? []).flatMap(({ address }) => {
+    const one = ledger.get(address);
+    if (one?.state !== 'held' || one.range === name) return [];
+    return recordedIn(ranges.get(one.range)?.observed?.status).has(address) ? [] : one;
+  });
+
+function forget({ ranges }: Claims, name: string): readonly NewEvent[] {
+  const wasDecided = ranges.get(name)?.decided !== undefined;
+  ranges.delete(name);
+  const summary = 'is gone, and holds no address';
+  return wasDecided ? [{ event: { kind: 'RangeForgotten', name }, causes: [], summary }] : [];
+}
+
+function emit(claims: Claims, event: RangeDecided): readonly NewEvent[] {
+  const { name, status } = event;
   const { decided, cause, observed } = claims.ranges.get(name) ?? {};
-  const event = { kind: 'RangeDecided', name, uid, status } as const;
   if (same(decided, event)) return [];
   claims.ranges.set(name, { observed, decided: event });
   if (decided?.status.allHeldSinceMs !== status.allHeldSinceMs) claims.reconsider('waiting');
   for (const entry of claims.releasing.keys()) claims.enqueue(entry);
-  const {
-    used,
-    held,
-    free,
-    conditions: [ready],
-  } = status;
-  const problem = ready?.status === 'False' ? `; ${ready.message}` : '';
-  const summary = `${used} used, ${held} held, ${free} free${problem}`;
+  const { used, held, free, holds, conditions } = status;
+  const problems = conditions.flatMap((one) => (one.status === 'False' ? one.message : []));
+  const summary = observed
+    ? [`${used} used, ${held} held, ${free} free`, ...problems].join('; ')
+    : `is gone; its claims keep their addresses, and the log keeps ${count(holds.length, 'hold')}`;
   return [{ event, causes: cause === undefined ? [] : [cause], summary }];
 }
 
 const counted = (number: bigint): number => Math.min(Number(number), MOST_COUNTED);
 
-function statusOf(
+type Counts = Omit<RangeStatus, 'holds' | 'others' | 'allHeldSinceMs'>;
+
+const NO_COUNTS: Counts = {
+  total: 0,
+  used: 0,
+  held: 0,
+  free: 0,
+  groups: [],
+  conditions: [],
+  observedGeneration: 0,
+};
+
+function countsOf(
   state: State,
   range: RangeLayout,
-  { holds, allHeldSinceMs }: Holds,
+  holds: readonly Tenancy[],
+  allHeldSinceMs: number,
   usedIn: ReturnType<typeof usedAddresses>,
-): RangeStatus {
-  const { layout, others } = state.claims;
-  const heldIn = Map.groupBy(state.claims.holds.keys(), (address) => layout.groupOf(address));
+): Counts {
+  const heldIn = Map.groupBy(
+    holds.map(({ address }) => address),
+    (address) => state.claims.layout.groupOf(address),
+  );
   const groups = range.groups.map((group) => {
     const used = new Set(usedIn.get(group));
     const total = sizeOf(group.blocks);
@@ -118,12 +189,6 @@ function statusOf(
       total: counted(total),
       free: counted(free),
     })),
-    holds,
-    others: [...others]
-      .flatMap(([address, of]) => (of === range.spec.name ? address : []))
-      .sort()
-      .slice(0, MOST_HOLDS),
-    allHeldSinceMs,
     conditions: [conditionOf(state, range, allHeldSinceMs > 0, full)],
     observedGeneration: range.spec.generation,
   };
@@ -147,10 +212,57 @@ function conditionOf(
         `${textOfBlock(outside)}; correct the addresses, or label a node of that network`,
     TooManyHolds:
       areAllHeld &&
-      `more than ${MOST_HOLDS} holds exist, so all addresses are held; wait, or shorten holdFor`,
+      `more than ${MOST_HOLDS} holds exist, or a partial record was restored, so all addresses are held; wait, or shorten holdFor`,
     Full: full !== undefined && `group ${full} has no free address; add addresses, or end holds`,
   }).find(([, text]) => text) ?? ['Available', ''];
   if (message) return { type: 'Ready', status: 'False', reason, message };
   const ended = range.endHolds.size === 0 ? '' : '; those in endHolds are never held';
   return { type: 'Ready', status: 'True', reason, message: `it has free addresses${ended}` };
+}
+
+/** The conditions that are False although the range may work. */
+function warningsOf(
+  claims: Claims,
+  range: RangeLayout,
+  own: readonly Tenancy[],
+  record: string,
+): readonly Condition[] {
+  const refused = own.flatMap(({ state, address }) => (state === 'refused' ? address : []));
+  const [pending] = range.handOver.entries().flatMap(([address, key]) => {
+    const why = whyNotHanded(claims, range, address, key);
+    return why === '' ? [] : [printable(`claim ${textOfClaimKey(key)} lacks ${address}: ${why}`)];
+  });
+  const all = [
+    ['HandedOver', 'Pending', pending],
+    [
+      'Usable',
+      'CloudRefused',
+      refused.length > 0 &&
+        `the cloud has refused ${list(refused)}; remove such addresses, or list them in endHolds to try again`,
+    ],
+    [
+      'Recorded',
+      'TooManyAddresses',
+      isPartial(record) &&
+        'its record lacks addresses, so a restore would hold all free ones; split the range',
+    ],
+  ] as const;
+  return all.flatMap(([type, reason, message]) =>
+    message ? { type, status: 'False' as const, reason, message } : [],
+  );
+}
+
+function whyNotHanded(
+  { layout, entries, ledger }: Claims,
+  { spec }: RangeLayout,
+  address: string,
+  key: string,
+): string {
+  const [entry, last] = [entries.get(key), ledger.get(address)];
+  if (layout.groupOf(address)?.range !== spec.name)
+    return 'the range has no such address; correct handOver';
+  if (entry?.addresses.includes(address)) return '';
+  return last?.state === 'used'
+    ? 'it is in use; delete its EgressIP or claim'
+    : 'create that claim on this range without asking for another address, or correct handOver';
 }

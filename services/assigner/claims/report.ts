@@ -6,7 +6,9 @@ import type { State } from '../state/state.ts';
 import { reasonOf } from './apply.ts';
 import { type Block, merged, numberOf, textOfBlock, without } from './blocks.ts';
 import { endMs, userOf } from './holds.ts';
+import { recalled } from './ledger.ts';
 import { usedAddresses } from './ranges.ts';
+import { addressesIn } from './state.ts';
 
 export interface RangeAddress {
   /** For `free`, and for `held` while all free addresses are, also `FIRST-LAST`. */
@@ -17,11 +19,13 @@ export interface RangeAddress {
   readonly owner: string;
   /** When a hold ends, in milliseconds since 1970. */
   readonly untilMs?: number;
+  /** The hold is not of the claim that has this name now. */
+  readonly earlierNamespace?: true;
 }
 
 /** By group and address, with the holds as last decided. Undefined = there is no such range. */
 export function addressesOfRange(state: State, name: string): readonly RangeAddress[] | undefined {
-  const { layout, ranges } = state.claims;
+  const { layout, ranges, entries } = state.claims;
   const range = layout.ranges.get(name);
   if (range === undefined) return undefined;
   const statuses = [...ranges.values()].map(({ observed, decided }) =>
@@ -32,24 +36,35 @@ export function addressesOfRange(state: State, name: string): readonly RangeAddr
     statuses.flatMap((one) => one?.holds ?? []),
     ({ address }) => layout.groupOf(address),
   );
-  const usedIn = usedAddresses(state);
+  const ledger = recalled(state);
+  const usedIn = usedAddresses(state, ledger);
   const until = (sinceMs: number): Pick<RangeAddress, 'untilMs'> =>
-    range.spec.holdForMs < 0 ? {} : { untilMs: endMs(range, sinceMs) };
-  return range.groups.flatMap((group) => {
+    range.spec.holdForMs < 0 ? {} : { untilMs: endMs(state.claims, name, sinceMs) };
+  const outside = claimedOf(state, name).filter(({ group }) => group === '');
+  const inside = range.groups.flatMap((group) => {
     const rows = new Map<bigint, Omit<RangeAddress, 'group'>>();
     const put = (row: Omit<RangeAddress, 'group'>): void => {
       const parsed = parseAddress(row.address);
       if (parsed !== undefined) rows.set(numberOf(parsed), row);
     };
-    for (const { address, claim, sinceMs } of heldIn.get(group) ?? [])
+    for (const { address, claim, sinceMs, namespaceUid } of heldIn.get(group) ?? [])
       put({
         address,
         state: 'held',
         owner: claim && `claim/${textOfClaimKey(claim)}`,
         ...until(sinceMs),
+        ...(namespaceUid !== (entries.get(claim)?.observed?.namespaceUid ?? namespaceUid) && {
+          earlierNamespace: true,
+        }),
       });
     for (const address of usedIn.get(group) ?? [])
-      put({ address, state: 'used', owner: userOf(state, address) || 'reserved' });
+      put({
+        address,
+        state: 'used',
+        owner:
+          userOf(state, address) ||
+          (ledger.get(address)?.state === 'refused' ? 'cloud' : 'reserved'),
+      });
     const taken = merged([...rows.keys()].map((first): Block => ({ first, last: first })));
     const rest =
       allSinceMs > 0
@@ -61,13 +76,36 @@ export function addressesOfRange(state: State, name: string): readonly RangeAddr
       .sort(([a], [b]) => Number(a - b))
       .map(([, row]) => ({ ...row, group: group.name }));
   });
+  return [...inside, ...outside];
+}
+
+/** What the claims of a range have, also outside it. `group` is '' for those. */
+export function claimedOf({ claims }: State, name: string): readonly RangeAddress[] {
+  const rows = claims.entries.values().flatMap(({ key, observed, decided, egressIP }) => {
+    if (observed?.range !== name) return [];
+    const isGranted = decided?.uid === observed.uid && decided.isGranted;
+    const granted = isGranted
+      ? [...(decided.allocation?.addresses ?? []), ...addressesIn(egressIP)]
+      : observed.status?.addresses;
+    return [...new Set(granted)].flatMap((address) => {
+      const [parsed, group] = [parseAddress(address), claims.layout.groupOf(address)];
+      const row = {
+        address,
+        state: 'used' as const,
+        owner: `claim/${textOfClaimKey(key)}`,
+        group: group?.range === name ? group.name : '',
+      };
+      return parsed === undefined ? [] : { number: numberOf(parsed), row };
+    });
+  });
+  return [...rows].sort((a, b) => Number(a.number - b.number)).map(({ row }) => row);
 }
 
 export function* claimMetrics({ claims }: State): Generator<Metric> {
   if (!claims.listed) return;
   const kind = 'gauge';
-  for (const [range, { decided }] of claims.ranges) {
-    if (decided === undefined) continue;
+  for (const [range, { decided, observed }] of claims.ranges) {
+    if (decided === undefined || observed === undefined) continue;
     const { status } = decided;
     for (const state of ['used', 'held', 'free'] as const)
       yield {

@@ -1,4 +1,5 @@
 /** What the assigner knows of ranges and claims, and what it has to look at again. */
+import { canonicalAddress } from '../../../core/address.ts';
 import { Heap } from '../../../core/collections/heap.ts';
 import { MultiMap } from '../../../core/collections/multimap.ts';
 import { Timers } from '../../../core/collections/timers.ts';
@@ -6,7 +7,6 @@ import type {
   Allocation,
   Claim,
   ClaimDecided,
-  Hold,
   Range,
   RangeDecided,
 } from '../../../core/events/claims.ts';
@@ -14,6 +14,7 @@ import type { Cause } from '../../../core/events/event.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
 import type { Block } from './blocks.ts';
 import { type GroupLayout, Layout } from './layout.ts';
+import type { Tenancy } from './record.ts';
 import type { Rivals } from './rivals.ts';
 
 /** A claim, or what is left of one. */
@@ -26,10 +27,18 @@ export interface Entry {
   cause?: Cause | undefined;
   /** As it stands in `Claims.allocated`. */
   addresses: readonly string[];
+  /** As it stands in `Claims.asked`. */
+  asked: readonly string[];
   /** The nodes that its EgressIP will need, as it stands in `Claims.expected`. */
   nodes: readonly string[];
 }
 
+export const addressesIn = (egressIP: EgressIP | undefined): readonly string[] =>
+  egressIP?.addresses.map(canonicalAddress) ?? [];
+
+export type Release = Pick<Allocation, 'range' | 'addresses'>;
+
+/** A range, or the holds that are left of one. */
 export interface RangeEntry {
   observed?: Range | undefined;
   decided?: RangeDecided | undefined;
@@ -38,7 +47,17 @@ export interface RangeEntry {
 
 interface Turn {
   readonly entry: Entry;
-  readonly createdMs: number;
+  readonly rank: number;
+}
+
+/** Later than any creation. */
+const LATE_MS = 2 ** 52;
+
+/** Deleted claims come first, then those that ask for addresses; of each, the oldest. */
+function rankOf({ observed }: Entry): number {
+  if (observed === undefined) return 0;
+  const { addresses, receipt, createdMs } = observed;
+  return addresses.length + (receipt?.addresses.length ?? 0) > 0 ? createdMs : LATE_MS + createdMs;
 }
 
 /** What the nodes offer to a range. */
@@ -62,15 +81,20 @@ export class Claims {
   readonly seated = new MultiMap<Entry>();
   /** Address → the claims whose decision or status has it. */
   readonly allocated = new MultiMap<Entry>();
+  /** Address → the waiting claims that ask for it. */
+  readonly asked = new MultiMap<Entry>();
   /** Those that wait for an address or a node. */
   readonly waiting = new Set<Entry>();
   /** Those that give up these addresses, once their holds are recorded. */
-  readonly releasing = new Map<Entry, Allocation>();
-  /** The holds of all ranges as last decided, by address and by the uid of their namespace. */
-  holds = new Map<string, Hold & { readonly range: string }>();
-  heldIn = new Map<string, readonly (Hold & { readonly range: string })[]>();
-  /** Addresses that EgressIPs of others had at the last decision, with their range. */
-  others = new Map<string, string>();
+  readonly releasing = new Map<Entry, Release>();
+  /** Those that were releasing at the last decision on the ranges. */
+  counted: ReadonlySet<Entry> = new Set();
+  /** As of that decision: by address, the holds by claim, and all but uses by `namespaceUid`. */
+  ledger: ReadonlyMap<string, Tenancy> = new Map();
+  heldFor: ReadonlyMap<string, readonly Tenancy[]> = new Map();
+  leftBy: ReadonlyMap<string, readonly Tenancy[]> = new Map();
+  /** Node → the addresses that a status gives it, but that its own list lacks. */
+  readonly notTakenUp = new Map<string, readonly string[]>();
   /** Node → how many addresses are on their way to it. */
   readonly expected = new Map<string, number>();
   /** By the text of a selector, until a node changes. */
@@ -87,7 +111,7 @@ export class Claims {
   #layout: Layout | undefined;
   readonly #queued = new Set<Entry>();
   readonly #queue = new Heap<Turn>(
-    (a, b) => (a.createdMs - b.createdMs || (a.entry.key < b.entry.key ? -1 : 1)) < 0,
+    (a, b) => (a.rank - b.rank || (a.entry.key < b.entry.key ? -1 : 1)) < 0,
   );
   /** Many events may concern many claims, so these are gathered when a claim is needed. */
   #wide: 'none' | 'waiting' | 'all' = 'none';
@@ -120,18 +144,22 @@ export class Claims {
   enqueue(entry: Entry): void {
     if (this.#queued.has(entry)) return;
     this.#queued.add(entry);
-    this.#queue.push({ entry, createdMs: entry.observed?.createdMs ?? 0 });
+    this.#queue.push({ entry, rank: rankOf(entry) });
   }
 
-  /** The oldest claim that needs a decision. Deleted ones come first. */
+  wake(key: string, atMs: number): void {
+    this.timers.set(key, Math.min(atMs, this.timers.timeOf(key)));
+  }
+
+  /** The next claim that needs a decision. */
   take(): Entry | undefined {
     const many = { none: [], waiting: this.waiting, all: this.entries.values() }[this.#wide];
     for (const entry of many) this.enqueue(entry);
     this.#wide = 'none';
     for (let turn = this.#queue.pop(); turn !== undefined; turn = this.#queue.pop()) {
-      const { entry, createdMs } = turn;
+      const { entry, rank } = turn;
       this.#queued.delete(entry);
-      if (createdMs === (entry.observed?.createdMs ?? 0)) return entry;
+      if (rank === rankOf(entry)) return entry;
       this.enqueue(entry);
     }
     return undefined;

@@ -149,7 +149,10 @@ describe('a released address', () => {
     assert.deepEqual([site.egressIPs.size, site.counts()], [0, 'Available 0 1 2']);
     assert.equal(site.claim(BANK).claim(WEB).state(WEB), 'Assigned 10.0.0.100');
     site.drop('Claim', WEB).claim(WEB, { namespaceUid: 'another' }).claim('c:x');
-    assert.deepEqual([site.state(WEB), site.state('c:x')], ['Assigned 10.0.0.102', 'RangeFull']);
+    assert.deepEqual(
+      [site.state(WEB), site.state('c:x')],
+      ['Assigned EarlierNamespace 10.0.0.102', 'RangeFull'],
+    );
     assert.equal(site.pass(HOUR).state('c:x'), 'Assigned 10.0.0.100');
   });
 

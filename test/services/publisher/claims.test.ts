@@ -1,5 +1,6 @@
 /** What the publisher writes for claims and ranges, and what it leaves alone. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { EGRESS_NODE_SELECTOR } from '../../../core/annotations.ts';
 import { listOf, property } from '../../../core/json.ts';
 import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, RANGES } from '../../../core/kinds.ts';
@@ -43,7 +44,9 @@ describe('the publisher and claims', () => {
 
   it('creates the EgressIP, and writes nothing at rest or after a restart', async () => {
     await beginWithClaim({ podSelector: { matchLabels: { app: 'cart' } } });
+    const key = scene.cluster.get(CLAIMS, 'shop/web')?.metadata.uid ?? '';
     assert.deepEqual(property(scene.egressIPOf('shop'), 'metadata', 'labels'), {
+      'sluice.dev/claim-key-digest': hash('sha256', key).slice(0, 20),
       'sluice.dev/claim': 'web',
       'sluice.dev/claim-namespace': 'shop',
       'sluice.dev/claim-namespace-uid': scene.cluster.get(NAMESPACES, 'shop')?.metadata.uid,
