@@ -1,5 +1,5 @@
 /**
- * The one answer to "is all well?" (ADR 74). Commands, exit codes, JSON and the page filter and
+ * The one answer to "is all well?" (ADR 55). Commands, exit codes, JSON and the page filter and
  * print this list, and a plan compares it before and after a change.
  */
 import { addressProblems } from './problems/addresses.ts';

@@ -97,7 +97,7 @@ export interface Assurance {
 }
 
 /**
- * Something that one replica may fail to reach while another one reaches it (ADR 65). The state is
+ * Something that one replica may fail to reach while another one reaches it (ADR 30). The state is
  * undefined while the service does not run in this replica.
  */
 export type Dependency<State> = {

@@ -28,7 +28,7 @@ export interface Way {
    * controller assigns, the policy that discards its statuses, or the policy for the label.
    */
   readonly needs: 'no-other-controller' | 'status-policy' | 'label-policy' | 'nothing';
-  /** The setting accepts the other controllers that exist when it is made (ADR 54). */
+  /** The setting accepts the other controllers that exist when it is made (ADR 69). */
   readonly confirms: boolean;
   readonly isShadow: boolean;
 }

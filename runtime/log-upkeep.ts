@@ -1,4 +1,4 @@
-/** The leading publisher measures the log, and removes deleted objects from it (ADR 42). */
+/** The leading publisher measures the log, and removes deleted objects from it (ADR 4). */
 import { sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
 import { serviceNames, type StoredEvent } from '../core/events/event.ts';

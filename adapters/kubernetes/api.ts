@@ -50,7 +50,7 @@ export function openApi(options: ClusterOptions): Api {
   };
 }
 
-/** Gives up on a pooled connection early, and waits for a slow answer on a new one (ADR 45). */
+/** Gives up on a pooled connection early, and waits for a slow answer on a new one (ADR 17). */
 function callsOver(http: Http, who: Authorization, { answerMs, deadlineMs }: Timing): Api['call'] {
   const slow = new SlowCalls();
   // A short deadline leaves no time for a second attempt.

@@ -1,4 +1,4 @@
-/** The calls that had no timely answer lately: they get a new connection and more time (ADR 45). */
+/** The calls that had no timely answer lately: they get a new connection and more time (ADR 17). */
 import type { HttpRequest } from './http.ts';
 
 type Target = Pick<HttpRequest, 'method' | 'path'>;

@@ -137,7 +137,7 @@ const LONGEST_PAUSE_MS = 250;
 
 /**
  * How long to wait after reading so many events at once. In a large move, each status that Sluice
- * writes comes back here, and large batches cost every service less than small ones (ADR 39).
+ * writes comes back here, and large batches cost every service less than small ones (ADR 67).
  * Other kinds never wait, since a failover may depend on them. Nor does a reader that falls behind.
  */
 export function pauseMs(collection: Collection, events: number, bytes: number): number {

@@ -114,7 +114,7 @@ async function ensure(
 }
 
 /**
- * NATS repeats each stored event for subscribers in other accounts (ADR 48). The subject is in
+ * NATS repeats each stored event for subscribers in other accounts (ADR 25). The subject is in
  * upper case, so it is never that of another installation's stream.
  */
 function republishOf(prefix: string, service: ServiceName): object {

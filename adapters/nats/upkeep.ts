@@ -7,7 +7,7 @@ import { leaseStream } from './lease.ts';
 import { streamName } from './streams.ts';
 
 /**
- * Makes one server lead all streams (ADR 41), and returns those that move. One stays unless all
+ * Makes one server lead all streams (ADR 30), and returns those that move. One stays unless all
  * its copies are current. @throws without an answer, or when NATS refuses.
  */
 export async function gatherLeaders(

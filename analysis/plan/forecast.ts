@@ -1,4 +1,4 @@
-/** All that a change would do, and the problems that it would cause (ADR 74). */
+/** All that a change would do, and the problems that it would cause (ADR 55). */
 import { topicKinds } from '../../core/kinds.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';

@@ -1,4 +1,4 @@
-/** Removes Sluice's finalizers from BGP objects, and changes nothing else (ADR 44). */
+/** Removes Sluice's finalizers from BGP objects, and changes nothing else (ADR 53). */
 import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { isOurFinalizer } from '../../core/events/apis.ts';
 import { listOf, property } from '../../core/json.ts';

@@ -1,4 +1,4 @@
-/** The chart's hook after an uninstall or a change of settings: what Helm cannot undo (ADR 44). */
+/** The chart's hook after an uninstall or a change of settings: what Helm cannot undo (ADR 53). */
 import { parseArgs } from 'node:util';
 import { sleep } from '../../adapters/clock.ts';
 import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';

@@ -99,7 +99,7 @@ export interface LabelDecision {
   /** Follows the name of the node: `is drained: annotated`. */
   readonly because: string;
   /**
-   * What ends a decision that answers an address without a node (ADR 70). `retry`: the built-in
+   * What ends a decision that answers an address without a node (ADR 51). `retry`: the built-in
    * controller has seen the node without its label.
    */
   readonly awaits?: 'complete nodes' | 'retry' | 'assignment' | 'end of drain';

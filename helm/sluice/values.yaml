@@ -188,7 +188,7 @@ nats:
 
 crds:
   # -- CRDs that Helm upgrades. `none`: Helm only installs missing ones. `own`: those of
-  # networking.openshift.io and sluice.dev. `all`: EgressIP too (ADR 24).
+  # networking.openshift.io and sluice.dev. `all`: EgressIP too (ADR 53).
   managed: none
 
 markPolicy:

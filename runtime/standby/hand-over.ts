@@ -1,4 +1,4 @@
-/** A leader that cannot do its work gives its lease to a standby that can (ADR 65). */
+/** A leader that cannot do its work gives its lease to a standby that can (ADR 30). */
 import { backoffMs } from '../../core/backoff.ts';
 import { list } from '../../core/sentences.ts';
 import type { Dependency } from '../../core/service.ts';

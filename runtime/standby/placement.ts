@@ -1,4 +1,4 @@
-/** Keeps the leaders of components and of streams away from nodes with egress IPs (ADR 41). */
+/** Keeps the leaders of components and of streams away from nodes with egress IPs (ADR 30). */
 import type { Event } from '../../core/events/event.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Logger } from '../logger.ts';

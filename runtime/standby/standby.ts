@@ -1,4 +1,4 @@
-/** What a replica does while another one leads, so that it can take over at once (ADR 40). */
+/** What a replica does while another one leads, so that it can take over at once (ADR 30). */
 import { once } from 'node:events';
 import { sleep } from '../../adapters/clock.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';

@@ -75,7 +75,7 @@ function regionOf(state: State): string | undefined {
   return wanted ?? recordedPeers(state)[0]?.region;
 }
 
-/** A leader that cannot reach its cloud gives way to a standby that can (ADR 65). */
+/** A leader that cannot reach its cloud gives way to a standby that can (ADR 30). */
 export const theCloud = (cloud: CloudProvider): Dependency<State> => ({
   name: 'the cloud',
   isLost: (state) => {

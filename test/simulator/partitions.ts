@@ -54,11 +54,11 @@ function workingNodes({ server, ports, shape }: Simulation): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Fewer than three silent nodes count as dead, and not as a fault of the prober (ADR 22). */
+/** Fewer than three silent nodes count as dead, and not as a fault of the prober (ADR 38). */
 export const hasFewNodes = (state: Simulation): boolean => workingNodes(state).length < 3;
 
 /**
- * A takeover waits while most nodes are silent (ADR 22). That ends when Kubernetes marks them as
+ * A takeover waits while most nodes are silent (ADR 38). That ends when Kubernetes marks them as
  * NotReady, which the simulation otherwise leaves out.
  */
 export function endPausedTakeover({ server, ports, log }: Simulation): void {

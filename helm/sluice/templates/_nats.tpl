@@ -55,7 +55,7 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 - $JS.API.STREAM.CREATE.{{ $upper }}_{{ upper . }}
 # To discard an older copy of the log (ADR 31).
 - $JS.API.STREAM.DELETE.{{ $upper }}_{{ upper . }}
-# To make a stream of an older version repeat its events for subscribers (ADR 48).
+# To make a stream of an older version repeat its events for subscribers (ADR 25).
 - $JS.API.STREAM.UPDATE.{{ $upper }}_{{ upper . }}
 # To remove objects that were deleted long ago.
 - $JS.API.STREAM.PURGE.{{ $upper }}_{{ upper . }}

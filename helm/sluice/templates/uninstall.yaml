@@ -1,6 +1,6 @@
 {{- /*
 After `helm uninstall`: removes Sluice's finalizers, its hooks on Machines and the pod of `helm test`, and restores the labels of nodes.
-By then the publisher has lost its rights, so it cannot undo that (ADR 44).
+By then the publisher has lost its rights, so it cannot undo that (ADR 53).
 */}}
 {{- $way := include "sluice.way" . }}
 {{- /* Otherwise finalizers with these names belong to the CUDN BGP routing operator. */}}

@@ -1,6 +1,6 @@
 /**
  * Assist: checks the effect of a removal. The built-in controller does not try an address again by
- * itself, but it does when a node gets the label (ADR 70).
+ * itself, but it does when a node gets the label (ADR 51).
  */
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import { BUILT_IN } from '../../../core/sentences.ts';

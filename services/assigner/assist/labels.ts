@@ -1,6 +1,6 @@
 /**
  * Assist: which nodes lose the label `egress-assignable`, so that the built-in controller moves
- * their addresses at once, and which get it back (ADR 51 and 70).
+ * their addresses at once, and which get it back (ADR 51).
  */
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';

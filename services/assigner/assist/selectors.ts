@@ -1,6 +1,6 @@
 /**
  * Assist: a built-in controller obeys `egressNodeSelector` or ignores it, and only its assignments
- * show which (ADR 70).
+ * show which (ADR 51).
  */
 import { EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
 import type { Reading } from '../../../core/events/decision.ts';

@@ -1,6 +1,6 @@
 /**
  * Turns on nested virtualization, which restarts an instance without a drain: one at a time, only
- * while it is new or cordoned, and before it gets peers (ADR 76).
+ * while it is new or cordoned, and before it gets peers (ADR 60).
  */
 import { EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
 import type { CloudInstance } from '../../../core/cloud-port.ts';

@@ -1,4 +1,4 @@
-/** While aws-sync may change nothing, it records what it would change first (ADR 62). */
+/** While aws-sync may change nothing, it records what it would change first (ADR 61). */
 import type { PendingChange } from '../../../core/events/aws.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import type { Plan, Step } from '../plan/draft.ts';

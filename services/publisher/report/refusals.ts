@@ -1,4 +1,4 @@
-/** Why a way cannot work in a cluster. No confirmation changes that (ADR 54). */
+/** Why a way cannot work in a cluster. No confirmation changes that (ADR 69). */
 import { isCloud } from '../../../core/cloud-private-ip.ts';
 import { listOf, property, textOf } from '../../../core/json.ts';
 import { INFRASTRUCTURES } from '../../../core/kinds.ts';

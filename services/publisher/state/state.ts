@@ -22,7 +22,7 @@ export class SharedState {
   readonly standing = new Standing();
   /** How long nothing must have been written before Kubernetes Events are recorded. */
   readonly quietMs: number;
-  /** The running Deployment of bgp-cloud-connector: BGP routing is only compared (ADR 62). */
+  /** The running Deployment of bgp-cloud-connector: BGP routing is only compared (ADR 61). */
   successor: string | undefined;
   /** BGP routing is switched off: its objects are neither written nor compared (ADR 63). */
   isBgpOff = false;

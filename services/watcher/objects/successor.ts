@@ -1,4 +1,4 @@
-/** Whether bgp-cloud-connector runs: it writes the same objects and peers as Sluice (ADR 62). */
+/** Whether bgp-cloud-connector runs: it writes the same objects and peers as Sluice (ADR 61). */
 import { property, textOf } from '../../../core/json.ts';
 import { integerOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject, WatchEvent } from '../../../core/ports.ts';

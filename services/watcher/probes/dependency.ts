@@ -1,4 +1,4 @@
-/** A watcher that reaches few nodes gives way to a standby that reaches most of them (ADR 65). */
+/** A watcher that reaches few nodes gives way to a standby that reaches most of them (ADR 30). */
 import type { Dependency } from '../../../core/service.ts';
 import type { State } from '../state.ts';
 import type { ProbedNode } from './node.ts';

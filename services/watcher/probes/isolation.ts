@@ -1,7 +1,7 @@
 /**
  * Distinguishes an isolated prober from unreachable nodes: if most nodes fail together although
  * they are Ready in Kubernetes, the fault is in the network of the prober, unless the others and
- * the API server show that a rack is lost (ADR 66).
+ * the API server show that a rack is lost (ADR 38).
  */
 import type { InstallationPod } from '../../../core/events/fact.ts';
 import { count, list } from '../../../core/sentences.ts';

@@ -124,7 +124,7 @@ export class Probes {
     if (this.settings.excluded?.matches(node.labels) === true) return undefined;
     const labels = labelsWithRemoved(node);
     const assists = rolesOf(this.settings.beside).chooses === 'built-in';
-    // The built-in controller may go by the label or by the selectors (ADR 70).
+    // The built-in controller may go by the label or by the selectors (ADR 51).
     const isSelected = (assists && EGRESS_ASSIGNABLE in labels) || this.selectors.matches(labels);
     if (!isSelected) return undefined;
     return managementAddresses(node.annotations).value?.map(({ text }) => text);

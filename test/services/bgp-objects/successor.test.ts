@@ -1,4 +1,4 @@
-/** Moving in from bgp-cloud-connector: its objects are adopted in place (ADR 62). */
+/** Moving in from bgp-cloud-connector: its objects are adopted in place (ADR 61). */
 import assert from 'node:assert/strict';
 import { ClusterDiff } from '../../../analysis/diff.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';

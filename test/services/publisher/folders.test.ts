@@ -1,4 +1,4 @@
-/** The folders of the publisher import each other in one direction (ADR 50). */
+/** The folders of the publisher import each other in one direction (ADR 8). */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

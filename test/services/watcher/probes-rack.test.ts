@@ -1,4 +1,4 @@
-/** Most nodes fall silent together: a lost rack, or a prober that is isolated (ADR 66). */
+/** Most nodes fall silent together: a lost rack, or a prober that is isolated (ADR 38). */
 import assert from 'node:assert/strict';
 import type { Settings } from '../../../services/watcher/actions.ts';
 import { podsOfRelease } from '../../../services/watcher/objects/installation.ts';

@@ -1,4 +1,4 @@
-/** When the cloud controller has given up on an object, which is then created again (ADR 56). */
+/** When the cloud controller has given up on an object, which is then created again (ADR 23). */
 import { backoffMs } from '../../../../core/backoff.ts';
 import type { CloudPrivateIPConfig } from '../../../../core/events/fact.ts';
 import { listOf, property, textOf } from '../../../../core/json.ts';
