@@ -161,13 +161,13 @@ async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal)
     requests = adapted ?? [];
     return adapted !== undefined;
   };
-  const own = requestsFor === undefined ? [] : [{ path: target.path, holds: adapt }];
-  for (const { path, holds } of [...preconditions, ...own]) {
+  const own = requestsFor === undefined ? [] : [{ path: target.path, isMet: adapt }];
+  for (const { path, isMet } of [...preconditions, ...own]) {
     const answer = await cluster.request(getRequest(path), signal);
     const { status, body } = answer;
     if (status !== 200 && status !== 404)
       return { ...classify(answer, 'GET'), result: 'failed', answer };
-    if (!holds(status === 200 ? body : undefined)) return { result: 'stale', failing: '', answer };
+    if (!isMet(status === 200 ? body : undefined)) return { result: 'stale', failing: '', answer };
   }
   let answer = noAnswer;
   for (const request of requests) {

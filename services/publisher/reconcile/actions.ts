@@ -13,7 +13,7 @@ import type { Result, Target, Unobserved } from '../state/target.ts';
 export interface Precondition {
   readonly path: string;
   /** `object` = undefined if it does not exist. */
-  readonly holds: (object: unknown) => boolean;
+  readonly isMet: (object: unknown) => boolean;
 }
 
 /** How a step is written. */

@@ -29,7 +29,7 @@ export function objectWrite(target: BgpObjectTarget, step: BgpObjectStep): Write
  * names. A network that could not be withdrawn is not advertised: the read is refused (ADR 63).
  */
 const reachOf = ({ name, path }: BgpObjectTarget): Pick<WriteRequests, 'preconditions'> =>
-  name.startsWith(REFERENCE_PREFIX) ? { preconditions: [{ path, holds: () => true }] } : {};
+  name.startsWith(REFERENCE_PREFIX) ? { preconditions: [{ path, isMet: () => true }] } : {};
 
 function requestOf(target: BgpObjectTarget, { verb, uid }: BgpObjectStep): KubeRequest {
   const { object, path, desired } = target;

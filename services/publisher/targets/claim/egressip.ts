@@ -149,10 +149,10 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
   /** A claim that no fact shows yet may take the EgressIP over, so that no traffic is cut. */
   #deletion({ uid: claimUid, egressIPUid: uid }: ClaimDecided): ClaimStep {
     const requests = [deleteRequest(this.path, uid)];
-    const holds = (claim: unknown): boolean => claim === undefined || uidOf(claim) === claimUid;
+    const isMet = (claim: unknown): boolean => claim === undefined || uidOf(claim) === claimUid;
     const requestsFor = (current: unknown): readonly KubeRequest[] | undefined =>
       this.#isOwn(current, uid) ? requests : undefined;
-    const preconditions = [{ path: claimPath(this.name), holds }];
+    const preconditions = [{ path: claimPath(this.name), isMet }];
     return { uid, content: '', write: { requests, preconditions, requestsFor } };
   }
 }

@@ -122,7 +122,7 @@ function receiptOf({ status: { known }, decided }: ClaimEntry): Labels {
 function verified(step: ClaimStep, { name, uid, allocation }: ClaimDecided): ClaimStep {
   const has = (path: string, wanted: string | undefined) => ({
     path,
-    holds: (object: unknown): boolean => property(object, 'metadata', 'uid') === wanted,
+    isMet: (object: unknown): boolean => property(object, 'metadata', 'uid') === wanted,
   });
   const namespace = objectPath(NAMESPACES, claimOfKey(name).namespace);
   const preconditions = [has(namespace, allocation?.namespaceUid), has(claimPath(name), uid)];

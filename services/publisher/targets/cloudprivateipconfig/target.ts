@@ -108,7 +108,7 @@ export class CloudConfigTarget implements CloudAddress {
   }
 
   confirms({ name }: EgressIPTarget, { node }: Item): Precondition {
-    return { path: this.path, holds: (object) => isConfirmed(object, name, node) };
+    return { path: this.path, isMet: (object) => isConfirmed(object, name, node) };
   }
 }
 

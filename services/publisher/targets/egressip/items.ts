@@ -31,5 +31,5 @@ export const nodeOf = (items: readonly Item[], address: string): string =>
 /** The status of this EgressIP does not have the address, or there is no such EgressIP. */
 export const absentFrom = (name: string, address: string): Precondition => ({
   path: objectPath(EGRESSIPS, name),
-  holds: (object) => !itemsIn(object).some((item) => canonicalAddress(item.egressIP) === address),
+  isMet: (object) => !itemsIn(object).some((item) => canonicalAddress(item.egressIP) === address),
 });
