@@ -8,6 +8,7 @@ import type {
   ObservedCondition,
   ObservedStatus,
 } from './events/bgp.ts';
+import type { Item } from './events/fact.ts';
 import type { Machine } from './events/machine.ts';
 import { canonicalJson, isObject, listOf, property, textOf } from './json.ts';
 import { atMost } from './limits.ts';
@@ -219,3 +220,18 @@ export function machineOf({ metadata, spec, status }: KubeObject): Machine {
 }
 
 const MOST_HOOKS = 100;
+
+/**
+ * A starting cluster manager gives a mark that may be taken to an EgressIP with fewer items than
+ * addresses. So that of a claim begins with items without a node. The manager replaces them only
+ * when it knows all marks (ADR 78).
+ */
+export const placeholdersFor = (addresses: readonly string[]): readonly Item[] =>
+  addresses.map((egressIP) => ({ egressIP, node: '' }));
+
+/** `status.items` of an EgressIP, without placeholders. */
+export function assignedItems(egressIP: unknown): readonly unknown[] {
+  const items = listOf(property(egressIP, 'status', 'items'));
+  const isOfClaim = textOf(property(egressIP, 'metadata', 'name')).startsWith('claim.');
+  return isOfClaim ? items.filter((item) => property(item, 'node') !== '') : items;
+}

@@ -10,9 +10,10 @@ export type Controller = 'sluice' | 'built-in';
 
 /**
  * `statuses` are those of EgressIPs, `cloud` is CloudPrivateIPConfigs, `labels` is the label
- * `egress-assignable` of nodes, and `routing` is all that BGP routing needs.
+ * `egress-assignable` of nodes, `claims` is the EgressIPs of claims, and `routing` is all that BGP
+ * routing needs.
  */
-export type Written = 'statuses' | 'cloud' | 'labels' | 'routing';
+export type Written = 'statuses' | 'cloud' | 'labels' | 'claims' | 'routing';
 
 export interface Way {
   readonly name: WayName;
@@ -38,7 +39,7 @@ const ways: { readonly [Name in WayName]: Omit<Way, 'name' | 'isShadow'> } = {
     beside: undefined,
     chooses: 'sluice',
     marks: 'sluice',
-    writes: ['statuses', 'cloud', 'routing'],
+    writes: ['statuses', 'cloud', 'claims', 'routing'],
     needs: 'no-other-controller',
     confirms: false,
   },
@@ -46,7 +47,7 @@ const ways: { readonly [Name in WayName]: Omit<Way, 'name' | 'isShadow'> } = {
     beside: undefined,
     chooses: 'sluice',
     marks: 'sluice',
-    writes: ['statuses', 'cloud', 'routing'],
+    writes: ['statuses', 'cloud', 'claims', 'routing'],
     needs: 'no-other-controller',
     confirms: true,
   },
@@ -54,7 +55,7 @@ const ways: { readonly [Name in WayName]: Omit<Way, 'name' | 'isShadow'> } = {
     beside: undefined,
     chooses: 'sluice',
     marks: 'sluice',
-    writes: ['routing'],
+    writes: ['claims', 'routing'],
     needs: 'nothing',
     confirms: false,
   },
@@ -62,7 +63,7 @@ const ways: { readonly [Name in WayName]: Omit<Way, 'name' | 'isShadow'> } = {
     beside: 'assist',
     chooses: 'built-in',
     marks: 'built-in',
-    writes: ['labels', 'routing'],
+    writes: ['labels', 'claims', 'routing'],
     needs: 'label-policy',
     confirms: false,
   },
@@ -70,7 +71,7 @@ const ways: { readonly [Name in WayName]: Omit<Way, 'name' | 'isShadow'> } = {
     beside: 'pools',
     chooses: 'sluice',
     marks: 'built-in',
-    writes: ['statuses', 'routing'],
+    writes: ['statuses', 'claims', 'routing'],
     needs: 'status-policy',
     confirms: false,
   },

@@ -70,22 +70,33 @@ function managerProblem(isOff: boolean): BuiltInProblem {
 const markText = ({ annotations }: EgressIP): string | undefined => annotations[EGRESSIP_MARK];
 const namesOf = (some: readonly EgressIP[]): readonly string[] => some.map(({ name }) => name);
 
+/** `usual` is for the EgressIPs that belong to no claim. */
+function adviceFor(some: readonly EgressIP[], usual: string): string {
+  const ofClaims = namesOf(some.filter(({ claim }) => claim !== undefined));
+  if (ofClaims.length === 0) return `${usual} ${PAGE}`;
+  const own = `delete the EgressIP ${list(ofClaims)}, not its claim: Sluice recreates it safely`;
+  return `${own}${ofClaims.length < some.length ? `; for the others, ${usual}` : ''} ${PAGE}`;
+}
+
 function duplicateMarks(all: readonly EgressIP[]): readonly BuiltInProblem[] {
   return sharedMarks(all).map(([mark, sharing]): BuiltInProblem => {
-    const egressIPs = namesOf(sharing.toSorted((a, b) => a.createdMs - b.createdMs));
+    const byAge = sharing.toSorted((a, b) => a.createdMs - b.createdMs);
+    const egressIPs = namesOf(byAge);
     const detail = `${list(egressIPs)} share the mark ${mark}, so the cluster manager cannot start`;
-    const newer = list(egressIPs.slice(1));
-    const advice = `delete ${newer}, and create it again when the cluster manager runs ${PAGE}`;
+    const newer = list(namesOf(byAge.slice(1).filter(({ claim }) => claim === undefined)));
+    const usual = `delete ${newer}, and create it again when the cluster manager runs`;
+    const advice = adviceFor(byAge.slice(1), usual);
     return { reason: 'DuplicateMark', state: 'problem', egressIPs, detail, advice };
   });
 }
 
 function invalidMarks(all: readonly EgressIP[], isNeeded: boolean): readonly BuiltInProblem[] {
   const isInvalid = (text?: string): boolean => text !== undefined && readMark(text) === undefined;
-  const egressIPs = namesOf(all.filter((one) => isInvalid(markText(one))));
+  const invalid = all.filter((one) => isInvalid(markText(one)));
+  const egressIPs = namesOf(invalid);
   if (egressIPs.length === 0 || !isNeeded) return [];
   const detail = `the cluster manager cannot start with the invalid mark of ${list(egressIPs)}`;
-  const advice = `delete the EgressIP, and create it again without a mark ${PAGE}`;
+  const advice = adviceFor(invalid, 'delete the EgressIP, and create it again without a mark');
   return [{ reason: 'InvalidMark', state: 'problem', egressIPs, detail, advice }];
 }
 
@@ -95,14 +106,23 @@ function missingMarks(all: readonly EgressIP[], untilMs: number): readonly Built
   const isSkipped = ({ addresses }: EgressIP): boolean =>
     addresses.some((address) => parseAddress(address) === undefined);
   const skipped = namesOf(unmarked.filter(isSkipped));
-  const late = namesOf(unmarked.filter((one) => !isSkipped(one) && one.createdMs <= untilMs));
+  // A start marks it properly, and creating it again would only cut its traffic.
+  const isPlacedClaim = ({ claim, items, addresses }: EgressIP): boolean =>
+    claim !== undefined && items.length === addresses.length;
+  const due = unmarked.filter(
+    (one) => !isSkipped(one) && !isPlacedClaim(one) && one.createdMs <= untilMs,
+  );
+  const late = namesOf(due);
   const found: readonly BuiltInProblem[] = [
     {
       reason: 'MissingMark',
       state: 'problem',
       egressIPs: late,
       detail: `no mark on ${list(late)}: a starting cluster manager may give one that is taken`,
-      advice: `give each address a node, or delete the EgressIP until that manager runs ${PAGE}`,
+      advice: adviceFor(
+        due,
+        'give each address a node, or delete the EgressIP until that manager runs',
+      ),
     },
     {
       reason: 'InvalidAddress',

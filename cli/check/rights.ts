@@ -28,6 +28,12 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
   ],
   cloud: [['publisher', 'create', kinds.CloudPrivateIPConfig]],
   labels: [['publisher', 'patch', kinds.Node]],
+  claims: [
+    ['publisher', 'patch', kinds.EgressIPRange, 'status'],
+    ['publisher', 'patch', kinds.EgressIPClaim, 'status'],
+    ['publisher', 'create', kinds.EgressIP],
+    ['publisher', 'delete', kinds.EgressIP],
+  ],
   routing: [
     ['publisher', 'patch', kinds.CUDNBgpRouting, 'status'],
     ['publisher', 'patch', kinds.BGPRouting, 'status'],
@@ -39,13 +45,6 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
 const claimWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.EgressIPRange],
   ['watcher', 'watch', kinds.EgressIPClaim],
-];
-
-const claimWrites: readonly Right[] = [
-  ['publisher', 'patch', kinds.EgressIPRange, 'status'],
-  ['publisher', 'patch', kinds.EgressIPClaim, 'status'],
-  ['publisher', 'create', kinds.EgressIP],
-  ['publisher', 'delete', kinds.EgressIP],
 ];
 
 const eventRight: Right = ['publisher', 'create', kinds.Event];
@@ -66,13 +65,15 @@ export async function rightsFinding(
   if (absent !== undefined)
     return { check, state: 'unknown', detail: `the ${absent} has no pod`, advice: '' };
   const hasBgp = userOf(release, 'bgp') !== '';
-  const writes = setup.way.writes.filter((what) => hasBgp || what !== 'routing');
+  const writes = setup.way.writes.filter(
+    (what) => (hasBgp || what !== 'routing') && (hasClaims || what !== 'claims'),
+  );
   const rights = [
     ...egressWatches,
     ...(hasBgp ? bgpWatches : []),
     ...writes.flatMap((what) => writeRights[what]),
     ...(hasClaims ? claimWatches : []),
-    ...(setup.way.isShadow ? [] : [eventRight, ...(hasClaims ? claimWrites : [])]),
+    ...(setup.way.isShadow ? [] : [eventRight]),
   ];
   const asked = writes.includes('routing') ? [...rights, referenceRight] : rights;
   const answers = await Promise.all(

@@ -2,8 +2,9 @@
 import { YamlError } from '../../adapters/yaml.ts';
 import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
-import { isObject, type JsonObject, listOf, property, textOf } from '../../core/json.ts';
+import { isObject, type JsonObject, property, textOf } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { assignedItems } from '../../core/kube-object.ts';
 import { type CloudBehavior, SimulatedCloud } from '../../simulation/cloud.ts';
 import { egressServices } from '../../simulation/services.ts';
 import { Simulation } from '../../simulation/simulation.ts';
@@ -128,8 +129,7 @@ export class Stage {
   }
 
   items(name: string): readonly Item[] {
-    const status = property(this.simulation.cluster.get(EGRESSIPS, name), 'status');
-    return listOf(property(status, 'items')) as readonly Item[];
+    return assignedItems(this.simulation.cluster.get(EGRESSIPS, name)) as readonly Item[];
   }
 
   annotation(name: string, key: string): string {

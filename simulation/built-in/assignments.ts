@@ -15,6 +15,8 @@ const textOf = (items: readonly Item[]): string =>
 export class Assignments {
   /** The EgressIPs whose last write failed. */
   readonly failed = new Set<string>();
+  /** It hears the cloud's confirmations only after it has reserved the marks. */
+  hearsCloud = false;
   readonly #memory: Memory;
   readonly #requests: Requests;
   readonly #cloud: CloudAddresses | undefined;
@@ -34,7 +36,8 @@ export class Assignments {
     if (!memory.assign(egressIP)) await this.#requests.recordNoNode(egressIP);
     const assigned = memory.itemsOf(name);
     const items = assigned.filter((item) => this.#cloud?.isConfirmed(item) ?? true);
-    if (textOf(items) !== textOf(itemsIn(egressIP))) {
+    const isEarly = this.#cloud !== undefined && !this.hearsCloud && itemsIn(egressIP).length === 0;
+    if (!isEarly && textOf(items) !== textOf(itemsIn(egressIP))) {
       const mark = markIn(egressIP) === '' ? memory.markFor(name) : '';
       const answer = await this.#requests.patchEgressIP(name, mark, items);
       if (!isAccepted(answer)) return void this.failed.add(name);

@@ -122,6 +122,7 @@ export class BuiltInController {
   }
 
   async #markAll(egressIPs: readonly KubeObject[]): Promise<''> {
+    this.#assignments.hearsCloud = true;
     for (const { metadata } of egressIPs.filter((one) => markIn(one) === ''))
       await this.#requests.patchEgressIP(metadata.name, this.#memory.markFor(metadata.name));
     for (const name of take(this.#changedEgressIPs)) await this.#handleEgressIP(name);

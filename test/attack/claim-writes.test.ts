@@ -57,6 +57,11 @@ const [range, claim] = [`${ranges}/dmz`, `${claimsIn('default')}/web`];
 const create = (metadata = {}, spec = {}): Write => post(egressIPs, ofClaim('new', metadata, spec));
 const selects = (namespaceSelector: object): Write => create({}, { namespaceSelector });
 const assigned = (egressIP: string): object => ({ status: { items: [{ egressIP, node: 'a' }] } });
+const withItem = (egressIP: string, node: string): Write =>
+  post(egressIPs, {
+    ...ofClaim('new', {}, { egressIPs: ['10.0.9.7'] }),
+    status: { items: [{ egressIP, node }] },
+  });
 const marked = { annotations: { [markKey]: '50000' } };
 const pooled = { annotations: { [EGRESS_NODE_SELECTOR]: 'pool=a' } };
 const owned = { ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: 'gone', uid: '1' }] };
@@ -91,6 +96,8 @@ const harmful: Readonly<Record<string, Write>> = {
   ),
   'another field': create({}, { trafficSelector: {} }),
   'a new one with a status': post(egressIPs, { ...ofClaim('new'), ...assigned('10.0.9.2') }),
+  'a new one with a node for its own address': withItem('10.0.9.7', 'a'),
+  'a placeholder for another address': withItem('10.0.9.2', ''),
   'a new one with a mark': create(marked),
   'a new one with a finalizer': create({ finalizers: ['a.b/c'] }),
   'a new one with an owner': create(owned),
@@ -126,6 +133,7 @@ const usual: Readonly<Record<string, Write>> = {
   'the record of a range': patch(range, {
     metadata: { annotations: { [restoreAnnotations.record]: '' } },
   }),
+  'a new one with a placeholder': withItem('10.0.9.7', ''),
   'a deletion': remove(own),
   'the deletion of an edited one': remove(edited),
   'the status of a claim': patch(`${claim}/status`, { status: { addresses: ['10.0.9.1'] } }),

@@ -17,6 +17,8 @@ const needed: Readonly<Record<Written, readonly string[]>> = {
   statuses: ['egressips', 'egressips/status'],
   cloud: ['cloudprivateipconfigs'],
   labels: ['nodes'],
+  // Claims are off by default.
+  claims: [],
   routing: [
     ...['cudnbgpconfigs', 'cudnbgproutings', 'bgpcloudconfigurations', 'bgproutings'].flatMap(
       (plural) => [plural, `${plural}/status`],
@@ -84,7 +86,10 @@ describe('the rights for claims', function () {
           'publisherPolicy.enabled': false,
         });
         const way = wayOf(name, mode);
-        const expected = new Set([...expectedOf(way), ...(way.isShadow ? [] : forClaims)]);
+        const expected = new Set([
+          ...expectedOf(way),
+          ...(way.writes.includes('claims') ? forClaims : []),
+        ]);
         assert.deepEqual(writableBy(rendered, 'sluice-publisher'), [...expected].sort());
         assert.deepEqual(writableBy(rendered, 'sluice-watcher'), []);
         const bindings = rendered.names('ValidatingAdmissionPolicyBinding');

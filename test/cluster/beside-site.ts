@@ -43,7 +43,7 @@ export const PUBLISHER = 'system:serviceaccount:sluice:sluice-publisher';
 export const assignable: Labels = { [EGRESS_ASSIGNABLE]: '' };
 
 export interface SiteOptions {
-  readonly way: Beside;
+  readonly way: Beside | 'never';
   /** By name, with their labels. */
   readonly nodes: Readonly<Record<string, Labels>>;
   /** Without its own probes, the built-in controller never notices a silent node. */

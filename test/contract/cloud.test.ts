@@ -68,4 +68,14 @@ describe(`the contract for clouds, with ${whichManager}`, function () {
     await scene.api.delete(`${egressIPs}/e`);
     await untilRequested((node) => node === '');
   });
+
+  it('10: gives no mark twice on a cloud', async () => {
+    await scene.manager.restart();
+    await scene.place('old', '10.0.1.2');
+    await scene.manager.stop();
+    await scene.request('new', ['10.0.1.3']);
+    await scene.manager.launch();
+    await scene.untilAssigned('new', / on /);
+    assert.deepEqual([scene.markOf('old'), scene.markOf('new')], ['50000', '50001']);
+  });
 });

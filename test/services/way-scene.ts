@@ -63,11 +63,11 @@ export class WayScene extends BuiltInScene {
   readonly answers = new Map<string, KubeAnswer>();
   readonly #process: Process;
 
-  constructor(way: Way = wayOf('ask'), settings: Partial<EvidenceSettings> = {}) {
+  constructor(way: Way = wayOf('ask'), settings: Partial<EvidenceSettings> = {}, claims = false) {
     const evidence = { record: RECORD, platform: '', requiresPolicy: false, ...settings };
     const process: Process = { way, evidence, warnings: [] };
-    const others = egressServices({ ...usualSettings, beside: way.beside }).slice(0, 2);
-    super({ services: [...others, publishing(process)] });
+    const others = egressServices({ ...usualSettings, beside: way.beside, claims }).slice(0, 2);
+    super({ services: [...others, publishing(process)], claims });
     this.#process = process;
     this.cluster.set(RECORDS, 'sluice-log', { data: {} });
     this.cluster.fault = ({ method, path }) =>

@@ -90,9 +90,13 @@ spec:
         (key == 'sluice.dev/egress-node-selector' && variables.isOwn)
         || (key == 'k8s.ovn.org/egressip-mark' && variables.writesStatuses && !variables.creates))
       message: "The publisher may not write this annotation of an EgressIP."
+    # Items without a node keep a starting cluster manager from giving a mark twice (ADR 78).
     - expression: >-
         variables.deletes || (variables.writesStatuses && !variables.creates)
         || variables.now.?status == variables.before.?status
+        || (variables.creates && variables.now.status.all(key, key == 'items')
+        && variables.now.status.items.map(item, item.egressIP) == variables.now.spec.egressIPs
+        && variables.now.status.items.all(item, item.node == ''))
       message: "The publisher may not write the status of a new EgressIP, or beside the built-in controller."
 ---
 apiVersion: admissionregistration.k8s.io/v1

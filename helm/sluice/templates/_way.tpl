@@ -12,11 +12,11 @@ shadow
 {{/* What the publisher writes, as words. test/chart/rights-by-way.test.ts compares this with core/ways.ts. */}}
 {{- define "sluice.writes" -}}
 {{- $writes := dict
-  "ask" "statuses cloud routing"
-  "confirmed" "statuses cloud routing"
-  "never" "routing"
-  "assist" "labels routing"
-  "pools" "statuses routing" -}}
+  "ask" "statuses cloud claims routing"
+  "confirmed" "statuses cloud claims routing"
+  "never" "claims routing"
+  "assist" "labels claims routing"
+  "pools" "statuses claims routing" -}}
 {{ get $writes (include "sluice.way" .) }}
 {{- end -}}
 
@@ -164,5 +164,5 @@ true
 
 {{/* Not empty if the publisher may write for claims. A policy then limits that right (ADR 63). */}}
 {{- define "sluice.writesClaims" -}}
-{{- if and (include "sluice.hasClaims" .) (ne (include "sluice.way" .) "shadow") }}true{{ end }}
+{{- if and (include "sluice.hasClaims" .) (include "sluice.writes" . | splitList " " | has "claims") }}true{{ end }}
 {{- end -}}

@@ -52,7 +52,8 @@ export const isSwitchedOff = ({ isBgpOff }: SharedState, kind: string): boolean 
 
 /** Whether objects of this kind are at most compared, and not written. */
 export function isShadowed(state: SharedState, kind: string): boolean {
-  if (claimKind.names.includes(kind)) return state.way.isShadow;
+  // A pause stops only the EgressIPs of claims, so that their statuses can tell of it.
+  if (claimKind.names.includes(kind)) return !state.way.writes.includes('claims');
   if (!egressNames.has(kind))
     return !state.mayWrite('routing') || state.successor !== undefined || state.isBgpOff;
   // Where Sluice assigns, it returns a label that assist has removed, or says that it cannot.

@@ -7,6 +7,7 @@ import { builtInOf, renewalIn } from '../report/objections.ts';
 import type { Answers } from '../report/refusals.ts';
 import type { EvidenceSettings } from '../state/standing.ts';
 import { egressKinds, type State, written } from '../targets/kinds.ts';
+import { obstacleTo } from '../targets/claim/way.ts';
 import { evidenceOf, needOf } from './evidence.ts';
 import { judge } from './pause.ts';
 import { newReport } from './report.ts';
@@ -72,11 +73,14 @@ export function finishLook(state: State, { answers, unsaved, atMs }: Looked): vo
     standing.record = Object.assign({}, property(all.get(settings.record)?.body, 'data'), unsaved);
     standing.unsaved = unsaved;
   }
+  const obstacle = obstacleTo(state, true);
   const wasPaused = standing.pause !== undefined;
   judge(standing, way, evidenceOf(way, settings).found(all, settings, atMs));
   standing.awaitsEvidence = false;
   if (wasPaused !== (standing.pause !== undefined)) compareAgain(state);
   observeBuiltIn(state, all, atMs);
+  if (obstacle !== obstacleTo(state, true))
+    for (const { egressIP } of state.claims.claims.values()) state.enqueue(egressIP);
   const report = newReport(state);
   if (report !== undefined) state.events.push(report);
 }

@@ -18,7 +18,14 @@ import type {
 } from '../../../core/events/fact.ts';
 import type { Namespace } from '../../../core/events/selection.ts';
 import { isObject, listOf, property, textOf } from '../../../core/json.ts';
-import { conditionsOf, isDeleting, parseTimeMs, pick, textsOf } from '../../../core/kube-object.ts';
+import {
+  assignedItems,
+  conditionsOf,
+  isDeleting,
+  parseTimeMs,
+  pick,
+  textsOf,
+} from '../../../core/kube-object.ts';
 import { atMost, cut, MOST_LABELS, omitted, textOrOmission } from '../../../core/limits.ts';
 import { drainReasonOf } from '../../../core/node-annotations.ts';
 import type { KubeObject } from '../../../core/ports.ts';
@@ -103,7 +110,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
     addresses: atMost(listOf(property(spec, 'egressIPs')), MOST.addresses, LENGTH.address),
     ...chooseSelector(object, isObject(selector) ? selectorOf(selector) : undefined, selectorOf),
     ...podSelectorsOf(spec),
-    items: itemsOf(listOf(property(object['status'], 'items'))),
+    items: itemsOf(assignedItems(object)),
     annotations: mapValues(
       pick(property(object.metadata, 'annotations'), egressIPAnnotations),
       (text) => cut(text, LENGTH.policy),

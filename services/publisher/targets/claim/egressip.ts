@@ -23,7 +23,7 @@ import {
   textOf,
 } from '../../../../core/json.ts';
 import { claimsIn, EGRESSIPS, kinds } from '../../../../core/kinds.ts';
-import { textsOf } from '../../../../core/kube-object.ts';
+import { placeholdersFor, textsOf } from '../../../../core/kube-object.ts';
 import type { KubeObject, KubeRequest } from '../../../../core/ports.ts';
 import {
   compile,
@@ -105,7 +105,11 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
   }
 
   /** `claimUid` is that of the claim in the last fact. */
-  stepTo(decided: ClaimDecided, claimUid: string | undefined): ClaimStep | undefined {
+  stepTo(
+    decided: ClaimDecided,
+    claimUid: string | undefined,
+    hasPlaceholders: boolean,
+  ): ClaimStep | undefined {
     const { known } = this;
     const { write, allocation, egressIPUid: uid } = decided;
     // A decision on another state of the EgressIP is about to be replaced.
@@ -131,6 +135,7 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
       kind: 'EgressIP',
       metadata,
       spec: fields,
+      ...(hasPlaceholders && { status: { items: placeholdersFor(addresses) } }),
     };
     const requests = [createRequest(EGRESSIPS, body)];
     return {

@@ -25,6 +25,7 @@ import {
   targetsOf,
 } from './state.ts';
 import type { ClaimStep } from './target.ts';
+import { needsPlaceholders, obstacleIn, obstacleTo } from './way.ts';
 
 /** A failure is reported at this attempt, after about a second. */
 const LASTING = 3;
@@ -37,9 +38,11 @@ export const claimKind: TargetKind<OwnClaimState, ClaimState, AnyTarget, ClaimSt
   next(state, target) {
     if (!state.claims.listed) return undefined;
     const step = stepOf(state, target);
-    if (step !== undefined) return step;
+    const obstacle =
+      step && target instanceof ClaimEgressIP ? obstacleTo(state, step.uid === '') : '';
+    if (step !== undefined && obstacle === '') return step;
     target.writes.retry.clear();
-    report(state, target, '');
+    report(state, target, obstacle && `${cannotWrite(target)}${obstacle}`);
     return undefined;
   },
   begin({ claims }, target, { write, addresses = [] }) {
@@ -72,7 +75,8 @@ function updateAddresses({ claims }: ClaimState, target: AnyTarget): void {
     claims.setAddresses(target.objectName, target.known?.addresses);
 }
 
-function stepOf({ claims, nowMs }: ClaimState, target: AnyTarget): ClaimStep | undefined {
+function stepOf(state: ClaimState, target: AnyTarget): ClaimStep | undefined {
+  const { claims, nowMs } = state;
   const range = claims.ranges.get(target.name);
   if (target === range?.status)
     return range.decided && range.status.stepTo(range.decided, recordOf(range), nowMs);
@@ -88,7 +92,8 @@ function stepOf({ claims, nowMs }: ClaimState, target: AnyTarget): ClaimStep | u
     const isFirst = decided.isGranted && (status.known?.status?.addresses ?? []).length === 0;
     return step && isFirst && egressIP.createdFor !== decided.uid ? verified(step, decided) : step;
   }
-  const own = target === egressIP ? egressIP.stepTo(decided, status.known?.uid) : undefined;
+  if (target !== egressIP) return undefined;
+  const own = egressIP.stepTo(decided, status.known?.uid, needsPlaceholders(state));
   const step = own?.uid === '' || own?.changesOwner ? verified(own, decided) : own;
   const taken = step?.addresses?.find((one) => claims.isTaken(one, egressIP.objectName));
   return step && taken !== undefined
@@ -137,8 +142,9 @@ function statusOf(
   if (egressIP.failure === '') return decided.status;
   const empty = { addresses: [], egressIP: '', conditions: [], observedGeneration: 0 };
   const usual: ClaimStatus = decided.status ?? status.known?.status ?? empty;
-  const message =
-    'Sluice cannot write the EgressIP of this claim and keeps trying; ask an administrator';
+  const obstacle = obstacleIn(egressIP.failure);
+  const how = obstacle === undefined ? 'and keeps trying' : `while ${obstacle}`;
+  const message = `Sluice cannot write the EgressIP of this claim ${how}; ask an administrator`;
   const ready = { type: 'Ready', status: 'False', reason: 'WriteFailed', message } as const;
   return {
     ...usual,

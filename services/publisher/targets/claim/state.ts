@@ -22,6 +22,7 @@ import { same } from '../../../../core/json.ts';
 import { RANGES } from '../../../../core/kinds.ts';
 import { objectPath } from '../../reconcile/requests.ts';
 import type { SharedState } from '../../state/state.ts';
+import type { OwnCloudState } from '../cloudprivateipconfig/state.ts';
 import { ClaimEgressIP, claimPath, shapeOf } from './egressip.ts';
 import { type Shape, StatusTarget } from './status.ts';
 
@@ -113,7 +114,7 @@ export interface OwnClaimState {
   readonly claims: Claims;
 }
 
-export type ClaimState = SharedState & OwnClaimState;
+export type ClaimState = SharedState & OwnClaimState & OwnCloudState;
 
 export function applyToClaims(state: ClaimState, stored: StoredEvent): void {
   const entry = changedEntry(state, stored);

@@ -1,14 +1,15 @@
 /** The items in the status of an EgressIP. */
 import { canonicalAddress } from '../../../../core/address.ts';
 import type { Item } from '../../../../core/events/fact.ts';
-import { listOf, property, textOf } from '../../../../core/json.ts';
+import { property, textOf } from '../../../../core/json.ts';
 import { EGRESSIPS } from '../../../../core/kinds.ts';
+import { assignedItems } from '../../../../core/kube-object.ts';
 import type { Precondition } from '../../reconcile/actions.ts';
 import { objectPath } from '../../reconcile/requests.ts';
 
 /** `status.items` of an EgressIP. */
 export function itemsIn(object: unknown): readonly Item[] {
-  return listOf(property(object, 'status', 'items')).map((item) => ({
+  return assignedItems(object).map((item) => ({
     egressIP: textOf(property(item, 'egressIP')),
     node: textOf(property(item, 'node')),
   }));

@@ -1,0 +1,86 @@
+/** No claim causes a duplicate mark: rule 10 of docs/dev/built-in-controller.md. */
+import assert from 'node:assert/strict';
+import {
+  claimObject,
+  claimsIn,
+  rangeObject,
+  ranges,
+  untilClaim,
+} from '../../dev/cluster/claim-objects.ts';
+import { egressIPs, markKey } from '../../dev/cluster/objects.ts';
+import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { assignable, Site } from '../cluster/beside-site.ts';
+import { patientProbes } from '../cluster/beside-steps.ts';
+import { steps } from '../hooks.ts';
+
+for (const way of ['assist', 'pools', 'never'] as const)
+  describe(`a claim in the way ${way}, with ${whichManager}`, function () {
+    this.timeout(180_000);
+    steps();
+    let site: Site;
+
+    before(async () => {
+      const values = { ...patientProbes, 'claims.enabled': true };
+      const nodes = { a: assignable, b: assignable };
+      site = await Site.open({ way, nodes, builtInProbes: false, values });
+      await site.install();
+      const groups = [1, 2].map((n) => ({ name: `g${n}`, addresses: [`10.0.${n}.16/28`] }));
+      await site.post(ranges, {
+        ...rangeObject('dmz', []),
+        spec: { groups, namespaceSelector: {} },
+      });
+    });
+    after(() => site?.stop());
+
+    const claimIn = (namespace: string) => claimObject(namespace, 'web', { range: 'dmz' });
+    const egressIPOf = (namespace: string) => site.egressIPs.objects.get(`claim.${namespace}.web`);
+    const markOf = (namespace: string) => egressIPOf(namespace)?.metadata.annotations?.[markKey];
+
+    async function claim(name: string) {
+      await site.api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+      await site.post(claimsIn(name), claimIn(name));
+      await site.until('it has an EgressIP', () => egressIPOf(name) !== undefined, 30_000);
+    }
+
+    async function markWhenReady(namespace: string) {
+      await untilClaim(site.api, claimIn(namespace));
+      const nodes = () => egressIPOf(namespace)?.status?.items?.map(({ node }) => node);
+      const isDone = () => markOf(namespace) !== undefined && nodes()?.sort().join() === 'a,b';
+      await site.until('it has nodes and a mark', isDone, 30_000);
+      return markOf(namespace);
+    }
+
+    it('is Ready while the manager runs', async () => {
+      await claim('first');
+      assert.equal(await markWhenReady('first'), '50000');
+    });
+
+    it('gets a mark of its own if it is made just after the manager has stopped', async () => {
+      await site.manager.stop();
+      await claim('gap');
+      await site.untilAtRest();
+      await untilClaim(site.api, claimIn('gap'), way === 'pools' ? 'Assigned' : 'Assigning');
+      await site.manager.launch();
+      assert.equal(await markWhenReady('gap'), '50001');
+    });
+
+    if (way === 'assist')
+      it('loses a duplicate mark by the printed remedy, and keeps its addresses', async () => {
+        const path = `${egressIPs}/claim.gap.web`;
+        await site.manager.stop();
+        const metadata = { annotations: { [markKey]: '50000' } };
+        const before = await site.api.patch(path, { metadata });
+        await site.api.delete(path);
+        const old = [undefined, before.metadata.uid];
+        await site.until('it is back', () => !old.includes(egressIPOf('gap')?.metadata.uid));
+        await site.manager.launch();
+        assert.equal(await markWhenReady('gap'), '50001');
+        assert.deepEqual(egressIPOf('gap')?.spec.egressIPs, before.spec.egressIPs);
+      });
+
+    it('leaves a manager that serves the next claim', async () => {
+      await claim('later');
+      assert.equal(await markWhenReady('later'), '50002');
+      await site.untilAtRest();
+    });
+  });
