@@ -73,7 +73,13 @@ async function render(values: Values): Promise<Rendered> {
 
 describe('the rights for claims', function () {
   this.timeout(60_000);
-  const forClaims = ['egressipclaims/status', 'egressipranges/status', 'egressips'];
+  const forClaims = [
+    'egressipclaims',
+    'egressipclaims/status',
+    'egressipranges',
+    'egressipranges/status',
+    'egressips',
+  ];
 
   for (const name of wayNames)
     for (const mode of ['enforce', 'shadow'] as const)
