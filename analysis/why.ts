@@ -30,7 +30,7 @@ import { correctSelector, type SelectorCorrection } from './why/selector-typo.ts
 
 export * from './why/address-periods.ts';
 export * from './why/claims.ts';
-export { claimedOf } from '../services/assigner/claims/report.ts';
+export * from './why/holds.ts';
 export * from './why/mismatches.ts';
 export * from './why/pods.ts';
 export * from './why/selections.ts';

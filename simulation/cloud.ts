@@ -46,8 +46,8 @@ export class SimulatedCloud {
     this.calls.push(`${kind} ${name} on ${node}`);
     const refusal = this.#refusalOf(kind, name, node);
     if (refusal !== '') return refusal;
-    if (kind === 'release') this.addresses.delete(name);
-    else this.addresses.set(name, node);
+    if (kind !== 'release') this.addresses.set(name, node);
+    else if (this.addresses.get(name) === node) this.addresses.delete(name);
     return '';
   }
 

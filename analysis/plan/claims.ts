@@ -79,7 +79,9 @@ const lossOf = ({ address, claim, range }: Tenancy): Problem => ({
   kind: { reason: 'HoldEnds', severity: 'problem', topic: 'CLAIMS', headline: () => 'a hold ends' },
   object: `egressiprange/${range}`,
   address,
-  cause: `the hold of ${address} would end early, and firewalls may still trust it for ${claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(claim))}`,
+  cause:
+    `the hold of ${address} would end early, and firewalls may still trust ` +
+    `it for ${claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(claim))}`,
   remedy: 'remove the address from those firewalls first',
 });
 

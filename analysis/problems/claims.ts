@@ -26,7 +26,7 @@ const OUTSIDE = warning('ClaimNotInRange', 'claim', 'outside the rules of a rang
 
 const EARLIER = warning('EarlierNamespace', 'claim', 'without the address of an earlier namespace');
 const NOTICE = warning('RangeWarning', 'range', 'with a warning');
-const HOMELESS = warning('HoldsWithoutRange', 'deleted range', 'with holds');
+const NO_RANGE = warning('HoldsWithoutRange', 'deleted range', 'with holds');
 const OUTLIVES: Kind = {
   ...warning('OutlivesClaim', 'EgressIP', 'left of a deleted claim'),
   severity: 'problem',
@@ -58,7 +58,7 @@ export function claimProblems(snapshot: Snapshot, nowMs: number): readonly Probl
     const [object, title] = [claimObject(claim), claimTitle(claim)];
     return [...notReady(CLAIM, object, title, claim), ...warned(object, title, claim)];
   });
-  return [...outliving, ...ranges, ...homeless(snapshot), ...claims];
+  return [...outliving, ...ranges, ...deletedRanges(snapshot), ...claims];
 }
 
 const warned = (object: string, title: string, view: Readiness): readonly Problem[] =>
@@ -68,13 +68,13 @@ const warned = (object: string, title: string, view: Readiness): readonly Proble
     cause: `${title} (${reason}): ${message}`,
   }));
 
-const homeless = ({ assigner }: Snapshot): readonly Problem[] =>
+const deletedRanges = ({ assigner }: Snapshot): readonly Problem[] =>
   [...assigner.claims.ranges].flatMap(([name, { observed, decided }]) => {
     const held = decided?.status.holds.map(({ address }) => address) ?? [];
     if (observed !== undefined || held.length === 0) return [];
     const cause = `range ${name} is gone, so only the event log keeps the holds of ${list(held)}`;
     const remedy = 'create a range with these addresses, or wait until the holds end';
-    return { kind: HOMELESS, object: `egressiprange/${name}`, cause, remedy };
+    return { kind: NO_RANGE, object: `egressiprange/${name}`, cause, remedy };
   });
 
 /** An EgressIP selects by name, so the next namespace of that name would leave with its address. */
@@ -106,7 +106,10 @@ const outlivingOf = (snapshot: Snapshot, nowMs: number): readonly Problem[] =>
     );
     if (isOn && failure === '' && nowMs - (observed?.createdMs ?? sinceMs) < RELEASE_MS) return [];
     const harm = `any namespace named ${owner.namespace} leaves with ${list(egressIP.addresses)}`;
-    const cause = `${name} outlives claim ${textOfClaimKey(key)}, so ${harm}${failure && ` (${failure})`}`;
-    const remedy = `${isOn ? 'let Sluice write' : 'switch claims on'}, or run: kubectl delete egressip ${name}`;
+    const cause =
+      `${name} outlives claim ${textOfClaimKey(key)}, ` + `so ${harm}${failure && ` (${failure})`}`;
+    const remedy =
+      `${isOn ? 'let Sluice write' : 'switch claims on'}, ` +
+      `or run: kubectl delete egressip ${name}`;
     return { kind: OUTLIVES, object: `egressip/${name}`, cause, remedy, egressIPs: [name] };
   });

@@ -8,6 +8,7 @@ import {
   claimViews,
   egressIPsIn,
   hasClaims,
+  holdOn,
   rangeViews,
   type Readiness,
 } from '../../analysis/why.ts';
@@ -132,20 +133,12 @@ export function refuseHeld(
   const address = addressIn(target);
   if (address === undefined || !hasClaims(snapshot)) return;
   if (listed.has(target) || listed.values().some((own) => own.includes(address))) return;
-  const { ranges, entries } = snapshot.assigner.claims;
-  for (const [name, { observed, decided }] of ranges) {
-    const hold = (decided ?? observed)?.status?.holds.find((one) => one.address === address);
-    if (hold === undefined) continue;
-    const { holdForMs = -1 } = observed ?? decided ?? {};
-    const { namespaceUid } = entries.get(hold.claim)?.observed ?? hold;
-    const earlier = namespaceUid === hold.namespaceUid ? '' : ' of an earlier namespace';
-    const owner = hold.claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(hold.claim)) + earlier;
-    const until = holdForMs < 0 ? '' : ` until ${moment(hold.sinceMs + holdForMs, nowMs)}`;
-    const problem = `range ${name} holds ${address}${until}, because ${owner} released it`;
-    throw new Failure(
-      exit.notFine,
-      problem,
-      'To give it to one claim, use spec.handOver; to end the hold for all, spec.endHolds',
-    );
-  }
+  const hold = holdOn(snapshot, address);
+  if (hold === undefined) return;
+  const earlier = hold.isEarlier ? ' of an earlier namespace' : '';
+  const owner = hold.claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(hold.claim)) + earlier;
+  const until = hold.untilMs === Infinity ? '' : ` until ${moment(hold.untilMs, nowMs)}`;
+  const problem = `range ${hold.range} holds ${address}${until}, because ${owner} released it`;
+  const advice = 'To give it to one claim, use spec.handOver; to end the hold, spec.endHolds';
+  throw new Failure(exit.notFine, problem, advice);
 }

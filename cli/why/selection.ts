@@ -1,4 +1,5 @@
 /** What `sluice why` adds about an EgressIP as a whole: whom it selects, or that it was deleted. */
+import type { Problem } from '../../analysis/problems.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import {
   claimTitle,
@@ -24,28 +25,39 @@ import { age } from '../shared/time.ts';
 /** Absent = not known, and nothing to warn of. */
 export interface SelectionFields {
   readonly claim?: Owner;
+  /** It outlives its claim. */
+  readonly claimWarning?: string;
   readonly selects?: Selected;
   readonly selectorWarning?: SelectionWarning;
 }
 
-export function selectionOf(snapshot: Snapshot, name: string): SelectionFields {
+export function selectionOf(
+  snapshot: Snapshot,
+  name: string,
+  problems: readonly Problem[],
+): SelectionFields {
   const event = snapshot.latest('watcher', 'egressip', name)?.event;
   if (event?.kind !== 'EgressIPObserved') return {};
   const index = namespaceIndexOf(snapshot);
   const selects = selectedOf(event.egressIP, index && selectedBy(event.egressIP, index));
   const selectorWarning = selectionWarningOf(snapshot, name);
   const { claim } = event.egressIP;
+  const left = problems.find(
+    ({ kind, object }) => kind.topic === 'CLAIMS' && object === `egressip/${name}`,
+  );
   return {
     ...(claim && { claim }),
+    ...(left && { claimWarning: `${left.cause}. To do: ${left.remedy}` }),
     ...(selects && { selects }),
     ...(selectorWarning && { selectorWarning }),
   };
 }
 
 export function selectionText(name: string, fields: SelectionFields): string {
-  const { claim, selects, selectorWarning } = fields;
+  const { claim, claimWarning, selects, selectorWarning } = fields;
   const lines = [
     ...(claim ? [`${name} belongs to ${claimTitle(claim)}, of range ${claim.range}.`] : []),
+    ...(claimWarning ? [`Warning: ${claimWarning}`] : []),
     ...(selects?.namespaces ? [`${name} selects ${selectedText(selects)}.`] : []),
     ...(selectorWarning ? [`Warning: ${name} ${selectorWarning.message}.`] : []),
   ];

@@ -78,7 +78,7 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     if (isLong) terminal.err(moreText(egressIP, addresses.length - shown.length));
   }
   const selections = new Map(
-    questions.map(({ egressIP: one }) => [one, selectionOf(snapshot, one)]),
+    questions.map(({ egressIP: one }) => [one, selectionOf(snapshot, one, problems)]),
   );
   const record = (answer: Answer): object => ({
     ...recordOf(answer, terminal.nowMs()),

@@ -1,4 +1,5 @@
-/** The statuses of ranges and claims: how they are read from the cluster, and written to it. */
+/** What Sluice keeps in ranges and claims: how it is read from the cluster, and written to it. */
+import { hash } from 'node:crypto';
 import type { Condition } from './bgp.ts';
 import {
   type ClaimStatus,
@@ -6,12 +7,14 @@ import {
   MOST_GROUPS,
   MOST_HOLDS,
   type RangeStatus,
+  type Receipt,
   restoreAnnotations,
   textOfClaimKey,
 } from './claims.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../json.ts';
 import { integerOf, parseTimeMs } from '../kube-object.ts';
-import { cut } from '../limits.ts';
+import { atMost, cut } from '../limits.ts';
+import type { KubeObject } from '../ports.ts';
 
 const MOST_CONDITIONS = 8;
 /** In characters. `word` is an address, a uid, a reason, or the name of a group. */
@@ -71,6 +74,20 @@ export function rangeStatusOf(status: unknown): RangeStatus | undefined {
     allHeldSinceMs: parseTimeMs(property(status, 'allHeldSince')),
     conditions: conditionsIn(status),
     observedGeneration: integerAt(status, 'observedGeneration'),
+  };
+}
+
+const DIGEST_DIGITS = 20;
+
+/** A claim without a key will get its uid as one, which only those know who can read the claim. */
+export function receiptOf({ metadata }: KubeObject): Receipt {
+  const text = (name: string): string => textOf(property(metadata, 'annotations', name));
+  const key = text(restoreAnnotations.key);
+  const addresses = text(restoreAnnotations.addresses).match(/[^\s,]+/g) ?? [];
+  return {
+    keyDigest: hash('sha256', key || textOf(metadata.uid)).slice(0, DIGEST_DIGITS),
+    hasKey: key !== '',
+    addresses: atMost(addresses, MOST_GROUPS, LONGEST.word),
   };
 }
 

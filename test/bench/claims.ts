@@ -116,7 +116,7 @@ async function timeClaims({ system, claims }: Scene, names: readonly string[]): 
   return ms;
 }
 
-/** Without Sluice, the four writes that a claim needs: it, its EgressIP, and both statuses. */
+/** Without Sluice, the five writes of a claim: it, its EgressIP, both statuses, its annotations. */
 async function timeSameWrites({ system, claims }: Scene): Promise<number> {
   await system.services.stop();
   await sleep(1_000);
@@ -140,6 +140,8 @@ async function timeSameWrites({ system, claims }: Scene): Promise<number> {
       });
       const ready = property(claims.objects.get(namespace), 'status');
       await system.api.patch(`${claimsIn(namespace)}/copy/status`, { status: ready });
+      const annotations = property(claims.objects.get(namespace), 'metadata', 'annotations');
+      await system.api.patch(`${claimsIn(namespace)}/copy`, { metadata: { annotations } });
     }),
   );
 }

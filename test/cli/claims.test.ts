@@ -15,6 +15,7 @@ import { parseFilter, passes } from '../../cli/tail/filter.ts';
 import { why } from '../../cli/why/why.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, NODES, RANGES } from '../../core/kinds.ts';
+import { failure } from '../../simulation/api-server.ts';
 import { askAll, logAt } from './all-commands.ts';
 import { planned } from './planned.ts';
 import { screenAt } from './stage.ts';
@@ -234,6 +235,65 @@ describe('commands on ranges and claims', () => {
       /^Nothing moves, 0 .*keeps its addresses/s,
     );
     assert.doesNotMatch((await planDeleting('egressip/claim.blog.web')).text, /released/);
+  });
+
+  it('lists for a firewall all addresses of claims, and nothing else', async () => {
+    const rows = async () =>
+      (await list('csv', { state: 'claimed' })).text.split('\n').slice(1, -1);
+    await put(range('dmz', '203.0.113.0/24'));
+    assert.deepEqual(await rows(), ['dmz,main,203.0.113.101,used,claim/blog/web,']);
+    const outside = 'dmz,,203.0.113.101,used,claim/blog/web,';
+    await put(range('dmz', '203.0.113.110/31'));
+    assert.deepEqual(await rows(), [outside]);
+    assert.ok((await list('csv', { state: 'used' })).text.includes(outside));
+    site.cluster.action({
+      method: 'DELETE',
+      path: `${RANGES}/dmz`,
+      contentType: '',
+      body: undefined,
+    });
+    await site.pass(5_000);
+    assert.deepEqual(await rows(), [outside]);
+    assert.match((await explain('203.0.113.102')).text, /range dmz holds/);
+    assert.match(
+      (await explain('range/dmz')).text,
+      /only the event log keeps the holds of 203.0.113.102/,
+    );
+  });
+
+  it('calls a plan unsafe that ends a hold', async () => {
+    const address = '203.0.113.102';
+    for (const more of [
+      { endHolds: [address] },
+      { holdFor: '1h' },
+      { holdFor: '0s' },
+      { handOver: [{ address, claim: 'new/web' }] },
+    ]) {
+      const { code, reasons } = await planApplying(range('dmz', DMZ, more));
+      assert.deepEqual([code, reasons[0]], [2, 'problem HoldEnds'], JSON.stringify(more));
+    }
+    assert.equal((await planApplying(range('dmz', DMZ, { holdFor: '200h' }))).code, 0);
+    assert.match(
+      (await planDeleting('range/dmz')).text,
+      /Warning: range dmz is gone, so only the event log/,
+    );
+  });
+
+  it('gives no all-clear while an EgressIP outlives its claim', async () => {
+    site.cluster.fault = ({ method }) =>
+      method === 'DELETE' ? failure(403, 'a webhook says no') : undefined;
+    await release('blog');
+    await site.pass(60_000);
+    const { status } = await askAll(log(), site.events, site.nowMs, 'claim.blog.web', 'worker-1');
+    for (const { code, text } of [
+      status,
+      await explain('claim/blog/web'),
+      await explain('claim.blog.web'),
+    ]) {
+      assert.match(text.replace(/\s+/g, ' '), /outlives claim blog\/web.*a webhook says no/);
+      assert.equal(code, 1);
+    }
+    assert.deepEqual((await planApplying(claim('new'))).reasons, ['warning OutlivesClaim']);
   });
 
   it('rehearses from a dump without taking an address from its claim', async () => {

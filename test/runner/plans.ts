@@ -52,7 +52,7 @@ const onceOnServers: readonly string[] = [
   'chart/{references,without-bgp,permissions}.test.ts',
   'attack/claim-writes.test.ts',
   'cluster/{beside-assist,beside-pools,bgp-ready,cloud,drain,first-write}.test.ts',
-  'cluster/{claims,nats,placement,probes,replicas,shadow}.test.ts',
+  'cluster/{claims,claims-restore,nats,placement,probes,replicas,shadow}.test.ts',
   'contract/{egressips,route-advertisements}.test.ts',
   'servers/{cli/sluice,dev/rights}.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',

@@ -8,22 +8,32 @@ import { type Way, wayOf } from '../../core/ways.ts';
 import { claimObject, rangeObject } from '../../dev/cluster/claim-objects.ts';
 import { publisherPerform, publisherSources } from '../../services/publisher/adapter.ts';
 import { publisher } from '../../services/publisher/service.ts';
+import type { SimulatedCloud } from '../../simulation/cloud.ts';
 import { egressServices, simulated, usualSettings } from '../../simulation/services.ts';
-import { BuiltInScene } from '../simulation/built-in-scene.ts';
+import { BuiltInScene, labelled } from '../simulation/built-in-scene.ts';
 
 export class ClaimsScene extends BuiltInScene {
   /** The watcher reads them at its start. */
   readonly settings: { claims: boolean };
 
-  constructor(way: Way = wayOf('ask')) {
-    const settings = { ...usualSettings, beside: way.beside, claims: true };
+  constructor(way: Way = wayOf('ask'), cloud?: SimulatedCloud) {
+    const settings = {
+      ...usualSettings,
+      beside: way.beside,
+      claims: true,
+      ...(cloud && { platform: 'AWS' }),
+    };
     const publishing = simulated(publisher({ way }), ({ cluster, clock }) => ({
       sources: publisherSources(cluster, clock),
       perform: publisherPerform(cluster, clock),
     }));
-    super({ services: [...egressServices(settings).slice(0, 2), publishing], claims: true });
+    super({ services: [...egressServices(settings).slice(0, 2), publishing], claims: true, cloud });
     this.settings = settings;
-    for (const name of ['a', 'b']) this.node(name);
+    const network = [{ ifaddr: { ipv4: '10.0.0.0/16' }, capacity: { ip: 10 } }];
+    const annotations = cloud
+      ? { 'cloud.network.openshift.io/egress-ipconfig': JSON.stringify(network) }
+      : {};
+    for (const name of ['a', 'b']) this.node(name, { labels: labelled, annotations });
     this.create(RANGES, rangeObject('dmz', ['10.0.1.10-10.0.1.19']));
   }
 

@@ -1,6 +1,7 @@
 /** The API server of the simulation: objects with versions, and their whole history. */
 import { type JsonObject, property } from '../../core/json.ts';
 import {
+  CLAIMS,
   CLOUD_PRIVATE_IP_CONFIGS,
   EGRESSIPS,
   EVENTS,
@@ -110,7 +111,8 @@ export class ApiServer {
 
   /** Serves one request of `by`. */
   serve(request: KubeRequest, by: string): KubeAnswer {
-    const collection = [...this.#served].find((one) => request.path.startsWith(one));
+    const path = request.path.includes('/egressipclaims') ? CLAIMS : request.path;
+    const collection = [...this.#served].find((one) => path.startsWith(one));
     if (collection === undefined)
       return failure(404, 'the server could not find the requested resource');
     const denied = deniedMark(request, this.#store.get(EGRESSIPS, nameIn(request)));

@@ -35,6 +35,8 @@ export interface Shape {
   readonly looks?: true;
   /** Nodes are drained and replaced, and this is what that controller does with selectors. */
   readonly drains?: 'obeyed' | 'ignored';
+  /** Tenants claim addresses, and no other EgressIP exists. */
+  readonly claims?: true;
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */
@@ -77,6 +79,9 @@ export const FIRST_CLOUD_SEED = 2_000_000;
 /** From this seed on edits replace the peers in each cloud, and no one else ends sessions. */
 export const FIRST_EDIT_SEED = 3_000_000;
 
+/** From this seed on tenants claim addresses: alone, on a cloud, and in assist. */
+export const FIRST_CLAIM_SEED = 4_000_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
   (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
@@ -87,6 +92,7 @@ const besideOf = (seed: number): Partial<Shape> =>
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
+  if (seed >= FIRST_CLAIM_SEED) return only(keep, claimsOf(seed, shape, random));
   if (hasReturns(seed)) Object.assign(shape, { looks: true });
   if (hasPartitions(seed)) Object.assign(shape, { nodes: 5, egressIPs: 5, probing: 'grpc' });
   if (seed >= FIRST_DRAIN_SEED && seed < FIRST_CLOUD_SEED) {
@@ -137,6 +143,35 @@ function only(keep: ReadonlySet<number> | undefined, plan: Plan): Plan {
     ...plan,
     shares: shares.filter((_, index) => keep.has(index)),
     steps: steps.filter((_, index) => keep.has(shares.length + index)),
+  };
+}
+
+const duringClaims: readonly Step['kind'][] = [
+  ...([
+    'process killed',
+    'process paused',
+    'rival process',
+    'API server away',
+    'log away',
+  ] as const),
+  ...(['history compacted', 'stream lost', 'all streams lost', 'log tail lost'] as const),
+  ...refusals,
+];
+
+function claimsOf(seed: number, usual: Shape, draw: Draw): Plan {
+  const assist = seed % 3 === 2 && ({ beside: 'assist', statusSubresource: false } as const);
+  const shape: Shape = { ...usual, claims: true, probing: 'off', cloud: seed % 3 === 1, ...assist };
+  const chaosMs = 35 * 60_000;
+  const kinds = draw.some(duringClaims, 1);
+  const steps = Array.from({ length: draw.between(0, 12) }, () =>
+    stepOf(draw, draw.one(kinds), chaosMs),
+  );
+  return {
+    seed,
+    shape,
+    shares: [...sharesOf(draw), ...constantShares],
+    steps: steps.sort(byTime),
+    chaosMs,
   };
 }
 

@@ -1,6 +1,6 @@
 /** A few seeds of the simulation for `make test`: each way, and each cloud. */
 import assert from 'node:assert/strict';
-import { FIRST_BESIDE_SEED, FIRST_CLOUD_SEED, planOf } from './plan.ts';
+import { FIRST_BESIDE_SEED, FIRST_CLAIM_SEED, FIRST_CLOUD_SEED, planOf } from './plan.ts';
 import { simulate } from './simulate.ts';
 
 const samples = {
@@ -9,6 +9,7 @@ const samples = {
   'in pools': [FIRST_BESIDE_SEED + 1],
   'on Azure': [FIRST_CLOUD_SEED],
   'on Google Cloud': [FIRST_CLOUD_SEED + 1],
+  'with claims': [FIRST_CLAIM_SEED],
 };
 
 describe('the services under simulated faults pass all checks', function () {

@@ -112,7 +112,7 @@ export const rowsOf = ({ routing }: Shape): readonly Row[] =>
 export const servicesOf = (shape: Shape): readonly ServiceName[] =>
   rowsOf(shape).map(({ name }) => name);
 
-function settingsOf({ probing, cloud, beside }: Shape): Settings {
+function settingsOf({ probing, cloud, beside, claims }: Shape): Settings {
   return {
     probing,
     port: 9107,
@@ -124,6 +124,7 @@ function settingsOf({ probing, cloud, beside }: Shape): Settings {
     isolationShare: undefined,
     excluded: undefined,
     slotMs: 200,
+    ...(claims && { claims }),
     ...(beside !== undefined && { beside }),
     ...(cloud ? {} : { platform: 'None' }),
   };

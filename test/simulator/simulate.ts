@@ -1,10 +1,11 @@
 /** One seed from its beginning to its end. */
 import type { Checker } from './checker.ts';
-import { allCheckers } from './checkers/all.ts';
+import { allCheckers, claimCheckers } from './checkers/all.ts';
 import { playGlobals } from './globals.ts';
 import type { Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
 import { BEGINNING_MS, type Failure, Simulation, type Wrote } from './simulation.ts';
+import { HOLD_MS } from './tenants.ts';
 
 export interface Outcome {
   readonly failure: Failure | undefined;
@@ -24,7 +25,7 @@ const SILENCE_MS = 600_000;
 export async function simulate(
   plan: Plan,
   print: (line: string) => void = () => undefined,
-  checkers: readonly Checker[] = allCheckers(),
+  checkers: readonly Checker[] = plan.shape.claims ? claimCheckers() : allCheckers(),
 ): Promise<Outcome> {
   playGlobals();
   const state = new Simulation(plan, checkers, print);
@@ -46,6 +47,7 @@ async function converge(state: Simulation): Promise<void> {
   await state.run(state.processes.pausedMs());
   const { routing } = state.shape;
   await state.run(routing === 'none' ? CONVERGENCE_MS : ROUTING_MS[routing]);
+  if (state.shape.claims) await state.run(HOLD_MS + CONVERGENCE_MS);
   await state.run(restMs(state));
   state.judge('eventually');
   await silence(state, 'finally-silent', SILENCE_MS);

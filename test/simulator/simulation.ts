@@ -32,6 +32,7 @@ import { ExternalSystems } from './routing/systems.ts';
 import { actRouting, isRoutingDeed, settleRouting } from './routing/workload.ts';
 import { Scheduler } from './scheduler.ts';
 import { RECORD } from './services.ts';
+import { Tenants } from './tenants.ts';
 import { beginReturns } from './ways.ts';
 import { act, isDeed, settle } from './workload.ts';
 
@@ -67,6 +68,7 @@ export class Simulation {
   /** What surrounds the services where they route by BGP. */
   readonly external: ExternalSystems | undefined;
   readonly processes: Processes;
+  readonly tenants: Tenants | undefined;
   /** Names and addresses that another writer changed, and when. */
   readonly meddled = new Map<string, number>();
   /** Writes of the services, to the cluster and to the log. */
@@ -109,6 +111,7 @@ export class Simulation {
         for (const { onWatch } of this.#checkers) onWatch?.(this, by, collection, version);
       },
     });
+    if (plan.shape.claims) this.tenants = new Tenants(this);
     server.onChange = (change) => this.#changed(change);
     this.log.onAppend = (append) => this.#appended(append);
     this.log.onNews = (service) => this.processes.news(service);
@@ -135,6 +138,7 @@ export class Simulation {
   /** Creates the cluster of the plan and starts the services. */
   begin(): void {
     this.open(() => {
+      if (this.tenants !== undefined) return this.tenants.fill();
       settle(this, draw(this.plan.seed, 'beginning'));
       settleRouting(this, draw(this.plan.seed, 'routing beginning'));
     });

@@ -2,7 +2,7 @@
 import { unconfirmedOf } from '../../../analysis/account.ts';
 import { type Settings, Snapshot } from '../../../analysis/snapshot.ts';
 import {
-  claimedOf,
+  claimedIn,
   claimViews,
   hasClaims,
   type RangeReport,
@@ -27,8 +27,15 @@ interface RangesAsk {
 }
 
 const DELETED: Omit<RangeReport, 'name'> = {
-  ...{ ready: false, reason: 'RangeNotFound', message: 'it is deleted' },
-  ...{ total: 0, used: 0, held: 0, free: 0, groups: [], addresses: [] },
+  ready: false,
+  reason: 'RangeNotFound',
+  message: 'it is deleted',
+  total: 0,
+  used: 0,
+  held: 0,
+  free: 0,
+  groups: [],
+  addresses: [],
 };
 
 const MOST_ROWS = 50;
@@ -60,7 +67,7 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
         ? { name, ...DELETED }
         : rangeReport(snapshot, named(snapshot, 'EgressIPRange', name, all));
     const addresses = isList
-      ? claimedOf(snapshot.assigner, name)
+      ? claimedIn(snapshot, name)
       : report.addresses.filter(({ state }) => ['', state].includes(ask.state));
     const doubt = { ready: false, reason: 'Unconfirmed', message: unconfirmed };
     return { ...report, addresses, ...(report.ready && unconfirmed !== '' && doubt) };

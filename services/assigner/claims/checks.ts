@@ -73,7 +73,7 @@ export function limitRefusal(
   };
 }
 
-/** A copy of a claim asks for the addresses of the original, without saying so in its spec. */
+/** A copy of a claim asks for the addresses of the original, although its spec has none. */
 export const orRemoveReceipt = (claim: Claim): string =>
   askedBy(claim).length > claim.addresses.length
     ? `; to take other addresses, remove the annotation ${restoreAnnotations.addresses}`

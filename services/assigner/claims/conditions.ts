@@ -15,7 +15,9 @@ export const ASSIGNING: Refusal = {
 
 export const RELEASING: Refusal = {
   reason: 'Assigning',
-  message: `waiting until the EgressIP of an earlier claim of this name is deleted; if this lasts, ${ASK}`,
+  message:
+    'waiting until the EgressIP of an earlier claim ' +
+    `of this name is deleted; if this lasts, ${ASK}`,
 };
 
 export const NO_NODE: Refusal = {
@@ -34,7 +36,8 @@ export const NAME_TAKEN: Refusal = {
 };
 
 export const describeEarlier = (address: string): string =>
-  `${address} is held for an earlier namespace of this name; if that was yours, ${ASK} for a hand-over`;
+  `${address} is held for an earlier namespace of this name; ` +
+  `if that was yours, ${ASK} for a hand-over`;
 
 /** Longer than the time after which the assigner tries another node. */
 const LASTING_MS = 15_000;
@@ -62,7 +65,9 @@ export function unready(
   const missing = addresses.filter((one) => !nodes.has(one));
   const refused = missing.filter((one) => cloudRefusal(state, entry, one) !== '');
   if (refused.length > 0) {
-    const message = `the cloud refuses ${list(refused)}; ${ASK} to mend that, or to hand over another address`;
+    const message =
+      `the cloud refuses ${list(refused)}; ` +
+      `${ASK} to mend that, or to hand over another address`;
     return { reason: 'CloudRefused', message };
   }
   if (missing.length > 0) return unplaced(state, name);
@@ -70,7 +75,8 @@ export function unready(
     state.claims.notTakenUp.get(nodes.get(one) ?? '')?.includes(one),
   );
   if (idle.length === 0) return undefined;
-  const message = `the node of ${list(idle)} has not taken it up; ${ASK} to repair or drain that node`;
+  const message =
+    `the node of ${list(idle)} has not taken it up; ` + `${ASK} to repair or drain that node`;
   return { reason: 'NotTakenUp', message };
 }
 

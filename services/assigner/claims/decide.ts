@@ -167,7 +167,10 @@ function summaryOf(verdict: Verdict, status: ClaimStatus | undefined): string {
   if (stage === 'Releasing') return `releases ${addresses}${when}`;
   if (release !== undefined) {
     const isRefused = release.addresses.some((one) => trial?.refused.includes(one));
-    return `has ${addresses}, and gives up ${list(release.addresses)}${isRefused ? ', which the cloud refuses' : when}`;
+    return (
+      `has ${addresses}, ` +
+      `and gives up ${list(release.addresses)}${isRefused ? ', which the cloud refuses' : when}`
+    );
   }
   if (write === 'create')
     return `gets ${addresses}${isGranted ? ' again' : ''} of range ${allocation.range}`;

@@ -212,7 +212,8 @@ function conditionOf(
         `${textOfBlock(outside)}; correct the addresses, or label a node of that network`,
     TooManyHolds:
       areAllHeld &&
-      `more than ${MOST_HOLDS} holds exist, or a partial record was restored, so all addresses are held; wait, or shorten holdFor`,
+      `more than ${MOST_HOLDS} holds exist, or a partial record was restored, ` +
+        'so all addresses are held; wait, or shorten holdFor',
     Full: full !== undefined && `group ${full} has no free address; add addresses, or end holds`,
   }).find(([, text]) => text) ?? ['Available', ''];
   if (message) return { type: 'Ready', status: 'False', reason, message };
@@ -238,7 +239,8 @@ function warningsOf(
       'Usable',
       'CloudRefused',
       refused.length > 0 &&
-        `the cloud has refused ${list(refused)}; remove such addresses, or list them in endHolds to try again`,
+        `the cloud has refused ${list(refused)}; ` +
+          'remove such addresses, or list them in endHolds to try again',
     ],
     [
       'Recorded',

@@ -109,7 +109,7 @@ export class Claims {
   rangesDueMs = 0;
   rangesDecidedMs = -Infinity;
   #layout: Layout | undefined;
-  readonly #queued = new Set<Entry>();
+  readonly #queued = new Map<Entry, number>();
   readonly #queue = new Heap<Turn>(
     (a, b) => (a.rank - b.rank || (a.entry.key < b.entry.key ? -1 : 1)) < 0,
   );
@@ -142,9 +142,10 @@ export class Claims {
   }
 
   enqueue(entry: Entry): void {
-    if (this.#queued.has(entry)) return;
-    this.#queued.add(entry);
-    this.#queue.push({ entry, rank: rankOf(entry) });
+    const rank = rankOf(entry);
+    if (this.#queued.get(entry) === rank) return;
+    this.#queued.set(entry, rank);
+    this.#queue.push({ entry, rank });
   }
 
   wake(key: string, atMs: number): void {
@@ -158,9 +159,9 @@ export class Claims {
     this.#wide = 'none';
     for (let turn = this.#queue.pop(); turn !== undefined; turn = this.#queue.pop()) {
       const { entry, rank } = turn;
+      if (this.#queued.get(entry) !== rank) continue;
       this.#queued.delete(entry);
-      if (rank === rankOf(entry)) return entry;
-      this.enqueue(entry);
+      return entry;
     }
     return undefined;
   }

@@ -1,9 +1,9 @@
 /** Turns ranges and claims into facts. What exceeds a limit makes the object invalid. */
-import { receiptOf } from '../../../core/claim-receipt.ts';
 import {
   claimStatusOf,
   LONGEST,
   rangeStatusOf,
+  receiptOf,
   recordIn,
   textAt,
 } from '../../../core/events/claim-status.ts';

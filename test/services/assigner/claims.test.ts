@@ -183,13 +183,101 @@ describe('a released address', () => {
     ]);
     const keys = Array.from({ length: MOST_HOLDS + 1 }, (_, at) => `n${at}:web`);
     site.see(...keys.map((key) => site.claimFact(key)));
-    site.see(...keys.map((name) => ({ kind: 'ClaimDeleted', name, uid: '' }) as const)).claim(WEB);
+    site.isRangeStuck = true;
+    site.see(...keys.map((name) => ({ kind: 'ClaimDeleted', name, uid: '' }) as const));
+    const since = () => site.bench.state.claims.ranges.get('dmz')?.decided?.status.allHeldSinceMs;
+    const first = since();
+    site.isRangeStuck = false;
+    site.range([['10.1.16.0/20']], { generation: 2 }).claim(WEB);
+    assert.equal(since(), first, 'a slow write is not overtaken by a new time');
     assert.deepEqual(
       [site.egressIPs.size, site.counts(), site.state(WEB)],
       [0, 'TooManyHolds 0 4096 0', 'RangeFull'],
     );
     assert.equal(site.pass(HOUR).state(WEB), 'Assigned 10.1.16.0');
   }).timeout(60_000);
+});
+
+describe('a claim that asks for an address', () => {
+  const asks = (last: number) => ({ addresses: [`10.0.0.${last}`] });
+
+  it('gets it before an older claim that takes any, in a rebuild', () => {
+    const site = new ClaimBench().claim(BANK).claim(WEB, asks(100)).range(THREE);
+    assert.deepEqual(
+      [site.state(WEB), site.state(BANK)],
+      ['Assigned 10.0.0.100', 'Assigned 10.0.0.101'],
+    );
+  });
+
+  it('gets it at the end of its hold, or of its EgressIP', () => {
+    for (const endHolds of [[], ['10.0.0.100']]) {
+      const site = new ClaimBench()
+        .range([['10.0.0.100']], { endHolds })
+        .handMade('old', '10.0.0.100', 'shop');
+      site.claim(BANK).claim(WEB, asks(100)).drop('EgressIP', 'old').pass(HOUR);
+      assert.deepEqual([site.state(WEB), site.state(BANK)], ['Assigned 10.0.0.100', 'RangeFull']);
+    }
+  });
+
+  it('reserves it while it waits, but no more than the limit of its namespace', () => {
+    const site = new ClaimBench().range(THREE).handMade('old', '10.0.0.50', 'shop');
+    for (const last of [100, 101, 102]) site.claim(`shop:c${last}`, asks(last));
+    site.claim(BANK).claim('c:x').claim('d:x');
+    assert.deepEqual(
+      [BANK, 'c:x', 'd:x'].map((key) => site.state(key)),
+      ['Assigned 10.0.0.101', 'Assigned 10.0.0.102', 'RangeFull'],
+    );
+    for (const last of [102, 101, 100]) site.drop('Claim', `shop:c${last}`);
+    assert.equal(site.state('d:x'), 'Assigned 10.0.0.100');
+  });
+
+  it('is told if the range lacks it', () => {
+    const { status } = new ClaimBench().range(THREE).claim(WEB, asks(200)).claims.get(WEB) ?? {};
+    assert.match(status?.conditions[0]?.message ?? '', /^10.0.0.200 is not in range dmz/);
+  });
+});
+
+describe('a claim that has its addresses', () => {
+  it('names a group that it lacks, until it is handed an address of it', () => {
+    const groups = [...THREE, ['10.0.0.200']];
+    const site = withWeb().range(groups);
+    assert.equal(site.state(WEB), 'Assigned MissingGroup 10.0.0.100');
+    assert.match(JSON.stringify(site.claims.get(WEB)), /none of group g1; .*handOver/);
+    site.range(groups, { handOver: [{ address: '10.0.0.200', claim: WEB }] });
+    assert.equal(site.state(WEB), 'Assigned 10.0.0.100 10.0.0.200');
+  });
+
+  it('is not Ready while its node has not taken one up', () => {
+    const site = withWeb();
+    const name = site.egressIPs.get('claim.shop.web')?.items[0]?.node ?? '';
+    const mismatches = [{ reason: 'NotTakenUp', address: '10.0.0.100' } as const];
+    site.see({ kind: 'MismatchObserved', name, uid: '', mismatches, more: 0 });
+    assert.equal(site.state(WEB), 'NotTakenUp 10.0.0.100');
+    assert.equal(site.see({ kind: 'MismatchForgotten', name }).state(WEB), 'Assigned 10.0.0.100');
+  });
+
+  it('says what to do about a later EgressIP for its pods', () => {
+    const site = withWeb().handMade('later', '10.0.0.50', 'shop');
+    assert.match(
+      JSON.stringify(site.claims.get(WEB)),
+      /either address until you delete this claim/,
+    );
+  });
+
+  it('takes an invalid selector out of its EgressIP', () => {
+    const site = withWeb();
+    const [known, podSelector] = [site.egressIPs.get('claim.shop.web'), on({ 'a b': 'x' })];
+    assert.ok(known);
+    site.see(site.claimFact(WEB, { podSelector }), {
+      kind: 'EgressIPObserved',
+      egressIP: { ...known, podSelector },
+    });
+    assert.equal(site.state(WEB), 'InvalidSelector 10.0.0.100');
+    assert.deepEqual(
+      site.egressIPs.get(known.name)?.podSelector,
+      on({ 'sluice.dev/no-pod': 'true' }),
+    );
+  });
 });
 
 describe('a range', () => {

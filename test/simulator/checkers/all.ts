@@ -26,6 +26,7 @@ import {
 import { otherClouds } from './other-clouds.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
+import { tenantsKeepAddresses } from './tenants.ts';
 import { watchValidators } from './watch-validators.ts';
 import { noDuplicateMark, stopsForOther } from './ways.ts';
 import { onlyOurs, staleWriter } from './writers.ts';
@@ -69,4 +70,15 @@ export const allCheckers = (): readonly Checker[] => [
   lostAddressesReturn(),
   watchValidators(),
   sometimesChecker(),
+];
+
+/** The other checks take each EgressIP for that of a user. */
+export const claimCheckers = (): readonly Checker[] => [
+  accepted(),
+  moderate(),
+  causesKnown(),
+  staleWriter(),
+  ready(),
+  replayed(),
+  tenantsKeepAddresses(),
 ];

@@ -1,11 +1,11 @@
 /** The claims and ranges that the publisher knows, and how events change them. */
 import { canonicalAddress } from '../../../../core/address.ts';
-import { receiptOf } from '../../../../core/claim-receipt.ts';
 import {
   claimStatusFields,
   claimStatusOf,
   rangeStatusFields,
   rangeStatusOf,
+  receiptOf,
   recordIn,
 } from '../../../../core/events/claim-status.ts';
 import {

@@ -1,0 +1,114 @@
+/** The guide's two restores, on real API servers with the chart's rights. */
+import assert from 'node:assert/strict';
+import { exec } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { promisify } from 'node:util';
+import { NAMESPACES } from '../../core/kinds.ts';
+import {
+  claimObject,
+  claimsIn,
+  rangeObject,
+  ranges,
+  untilClaim,
+} from '../../dev/cluster/claim-objects.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { steps } from '../hooks.ts';
+import { assignable, Site } from './beside-site.ts';
+import { patientProbes } from './beside-steps.ts';
+
+const guide = readFileSync(new URL('../../docs/guide/claims.md', import.meta.url), 'utf8');
+
+describe('a restore by the guide', function () {
+  this.timeout(180_000);
+  steps();
+  const folder = temporaryFolder();
+  let site: Site;
+
+  async function open(): Promise<void> {
+    const values = { ...patientProbes, 'claims.enabled': true };
+    site = await Site.open({
+      way: 'assist',
+      nodes: { a: assignable },
+      builtInProbes: false,
+      values,
+    });
+    await site.install();
+  }
+
+  async function follow(pattern: RegExp): Promise<void> {
+    const command = guide.split('\n').find((line) => pattern.test(line));
+    assert.ok(command);
+    const PATH = dirname((await findTools(['kubectl'])).get('kubectl') ?? '');
+    await promisify(exec)(command, {
+      cwd: folder,
+      env: { PATH, HOME: folder, KUBECONFIG: site.plane.kubeconfig },
+    });
+  }
+
+  const web = (namespace: string) => claimObject(namespace, 'web', { range: 'dmz' });
+  const addressOf = async (namespace: string) =>
+    (await untilClaim(site.api, web(namespace))).join();
+  const add = (name: string) =>
+    site.api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+
+  async function claim(namespace: string): Promise<void> {
+    await add(namespace);
+    await site.post(claimsIn(namespace), web(namespace));
+  }
+
+  /** As the namespace controller does. */
+  async function remove(name: string): Promise<void> {
+    const path = `${NAMESPACES}/${name}`;
+    await site.api.delete(path);
+    await site.api.delete(`${claimsIn(name)}/web`);
+    await site.api.call('PUT', `${path}/finalize`, { ...(await site.api.get(path)), spec: {} });
+    assert.equal((await site.api.call('GET', path)).status, 404);
+    await site.until(
+      'its EgressIP is gone',
+      () => !site.egressIPs.objects.has(`claim.${name}.web`),
+    );
+  }
+
+  before(async () => {
+    await open();
+    await site.post(ranges, rangeObject('dmz', ['10.0.1.10-10.0.1.19']));
+    for (const name of ['old', 'shop', 'lab']) {
+      await claim(name);
+      await addressOf(name);
+    }
+    await remove('old');
+    await site.untilAtRest();
+  });
+
+  after(async () => {
+    await site?.stop();
+    removeFolder(folder);
+  });
+
+  it('gives a namespace its address, and a later one of that name another', async () => {
+    await follow(/> shop-claims/);
+    await remove('shop');
+    await add('shop');
+    await follow(/create -f shop-claims/);
+    assert.equal(await addressOf('shop'), '10.0.1.11');
+    await claim('old');
+    assert.equal(await addressOf('old'), '10.0.1.13');
+  });
+
+  it('keeps all addresses and holds in a new cluster, beside a waiting claim', async () => {
+    await site.untilAtRest();
+    const holds = async () => (await site.api.get(`${ranges}/dmz`)).status.holds;
+    const [before] = await holds();
+    await follow(/> all-claims/);
+    await site.stop();
+    await open();
+    await claim('early');
+    for (const name of ['old', 'shop', 'lab']) await add(name);
+    await follow(/create -f all-claims/);
+    const addresses = await Promise.all(['shop', 'lab', 'old', 'early'].map(addressOf));
+    assert.deepEqual(addresses, ['10.0.1.11', '10.0.1.12', '10.0.1.13', '10.0.1.14']);
+    assert.deepEqual((await holds())[0], before);
+  });
+});

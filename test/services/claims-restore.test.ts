@@ -1,0 +1,203 @@
+/** An address stays with its tenant through restores, replaced ranges and refusals. */
+import assert from 'node:assert/strict';
+import { KEY_DIGEST, restoreAnnotations } from '../../core/events/claims.ts';
+import { listOf, property } from '../../core/json.ts';
+import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, RANGES } from '../../core/kinds.ts';
+import { wayOf } from '../../core/ways.ts';
+import { backupOf } from '../../dev/cluster/backup.ts';
+import { rangeObject } from '../../dev/cluster/claim-objects.ts';
+import { SimulatedCloud } from '../../simulation/cloud.ts';
+import { mergePatch } from '../../simulation/patch.ts';
+import { ClaimsScene } from './claims-scene.ts';
+
+const RANGE = `${RANGES}/dmz`;
+const KINDS = [NAMESPACES, CLAIMS, RANGES, EGRESSIPS];
+
+const ordersOf = (all: readonly string[]): string[][] =>
+  all.length === 0
+    ? [[]]
+    : all.flatMap((one, at) => ordersOf(all.toSpliced(at, 1)).map((rest) => [one, ...rest]));
+
+describe('the addresses of claims', function () {
+  this.timeout(120_000);
+  let scene: ClaimsScene;
+  let backup: Map<string, object[]>;
+  afterEach(() => scene.end());
+
+  const does = (work: () => unknown) => scene.writesOf(work, 5_000);
+  /** The last numbers of the addresses, or the reasons. */
+  const has = (...namespaces: string[]): string =>
+    namespaces
+      .map((one) =>
+        scene.reasonOf(one) === 'Assigned'
+          ? listOf(property(scene.egressIPOf(one), 'spec', 'egressIPs'))
+              .join()
+              .replace('10.0.1.', '')
+          : scene.reasonOf(one),
+      )
+      .join(' ');
+  const range = (name: string) => scene.create(RANGES, rangeObject(name, ['10.0.1.10-10.0.1.19']));
+
+  function restore(kind: string, changes = {}, only = /./): void {
+    for (const one of backup.get(kind) ?? []) {
+      const path =
+        kind === CLAIMS ? claimsIn(String(property(one, 'metadata', 'namespace'))) : kind;
+      const exists = scene.cluster.get(kind, String(property(one, 'metadata', 'name')));
+      if (!exists && only.test(JSON.stringify(one)))
+        scene.create(path, mergePatch(one, changes) as object);
+    }
+  }
+
+  async function newCluster(): Promise<void> {
+    await scene.end();
+    scene = new ClaimsScene();
+    // No uid of the old cluster may return.
+    for (let times = 0; times < 50; times++) {
+      scene.delete(RANGE);
+      range('dmz');
+    }
+    scene.delete(RANGE);
+  }
+
+  // The first address is held, and the order of the others is not that of the names.
+  beforeEach(async () => {
+    scene = new ClaimsScene();
+    scene.start();
+    for (const name of ['old', 'shop', 'lab']) await does(() => scene.claim(name));
+    await does(() => scene.delete(`${NAMESPACES}/old`));
+    assert.equal(has('shop', 'lab'), '11 12');
+    backup = new Map(KINDS.map((kind) => [kind, scene.cluster.list(kind).map(backupOf)]));
+  });
+
+  for (const isRunning of [true, false])
+    it(`return in any order, with Sluice ${isRunning ? 'running' : 'stopped'}`, async () => {
+      for (const order of [...ordersOf(KINDS), ...ordersOf(KINDS.slice(0, 3))]) {
+        if (order.indexOf(CLAIMS) < order.indexOf(NAMESPACES)) continue;
+        await newCluster();
+        if (isRunning) scene.start();
+        scene.claim('early');
+        scene.claim('thief', { addresses: ['10.0.1.11'] });
+        for (const kind of order) await does(() => restore(kind));
+        await does(() => scene.start());
+        assert.equal(
+          has('shop', 'lab', 'early', 'thief'),
+          '11 12 13 AddressUnavailable',
+          order.join(),
+        );
+        assert.deepEqual(await does(() => scene.restart()), []);
+      }
+    });
+
+  it('return where the range comes from its manifest', async () => {
+    await newCluster();
+    await does(() => [scene.start(), range('dmz'), restore(NAMESPACES), restore(CLAIMS)]);
+    assert.equal(has('shop', 'lab'), '11 12');
+  });
+
+  it('return from a backup of 0.3.0 by their EgressIPs, but not to a later namespace', async () => {
+    await newCluster();
+    const old = { metadata: { annotations: null, labels: { [KEY_DIGEST]: null } } };
+    restore(NAMESPACES, {}, /shop/);
+    await does(() => [restore(EGRESSIPS, old), range('dmz')]);
+    await does(() => [restore(NAMESPACES, {}, /"lab"/), restore(CLAIMS, old), scene.start()]);
+    assert.equal(has('shop', 'lab'), '11 10');
+  });
+
+  it('are all held after the restore of a damaged record', async () => {
+    await newCluster();
+    restore(RANGES, {
+      metadata: { annotations: { [restoreAnnotations.record]: 'complete 1\n10.0.' } },
+    });
+    await does(() => [scene.start(), scene.claim('early')]);
+    assert.equal(has('early'), 'RangeFull');
+  });
+
+  it('return with a namespace, each time, and also after the log is lost', async () => {
+    for (const isLost of [false, true]) {
+      await does(() => scene.delete(`${NAMESPACES}/shop`));
+      if (isLost) await does(() => scene.log.lose());
+      await does(() => [restore(NAMESPACES, {}, /shop/), restore(CLAIMS, {}, /shop/)]);
+      assert.equal(has('shop'), '11');
+    }
+  });
+
+  it('do not go to another tenant who copies all that the EgressIP shows', async () => {
+    for (const guess of Object.values(
+      property(scene.egressIPOf('shop'), 'metadata', 'labels') as object,
+    )) {
+      await scene.stop();
+      scene.delete(`${NAMESPACES}/shop`);
+      restore(NAMESPACES, {}, /shop/);
+      restore(CLAIMS, { metadata: { annotations: { [restoreAnnotations.key]: guess } } }, /shop/);
+      await does(() => scene.start());
+      assert.deepEqual([has('shop'), scene.egressIPOf('shop')], ['AddressUnavailable', undefined]);
+      assert.match(JSON.stringify(scene.statusOf('shop')), /held for an earlier namespace/);
+    }
+  });
+
+  it('are handed to a namespace that was created again, in place of its new address', async () => {
+    await does(() => [scene.delete(`${NAMESPACES}/shop`), scene.claim('shop')]);
+    assert.equal(has('shop'), '13');
+    await does(() =>
+      scene.patch(RANGE, { spec: { handOver: [{ address: '10.0.1.11', claim: 'shop/web' }] } }),
+    );
+    await does(() => scene.claim('next'));
+    assert.equal(has('shop', 'next'), '11 14');
+  });
+
+  for (const name of ['dmz', 'renamed'])
+    it(`stay held while range and claims are pruned, and return with range ${name}`, async () => {
+      await does(() => scene.delete(RANGE));
+      for (const one of ['shop', 'lab']) await does(() => scene.delete(`${claimsIn(one)}/web`));
+      await does(() => scene.restart());
+      await does(() => range(name));
+      await does(() => scene.log.lose());
+      for (const one of ['early', 'lab', 'shop'])
+        await does(() => scene.claim(one, { range: name }));
+      assert.equal(has('shop', 'lab', 'early'), '11 12 13');
+    });
+
+  for (const way of ['ask', 'assist'] as const) {
+    async function onCloud(): Promise<SimulatedCloud> {
+      await scene.end();
+      const cloud = new SimulatedCloud();
+      scene = new ClaimsScene(wayOf(way), cloud);
+      scene.patch(RANGE, { spec: { holdFor: '1m' } });
+      scene.start();
+      if (way === 'assist') scene.builtIn.start();
+      return cloud;
+    }
+
+    it(`are replaced and skipped if the cloud never took them, in ${way}`, async () => {
+      const cloud = await onCloud();
+      for (const last of [10, 11, 19]) cloud.addresses.set(`10.0.1.${last}`, 'a load balancer');
+      scene.claim('asks', { addresses: ['10.0.1.19'] });
+      await scene.writesOf(() => scene.claim('shop'), 240_000);
+      assert.equal(has('shop', 'asks'), '12 CloudRefused');
+      await does(() => scene.log.lose());
+      await does(() => scene.claim('lab'));
+      assert.equal(has('lab'), '13');
+      assert.match(
+        JSON.stringify(scene.cluster.get(RANGES, 'dmz')),
+        /has refused 10.0.1.10, 10.0.1.11/,
+      );
+    });
+
+    it(`stay if they have worked, or if the cloud lacks room, in ${way}`, async () => {
+      const cloud = await onCloud();
+      await scene.writesOf(() => scene.claim('shop'));
+      for (const node of ['a', 'b']) cloud.limits.set(node, 0);
+      await scene.writesOf(() => scene.claim('lab'), 120_000);
+      assert.deepEqual(
+        [has('lab'), property(scene.statusOf('lab'), 'addresses')],
+        ['CloudRefused', ['10.0.1.11']],
+      );
+      for (const node of ['a', 'b']) cloud.assignFailures.set(node, 'it is in use');
+      await scene.writesOf(() => scene.label(scene.nodesOf('claim.shop.web'), false), 120_000);
+      assert.deepEqual(
+        [has('shop'), property(scene.statusOf('shop'), 'addresses')],
+        ['CloudRefused', ['10.0.1.10']],
+      );
+    });
+  }
+});
