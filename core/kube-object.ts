@@ -235,3 +235,25 @@ export function assignedItems(egressIP: unknown): readonly unknown[] {
   const isOfClaim = textOf(property(egressIP, 'metadata', 'name')).startsWith('claim.');
   return isOfClaim ? items.filter((item) => property(item, 'node') !== '') : items;
 }
+
+const UNIT_MS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+  w: 7 * 86_400_000,
+  y: 365 * 86_400_000,
+};
+
+/** Only in lower case, because `1M` may mean a month. */
+const part = /\s*(\d+(?:\.\d+)?)\s*((?:second|sec|minute|min|hour|day|week|year)s?|ms|[smhdwy])/gy;
+
+/** `90s`, `1h30m`, `1d 12h` or `7 days` in milliseconds; undefined for anything else. */
+export function parseDuration(text: string): number | undefined {
+  if (text.trim() === '' || text.replaceAll(part, '').trim() !== '') return undefined;
+  let sum = 0;
+  for (const [, amount, unit = ''] of text.matchAll(part))
+    sum += Number(amount) * (UNIT_MS[unit] ?? UNIT_MS[unit.charAt(0)] ?? 0);
+  return sum;
+}

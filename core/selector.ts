@@ -108,7 +108,7 @@ function partsOf(text: string): readonly string[] {
 }
 
 function requirementOf(text: string): Requirement | undefined {
-  const set = /^(\S+)\s+(in|notin)\s+\(([^)]*)\)$/.exec(text);
+  const set = /^(\S+)\s+(in|notin)\s*\(([^)]*)\)$/.exec(text);
   if (set !== null) {
     const values = (set[3] ?? '').split(',').map((value) => value.trim());
     return { key: set[1] ?? '', operator: set[2] === 'in' ? 'In' : 'NotIn', values };
@@ -118,7 +118,7 @@ function requirementOf(text: string): Requirement | undefined {
     const operator = equal[2] === '!=' ? 'NotIn' : 'In';
     return { key: equal[1] ?? '', operator, values: [equal[3] ?? ''] };
   }
-  const bare = /^(!?)([^!=\s()]+)$/.exec(text);
+  const bare = /^(!?)\s*([^!=\s()]+)$/.exec(text);
   if (bare === null) return undefined;
   return { key: bare[2] ?? '', operator: bare[1] === '' ? 'Exists' : 'DoesNotExist', values: [] };
 }
@@ -142,14 +142,19 @@ function satisfies({ key, operator, values }: Requirement, labels: Labels): bool
   }
 }
 
-const keyForm = /^([a-z0-9]([a-z0-9.-]*[a-z0-9])?\/)?[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/i;
-const valueForm = /^([a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?)?$/i;
+const WORD = '[A-Za-z0-9]([-\\w.]{0,61}[A-Za-z0-9])?';
+export const DOMAIN = '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*';
+export const keyForm = new RegExp(`^((?=[^/]{1,253}/)${DOMAIN}/)?${WORD}$`);
+export const valueForm = new RegExp(`^(${WORD})?$`);
 
 /** The rules of apimachinery's `LabelSelectorAsSelector`. */
 function problemOf({ key, operator, values }: Requirement): string | undefined {
   const tooMany = omittedCount(key) ?? omittedCount(values.at(-1) ?? '');
   if (tooMany !== undefined) return `it is too large: ${tooMany}`;
-  if (!keyForm.test(key)) return `"${cut(key, SHOWN)}" is not a valid label key`;
+  if (!keyForm.test(key)) {
+    const remedy = keyForm.test(key.toLowerCase()) ? '; write its prefix in lower case' : '';
+    return `"${cut(key, SHOWN)}" is not a valid label key${remedy}`;
+  }
   switch (operator) {
     case 'In':
     case 'NotIn': {

@@ -7,8 +7,8 @@ import { oldProbeCount, rehearsalKeys } from '../../adapters/old-names.ts';
 import type { LabelSelector } from '../../core/events/fact.ts';
 import { cut } from '../../core/limits.ts';
 import { nearest } from '../../core/names.ts';
+import { parseDuration } from '../../core/kube-object.ts';
 import { parseSelector } from '../../core/selector.ts';
-import { parseDuration } from '../shared/time.ts';
 
 interface Given {
   readonly input?: unknown;

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { oldProbeCount } from '../../adapters/old-names.ts';
 import { property, textOf } from '../../core/json.ts';
-import { parseSelector } from '../../core/selector.ts';
+import { readSelector } from '../../core/selector.ts';
 import { readConfig } from '../../runtime/config/config.ts';
 import { environment, type Setting } from '../../runtime/config/schema.ts';
 import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
@@ -18,7 +18,7 @@ const seconds = form.duration.transform((ms) => String(Math.round(ms) / 1_000));
 // YAML 1.1 reads a bare `off` as false.
 const probing = z.preprocess((value) => (value === false ? 'off' : value), form.text);
 const selector = form.parsed(
-  (text) => (parseSelector(text) === undefined ? undefined : text),
+  (text) => (readSelector(text)?.problem === undefined ? text : undefined),
   'a label selector, such as tier=production,!gpu',
 );
 

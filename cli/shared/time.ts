@@ -1,4 +1,5 @@
 /** Durations in the style of kubectl (`12s`, `4m`, `3d`, `1h30m`) and points in time. */
+import { parseDuration } from '../../core/kube-object.ts';
 import { exit, Failure } from './failure.ts';
 
 /** The clocks of components may differ by this much. */
@@ -8,15 +9,6 @@ const second = 1_000;
 const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
-
-const units: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: second,
-  m: minute,
-  h: hour,
-  d: day,
-  y: 365 * day,
-};
 
 /** Like `HumanDuration` of apimachinery: two units where one would be too coarse. */
 export function age(ms: number): string {
@@ -34,15 +26,6 @@ export function age(ms: number): string {
 function pair(ms: number, big: number, bigName: string, small: number, smallName: string): string {
   const rest = Math.floor((ms % big) / small);
   return `${Math.floor(ms / big)}${bigName}${rest === 0 ? '' : `${rest}${smallName}`}`;
-}
-
-/** `90s`, `1h30m` or `2d` in milliseconds; undefined for anything else. */
-export function parseDuration(text: string): number | undefined {
-  if (!/^(\d+(\.\d+)?(ms|[smhdy]))+$/.test(text)) return undefined;
-  let sum = 0;
-  for (const [, number, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|[smhdy])/g))
-    sum += Number(number) * (units[unit ?? ''] ?? 0);
-  return sum;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { oldProbeCount } from '../../adapters/old-names.ts';
 import { FRR_NAMESPACE } from '../../core/kinds.ts';
+import { readSelector } from '../../core/selector.ts';
 import { wayNames } from '../../core/ways.ts';
 import {
   cidrs,
@@ -249,7 +250,11 @@ export const environment = {
   noHostSubnetNodes: setting(
     'SLUICE_NO_HOSTSUBNET_NODES',
     'Nodes that never host addresses, as --no-hostsubnet-nodes of OVN-Kubernetes.',
-    z.string().trim().describe('a label selector'),
+    z
+      .string()
+      .trim()
+      .refine((text) => readSelector(text)?.problem === undefined)
+      .describe('a label selector'),
   ),
   logLevel: setting(
     'SLUICE_LOG_LEVEL',

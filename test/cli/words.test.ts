@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { Failure } from '../../cli/shared/failure.ts';
 import { logOptionsOf } from '../../cli/shared/login.ts';
 import { table } from '../../cli/shared/table.ts';
-import { age, parseDuration, parseSince, sinceOf } from '../../cli/shared/time.ts';
+import { age, parseSince, sinceOf } from '../../cli/shared/time.ts';
+import { parseDuration } from '../../core/kube-object.ts';
 import { parseFilter, passes, streamsOf, subjectFilter } from '../../cli/tail/filter.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
@@ -56,7 +57,7 @@ describe('a duration', () => {
     assert.equal(parseDuration('90s'), 90 * second);
     assert.equal(parseDuration('1h30m'), 90 * minute);
     assert.equal(parseDuration('2d'), 2 * day);
-    for (const text of ['', '5', 'h', '1h-', '-1h', '1w'])
+    for (const text of ['', '5', 'h', '1h-', '-1h', '1M'])
       assert.equal(parseDuration(text), undefined);
   });
 

@@ -32,20 +32,46 @@ export function blockOf(cidr: Cidr): Block {
   return { first, last: first + (1n << BigInt(hostBits)) - 1n };
 }
 
-/** An address, `FIRST-LAST` or a CIDR. A text is returned if it is invalid, and says why. */
-export function parseBlock(text: string): Block | string {
-  const cidr = parseCidr(text);
-  if (cidr !== undefined)
-    return addressAt(cidr, 0n).value === cidr.address.value
-      ? blockOf(cidr)
-      : `does not begin at its network; write ${cidr.network}`;
-  const ends = text.split('-').map((one) => parseAddress(one.trim()));
-  const [first, last] = [ends[0], ends.at(-1)];
-  if (first === undefined || last === undefined || ends.length > 2)
+/**
+ * An address, `FIRST-LAST` or a CIDR, also with spaces, any dash, only the last part of LAST, or a
+ * netmask. A text is returned if it is invalid, and says why.
+ */
+export function parseBlock(typed: string): Block | string {
+  const text = typed
+    .trim()
+    .replaceAll(/[‐-―−]/g, '-')
+    .replaceAll(/\s*([-/])\s*/g, '$1');
+  const plain = text.replaceAll(/\b0+(?=\d)/g, '');
+  if (plain !== text && !text.includes(':'))
+    return `has leading zeros, which some programs read as octal; write ${plain}`;
+  const [, network, mask] = /^([\d.]+)(?:\/|\s+)(\d+\.[\d.]+)$/.exec(text) ?? [];
+  const bits =
+    parseAddress(mask ?? '')
+      ?.value.toString(2)
+      .padStart(32, '0') ?? '';
+  if (mask !== undefined && !/^1+0*$/.test(bits))
+    return 'has an invalid netmask; write a prefix length, such as /28';
+  const cidr = parseCidr(mask === undefined ? text : `${network}/${bits.lastIndexOf('1') + 1}`);
+  if (cidr === undefined) return parseEnds(text);
+  return addressAt(cidr, 0n).value === cidr.address.value
+    ? blockOf(cidr)
+    : `does not begin at its network; write ${cidr.network}`;
+}
+
+function parseEnds(text: string): Block | string {
+  const [from = '', to = from, ...more] = text.split('-');
+  const withEnd = (end: string): string => from.replace(/[^.:]*$/, () => end);
+  const short = /^[.:]?(\w+)$/.exec(to)?.[1];
+  const [first, last] = [from, short === undefined ? to : withEnd(short)].map(parseAddress);
+  if (first === undefined || last === undefined || more.length > 0)
     return 'is invalid; write an address, FIRST-LAST or a CIDR';
   if (first.family !== last.family) return 'has two address families; use one';
-  if (first.value > last.value) return `is reversed; write ${last.text}-${first.text}`;
-  return { first: numberOf(first), last: numberOf(last) };
+  if (first.value <= last.value) return { first: numberOf(first), last: numberOf(last) };
+  // `::af` is an address of its own, but hardly the one that was meant.
+  const meant = withEnd(to.slice(to.lastIndexOf(':') + 1));
+  return to.startsWith('::') && !from.startsWith('::')
+    ? `ends before it begins; write the last address in full, such as ${meant}`
+    : `is reversed; write ${last.text}-${first.text}`;
 }
 
 export const textOfBlock = ({ first, last }: Block): string =>

@@ -19,7 +19,7 @@ import {
 import type { LabelSelector } from '../../../core/events/fact.ts';
 import type { Namespace } from '../../../core/events/selection.ts';
 import { isObject, listOf, property, textOf } from '../../../core/json.ts';
-import { integerOf, parseTimeMs } from '../../../core/kube-object.ts';
+import { integerOf, parseDuration, parseTimeMs } from '../../../core/kube-object.ts';
 import { atMost, omitted } from '../../../core/limits.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { isEmpty } from '../selection/selectors.ts';
@@ -27,7 +27,6 @@ import { limitedSelectorOf } from './project.ts';
 
 /** `FIRST-LAST` of IPv6 has at most 91 characters. */
 const LONGEST_ENTRY = 100;
-const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000 };
 /** A Go duration ends at 292 years. */
 const LONGEST_HOLD_MS = 9e12;
 
@@ -96,11 +95,8 @@ function groupsOf(all: readonly unknown[]): readonly Group[] {
   return all.length > MOST_GROUPS ? [...groups, { name: rest, addresses: [rest] }] : groups;
 }
 
-/** Reads `1h30m`; -1 = it is no Go duration in h, m and s. */
+/** -1 = it is no duration, or too long. */
 function durationMs(text: string): number {
-  if (text.length > LONGEST.word || !/^(\d+(\.\d+)?[hms])+$/.test(text)) return -1;
-  let ms = 0;
-  for (const [, amount, unit = ''] of text.matchAll(/([\d.]+)([hms])/g))
-    ms += Number(amount) * (UNIT_MS[unit] ?? 0);
+  const ms = text.length > LONGEST.word ? -1 : (parseDuration(text) ?? -1);
   return ms > LONGEST_HOLD_MS ? -1 : Math.round(ms);
 }

@@ -108,7 +108,7 @@ describe('the watcher and claims', () => {
       [undefined, '0s', '1h30m', '1.5s'].map(ms),
       [604_800_000, 0, 5_400_000, 1_500],
     );
-    assert.deepEqual(['', '7d', '-1h', '5ms', `${'9'.repeat(20)}h`].map(ms), [-1, -1, -1, -1, -1]);
+    assert.deepEqual(['', '7M', '-1h', '5us', `${'9'.repeat(20)}h`].map(ms), [-1, -1, -1, -1, -1]);
     const many = Array.from({ length: 500 }, () => 'x'.repeat(500));
     const groups = many.map((name) => ({ name, addresses: many }));
     const range = rangeOf(object('r', {}, { groups }));
