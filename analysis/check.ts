@@ -31,6 +31,8 @@ import type { Snapshot } from './snapshot.ts';
 
 export { routingPaths } from './why/features.ts';
 
+export { type Owner, ownerOf, sharedAddresses } from './problems/shared-addresses.ts';
+
 /** `unknown` = it could not be checked; `warning` = it works, but is at risk. Neither fails. */
 export interface Finding {
   readonly check: string;

@@ -29,6 +29,7 @@ import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
 import { installFinding, installPaths, wayFor } from './install.ts';
 import { logFindings } from './log.ts';
+import { rangeFindings } from './ranges.ts';
 import { rightsFinding } from './rights.ts';
 
 /** Components need a moment after an installation. */
@@ -125,13 +126,20 @@ async function inCluster(
     way: wayOf(name, setting('SLUICE_MODE') === 'shadow' ? 'shadow' : 'enforce'),
     platform: setting('SLUICE_PLATFORM_TYPE'),
   };
-  const hasClaims = setting('SLUICE_CLAIMS') === 'on';
+  // The chart sets it on the pods, not in the ConfigMap.
+  const hasClaims =
+    containersOf(release)
+      .flatMap((container) => listOf(property(container, 'env')))
+      .some(
+        (one) => property(one, 'name') === 'SLUICE_CLAIMS' && property(one, 'value') === 'on',
+      ) || setting('SLUICE_CLAIMS') === 'on';
   const frrNamespace = setting('SLUICE_FRR_NAMESPACE');
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
+    ...(hasClaims ? await rangeFindings((path) => cluster.get(path, signal)) : []),
     await rightsFinding(cluster, release, setup, frrNamespace, signal, hasClaims),
   ];
 }
@@ -149,19 +157,22 @@ async function claimsFinding(cluster: OpenCluster, signal: AbortSignal): Promise
     : problem('claims', `missing CRDs: ${missing.join(', ')}`, 'install them from the chart');
 }
 
+const containersOf = ({ pods }: Release): readonly unknown[] =>
+  pods
+    .filter((pod) => ['publisher', 'watcher'].includes(labelOf(pod, 'component')))
+    .flatMap((pod) => listOf(property(pod, 'spec', 'containers')));
+
 /** The ConfigMap from which the components take their environment. */
 async function settingsOf(
   cluster: OpenCluster,
-  { namespace, pods }: Release,
+  release: Release,
   signal: AbortSignal,
 ): Promise<KubeAnswer | undefined> {
-  const [name] = pods
-    .filter((pod) => ['publisher', 'watcher'].includes(labelOf(pod, 'component')))
-    .flatMap((pod) => listOf(property(pod, 'spec', 'containers')))
+  const [name] = containersOf(release)
     .flatMap((container) => listOf(property(container, 'envFrom')))
     .map((source) => textOf(property(source, 'configMapRef', 'name')));
   if (!name) return undefined;
-  return cluster.get(`/api/v1/namespaces/${namespace}/configmaps/${name}`, signal);
+  return cluster.get(`/api/v1/namespaces/${release.namespace}/configmaps/${name}`, signal);
 }
 
 async function inRelease(

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../../adapters/yaml.ts';
+import { rangeObject } from '../../dev/cluster/claim-objects.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
 import { assignable } from '../../dev/cluster/objects.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
@@ -27,7 +28,7 @@ describe('with nothing but a kubeconfig', function () {
     const bundling = bundle(programs);
     system = await openInstalled({ users: [onCall] });
     const startMs = Date.now();
-    const { status, err } = await system.upgrade();
+    const { status, err } = await system.upgrade({ 'claims.enabled': true });
     console.log(`      helm install: ${Date.now() - startMs} ms`);
     assert.equal(status, 0, err);
     await bundling;
@@ -80,6 +81,7 @@ describe('with nothing but a kubeconfig', function () {
   });
 
   it('finds no problem, nor does `helm test` with the rights of its own pod', async () => {
+    await system.plane.api.apply(rangeObject('dmz', ['10.0.8.1-9']));
     const found = await sluice('check');
     assert.equal(found.status, 0, found.out + found.err);
     assert.match(found.out, /^ok +event log /m);
@@ -94,6 +96,7 @@ describe('with nothing but a kubeconfig', function () {
     const tested = await runPod(place, 'test', pod['spec'] as PodSpec);
     assert.deepEqual([tested.status, tested.err], [0, ''], tested.out);
     assert.match(tested.out, /^ok +publisher /m);
+    assert.match(tested.out, /^ok +ranges /m);
     assert.match(tested.out, /^No problem found\.$/m);
   });
 

@@ -27,6 +27,18 @@ rules:
     resources: [validatingadmissionpolicies]
     resourceNames: [egressip-mark-annotation-validation, sluice-egressip-mark]
     verbs: [get]
+  {{- if include "sluice.hasClaims" . }}
+  # Whether a range contains addresses of Services or of MetalLB.
+  - apiGroups: [sluice.dev]
+    resources: [egressipranges]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [list]
+  - apiGroups: [metallb.io]
+    resources: [ipaddresspools]
+    verbs: [list]
+  {{- end }}
   {{- if .Values.bgp.enabled }}
   # Whether a routing needs a feature of OVN-Kubernetes that is off.
   - apiGroups: [networking.openshift.io]
