@@ -3,6 +3,7 @@
  * print this list, and a plan compares it before and after a change.
  */
 import { addressProblems } from './problems/addresses.ts';
+import { budgetProblems } from './problems/budget.ts';
 import { claimProblems } from './problems/claims.ts';
 import { componentProblems, type Health } from './problems/components.ts';
 import { mismatchProblems } from './problems/mismatches.ts';
@@ -23,6 +24,7 @@ const sources: readonly Source[] = [
   nodeProblems,
   mismatchProblems,
   selectorProblems,
+  budgetProblems,
   claimProblems,
 ];
 

@@ -1,8 +1,9 @@
 /** The leading publisher measures the log, and removes deleted objects from it (ADR 4). */
 import { sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
-import { serviceNames, type StoredEvent } from '../core/events/event.ts';
-import { expiredOf } from '../core/events/expiry.ts';
+import { type ServiceName, serviceNames, type StoredEvent } from '../core/events/event.ts';
+import { expiredOf, isOfTenant, KEPT_MS } from '../core/events/expiry.ts';
+import { subjectOf } from '../core/events/subject.ts';
 import { StaleWriter } from '../core/ports.ts';
 import type { Metric } from '../core/service.ts';
 import type { Logger } from './logger.ts';
@@ -62,11 +63,37 @@ export async function removeExpired(
   signal: AbortSignal,
 ): Promise<number> {
   const expired = expiredOf(await latestOf(log, signal), nowMs);
-  for (const stored of expired) {
-    signal.throwIfAborted();
-    await log.purge(stored);
-  }
+  const purge = async (all: Iterable<StoredEvent>): Promise<void> => {
+    for (const stored of all) {
+      signal.throwIfAborted();
+      await log.purge(stored);
+    }
+  };
+  await purge(expired);
+  for (const stream of serviceNames)
+    await purge(await replacedBy(nowMs - KEPT_MS, log, stream, signal));
   return expired.length;
+}
+
+/** For each subject of a tenant, the last event that another had replaced by that time. */
+async function replacedBy(
+  timeMs: number,
+  log: NatsLog,
+  stream: ServiceName,
+  signal: AbortSignal,
+): Promise<Iterable<StoredEvent>> {
+  const [last, replaced] = [new Map<string, StoredEvent>(), new Map<string, StoredEvent>()];
+  for await (const { events, pending } of log.replay(stream, signal)) {
+    for (const stored of events) {
+      if (stored.atMs > timeMs) return replaced.values();
+      const subject = subjectOf('', stream, stored.event);
+      const before = last.get(subject);
+      if (before !== undefined) replaced.set(subject, before);
+      if (isOfTenant(stored.event)) last.set(subject, stored);
+    }
+    if (pending === 0) break;
+  }
+  return replaced.values();
 }
 
 async function latestOf(log: NatsLog, signal: AbortSignal): Promise<readonly StoredEvent[]> {

@@ -32,6 +32,8 @@ export interface NatsLog extends Log, CheckpointLog {
   unreadable(): number;
   /** For people. A stream that does not exist is waited for when following. */
   read(options: ReadOptions, signal: AbortSignal): AsyncIterable<Read>;
+  /** Like `subscribe`, but with all events that the stream has. */
+  replay(service: ServiceName, signal: AbortSignal): ReturnType<Log['subscribe']>;
   /** The lease by which the replicas of a service elect their leader. */
   leaseOf(service: ServiceName): LeaseStore;
   /** Answers `servicesNow` with the status of this replica. */
@@ -115,6 +117,10 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
         streams.map((stream) => subscribed(stream, ignores)),
         scope(signal),
       ),
+    replay: (stream, signal) => {
+      const reading = { ...readingOf(stream), start: { at: 'all' }, ensure } as const;
+      return subscribe([{ stream, ignored: [], reading }], scope(signal));
+    },
     append: (service, events, last, signal) => {
       const { onRefusal } = appends;
       const writer = { connection, place, service, onRefusal, signal: until(signal) };
@@ -154,7 +160,7 @@ export function others(
   connection: Connection,
   place: Place,
   stored: Checkpoints,
-): Omit<NatsLog, keyof Log | 'connected' | 'unreadable' | 'read' | 'close'> {
+): Omit<NatsLog, keyof Log | 'connected' | 'unreadable' | 'read' | 'replay' | 'close'> {
   return {
     checkpoints: () => checkpointsOf(connection, place),
     contradiction: async (checkpoints) =>

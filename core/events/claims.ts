@@ -185,7 +185,12 @@ export type ClaimFact =
    * All ranges, claims, namespaces and EgressIPs are on the log. While it is false or missing,
    * nothing is decided or written for claims.
    */
-  | { readonly kind: 'ClaimListObserved'; readonly listed: boolean };
+  | {
+      readonly kind: 'ClaimListObserved';
+      readonly listed: boolean;
+      /** Up to 100 namespaces whose claims wait for their budget, with commas between them. */
+      readonly delayed?: string | undefined;
+    };
 
 /** The EgressIP of a claim. */
 export interface Allocation {

@@ -26,6 +26,12 @@ export function expiredOf(latest: readonly StoredEvent[], nowMs: number): readon
     .sort((a, b) => Number(a.stream === 'watcher') - Number(b.stream === 'watcher'));
 }
 
+/** Tenants choose these names, and could keep the old events of ever more of them alive. */
+export function isOfTenant(event: Event): boolean {
+  const { kind, name } = topicOf(event);
+  return kind === 'egressipclaim' || kind.startsWith('namespace') || name.startsWith('claim.');
+}
+
 const serialOf = (event: Event): number => ('markSerial' in event ? event.markSerial : 0);
 
 function objectOf({ event }: StoredEvent): string {

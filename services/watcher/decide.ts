@@ -21,6 +21,7 @@ export function decide(state: State): Output<Action> {
   const events: NewEvent[] = [];
   adoptProbes(state);
   releaseDeferred(state);
+  for (const name of state.routedBudget.refill(state.nowMs)) state.dirty.add(`namespace/${name}`);
   for (const topic of state.dirty.values().take(SLICE).toArray()) {
     state.dirty.delete(topic);
     const slash = topic.indexOf('/');
@@ -66,7 +67,10 @@ function topicChange(state: State, kind: string, name: string): NewEvent | undef
   }
   const cache = state.caches.find((one) => one.kind.topic === kind);
   const reported = state.reported.get(`${kind}/${name}`);
-  const change = cache?.change(name, withoutFormer(reported));
+  const change =
+    cache && kind === 'namespace'
+      ? state.routedBudget.namespaceChange(cache, name, reported)
+      : cache?.change(name, withoutFormer(reported));
   return change && emit(state, withFormer(change.event, reported, state.nowMs), change.summary);
 }
 

@@ -38,6 +38,12 @@ export function* watcherMetrics(state: State): Generator<Metric> {
       ? 0
       : egressIPs.filter(isSelectorHidden).length,
   );
+  const budgets = [state.claims.budget, state.selections.budget, state.routedBudget];
+  yield gauge(
+    'delayed_namespaces',
+    'Namespaces whose claims or labels wait, because the budget on the log is used up.',
+    new Set(budgets.flatMap(({ delayed }) => [...delayed])).size,
+  );
   for (const reason of mismatchReasons) {
     const help = "Addresses for which a node's own list has differed from the status for 30 s.";
     const metric = gauge('node_address_mismatches', help, state.mismatches.count(reason));

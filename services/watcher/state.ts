@@ -4,6 +4,7 @@ import type { Fact, Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { Mismatches } from './mismatches/mismatches.ts';
+import { Budget } from './objects/budget.ts';
 import { ObjectCache } from './objects/cache.ts';
 import { Claims } from './objects/claims.ts';
 import { ClusterNetworks } from './objects/cluster-networks.ts';
@@ -38,6 +39,8 @@ export class State {
   readonly selections = new Selections();
   readonly mismatches = new Mismatches();
   readonly claims: Claims;
+  /** For the facts about namespaces that BGP routing needs. */
+  readonly routedBudget = new Budget(64);
   readonly nodes: ObjectCache<Node>;
   readonly egressIPs = new ObjectCache(egressIPKind);
   readonly cloudConfigs = new ObjectCache(cloudConfigKind);
@@ -116,6 +119,7 @@ export class State {
       selections.wakeAtMs,
       mismatches.wakeAtMs,
       this.claims.wakeAtMs,
+      this.routedBudget.wakeAtMs,
     );
     return this.#wakeAtMs;
   }

@@ -1,5 +1,8 @@
 /** A hostile tenant with the rights of one namespace harms no other, and delays no failover. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { connect } from 'nats';
+import { serviceNames } from '../../core/events/event.ts';
 import {
   claimObject,
   claimsIn,
@@ -10,10 +13,15 @@ import {
 } from '../../dev/cluster/claim-objects.ts';
 import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
 import { type Api, type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
+import { bodyOf } from '../../dev/controlplane/http.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { OWN_BYTES } from '../../services/watcher/objects/budget.ts';
 import { fixture } from '../fixture.ts';
 import { openSite, type Site, victim } from './site.ts';
 import { patch, post, remove, write } from './writes.ts';
+
+/** That of the worst failover in docs/reference/performance.md. */
+const FAILOVER_LIMIT_MS = 3_000;
 
 /** The EgressIP of the victim selects other pods by this label, in all namespaces. */
 const claimOf = (namespace: string, name: string, more = {}): ApiObject =>
@@ -125,5 +133,75 @@ describe('a hostile tenant with claims', function () {
     assert.equal((await untilClaim(site.cluster.api, late)).length, 1);
     const { status } = await site.cluster.api.get(`${ranges}/dmz`);
     assert.ok(status.held >= 1 && status.held <= 2, JSON.stringify(status));
+  });
+
+  async function streamBytes(): Promise<number> {
+    const { installed } = site;
+    const tls = { caFile: join(installed.nats.folder, 'etc/nats-certs/ca.crt') };
+    const pass = await installed.password('sre');
+    const client = await connect({ servers: installed.nats.url, user: 'sre', pass, tls });
+    let bytes = 0;
+    for (const name of serviceNames) {
+      const info = await client.request(`$JS.API.STREAM.INFO.SLUICE_${name.toUpperCase()}`, '', {
+        timeout: 30_000,
+      });
+      bytes += info.json<{ state: { bytes: number } }>().state.bytes;
+    }
+    await client.close();
+    return bytes;
+  }
+
+  it('stays within its budget on the log, however fast it edits large claims', async () => {
+    const { plane, components } = site.installed;
+    await plane.api.apply(
+      rangeObject('wide', ['10.0.202.0/28'], {
+        egressNodeSelector: { matchLabels: { pool: 'claims' } },
+      }),
+    );
+    const busy = await openTenant(plane, 'busy');
+    const values = Array.from({ length: 64 }, (_, at) => `${at}`.padEnd(63, 'x'));
+    const matchExpressions = 'abcdefg'.split('').map((key) => ({ key, operator: 'In', values }));
+    const large = (name: string, range: string, round: number): ApiObject => {
+      const podSelector = { matchLabels: { egress: `${name}-${round}` }, matchExpressions };
+      return claimOf('busy', name, { range, podSelector });
+    };
+    const edit = async (name: string, range: string, rounds: number): Promise<void> => {
+      for (let round = 1; round <= rounds; round++) await busy.apply(large(name, range, round));
+    };
+    const rename = async (lane: string): Promise<void> => {
+      for (let at = 0; at < 10; at++) {
+        await edit(`${lane}-${at}`, 'none', 30);
+        await busy.delete(`${claimsIn('busy')}/${lane}-${at}`);
+      }
+    };
+    try {
+      const before = await streamBytes();
+      const granted = large('granted', 'wide', 0);
+      await busy.apply(granted);
+      await untilClaim(busy, granted);
+      const flood = { isOver: false };
+      const times: number[] = [];
+      const failOver = async (): Promise<void> => {
+        while (!flood.isOver) times.push(await site.failsOver());
+      };
+      const edits = Promise.all([edit('granted', 'wide', 300), rename('a'), rename('b')]);
+      await Promise.all([edits.finally(() => (flood.isOver = true)), failOver()]);
+      const [bytes, slowestMs] = [(await streamBytes()) - before, Math.max(...times)];
+      console.log(`      900 edits: ${bytes} bytes; slowest failover: ${slowestMs.toFixed(0)} ms`);
+      assert.ok(bytes < OWN_BYTES, `${bytes} bytes`);
+      assert.ok(slowestMs < FAILOVER_LIMIT_MS, `${slowestMs} ms`);
+      const metrics = await bodyOf(`${components.get('watcher')?.url}/metrics`);
+      assert.match(metrics, /^sluice_delayed_namespaces\S* 1$/m);
+
+      const second = claimOf('honest', 'second', { range: 'wide' });
+      await other.apply(second);
+      await untilClaim(other, second);
+      await busy.delete(pathOf(granted));
+      await eventually('the address is released', { withinMs: 30_000 }, async () => {
+        return (await plane.api.call('GET', `${egressIPs}/claim.busy.granted`)).status === 404;
+      });
+    } finally {
+      busy.close();
+    }
   });
 });

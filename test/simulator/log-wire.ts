@@ -39,6 +39,7 @@ export function markedLog(
     connected: () => true,
     unreadable: () => 0,
     read: () => nothing(),
+    replay: () => nothing(),
     close: () => Promise.resolve(),
   };
 }

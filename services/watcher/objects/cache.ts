@@ -112,6 +112,13 @@ export class ObjectCache<T extends ObservedObject> {
     return now;
   }
 
+  /** The object exists, and `change` has a fact about it. */
+  hasNews(name: string, reported: Fact | undefined): boolean {
+    const now = this.recalled(name, reported);
+    if (now === undefined) return false;
+    return this.#changed.has(name) || !same(this.kind.fromFact(reported), now);
+  }
+
   /** The fact that brings the log up to date; undefined = it is. */
   change(name: string, reported: Fact | undefined): Change | undefined {
     if (!this.listed) return undefined;
@@ -137,6 +144,23 @@ export class ObjectCache<T extends ObservedObject> {
     const by = before === undefined || editor === undefined ? '' : ` (by ${editor})`;
     return { event: kind.toFact(now, reported), summary: `${kind.describe(before, now)}${by}` };
   }
+}
+
+const NAMES_PER_SLICE = 2_000;
+
+/** Takes names from the set until a slice is full. */
+export function sliceOf(
+  dirty: Set<string>,
+  most: number,
+  changeOf: (name: string) => Change | undefined,
+): Change[] {
+  const changes: Change[] = [];
+  for (const name of dirty.values().take(NAMES_PER_SLICE)) {
+    dirty.delete(name);
+    const change = changeOf(name);
+    if (change !== undefined && changes.push(change) === most) break;
+  }
+  return changes;
 }
 
 /** The fact that reports whether the server serves the kind; undefined = it is on the log. */

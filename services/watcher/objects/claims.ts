@@ -7,17 +7,18 @@ import type { Fact } from '../../../core/events/fact.ts';
 import type { Namespace } from '../../../core/events/selection.ts';
 import { CLAIMS, NAMESPACES, RANGES } from '../../../core/kinds.ts';
 import type { WatchEvent } from '../../../core/ports.ts';
-import { count } from '../../../core/sentences.ts';
-import { type Change, ObjectCache } from './cache.ts';
+import { count, list } from '../../../core/sentences.ts';
+import { RETRY_MS } from './budget.ts';
+import { type Change, ObjectCache, sliceOf } from './cache.ts';
+import { ClaimBudget } from './claim-budget.ts';
 import { claimKindIn, type Keyed, rangeKind } from './claim-kinds.ts';
 import type { ObservedObject } from './kinds.ts';
 
 const SLICE = 200;
 const PAUSE_MS = 5;
+const MOST_NAMED = 100;
 
-type List = Pick<ObjectCache<ObservedObject>, 'listed' | 'missed'> & {
-  readonly kind: { readonly plural: string };
-};
+type List = ObjectCache<ObservedObject>;
 
 export class Claims {
   readonly #isOn: boolean;
@@ -28,24 +29,32 @@ export class Claims {
   readonly #keysByNamespace = new Map<string, Set<string>>();
   readonly #dirtyRanges = new Set<string>();
   readonly #dirtyClaims = new Set<string>();
+  readonly budget: ClaimBudget;
+  #namedMs = -Infinity;
   /** When `next` has work again; Infinity = after a change. */
   wakeAtMs = Infinity;
 
   constructor(isOn: boolean, namespaces: ObjectCache<Namespace>, egressIPs: List) {
     this.#isOn = isOn;
     this.#claims = new ObjectCache(claimKindIn(namespaces.objects));
+    this.budget = new ClaimBudget(this.#claims, egressIPs.objects);
     this.#lists = [this.#ranges, this.#claims, namespaces, egressIPs];
   }
 
   /** A fact on the log may be about an object that is gone. */
   apply(fact: Fact): void {
     if (fact.kind === 'RangeObserved') this.#dirtyRanges.add(fact.range.name);
-    if (fact.kind === 'ClaimObserved') this.#dirtyClaims.add(claimKey(fact.claim));
+    if (fact.kind === 'ClaimDeleted') this.budget.record(fact.name, undefined);
+    if (fact.kind !== 'ClaimObserved') return;
+    this.#dirtyClaims.add(claimKey(fact.claim));
+    this.budget.record(claimKey(fact.claim), fact.claim);
   }
 
   observe(event: WatchEvent): void {
     if (event.collection === RANGES)
       for (const name of this.#ranges.observe(event)) this.#dirtyRanges.add(name);
+    if (event.collection === CLAIMS && event.kind === 'Upserted')
+      this.budget.noteAnswer(event.object);
     if (event.collection === CLAIMS) for (const key of this.#claims.observe(event)) this.#note(key);
     if (event.collection !== NAMESPACES) return;
     if (event.kind === 'Replaced') this.#markDirty(this.#claims.objects.keys());
@@ -78,15 +87,37 @@ export class Claims {
       return wasListed ? [listChange(false, `${why}: claims keep what they have`)] : [];
     }
     if (!this.#lists.every(({ listed }) => listed)) return [];
+    this.#markDirty(this.budget.refill(nowMs));
     const changes = [
-      ...sliceOf(this.#ranges, this.#dirtyRanges, reported),
-      ...sliceOf(this.#claims, this.#dirtyClaims, reported),
+      ...sliceOf(this.#dirtyRanges, SLICE, (name) =>
+        this.#ranges.change(name, reported.get(`egressiprange/${name}`)),
+      ),
+      ...sliceOf(this.#dirtyClaims, SLICE, (key) =>
+        this.budget.change(key, reported.get(`egressipclaim/${key}`), wasListed),
+      ),
     ];
-    if (this.#dirtyRanges.size + this.#dirtyClaims.size > 0) this.wakeAtMs = nowMs + PAUSE_MS;
-    if (wasListed || this.wakeAtMs !== Infinity) return changes;
+    const isDirty = this.#dirtyRanges.size + this.#dirtyClaims.size > 0;
+    this.wakeAtMs = isDirty ? nowMs + PAUSE_MS : this.budget.wakeAtMs;
+    if (wasListed) return [...changes, ...this.#delayChange(fact.delayed ?? '', nowMs)];
+    if (isDirty) return changes;
     const [ranges, claims] = [this.#ranges.objects.size, this.#claims.objects.size];
     const summary = `listed ${count(ranges, 'range')} and ${count(claims, 'claim')}`;
     return [...changes, listChange(true, summary)];
+  }
+
+  /** Rarely, because the other components look at all claims after this fact. */
+  #delayChange(reported: string, nowMs: number): readonly Change[] {
+    const names = this.budget.delayed.values().take(MOST_NAMED).toArray().sort();
+    const delayed = names.join();
+    if (delayed === reported) return [];
+    if (nowMs >= this.#namedMs && nowMs < this.#namedMs + RETRY_MS) {
+      this.wakeAtMs = Math.min(this.wakeAtMs, this.#namedMs + RETRY_MS);
+      return [];
+    }
+    this.#namedMs = nowMs;
+    if (delayed === '') return [listChange(true, 'no claim waits for its budget any longer')];
+    const summary = `claims in ${list(names)} wait: the budget on the log is used up`;
+    return [{ event: { kind: 'ClaimListObserved', listed: true, delayed }, summary }];
   }
 }
 
@@ -94,17 +125,3 @@ const listChange = (listed: boolean, summary: string): Change => ({
   event: { kind: 'ClaimListObserved', listed },
   summary,
 });
-
-function sliceOf<T extends ObservedObject>(
-  cache: ObjectCache<T>,
-  dirty: Set<string>,
-  reported: ReadonlyMap<string, Fact>,
-): readonly Change[] {
-  const changes: Change[] = [];
-  for (const name of dirty) {
-    dirty.delete(name);
-    const change = cache.change(name, reported.get(`${cache.kind.topic}/${name}`));
-    if (change !== undefined && changes.push(change) === SLICE) break;
-  }
-  return changes;
-}

@@ -12,14 +12,14 @@ import {
 import { same } from '../../../core/json.ts';
 import type { WatchEvent } from '../../../core/ports.ts';
 import { count } from '../../../core/sentences.ts';
-import { type Change, ObjectCache } from '../objects/cache.ts';
+import { Budget } from '../objects/budget.ts';
+import { type Change, ObjectCache, sliceOf } from '../objects/cache.ts';
 import { namespaceLabelsKind } from '../objects/kinds.ts';
 import { compareSelections, MOST_COST, type Steps } from './compare.ts';
 import type { Selecting } from './selectors.ts';
 
 const PAUSE_MS = 20;
 const FACTS_PER_SLICE = 100;
-const NAMES_PER_SLICE = 2_000;
 const COST_PER_SLICE = 5_000;
 /** A namespace and its EgressIP are often applied together, so a comparison waits for quiet. */
 const QUIET_MS = 2_000;
@@ -35,6 +35,7 @@ type List = Extract<SelectionFact, { readonly kind: 'NamespaceListObserved' }>;
 
 export class Selections {
   readonly #namespaces = new ObjectCache(namespaceLabelsKind);
+  readonly budget = new Budget(512);
   readonly #egressIPs = new Map<string, Selecting>();
   readonly #reportedNamespaces = new Map<string, Fact>();
   readonly #reported = new Map<string, Selection>();
@@ -96,6 +97,7 @@ export class Selections {
 
   /** The facts of the next slice. Call it only when all EgressIPs are listed and observed. */
   next(nowMs: number): readonly Change[] {
+    for (const name of this.budget.refill(nowMs)) this.#dirtyNamespaces.add(name);
     if (this.#hasWorked) this.#pausedMs = nowMs;
     this.#hasWorked = false;
     // Also if the clock was put back.
@@ -103,21 +105,21 @@ export class Selections {
     const changes = isPausing ? [] : this.#work(nowMs);
     for (const { event } of changes) this.record(event);
     this.#hasWorked = changes.length > 0;
-    this.wakeAtMs = Math.max(this.#dueMs(nowMs), nowMs + PAUSE_MS);
+    this.wakeAtMs = Math.max(Math.min(this.#dueMs(nowMs), this.budget.wakeAtMs), nowMs + PAUSE_MS);
     return changes;
   }
 
   #work(nowMs: number): readonly Change[] {
     if (!this.#namespaces.listed) return this.#listChange();
     if (this.#dirtyNamespaces.size > 0) {
-      const changes = sliceOf(this.#dirtyNamespaces, (name) =>
-        this.#namespaces.change(name, this.#reportedNamespaces.get(name)),
+      const changes = sliceOf(this.#dirtyNamespaces, FACTS_PER_SLICE, (name) =>
+        this.budget.namespaceChange(this.#namespaces, name, this.#reportedNamespaces.get(name)),
       );
       this.#hasChanged ||= changes.length > 0;
       if (changes.length > 0 || this.#dirtyNamespaces.size > 0) return changes;
     }
     if (this.#dirtySelections.size > 0)
-      return sliceOf(this.#dirtySelections, (name) => this.#selectionChange(name));
+      return sliceOf(this.#dirtySelections, FACTS_PER_SLICE, (name) => this.#selectionChange(name));
     const changes = this.#listChange();
     if (changes.length === 0 && this.#dueMs(nowMs) <= nowMs) this.#compare(nowMs);
     return changes;
@@ -186,15 +188,4 @@ export class Selections {
     const limit = tooComplex ? '; the selectors of the EgressIPs are too many to compare' : '';
     return [{ event, summary: listed ? `${all}${limit}` : 'cannot list the namespaces' }];
   }
-}
-
-/** Takes names from the set until a slice is full. */
-function sliceOf(dirty: Set<string>, changeOf: (name: string) => Change | undefined): Change[] {
-  const changes: Change[] = [];
-  for (const name of dirty.values().take(NAMES_PER_SLICE)) {
-    dirty.delete(name);
-    const change = changeOf(name);
-    if (change !== undefined && changes.push(change) === FACTS_PER_SLICE) break;
-  }
-  return changes;
 }

@@ -59,6 +59,25 @@ describe('an old event log', function () {
     assert.deepEqual(await log.append('watcher', [observed('a')], 5, forever), [6]);
   });
 
+  it("keeps only the last of a tenant's events that are a month old", async () => {
+    const labeled = (round: string) =>
+      plain({
+        kind: 'NamespaceLabelsObserved',
+        namespace: { name: 'shop', uid: 'u', labels: { round } },
+      });
+    const old = [observed('a'), observed('a'), ...['1', '2', '3'].map(labeled)];
+    await log.append('watcher', old, 0, forever);
+    const thenMs = Date.now() + 1;
+    await eventually('time has passed', { withinMs: 5_000 }, async () => Date.now() > thenMs);
+    await log.append('watcher', ['4', '5'].map(labeled), 5, forever);
+    await removeExpired(log, thenMs + KEPT_MS, forever);
+    const left = await allOf(readToEnd(log, { streams: ['watcher'], from: 'all' }, forever));
+    assert.deepEqual(
+      left.map(({ sequence }) => sequence),
+      [1, 2, 5, 6, 7],
+    );
+  });
+
   it('keeps the last mark that was given', async () => {
     const names = ['older', 'newer'];
     const deleted = names.map((name) => plain({ kind: 'EgressIPDeleted', name, uid: name }));

@@ -72,7 +72,7 @@ describe('the watcher and claims', () => {
       new Watched(on),
       Array.from({ length: 3_000 }, (_, at) => `n${at}`),
     );
-    const all = topics(one);
+    const all = topics(one.tick());
     assert.deepEqual([all.length, all.at(-1)], [3_002, 'claimlist/cluster']);
   });
 
