@@ -12,7 +12,7 @@ import {
   declaredIn,
   fieldsOf,
   namesOn,
-  questions,
+  questionsFor,
   releases,
   sorted,
   type StoredMessage,
@@ -46,7 +46,7 @@ const surface = await declaredIn(checkout);
 
 await withScenario(checkout, async (system) => {
   const env = { NATS_URL: system.plane.natsUrl };
-  for (const question of questions) {
+  for (const question of questionsFor(surface)) {
     const args = [join(checkout, 'cli/sluice.ts'), ...question.split(' '), '-o', 'json'];
     const { out, err } = await finish(spawn(process.execPath, args, { env }));
     if (out === '') console.log(`not recorded: ${question}: ${err.split('\n')[0]}`);

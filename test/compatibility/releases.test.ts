@@ -28,7 +28,7 @@ import {
   fieldsOf,
   matches,
   namesOn,
-  questions,
+  questionsFor,
   releases,
   type StoredMessage,
   textIn,
@@ -125,7 +125,7 @@ for (const release of names)
 
     it('has JSON fields that are still printed', async () => {
       const today: string[] = [];
-      for (const question of questions) {
+      for (const question of questionsFor(linesOf(`${release}.txt`))) {
         const { out, err } = await sluice(`${question} -o json`);
         assert.notEqual(out, '', `${question}: ${err}`);
         today.push(...fieldsOf(question, out));

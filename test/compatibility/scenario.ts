@@ -4,6 +4,13 @@ import { topology } from '../../dev/emulators/aws/region.ts';
 import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import {
+  claimObject,
+  claimsIn,
+  rangeObject,
+  ranges,
+  untilClaim,
+} from '../../dev/cluster/claim-objects.ts';
+import {
   assignmentsOf,
   egressIPObject,
   egressIPs,
@@ -46,13 +53,16 @@ export async function withScenario<T>(
   await createNodes(system, region);
   // The first release refuses this variable; it probed no hosts.
   const probesHosts = textIn(checkout, 'edge/config/schema.ts') === '';
+  const hasClaims = textIn(checkout, 'core/events/claims.ts') !== '';
   const env = {
+    ...(hasClaims && { SLUICE_CLAIMS: 'on' }),
     SLUICE_PLATFORM_TYPE: 'AWS',
     SLUICE_PROBE_TIMEOUT: '20',
     SLUICE_PROBE_HOST_PORT: probesHosts ? '0' : '',
   };
   await system.startServices({ checkout, env, awsEnv: aws.env, probes: 'grpc', probePort });
   await Promise.all([assign(system), route(system, region)]);
+  if (hasClaims) await claim(system);
   await system.untilIdle(2_000);
   return await use(system);
 }
@@ -100,6 +110,24 @@ async function assign({ api }: BgpSystem): Promise<void> {
     ),
   );
   await placed('twin', / on .* on /);
+}
+
+/** One claim has an address, one has left a hold, and one is refused. */
+async function claim({ api }: BgpSystem): Promise<void> {
+  const egressNodeSelector = { matchLabels: { pool: 'web' } };
+  await api.apply(rangeObject('dmz', ['10.0.8.1-10.0.8.4'], { egressNodeSelector }));
+  const spec = { range: 'dmz', podSelector: { matchLabels: { egress: 'pay' } } };
+  for (const name of ['shop', 'brief']) {
+    await api.apply(claimObject(name, 'pay', spec));
+    await untilClaim(api, claimObject(name, 'pay', spec));
+  }
+  await api.delete(`${claimsIn('brief')}/pay`);
+  await eventually('the address is held', { withinMs: 60_000 }, async () => {
+    return (await api.get(`${ranges}/dmz`)).status?.held === 1;
+  });
+  const refused = claimObject('default', 'pay', { ...spec, addresses: ['10.0.8.1'] });
+  await api.apply(refused);
+  await untilClaim(api, refused, 'AddressUnavailable');
 }
 
 async function route(system: BgpSystem, { server }: Topology): Promise<void> {

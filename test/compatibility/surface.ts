@@ -24,7 +24,7 @@ export const matches = (kind: string, text: string, pattern: RegExp): string[] =
   [...text.matchAll(pattern)].map(([, name]) => `${kind} ${name}`);
 
 /** Questions about the cluster of record.ts. */
-export const questions: readonly string[] = [
+const questions: readonly string[] = [
   'status',
   'nodes',
   'why web',
@@ -46,6 +46,18 @@ export const questions: readonly string[] = [
   'verify',
   'version',
 ];
+
+/** Those for the release with this surface. */
+export const questionsFor = (surface: readonly string[]): readonly string[] =>
+  surface.includes('command ranges')
+    ? [
+        ...questions,
+        'ranges',
+        'why egressiprange/dmz',
+        'why egressipclaim/shop/pay',
+        'plan --delete egressipclaim/shop/pay',
+      ]
+    : questions;
 
 /** `json status .egressIPs[].name string`, for one document or for one on each line. */
 export function fieldsOf(question: string, out: string): string[] {

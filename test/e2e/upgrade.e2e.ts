@@ -13,6 +13,7 @@ const upgrades = [
   ['d081064', '--reuse-values'],
   ['7d24fca', '--reset-then-reuse-values'],
   ['2639ebb', '--reset-then-reuse-values'],
+  ['758a263', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
