@@ -240,7 +240,7 @@ describe('with ranges and claims', function () {
       [ranged(one, { groups: [...Array(MOST_GROUPS + 1).keys()].map(group) }), /Too many/],
       [ranged(one, { groups: [1, 1].map(group) }), /Duplicate/],
       [ranged(one, { namespaceSelector: undefined }), /namespaceSelector: Required/],
-      [ranged(one, { holdFor: '7d' }), /holdFor/],
+      [ranged(one, { holdFor: '7 months' }), /holdFor/],
       [ranged(one, { maxPerNamespace: 0 }), /maxPerNamespace/],
       [claimed({}, 'a'.repeat(64)), /metadata.name/],
       [claimed({ addresses: ['10.0.9.0/24'] }), /addresses\[0\]/],

@@ -87,7 +87,7 @@ describe('the objects of a file', () => {
     ['a no-break space', 'a:\u00a0b\nc: d', /^f:\d:\d: .*no-break space/],
     ['no name', 'apiVersion: v1\nkind: NodeList\nitems:\n- spec: {}', /^f:4:3: .* metadata.name/],
     ['a flag for a text', labelled('{ fast: yes }'), /^f:5:13: .*in quotes, got true/],
-    ['an invalid label', labelled('{ a: b c }'), /^f:5:13: .*"b c" does not match/],
+    ['an invalid label', labelled('{ a: b c }'), /^f:5:13: .*"b c" must have at most 63 letters/],
     ['an unknown field', selecting('{ a: b }'), /^f:7:25: .*field "spec.egressNodeSelector.a"/],
     ['a selector without a value', selecting('{ matchLabels: { a: } }'), /^f:7:40: .*write ""/],
     ['an unknown alias', selecting('*pool'), /^f:7:23: the alias \*pool has no anchor/],

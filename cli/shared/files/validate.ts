@@ -1,8 +1,9 @@
-/** What the API server checks before it stores an object, except the CEL rules of a CRD. */
+/** What the API server checks before it stores an object, and of CEL rules only the patterns. */
 import type { Path } from '../../../adapters/yaml.ts';
 import { isObject, type JsonObject, property, textOf } from '../../../core/json.ts';
 import { cut } from '../../../core/limits.ts';
 import { nearest } from '../../../core/names.ts';
+import { DOMAIN, keyForm, valueForm } from '../../../core/selector.ts';
 import specs from './schemas.json' with { type: 'json' };
 
 /** Of OpenAPI, what the CRDs use. */
@@ -15,6 +16,10 @@ interface Schema {
   readonly items?: Schema;
   readonly enum?: readonly unknown[];
   readonly pattern?: string;
+  /** The pattern in words. */
+  readonly message?: string;
+  /** The field in which the items of a list must differ; empty = the items themselves. */
+  readonly uniqueBy?: readonly string[];
   readonly minimum?: number;
   readonly maximum?: number;
   readonly minItems?: number;
@@ -39,18 +44,29 @@ const fields = (properties: Record<string, Schema>, unchecked = ''): Schema => (
     ...properties,
   },
 });
-const WORD = '[A-Za-z0-9]([-\\w.]{0,61}[A-Za-z0-9])?';
-const DOMAIN = '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*';
+const ENDS = 'and begin and end with a letter or digit';
 const texts = (value: Schema, flags: string): Schema => ({
   type: 'object',
   additionalProperties: value,
-  propertyNames: new RegExp(`^(${DOMAIN}/)?${WORD}$`, flags),
+  propertyNames: new RegExp(keyForm, flags),
 });
 
 const metadata = fields(
   {
-    name: { type: 'string', maxLength: 253, pattern: `^${DOMAIN}$` },
-    labels: texts({ type: 'string', pattern: `^(${WORD})?$` }, ''),
+    name: {
+      type: 'string',
+      maxLength: 253,
+      pattern: `^${DOMAIN}$`,
+      message: `must consist of lower-case letters, digits, "-" and ".", ${ENDS}`,
+    },
+    labels: texts(
+      {
+        type: 'string',
+        pattern: valueForm.source,
+        message: `must have at most 63 letters, digits, "-", "_" and ".", ${ENDS}`,
+      },
+      '',
+    ),
     annotations: texts(text, 'i'),
   },
   'generateName namespace selfLink uid resourceVersion generation creationTimestamp finalizers ' +
@@ -91,8 +107,19 @@ function* check(schema: Schema, value: unknown, path: Path): Generator<Problem> 
   const why = whyInvalid(schema, value);
   if (why !== undefined) yield { path, message: `${pathText(path)}: ${why}` };
   else if (isObject(value)) yield* checkFields(schema, value, path);
-  else if (Array.isArray(value) && schema.items !== undefined)
-    for (const [index, item] of value.entries()) yield* check(schema.items, item, [...path, index]);
+  else if (Array.isArray(value)) yield* checkItems(schema, value, path);
+}
+
+function* checkItems(schema: Schema, list: readonly unknown[], outer: Path): Generator<Problem> {
+  const seen = new Set<unknown>();
+  for (const [index, item] of list.entries()) {
+    const path = [...outer, index];
+    yield* check(schema.items ?? {}, item, path);
+    const key = schema.uniqueBy && property(item, ...schema.uniqueBy);
+    if (key !== undefined && seen.has(key))
+      yield { path, message: `${pathText(path)}: ${shown(key)} is listed twice; list it once` };
+    seen.add(key);
+  }
 }
 
 function* checkFields(schema: Schema, object: JsonObject, outer: Path): Generator<Problem> {
@@ -144,7 +171,7 @@ function whyInvalid(schema: Schema, value: unknown): string | undefined {
   }
   if (schema.pattern === undefined || new RegExp(schema.pattern).test(textOf(value)))
     return undefined;
-  return `${shown(value)} does not match ${schema.pattern}`;
+  return `${shown(value)} ${schema.message}`;
 }
 
 function shown(value: unknown): string {

@@ -83,13 +83,17 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       description: >-
                         Unique name of the network, a DNS label. It cannot be changed.
                         The network is used by namespaces with the label cluster-udn=<name>
                         that were created with the label k8s.ovn.org/primary-user-defined-network.
                         Its ClusterUserDefinedNetwork is named cluster-udn-<name>.
                       x-kubernetes-validations:
+                        - rule: >-
+                            self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: >-
+                            must consist of lower-case letters, digits and "-", and begin and end
+                            with a letter or digit
                         - rule: self == oldSelf
                           message: >-
                             the name of a network cannot be changed; create another
@@ -140,8 +144,10 @@ spec:
                       description: Its name.
                       minLength: 1
                       maxLength: 253
-                      pattern: >-
-                        ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: must be the name of an object, in lower case, such as blue-network
             status:
               type: object
               description: Observed state, set by the controller.

@@ -86,7 +86,12 @@ spec:
                   additionalProperties:
                     type: string
                     maxLength: 63
-                    pattern: '^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$'
+                    x-kubernetes-validations:
+                      - rule: >-
+                          self.matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$')
+                        message: >-
+                          must consist of letters, digits, "-", "_" and ".", and begin and end with
+                          a letter or digit
                 allowedSubnets:
                   type: array
                   minItems: 1
@@ -132,12 +137,15 @@ spec:
                       type: string
                       minLength: 2
                       maxLength: 12
-                      pattern: '^([0-9]+h)?([0-9]+m)?([0-9]+s)?$'
                       description: >-
                         Time between two attempts to connect to a neighbor, in whole seconds from 1s
                         to 65535s, such as 10s, 2m or 1h30m. After a neighbor has recovered, its
                         session may take this long to come back.
                       x-kubernetes-validations:
+                        - rule: >-
+                            self.matches(r'^([0-9]+h)?([0-9]+m)?([0-9]+s)?$')
+                          message: >-
+                            must be a duration in h, m and s without spaces, such as 10s or 1h30m
                         - rule: >-
                             duration(self) >= duration('1s') && duration(self) <= duration('65535s')
                           message: connectTime must be whole seconds, from 1s to 65535s
@@ -168,7 +176,12 @@ spec:
                             additionalProperties:
                               type: string
                               maxLength: 63
-                              pattern: '^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$'
+                              x-kubernetes-validations:
+                                - rule: >-
+                                    self.matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$')
+                                  message: >-
+                                    must consist of letters, digits, "-", "_" and ".", and begin and
+                                    end with a letter or digit
                           neighbors:
                             type: array
                             minItems: 1
@@ -208,8 +221,12 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      pattern: '^[a-z0-9-]+$'
                       description: AWS region of the Route Servers, such as us-east-1.
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.matches(r'^[a-z0-9-]+$')
+                          message: >-
+                            must be the code of a region, such as us-east-1
                     routeServerIDs:
                       type: array
                       minItems: 1
@@ -219,8 +236,12 @@ spec:
                       items:
                         type: string
                         maxLength: 64
-                        pattern: '^rs-[0-9a-z]+$'
                         description: ID of a Route Server, such as rs-0abc123456789abcd.
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.matches(r'^rs-[0-9a-z]+$')
+                            message: >-
+                              must be the ID of a Route Server, such as rs-0abc123456789abcd
                     adoptionPolicy:
                       type: string
                       enum:

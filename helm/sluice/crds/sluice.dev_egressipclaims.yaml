@@ -76,8 +76,13 @@ spec:
                 range:
                   type: string
                   maxLength: 63
-                  pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
                   description: Name of the EgressIPRange. It cannot be changed.
+                  x-kubernetes-validations:
+                    - rule: >-
+                        self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                      message: >-
+                        must consist of lower-case letters, digits, "-" and ".", and begin and end
+                        with a letter or digit
                 podSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -91,6 +96,24 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.size() <= 317)
                           message: the key of a label has at most 317 characters
+                        # An unchanged value passes, so a stored object and its status stay writable.
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(key,
+                            key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$')
+                            && key.indexOf('/') <= 253)
+                          optionalOldSelf: true
+                          message: >-
+                            a label key must be like app or example.com/app, with a prefix that is a
+                            DNS name in lower case; the rest must have at most 63 letters, digits,
+                            "-", "_" and ".", and begin and end with a letter or digit
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(key, self[key].matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$'))
+                          optionalOldSelf: true
+                          message: >-
+                            a label value must consist of letters, digits, "-", "_" and ".", and
+                            begin and end with a letter or digit
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -99,6 +122,25 @@ spec:
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       description: Conditions on labels. All of them, and all matchLabels, must match.
+                      x-kubernetes-validations:
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(one,
+                            one.key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$')
+                            && one.key.indexOf('/') <= 253)
+                          optionalOldSelf: true
+                          message: >-
+                            a label key must be like app or example.com/app, with a prefix that is a
+                            DNS name in lower case; the rest must have at most 63 letters, digits,
+                            "-", "_" and ".", and begin and end with a letter or digit
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(one, !has(one.values) ||
+                            one.values.all(value, value.matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$')))
+                          optionalOldSelf: true
+                          message: >-
+                            a label value must consist of letters, digits, "-", "_" and ".", and
+                            begin and end with a letter or digit
                       items:
                         type: object
                         description: A condition on a label.
@@ -136,7 +178,12 @@ spec:
                   items:
                     type: string
                     maxLength: 45
-                    pattern: '^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)$'
+                    x-kubernetes-validations:
+                      - rule: >-
+                          self.matches(r'^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)$')
+                        message: >-
+                          must be one IP address without spaces, such as 203.0.113.100 or
+                          2001:db8::a0
             status:
               type: object
               description: Observed state. Sluice writes it.

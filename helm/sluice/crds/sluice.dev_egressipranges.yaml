@@ -85,18 +85,30 @@ spec:
                       name:
                         type: string
                         maxLength: 63
-                        pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
                         description: Name of the group, unique in the range.
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: >-
+                              must consist of lower-case letters, digits, "-" and ".", and begin and
+                              end with a letter or digit
                       addresses:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: atomic
-                        description: Each entry is an address, FIRST-LAST or a CIDR.
+                        description: >-
+                          Each entry is an address, FIRST-LAST or a CIDR. LAST may be only the last part
+                          (203.0.113.100-109), and a netmask may stand for the prefix length.
                         items:
                           type: string
-                          maxLength: 91
-                          pattern: '^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)(/[0-9]{1,3}|-(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+))?$'
+                          maxLength: 100
+                          x-kubernetes-validations:
+                            - rule: >-
+                                self.matches(r'^[\s\xa0]*(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)([\s\xa0]*[-‐-―−/][\s\xa0]*[0-9a-fA-F:.]+|[\s\xa0]+255\.[0-9.]+)?[\s\xa0]*$')
+                              message: >-
+                                must be one address, FIRST-LAST or a CIDR, such as 203.0.113.100,
+                                203.0.113.100-109 or 203.0.113.96/28
                 namespaceSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -110,6 +122,24 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.size() <= 317)
                           message: the key of a label has at most 317 characters
+                        # An unchanged value passes, so a stored object and its status stay writable.
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(key,
+                            key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$')
+                            && key.indexOf('/') <= 253)
+                          optionalOldSelf: true
+                          message: >-
+                            a label key must be like app or example.com/app, with a prefix that is a
+                            DNS name in lower case; the rest must have at most 63 letters, digits,
+                            "-", "_" and ".", and begin and end with a letter or digit
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(key, self[key].matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$'))
+                          optionalOldSelf: true
+                          message: >-
+                            a label value must consist of letters, digits, "-", "_" and ".", and
+                            begin and end with a letter or digit
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -118,6 +148,25 @@ spec:
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       description: Conditions on labels. All of them, and all matchLabels, must match.
+                      x-kubernetes-validations:
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(one,
+                            one.key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$')
+                            && one.key.indexOf('/') <= 253)
+                          optionalOldSelf: true
+                          message: >-
+                            a label key must be like app or example.com/app, with a prefix that is a
+                            DNS name in lower case; the rest must have at most 63 letters, digits,
+                            "-", "_" and ".", and begin and end with a letter or digit
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(one, !has(one.values) ||
+                            one.values.all(value, value.matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$')))
+                          optionalOldSelf: true
+                          message: >-
+                            a label value must consist of letters, digits, "-", "_" and ".", and
+                            begin and end with a letter or digit
                       items:
                         type: object
                         description: A condition on a label.
@@ -158,11 +207,15 @@ spec:
                   type: string
                   minLength: 2
                   maxLength: 24
-                  pattern: '^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,9}s)?$'
                   default: 168h
                   description: >-
-                    How long a released address is given to no other claim, in h, m and s. With 0s it
-                    is reused at once.
+                    How long a released address is given to no other claim, such as 7d or 1h30m. With
+                    0s it is reused at once.
+                  x-kubernetes-validations:
+                    - rule: >-
+                        self.matches(r'^[\s\xa0]*([0-9]{1,9}(\.[0-9]{1,2})?[\s\xa0]*([smhdwy]|(sec|second|min|minute|hour|day|week|year)s?)[\s\xa0]*)+$')
+                      message: >-
+                        must be a duration in d, h, m or s, such as 7d, 1h30m or 0s
                 endHolds:
                   type: array
                   maxItems: 2000
@@ -171,7 +224,12 @@ spec:
                   items:
                     type: string
                     maxLength: 45
-                    pattern: '^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)$'
+                    x-kubernetes-validations:
+                      - rule: >-
+                          self.matches(r'^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)$')
+                        message: >-
+                          must be one IP address without spaces, such as 203.0.113.100 or
+                          2001:db8::a0
                 handOver:
                   type: array
                   maxItems: 2000
@@ -189,10 +247,21 @@ spec:
                         type: string
                         maxLength: 45
                         description: An address of the range.
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.matches(r'^(([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+)$')
+                            message: >-
+                              must be one IP address without spaces, such as 203.0.113.100 or
+                              2001:db8::a0
                       claim:
                         type: string
                         maxLength: 127
                         description: NAMESPACE/NAME of the claim.
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.matches(r'^[-a-z0-9]+/[-a-z0-9.]+$')
+                            message: >-
+                              must be NAMESPACE/NAME of a claim, such as shop/web
                 egressNodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -206,6 +275,24 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, key.size() <= 317)
                           message: the key of a label has at most 317 characters
+                        # An unchanged value passes, so a stored object and its status stay writable.
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(key,
+                            key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$')
+                            && key.indexOf('/') <= 253)
+                          optionalOldSelf: true
+                          message: >-
+                            a label key must be like app or example.com/app, with a prefix that is a
+                            DNS name in lower case; the rest must have at most 63 letters, digits,
+                            "-", "_" and ".", and begin and end with a letter or digit
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(key, self[key].matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$'))
+                          optionalOldSelf: true
+                          message: >-
+                            a label value must consist of letters, digits, "-", "_" and ".", and
+                            begin and end with a letter or digit
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -214,6 +301,25 @@ spec:
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       description: Conditions on labels. All of them, and all matchLabels, must match.
+                      x-kubernetes-validations:
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(one,
+                            one.key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$')
+                            && one.key.indexOf('/') <= 253)
+                          optionalOldSelf: true
+                          message: >-
+                            a label key must be like app or example.com/app, with a prefix that is a
+                            DNS name in lower case; the rest must have at most 63 letters, digits,
+                            "-", "_" and ".", and begin and end with a letter or digit
+                        - rule: >-
+                            oldSelf.hasValue() && oldSelf.value() == self ||
+                            self.all(one, !has(one.values) ||
+                            one.values.all(value, value.matches(r'^([A-Za-z0-9]([-\w.]*[A-Za-z0-9])?)?$')))
+                          optionalOldSelf: true
+                          message: >-
+                            a label value must consist of letters, digits, "-", "_" and ".", and
+                            begin and end with a letter or digit
                       items:
                         type: object
                         description: A condition on a label.

@@ -46,6 +46,8 @@ const rules: readonly (readonly [begins: string, rule: Rule])[] = [
 
 /** @throws Error for a rule that is not known here. */
 export function ruleOf(text: string): Rule {
+  const pattern = /^self\.matches\(r'([^']*)'\)$/.exec(text)?.[1];
+  if (pattern !== undefined) return (self) => new RegExp(pattern).test(String(self));
   const found = rules.find(([begins]) => text.startsWith(begins));
   if (found === undefined) throw new Error(`a rule that nobody plays: ${text}`);
   return found[1];
