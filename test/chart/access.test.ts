@@ -16,6 +16,7 @@ import { type KubeletPort, playKubelet, runningPods } from './kubelet.ts';
 import { type PodSpec, runPod, secretOf } from './pods.ts';
 
 const onCall = { name: 'olivia', token: 'the-token-of-olivia', groups: ['on-call'] };
+const withClaims = { 'claims.enabled': true };
 
 describe('with nothing but a kubeconfig', function () {
   this.timeout(240_000);
@@ -28,7 +29,7 @@ describe('with nothing but a kubeconfig', function () {
     const bundling = bundle(programs);
     system = await openInstalled({ users: [onCall] });
     const startMs = Date.now();
-    const { status, err } = await system.upgrade({ 'claims.enabled': true });
+    const { status, err } = await system.upgrade(withClaims);
     console.log(`      helm install: ${Date.now() - startMs} ms`);
     assert.equal(status, 0, err);
     await bundling;
@@ -129,7 +130,7 @@ describe('with nothing but a kubeconfig', function () {
   });
 
   it('warns if the publisher may not withdraw a networkRef', async () => {
-    const upgraded = await system.upgrade({ 'advertisementsPolicy.enabled': false });
+    const upgraded = await system.upgrade({ ...withClaims, 'advertisementsPolicy.enabled': false });
     assert.equal(upgraded.status, 0, upgraded.err);
     const { status, out } = await sluice('check');
     assert.match(out, /^WARNING +rights +the publisher may not withdraw a networkRef/m);
