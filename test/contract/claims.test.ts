@@ -67,12 +67,21 @@ for (const way of ['assist', 'pools', 'never'] as const)
     if (way === 'assist')
       it('loses a duplicate mark by the printed remedy, and keeps its addresses', async () => {
         const path = `${egressIPs}/claim.gap.web`;
+        await site.stopSluice();
         await site.manager.stop();
-        const metadata = { annotations: { [markKey]: '50000' } };
-        const before = await site.api.patch(path, { metadata });
+        // Without a status, as version 0.3.0 created it.
+        const before = await site.api.get(path);
+        const { apiVersion, kind, metadata, spec } = before;
         await site.api.delete(path);
-        const old = [undefined, before.metadata.uid];
-        await site.until('it is back', () => !old.includes(egressIPOf('gap')?.metadata.uid));
+        const { name, labels } = metadata;
+        await site.post(egressIPs, { apiVersion, kind, metadata: { name, labels }, spec });
+        await site.manager.launch();
+        await site.until('the mark is given twice', () => markOf('gap') === '50000', 30_000);
+        await site.restartSluice();
+        await site.api.delete(path);
+        const isBack = () => egressIPOf('gap') !== undefined && markOf('gap') === undefined;
+        await site.until('it is back', isBack, 30_000);
+        await site.manager.stop();
         await site.manager.launch();
         assert.equal(await markWhenReady('gap'), '50001');
         assert.deepEqual(egressIPOf('gap')?.spec.egressIPs, before.spec.egressIPs);
