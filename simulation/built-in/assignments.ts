@@ -38,7 +38,7 @@ export class Assignments {
     const items = assigned.filter((item) => this.#cloud?.isConfirmed(item) ?? true);
     const isEarly = this.#cloud !== undefined && !this.hearsCloud && itemsIn(egressIP).length === 0;
     if (!isEarly && textOf(items) !== textOf(itemsIn(egressIP))) {
-      const mark = markIn(egressIP) === '' ? memory.markFor(name) : '';
+      const mark = memory.release.givesMarks && markIn(egressIP) === '' ? memory.markFor(name) : '';
       const answer = await this.#requests.patchEgressIP(name, mark, items);
       if (!isAccepted(answer)) return void this.failed.add(name);
     }

@@ -18,6 +18,7 @@ import { Assignments } from './assignments.ts';
 import { CloudAddresses, ownerIn } from './cloud.ts';
 import { markIn, Memory } from './memory.ts';
 import { EgressNode } from './nodes.ts';
+import { type ReleaseName, releaseOf } from './releases.ts';
 import { Requests } from './requests.ts';
 
 const ROUND_MS = 5_000;
@@ -40,6 +41,8 @@ export interface BuiltInSettings {
   readonly probing?: Pick<ProbeRequest, 'mode' | 'port'> | 'off';
   /** It is the announced controller, which obeys `spec.egressNodeSelector`. */
   readonly obeysSelectors?: boolean;
+  /** By default the newest. */
+  readonly release?: ReleaseName;
 }
 
 /** One life of the process: it remembers nothing of an earlier one. */
@@ -74,7 +77,7 @@ export class BuiltInController {
     this.#ports = ports;
     this.#probing = probing ?? { mode: 'grpc', port: 9107 };
     this.#requests = new Requests(ports, this.#signal);
-    this.#memory = new Memory(cloud, obeysSelectors);
+    this.#memory = new Memory(cloud, obeysSelectors, releaseOf(settings.release));
     this.#cloud = cloud ? new CloudAddresses(this.#requests) : undefined;
     this.#assignments = new Assignments(this.#memory, this.#requests, this.#cloud);
     this.#unlisted = new Set([NODES, EGRESSIPS, ...(cloud ? [CLOUD_PRIVATE_IP_CONFIGS] : [])]);
@@ -109,6 +112,7 @@ export class BuiltInController {
     for (const egressIP of this.#egressIPs.values()) this.#memory.adopt(egressIP);
     this.#deletedEgressIPs.clear();
     for (const name of take(this.#changedNodes)) await this.#handleNodes([name]);
+    if (!this.#memory.release.givesMarks) return this.#markAll([]);
     const endMs = clock.nowMs() + START_MS;
     let listed: readonly KubeObject[] | undefined;
     for (;;) {

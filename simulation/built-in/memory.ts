@@ -7,6 +7,7 @@ import { textsOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { compile, type Selector } from '../../core/selector.ts';
 import type { EgressNode } from './nodes.ts';
+import type { Release } from './releases.ts';
 
 const FIRST_MARK = 50_000;
 
@@ -37,6 +38,7 @@ const selectorOf = (field: unknown): LabelSelector => ({
 
 export class Memory {
   readonly nodes = new Map<string, EgressNode>();
+  readonly release: Release;
   readonly #cloud: boolean;
   readonly #obeysSelectors: boolean;
   readonly #items = new Map<string, readonly Item[]>();
@@ -44,7 +46,8 @@ export class Memory {
   #nextMark = FIRST_MARK;
   #choices = 0;
 
-  constructor(cloud: boolean, obeysSelectors: boolean) {
+  constructor(cloud: boolean, obeysSelectors: boolean, release: Release) {
+    this.release = release;
     this.#cloud = cloud;
     this.#obeysSelectors = obeysSelectors;
   }
@@ -100,8 +103,9 @@ export class Memory {
     // It compares each address with those of all hosts, and gives up at one that lists none.
     const mayChoose = this.nodes.values().every(({ hasHostCidrs }) => hasHostCidrs);
     for (const address of mayChoose ? addresses : []) {
-      const isFree = this.ownerOf(address.text) === undefined;
-      const node = isFree ? this.#choose(address, items, usable) : '';
+      const owner = this.ownerOf(address.text);
+      if (this.release.stopsAtConflict && (owner ?? name) !== name) break;
+      const node = owner === undefined ? this.#choose(address, items, usable) : '';
       if (node !== '') items.push({ node, egressIP: address.text });
     }
     return items.length === addresses.length;

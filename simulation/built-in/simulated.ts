@@ -6,6 +6,7 @@ import { noAnswer } from '../api-server.ts';
 import type { Served, SimulatedCluster } from '../cluster.ts';
 import { BuiltInController, type BuiltInSettings } from './controller.ts';
 import { keepingStatus } from './policy.ts';
+import type { ReleaseName } from './releases.ts';
 
 interface Surroundings {
   readonly activity: Activity;
@@ -21,13 +22,15 @@ export class SimulatedBuiltIn {
   isNeutralised = false;
   /** From its next start on, it obeys `spec.egressNodeSelector`. */
   obeysSelectors = false;
+  /** What it plays from its next start on. */
+  release: ReleaseName = 'newest';
   /** Why the process has ended by itself, or ''. */
   exit = '';
   readonly #around: Surroundings;
   readonly #settings: BuiltInSettings;
   #life: { readonly stop: AbortController; readonly ended: Promise<void> } | undefined;
 
-  constructor(around: Surroundings, settings: BuiltInSettings = {}) {
+  constructor(around: Surroundings, settings: Omit<BuiltInSettings, 'release'> = {}) {
     this.#around = around;
     this.#settings = settings;
   }
@@ -38,7 +41,11 @@ export class SimulatedBuiltIn {
     const { cluster: simulated, clock, prober } = this.#around;
     const cluster = { watch: simulated.watch.bind(simulated), request: this.#serve.bind(this) };
     const stop = new AbortController();
-    const settings = { ...this.#settings, obeysSelectors: this.obeysSelectors };
+    const settings = {
+      ...this.#settings,
+      obeysSelectors: this.obeysSelectors,
+      release: this.release,
+    };
     const controller = new BuiltInController({ cluster, clock, prober }, settings);
     this.exit = '';
     const ended = controller.run(stop.signal).then((why) => void (this.exit = why));

@@ -1,0 +1,28 @@
+/** How the releases of OVN-Kubernetes differ, for the stand-ins that play them. */
+export type ReleaseName = '1.0' | '1.1' | '1.2' | '1.3' | 'newest';
+
+export const RELEASE_NAMES: readonly ReleaseName[] = ['1.0', '1.1', '1.2', '1.3', 'newest'];
+
+/** The first and the last release with each trait. The commits are upstream's. */
+const TRAITS = {
+  /** `4cc860151`. */
+  givesMarks: ['1.1', 'newest'],
+  /** Nodes have `bridge-egress-ips`. All releases have `secondary-host-egress-ips`. */
+  hasBridgeLists: ['1.1', 'newest'],
+  /** An address that has moved during a reboot stays in that list, until `2d4a479ca`. */
+  keepsStaleEntries: ['1.1', '1.2'],
+  /** Quick updates of that list overwrite each other, until `b95fc8081`. */
+  losesEntries: ['1.1', '1.2'],
+  /** An address of another EgressIP keeps the later ones from a node, until `7feb1238d`. */
+  stopsAtConflict: ['1.0', '1.2'],
+} as const;
+
+export type Release = Readonly<Record<keyof typeof TRAITS, boolean>>;
+
+export function releaseOf(name: ReleaseName = 'newest'): Release {
+  const traits = Object.entries(TRAITS).map(([trait, [first, last]]) => [
+    trait,
+    first <= name && name <= last,
+  ]);
+  return Object.fromEntries(traits) as Release;
+}
