@@ -55,12 +55,16 @@ export const PREFER = 'sluice.dev/prefer';
 /** On an EgressIP: a label selector in the place of `spec.egressNodeSelector`. */
 export const EGRESS_NODE_SELECTOR = 'sluice.dev/egress-node-selector';
 
+/** In assist, each new value makes the built-in controller look at an EgressIP again. */
+export const RETRY = 'sluice.dev/retry';
+
 /** Everything that is read of an EgressIP's annotations. */
 export const egressIPAnnotations: readonly string[] = [
   EGRESSIP_MARK,
   REBALANCE,
   PREFER,
   EGRESS_NODE_SELECTOR,
+  RETRY,
 ];
 
 /** The label and the value that mark managed objects of BGP routing (rule B1). */

@@ -66,6 +66,10 @@ export interface PoolDescription {
   readonly networks: string;
 }
 
+const OVERLOOKED =
+  `${BUILT_IN} has not assigned it, although a node could host it; ` +
+  'it tries again only after a change of the EgressIP, such as a new annotation';
+
 /** Why an address has no node, as half a sentence. `placed` are those of the same EgressIP. */
 export function explainRefusal(
   refusal: Refusal,
@@ -96,7 +100,7 @@ export function explainRefusal(
     case 'NodesFull':
       return `every available node on its network is full${also}`;
     case 'NotAssigned':
-      return refusal.because ?? `${BUILT_IN} has not assigned it, although a node could host it`;
+      return refusal.because ?? OVERLOOKED;
     case 'NeedsAnotherNode': {
       const nodes = [alreadyOn(placed), unavailable].filter((text) => text !== '');
       return `the EgressIP needs another node (${nodes.join(', ')})`;

@@ -22,8 +22,8 @@ spec:
   validations:
     - expression: variables.isOfClaim || object.spec == oldObject.spec
       message: The publisher may not change the spec of an EgressIP.
-    - expression: variables.isOfClaim || variables.now.all(key, key == 'k8s.ovn.org/egressip-mark' || (key in variables.before && variables.before[key] == variables.now[key])) && variables.before.all(key, key in variables.now)
-      message: The publisher may only change the mark among the annotations of an EgressIP.
+    - expression: variables.isOfClaim || variables.now.all(key, key in ['k8s.ovn.org/egressip-mark', 'sluice.dev/retry'] || (key in variables.before && variables.before[key] == variables.now[key])) && variables.before.all(key, key in variables.now)
+      message: The publisher may only change the mark and sluice.dev/retry among the annotations of an EgressIP.
     - expression: "(variables.isOfClaim || (has(object.metadata.labels) ? object.metadata.labels : {}) == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {})) && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences && (has(object.metadata.finalizers) ? object.metadata.finalizers : []) == (has(oldObject.metadata.finalizers) ? oldObject.metadata.finalizers : [])"
       message: The publisher may not change labels, finalizers or owners of an EgressIP.
     - expression: variables.items.all(item, item.egressIP in variables.addresses || item in variables.oldItems)
@@ -264,6 +264,30 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: sluice-publisher-retry
+spec:
+  failurePolicy: Fail
+  matchConditions:
+    - expression: request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'
+      name: publisher
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - k8s.ovn.org
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - egressips
+  validations:
+    - expression: dyn(object).?status == dyn(oldObject).?status && dyn(object.metadata).?annotations[?'k8s.ovn.org/egressip-mark'] == dyn(oldObject.metadata).?annotations[?'k8s.ovn.org/egressip-mark']
+      message: The publisher may not write the status or the mark of an EgressIP in assist.
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: sluice-publisher-advertisements
 spec:
   failurePolicy: Fail
@@ -344,6 +368,16 @@ metadata:
   name: sluice-publisher-node
 spec:
   policyName: sluice-publisher-node
+  validationActions:
+    - Deny
+---
+# Made by `make chart`.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: sluice-publisher-retry
+spec:
+  policyName: sluice-publisher-retry
   validationActions:
     - Deny
 ---

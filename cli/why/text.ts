@@ -224,7 +224,11 @@ function adviceText(explanation: Explanation): string {
   const { remedies, together, nodes, state, soon, correction } = explanation;
   if (state.kind === 'placed' || soon !== undefined) return '';
   if (state.kind === 'refused' && state.refusal.because !== undefined) return '';
-  if (isLeftOut(state)) return `See the log of the cluster manager of ${BUILT_IN}.\n`;
+  if (isLeftOut(state))
+    return (
+      'Sluice makes that change three times in a minute. ' +
+      `See the log of the cluster manager of ${BUILT_IN} if this lasts.\n`
+    );
   const { role, heldUntilMs } = state.kind === 'refused' ? state.refusal : {};
   if (role !== undefined) return 'No host can have this address: correct spec.egressIPs.\n';
   if (heldUntilMs !== undefined)

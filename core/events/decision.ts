@@ -99,8 +99,8 @@ export interface LabelDecision {
   /** Follows the name of the node: `is drained: annotated`. */
   readonly because: string;
   /**
-   * What ends a decision that answers an address without a node (ADR 51). `retry`: the built-in
-   * controller has seen the node without its label.
+   * What ends a decision that answers an address without a node (ADR 51). Only version 0.3.0
+   * wrote the first two.
    */
   readonly awaits?: 'complete nodes' | 'retry' | 'assignment' | 'end of drain';
 }
@@ -173,3 +173,7 @@ export type EgressDecision =
       /** Assist: why the drain of the node cannot end until a person acts. */
       readonly drainFailure?: string;
     };
+
+/** A node could host the address, and nothing is known that keeps the built-in controller back. */
+export const isOverlooked = ({ reason, because }: Refusal): boolean =>
+  reason === 'NotAssigned' && because === undefined;

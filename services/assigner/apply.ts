@@ -1,5 +1,5 @@
 /** Applies an event of the log to the state. */
-import { EGRESSIP_MARK, readMark } from '../../core/annotations.ts';
+import { EGRESSIP_MARK, readMark, RETRY } from '../../core/annotations.ts';
 import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { EgressDecision, Reading, Refusal } from '../../core/events/decision.ts';
 import type { Cause, StoredEvent } from '../../core/events/event.ts';
@@ -48,10 +48,7 @@ export function apply(state: State, stored: StoredEvent): void {
     case 'Synced':
       return sync(state, event.probing, event.kinds);
     case 'EgressIPObserved':
-      Object.assign(state.egressIP(event.egressIP.name), {
-        observedIn: cause,
-        observedMs: stored.atMs,
-      });
+      noteFact(state.egressIP(event.egressIP.name), event.egressIP, cause, stored.atMs);
       return observeEgressIP(state, event.egressIP, cause);
     case 'EgressIPDeleted':
       return deleteEgressIP(state, event.name, cause);
@@ -75,6 +72,13 @@ export function apply(state: State, stored: StoredEvent): void {
     default:
       return undefined;
   }
+}
+
+function noteFact(egressIP: EgressIPState, seen: EgressIP, cause: Cause, atMs: number): void {
+  egressIP.observedIn = cause;
+  // A reminder must not begin anew the wait that has led to it.
+  const isReminder = egressIP.observed?.annotations[RETRY] !== seen.annotations[RETRY];
+  if (!isReminder || !same(egressIP.observed?.items, seen.items)) egressIP.observedMs = atMs;
 }
 
 function observeEgressIP(state: State, seen: EgressIP, cause: Cause): void {
@@ -219,7 +223,7 @@ function observeNode(
     readNode(nodeState, node, excluded, state.cloud);
     if (atMs !== undefined) rememberLost(state, nodeState, hostAddresses, atMs);
     if (reserved !== nodeState.reserved) compareReserved(state, nodeState, reserved, cause);
-    if (state.incomplete.track(nodeState, atMs ?? 0) && state.roles.chooses === 'built-in')
+    if (state.incomplete.track(nodeState) && state.roles.chooses === 'built-in')
       for (const { waiting } of state.groups) for (const one of waiting) state.enqueue(one, cause);
   });
 }

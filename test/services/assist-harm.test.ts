@@ -131,7 +131,10 @@ describe('assist beside a controller that assigns less than Sluice would', funct
     scene.builtIn.start();
     await scene.restart();
     await scene.advance(300_000);
-    assert.deepEqual([...now(), scene.writes.length], ['a b', 'a', 2]);
+    assert.deepEqual(
+      [...now(), ...scene.writes],
+      ['a b', 'a', 'nodes/a', 'egressips/web', 'nodes/a'],
+    );
     for (const isDrained of [false, true]) {
       scene.drain('a', isDrained);
       await scene.advance(500);

@@ -16,6 +16,7 @@ describe('drains in assist, in simulations', function () {
       'a drain moved an address while nothing else changed',
       'a node joined without its annotations',
       'an address lost its node with the label',
+      'the built-in controller was made to try again',
       'the built-in controller started again',
     ]);
   });

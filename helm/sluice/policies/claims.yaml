@@ -87,7 +87,7 @@ spec:
       message: "The publisher may not change other labels, the finalizers or the owners of an EgressIP."
     - expression: >-
         variables.deletes || variables.changedAnnotations.all(key,
-        (key == 'sluice.dev/egress-node-selector' && variables.isOwn)
+        (key == 'sluice.dev/egress-node-selector' && variables.isOwn) || key == 'sluice.dev/retry'
         || (key == 'k8s.ovn.org/egressip-mark' && variables.writesStatuses && !variables.creates))
       message: "The publisher may not write this annotation of an EgressIP."
     # Items without a node keep a starting cluster manager from giving a mark twice (ADR 78).

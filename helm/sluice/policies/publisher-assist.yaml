@@ -69,3 +69,26 @@ spec:
         && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences
         && object.metadata.?generateName == oldObject.metadata.?generateName
       message: "The publisher may not change the spec, the finalizers or the owners of a Node."
+---
+# The publisher patches EgressIPs only to make OVN-Kubernetes try again. publisher.yaml protects their other fields.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: sluice-publisher-retry
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["k8s.ovn.org"]
+        apiVersions: ["*"]
+        operations: ["UPDATE"]
+        resources: ["egressips"]
+  matchConditions:
+    - name: publisher
+      expression: "request.userInfo.username == 'system:serviceaccount:sluice:sluice-publisher'"
+  validations:
+    - expression: >-
+        dyn(object).?status == dyn(oldObject).?status
+        && dyn(object.metadata).?annotations[?'k8s.ovn.org/egressip-mark']
+        == dyn(oldObject.metadata).?annotations[?'k8s.ovn.org/egressip-mark']
+      message: "The publisher may not write the status or the mark of an EgressIP in assist."

@@ -47,10 +47,10 @@ spec:
     - expression: "variables.isOfClaim || object.spec == oldObject.spec"
       message: "The publisher may not change the spec of an EgressIP."
     - expression: >-
-        variables.isOfClaim || variables.now.all(key, key == 'k8s.ovn.org/egressip-mark'
+        variables.isOfClaim || variables.now.all(key, key in ['k8s.ovn.org/egressip-mark', 'sluice.dev/retry']
         || (key in variables.before && variables.before[key] == variables.now[key]))
         && variables.before.all(key, key in variables.now)
-      message: "The publisher may only change the mark among the annotations of an EgressIP."
+      message: "The publisher may only change the mark and sluice.dev/retry among the annotations of an EgressIP."
     - expression: >-
         (variables.isOfClaim || (has(object.metadata.labels) ? object.metadata.labels : {})
         == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}))

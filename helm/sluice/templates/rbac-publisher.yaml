@@ -10,10 +10,13 @@ metadata:
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 rules:
   {{- if has "labels" $writes }}
-  # policies/publisher-assist.yaml limits this to one label.
+  # policies/publisher-assist.yaml limits this to one label, and to one annotation of EgressIPs.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, patch]
+  - apiGroups: [k8s.ovn.org]
+    resources: [egressips]
+    verbs: [patch]
   {{- end }}
   {{- if not (has "statuses" $writes) }}
   - apiGroups: [k8s.ovn.org]

@@ -1,12 +1,9 @@
-/**
- * Assist: checks the effect of a removal. The built-in controller does not try an address again by
- * itself, but it does when a node gets the label (ADR 51).
- */
+/** Assist: checks that the addresses of a drained node arrive elsewhere (ADR 51). */
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import { BUILT_IN } from '../../../core/sentences.ts';
 import type { EgressIPState, NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
-import { hasLabel, hasRecord } from './label-state.ts';
+import { hasLabel } from './label-state.ts';
 import { describeIncomplete } from './obstacles.ts';
 import type { Displaced, OtherNodes } from './other-nodes.ts';
 import { readingsOf, usesLabelOf } from './selectors.ts';
@@ -15,11 +12,12 @@ import { readingsOf, usesLabelOf } from './selectors.ts';
 const MOVE_MS = 5_000;
 /** An address may wait in a queue of the controller, or for the cloud, this long. */
 const PATIENCE_MS = 120_000;
-/** The controller has seen a change of a node after this time. */
-const SEEN_MS = 3_000;
+/** The controller has asked the cloud by then, if it is going to. */
+const REQUEST_MS = 15_000;
 
 /** Until then an address without a node may be on its way through the cloud. */
-export const cloudDeadlineMs = ({ observedMs }: EgressIPState): number => observedMs + PATIENCE_MS;
+export const cloudDeadlineMs = ({ observedMs }: EgressIPState, isRequested: boolean): number =>
+  observedMs + (isRequested ? PATIENCE_MS : REQUEST_MS);
 
 /** For one pass over the nodes. */
 export class Arrivals {
@@ -31,35 +29,6 @@ export class Arrivals {
   constructor(state: State, others: OtherNodes) {
     this.#state = state;
     this.#others = others;
-  }
-
-  /**
-   * A label that returns beside an incomplete node has no effect, and that node's completion has
-   * none either. The decision notes this, so that `retry` also follows after a restart.
-   */
-  noted(node: NodeState, next: LabelDecision | undefined): LabelDecision | undefined {
-    if (next === undefined || next.action === 'remove') return next;
-    const { decided } = node.label;
-    const isReturning = hasRecord(node) || decided?.action === 'remove';
-    const isOwed =
-      decided?.awaits === 'complete nodes'
-        ? this.#isBlocked()
-        : isReturning && this.#state.incomplete.first !== '';
-    return isOwed ? { ...next, awaits: 'complete nodes' } : next;
-  }
-
-  /** Takes the label once more for a moment, from a working node that has no address to lose. */
-  retry(node: NodeState): LabelDecision | undefined {
-    const { decided, changedMs } = node.label;
-    const isDue =
-      decided?.awaits === 'retry'
-        ? hasLabel(node) || !this.#isPast(changedMs + SEEN_MS)
-        : decided?.awaits === 'complete nodes' && hasLabel(node) && !this.#isBlocked();
-    if (!isDue || node.load > 0 || !this.#others.canSpare(node)) return undefined;
-    const [first] = this.#others.unassignedFor(node);
-    if (first === undefined) return undefined;
-    const because = `is labelled anew, so that ${BUILT_IN} tries ${first.address.text} again`;
-    return { action: 'remove', because, awaits: 'retry' };
   }
 
   /** The label that a drained node keeps because an address has not arrived, or undefined. */
@@ -99,12 +68,6 @@ export class Arrivals {
     if (isOwn && incomplete.first !== '') return true;
     const sinceMs = Math.max(one.egressIP.observedMs, node.label.changedMs);
     return this.#isPast(sinceMs + (isOwn && !cloud ? MOVE_MS : PATIENCE_MS));
-  }
-
-  /** After the last completion, the controller may still assign by itself. */
-  #isBlocked(): boolean {
-    const { first, endedMs } = this.#state.incomplete;
-    return first !== '' || !this.#isPast(endedMs + SEEN_MS);
   }
 
   #isPast(atMs: number): boolean {

@@ -94,7 +94,7 @@ function describeCloud(state: State, egressIP: EgressIPState, address: string): 
   if (!state.cloud) return '';
   const failure = state.failures.get(address);
   if (failure?.unanswered === false) return `the cloud cannot assign it on ${failure.node}`;
-  const deadlineMs = cloudDeadlineMs(egressIP);
+  const deadlineMs = cloudDeadlineMs(egressIP, state.cloudConfigs.has(address));
   if (deadlineMs <= state.nowMs) return '';
   state.setTimer(deadlineMs, address);
   return `it waits for the cloud to assign it to the node that ${BUILT_IN} chooses`;

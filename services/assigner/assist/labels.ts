@@ -123,10 +123,7 @@ function decisionOn(
 ): LabelDecision | undefined {
   if (!hasLabel(node) && !hasRecord(node)) return undefined;
   if (state.roles.chooses === 'sluice') return restoration(node, 'is no longer steered by Sluice');
-  const retry = node.usable ? arrivals.retry(node) : undefined;
-  if (retry !== undefined) return retry;
-  const next = isDrainable(node) ? onDrained(node, others, arrivals) : onOther(node, others);
-  return arrivals.noted(node, next);
+  return isDrainable(node) ? onDrained(node, others, arrivals) : onOther(node, others);
 }
 
 function onDrained(node: NodeState, others: OtherNodes, arrivals: Arrivals): LabelDecision {

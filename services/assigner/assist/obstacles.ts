@@ -19,5 +19,8 @@ export function describeIncomplete({ incomplete: { first } }: State): string {
 }
 
 /** Why no address of the EgressIP gets a new node, or ''. */
-export const obstacleTo = (state: State, egressIP: EgressIPState): string =>
-  state.roles.chooses === 'built-in' ? describeInvalid(egressIP) || describeIncomplete(state) : '';
+export function obstacleTo(state: State, egressIP: EgressIPState): string {
+  if (state.roles.chooses !== 'built-in') return '';
+  const joining = describeIncomplete(state);
+  return describeInvalid(egressIP) || (joining && `${joining}; let it join, or delete it`);
+}

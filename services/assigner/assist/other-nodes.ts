@@ -86,8 +86,6 @@ export class OtherNodes {
   /** Labelled nodes that work, and keep their label. Those that have just recovered come last. */
   readonly #good: NodeState[];
   readonly #rooms: readonly Room[];
-  /** The nodes that would get the addresses of drained ones. */
-  readonly #targets = new Set<NodeState>();
   #unassigned: readonly Displaced[] | undefined = undefined;
   /** These, and the addresses on nodes that are down. */
   #stranded: readonly Displaced[] | undefined = undefined;
@@ -96,9 +94,7 @@ export class OtherNodes {
     const labelled = state.nodes.values().filter(hasLabel).toArray();
     this.#state = state;
     this.#good = labelled
-      .filter(
-        ({ usable, draining, label }) => usable && !draining && label.next?.awaits !== 'retry',
-      )
+      .filter(({ usable, draining }) => usable && !draining)
       .sort((a, b) => a.label.recoveredMs - b.label.recoveredMs || a.rank - b.rank);
     this.#rooms = readingsOf(state).map((reading) => new Room(reading));
     const [oldest = 0] = this.#good.map(({ label }) => label.sinceMs).sort((a, b) => a - b);
@@ -109,11 +105,6 @@ export class OtherNodes {
     );
     this.#good.push(...kept.sort((a, b) => a.rank - b.rank));
     this.hasSuspects = labelled.some(({ condition }) => condition === 'not answering');
-  }
-
-  /** Another node works, and no drain so far counts on this one. */
-  canSpare(node: NodeState): boolean {
-    return !this.#targets.has(node) && this.#good.some((other) => other !== node);
   }
 
   /** Later nodes of the pass count on this one, or no longer do. */
@@ -206,7 +197,6 @@ export class OtherNodes {
 
   #countOn(target: NodeState | undefined): void {
     if (target === undefined) return;
-    this.#targets.add(target);
     this.recoveredMs = Math.max(this.recoveredMs, target.label.recoveredMs);
   }
 }

@@ -2,7 +2,8 @@
 import { canonicalAddress } from '../../../core/address.ts';
 import type { Condition } from '../../../core/events/bgp.ts';
 import type { Claim } from '../../../core/events/claims.ts';
-import { list, printable } from '../../../core/sentences.ts';
+import { isOverlooked } from '../../../core/events/decision.ts';
+import { BUILT_IN, list, printable } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
 import { ASK, rangeRefusal, type Refusal } from './checks.ts';
 import { isSameTenant } from './holds.ts';
@@ -23,6 +24,18 @@ export const RELEASING: Refusal = {
 export const NO_NODE: Refusal = {
   reason: 'NoNode',
   message: `no node can host the addresses now; wait, or ${ASK}`,
+};
+
+export const JOINING: Refusal = {
+  reason: 'NoNode',
+  message: `${BUILT_IN} assigns nothing while a node joins the cluster; if this lasts, ${ASK}`,
+};
+
+const OVERLOOKED: Refusal = {
+  reason: 'Assigning',
+  message:
+    `${BUILT_IN} has left an address without a node, ` +
+    `and Sluice makes it try again; if this lasts, ${ASK}`,
 };
 
 export const UNAVAILABLE: Refusal = {
@@ -70,7 +83,7 @@ export function unready(
       `${ASK} to mend that, or to hand over another address`;
     return { reason: 'CloudRefused', message };
   }
-  if (missing.length > 0) return unplaced(state, name);
+  if (missing.length > 0) return unplaced(state, entry.key, name);
   const idle = addresses.filter((one) =>
     state.claims.notTakenUp.get(nodes.get(one) ?? '')?.includes(one),
   );
@@ -81,10 +94,17 @@ export function unready(
 }
 
 /** The built-in controller needs a moment, and then the decision says `NotAssigned`. */
-function unplaced({ egressIPs }: State, name: string): Refusal {
-  const reasons = egressIPs.get(name)?.decided?.refusals.map(({ reason }) => reason) ?? [];
+function unplaced(state: State, key: string, name: string): Refusal {
+  const { decided, observedMs = 0 } = state.egressIPs.get(name) ?? {};
+  const reasons = decided?.refusals.map(({ reason }) => reason) ?? [];
   if (reasons.includes('AddressInUse') || reasons.includes('HostConflict')) return UNAVAILABLE;
-  return reasons.some((reason) => reason !== 'NotAssigned') ? NO_NODE : ASSIGNING;
+  if (reasons.some((reason) => reason !== 'NotAssigned')) return NO_NODE;
+  if (reasons.length > 0 && state.incomplete.first !== '') return JOINING;
+  if (!decided?.refusals.some(isOverlooked)) return ASSIGNING;
+  const hadNode = decided.refusals.some(({ previous }) => previous !== '');
+  if (hadNode || observedMs + LASTING_MS <= state.nowMs) return OVERLOOKED;
+  state.claims.wake(key, observedMs + LASTING_MS);
+  return ASSIGNING;
 }
 
 /** The conditions that are False although the claim has its addresses. */

@@ -112,7 +112,7 @@ function track(state: State, entry: Entry, verdict: Verdict, hadNodes: boolean):
   const waits =
     write === 'create' ||
     outside.has(refusal?.reason ?? '') ||
-    (cloud && allocation && refusal === ASSIGNING) ||
+    (verdict.stage === 'Bound' && refusal?.reason === ASSIGNING.reason) ||
     handed.some((one) => !allocation?.addresses.includes(one));
   if (waits) claims.waiting.add(entry);
   else claims.waiting.delete(entry);

@@ -15,7 +15,15 @@ import { ownerOf } from '../placement/ownership.ts';
 import type { State } from '../state/state.ts';
 import { askRefusal, limitRefusal, podRefusal, rangeRefusal, type Refusal } from './checks.ts';
 import { chooseAddresses, type Choice, replaceAddresses } from './choose.ts';
-import { ASSIGNING, NAME_TAKEN, NO_NODE, RELEASING, UNAVAILABLE, unready } from './conditions.ts';
+import {
+  ASSIGNING,
+  JOINING,
+  NAME_TAKEN,
+  NO_NODE,
+  RELEASING,
+  UNAVAILABLE,
+  unready,
+} from './conditions.ts';
 import { areRecorded, isSameTenant, tenantOf, userOf } from './holds.ts';
 import { hostsOf, nodesFor } from './hosts.ts';
 import { addressesIn, type Entry, type Release } from './state.ts';
@@ -141,10 +149,9 @@ function creating(
     return { ...kept, refusal: UNAVAILABLE };
   if (state.egressIPs.get(egressIPNameOf(claim))?.observed !== undefined)
     return { ...kept, refusal: NAME_TAKEN };
-  const isStuck = state.roles.chooses === 'built-in' && describeIncomplete(state) !== '';
-  const nodes = isStuck
-    ? undefined
-    : nodesFor(state, hostsOf(state, allocation.nodeSelector), addresses);
+  if (state.roles.chooses === 'built-in' && describeIncomplete(state) !== '')
+    return { ...kept, refusal: JOINING };
+  const nodes = nodesFor(state, hostsOf(state, allocation.nodeSelector), addresses);
   if (nodes === undefined) return { ...kept, refusal: NO_NODE };
   return { ...kept, write: 'create', refusal: ASSIGNING, nodes };
 }

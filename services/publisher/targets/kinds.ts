@@ -11,9 +11,16 @@ import { cloudConfigKind } from './cloudprivateipconfig/kind.ts';
 import { egressIPKind } from './egressip/kind.ts';
 import { machineKind } from './machine/kind.ts';
 import { nodeKind } from './node/kind.ts';
+import { reminderKind } from './reminder/kind.ts';
 import { selectionKind } from './selection/kind.ts';
 
-export const egressKinds = [nodeKind, egressIPKind, cloudConfigKind, selectionKind] as const;
+export const egressKinds = [
+  nodeKind,
+  egressIPKind,
+  cloudConfigKind,
+  selectionKind,
+  reminderKind,
+] as const;
 export const routingKinds = [bgpObjectKind, bgpStatusKind, machineKind] as const;
 
 type Listed = (typeof egressKinds | typeof routingKinds)[number] | typeof claimKind;
@@ -56,6 +63,7 @@ export function isShadowed(state: SharedState, kind: string): boolean {
   if (claimKind.names.includes(kind)) return !state.way.writes.includes('claims');
   if (!egressNames.has(kind))
     return !state.mayWrite('routing') || state.successor !== undefined || state.isBgpOff;
+  if (kind === 'reminder') return !state.mayWrite('labels');
   // Where Sluice assigns, it returns a label that assist has removed, or says that it cannot.
   if (kind === 'node' && state.mayWrite('labels')) return false;
   return !state.mayWrite('statuses');

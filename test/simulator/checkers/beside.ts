@@ -1,9 +1,11 @@
 /** The laws of working beside the built-in controller. */
+import { same } from '../../../core/json.ts';
+import { mergePatch } from '../../../simulation/patch.ts';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import type { Change } from '../api-server.ts';
 import type { Checker } from '../checker.ts';
-import { ASSIGNABLE, egressIPNames, nodeNames } from '../objects.ts';
+import { ASSIGNABLE, nodeNames } from '../objects.ts';
 import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
 import { pastOf, readEgressIP, readNode, type SeenNode } from '../truth.ts';
@@ -30,7 +32,12 @@ const recent = ({ server, scheduler, plan }: Simulation, name: string): readonly
     object === undefined ? [] : read(object),
   );
 
-// At any time: marks are the cluster manager's, and with assist the whole EgressIP is.
+// At any time: marks are the cluster manager's, and with assist all but one annotation is.
+
+const withoutReminder = (object: unknown): unknown =>
+  mergePatch(object, {
+    metadata: { resourceVersion: null, annotations: { 'sluice.dev/retry': null } },
+  });
 
 export const leavesBuiltIn = (): Checker => ({
   name: 'anytime-leaves-built-in',
@@ -38,28 +45,14 @@ export const leavesBuiltIn = (): Checker => ({
     const { beside } = state.shape;
     if (beside === undefined || collection !== EGRESSIPS || !isService(by)) return;
     const { name, mark } = readEgressIP(object);
+    if (beside === 'assist' && same(withoutReminder(before), withoutReminder(object)))
+      return state.sometimes('the built-in controller was made to try again');
     if (beside === 'assist') state.fail('anytime-leaves-built-in', `${by} writes ${name}`);
     else if (before === undefined || readEgressIP(before).mark !== mark)
       state.fail('anytime-leaves-built-in', `${by} gives ${name} the mark ${mark}`);
     else state.sometimes('Sluice wrote a status beside the built-in controller');
   },
 });
-
-/** After an incomplete node, an empty one is labelled anew for an address without a node. */
-function isRetry(state: Simulation, own: string): boolean {
-  const { server, scheduler, plan } = state;
-  const sinceMs = scheduler.nowMs - windowMs(plan);
-  const pasts = egressIPNames.map((name) =>
-    pastOf(server.history, EGRESSIPS, name, sinceMs).map(
-      ({ object }) => object && readEgressIP(object),
-    ),
-  );
-  return (
-    nodeNames.some((name) => recent(state, name).some(({ networks }) => networks.length === 0)) &&
-    pasts.every((past) => past.some((one) => !one?.items.some(({ node }) => node === own))) &&
-    pasts.flat().some((one) => one !== undefined && one.items.length < one.wanted.length)
-  );
-}
 
 // At any time: a label is removed only for a reason, and never the last one that can be used.
 
@@ -84,8 +77,7 @@ export function lastLabelStays(): Checker {
       const isUsable = (node: SeenNode): boolean => node.ready && node.networks.length > 0;
       const hasReason =
         (state.ports.failedMs.get(own) ?? -Infinity) >= sinceMs ||
-        recent(state, own).some((node) => node.drained || !isUsable(node)) ||
-        isRetry(state, own);
+        recent(state, own).some((node) => node.drained || !isUsable(node));
       if (!hasReason) state.fail(name, `${own} works, and loses its label`);
       const others = nodeNames.filter((node) => node !== own);
       const hasAnother = others.some(

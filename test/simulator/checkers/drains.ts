@@ -76,7 +76,7 @@ function isDrainOf(node: string, { collection, before, object }: Change): boolea
 }
 
 // Eventually: an address that has lost its node with the label has one again, if the built-in
-// controller would put it back there and the label of that node can be spared for a moment.
+// controller would put it back there.
 
 export function lostAddressesReturn(): Checker {
   const law = 'eventually-lost-addresses-return';
@@ -87,8 +87,6 @@ export function lostAddressesReturn(): Checker {
     if (lost.size === 0 || nodes.some(({ networks }) => networks.length === 0)) return [];
     const objects = state.server.list(EGRESSIPS);
     const hosted = objects.flatMap((one) => readEgressIP(one).items);
-    const isGood = (node: SeenNode): boolean =>
-      works(state, node) && !node.drained && Object.hasOwn(node.labels, ASSIGNABLE);
     return objects.flatMap((object) => {
       const seen = readEgressIP(object);
       if (seen.hasInvalid) return [];
@@ -96,8 +94,8 @@ export function lostAddressesReturn(): Checker {
       return seen.wanted.flatMap((address) => {
         const node = nodes.find(({ name }) => name === lost.get(`${seen.uid} ${address}`));
         if (node === undefined || !works(state, node)) return [];
-        if (hosted.some((item) => item.egressIP === address || item.node === node.name)) return [];
-        if (!nodes.some((other) => other !== node && isGood(other))) return [];
+        if (hosted.some((item) => item.egressIP === address)) return [];
+        if (seen.items.some((item) => item.node === node.name)) return [];
         const labelled = { ...node, labels: { ...node.labels, [ASSIGNABLE]: '' } };
         return mayHost(labelled, wants, address)
           ? [`${address} has left ${node.name} for good`]

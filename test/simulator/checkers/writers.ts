@@ -21,6 +21,8 @@ export const onlyOurs = (): Checker => ({
         state.fail('anytime-only-ours', what);
       return;
     }
+    // `leavesBuiltIn` judges that.
+    if (state.shape.beside === 'assist' && collection === EGRESSIPS && type === 'MODIFIED') return;
     const own = state.shape.beside === 'assist' ? NODES : EGRESSIPS;
     if (collection !== own || type !== 'MODIFIED' || before === undefined)
       return state.fail('anytime-only-ours', `${what}: ${type}`);

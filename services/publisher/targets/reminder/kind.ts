@@ -1,0 +1,98 @@
+/**
+ * Assist: the built-in controller tries an address again only after a change of its EgressIP. So an
+ * annotation reminds it of one that a node could host. That moves no other address (ADR 51).
+ */
+import { RETRY } from '../../../../core/annotations.ts';
+import { isOverlooked } from '../../../../core/events/decision.ts';
+import type { StoredEvent } from '../../../../core/events/event.ts';
+import { EGRESSIPS } from '../../../../core/kinds.ts';
+import type { TargetKind } from '../../reconcile/kind.ts';
+import { mergePatch, objectPath } from '../../reconcile/requests.ts';
+import type { SharedState } from '../../state/state.ts';
+import { type Step, type Target, Writes } from '../../state/target.ts';
+
+/** After the decision. If these do not help, more would not. */
+const AFTER_MS: readonly number[] = [3_000, 15_000, 60_000];
+
+interface Reminder extends Target {
+  readonly uid: string;
+  decidedMs: number;
+}
+
+interface ReminderStep extends Step {
+  readonly value: string;
+}
+
+interface Own {
+  readonly reminders: Map<string, Reminder>;
+  /** By the name of an EgressIP: its annotation, as last observed or written. */
+  readonly reminded: Map<string, string>;
+}
+
+type State = SharedState & Own;
+
+export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
+  names: ['reminder'],
+  initialState: () => ({ reminders: new Map(), reminded: new Map() }),
+  apply,
+  targets: ({ reminders }) => reminders.values(),
+  next(state, target) {
+    const { name, uid, decidedMs } = target;
+    if (state.reminders.get(name) !== target) return undefined;
+    const times = AFTER_MS.map((ms) => decidedMs + ms);
+    const [dueMs, nextMs] = [
+      times.findLast((ms) => ms <= state.nowMs),
+      times.find((ms) => ms > state.nowMs),
+    ];
+    const value = dueMs === undefined ? undefined : new Date(dueMs).toISOString();
+    if (value !== undefined && value !== state.reminded.get(name))
+      return { uid, content: '', value };
+    if (nextMs !== undefined) state.enqueue(target, nextMs);
+    return undefined;
+  },
+  begin: (_, { path }, { uid, value }) => ({
+    requests: [mergePatch(path, { metadata: { uid, annotations: { [RETRY]: value } } })],
+  }),
+  finish({ reminded }, { name }, { value }, { isAccepted }) {
+    if (isAccepted) reminded.set(name, value);
+  },
+  found: () => undefined,
+  compare: () => ({ differences: [] }),
+};
+
+function apply(state: State, { event, atMs }: StoredEvent): void {
+  const { reminders, reminded } = state;
+  if (event.kind === 'EgressIPObserved') {
+    const value = event.egressIP.annotations[RETRY];
+    if (value !== undefined) reminded.set(event.egressIP.name, value);
+  }
+  if (event.kind === 'EgressIPDeleted') reminded.delete(event.name);
+  if (event.kind === 'EgressIPForgotten') reminders.delete(event.name);
+  if (event.kind !== 'EgressIPDecided') return;
+  const { name, uid, refusals } = event;
+  const known = reminders.get(name);
+  reminders.delete(name);
+  if (!refusals.some(isOverlooked)) return;
+  const target = known?.uid === uid ? known : reminderOf(name, uid);
+  target.decidedMs = atMs;
+  reminders.set(name, target);
+  state.enqueue(target);
+}
+
+/** It waits in the lane of claims, behind each label. */
+function reminderOf(name: string, uid: string): Reminder {
+  const writes = new Writes<ReminderStep>();
+  const [title, path] = [`EgressIP ${name}`, objectPath(EGRESSIPS, name)];
+  return {
+    kind: 'reminder',
+    name,
+    uid,
+    title,
+    path,
+    writes,
+    writeClass: 'claim',
+    isObserved: true,
+    retries: [writes.retry],
+    decidedMs: 0,
+  };
+}
