@@ -4,6 +4,7 @@ import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { openProber } from '../../adapters/probes/prober.ts';
 import { BuiltInController, type BuiltInSettings } from '../../simulation/built-in/controller.ts';
+import { Requests } from '../../simulation/built-in/requests.ts';
 import { eventually } from '../controlplane/wait.ts';
 
 export class ClusterManager {
@@ -52,6 +53,7 @@ export class ClusterManager {
     this.#end = async () => {
       stop.abort();
       await ended;
+      await new Requests(ports, AbortSignal.timeout(5_000)).releaseLease();
       prober.close();
       await cluster.close();
     };

@@ -1,10 +1,23 @@
 /** The cluster manager for a test: a stand-in, or the real program that OVNKUBE names. */
 import type { BuiltInSettings } from '../../simulation/built-in/controller.ts';
+import { type Release, releaseOf } from '../../simulation/built-in/releases.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { ClusterManager } from '../emulators/built-in-controller.ts';
 import { FRR_NAMESPACE } from '../emulators/frrk8s/objects.ts';
 import { openOvnk, type OvnkDouble } from '../emulators/ovnk/ovnk.ts';
-import { egressFlags, type EgressIPController, OVNKUBE, Ovnkube, routingFlags } from './program.ts';
+import {
+  egressFlags,
+  type EgressIPController,
+  OVNKUBE,
+  Ovnkube,
+  routingFlags,
+  testedRelease,
+} from './program.ts';
+
+const release = testedRelease();
+
+/** Where releases differ, the contract asks this. */
+export const tested: Release = releaseOf(release);
 
 /** For the titles of tests. */
 export const whichManager: string = OVNKUBE === '' ? 'the stand-in' : 'the real cluster manager';
@@ -15,7 +28,7 @@ export function egressIPController(
   path: string,
   settings: BuiltInSettings,
 ): EgressIPController {
-  if (OVNKUBE === '') return new ClusterManager(path, settings);
+  if (OVNKUBE === '') return new ClusterManager(path, { release, ...settings });
   return new Ovnkube(plane, path, egressFlags(settings));
 }
 
@@ -28,8 +41,8 @@ export async function openRoutingController(
 ): Promise<RoutingController> {
   if (OVNKUBE === '' && features === 'off')
     return { stop: () => Promise.resolve(), logTail: () => '' };
-  if (OVNKUBE === '')
-    return { ...openOvnk(plane, FRR_NAMESPACE, { missesRemovedLabels: true }), logTail: () => '' };
+  const options = { missesRemovedLabels: true, release };
+  if (OVNKUBE === '') return { ...openOvnk(plane, FRR_NAMESPACE, options), logTail: () => '' };
   const program = new Ovnkube(
     plane,
     plane.builtInKubeconfig,

@@ -1,8 +1,10 @@
 /** The real cluster manager of OVN-Kubernetes, without a data plane. The caller supplies it. */
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import type { BuiltInSettings } from '../../simulation/built-in/controller.ts';
+import { RELEASE_NAMES, type ReleaseName } from '../../simulation/built-in/releases.ts';
 import { BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
 import { type Child, newChild } from '../controlplane/child.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
@@ -18,6 +20,20 @@ export const ovnkubeOf = ({ OVNKUBE: path }: NodeJS.ProcessEnv): string =>
   path ? resolve(path) : '';
 
 export const OVNKUBE: string = ovnkubeOf(process.env);
+
+/** Only releases have this flag. Later commits still give the version of the last release. */
+const INTERCONNECT = '--enable-interconnect';
+
+/** That of the program, or else the one that OVN_RELEASE names for the stand-ins. */
+export function testedRelease(): ReleaseName {
+  const ask = (flag: string): string => execFileSync(OVNKUBE, [flag], { encoding: 'utf8' });
+  let name: string | undefined = process.env['OVN_RELEASE'] || 'newest';
+  if (OVNKUBE !== '')
+    name = ask('--help').includes(INTERCONNECT) ? /\d+\.\d+/.exec(ask('--version'))?.[0] : 'newest';
+  const known = RELEASE_NAMES.find((one) => one === name);
+  if (known !== undefined) return known;
+  throw new Error(`the release ${name} of OVN-Kubernetes is none of ${RELEASE_NAMES.join(', ')}`);
+}
 
 /** What a test can do with either the stand-in or the real program. */
 export type EgressIPController = Pick<
@@ -123,6 +139,7 @@ export class Ovnkube implements EgressIPController {
       `--cluster-subnets=${CLUSTER_SUBNETS}`,
       `--metrics-bind-address=${this.#metrics}`,
       '--gateway-mode=shared',
+      ...(testedRelease() === 'newest' ? [] : [INTERCONNECT]),
       ...this.#flags,
     ];
     return newChild({

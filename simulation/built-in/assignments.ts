@@ -41,7 +41,8 @@ export class Assignments {
       const mark = memory.release.givesMarks && markIn(egressIP) === '' ? memory.markFor(name) : '';
       const answer = await this.#requests.patchEgressIP(name, mark, items);
       if (!isAccepted(answer)) return void this.failed.add(name);
-    }
+    } else if (memory.release.restoresMarks && memory.hasLostMark(egressIP))
+      await this.#requests.patchEgressIP(name, memory.markFor(name));
     if ((await this.#cloud?.request(name, assigned)) === false) this.failed.add(name);
   }
 

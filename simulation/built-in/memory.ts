@@ -128,6 +128,11 @@ export class Memory {
     return best[++this.#choices % best.length]?.name ?? '';
   }
 
+  hasLostMark(egressIP: KubeObject): boolean {
+    const given = this.#marks.get(egressIP.metadata.name);
+    return given !== undefined && given !== markIn(egressIP);
+  }
+
   /** The same for each call. It avoids only the marks that were given or reserved so far. */
   markFor(name: string): string {
     const known = this.#marks.get(name);

@@ -15,6 +15,12 @@ const TRAITS = {
   losesEntries: ['1.1', '1.2'],
   /** An address of another EgressIP keeps the later ones from a node, until `7feb1238d`. */
   stopsAtConflict: ['1.0', '1.2'],
+  /** A mark that is removed or changed is put back, until `5e6666785`. */
+  restoresMarks: ['1.1', '1.2'],
+  /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
+  allowsOwnAsn: ['newest', 'newest'],
+  /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */
+  refusesDualStack: ['newest', 'newest'],
 } as const;
 
 export type Release = Readonly<Record<keyof typeof TRAITS, boolean>>;

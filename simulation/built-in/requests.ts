@@ -87,9 +87,14 @@ export class Requests {
     });
   }
 
-  async renewLease(): Promise<void> {
+  /** A process that is stopped gives it back, so that a standby need not wait until it lapses. */
+  releaseLease(): Promise<void> {
+    return this.renewLease('', 1);
+  }
+
+  async renewLease(holderIdentity = BUILT_IN_ACCOUNT, leaseDurationSeconds = 137): Promise<void> {
     const renewTime = microTime(this.#ports.clock.nowMs());
-    const spec = { holderIdentity: BUILT_IN_ACCOUNT, leaseDurationSeconds: 137, renewTime };
+    const spec = { holderIdentity, leaseDurationSeconds, renewTime };
     const { status } = await this.send('PATCH', BUILT_IN_LEASE, { spec });
     if (status === 404) await this.send('POST', LEASES, { metadata: { name: LEASE }, spec });
   }

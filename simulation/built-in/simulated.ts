@@ -7,6 +7,7 @@ import type { Served, SimulatedCluster } from '../cluster.ts';
 import { BuiltInController, type BuiltInSettings } from './controller.ts';
 import { keepingStatus } from './policy.ts';
 import type { ReleaseName } from './releases.ts';
+import { Requests } from './requests.ts';
 
 interface Surroundings {
   readonly activity: Activity;
@@ -57,6 +58,13 @@ export class SimulatedBuiltIn {
     this.#life = undefined;
     life?.stop.abort();
     await life?.ended;
+  }
+
+  /** Unlike `stop`, which is a crash, it gives the Lease back. */
+  async resign(): Promise<void> {
+    await this.stop();
+    const ports = { clock: this.#around.clock, cluster: { request: this.#serve.bind(this) } };
+    await new Requests(ports, new AbortController().signal).releaseLease();
   }
 
   async restart(): Promise<void> {

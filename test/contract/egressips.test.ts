@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { HOST_CIDRS } from '../../core/annotations.ts';
 import { egressIPs, markKey, nodeObject, nodes } from '../../dev/cluster/objects.ts';
-import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
+import { BUILT_IN_LEASE } from '../../simulation/built-in/requests.ts';
 import { EgressScene, labelled } from './egress-scene.ts';
 
 describe(`the contract for EgressIPs, with ${whichManager}`, function () {
@@ -38,6 +39,32 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     assert.equal(await scene.place('secondary', '192.168.7.10'), 'second');
     await scene.pause();
     assert.equal(scene.assignments('nowhere'), '');
+  });
+
+  it('1: skips an address of another EgressIP, and before 1.3 perhaps the others', async () => {
+    await scene.startWith('a', 'b');
+    await scene.place('first', '10.0.1.1');
+    await scene.request('second', ['10.0.1.1', '10.0.1.2']);
+    if (!tested.stopsAtConflict) await scene.untilAssigned('second', / on /);
+    await scene.pause();
+    assert.match(scene.assignments('second'), /^(10\.0\.1\.2 on .)?$/);
+  });
+
+  it('1: gives its Lease back when it is stopped', async () => {
+    await scene.startWith('a');
+    await scene.manager.stop();
+    const { spec } = await scene.api.get(BUILT_IN_LEASE);
+    assert.deepEqual([spec.holderIdentity, spec.leaseDurationSeconds], ['', 1]);
+  });
+
+  it('3: puts a removed mark back only before 1.3', async () => {
+    await scene.startWith('a');
+    await scene.place('e', '10.0.1.1');
+    const changes = { metadata: { annotations: { [markKey]: null } } };
+    await scene.untilSeen(scene.egressIPs, await scene.api.patch(`${egressIPs}/e`, changes));
+    if (tested.restoresMarks) await scene.until('it is back', () => scene.markOf('e') === '50000');
+    else await scene.pause();
+    assert.equal(scene.markOf('e') !== undefined, tested.restoresMarks);
   });
 
   it('2, 3: writes status and mark with one patch, which replaces all annotations', async () => {

@@ -11,7 +11,7 @@ import {
   PRIMARY_LABEL,
   PROTECTION,
 } from '../../dev/emulators/ovnk/objects.ts';
-import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { layer2, layer3, LOCAL_ASN, RoutingScene } from './routing-scene.ts';
 
 const NEIGHBOR = '10.0.9.1';
@@ -101,7 +101,7 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       );
     });
 
-    it('has allowas-in in the place of the raw lines of its source', async () => {
+    it('has allowas-in in the place of the raw lines of its source, after 1.3', async () => {
       await scene.network('raw', layer2('10.113.0.0/16'));
       const raw = { priority: 5, rawConfig: 'ip prefix-list mine permit any' };
       await scene.source('a', ['10.0.9.2', NEIGHBOR], { raw });
@@ -117,7 +117,8 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
         '!',
       ];
       const rawConfig = `${lines.join('\n')}\n`;
-      assert.deepEqual(scene.copies.get('a/a1')?.spec?.raw, { priority: 10, rawConfig });
+      const expected = tested.allowsOwnAsn ? { priority: 10, rawConfig } : raw;
+      assert.deepEqual(scene.copies.get('a/a1')?.spec?.raw, expected);
       assert.deepEqual((await scene.api.get(`${frrConfigurations}/a`)).spec.raw, raw);
     });
 
@@ -162,9 +163,15 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
 
     it('is refused with both families on one session, and keeps its copies', async () => {
       await advertise('session', '10.121.0.0/16');
-      const neighbor = { address: NEIGHBOR, asn: 1, disableMP: true, dualStackAddressFamily: true };
+      const [both, message] = tested.refusesDualStack
+        ? [
+            { disableMP: true, dualStackAddressFamily: true },
+            /DualStackAddressFamily==true not supp/,
+          ]
+        : [{ disableMP: false }, /DisableMP==false not supported/];
+      const neighbor = { address: NEIGHBOR, asn: 1, ...both };
       await scene.source('a', [], { bgp: { routers: [{ asn: 2, neighbors: [neighbor] }] } });
-      await scene.untilReason('ConfigurationError', /DualStackAddressFamily==true not supported/);
+      await scene.untilReason('ConfigurationError', message);
       assert.deepEqual(scene.advertised, inZoneA('10.121.0.0/16'));
     });
 

@@ -7,6 +7,7 @@ import {
   NODES,
   CUDNS,
 } from '../../../core/kinds.ts';
+import type { ReleaseName } from '../../../simulation/built-in/releases.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE, type FrrConfiguration, within } from '../frrk8s/objects.ts';
@@ -24,6 +25,7 @@ export interface OvnkOptions {
   readonly families?: Families;
   /** It misses each removed label that the real one may miss. By default it misses none. */
   readonly missesRemovedLabels?: boolean;
+  readonly release?: ReleaseName;
 }
 
 /** In milliseconds. */
@@ -39,7 +41,7 @@ const all = <T extends KubeObject>({ objects }: Watched<T>): T[] => [...objects.
 export function openOvnk(
   plane: ControlPlane,
   frrNamespace: string = FRR_NAMESPACE,
-  { families = [4], missesRemovedLabels = false }: OvnkOptions = {},
+  { families = [4], missesRemovedLabels = false, release = 'newest' }: OvnkOptions = {},
 ): OvnkDouble {
   const missed = missesRemovedLabels ? new MissedLabels() : undefined;
   const stopped = new AbortController();
@@ -60,6 +62,7 @@ export function openOvnk(
     const cluster = {
       ...{ namespaces: all(namespaces), nodes: all(nodes), networks: all(networks) },
       ...{ advertisements: all(advertisements), configs: all(configs), frrNamespace, families },
+      release,
     };
     const requests = reconcile(missed?.seenIn(cluster) ?? cluster, Date.now());
     let isDone = true;

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { NODE_SUBNETS } from '../../../core/annotations.ts';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS, NODES } from '../../../core/kinds.ts';
+import type { ReleaseName } from '../../../simulation/built-in/releases.ts';
 import {
   FRR_NAMESPACE,
   type FrrConfiguration,
@@ -39,6 +40,7 @@ export interface Cluster {
   readonly frrNamespace?: string;
   /** By default only IPv4. */
   readonly families?: Families;
+  readonly release?: ReleaseName;
   /** Deleted networks that are in use: they keep their finalizer. */
   readonly inUse?: ReadonlySet<string>;
 }

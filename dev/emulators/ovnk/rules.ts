@@ -3,6 +3,7 @@
  */
 import { familyOf as familyOfText } from '../../../core/address.ts';
 import { primaryIfaddr } from '../../../core/node-annotations.ts';
+import { type ReleaseName, releaseOf } from '../../../simulation/built-in/releases.ts';
 import { familyOf, familyOfPrefix } from '../frrk8s/neighbor.ts';
 import {
   FRR_NAMESPACE,
@@ -32,6 +33,7 @@ export interface AdvertisedWorld {
   readonly nodes: readonly Node[];
   /** All in the namespace of frr-k8s. */
   readonly configs: readonly FrrConfiguration[];
+  readonly release?: ReleaseName;
 }
 
 export interface Advertised {
@@ -65,7 +67,8 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
   if (networks.length === 0) return pending('no networks selected');
   if (nodes.length === 0) return pending('no nodes selected');
   if (configs.length === 0) return pending('no FRRConfigurations selected');
-  const problem = configs.map(neighborProblem).find((found) => found !== undefined);
+  const { allowsOwnAsn, refusesDualStack } = releaseOf(state.release);
+  const problem = configs.map((one) => neighborProblem(one, refusesDualStack)).find(Boolean);
   if (problem !== undefined) return mistaken(problem);
   const generated = new Map<string, FrrSpec>();
   const subnets = allocate(state.nodes, state.networks);
@@ -79,7 +82,9 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
       if (addresses === undefined) return undefined;
       const spec = generatedFor(ra, networks, { name, addresses, prefixes }, config);
       if (spec === undefined) return mistaken(noRouter(config.metadata.name, name));
-      generated.set([ra.metadata.name, config.metadata.name, name].join('/'), spec);
+      const rawConfig = (spec.bgp?.routers ?? []).map(rawOf).join('');
+      const raw = allowsOwnAsn && { raw: { priority: RAW_PRIORITY, rawConfig } };
+      generated.set([ra.metadata.name, config.metadata.name, name].join('/'), { ...spec, ...raw });
     }
   }
   const accepted = conditionOf('True', 'Accepted', 'the resource is valid and is being applied');
@@ -121,14 +126,17 @@ const noRouter = (config: string, node: string): string =>
   'RouteAdvertisements target VRF or any selected network';
 
 /** Older releases refuse disableMP false, newer ones refuse both families on one session. */
-function neighborProblem({ metadata, spec }: FrrConfiguration): string | undefined {
+function neighborProblem(
+  { metadata, spec }: FrrConfiguration,
+  refusesDual: boolean,
+): string | undefined {
   const neighbors = spec?.bgp?.routers?.flatMap((router) => router.neighbors ?? []) ?? [];
   const at = ({ address }: Neighbor): string =>
     `not supported, seen on FRRConfiguration ${FRR_NAMESPACE}/${metadata.name} ` +
     `neighbor ${address ?? ''}`;
   const multi = neighbors.find((neighbor) => neighbor.disableMP !== true);
   if (multi !== undefined) return `DisableMP==false ${at(multi)}`;
-  const dual = neighbors.find((neighbor) => neighbor.dualStackAddressFamily === true);
+  const dual = neighbors.find((one) => refusesDual && one.dualStackAddressFamily === true);
   return dual === undefined ? undefined : `DualStackAddressFamily==true ${at(dual)}`;
 }
 
@@ -178,7 +186,6 @@ function generatedFor(
     // Where this label differs from the name, the copy selects no node.
     nodeSelector: { matchLabels: { 'kubernetes.io/hostname': name } },
     bgp: { ...spec.bgp, routers },
-    raw: { priority: RAW_PRIORITY, rawConfig: routers.map(rawOf).join('') },
   };
 }
 
