@@ -339,11 +339,13 @@ export function markFindings(snapshot: Snapshot, nowMs: number): readonly Findin
 
 /** An EgressIP without a mark is no problem while it is new, or while Sluice gives the marks. */
 function marksText({ assigner }: Snapshot): string {
-  const unmarked = [...assigner.egressIPs.values()]
-    .flatMap(({ observed }) => observed ?? [])
+  const all = [...assigner.egressIPs.values()].flatMap(({ observed }) => observed ?? []);
+  const unmarked = all
     .filter(({ annotations }) => readMark(annotations[EGRESSIP_MARK] ?? '') === undefined)
     .map(({ name }) => name);
   if (unmarked.length === 0) return 'none is missing or used twice';
+  if (all.every(({ annotations }) => annotations[EGRESSIP_MARK] === undefined))
+    return 'no EgressIP has one, which is normal before OVN-Kubernetes 1.1 and OpenShift 4.18';
   return `none is used twice; no valid mark yet on ${list(unmarked.toSorted())}`;
 }
 

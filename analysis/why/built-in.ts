@@ -102,6 +102,8 @@ function invalidMarks(all: readonly EgressIP[], isNeeded: boolean): readonly Bui
 
 /** Those created until that time should have a mark. */
 function missingMarks(all: readonly EgressIP[], untilMs: number): readonly BuiltInProblem[] {
+  // Releases before 1.1 give none, and while no mark is taken, none can be given twice.
+  if (all.every((one) => markText(one) === undefined)) return [];
   const unmarked = all.filter((one) => markText(one) === undefined && one.addresses.length > 0);
   const isSkipped = ({ addresses }: EgressIP): boolean =>
     addresses.some((address) => parseAddress(address) === undefined);

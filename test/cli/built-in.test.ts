@@ -10,6 +10,7 @@ import { noneAnswers } from '../../cli/shared/components.ts';
 import { EGRESS_NODE_SELECTOR, EGRESSIP_MARK } from '../../core/annotations.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
+import type { ReleaseName } from '../../simulation/built-in/releases.ts';
 import { MANAGER, managerObject, managersIn, WayScene } from '../services/way-scene.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -70,6 +71,18 @@ describe('beside the cluster manager', function () {
         assert.deepEqual([scene.builtIn.exit, scene.nodesOf('new')], ['', 'a']);
         assert.deepEqual([scene.markOf('old'), scene.markOf('new')], ['50000', '50001']);
       });
+
+    it('does not take the two writes of a hand-over for renewals', async () => {
+      scene.label('b', false);
+      inPool('new', ['10.0.1.2', '10.0.1.3']);
+      await scene.advance(20_000);
+      await scene.builtIn.resign();
+      await scene.advance(30_000);
+      assert.equal(scene.nodesOf('new'), '');
+      scene.builtIn.start();
+      await scene.advance(70_000);
+      assert.deepEqual([scene.builtIn.exit, scene.markOf('new')], ['', '50001']);
+    });
 
     it('does not wait for a mark that only a status brings', async () => {
       scene.label('b', false);
@@ -137,6 +150,8 @@ describe('beside the cluster manager', function () {
     scene = new WayScene(wayOf('confirmed', 'shadow'));
     scene.cluster.set(managersIn('ovn-kubernetes'), MANAGER, managerObject(false));
     scene.node('a');
+    scene.egressIP('old', ['10.0.1.2']);
+    annotate('old', { [EGRESSIP_MARK]: '50000' });
     scene.egressIP('new', ['10.0.1.1']);
     await scene.begin();
     assert.match(checked(), /^problem: no mark on new/);
@@ -152,6 +167,55 @@ describe('beside the cluster manager', function () {
     [wayOf('pools'), 'sluice'],
     [wayOf('confirmed'), 'sluice'],
   ];
+
+  async function beside(way: Way, release: ReleaseName) {
+    scene = new WayScene(way);
+    scene.node('a');
+    scene.egressIP('web', ['10.0.1.1']);
+    scene.builtIn.release = release;
+    scene.builtIn.start();
+    await scene.begin();
+    await scene.advance(120_000);
+  }
+
+  for (const [way] of ways.slice(1, -1)) {
+    const title = `${way.name}${way.isShadow ? ' in shadow mode' : ''}`;
+
+    it(`${title}: a release without marks is healthy, and so is its upgrade`, async () => {
+      await beside(way, '1.0');
+      assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
+      assert.match(checked(), /^ok: no EgressIP has one/);
+      assert.equal(scene.shadowDifferences, 0);
+      scene.builtIn.release = '1.1';
+      await scene.builtIn.restart();
+      await scene.advance(70_000);
+      assert.deepEqual([(await statusNow()).code, scene.markOf('web')], [0, '50000']);
+    });
+
+    it(`${title}: a hand-over is no outage, unless nobody takes the Lease`, async () => {
+      await beside(way, 'newest');
+      await scene.builtIn.resign();
+      await scene.advance(58_000);
+      assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
+      await scene.advance(30_000);
+      assert.deepEqual([(await statusNow()).code, await reasons()], [1, ['ManagerDown']]);
+    });
+  }
+
+  it('pools: without marks, a partial status neither waits nor is emptied', async () => {
+    await beside(wayOf('pools'), '1.0');
+    scene.egressIP('part', ['10.0.1.2', '10.0.1.3']);
+    await scene.advance(1_000);
+    assert.equal(scene.nodesOf('part'), 'a');
+    await scene.builtIn.stop();
+    await scene.advance(200_000);
+    assert.deepEqual([scene.nodesOf('part'), await reasons()], ['a', ['ManagerDown']]);
+    scene.builtIn.release = '1.1';
+    scene.builtIn.start();
+    await scene.advance(70_000);
+    assert.deepEqual([scene.builtIn.exit, await reasons()], ['', []]);
+  });
+
   for (const [way, failover] of ways)
     it(`says who fails over with ${way.name}${way.isShadow ? ' in shadow mode' : ''}`, async () => {
       scene = new WayScene(way);

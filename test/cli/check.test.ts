@@ -130,10 +130,10 @@ describe('sluice check beside the built-in controller', () => {
 
   it('fails if that controller has no ready pod, or has let its lease lapse', () => {
     const dead: Answer = [manager, answer(200, { spec: { replicas: 2 }, status: { replicas: 2 } })];
-    const lease = (ageMs: number): Answer => [
+    const lease = (ageMs: number, leaseDurationSeconds = 137): Answer => [
       '/apis/coordination.k8s.io/v1/namespaces/ovn-kubernetes/leases/ovn-kubernetes-master',
       answer(200, {
-        spec: { renewTime: new Date(Date.now() - ageMs).toISOString(), leaseDurationSeconds: 137 },
+        spec: { renewTime: new Date(Date.now() - ageMs).toISOString(), leaseDurationSeconds },
       }),
     ];
     const failed = 'other EgressIP controllers: problem';
@@ -141,6 +141,9 @@ describe('sluice check beside the built-in controller', () => {
     assert.equal(statesIn({ way: wayOf('assist') }, builtIn, lease(200_000)), failed);
     assert.equal(statesIn({ way: wayOf('assist') }, lease(200_000)), failed);
     assert.equal(statesIn({ way: wayOf('assist') }, builtIn, lease(20_000)), '');
+    assert.equal(statesIn({ way: wayOf('assist') }, builtIn, lease(57_000, 1)), '');
+    assert.equal(statesIn({ way: wayOf('assist') }, builtIn, lease(80_000, 1)), failed);
+    assert.equal(statesIn({ way: wayOf('assist') }, dead, lease(5_000, 1)), failed);
   });
 
   it('finds a label that is still removed after assist', () => {

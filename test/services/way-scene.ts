@@ -6,6 +6,7 @@ import type { Check } from '../../core/service.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import { publisherPerform, publisherSources } from '../../services/publisher/adapter.ts';
 import { withWayLog } from '../../services/publisher/adapters/way-log.ts';
+import { publisherMetrics } from '../../services/publisher/report/metrics.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import type { EvidenceSettings } from '../../services/publisher/state/standing.ts';
 import { pauseMetrics, wayChecks } from '../../services/publisher/way/report.ts';
@@ -100,6 +101,11 @@ export class WayScene extends BuiltInScene {
   get pausedUntil(): string {
     const metrics = this.#process.state === undefined ? [] : pauseMetrics(this.#process.state);
     return metrics.find(({ value }) => value === 1)?.labels?.['until'] ?? '';
+  }
+
+  get shadowDifferences() {
+    const metrics = this.#process.state ? [...publisherMetrics(this.#process.state)] : [];
+    return metrics.find(({ name }) => name === 'shadow_differences')?.value;
   }
 
   get warnings(): readonly string[] {

@@ -2,6 +2,8 @@
 import type { Metric } from '../../../core/service.ts';
 import { bounds, counter, type Counters, gauge } from '../state/counters.ts';
 import type { Target } from '../state/target.ts';
+import { missingMark } from '../targets/egressip/state.ts';
+import { isAnyMarked } from '../targets/egressip/unmarked.ts';
 import { allKinds, isShadowed, type State, written } from '../targets/kinds.ts';
 
 export function* publisherMetrics(state: State): Generator<Metric> {
@@ -15,9 +17,16 @@ export function* publisherMetrics(state: State): Generator<Metric> {
   yield gauge(
     'shadow_differences',
     'Shadow mode: how many addresses, marks and other values would be written differently.',
-    targets.reduce((sum, { writes }) => sum + writes.differences, 0),
+    targets.reduce((sum, { writes }) => sum + writes.differences, 0) - needlessMarks(state),
   );
   yield* writeSeconds(counters);
+}
+
+/** Beside a cluster manager that gives no marks, their lack is no reason for an alert. */
+function needlessMarks(state: State): number {
+  if (state.standing.builtIn !== 'runs' || isAnyMarked(state.egressIPs)) return 0;
+  const differing = [...state.egressIPs.values()].filter(({ writes }) => writes.differences > 0);
+  return differing.filter((one) => missingMark(state, one) !== 0).length;
 }
 
 /** By kind, since when the oldest decision that could not be written has been tried. */

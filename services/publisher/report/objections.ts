@@ -17,6 +17,8 @@ const LEASE = 'ovn-kubernetes-master';
  * time the holder has not been replaced, but stopped.
  */
 const STOPPED_MS = 600_000;
+/** A stopping leader leaves a lease of one second, and a standby tries every 26 to 57 s. */
+const HAND_OVER_MS = 70_000;
 
 const configMapOf = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/configmaps/${name}`;
@@ -109,10 +111,16 @@ export function builtInOf(answers: Answers, nowMs: number): BuiltIn {
       return 'down';
     const renewedMs = Date.parse(textOf(property(lease, 'spec', 'renewTime')));
     const lastsMs = 1_000 * Number(property(lease, 'spec', 'leaseDurationSeconds'));
-    return nowMs - renewedMs > lastsMs ? 'down' : 'runs';
+    return nowMs - renewedMs > Math.max(lastsMs, HAND_OVER_MS) ? 'down' : 'runs';
   });
   return (['runs', 'down', 'off'] as const).find((one) => states.includes(one)) ?? 'absent';
 }
+
+/** The lease was given back, so the next cluster manager is about to start. */
+export const isVacantIn = (answers: Answers): boolean =>
+  evidence.managers.some(
+    ({ lease }) => property(bodyAt(answers, lease), 'spec', 'holderIdentity') === '',
+  );
 
 /** It changes with each renewal of the cluster manager's lease; '' = there is none. */
 export const renewalIn = (answers: Answers): string =>

@@ -47,6 +47,8 @@ export class Standing {
   builtIn: BuiltIn = 'unknown';
   /** `spec.renewTime` of the cluster manager's Lease; '' = it has none. */
   renewal = '';
+  /** Nobody holds that Lease. */
+  isVacant = false;
   /** The last look showed a renewal that the one a moment before did not. */
   isJustRenewed = false;
   /** How many looks did. */

@@ -3,7 +3,7 @@ import { property } from '../../../core/json.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 import type { LookAction, Looked, SaveAction, Saved } from '../reconcile/actions.ts';
 import { readAt } from '../reconcile/unobserved.ts';
-import { builtInOf, renewalIn } from '../report/objections.ts';
+import { builtInOf, isVacantIn, renewalIn } from '../report/objections.ts';
 import type { Answers } from '../report/refusals.ts';
 import type { EvidenceSettings } from '../state/standing.ts';
 import { egressKinds, type State, written } from '../targets/kinds.ts';
@@ -100,10 +100,12 @@ function compareAgain(state: State): void {
 function observeBuiltIn(state: State, answers: Answers, atMs: number): void {
   const { standing } = state;
   const [builtIn, renewal] = [builtInOf(answers, atMs), renewalIn(answers)];
-  const isNews = builtIn !== standing.builtIn || standing.awaitsRenewal;
+  const isVacant = isVacantIn(answers);
+  const isNews =
+    builtIn !== standing.builtIn || isVacant !== standing.isVacant || standing.awaitsRenewal;
   standing.isJustRenewed = renewal !== standing.renewal && atMs - standing.lookedMs <= 3 * SOON_MS;
   if (standing.isJustRenewed) standing.renewals++;
-  Object.assign(standing, { builtIn, renewal, lookedMs: atMs, awaitsRenewal: false });
+  Object.assign(standing, { builtIn, isVacant, renewal, lookedMs: atMs, awaitsRenewal: false });
   if (!isNews || state.writesMarks || !state.mayWrite('statuses')) return;
   for (const egressIP of state.egressIPs.values()) if (!egressIP.marked) state.enqueue(egressIP);
 }

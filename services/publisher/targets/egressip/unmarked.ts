@@ -11,9 +11,13 @@ import type { EgressIPTarget } from './target.ts';
 /** A cluster manager that was dead when an older EgressIP was created is known to be down. */
 const YOUNG_MS = 180_000;
 
+/** Releases before 1.1 give no marks, so there none is taken. */
+export const isAnyMarked = (egressIPs: EgressIPState['egressIPs']): boolean =>
+  egressIPs.values().some(({ marked }) => marked);
+
 /** Whether this status may be written now. If not, the status is empty. */
 export function isSafeWithoutMark(
-  { writesMarks, standing, nowMs }: EgressIPState,
+  { writesMarks, standing, nowMs, egressIPs }: EgressIPState,
   egressIP: EgressIPTarget,
   items: readonly Item[],
 ): boolean {
@@ -22,7 +26,8 @@ export function isSafeWithoutMark(
   if (writesMarks || marked || items.length === 0 || items.length === addresses.length) return true;
   // The cluster manager skips such an EgressIP until it has read the marks.
   if (addresses.some((address) => parseAddress(address) === undefined)) return true;
-  if (standing.builtIn === 'down' || standing.builtIn === 'off') return false;
+  if (!isAnyMarked(egressIPs)) return true;
+  if (standing.isVacant || standing.builtIn === 'down' || standing.builtIn === 'off') return false;
   const placed = egressIP.items.length;
   const isSettled = placed > 0 && (placed < addresses.length || nowMs - createdMs > YOUNG_MS);
   if (isSettled || standing.renewal === '') return true;
