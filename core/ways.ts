@@ -10,8 +10,8 @@ export type Controller = 'sluice' | 'built-in';
 
 /**
  * `statuses` are those of EgressIPs, `cloud` is CloudPrivateIPConfigs, `labels` is the label
- * `egress-assignable` of nodes, `claims` is the EgressIPs of claims, and `routing` is all that BGP
- * routing needs.
+ * `egress-assignable` of nodes with the annotation `sluice.dev/retry` of EgressIPs, `claims` is the
+ * EgressIPs of claims, and `routing` is all that BGP routing needs.
  */
 export type Written = 'statuses' | 'cloud' | 'labels' | 'claims' | 'routing';
 

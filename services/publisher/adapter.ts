@@ -178,9 +178,10 @@ async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal)
       return { result: 'stale', failing: '', answer };
     return checkCrd(cluster, action, { ...classified, answer }, signal);
   }
-  if (expected === undefined || expected.isIn(answer.body))
+  if ((expected?.isIn ?? action.isStored)?.(answer.body) !== false)
     return { result: 'done', failing: '', answer };
-  const message = 'the API server accepted the write, but did not store the status as written';
+  const what = expected === undefined ? 'it' : 'the status';
+  const message = `the API server accepted the write, but did not store ${what} as written`;
   const dropped: Attempt = { result: 'failed', failing: 'invalid', answer: { ...answer, message } };
   return checkCrd(cluster, action, dropped, signal);
 }

@@ -16,7 +16,7 @@ const RBAC = 'rbac.authorization.k8s.io';
 const needed: Readonly<Record<Written, readonly string[]>> = {
   statuses: ['egressips', 'egressips/status'],
   cloud: ['cloudprivateipconfigs'],
-  labels: ['nodes'],
+  labels: ['egressips', 'nodes'],
   // Claims are off by default.
   claims: [],
   routing: [

@@ -109,7 +109,9 @@ for (const release of names)
       const { out, err } = await sluice('tail --since 2020-01-01T00:00:00Z --no-follow -o json');
       assert.equal(err, '');
       assert.equal(out.trim().split('\n').length, messages.length);
-      for (const value of ['unmanaged', 'AddressInUse', 'NeedsAnotherNode', 'DuplicateAddress'])
+      // That recording has no decision on an object of others, but one on a refused claim.
+      const own = release === '758a263' ? 'AddressUnavailable' : 'unmanaged';
+      for (const value of [own, 'AddressInUse', 'NeedsAnotherNode', 'DuplicateAddress'])
         assert.ok(out.includes(`"${value}"`), value);
     });
 

@@ -62,6 +62,8 @@ export class Tenants {
         nodeObject(name, { ...nodeTraits(this.#random), ...working }, shape.cloud),
       );
     cloud.addresses.set(TAKEN, 'a load balancer');
+    // Sluice keeps trying an address that a claim insists on.
+    this.#after(plan.chaosMs, () => cloud.addresses.delete(TAKEN));
     for (const name of namespaces) this.#newTenant(name);
     for (const range of ['one', 'two'] as const) this.#range(range);
     for (

@@ -1,9 +1,11 @@
 /** Applies events to what is known of ranges and claims. */
 import { canonicalAddress } from '../../../core/address.ts';
+import { addressOfCloudName } from '../../../core/cloud-private-ip.ts';
 import { type ClaimDecided, claimKey, claimOfKey } from '../../../core/events/claims.ts';
 import type { Cause, StoredEvent } from '../../../core/events/event.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
 import type { Mismatch } from '../../../core/events/mismatch.ts';
+import { topicOf } from '../../../core/events/subject.ts';
 import { same } from '../../../core/json.ts';
 import type { State } from '../state/state.ts';
 import { askedBy } from './holds.ts';
@@ -44,12 +46,19 @@ export function applyToClaims(state: State, { event, stream, sequence }: StoredE
     default:
       if (!onNodes.test(event.kind) || claims.ranges.size === 0) return undefined;
       claims.hosts.clear();
-      claims.recount();
+      if (changesCounts(state, event)) claims.recount();
       return claims.reconsider('waiting');
   }
 }
 
 const onNodes = /^(Node(Observed|Deleted)|Reachability|CloudPrivateIPConfig|Platform|Synced)/;
+
+/** A failover brings many facts on probes, and on addresses that are counted already. */
+function changesCounts({ requesters }: State, event: StoredEvent['event']): boolean {
+  const { kind, name } = topicOf(event);
+  if (kind !== 'cloudprivateipconfig') return kind !== 'probe';
+  return !requesters.has(addressOfCloudName(name)?.text ?? '');
+}
 
 function observeList(claims: Claims, node: string, mismatches: readonly Mismatch[]): void {
   const now = mismatches.flatMap(({ reason, address }) => (reason === 'NotTakenUp' ? address : []));

@@ -45,7 +45,6 @@ export function decideRanges(state: State): readonly NewEvent[] {
   const used =
     claims.ranges.size === 0 ? new Map<GroupLayout, string[]>() : usedAddresses(state, ledger);
   const byRange = Map.groupBy(ledger.values(), ({ range }) => range);
-  claims.rangesDecidedMs = nowMs;
   claims.rangesDueMs = Infinity;
   return [...new Set([...claims.ranges.keys(), ...byRange.keys()])].sort().flatMap((name) => {
     const range = claims.layout.ranges.get(name);
@@ -78,7 +77,7 @@ export function decideRanges(state: State): readonly NewEvent[] {
       ...(range ? warningsOf(claims, range, own, record) : []),
     ];
     const status = { ...counts, conditions, holds, others, allHeldSinceMs };
-    return emit(claims, {
+    return emit(state, {
       kind: 'RangeDecided',
       name,
       uid,
@@ -98,7 +97,10 @@ function adopt(claims: Claims, ledger: ReadonlyMap<string, Tenancy>): void {
     left.filter(({ state }) => state === 'held'),
     ({ claim }) => claim,
   );
-  if (claims.ledger.values().some(({ address, state }) => ledger.get(address)?.state !== state))
+  if (
+    ledger.size !== claims.ledger.size ||
+    claims.ledger.values().some(({ address, state }) => ledger.get(address)?.state !== state)
+  )
     claims.reconsider('waiting');
   for (const key of new Set([...claims.heldFor.keys(), ...heldFor.keys()])) {
     const entry = claims.entries.get(key);
@@ -128,11 +130,13 @@ function forget({ ranges }: Claims, name: string): readonly NewEvent[] {
   return wasDecided ? [{ event: { kind: 'RangeForgotten', name }, causes: [], summary }] : [];
 }
 
-function emit(claims: Claims, event: RangeDecided): readonly NewEvent[] {
+function emit({ claims, nowMs }: State, event: RangeDecided): readonly NewEvent[] {
   const { name, status } = event;
   const { decided, cause, observed } = claims.ranges.get(name) ?? {};
   if (same(decided, event)) return [];
   claims.ranges.set(name, { observed, decided: event });
+  // A replay knows only the decisions that were news.
+  claims.rangesDecidedMs = nowMs;
   if (decided?.status.allHeldSinceMs !== status.allHeldSinceMs) claims.reconsider('waiting');
   for (const entry of claims.releasing.keys()) claims.enqueue(entry);
   const { used, held, free, holds, conditions } = status;

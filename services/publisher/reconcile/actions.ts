@@ -30,6 +30,8 @@ export interface WriteRequests {
   readonly isOutdated?: (current: unknown) => boolean;
   /** Reads what exists under the name of an object to be created: no fact may show it yet. */
   readonly readExisting?: KubeRequest;
+  /** Whether the last answer shows the write. A webhook may have undone it. */
+  readonly isStored?: (stored: unknown) => boolean;
   /** For a status whose CRD may get or lose its subresource. */
   readonly expected?: {
     readonly collection: string;

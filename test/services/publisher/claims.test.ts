@@ -177,6 +177,16 @@ describe('the publisher and claims', () => {
     assert.deepEqual(failures(), ['cannot write EgressIP claim.shop.web: overlaps with bank', '']);
   });
 
+  it('reports annotations that a webhook removes, and does not write them in a loop', async () => {
+    await begin();
+    scene.cluster.fault = (request) =>
+      request.method === 'PATCH' && request.path.split('?')[0] === CLAIM
+        ? scene.cluster.action({ ...request, body: {} })
+        : undefined;
+    assert.ok((await scene.writesOf(() => scene.claim('shop'))).length < 20);
+    assert.match(failures().join(), /did not store it as written/);
+  });
+
   it('writes nothing that was decided before claims were switched off', async () => {
     await beginWithClaim();
     await scene.stop(['publisher']);

@@ -54,11 +54,15 @@ export class StatusTarget<Status extends ClaimStatus | RangeStatus> extends Clai
     const annotating = same(annotations, {})
       ? []
       : [mergePatch(path, { metadata: { uid, annotations } })];
+    const isStored = (stored: unknown): boolean =>
+      Object.entries(annotations).every(
+        ([key, text]) => property(stored, 'metadata', 'annotations', key) === text,
+      );
     // As a fact will show it, within the limits for what is read.
     if (same(known.status, this.#format.read(fields)))
       return annotating.length === 0
         ? undefined
-        : { uid, content, write: { requests: annotating } };
+        : { uid, content, write: { requests: annotating, isStored } };
     const patchOf = (current: unknown): readonly KubeRequest[] => {
       const before = conditionsOf(property(current, 'status'));
       const conditions = status.conditions.map((one) =>
