@@ -15,7 +15,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-all test-shipped quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test test-all test-shipped test-more quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /  make \1\t/' | expand -t 21
@@ -31,6 +31,9 @@ test-all: proto ## all checks and tests; the last lines count what this machine 
 
 test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
 	@$(NODE) test/run.ts test-shipped
+
+test-more: proto ## what CI runs after test and test-shipped: the chart, attacks, contracts, more faults
+	@$(NODE) test/run.ts test-more
 
 quick: proto ## the tests that need no servers, without the long random runs; one to two minutes
 	@$(NODE) test/run.ts quick

@@ -15,6 +15,8 @@ export interface Plan {
   /** Patterns below `test/`. Files start in this order, so the long ones come first. */
   readonly patterns: readonly string[];
   readonly without?: readonly string[];
+  /** It leaves out the files that these plans run whole. */
+  readonly after?: readonly string[];
   /** By file, which titles of tests are a part of the plan; default all. */
   readonly titles?: Readonly<Record<string, RegExp>>;
   /** What is built before the first test in real time; default all that is of use. */
@@ -116,6 +118,18 @@ export const plans: Readonly<Record<string, Plan>> = {
     maySkip: true,
     seedShare: 1,
   },
+  // What CI runs after those two, within its 40 minutes. docs/dev/testing.md names the rest.
+  'test-more': {
+    hasChecks: false,
+    patterns: [
+      'simulator/mutants/**',
+      '{chart,servers/dev,attack,contract}/**',
+      ...Object.keys(firstCases).map((file) => file.replace('test/', '')),
+    ],
+    after: ['test', 'test-shipped'],
+    maySkip: true,
+    seedShare: 1,
+  },
   'test-all': {
     hasChecks: true,
     patterns: ['{simulator,chaos,attack,chart,real}/**', '**'],
@@ -127,10 +141,13 @@ export const plans: Readonly<Record<string, Plan>> = {
 const matches = (file: string, patterns: readonly string[]): boolean =>
   patterns.some((pattern) => matchesGlob(file, `test/${pattern}`));
 
-export function filesOf({ patterns, without = [] }: Plan): string[] {
+export function filesOf({ patterns, without = [], after = [] }: Plan): string[] {
+  const done = after
+    .flatMap((name) => plans[name] ?? [])
+    .flatMap((plan) => filesOf(plan).filter((file) => plan.titles?.[file] === undefined));
   const all = globSync('test/**/*.test.ts').sort();
   const chosen = patterns.flatMap((pattern) => all.filter((file) => matches(file, [pattern])));
-  return [...new Set(chosen)].filter((file) => !matches(file, without));
+  return [...new Set(chosen)].filter((file) => !matches(file, without) && !done.includes(file));
 }
 
 /** The phases run one after the other. Tests in real time wait most of the time. */
