@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
+import { property } from '../../core/json.ts';
 import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
@@ -107,6 +108,23 @@ describe('docs/install/gitops.md', function () {
       const used = [...first.out.matchAll(/secretKeyRef: \{ name: ([\w-]+)|secretName: ([\w-]+)/g)];
       assert.ok(used.length > 5);
       for (const [, key, volume] of used) assert.ok(names.has(key ?? volume ?? ''), key ?? volume);
+    });
+
+    it("has recipes that bring Sluice's CRDs, and leave the platform's alone", async () => {
+      const argo = property(
+        parseYaml(block('yaml', 'kind: Application')),
+        'spec',
+        'source',
+        'helm',
+      );
+      const flux = property(parseYaml(block('yaml', 'kind: HelmRelease')), 'spec');
+      assert.partialDeepStrictEqual(argo, { skipCrds: true });
+      assert.partialDeepStrictEqual(flux, { install: { crds: 'Skip' }, upgrade: { crds: 'Skip' } });
+      for (const values of [property(argo, 'valuesObject'), property(flux, 'values')]) {
+        const { out, err } = await helm.template(values as Record<string, unknown>);
+        assert.match(out, /^ {2}name: egressipclaims.sluice.dev$/m, err);
+        assert.doesNotMatch(out, /^ {2}name: egressips.k8s.ovn.org$/m);
+      }
     });
 
     it('has expressions for Flux that the API server can read', async () => {
