@@ -9,13 +9,16 @@ const states: Readonly<Record<MismatchReason, string>> = {
   NotTakenUp: 'without an assigned address',
   NotInUse: 'with an unused address',
   StillHeld: 'still holding an address',
+  MissingEntry: 'with a doubtful list',
+  StaleEntry: 'with a doubtful list',
 };
 
 export const mismatchProblems = (snapshot: Snapshot): readonly Problem[] =>
   nodeWarnings(snapshot).map(({ node, reason, egressIPs, message, advice }) => ({
     kind: {
       reason,
-      severity: 'warning',
+      // The node answers for an address that an EgressIP needs elsewhere.
+      severity: reason === 'StillHeld' && egressIPs.length > 0 ? 'problem' : 'warning',
       topic: 'NODES',
       headline: (number) => `${count(number, 'node')} ${states[reason]}`,
     },

@@ -1,6 +1,12 @@
 /** The warnings about nodes whose own lists of egress IPs differ from the statuses. */
 import { canonicalAddress } from '../../core/address.ts';
-import { type MismatchReason, mismatchReasons, mismatchVerbs } from '../../core/events/mismatch.ts';
+import {
+  isDoubtful,
+  isMismatch,
+  isSurplus,
+  type MismatchReason,
+  mismatchVerbs,
+} from '../../core/events/mismatch.ts';
 import { list } from '../../core/sentences.ts';
 import type { Snapshot } from '../snapshot.ts';
 
@@ -20,9 +26,13 @@ const consequences: Readonly<Record<MismatchReason, string>> = {
   NotTakenUp: 'which the status assigns to it',
   NotInUse: 'so either no selected pod runs, or the node has a fault',
   StillHeld: 'which no status assigns to it',
+  MissingEntry: 'but before OVN-Kubernetes 1.3 that list loses entries',
+  StaleEntry: 'but before OVN-Kubernetes 1.3 that list keeps old entries',
 };
 
 function adviceOn(reason: MismatchReason, node: string): string {
+  if (isDoubtful(reason))
+    return `compare with "ip address" on ${node}; the runbook of SluiceNodeDiffers corrects the list`;
   const log = `read the log of ovnkube-node on ${node}`;
   if (reason === 'NotInUse') return `${log}, if a selected pod runs`;
   return reason === 'StillHeld'
@@ -41,9 +51,9 @@ export function nodeWarnings(snapshot: Snapshot, only?: string): readonly NodeWa
     // The statuses may have changed since the fact.
     const current = mismatches.filter(
       ({ address, reason }) =>
-        mismatchReasons.includes(reason) &&
+        isMismatch(reason) &&
         address === (only ?? address) &&
-        places.has(`${node} ${address}`) !== (reason === 'StillHeld'),
+        places.has(`${node} ${address}`) !== isSurplus(reason),
     );
     return [...Map.groupBy(current, ({ reason }) => reason)].map(([reason, some]): NodeWarning => {
       const addresses = some.map(({ address }) => address);

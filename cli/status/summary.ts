@@ -1,6 +1,7 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
 import type { Problem, Topic } from '../../analysis/problems.ts';
 import type { AddressReport } from '../../analysis/status.ts';
+import { isMismatch } from '../../core/events/mismatch.ts';
 import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';
@@ -121,7 +122,7 @@ function clusterText({ components, checkedMs, probing }: Report, place: string):
 
 /** `98 of 100 on their nodes, 1 without a node, 1 pending`. */
 function addressText(
-  { egressIPs, isFiltered, unconfirmed }: Report,
+  { egressIPs, isFiltered, unconfirmed, problems }: Report,
   addresses: readonly AddressReport[],
   unassigned: number,
 ): string {
@@ -134,12 +135,16 @@ function addressText(
   const shadowed = unwritten.length - pending;
   const down = addresses.filter(({ written, nodeDown }) => written && nodeDown).length;
   const placed = all - unassigned - unwritten.length - down;
+  const differing = problems.filter(({ kind }) => isMismatch(kind.reason));
+  const { size } = new Set(differing.map(({ object }) => object));
+  const where = size > 0 ? 'assigned' : 'on their nodes';
   const confirmed =
     placed === all
-      ? `${count(all, 'address', 'addresses')}, all on their nodes`
-      : `${placed} of ${all} on their nodes`;
+      ? `${count(all, 'address', 'addresses')}, all ${where}`
+      : `${placed} of ${all} ${where}`;
   const parts = [
     unconfirmed === '' ? confirmed : `${placed} of ${all} unconfirmed (${unconfirmed})`,
+    size > 0 ? count(size, 'node differs', 'nodes differ') : '',
     down > 0 ? `${down} on a node that is down` : '',
     unassigned > 0 ? `${unassigned} without a node` : '',
     pending > 0 ? `${pending} pending` : '',

@@ -1,6 +1,7 @@
 /** The headline of the page and its list "Needs attention", from the list of problems. */
 import { GRACE_MS } from '../../analysis/account.ts';
 import { headlineOf, isWell, type Problem, problemRecord } from '../../analysis/problems.ts';
+import { isMismatch } from '../../core/events/mismatch.ts';
 import type { VerdictUpdate } from './wire.ts';
 
 /** The page gets no more entries than this. */
@@ -14,6 +15,7 @@ export function verdictFor(problems: readonly Problem[], nowMs: number): Verdict
   return {
     fine: isWell(problems),
     headline: headlineOf(problems),
+    ...(problems.some(({ kind }) => isMismatch(kind.reason)) && { differs: true }),
     count: lasting.length,
     problems: lasting.slice(0, MOST_PROBLEMS).map((one) => ({
       ...problemRecord(one),

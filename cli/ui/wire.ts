@@ -27,6 +27,8 @@ export interface VerdictUpdate {
   readonly fine: boolean;
   /** All problems and warnings in a few words, or ''. */
   readonly headline: string;
+  /** The own list of some node differs from the statuses. */
+  readonly differs?: boolean;
   /** How many need attention; `problems` has the first thousand. */
   readonly count: number;
   readonly problems: readonly (ProblemRecord & { readonly sinceMs?: number })[];

@@ -1,11 +1,22 @@
-/** Where the egress IPs that a node lists differ from the statuses. No decision depends on it. */
+/** Where the egress IPs that a node lists differ from the statuses. It moves no address. */
 
 /**
  * `NotInUse` replaces `NotTakenUp` where nothing shows that a pod needs the address: on a secondary
  * host network, a node configures it only for a pod.
  */
 export const mismatchReasons = ['NotTakenUp', 'NotInUse', 'StillHeld'] as const;
-export type MismatchReason = (typeof mismatchReasons)[number];
+/** They replace `NotTakenUp` and `StillHeld` where the list itself may be wrong. */
+type DoubtfulReason = 'MissingEntry' | 'StaleEntry';
+export type MismatchReason = (typeof mismatchReasons)[number] | DoubtfulReason;
+
+export const isDoubtful = (reason: string | undefined): boolean =>
+  reason === 'MissingEntry' || reason === 'StaleEntry';
+
+/** The node lists the address, and no status assigns it there. */
+export const isSurplus = (reason: MismatchReason): boolean =>
+  reason === 'StillHeld' || reason === 'StaleEntry';
+
+export const isMismatch = (reason: string): boolean => Object.hasOwn(mismatchVerbs, reason);
 
 export interface Mismatch {
   readonly reason: MismatchReason;
@@ -37,4 +48,6 @@ export const mismatchVerbs: Readonly<Record<MismatchReason, string>> = {
   NotTakenUp: 'has not taken up',
   NotInUse: 'does not use',
   StillHeld: 'still holds',
+  MissingEntry: 'does not list',
+  StaleEntry: 'still lists',
 };

@@ -1,11 +1,12 @@
 /** Emits a fact for each difference between the observed cluster and the last facts on the log. */
 import type { NewEvent } from '../../core/events/event.ts';
-import type { BgpLimit, Fact, Node } from '../../core/events/fact.ts';
+import type { BgpLimit, Fact } from '../../core/events/fact.ts';
 import { same } from '../../core/json.ts';
 import { OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { list } from '../../core/sentences.ts';
 import type { Output } from '../../core/service.ts';
 import type { Action } from './actions.ts';
+import type { Living } from './mismatches/mismatches.ts';
 import { servedChange } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import { withFormer, withoutFormer } from './objects/former.ts';
@@ -34,7 +35,7 @@ export function decide(state: State): Output<Action> {
   if (state.dirty.size === 0 && state.checkAllNodes) checkAllNodes(state);
   if (state.dirty.size === 0) {
     events.push(...evaluateProbes(state));
-    state.actions.push(...state.probes.probe());
+    state.actions.push(...state.probes.probe((name) => state.mismatches.hasList(name)));
   }
   const more = state.dirty.size > 0;
   if (!more) events.push(...installationChange(state), ...syncedChange(state));
@@ -220,10 +221,11 @@ function selectionChanges(state: State): readonly NewEvent[] {
 
 function mismatchChanges(state: State): readonly NewEvent[] {
   if (!state.isListed) return [];
-  const living = (name: string): Node | undefined => {
+  const living = (name: string): Living | undefined => {
     const node = state.nodes.objects.get(name);
-    const isSilent = state.reportedReachability(name, node?.uid ?? '')?.reachable === false;
-    return node?.ready === true && !isSilent ? node : undefined;
+    const isHung = state.reportedReachability(name, node?.uid ?? '')?.reachable === false;
+    const isUp = !isHung || state.probes.nodes.get(name)?.isHostUp === true;
+    return node?.ready === true && isUp ? { ...node, isHung } : undefined;
   };
   return state.mismatches.next(state.nowMs, living).map((change) => ({ ...change, causes: [] }));
 }

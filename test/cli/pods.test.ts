@@ -100,12 +100,12 @@ describe('pods, namespaces and addresses', () => {
   it('warns of a node whose own list differs, and moves nothing', async () => {
     const from = site.events.length;
     await annotate('worker-1', { 'k8s.ovn.org/bridge-egress-ips': '[]' });
-    await annotate('worker-2', { 'k8s.ovn.org/bridge-egress-ips': `["${SHOP}","203.0.113.200"]` });
+    await annotate('worker-2', { 'k8s.ovn.org/secondary-host-egress-ips': `["${SHOP}"]` });
     const kinds = site.events.slice(from).map(({ event }) => event.kind);
     assert.deepEqual(kinds, ['MismatchObserved', 'MismatchObserved']);
-    const both = /^0 [^]*Warning: worker-1 has not taken up .*\n *Warning: worker-2 still holds/;
+    const both = /^1 [^]*Warning: worker-1 does not list .*\n *Warning: worker-2 still holds/;
     for (const answer of [await whyOf('shop'), await whyPod({})]) assert.match(answer, both);
-    assert.match(await statusOf(), /^0 [^]*worker-1 has not taken up[^]*worker-2 still holds/);
+    assert.match(await statusOf(), /^1 [^]*worker-2 still holds[^]*worker-1 does not list/);
     assert.doesNotMatch(await whyOf('bank'), /Warning/);
     assert.match(await whyOf('node/worker-2'), /Warning: worker-2 still holds 203\.0\.113\.100,/);
     assert.match(await historyOf('node/worker-2'), /mismatch\/worker-2 +still holds/);

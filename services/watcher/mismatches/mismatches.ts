@@ -5,6 +5,8 @@
 import { canonicalAddress } from '../../../core/address.ts';
 import type { EgressIP, Fact, Node } from '../../../core/events/fact.ts';
 import {
+  isDoubtful,
+  isSurplus,
   type Mismatch,
   MISMATCH_MS,
   type MismatchObserved,
@@ -13,12 +15,13 @@ import {
 } from '../../../core/events/mismatch.ts';
 import { property, same } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
-import { markOf } from '../../../core/annotations.ts';
+import { BRIDGE_EGRESS_IPS, markOf } from '../../../core/annotations.ts';
 import { egressIPLists, egressIPListTexts } from '../../../core/node-annotations.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 import { count, list } from '../../../core/sentences.ts';
 import type { Change } from '../objects/cache.ts';
 import { type Assigned, compare } from './compare.ts';
+import { Doubts } from './doubts.ts';
 
 /** Changes within this time cost one comparison. */
 const GATHER_MS = 1_000;
@@ -32,12 +35,17 @@ const MOST_REPORTED = 1_000;
 /** A node that has at least one list. */
 interface Witness {
   texts: ReturnType<typeof egressIPListTexts>;
+  readonly bootID: unknown;
+  readonly doubts: Doubts;
   /** By address: how it differs, and since when. */
   differences: ReadonlyMap<string, { readonly reason: MismatchReason; readonly sinceMs: number }>;
 }
 
+/** `isHung` = only its host answers. */
+export type Living = Node & { readonly isHung: boolean };
+
 /** The node, unless it is gone or dead: a dead node cannot correct its lists. */
-export type LivingNode = (name: string) => Node | undefined;
+type LivingNode = (name: string) => Living | undefined;
 
 export class Mismatches {
   readonly #witnesses = new Map<string, Witness>();
@@ -81,12 +89,23 @@ export class Mismatches {
     if (event.kind === 'Replaced') for (const node of event.objects) this.#observeLists(node);
   }
 
-  #observeLists({ metadata }: KubeObject): void {
+  #observeLists({ metadata, status }: KubeObject): void {
     const texts = egressIPListTexts(property(metadata, 'annotations'));
     const known = this.#witnesses.get(metadata.name);
-    if (known === undefined ? Object.keys(texts).length === 0 : same(known.texts, texts)) return;
-    this.#witnesses.set(metadata.name, { differences: new Map(), ...known, texts });
+    const bootID = property(status, 'nodeInfo', 'bootID');
+    const isSame = same(known?.texts ?? {}, texts);
+    if (isSame && (known === undefined || known.bootID === bootID)) return;
+    const { doubts = new Doubts(), differences = new Map() } = known ?? {};
+    if (known !== undefined) {
+      doubts.hasBooted ||= known.bootID !== bootID;
+      doubts.isRewritten ||= known.texts[BRIDGE_EGRESS_IPS] !== texts[BRIDGE_EGRESS_IPS];
+    }
+    this.#witnesses.set(metadata.name, { differences, doubts, texts, bootID });
     this.#changed.add(metadata.name);
+  }
+
+  hasList(name: string): boolean {
+    return this.#witnesses.has(name);
   }
 
   /** The node or its probes may have changed. */
@@ -147,7 +166,7 @@ export class Mismatches {
     this.wakeAtMs = Math.min(this.wakeAtMs, atMs);
   }
 
-  #change(name: string, node: Node | undefined, nowMs: number): Change | undefined {
+  #change(name: string, node: Living | undefined, nowMs: number): Change | undefined {
     this.#dueMs.delete(name);
     const all = this.#lasting(name, node, nowMs);
     const mismatches = all.slice(0, MOST_REPORTED);
@@ -170,36 +189,49 @@ export class Mismatches {
   }
 
   /** The differences that have lasted long enough. It plans the next comparison for the others. */
-  #lasting(name: string, node: Node | undefined, nowMs: number): readonly Mismatch[] {
+  #lasting(name: string, node: Living | undefined, nowMs: number): readonly Mismatch[] {
     const witness = this.#witnesses.get(name);
     if (witness === undefined) return [];
-    const found = node === undefined ? [] : this.#compare(node, witness);
     const fact = this.#reported.get(name);
     const own = fact?.uid === node?.uid ? fact : undefined;
     const reported = new Map(own?.mismatches.map(({ address, reason }) => [address, reason]));
+    const found = node === undefined ? [] : this.#compare(node, witness, reported, nowMs);
     const differences = [...found].map(([address, now]) => {
       const isAlike = (other: MismatchReason | undefined): other is MismatchReason =>
-        other !== undefined && (other === 'StillHeld') === (now === 'StillHeld');
+        other !== undefined && isSurplus(other) === isSurplus(now);
       const [known, reason] = [witness.differences.get(address), reported.get(address)];
       if (known !== undefined && isAlike(known.reason)) return [address, known] as const;
       // After a restart, the log shows that it has lasted.
-      if (isAlike(reason)) return [address, { reason, sinceMs: -Infinity }] as const;
+      if (isAlike(reason))
+        return [
+          address,
+          { reason: isDoubtful(reason) ? now : reason, sinceMs: -Infinity },
+        ] as const;
       const isOmitted = witness.differences.size === 0 && (own?.more ?? 0) > 0;
       const sinceMs = isOmitted ? -Infinity : nowMs;
       return [address, { reason: this.#reasonOf(now, address, name), sinceMs }] as const;
     });
     witness.differences = new Map(differences);
+    const isHung = node?.isHung === true;
     const lasting: Mismatch[] = [];
     for (const [address, { reason, sinceMs }] of differences)
-      if (nowMs - sinceMs >= MISMATCH_MS) lasting.push({ reason, address });
+      if (nowMs - sinceMs >= MISMATCH_MS)
+        lasting.push({ reason: witness.doubts.reasonFor(address, reason, isHung), address });
       else this.#plan(name, sinceMs + MISMATCH_MS);
-    return lasting.sort((a, b) => (a.address < b.address ? -1 : 1));
+    const rank = ({ reason }: Mismatch): number => Number(isDoubtful(reason));
+    return lasting.sort((a, b) => rank(a) - rank(b) || (a.address < b.address ? -1 : 1));
   }
 
-  #compare(node: Node, { texts }: Witness): ReadonlyMap<string, MismatchReason> {
+  #compare(
+    node: Node,
+    { texts, doubts }: Witness,
+    reported: ReadonlyMap<string, MismatchReason>,
+    nowMs: number,
+  ): ReadonlyMap<string, MismatchReason> {
     const lists = egressIPLists(texts);
     const assigned = [...(this.#assigned.get(node.name)?.values() ?? [])];
     const found = compare(node, lists, assigned);
+    doubts.update(found, lists.secondary ?? [], reported, nowMs);
     for (const address of lists.secondary ?? [])
       if (!found.has(address)) this.#lastUsers.set(address, node.name);
     return found;

@@ -6,6 +6,9 @@ import { Path, patienceMs } from './path.ts';
 /** So many probes of a host in a row without an answer, while its agent answers: a firewall. */
 const BLOCKED = 2;
 
+/** A host that outlived its agent is down after so many silent probes in a row. */
+const HOST_SILENCES = 3;
+
 /** What the log says about a node of the same uid. */
 export interface Reported {
   readonly reachable: boolean;
@@ -41,6 +44,7 @@ export class ProbedNode {
   wasSilent = false;
   #recovering = 0;
   #blocked = 0;
+  #hostSilences = 0;
 
   constructor(
     name: string,
@@ -116,7 +120,8 @@ export class ProbedNode {
   }
 
   #observeHost({ result, because }: ProbeAnswer): boolean {
-    const before = this.hostAnswers;
+    const [before, wasUp] = [this.hostAnswers, this.isHostUp];
+    this.#hostSilences = result === 'silent' ? this.#hostSilences + 1 : 0;
     if (result !== 'silent') {
       this.hostAnswers = true;
       this.#blocked = 0;
@@ -126,7 +131,13 @@ export class ProbedNode {
     }
     const changed = this.hostAnswers !== before;
     if (changed) this.because = because;
-    return changed;
+    return changed || (this.reachable === false && this.isHostUp !== wasUp);
+  }
+
+  /** Of an unreachable node: its host still answers, and so it may for its egress IPs. */
+  get isHostUp(): boolean {
+    const sinceMs = this.#hostSilences === 0 ? -Infinity : this.unreachableMs;
+    return this.#hostSilences < HOST_SILENCES && this.host.hasReplySince(sinceMs);
   }
 
   #succeed(because: string, { recoveries }: Settings): boolean {

@@ -130,10 +130,10 @@ export class Probes {
     return managementAddresses(node.annotations).value?.map(({ text }) => text);
   }
 
-  /** The probes that are due. */
-  probe(): readonly Action[] {
+  /** The probes that are due. The host of a witness is also probed while its agent is down. */
+  probe(isWitness: (name: string) => boolean = () => false): readonly Action[] {
     if (this.#nowMs < this.#dueMs) return [];
-    const schedule = new Schedule(this.settings, this.nodes.size);
+    const schedule = new Schedule(this.settings, this.nodes.size, isWitness);
     const actions: Action[] = [];
     const active: ProbedNode[] = [];
     let firstHosts = 0;

@@ -14,8 +14,10 @@ const HOST_INTERVALS = 60;
 export class Schedule {
   readonly #settings: Settings;
   readonly #intervalMs: number;
+  readonly #isWitness: (name: string) => boolean;
 
-  constructor(settings: Settings, nodes: number) {
+  constructor(settings: Settings, nodes: number, isWitness: (name: string) => boolean) {
+    this.#isWitness = isWitness;
     this.#settings = settings;
     this.#intervalMs = Math.max(settings.intervalMs, nodes * NODE_MS);
   }
@@ -32,14 +34,15 @@ export class Schedule {
     return this.#settings.hostPort !== 0 && hostAddresses.length > 0;
   }
 
-  /** While the agent works. The first probe follows at once, and a failed one is soon repeated. */
+  /** The first probe follows at once, and a failed one is soon repeated. */
   hostDueMs(node: ProbedNode): number {
     const { agent, host, failingMs, hostAnswers, hash } = node;
     const isWorking = agent.result === 'answered' && failingMs === undefined;
-    if (!isWorking || !this.hasHost(node)) return Infinity;
+    const isWatched = node.reachable === false && this.#isWitness(node.name);
+    if (!(isWorking || isWatched) || !this.hasHost(node)) return Infinity;
     if (host.result === undefined) return -Infinity;
     const isUnclear = host.result === 'silent' && hostAnswers !== false;
-    return this.#next(hash, isUnclear ? 1 : HOST_INTERVALS, host.startedMs);
+    return this.#next(hash, isUnclear || isWatched ? 1 : HOST_INTERVALS, host.startedMs);
   }
 
   /** The first moment of this node after `afterMs`. */

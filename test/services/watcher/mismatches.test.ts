@@ -125,6 +125,7 @@ describe("a node's own list of egress IPs", () => {
 
   it('does not count while the node is dead, and gets 30 s when it is back', () => {
     const site = new Site().start([pair[0]!], [egressIP('web', WEB, 'a')]);
+    site.pass(5_000);
     site.put(node('a', { bridge: [WEB] }, false));
     site.put(egressIP('web', WEB, 'b'));
     assert.deepEqual(site.pass(600_000), []);
@@ -134,8 +135,26 @@ describe("a node's own list of egress IPs", () => {
     assert.deepEqual(site.pass(2_000), ['a agrees']);
   });
 
+  it('is only doubted if it differed before Sluice came, also after an outage or a restart', () => {
+    const web = [egressIP('web', WEB, 'b')];
+    const site = new Site().start(pair, web);
+    assert.deepEqual(site.pass(60_000), [`a StaleEntry ${WEB}`, `b MissingEntry ${WEB}`]);
+    assert.deepEqual([site.metric('StillHeld'), site.metric('NotTakenUp')], [0, 0]);
+    assert.deepEqual(site.start(pair, web).pass(60_000), []);
+    site.put(node('a', { bridge: [WEB] }, false));
+    site.pass(60_000);
+    site.put(pair[0]!);
+    assert.deepEqual(site.pass(60_000), [`a StaleEntry ${WEB}`]);
+  });
+
+  it('is not doubted on a secondary network, where no release has a known fault', () => {
+    const site = new Site().start([node('a', { secondary: [SIDE] })], []);
+    assert.deepEqual(site.pass(60_000), [`a StillHeld ${SIDE}`]);
+  });
+
   it('shows an address whose EgressIP is gone', () => {
     const site = new Site().start(pair, [egressIP('web', WEB, 'a')]);
+    site.pass(5_000);
     site.input({ kind: 'Deleted', collection: EGRESSIPS, name: 'web', uid: 'web' });
     assert.deepEqual(site.pass(31_000), [`a StillHeld ${WEB}`]);
   });
@@ -153,7 +172,9 @@ describe("a node's own list of egress IPs", () => {
 
   it('is reported once across restarts, and corrected if it changed meanwhile', () => {
     const web = [egressIP('web', WEB, 'b')];
-    const site = new Site().start(pair, web);
+    const site = new Site().start(pair, [egressIP('web', WEB, 'a')]);
+    site.pass(5_000);
+    site.put(web[0]!);
     assert.equal(site.pass(60_000).length, 2);
     assert.deepEqual(site.start(pair, web).pass(120_000), []);
     assert.equal(site.metric('StillHeld'), 1);
@@ -182,6 +203,7 @@ describe("a node's own list of egress IPs", () => {
 
     it('writes one fact for each node in 10 s if they do not, and none after a restart', () => {
       const site = new Site().start(before, placed('a'));
+      site.pass(5_000);
       const during = placed('b').flatMap((moved) => (site.put(moved), site.pass(50)));
       const facts = during.length + site.pass(60_000).length;
       assert.ok(facts <= 2 * (60 / 10 + 2), `${facts} facts`);

@@ -11,9 +11,9 @@ export interface Verdict {
 export function verdictOf({ verdict, addresses }: Model, silentMs: number | undefined): Verdict {
   if (silentMs !== undefined)
     return { isWell: false, sentence: `No data since ${clockOf(silentMs)} UTC` };
-  const { fine, headline } = verdict;
-  if (!fine)
-    return { isWell: false, sentence: headline.charAt(0).toUpperCase() + headline.slice(1) };
+  const { fine, headline, differs = false } = verdict;
+  if (!fine || differs)
+    return { isWell: fine, sentence: headline.charAt(0).toUpperCase() + headline.slice(1) };
   const all = [...addresses.values()].reduce((sum, { length }) => sum + length, 0);
   const placed =
     all === 0

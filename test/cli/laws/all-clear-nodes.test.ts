@@ -1,0 +1,116 @@
+/**
+ * A law for each release of OVN-Kubernetes and each way: there is no all-clear while a node lists
+ * and answers for the address of another, and a healthy cluster is green. More: SEEDS=20.
+ */
+import assert from 'node:assert/strict';
+import { serviceNames } from '../../../core/events/event.ts';
+import { type Way, wayOf } from '../../../core/ways.ts';
+import { seeded } from '../../../dev/every.ts';
+import { publisherPerform, publisherSources } from '../../../services/publisher/adapter.ts';
+import { publisher } from '../../../services/publisher/service.ts';
+import {
+  RELEASE_NAMES,
+  type ReleaseName,
+  releaseOf,
+} from '../../../simulation/built-in/releases.ts';
+import { egressServices, simulated, usualSettings } from '../../../simulation/services.ts';
+import { seeds } from '../../seeds.ts';
+import { BuiltInScene } from '../../simulation/built-in-scene.ts';
+import { askAll } from '../all-commands.ts';
+import { logOf } from '../stage.ts';
+import { Agent } from './agents.ts';
+
+const SEEDS = seeds(2, 1);
+const evidence = { record: '', platform: 'None', requiresPolicy: false };
+
+class Site extends BuiltInScene {
+  readonly agents: readonly Agent[];
+  readonly seen = new Set<string>();
+
+  constructor(way: Way, release: ReleaseName) {
+    const settings = { ...usualSettings, ...(way.beside && { beside: way.beside }) };
+    const publishing = simulated(publisher({ way, evidence }), ({ cluster, clock }) => ({
+      sources: publisherSources(cluster, clock),
+      perform: publisherPerform(cluster, clock),
+    }));
+    super({ services: [...egressServices(settings).slice(0, 2), publishing] });
+    this.agents = ['a', 'b', 'c'].map((name) => new Agent(this, name, releaseOf(release)));
+    for (const { name } of this.agents) this.node(name);
+    this.builtIn.release = release;
+    if (!way.writes.includes('statuses')) this.builtIn.start();
+    this.start();
+  }
+
+  async pass(seconds: number): Promise<void> {
+    for (let left = seconds; left > 0; left -= 2) {
+      await this.advance(2_000);
+      for (const agent of this.agents) agent.step();
+    }
+  }
+
+  /** After a minute, it compares the answers with what the nodes really do. */
+  async judge(when: string): Promise<void> {
+    await this.pass(60);
+    const events = serviceNames.flatMap((name) => this.log.events(name));
+    const doubles = this.agents.flatMap((agent) =>
+      [...agent.held]
+        .map((address) => ({ agent, address, egressIP: `e${address.at(-1)}` }))
+        .filter(({ egressIP }) => this.nodesOf(egressIP) !== agent.name),
+    );
+    const shown = doubles.find(({ agent, address }) => agent.listed.has(address));
+    // Without an entry, nothing in the cluster shows it.
+    if (shown === undefined && doubles.length > 0) return;
+    const [egressIP, node] = [shown?.egressIP ?? 'e1', shown?.agent.name ?? 'a'];
+    const asked = await askAll(logOf(events), events, this.clock.nowMs(), egressIP, node);
+    const { status, json, why, whyNode, headline } = asked;
+    const text = `${when}: ${headline.sentence}\n${status.text}`;
+    const codes = [status.code, json.code, why.code, Number(!headline.isWell)];
+    assert.deepEqual(codes, Array(4).fill(Number(shown !== undefined)), text);
+    if (shown === undefined)
+      assert.doesNotMatch(text, /still holds|not taken up|sluice drain|delete/);
+    else assert.match(`${whyNode.code} ${whyNode.text}`, /^1 [^]*still holds/);
+    const reasons = json.text.match(/StillHeld|StaleEntry|MissingEntry/g) ?? [];
+    if (reasons.length > 0) assert.doesNotMatch(text, /on their nodes/);
+    for (const reason of reasons) this.seen.add(reason);
+  }
+}
+
+async function play(site: Site, seed: number): Promise<void> {
+  const draw = seeded(seed);
+  const host = () => draw.one(site.agents.filter(({ held }) => held.size > 1));
+  for (let number = 1; number <= 9; number++) {
+    site.egressIP(`e${number}`, [`10.0.1.${number}`]);
+    await site.pass(4);
+  }
+  await site.judge(`seed ${seed}, at rest`);
+  const later = draw.one([['powerOff'], ['freeze', 'powerOff']] as const);
+  for (const faults of [['freeze'], later] as const) {
+    const agent = host();
+    for (const fault of [...faults, 'resume'] as const) {
+      agent[fault]();
+      await site.judge(`seed ${seed}, ${fault} of ${agent.name}`);
+      if (draw.next() > 0.3) continue;
+      await site.restart();
+      await site.judge(`seed ${seed}, a restart after ${fault} of ${agent.name}`);
+    }
+  }
+}
+
+const ways = [wayOf('assist'), wayOf('never'), wayOf('ask', 'shadow'), wayOf('confirmed')];
+
+describe('the all-clear, judged by the nodes,', () => {
+  for (const [row, way] of ways.entries())
+    for (const [column, release] of RELEASE_NAMES.entries())
+      it(`is right on ${release}, in ${way.isShadow ? 'shadow mode' : way.name}`, async () => {
+        const { hasBridgeLists, losesEntries } = releaseOf(release);
+        const expected = [
+          ...(losesEntries ? ['MissingEntry', 'StaleEntry'] : []),
+          ...(hasBridgeLists ? ['StillHeld'] : []),
+        ];
+        for (let round = 1; round <= SEEDS; round++) {
+          const site = new Site(way, release);
+          await play(site, 100 * round + 10 * row + column).finally(() => site.end());
+          assert.deepEqual([...site.seen].toSorted(), expected);
+        }
+      }).timeout(30_000 * SEEDS);
+});
