@@ -20,6 +20,8 @@ export const SECONDARY_EGRESS_IPS: string = 'k8s.ovn.org/secondary-host-egress-i
 
 /** On a Node: `true` moves its addresses away while it still works. */
 export const DRAIN = 'sluice.dev/drain';
+/** Beside it, from `sluice drain`: what the node had then, and which nodes are drained with it. */
+export const DRAIN_START = 'sluice.dev/drain-start';
 
 /** On a Node whose `egress-assignable` Sluice has removed: the value that the label had. */
 export const REMOVED_LABEL = 'sluice.dev/removed-egress-assignable';

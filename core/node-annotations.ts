@@ -11,6 +11,7 @@ import {
 import {
   BRIDGE_EGRESS_IPS,
   DRAIN,
+  DRAIN_START,
   EGRESS_ASSIGNABLE,
   GATEWAY_CONFIG,
   HOST_CIDRS,
@@ -182,6 +183,17 @@ export function drainReasonOf(
   const first = drainOn.find(isSo);
   if (first === undefined) return '';
   return first === CORDON ? CORDON : `taint ${first}`;
+}
+
+/** `listed` are those of the `addresses` that the node's own lists had. */
+export type DrainStart = Readonly<Record<'nodes' | 'addresses' | 'listed', readonly string[]>>;
+
+/** All is empty unless `sluice drain` has drained the node. */
+export function drainStartOf(annotations: unknown): DrainStart {
+  const text = property(annotations, DRAIN) === 'true' && property(annotations, DRAIN_START);
+  const { value } = parseAnnotation(text ? { [DRAIN_START]: textOf(text) } : {}, DRAIN_START);
+  const read = (key: string): readonly string[] => listOf(property(value, key)).map(textOf);
+  return { nodes: read('nodes'), addresses: read('addresses'), listed: read('listed') };
 }
 
 /** Follows `worker-3 is drained: `. */

@@ -3,11 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { EVENTS } from '../../core/kinds.ts';
+import { printable } from '../../core/sentences.ts';
 
 export interface Verdict {
   /** The drain cannot end until a person acts. Otherwise the node keeps its label for now. */
   readonly hasFailed: boolean;
-  /** Follows the name of the node. */
+  /** It begins with the name of the node. */
   readonly note: string;
 }
 
@@ -46,7 +47,7 @@ export class Verdicts {
     const failure = this.#earlier && events.findLast(({ reason }) => reason === 'DrainFailed');
     const { reason, note = '' } = failure ?? events.at(-1) ?? {};
     if (reason !== 'DrainFailed' && reason !== 'LabelKept') return undefined;
-    return { hasFailed: reason === 'DrainFailed', note };
+    return { hasFailed: reason === 'DrainFailed', note: printable(`${this.#node} ${note}`) };
   }
 
   /** Reads the latest one again and again, until the signal aborts. */

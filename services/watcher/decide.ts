@@ -22,6 +22,7 @@ export function decide(state: State): Output<Action> {
   const events: NewEvent[] = [];
   adoptProbes(state);
   releaseDeferred(state);
+  state.jointDrains.release(state);
   for (const name of state.routedBudget.refill(state.nowMs)) state.dirty.add(`namespace/${name}`);
   for (const topic of state.dirty.values().take(SLICE).toArray()) {
     state.dirty.delete(topic);
@@ -60,6 +61,7 @@ function topicChange(state: State, kind: string, name: string): NewEvent | undef
       return kindChange(state, name);
     case 'node':
       checkProbing(state, name);
+      if (state.jointDrains.waiting.has(name)) return undefined;
       break;
     case 'egressip':
       updateSelectors(state, name);

@@ -29,6 +29,7 @@ function observeWatch(state: State, event: WatchEvent): void {
   state.installation.observe(event);
   state.selections.observe(event);
   state.mismatches.observe(event);
+  state.jointDrains.observe(state, event);
   state.claims.observe(event);
   if (event.collection === INFRASTRUCTURES) {
     const { platform, infrastructureName } = state;

@@ -4,6 +4,7 @@ import type { Fact, Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { Mismatches } from './mismatches/mismatches.ts';
+import { JointDrains } from './objects/joint-drains.ts';
 import { Budget } from './objects/budget.ts';
 import { ObjectCache } from './objects/cache.ts';
 import { Claims } from './objects/claims.ts';
@@ -38,6 +39,7 @@ export class State {
   readonly successor = new Successor();
   readonly selections = new Selections();
   readonly mismatches = new Mismatches();
+  readonly jointDrains = new JointDrains();
   readonly claims: Claims;
   /** For the facts about namespaces that BGP routing needs. */
   readonly routedBudget = new Budget(64);
@@ -119,6 +121,7 @@ export class State {
       selections.wakeAtMs,
       mismatches.wakeAtMs,
       this.claims.wakeAtMs,
+      this.jointDrains.wakeAtMs,
       this.routedBudget.wakeAtMs,
     );
     return this.#wakeAtMs;

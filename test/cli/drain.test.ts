@@ -17,7 +17,7 @@ interface Site {
   readonly place: (name: string, ...places: readonly string[]) => void;
 }
 
-function site(): Site {
+function site(nowMs = () => 0): Site {
   const { cluster } = openCluster();
   const place = (name: string, ...places: readonly string[]): void => {
     const items = places
@@ -39,8 +39,8 @@ function site(): Site {
     list: async (collection) => cluster.list(collection),
     close: async () => undefined,
   };
-  const screen = screenAt(0);
-  const ask = { node: 'worker-1', undo: false, wait: true, timeoutMs: 10_000 };
+  const screen = screenAt(0, { nowMs });
+  const ask = { nodes: ['worker-1'], undo: false, wait: true, timeoutMs: 10_000 };
   return {
     cluster,
     screen,
@@ -99,8 +99,11 @@ describe('sluice drain', () => {
   };
 
   for (const [end, remark] of [
-    ['has released the address', /in 0s\.\n$/],
-    ['is dead', /It is not Ready, so it cannot confirm that it has released 10\.0\.0\.1\.\n$/],
+    [
+      'has released the address',
+      /in 0s\.\nworker-1 still lists 10\.0\.0\.9, which this drain did not/,
+    ],
+    ['is dead', /worker-1 cannot confirm that it has released 10\.0\.0\.1: it is not Ready/],
   ] as const)
     it(`waits until the node ${end}`, async () => {
       const here = site();
@@ -119,12 +122,95 @@ describe('sluice drain', () => {
       assert.match(here.screen.text(), remark);
     });
 
-  it('fails if the node keeps an address that had left it before the command', async () => {
+  const [ONE, TWO] = ['10.0.0.1', '10.0.0.2'];
+
+  function lists({ cluster }: Site, name: string, ...addresses: readonly string[]): void {
+    const annotations = {
+      ...(valueAt(cluster.get(NODES, name), 'metadata', 'annotations') as object),
+      'k8s.ovn.org/node-primary-ifaddr': '{"ipv4":"10.0.0.100/24"}',
+      'k8s.ovn.org/bridge-egress-ips': JSON.stringify(addresses),
+    };
+    const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+    cluster.set(NODES, name, { metadata: { name, annotations }, status });
+  }
+
+  /** Both addresses move to worker-2, and the nodes then list these. Each look takes a minute. */
+  function moving(old: readonly string[], next: readonly string[]): Site {
+    let nowMs = 0;
+    const here = site(() => (nowMs += 60_000));
+    here.place('web', `${ONE}@worker-1`, `${TWO}@worker-1`);
+    lists(here, 'worker-1', ONE, TWO);
+    onDrain(here, () => {
+      lists(here, 'worker-1', ...old);
+      lists(here, 'worker-2', ...next);
+      here.place('web', `${ONE}@worker-2`, `${TWO}@worker-2`);
+    });
+    return here;
+  }
+
+  for (const [end, listed, message] of [
+    ['old', [ONE, TWO], /worker-1 still holds 10.0.0.1, 10.0.0.2. See: sluice why node/],
+    ['new', [], /worker-2 has not taken up 10.0.0.1, 10.0.0.2. See: sluice why node\/worker-2/],
+  ] as const)
+    it(`fails while the ${end} node is frozen, also in a second command`, async () => {
+      const here = moving(listed, listed);
+      await assert.rejects(here.run({ timeoutMs: 1_000 }), { exitCode: 1, message });
+      await assert.rejects(here.run({ timeoutMs: 1_000 }), { exitCode: 1, message });
+      lists(here, 'worker-1');
+      lists(here, 'worker-2', ONE, TWO);
+      assert.equal(await here.run(), 0);
+      assert.match(here.screen.text(), /is drained: 2 addresses moved in \w+\.\n$/);
+    }).timeout(10_000);
+
+  it('notices an address that returns from a frozen node', async () => {
+    const here = moving([], []);
+    const { onServed } = here.cluster;
+    here.cluster.onServed = (served) => {
+      onServed(served);
+      if (served.request.path.endsWith('worker-2')) here.place('web', `${ONE}@worker-1`);
+    };
+    await assert.rejects(here.run({ timeoutMs: 1_000 }), /not moved: 10\.0\.0\.1/);
+  });
+
+  it('says that lists which lose updates cannot confirm', async () => {
+    const here = moving([ONE], [TWO]);
+    assert.equal(await here.run({ timeoutMs: 1_500 }), 0);
+    assert.match(
+      here.screen.text(),
+      /released 10.0.0.1: its list .*\n.*taken up 10.0.0.1: its list/,
+    );
+  });
+
+  it('says that nodes without lists cannot confirm', async () => {
     const here = site();
-    holding(here, ['10.0.0.1']);
-    here.place('web', '10.0.0.1@worker-3');
-    const message = /is not drained after 2s; it still holds 10\.0\.0\.1\. See: sluice why node/;
-    await assert.rejects(here.run({ timeoutMs: 2_000 }), { exitCode: 1, message });
+    onDrain(here, () => here.place('web', `${ONE}@worker-2`));
+    assert.equal(await here.run(), 0);
+    assert.match(here.screen.text(), /worker-1 cannot confirm .*\nworker-2 cannot confirm /);
+  });
+
+  it('names an entry from before the drain, and does not wait for it', async () => {
+    const here = site();
+    holding(here, [TWO]);
+    onDrain(here, () => here.place('web', `${ONE}@worker-3`, `${TWO}@worker-2`));
+    assert.equal(await here.run({ timeoutMs: 1_500 }), 0);
+    assert.match(here.screen.text(), /worker-1 still lists 10\.0\.0\.2, which this drain did not/);
+  });
+
+  it('drains several nodes, and names an address that went through one of them', async () => {
+    const here = site();
+    onDrain(here, () => {
+      here.place('web', `${ONE}@worker-2`, `${TWO}@worker-4`);
+      setTimeout(() => here.place('web', `${ONE}@worker-3`, `${TWO}@worker-4`), STEP_MS);
+    });
+    const nodes = ['worker-1', 'worker-2'];
+    const annotations = () =>
+      nodes.map((name) => valueAt(here.cluster.get(NODES, name), 'metadata', 'annotations'));
+    assert.equal(await here.run({ nodes }), 0);
+    assert.match(here.screen.text(), /worker-1, worker-2 are drained: 2 addresses moved/);
+    assert.match(here.screen.text(), /more than once, through a drained node: 10.0.0.1 \(web\)\./);
+    for (const one of annotations()) assert.match(JSON.stringify(one), /nodes.*worker-1.*worker-2/);
+    await here.run({ nodes, undo: true });
+    assert.doesNotMatch(JSON.stringify(annotations()), /drain/);
   });
 
   it('annotates the node and waits until every address is on another one', async () => {
@@ -176,7 +262,11 @@ describe('sluice drain', () => {
 
   it('names the problem when the node does not exist or may not be changed', async () => {
     const here = site();
-    await assert.rejects(here.run({ node: 'worker-11' }), /no node "worker-11"\. Did you mean/);
+    await assert.rejects(
+      here.run({ nodes: ['worker-1', 'worker-11'] }),
+      /no node "worker-11"\. Did you mean/,
+    );
+    assert.equal(here.annotation(), undefined);
     const message = 'nodes "worker-1" is forbidden';
     here.cluster.fault = ({ method }) =>
       method === 'PATCH' ? { status: 403, body: {}, message, retryAfterMs: 0 } : undefined;

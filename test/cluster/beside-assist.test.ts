@@ -90,7 +90,7 @@ describe('Sluice that assists the built-in controller', function () {
   it('keeps the label of a drained node beside a joining one, and drain says why', async () => {
     const cluster = openCluster(await kubeconfig(site.plane.kubeconfig));
     const screen = screenAt(0);
-    const ask = { node: 'n5', undo: false, wait: false, timeoutMs: 0 };
+    const ask = { nodes: ['n5'], undo: false, wait: false, timeoutMs: 0 };
     try {
       await assertNoMove(site, async () => {
         await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });

@@ -77,12 +77,18 @@ export function steerLabels(state: State): number {
   // Drained nodes come first: one that keeps its label can take the addresses of a dead one.
   const [drained, rest] = [nodes.filter(isDrainable), nodes.filter((node) => !isDrainable(node))];
   const isOff = (node: NodeState): number => Number(node.label.decided?.action === 'remove');
-  for (const node of [...drained.sort((a, b) => isOff(b) - isOff(a)), ...rest]) {
-    const { label } = node;
+  const steps = [...drained.sort((a, b) => isOff(b) - isOff(a)), ...rest].map((node) => {
     const next = decisionOn(state, node, others, arrivals);
     if (node.usable && hasLabel(node)) others.setGood(node, next?.action !== 'remove');
-    const isNewRemoval = next?.action === 'remove' && !isOff(node) && hasLabel(node);
-    const untilMs = isNewRemoval ? earliestRemovalMs(label, others) : 0;
+    return { node, next, isRemoval: next?.action === 'remove' && hasLabel(node) };
+  });
+  // The controller sees the labels go one by one, and prefers an empty node: so those go first.
+  const hasEmpty = steps.some((one) => one.isRemoval && one.node.draining && one.node.load === 0);
+  for (const { node, next, isRemoval } of steps) {
+    const { label } = node;
+    const turnMs = hasEmpty && isDrainable(node) && node.load > 0 ? label.sinceMs + TOGETHER_MS : 0;
+    const isNew = isRemoval && !isOff(node);
+    const untilMs = isNew ? Math.max(turnMs, earliestRemovalMs(label, others)) : 0;
     if (untilMs > state.nowMs) wakeAtMs = Math.min(wakeAtMs, untilMs);
     else label.next = next;
     label.nextFailure = drainFailureOf(state, node);

@@ -109,7 +109,8 @@ describe('the all-clear, judged by the nodes,', () => {
         ];
         for (let round = 1; round <= SEEDS; round++) {
           const site = new Site(way, release);
-          await play(site, 100 * round + 10 * row + column).finally(() => site.end());
+          await play(site, 100 * round + 10 * row + column);
+          await site.end();
           assert.deepEqual([...site.seen].toSorted(), expected);
         }
       }).timeout(30_000 * SEEDS);
