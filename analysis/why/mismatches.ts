@@ -32,7 +32,7 @@ const consequences: Readonly<Record<MismatchReason, string>> = {
 
 function adviceOn(reason: MismatchReason, node: string): string {
   if (isDoubtful(reason))
-    return `compare with "ip address" on ${node}; the runbook of SluiceNodeDiffers corrects the list`;
+    return `compare with "ip address" on ${node}, and correct the list (docs/operate/alerts.md)`;
   const log = `read the log of ovnkube-node on ${node}`;
   if (reason === 'NotInUse') return `${log}, if a selected pod runs`;
   return reason === 'StillHeld'

@@ -4,7 +4,7 @@ import type { Fact, Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { Mismatches } from './mismatches/mismatches.ts';
-import { JointDrains } from './objects/joint-drains.ts';
+import { JointDrains } from './joint-drains.ts';
 import { Budget } from './objects/budget.ts';
 import { ObjectCache } from './objects/cache.ts';
 import { Claims } from './objects/claims.ts';

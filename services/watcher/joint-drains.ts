@@ -2,11 +2,11 @@
  * Nodes are annotated one by one. Those of one `sluice drain` are reported together, so that no
  * address moves from the first to the second.
  */
-import type { Node } from '../../../core/events/fact.ts';
-import { property } from '../../../core/json.ts';
-import { NODES } from '../../../core/kinds.ts';
-import { drainStartOf } from '../../../core/node-annotations.ts';
-import type { WatchEvent } from '../../../core/ports.ts';
+import type { Node } from '../../core/events/fact.ts';
+import { property } from '../../core/json.ts';
+import { NODES } from '../../core/kinds.ts';
+import { drainStartOf } from '../../core/node-annotations.ts';
+import type { WatchEvent } from '../../core/ports.ts';
 
 interface State {
   readonly nodes: { readonly objects: ReadonlyMap<string, Node> };
