@@ -9,6 +9,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import { traitsOf } from '../../core/events/clouds.ts';
 import { isFrrName } from '../../core/kube-object.ts';
 import { instanceOf } from './discovery/instances.ts';
+import { LONGEST_REPAIR_MS } from './plan/retries.ts';
 import { type ChangeRecord, CONFIG, placeOf, type State, VANISHED } from './state.ts';
 
 export function apply(state: State, stored: StoredEvent): void {
@@ -204,6 +205,9 @@ function recallPeer(state: State, of: PeerChange, result: CallResult): void {
   const { atMs } = result;
   const last = state.peerChanges.get(placeOf(of));
   const same = last?.change.change === change ? last : undefined;
+  const isInRow = same !== undefined && atMs - same.atMs < 2 * LONGEST_REPAIR_MS;
+  const writes = isInRow ? (state.peerWrites.get(placeOf(of)) ?? 0) : 0;
+  state.peerWrites.set(placeOf(of), writes + +(change === 'create' && result.result === 'done'));
   state.peerChanges.set(placeOf(of), { ...continued(result, same), change: whole });
   if (change === 'delete' && result.result === 'open') noteDeletion(state, server, atMs);
   if (result.result === 'done') applyPeerChange(state, of, atMs);

@@ -61,6 +61,8 @@ export class State {
   readonly peerChanges = new Map<string, ChangeRecord<PeerChange>>();
   /** When the last change at each of them was requested. */
   readonly peerIntentsMs = new Map<string, number>();
+  /** How often in a row the cloud has accepted a creation at each of them. */
+  readonly peerWrites = new Map<string, number>();
   /** The last change of each node's source/destination check. */
   readonly interfaceChanges = new Map<string, ChangeRecord<InterfaceChange>>();
   /** When peers of each Route Server were deleted, in the last minute. */

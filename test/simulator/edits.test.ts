@@ -14,6 +14,7 @@ describe('edits that replace the peers in a cloud, in simulations', function () 
     assertNoneFailed(tally);
     assertSometimes(tally, [
       ...['aws', 'azure', 'gcp'].map((cloud) => `${cloud} replaced a session beside another`),
+      'a session was replaced after a router was NotReady',
       'plan announced the loss of the last session',
     ]);
   });

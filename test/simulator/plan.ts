@@ -199,6 +199,11 @@ function editsOf(seed: number, shape: Shape, draw: Draw): Plan {
   ].sort(byTime);
   const shares = [...sharesOf(draw), ...awsShares(draw), ...constantShares];
   const few = { nodes: draw.between(1, 4), egressIPs: 1, probing: 'off' } as const;
+  if (draw.chance(0.7)) {
+    const back = { ...late('routers Ready', 0), afterMs: calmMs + editsMs - 1 };
+    steps.push(late('routers NotReady', 60_000), back);
+    steps.sort(byTime);
+  }
   return { seed, shape: { ...shape, ...few }, shares, steps, chaosMs: calmMs + editsMs };
 }
 

@@ -1,4 +1,5 @@
 /** Creates, adopts, replaces or keeps the peer at each place where one is needed. */
+import { backoffMs } from '../../../core/backoff.ts';
 import type { CloudChange, CloudPeer } from '../../../core/cloud-port.ts';
 import type { PeerChange } from '../../../core/events/aws.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
@@ -10,7 +11,7 @@ import { isMade, type Owner, ownerOf, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
 import type { DesiredPeer } from './desired-peers.ts';
 import { type Attributes, attributesOf, type Draft, differs, type Stage } from './draft.ts';
-import { reportedFailure } from './retries.ts';
+import { LONGEST_REPAIR_MS, MOST_REPAIRS, reportedFailure } from './retries.ts';
 import { SessionReports } from './session-reports.ts';
 import { mayAttract } from './source-dest-checks.ts';
 
@@ -180,27 +181,33 @@ export class DesiredPeerPlan {
     const { repairsInPlace, writeMs } = region.traits;
     const node = state.nodes.get(desired.node);
     const isKept = !repairsInPlace && node !== undefined && !isForAnother(desired, peer);
-    if (isKept && new SessionReports(state, region).isUp(node, peer))
+    const reports = new SessionReports(state, region);
+    if (isKept && reports.isUp(node, peer))
       return this.#draft.fail(what, `${problemOf(peer)}; it stays while its session is up`);
     const { atMs = 0, result } = state.peerChanges.get(desired.place) ?? {};
-    const untilMs = atMs + (result === 'done' ? writeMs : 0) + 2 * state.settings.times.retryMs;
+    const writes = repairsInPlace ? (state.peerWrites.get(desired.place) ?? 0) : 0;
+    const firstMs = (result === 'done' ? writeMs : 0) + 2 * state.settings.times.retryMs;
+    const earlier = result === 'done' ? Math.max(0, writes - 1) : 0;
+    const untilMs = atMs + backoffMs({ firstMs, longestMs: LONGEST_REPAIR_MS }, earlier);
     if (untilMs > state.nowMs) {
       // The last list may be older than the write.
       this.#draft.pending ||= repairsInPlace && region.peers.listedMs <= atMs;
       return this.#draft.fail(what, problemOf(peer), untilMs);
     }
-    if (repairsInPlace) return this.#writeAgain(desired, peer);
+    const isHopeless =
+      writes >= MOST_REPAIRS && node !== undefined && !reports.mayCarry(node, peer);
+    if (repairsInPlace && !isHopeless) return this.#writeAgain(desired, peer);
     this.#draft.fail(what, problemOf(peer));
     this.#delete(desired, peer);
   }
 
   #writeAgain(desired: DesiredPeer, peer: CloudPeer): void {
-    const [{ peerChanges }, { items }] = [this.#state, this.#draft];
+    const [{ peerChanges }, { items, steps, repairs }] = [this.#state, this.#draft];
     // Only a list shows that another failed peer is being written, which locks the server.
     const isListed = peerChanges.values().every(({ atMs }) => atMs < this.#region.peers.listedMs);
     const { length } = items;
-    if (isListed && mayAttract(this.#region, desired.instance))
-      this.#write(desired, problemOf(peer));
+    const mayWrite = isListed && mayAttract(this.#region, desired.instance);
+    if (mayWrite && this.#write(desired, problemOf(peer))) repairs.push(...steps.splice(-1));
     this.#draft.pending ||= !isListed;
     // It stays failed while the write is pending; a refusal of the write says more.
     if (items[length]?.state === 'failed') return;

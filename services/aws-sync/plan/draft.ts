@@ -54,6 +54,8 @@ const MOST_WARNINGS = 5;
 /** Collects a plan. Steps are carried out in their order. */
 export class Draft {
   readonly steps: Step[] = [];
+  /** They follow all other steps: repairs that keep failing would take every turn. */
+  readonly repairs: Step[] = [];
   readonly items: Item[] = [];
   readonly warnings: KubeEvent[] = [];
   nextMs = Infinity;

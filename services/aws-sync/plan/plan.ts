@@ -55,7 +55,8 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   if (isAssigned) reportUnreadable(state, region, draft);
   draft.pending ||= mayBeUndone(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
-  const { steps, items, warnings, pending, nextMs } = draft;
+  const steps = [...draft.steps, ...draft.repairs];
+  const { items, warnings, pending, nextMs } = draft;
   const uncovered = isAssigned ? uncoveredOf(routers, desiredPeers, nodesOverCapacity) : [];
   const whole = { steps, items, pending, nextMs, desiredPeers: desiredPeers.length, ownPeers };
   return { ...whole, warnings, groups, stages, routers, uncovered, nodesOverCapacity };

@@ -22,6 +22,10 @@ const passing: ReadonlySet<string> = new Set([
 export const PATIENCE_MS = 45_000;
 /** The longest wait between two attempts. A person who has mended the cause waits this long. */
 export const LONGEST_MS = 75_000;
+/** The longest wait between two writes of a failed peer. Each locks the server for minutes. */
+export const LONGEST_REPAIR_MS = 3_600_000;
+/** After so many writes, a failed peer without a session is deleted and made anew. */
+export const MOST_REPAIRS = 3;
 /** An older failure says nothing about the next attempt: its change was not needed meanwhile. */
 const FORGET_MS = 3_600_000;
 

@@ -31,6 +31,11 @@ export class SessionReports {
     return peer.state === 'available' || this.#region.traits.repairsInPlace;
   }
 
+  /** A deletion could end a session: FRR goes on where only the kubelet is down. */
+  mayCarry(node: Node, peer: CloudPeer): boolean {
+    return this.mayBeUp({ ...node, ready: true }, peer);
+  }
+
   /** It is up with its liveness detection, and the report is not about an earlier peer. */
   hasComeUp(node: Node, peer: CloudPeer): boolean {
     const { sessions, sessionsMs, peerChanges, peerIntentsMs } = this.#state;

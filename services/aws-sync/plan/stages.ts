@@ -8,6 +8,7 @@ import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { placeOf, type State } from '../state.ts';
 import { ownerOf } from './change-history.ts';
+import { oursIn } from './delete-peers.ts';
 import type { DesiredPeer, Group } from './desired-peers.ts';
 import { type Attributes, attributesOf, differs, type Stage } from './draft.ts';
 import { reportedFailure } from './retries.ts';
@@ -60,8 +61,9 @@ export function stagesOf(
   // A node that works goes before one that does not: only its session proves the new settings.
   const queue = members
     .filter(({ outdated }) => outdated.length > 0)
-    .toSorted((a, b) => +b.hasBegun - +a.hasBegun || +b.mayServe - +a.mayServe);
-  const obstacles = new Map(queue.map((one) => [one, obstacleOf(region, one, members)]));
+    .toSorted((a, b) => +b.hasBegun - +a.hasBegun || +works(b) - +works(a));
+  const isAlone = queue.length > 0 && isSingleRouter(state, region, routers);
+  const obstacles = new Map(queue.map((one) => [one, obstacleOf(region, one, members, isAlone)]));
   const active = queue.find((one) => obstacles.get(one) === '');
   return new Map(
     members.map((one) => {
@@ -79,13 +81,32 @@ const isIn = ({ hosts, zone }: Group, router: RouterStatus): boolean =>
   router.state !== 'gone' &&
   (hosts.length > 0 ? hosts.includes(router.host) : zone === '' || zone === router.zone);
 
+const works = ({ mayServe, router }: Member): boolean => mayServe && router.node.ready;
+
+/** A router that is NotReady may come back, and one that has just left may be replaced. */
+function isSingleRouter(state: State, region: Region, routers: readonly RouterStatus[]): boolean {
+  if (routers.length > 1) return false;
+  const isOwn = ({ address }: Pick<CloudPeer, 'address'>): boolean =>
+    address === routers[0]?.address;
+  const sinceMs = state.nowMs - state.settings.times.emptyMs;
+  return (
+    oursIn(state, region).every(isOwn) &&
+    state.peerChanges.values().every(({ change, atMs }) => isOwn(change) || atMs <= sinceMs)
+  );
+}
+
 /** Why the node cannot have its turn, as the end of a sentence; '' = it can. */
-function obstacleOf(region: Region, member: Member, members: readonly Member[]): string {
+function obstacleOf(
+  region: Region,
+  member: Member,
+  members: readonly Member[],
+  isAlone: boolean,
+): string {
   if (!mayAttract(region, member.router.instance)) return 'when the node forwards';
-  const others = members.filter((one) => one !== member && one.router.node.ready);
+  const others = members.filter((one) => one !== member);
   const changed = others.filter(
-    ({ outdated, replaced, changedMs }) =>
-      outdated.length === 0 && (replaced.length > 0 || changedMs > 0),
+    ({ outdated, replaced, changedMs, router }) =>
+      outdated.length === 0 && (replaced.length > 0 || (changedMs > 0 && router.node.ready)),
   );
   const after = ({ name }: Member): string => `when ${name} has a session with the new settings`;
   const busy = changed.find(
@@ -93,10 +114,10 @@ function obstacleOf(region: Region, member: Member, members: readonly Member[]):
   );
   if (busy !== undefined && !member.hasBegun) return after(busy);
   if (!member.mayServe || hasNewSession(member)) return '';
-  const serves = ({ serving }: Member): boolean => serving.length > 0;
+  const serves = (one: Member): boolean => works(one) && one.serving.length > 0;
   const [first] = changed;
   if (first !== undefined && !member.hasBegun && !changed.some(serves)) return after(first);
-  return others.length === 0 || others.some(serves) ? '' : 'when another node has a session';
+  return isAlone || others.some(serves) ? '' : 'when another node has a session';
 }
 
 const hasNewSession = ({ serving, replaced }: Member): boolean =>
@@ -176,7 +197,7 @@ function memberOf(
       changes.some(({ change }) => change.change === 'delete'),
     changedMs,
     isRecent,
-    mayServe: peers.some((peer) => reports.mayBeUp(node, peer)),
+    mayServe: peers.some((peer) => reports.mayCarry(node, peer)),
     serving: usable.filter((peer) =>
       isRecent ? reports.hasComeUp(node, peer) : reports.mayBeUp(node, peer),
     ),

@@ -66,6 +66,11 @@ async function settled<Some extends Site>(site: Some): Promise<Some> {
 const nodesWith = (site: Site, asn: number): readonly string[] =>
   site.bench.last('NeighborsObserved')?.groups.find((one) => one.localASN === asn)?.nodes ?? [];
 
+function setReady({ bench }: Site, name: string, ready: boolean): void {
+  const node = bench.state.nodes.get(name) ?? assert.fail(name);
+  bench.observe({ kind: 'NodeObserved', node: { ...node, ready } });
+}
+
 for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google: onGoogle }))
   describe(`a new localASN on ${cloud}`, function () {
     this.timeout(60_000);
@@ -117,6 +122,56 @@ for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google:
       assert.deepEqual([site.sessions.fewest > 0, new Set(site.asns())], [true, new Set([NEW])]);
     });
 
+    for (const nodes of [2, 3])
+      it(`stays stopped while the first of ${nodes} nodes reboots`, async () => {
+        const site = await settled(open(nodes));
+        const [first = ''] = site.sessions.up;
+        site.edit({ localASN: NEW });
+        await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
+        site.sessions.silent.add(first);
+        await site.sessions.runUntil(10 * MINUTE);
+        setReady(site, first, false);
+        await site.sessions.runUntil(10 * MINUTE);
+        assert.deepEqual([site.sessions.fewest, nodesWith(site, NEW)], [nodes - 1, [first]]);
+        setReady(site, first, true);
+        site.sessions.silent.clear();
+        assert.ok(await site.sessions.runUntil(30 * MINUTE, () => isReady(site)));
+      });
+
+    it('leaves the last session to a node of which only the kubelet is down', async () => {
+      const site = await settled(open(2));
+      const [first = '', second = ''] = site.sessions.up;
+      site.sessions.silent.add(second);
+      setReady(site, first, false);
+      await site.sessions.runUntil(10_000);
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(20 * MINUTE);
+      assert.deepEqual([site.sessions.fewest, nodesWith(site, 65_001)], [1, [first]]);
+    });
+
+    it('gives a deleted router ten minutes to be replaced', async () => {
+      const site = await settled(open(2));
+      const [name = ''] = site.sessions.up;
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
+      site.sessions.silent.add(name);
+      await site.sessions.runUntil(20 * MINUTE);
+      site.bench.observe({ kind: 'NodeDeleted', name, uid: `uid-${name}` });
+      await site.sessions.runUntil(10 * MINUTE);
+      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [1, new Set([65_001])]);
+      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
+    });
+
+    it('is not held up by a dead node beside two that work', async () => {
+      const site = await settled(open(3));
+      const [first = ''] = site.sessions.up;
+      setReady(site, first, false);
+      site.sessions.silent.add(first);
+      site.edit({ localASN: NEW });
+      assert.ok(await site.sessions.runUntil(40 * MINUTE, () => isReady(site)));
+      assert.deepEqual([site.sessions.fewest > 0, new Set(site.asns())], [true, new Set([NEW])]);
+    });
+
     it('takes no report from before the change for a new session', async () => {
       const site = await settled(open(2));
       site.sessions.isReporting = false;
@@ -153,6 +208,47 @@ describe('a peer that has failed', function () {
     for (const { event, summary } of bench.events.slice(length))
       if (event.kind === 'AwsDecided') assert.match(summary, /^Degraded.*The ASN is reserved/);
     assert.ok(bench.peerWrites.length > 2 && bench.peerWrites.length < 8);
+  });
+
+  /** Each write of these nodes' connections is accepted, and fails in the end. */
+  async function failing(nodes: number) {
+    const site = await settled(onAzure(nodes));
+    const { azure } = site.bench;
+    const names = [...azure.connections.keys()];
+    for (const one of azure.connections.values()) one.state = 'Failed';
+    azure.fault = ({ method, url }) => {
+      if (method === 'PUT' && names.some((name) => url.includes(name))) azure.nextFailure = 'No.';
+      return undefined;
+    };
+    return site;
+  }
+
+  it('lets a new node and a deletion go first on Azure', async () => {
+    const { bench, sessions } = await failing(4);
+    await sessions.runUntil(2 * MINUTE);
+    bench.azure.connect('test-cluster-bgp-10-0-2-9', '10.0.2.9');
+    bench.observe(bench.node(5, true));
+    await sessions.runUntil(10 * MINUTE);
+    assert.deepEqual(bench.connections.slice(4), ours(5));
+  });
+
+  it('is written ever more seldom on Azure, and never deleted with a session', async () => {
+    const { bench, sessions } = await failing(1);
+    await sessions.runUntil(70 * MINUTE);
+    assert.deepEqual(
+      [sessions.fewest, bench.peerWrites.map((one) => one.split(' ')[0])],
+      [1, Array(4).fill('PUT')],
+    );
+  });
+
+  it('is made anew on Azure after three writes, if it has no session', async () => {
+    const { bench, sessions } = await failing(1);
+    sessions.silent.add('worker-1');
+    await sessions.runUntil(45 * MINUTE, () => bench.peerWrites.length === 5);
+    assert.deepEqual(
+      bench.peerWrites.map((one) => one.split(' ')[0]),
+      ['PUT', 'PUT', 'PUT', 'DELETE', 'PUT'],
+    );
   });
 
   it('stays on AWS while FRR has a session with it', async () => {

@@ -3,7 +3,6 @@ import { bgpPlanOf } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { FRR_PODS, NODES, SESSIONS } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
-import type { Change } from '../api-server.ts';
 import type { Checker } from '../checker.ts';
 import type { Append } from '../log-server.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
@@ -50,9 +49,11 @@ export const lastSession = (): Checker => {
       const sinceMs = state.scheduler.nowMs - REPLACEMENT_MS - windowMs(state.plan);
       const isCalm = !isDisturbed(state, sinceMs);
       if (state.server.list(SESSIONS).some(isUp)) {
+        if (isCalm && changedSince(state, NODES, editedMs, ({ object: node }) => !isReady(node)))
+          state.sometimes('a session was replaced after a router was NotReady');
         if (isCalm) state.sometimes(`${state.shape.routing} replaced a session beside another`);
       } else if (isAnnounced) state.sometimes('plan announced the loss of the last session');
-      else if (isCalm && !haveRoutersChanged(state, editedMs) && hadSessionAt(state, editedMs))
+      else if (isCalm && !isOnlyRouter(state, object) && hadSessionAt(state, editedMs))
         state.fail(NAME, `${object.metadata.name} was the last session, and plan did not say so`);
     },
   };
@@ -69,12 +70,15 @@ function isCutOffIn({ log }: Simulation, { stored, atMs }: Append): boolean {
 }
 
 /** An edit before the first session has none to announce. The creation of the config is no edit. */
-function hadSessionAt(state: Simulation, atMs: number): boolean {
-  const up = new Map<string, boolean>();
+const hadSessionAt = (state: Simulation, atMs: number): boolean =>
+  metaOf(configOf(state)).generation === 1 || sessionsAt(state, atMs).length > 0;
+
+function sessionsAt(state: Simulation, atMs: number): readonly KubeObject[] {
+  const last = new Map<string, KubeObject[]>();
   for (const { collection, object, type, atMs: changedMs } of state.server.history)
     if (collection === SESSIONS && changedMs <= atMs)
-      up.set(object.metadata.name, type !== 'DELETED' && isUp(object));
-  return metaOf(configOf(state)).generation === 1 || up.values().some(Boolean);
+      last.set(object.metadata.name, type === 'DELETED' ? [] : [object]);
+  return [...last.values()].flat().filter(isUp);
 }
 
 function isDisturbed(state: Simulation, sinceMs: number): boolean {
@@ -83,22 +87,31 @@ function isDisturbed(state: Simulation, sinceMs: number): boolean {
   return (
     state.plan.steps.some((step) => cuts.has(step.kind) && isRecent(step)) ||
     changedSince(state, FRR_PODS, sinceMs) ||
-    haveRoutersChanged(state, sinceMs)
+    hasServingRouterLeft(state, sinceMs)
   );
 }
 
-const routerText = (node: KubeObject | undefined): string =>
-  JSON.stringify([
-    metaOf(node).labels?.bgp_router,
-    specOf(node).providerID,
-    statusOf(node).conditions?.map(({ status }: { status: string }) => status),
-  ]);
+const isRouter = (node: KubeObject | undefined): boolean =>
+  metaOf(node).labels?.bgp_router === 'true';
 
-const haveRoutersChanged = (state: Simulation, sinceMs: number): boolean =>
-  changedSince(
-    state,
-    NODES,
-    sinceMs,
-    ({ type, before, object }: Change) =>
-      type !== 'MODIFIED' || routerText(before) !== routerText(object),
-  );
+const isReady = (node: KubeObject): boolean =>
+  statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
+
+/** It has no one to wait for. A router that is NotReady still counts. */
+const isOnlyRouter = ({ server }: Simulation, session: KubeObject): boolean =>
+  server
+    .list(NODES)
+    .every((node) => !isRouter(node) || node.metadata.name === statusOf(session).node);
+
+/** Whoever removes a router that has a session ends that session. */
+const hasServingRouterLeft = (state: Simulation, sinceMs: number): boolean =>
+  changedSince(state, NODES, sinceMs, ({ type, before, object, atMs }) => {
+    const hasLeft =
+      type === 'DELETED' ||
+      (isRouter(before) &&
+        (!isRouter(object) || specOf(before).providerID !== specOf(object).providerID));
+    return (
+      hasLeft &&
+      sessionsAt(state, atMs - 1).some((one) => statusOf(one).node === object.metadata.name)
+    );
+  });

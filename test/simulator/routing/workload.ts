@@ -18,7 +18,7 @@ import {
   subnetChoices,
 } from './objects.ts';
 import type { ExternalSystems } from './systems.ts';
-import { configsOf, specOf } from './truth.ts';
+import { configsOf, specOf, statusOf } from './truth.ts';
 
 export const routingWorkload = [
   'config applied',
@@ -34,7 +34,13 @@ export const routingWorkload = [
 ] as const;
 
 /** What only scenes play; were they drawn like the others, every seed would be another one. */
-const sceneDeeds = ['routing taken down', 'every routing deleted', 'ASN changed'] as const;
+const sceneDeeds = [
+  'routing taken down',
+  'every routing deleted',
+  'ASN changed',
+  'routers NotReady',
+  'routers Ready',
+] as const;
 
 export type RoutingStep = (typeof routingWorkload)[number] | (typeof sceneDeeds)[number];
 
@@ -62,6 +68,13 @@ const acts: Readonly<Record<RoutingStep, (land: Ground, draw: Draw) => string>> 
     server.set(configsOf(shape), 'cluster', { ...known, spec });
     return '65020';
   },
+  'routers NotReady': ({ server }, draw) =>
+    setReady(
+      server,
+      server.list(NODES).filter(() => draw.chance(0.7)),
+      'Unknown',
+    ),
+  'routers Ready': ({ server }) => setReady(server, server.list(NODES), 'True'),
   'config deleted': ({ server, shape }, draw) => {
     if (server.get(configsOf(shape), 'cluster') === undefined || draw.chance(0.5)) return '';
     return remove(server, configsOf(shape), 'cluster');
@@ -106,6 +119,14 @@ const acts: Readonly<Record<RoutingStep, (land: Ground, draw: Draw) => string>> 
     return `${name} is ${next.id} at ${next.address} now`;
   },
 };
+
+/** Only the kubelets: FRR goes on. */
+function setReady(server: ApiServer, nodes: readonly KubeObject[], status: string): string {
+  const conditions = [{ type: 'Ready', status }];
+  for (const node of nodes)
+    server.set(NODES, node.metadata.name, { ...node, status: { ...statusOf(node), conditions } });
+  return nodes.map(({ metadata }) => metadata.name).join();
+}
 
 function removeAll({ server }: Ground, collection: string): readonly string[] {
   return server.list(collection).map(({ metadata: { name } }) => remove(server, collection, name));
