@@ -1,6 +1,6 @@
 /** Compares what OVN-Kubernetes has generated with what it should have generated (rule B17). */
 import { type Cidr, contains, familyOf, parseCidr } from '../../core/address.ts';
-import { ADVERTISED, type Labels } from '../../core/annotations.ts';
+import { ADVERTISED, HOSTNAME, type Labels } from '../../core/annotations.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { parseJson, property } from '../../core/json.ts';
 import type { Copy } from './copies.ts';
@@ -68,11 +68,26 @@ export class ObservedRoutes implements Routes {
       };
       if (copies?.get(placeOf(router))?.some(hasAll) !== true) missing.add(router.node);
     }
-    // OVN-Kubernetes sets this condition only with dynamic allocation.
-    const isDynamic = network.conditions.some(({ type }) => type === 'NodesSelected');
-    if (isDynamic && missing.size < expected.size)
-      return { expected: [...expected.difference(missing)].toSorted(), missing: [], isDynamic };
-    return { expected: [...expected].toSorted(), missing: [...missing].toSorted(), isDynamic };
+    if (showsDynamic(network) && missing.size < expected.size)
+      for (const node of missing) expected.delete(node);
+    const nodes = [...expected].toSorted();
+    const isMissing = (node: string): boolean =>
+      missing.has(node) || hasOtherHostname(this.#state, node);
+    const mayLackPods =
+      missing.size > 0 &&
+      missing.isSupersetOf(expected) &&
+      (showsDynamic(network) || !this.#isStatic());
+    return { expected: nodes, missing: nodes.filter(isMissing), mayLackPods };
+  }
+
+  /** Some network is advertised, and none shows dynamic allocation. */
+  #isStatic(): boolean {
+    return (
+      !this.#networks.some(showsDynamic) &&
+      this.advertisements.some((name) =>
+        this.#copiesOf(name).some(({ prefixes }) => prefixes?.size !== 0),
+      )
+    );
   }
 
   isAdvertised(advertisements: string, network: ManagedObject): boolean {
@@ -123,6 +138,14 @@ export class ObservedRoutes implements Routes {
     return [...all];
   }
 }
+
+/** OVN-Kubernetes sets this condition only with dynamic allocation, once a node was active. */
+const showsDynamic = ({ conditions }: ManagedObject): boolean =>
+  conditions.some(({ type }) => type === 'NodesSelected');
+
+/** A copy looks for the node's name in this label, so it does not select such a node. */
+export const hasOtherHostname = ({ nodes }: State, node: string): boolean =>
+  (nodes.get(node)?.[HOSTNAME] ?? node) !== node;
 
 const placeOf = ({ source, node }: Pick<Copy, 'source' | 'node'>): string => `${source}/${node}`;
 

@@ -193,8 +193,8 @@ export interface Router {
 export interface Coverage {
   readonly expected: readonly string[];
   readonly missing: readonly string[];
-  /** A node advertises the network only while it has a pod of it, so one router is enough. */
-  readonly isDynamic: boolean;
+  /** No router advertises it, and dynamic allocation may be the reason. */
+  readonly mayLackPods: boolean;
 }
 
 /** What OVN-Kubernetes has generated. `advertisements` is the name of a RouteAdvertisements. */

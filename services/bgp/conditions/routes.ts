@@ -1,9 +1,9 @@
 /** Conditions that rest on the prefixes which OVN-Kubernetes has generated (rule B17). */
-import { PRIMARY_IFADDR } from '../../../core/annotations.ts';
+import { HOSTNAME, PRIMARY_IFADDR } from '../../../core/annotations.ts';
 import { failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { list } from '../../../core/sentences.ts';
 import { waitForRoutes } from '../desired/passes.ts';
-import { shapeOf } from '../routes.ts';
+import { hasOtherHostname, shapeOf } from '../routes.ts';
 import type { Coverage, Routes, State } from '../state.ts';
 import { type ConditionResult, failed, inProgress, type PendingTimes } from './condition.ts';
 
@@ -62,10 +62,14 @@ export function missingRoutes(
   const what = `the network is not advertised from ${list(coverage.missing, MAX_NAMED)}`;
   if (waitForRoutes(state, pendingTimes) !== 'too long')
     return inProgress(type, waiting, `${what} yet`);
-  const dynamic = coverage.isDynamic
+  const dynamic = coverage.mayLackPods
     ? 'with dynamic allocation a router needs a pod of it; else '
     : '';
-  const cause = dynamic + likelyCause(state, routes, advertisements);
+  const misnamed = coverage.missing.filter((node) => hasOtherHostname(state, node));
+  const cause =
+    misnamed.length > 0
+      ? `OVN-Kubernetes needs the node's name in the label ${HOSTNAME}; correct it on ${list(misnamed, MAX_NAMED)}`
+      : dynamic + likelyCause(state, routes, advertisements);
   return failed(type, failureReasons.RouteAdvertisements, `${what}: ${cause}`);
 }
 

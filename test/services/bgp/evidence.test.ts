@@ -1,6 +1,6 @@
 /** Ready and deleted rest on the prefixes that OVN-Kubernetes has generated (rules B16, B17). */
 import assert from 'node:assert/strict';
-import { ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
+import { HOSTNAME, ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
 import { CUDN, putNetwork, reference } from '../bgp-objects/networks.ts';
@@ -78,6 +78,27 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
     await cluster.pass(60_000);
     assert.equal(cluster.routingState().phase, 'Degraded');
     assert.match(cluster.message(TYPE, 'prod'), /with dynamic allocation a router needs a pod/);
+  });
+
+  it('names dynamic allocation for a network that has never had a pod', async () => {
+    const cluster = await advertising();
+    cluster.ovnStopped = true;
+    for (const { name, advertised } of Array.from(cluster.objects.values()))
+      if (advertised) cluster.remove('FRRConfiguration', name);
+    await cluster.rest();
+    await cluster.pass(60_000);
+    assert.match(cluster.message(TYPE, 'prod'), /with dynamic allocation a router needs a pod/);
+  });
+
+  it('names a router node that its generated FRRConfiguration does not select', async () => {
+    const cluster = await advertising();
+    await cluster.label('worker-a', HOSTNAME, 'short').rest();
+    await cluster.pass(60_000);
+    assert.equal(cluster.routingState().phase, 'Degraded');
+    assert.match(cluster.message(TYPE, 'prod'), /from worker-a: .*hostname.* on worker-a/);
+    await assertAtRest(cluster);
+    await cluster.label('worker-a', HOSTNAME, 'worker-a').rest();
+    assert.equal(cluster.routingState().phase, 'Ready');
   });
 
   it('names a router node without annotations, which also holds up a deletion', async () => {
