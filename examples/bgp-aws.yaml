@@ -5,13 +5,13 @@
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f bgp-aws.yaml
-#   kubectl wait cudnbgpconfig/cluster --for=jsonpath='{.status.phase}'=Ready --timeout=5m
-#   kubectl wait cudnbgprouting/shop --for=jsonpath='{.status.phase}'=Ready --timeout=5m
-apiVersion: networking.openshift.io/v1alpha1
-kind: CUDNBgpConfig
+#   kubectl wait bgpcc/cluster bgprouting/shop --for=condition=Available --timeout=5m
+apiVersion: networking.openshift.io/v1beta1
+kind: BGPCloudConfiguration
 metadata:
   name: cluster
 spec:
+  platform: AWS
   routerNodeSelector: { bgp_router: "true" }
   bgp:
     localASN: 65001
@@ -27,8 +27,8 @@ metadata:
     k8s.ovn.org/primary-user-defined-network: ""
     cluster-udn: shop
 ---
-apiVersion: networking.openshift.io/v1alpha1
-kind: CUDNBgpRouting
+apiVersion: networking.openshift.io/v1beta1
+kind: BGPRouting
 metadata:
   name: shop
 spec:

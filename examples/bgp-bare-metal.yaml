@@ -4,18 +4,18 @@
 #   kubectl label node worker-1 bgp_router=true rack=a
 #   kubectl label node worker-2 bgp_router=true rack=b
 #   kubectl apply -f bgp-bare-metal.yaml
-#   kubectl wait cudnbgpconfig/cluster --for=jsonpath='{.status.phase}'=Ready --timeout=5m
-#   kubectl wait cudnbgprouting/shop --for=jsonpath='{.status.phase}'=Ready --timeout=5m
-apiVersion: networking.openshift.io/v1alpha1
-kind: CUDNBgpConfig
+#   kubectl wait bgpcc/cluster bgprouting/shop --for=condition=Available --timeout=5m
+apiVersion: networking.openshift.io/v1beta1
+kind: BGPCloudConfiguration
 metadata:
   name: cluster
 spec:
+  platform: Manual
   routerNodeSelector: { bgp_router: "true" }
   bgp:
     localASN: 65001
     livenessDetection: bfd
-    availabilityZones:
+    peerGroups:
       - nodeSelector: { rack: a }
         neighbors: [{ address: 203.0.113.1, remoteASN: 64512 }]
       - nodeSelector: { rack: b }
@@ -30,8 +30,8 @@ metadata:
     k8s.ovn.org/primary-user-defined-network: ""
     cluster-udn: shop
 ---
-apiVersion: networking.openshift.io/v1alpha1
-kind: CUDNBgpRouting
+apiVersion: networking.openshift.io/v1beta1
+kind: BGPRouting
 metadata:
   name: shop
 spec:

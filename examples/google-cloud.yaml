@@ -22,7 +22,7 @@ spec:
     ncc:
       hubName: hub
       spokePrefix: prod
-    # The default, true, restarts the router nodes one at a time.
+    # The default, true, restarts new and cordoned router nodes, one at a time.
     enableNestedVirtualization: false
 ---
 apiVersion: v1

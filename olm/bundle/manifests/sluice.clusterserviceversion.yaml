@@ -9,42 +9,27 @@ metadata:
     alm-examples: |-
       [
         {
-          "apiVersion": "networking.openshift.io/v1alpha1",
-          "kind": "CUDNBgpConfig",
+          "apiVersion": "networking.openshift.io/v1beta1",
+          "kind": "BGPCloudConfiguration",
           "metadata": {
             "name": "cluster"
           },
           "spec": {
+            "platform": "Manual",
             "routerNodeSelector": {
               "bgp_router": "true"
             },
             "bgp": {
               "localASN": 65001,
-              "livenessDetection": "bgp-keepalive",
-              "connectTime": "10s",
-              "availabilityZones": [
+              "livenessDetection": "bfd",
+              "peerGroups": [
                 {
                   "nodeSelector": {
-                    "topology.kubernetes.io/zone": "us-east-1a"
+                    "rack": "a"
                   },
                   "neighbors": [
                     {
-                      "address": "10.0.1.47",
-                      "remoteASN": 64512
-                    },
-                    {
-                      "address": "10.0.1.183",
-                      "remoteASN": 64512
-                    }
-                  ]
-                },
-                {
-                  "nodeSelector": {
-                    "topology.kubernetes.io/zone": "us-east-1b"
-                  },
-                  "neighbors": [
-                    {
-                      "address": "10.0.2.91",
+                      "address": "203.0.113.1",
                       "remoteASN": 64512
                     }
                   ]
@@ -54,8 +39,8 @@ metadata:
           }
         },
         {
-          "apiVersion": "networking.openshift.io/v1alpha1",
-          "kind": "CUDNBgpRouting",
+          "apiVersion": "networking.openshift.io/v1beta1",
+          "kind": "BGPRouting",
           "metadata": {
             "name": "prod"
           },
@@ -69,37 +54,29 @@ metadata:
           }
         },
         {
-          "apiVersion": "networking.openshift.io/v1beta1",
-          "kind": "BGPCloudConfiguration",
+          "apiVersion": "networking.openshift.io/v1alpha1",
+          "kind": "CUDNBgpConfig",
           "metadata": {
             "name": "cluster"
           },
           "spec": {
-            "platform": "Manual",
             "routerNodeSelector": {
               "bgp_router": "true"
             },
             "bgp": {
-              "localASN": 65001,
-              "peerGroups": [
-                {
-                  "nodeSelector": {
-                    "topology.kubernetes.io/zone": "us-east-1a"
-                  },
-                  "neighbors": [
-                    {
-                      "address": "10.0.1.47",
-                      "remoteASN": 64512
-                    }
-                  ]
-                }
+              "localASN": 65001
+            },
+            "aws": {
+              "region": "us-east-1",
+              "routeServerIDs": [
+                "rs-0abc123456789abcd"
               ]
             }
           }
         },
         {
-          "apiVersion": "networking.openshift.io/v1beta1",
-          "kind": "BGPRouting",
+          "apiVersion": "networking.openshift.io/v1alpha1",
+          "kind": "CUDNBgpRouting",
           "metadata": {
             "name": "prod"
           },
