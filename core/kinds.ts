@@ -146,6 +146,7 @@ export const CLOUD_CONFIGURATIONS = kinds.BGPCloudConfiguration.collection;
 export const BGP_ROUTINGS = kinds.BGPRouting.collection;
 export const FRR_CONFIGURATIONS = kinds.FRRConfiguration.collection;
 export const SESSIONS = kinds.BGPSessionState.collection;
+export const CONNECTOR_NAMESPACE = 'openshift-bgp-cloud-connector';
 export const SERVICE_CIDRS = '/apis/networking.k8s.io/v1/servicecidrs';
 
 /** Ends the path of every write: Kubernetes then shows Sluice as the manager of the fields. */

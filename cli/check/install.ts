@@ -6,7 +6,9 @@ import type { KubeAnswer } from '../../core/ports.ts';
 
 type Answers = ReadonlyMap<string, KubeAnswer>;
 
-const frrPods = '/api/v1/pods?labelSelector=app%3Dfrr-k8s&limit=1';
+/** Any tenant can set the label, but cannot use the network of the host. */
+const frrPods =
+  '/api/v1/pods?labelSelector=app%3Dfrr-k8s&fieldSelector=spec.hostNetwork%3Dtrue&limit=1';
 /** Upstream's chart keeps the pod and service networks here. */
 const ovnConfig = '/api/v1/namespaces/ovn-kubernetes/configmaps/ovn-config';
 const admission: readonly string[] = ['v1', 'v1beta1'].map(

@@ -1,7 +1,7 @@
 /** Each setting, once. The type `Config`, the chart's schema and the manual are made from this. */
 import { z } from 'zod';
 import { oldProbeCount } from '../../adapters/old-names.ts';
-import { FRR_NAMESPACE } from '../../core/kinds.ts';
+import { CONNECTOR_NAMESPACE, FRR_NAMESPACE } from '../../core/kinds.ts';
 import { readSelector } from '../../core/selector.ts';
 import { wayNames } from '../../core/ways.ts';
 import {
@@ -222,6 +222,12 @@ export const environment = {
     'The namespace in which frr-k8s runs and reads its FRRConfigurations.',
     matching(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'the name of a namespace'),
     FRR_NAMESPACE,
+  ),
+  connectorNamespace: setting(
+    'SLUICE_CONNECTOR_NAMESPACE',
+    'Where bgp-cloud-connector may run. On OpenShift, namespaces that begin with openshift- count too.',
+    matching(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'the name of a namespace'),
+    CONNECTOR_NAMESPACE,
   ),
   clusterCidrs: setting(
     'SLUICE_CLUSTER_CIDRS',

@@ -21,6 +21,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly watchesMachines: boolean;
   readonly claims: boolean;
   readonly frrNamespace: string;
+  readonly connectorNamespace: string;
   readonly clusterCidrs: readonly string[];
 }
 
@@ -36,6 +37,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   watchesMachines: config.machineApi === 'openshift',
   claims: config.claims === 'on',
   frrNamespace: config.frrNamespace,
+  connectorNamespace: config.connectorNamespace,
   clusterCidrs: config.clusterCidrs.map(({ address, bits }) => `${address.text}/${bits}`),
   platform: config.platformType === '' ? undefined : config.platformType,
   beside: wayOf(config.takeOver, config.mode).beside,

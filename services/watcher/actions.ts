@@ -43,6 +43,7 @@ export interface Settings extends Tuning {
   readonly claims?: boolean;
   /** Absent = that of OpenShift. */
   readonly frrNamespace?: string | undefined;
+  readonly connectorNamespace?: string;
   /** Networks that no routed network may overlap. */
   readonly clusterCidrs?: readonly string[] | undefined;
   /** The collection of Sluice's own pods; absent = they are not reported. */

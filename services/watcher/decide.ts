@@ -185,8 +185,12 @@ function platformChange(state: State): NewEvent | undefined {
   const reported = state.reportedPlatform();
   const infrastructureName = state.infrastructureName ?? reported?.infrastructureName ?? '';
   if (platform === undefined) return undefined;
-  const { beside, bgp } = state.settings;
-  const successor = state.successor.running(reported?.successor);
+  const { beside, bgp, connectorNamespace } = state.settings;
+  const successor = state.successor.running(
+    reported?.successor,
+    infrastructureName !== '',
+    connectorNamespace,
+  );
   const isReported =
     platform === reported?.platform &&
     infrastructureName === reported.infrastructureName &&

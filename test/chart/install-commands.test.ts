@@ -38,6 +38,11 @@ const noCloud = '--set awsSync.enabled=false';
 /** without-bgp.test.ts has assist without frr-k8s. */
 const upstream: readonly Platform[] = [
   { title: 'no other controller and no frr-k8s', objects: [], flags: ['--set bgp.enabled=false'] },
+  {
+    title: 'a pod of a tenant with the label of frr-k8s',
+    objects: [frrPod('shop', false)],
+    flags: ['--set bgp.enabled=false'],
+  },
   { title: 'frr-k8s in the usual namespace', objects: [frrPod('openshift-frr-k8s')], flags: [] },
   {
     title: 'the built-in controller, and frr-k8s in a namespace of its own',

@@ -23,11 +23,11 @@ export function clusterManager(namespace: string): ApiObject {
   };
 }
 
-export const frrPod = (namespace: string): ApiObject => ({
+export const frrPod = (namespace: string, hostNetwork: boolean = true): ApiObject => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: 'frr-k8s', namespace, labels: { app: 'frr-k8s' } },
-  spec: { containers },
+  spec: { containers, hostNetwork },
 });
 
 export const ovnConfig: ApiObject = {

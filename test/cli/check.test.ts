@@ -160,7 +160,7 @@ describe('sluice check beside the built-in controller', () => {
 
 describe('sluice check before an installation', () => {
   const frr = (...namespaces: readonly string[]): Answer => [
-    '/api/v1/pods?labelSelector=app%3Dfrr-k8s&limit=1',
+    '/api/v1/pods?labelSelector=app%3Dfrr-k8s&fieldSelector=spec.hostNetwork%3Dtrue&limit=1',
     answer(200, { items: namespaces.map((namespace) => ({ metadata: { namespace } })) }),
   ];
   const mutates: Answer = [

@@ -189,6 +189,7 @@ const podOf = (node: string) => ({
   },
   spec: {
     nodeName: node,
+    hostNetwork: true,
     containers: [{ name: 'frr-k8s', image: 'frr-k8s' }],
     automountServiceAccountToken: false,
   },

@@ -1,5 +1,6 @@
 /** Whether bgp-cloud-connector runs: it writes the same objects and peers as Sluice (ADR 61). */
 import { property, textOf } from '../../../core/json.ts';
+import { CONNECTOR_NAMESPACE } from '../../../core/kinds.ts';
 import { integerOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject, WatchEvent } from '../../../core/ports.ts';
 
@@ -26,9 +27,16 @@ export class Successor {
   }
 
   /** The Deployment in the way. The one on the log stays so while its pod only restarts. */
-  running(reported: string | undefined): string | undefined {
+  running(
+    reported: string | undefined,
+    isOpenShift: boolean,
+    namespace: string = CONNECTOR_NAMESPACE,
+  ): string | undefined {
     if (this.#deployments === undefined) return reported;
+    // Any tenant can set the label. OpenShift gives no tenant a project with this prefix.
+    const trusted = [`${namespace}/`, ...(isOpenShift ? ['openshift-'] : [])];
     return [...this.#deployments.values()]
+      .filter(({ title }) => title === reported || trusted.some((one) => title.startsWith(one)))
       .filter(({ title, isReady, wantsPods }) => isReady || (wantsPods && title === reported))
       .map(({ title }) => title)
       .toSorted()[0];

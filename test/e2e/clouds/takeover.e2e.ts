@@ -74,7 +74,7 @@ function beside(site: CloudSite<unknown>, nodes: number, leave: () => object): v
     await sleep(15_000);
     const args = [`${site.programs}/bin/sluice.mjs`, 'status'];
     const { out, err } = await run(process.execPath, args, { env });
-    assert.match(out + err, /Deployment default\/connector/);
+    assert.match(out + err, /Deployment openshift-bgp-cloud-connector\/connector/);
     assert.deepEqual(
       [site.cloud.writes(), system.get('bgpcloudconfigurations', 'cluster').status],
       [0, undefined],

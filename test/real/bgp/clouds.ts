@@ -47,11 +47,12 @@ const manual = (addresses: readonly string[], more: object = {}): ApiObject => (
 });
 
 const app = { 'app.kubernetes.io/name': 'openshift-bgp-cloud-connector' };
-export const DEPLOYMENT = '/apis/apps/v1/namespaces/default/deployments/connector';
+const HOME = 'openshift-bgp-cloud-connector';
+export const DEPLOYMENT = `/apis/apps/v1/namespaces/${HOME}/deployments/connector`;
 const deployment: ApiObject = {
   apiVersion: 'apps/v1',
   kind: 'Deployment',
-  metadata: { name: 'connector', namespace: 'default', labels: app },
+  metadata: { name: 'connector', namespace: HOME, labels: app },
   spec: {
     selector: { matchLabels: app },
     template: { metadata: { labels: app }, spec: { containers: [{ name: 'a', image: 'a' }] } },
@@ -60,6 +61,7 @@ const deployment: ApiObject = {
 
 /** As far as Sluice can see it. */
 export async function startSuccessor(api: Api): Promise<void> {
+  await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: HOME } });
   await api.apply(deployment);
   await api.patch(`${DEPLOYMENT}/status`, { status: { replicas: 1, readyReplicas: 1 } });
 }

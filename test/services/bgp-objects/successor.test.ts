@@ -6,6 +6,7 @@ import { bgpReportOf, summaryOf } from '../../../cli/status/bgp.ts';
 import { ADVERTISE, ADVERTISED, NETWORK_REF } from '../../../core/annotations.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { canonicalJson } from '../../../core/json.ts';
+import { INFRASTRUCTURES } from '../../../core/kinds.ts';
 import { SUCCESSORS } from '../../../services/watcher/objects/successor.ts';
 import { calls, message, scene, seen, standing } from '../aws-sync/cluster.ts';
 import { BgpSimulation } from '../bgp/field.ts';
@@ -15,7 +16,7 @@ import { listed, noProbes, notServed, put, Watched } from '../watcher/bench.ts';
 import { azure, cloudAddresses, cloudConfig, google, inCloud } from './cloud-givens.ts';
 import { advertisementsSpec, layer3, putNetwork, reference, theirs, withBeta } from './networks.ts';
 
-const DEPLOYMENT = 'connector/controller-manager';
+const DEPLOYMENT = 'openshift-bgp-cloud-connector/controller-manager';
 const NETWORKS = ['by-hand', 'cluster-udn-prod', 'tenant'];
 const api = 'v1beta1';
 
@@ -221,16 +222,42 @@ describe('aws-sync, after bgp-cloud-connector,', function () {
 });
 
 describe('the watcher reports bgp-cloud-connector', () => {
-  const deployment = (replicas: number, readyReplicas: number) => ({
+  const deployment = (
+    replicas: number,
+    readyReplicas: number,
+    namespace = 'openshift-bgp-cloud-connector',
+  ) => ({
     metadata: {
       name: 'controller-manager',
-      namespace: 'connector',
+      namespace,
       uid: 'u',
       resourceVersion: '1',
     },
     spec: { replicas },
     status: { readyReplicas },
   });
+
+  const successorIn = (watcher: Watched) => {
+    const fact = watcher.log.get('platform/cluster');
+    return fact?.kind === 'PlatformObserved' && fact.successor;
+  };
+
+  for (const [namespace, isOpenShift, connectorNamespace, counts] of [
+    ['shop', true, undefined, false],
+    ['bgp-cloud-connector', true, undefined, false],
+    ['bgp-cloud-connector', true, 'bgp-cloud-connector', true],
+    ['openshift-operators', true, undefined, true],
+    ['openshift-shop', false, undefined, false],
+  ] as const)
+    it(`${counts ? 'in' : 'not in'} ${namespace}${connectorNamespace ? ', if told' : ''}`, () => {
+      const told = connectorNamespace && { connectorNamespace };
+      const watcher = new Watched({ ...noProbes, platform: 'None', ...told });
+      const metadata = { name: 'cluster', uid: 'i', resourceVersion: '1' };
+      const cluster = { metadata, status: { infrastructureName: 'test' } };
+      watcher.observe(listed(INFRASTRUCTURES, isOpenShift ? [cluster] : []));
+      watcher.observe(listed(SUCCESSORS, [deployment(1, 1, namespace)]));
+      assert.equal(successorIn(watcher), counts ? `${namespace}/controller-manager` : undefined);
+    });
 
   it('from its first ready pod until it is scaled down, whatever restarts', () => {
     const watcher = new Watched({ ...noProbes, platform: 'None' });
@@ -246,8 +273,7 @@ describe('the watcher reports bgp-cloud-connector', () => {
     for (const [event, expected] of steps) {
       if (event === 'restart') watcher.restart();
       else watcher.observe(event);
-      const fact = watcher.log.get('platform/cluster');
-      assert.equal(fact?.kind === 'PlatformObserved' && fact.successor, expected);
+      assert.equal(successorIn(watcher), expected);
     }
   });
 });
