@@ -103,7 +103,7 @@ const isOnlyRouter = ({ server }: Simulation, session: KubeObject): boolean =>
     .list(NODES)
     .every((node) => !isRouter(node) || node.metadata.name === statusOf(session).node);
 
-/** Whoever removes a router that has a session ends that session. */
+/** The removal of a router ends its sessions. */
 const hasServingRouterLeft = (state: Simulation, sinceMs: number): boolean =>
   changedSince(state, NODES, sinceMs, ({ type, before, object, atMs }) => {
     const hasLeft =
