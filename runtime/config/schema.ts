@@ -225,7 +225,7 @@ export const environment = {
   ),
   connectorNamespace: setting(
     'SLUICE_CONNECTOR_NAMESPACE',
-    'Where bgp-cloud-connector may run. On OpenShift, namespaces that begin with openshift- count too.',
+    'Where bgp-cloud-connector may run. On OpenShift, each namespace openshift-… counts too.',
     matching(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'the name of a namespace'),
     CONNECTOR_NAMESPACE,
   ),

@@ -68,7 +68,8 @@ export function missingRoutes(
   const misnamed = coverage.missing.filter((node) => hasOtherHostname(state, node));
   const cause =
     misnamed.length > 0
-      ? `OVN-Kubernetes needs the node's name in the label ${HOSTNAME}; correct it on ${list(misnamed, MAX_NAMED)}`
+      ? `OVN-Kubernetes needs the node's name in the label ${HOSTNAME}; ` +
+        `correct it on ${list(misnamed, MAX_NAMED)}`
       : dynamic + likelyCause(state, routes, advertisements);
   return failed(type, failureReasons.RouteAdvertisements, `${what}: ${cause}`);
 }
