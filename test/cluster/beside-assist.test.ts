@@ -3,8 +3,14 @@ import assert from 'node:assert/strict';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { drain as drainCommand } from '../../cli/drain/drain.ts';
-import { DRAIN, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
-import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import {
+  DRAIN,
+  EGRESS_ASSIGNABLE,
+  HOST_CIDRS,
+  REMOVED_LABEL,
+  RETRY,
+} from '../../core/annotations.ts';
+import { egressIPs, nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { runHook, uninstall } from '../chart/runbook.ts';
 import { screenAt } from '../cli/stage.ts';
@@ -107,6 +113,27 @@ describe('Sluice that assists the built-in controller', function () {
     await untilUnlabelled();
   });
 
+  it('finds nodes after a join for the addresses of one that died during it', async () => {
+    const [{ length }, displaced] = [site.moves, site.addressesOn('n6')];
+    assert.notDeepEqual(displaced, []);
+    const node = nodeObject('late', 250);
+    const { [HOST_CIDRS]: cidrs, ...annotations } = node.metadata.annotations ?? {};
+    await site.post(nodes, { ...node, metadata: { ...node.metadata, annotations } });
+    await site.untilAtRest();
+    site.port('n6').silence();
+    await site.setReady('n6', false);
+    await site.until('they have no node', () => !displaced.some((one) => site.placements.has(one)));
+    await site.untilAtRest();
+    await site.api.patch(`${nodes}/late`, { metadata: { annotations: { [HOST_CIDRS]: cidrs } } });
+    await site.untilPlaced('n6');
+    await site.untilAtRest();
+    const moved = site.moves.slice(length).map(({ address }) => address);
+    assert.deepEqual(moved.sort(), [...displaced, ...displaced].sort());
+    site.port('n6').revive();
+    await site.setReady('n6', true);
+    await untilUnlabelled();
+  });
+
   it('hands back with every label in place', async () => {
     await drain('n4', 'true');
     await site.untilPlaced('n4');
@@ -133,10 +160,28 @@ describe('Sluice that assists the built-in controller', function () {
     await site.untilPlaced('n5');
   });
 
-  it('has written no EgressIP, touched no other node, and was never refused', () => {
+  it('has changed nothing of an EgressIP but the annotation for a retry', () => {
+    const latest = new Map<string, { value: unknown; rest: unknown }>();
+    const retried: string[] = [];
+    for (const { metadata, spec, status } of site.egressIPs.history.map(({ object }) => object)) {
+      const { [RETRY]: value, ...annotations } = metadata.annotations ?? {};
+      const rest = [annotations, metadata.labels, spec, status];
+      const before = latest.get(metadata.name);
+      latest.set(metadata.name, { value, rest });
+      if (value === before?.value) continue;
+      assert.deepEqual(rest, before?.rest);
+      retried.push(`patch ${egressIPs}/${metadata.name}`);
+    }
+    const written = site.writes
+      .filter(({ user, path }) => user === PUBLISHER && path.startsWith(egressIPs))
+      .map(({ verb, path }) => `${verb} ${path.split('?')[0]}`);
+    assert.notDeepEqual(retried, []);
+    assert.deepEqual(written.sort(), retried.sort());
+  });
+
+  it('has touched no other node, and was never refused', () => {
     const own = site.writes.filter(({ user }) => user === PUBLISHER);
-    const isWrong = (path: string): boolean =>
-      path.startsWith(egressIPs) || path.startsWith(`${nodes}/plain`);
+    const isWrong = (path: string): boolean => path.startsWith(`${nodes}/plain`);
     const wrong = own.filter(({ path, status }) => isWrong(path) || [403, 422].includes(status));
     assert.deepEqual(wrong, []);
     assert.ok(own.some(({ path }) => path.startsWith(`${nodes}/n1`)));
