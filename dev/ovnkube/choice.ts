@@ -43,10 +43,12 @@ export async function openRoutingController(
     return { stop: () => Promise.resolve(), logTail: () => '' };
   const options = { missesRemovedLabels: true, release };
   if (OVNKUBE === '') return { ...openOvnk(plane, FRR_NAMESPACE, options), logTail: () => '' };
+  // Up to 1.3, RouteAdvertisements never start without the EgressIP controller.
+  const needed = release === 'newest' ? [] : egressFlags({ probing: 'off' });
   const program = new Ovnkube(
     plane,
     plane.builtInKubeconfig,
-    features === 'on' ? routingFlags : [],
+    features === 'on' ? [...routingFlags, ...needed] : [],
   );
   try {
     await program.restart();

@@ -33,6 +33,7 @@ export class Assignments {
     const memory = this.#memory;
     this.failed.delete(name);
     if (hasInvalidAddress(egressIP)) return;
+    if (memory.trusts(egressIP)) memory.adopt(egressIP);
     if (!memory.assign(egressIP)) await this.#requests.recordNoNode(egressIP);
     const assigned = memory.itemsOf(name);
     const items = assigned.filter((item) => this.#cloud?.isConfirmed(item) ?? true);

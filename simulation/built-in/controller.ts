@@ -109,7 +109,8 @@ export class BuiltInController {
    */
   async #start(): Promise<string> {
     const { clock } = this.#ports;
-    for (const egressIP of this.#egressIPs.values()) this.#memory.adopt(egressIP);
+    if (!this.#memory.release.reassignsAtStart)
+      for (const egressIP of this.#egressIPs.values()) this.#memory.adopt(egressIP);
     this.#deletedEgressIPs.clear();
     for (const name of take(this.#changedNodes)) await this.#handleNodes([name]);
     if (!this.#memory.release.givesMarks) return this.#markAll([]);

@@ -77,6 +77,11 @@ export class Memory {
     return undefined;
   }
 
+  trusts(egressIP: KubeObject): boolean {
+    const valid = itemsIn(egressIP).filter(({ node }) => this.nodes.get(node)?.isUsable);
+    return this.release.trustsStatuses && valid.length === addressesIn(egressIP).length;
+  }
+
   adopt(egressIP: KubeObject): void {
     this.#items.set(egressIP.metadata.name, itemsIn(egressIP));
   }

@@ -17,6 +17,10 @@ const TRAITS = {
   stopsAtConflict: ['1.0', '1.2'],
   /** A mark that is removed or changed is put back, until `5e6666785`. */
   restoresMarks: ['1.1', '1.2'],
+  /** A valid status of another writer stays, until `fa282e7d4`. */
+  trustsStatuses: ['1.0', '1.1'],
+  /** Each start chooses all nodes anew, from that commit until `ddb32d433`. */
+  reassignsAtStart: ['1.2', '1.2'],
   /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
   allowsOwnAsn: ['newest', 'newest'],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */

@@ -16,6 +16,7 @@ import { runHook, uninstall } from '../chart/runbook.ts';
 import { screenAt } from '../cli/stage.ts';
 import { assignable, PUBLISHER, Site } from './beside-site.ts';
 import {
+  assertCalmStart,
   assertFailover,
   assertNoMove,
   assertNoWrite,
@@ -72,10 +73,8 @@ describe('Sluice that assists the built-in controller', function () {
 
   it('keeps a dead node unlabelled over a restart of either controller', async () => {
     const { length } = site.nodes.history;
-    await assertNoMove(site, async () => {
-      await site.restartSluice();
-      await site.manager.restart();
-    });
+    await assertNoMove(site, () => site.restartSluice());
+    await assertCalmStart(site, () => site.manager.restart());
     assert.equal(site.nodes.history.length, length);
   });
 
@@ -85,7 +84,7 @@ describe('Sluice that assists the built-in controller', function () {
   });
 
   it('survives an upgrade of the platform, and then two dead nodes', async () => {
-    await assertNoMove(site, () => upgradePlatform(site));
+    await assertCalmStart(site, () => upgradePlatform(site));
     await assertFailover(site, 'n2', 'n3');
     await untilUnlabelled('n2', 'n3');
     await assertNoWrite(site);

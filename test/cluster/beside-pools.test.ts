@@ -9,6 +9,7 @@ import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { uninstall } from '../chart/runbook.ts';
 import { assignable, PUBLISHER, Site } from './beside-site.ts';
 import {
+  assertCalmStart,
   assertFailover,
   assertNoMove,
   assertNoWrite,
@@ -113,7 +114,7 @@ describe('Sluice with node pools beside the built-in controller', function () {
 
   it('hands back in the order of the manual, and is uninstalled without a move', async () => {
     await site.operator.stop();
-    await assertNoMove(site, async () => {
+    await assertCalmStart(site, async () => {
       for (const node of new Set(site.placements.values())) await site.label(node, assignable);
       await site.stopSluice();
       await site.manager.restart();

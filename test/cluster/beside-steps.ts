@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathOf } from '../../dev/controlplane/api.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
+import { tested } from '../../dev/ovnkube/choice.ts';
 import type { Site } from './beside-site.ts';
 
 /**
@@ -20,6 +21,17 @@ export async function assertNoMove(site: Site, step: () => Promise<unknown>): Pr
   await step();
   await site.untilAtRest();
   assert.deepEqual(site.moves.slice(length), []);
+}
+
+/** The same if the cluster manager starts and assigns. 1.2 moves addresses, but each at most once. */
+export async function assertCalmStart(site: Site, step: () => Promise<unknown>): Promise<void> {
+  if (!tested.reassignsAtStart) return assertNoMove(site, step);
+  const { length } = site.moves;
+  await step();
+  await site.untilPlaced();
+  await site.untilAtRest();
+  const moved = site.moves.slice(length).map(({ address }) => address);
+  assert.deepEqual(moved, [...new Set(moved)]);
 }
 
 /** The nodes fall silent together. Their addresses move, no other does, and none lacks a node. */

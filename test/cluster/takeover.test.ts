@@ -11,7 +11,7 @@ import {
   nodes,
 } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
-import { egressIPController } from '../../dev/ovnkube/choice.ts';
+import { egressIPController, tested } from '../../dev/ovnkube/choice.ts';
 import type { EgressIPController } from '../../dev/ovnkube/program.ts';
 import { steps } from '../hooks.ts';
 
@@ -197,7 +197,11 @@ describe('a takeover from the built-in controller, and the way back', function (
     await system.plane.builtIn.patch(`${egressIPs}/old`, {
       status: { items: [item('10.0.6.30', 'lan-2')] },
     });
+    // 1.2 adopts nothing, so it gets no choice, which Sluice must not see.
+    await sluice?.stop();
+    if (tested.reassignsAtStart) await system.label('lan-1', { [assignable]: null });
     await builtIn.restart();
+    await system.label('lan-1', labels);
     await runSluice({ SLUICE_MODE: 'shadow', SLUICE_TAKE_OVER: 'assist' });
     await system.untilIdle();
     await builtIn.stop();
@@ -215,7 +219,9 @@ describe('a takeover from the built-in controller, and the way back', function (
     await system.egressIP('later', ['10.0.6.32']);
     await system.untilAssigned('later', /on /);
     await system.untilIdle();
-    assert.deepEqual([nodesOf('old'), nodesOf('pooled')], [['lan-2'], ['dmz-1']]);
+    const hosts = [nodesOf('old'), nodesOf('pooled')];
+    if (tested.reassignsAtStart) assert.ok(!hosts.flat().includes(''), hosts.join());
+    else assert.deepEqual(hosts, [['lan-2'], ['dmz-1']]);
     const marks = [...system.egressIPs.objects.values()].flatMap(
       ({ metadata }) => metadata.annotations?.[markKey] ?? [],
     );

@@ -80,13 +80,14 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     assert.equal(scene.markOf('second'), '50001');
   });
 
-  it('4: undoes a status that another writer has changed', async () => {
+  it('4: undoes a status that another writer has changed, before 1.2 only an empty one', async () => {
     await scene.startWith('a', 'b');
     const own = await scene.place('e', '10.0.1.1');
     const items = [{ egressIP: '10.0.1.1', node: own === 'a' ? 'b' : 'a' }];
+    if (tested.trustsStatuses) await scene.assertNoReaction(() => edit('e', { status: { items } }));
     for (const status of [{ items }, { items: [] }]) {
       await scene.untilSeen(scene.egressIPs, await scene.api.patch(`${egressIPs}/e`, { status }));
-      await scene.untilAssigned('e', `10.0.1.1 on ${own}`);
+      await scene.untilAssigned('e', tested.trustsStatuses ? / on / : `10.0.1.1 on ${own}`);
     }
   });
 
@@ -123,6 +124,16 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     await scene.untilAssigned('waiting', '10.0.1.2 on a');
   });
 
+  it('9: only 1.2 chooses the nodes anew at its start', async () => {
+    await scene.startWith('a');
+    const numbers = [1, 2, 3, 4];
+    for (const n of numbers) await scene.place(`e${n}`, `10.0.1.${n}`);
+    await scene.startWith('b');
+    await scene.pause();
+    const hosts = numbers.map((n) => scene.nodeOf(`e${n}`, `10.0.1.${n}`));
+    assert.equal(hosts.sort().join(''), tested.reassignsAtStart ? 'aabb' : 'aaaa');
+  });
+
   it('9: at its start it adopts valid statuses, moves the others, and adds marks', async () => {
     await scene.node('unlabelled');
     const marked = (mark: string): Record<string, string> => ({ [markKey]: mark });
@@ -132,19 +143,20 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
       node: 'unlabelled',
       annotations: marked('50007'),
     });
-    await scene.startWith('a', 'b');
-    await scene.untilAssigned('moved', '10.0.1.3 on b');
+    const free = tested.reassignsAtStart ? 'a' : 'b';
+    await scene.startWith(...new Set(['a', free]));
+    await scene.untilAssigned('moved', `10.0.1.3 on ${free}`);
     await scene.until('the mark is added', () => scene.markOf('unmarked') !== undefined);
     assert.deepEqual(
       ['kept', 'unmarked', 'moved'].map((name) => [scene.assignments(name), scene.markOf(name)]),
       [
         ['10.0.1.1 on a', '50000'],
         ['10.0.1.2 on a', '50001'],
-        ['10.0.1.3 on b', '50007'],
+        [`10.0.1.3 on ${free}`, '50007'],
       ],
     );
     await scene.pause();
-    await scene.assertNoReaction(() => scene.manager.restart());
+    if (!tested.reassignsAtStart) await scene.assertNoReaction(() => scene.manager.restart());
   });
 
   describe('12: while a node lacks host-cidrs', () => {
