@@ -21,6 +21,8 @@ const TRAITS = {
   trustsStatuses: ['1.0', '1.1'],
   /** Each start chooses all nodes anew, from that commit until `ddb32d433`. */
   reassignsAtStart: ['1.2', '1.2'],
+  /** A RouteAdvertisements that stays refused keeps its first reason, until `00434fcac`. */
+  keepsFirstReason: ['1.1', '1.3'],
   /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
   allowsOwnAsn: ['newest', 'newest'],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */

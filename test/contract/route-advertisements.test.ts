@@ -153,9 +153,12 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       await scene.advertise();
       await scene.untilReason('ConfigurationPending', /no networks selected/);
       await scene.network('late', layer2('10.120.0.0/16'));
-      await scene.untilReason('ConfigurationPending', /no FRRConfigurations selected/);
+      await scene.pause();
+      const missing = tested.keepsFirstReason ? /no networks sel/ : /no FRRConfigurations selected/;
+      await scene.untilReason('ConfigurationPending', missing);
       await scene.source('a', [NEIGHBOR]);
       await scene.untilAdvertised(inZoneA('10.120.0.0/16'));
+      await scene.untilReason('Accepted');
       await scene.api.delete(`${frrConfigurations}/a`);
       await scene.untilReason('ConfigurationPending', /no FRRConfigurations selected/);
       await scene.untilAdvertised({});

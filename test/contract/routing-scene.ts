@@ -174,6 +174,9 @@ export class RoutingScene extends Cluster {
 
   /** Neither the step nor the moments after it change a copy or the condition. */
   async assertNoReaction(step: () => Promise<unknown>): Promise<void> {
+    // It annotates new nodes for seconds, and a new subnet causes a pass.
+    for (let seen = -1; seen !== this.nodes.history.length; await this.pause())
+      seen = this.nodes.history.length;
     const before = [this.advertised, this.condition];
     await step();
     await this.pause();

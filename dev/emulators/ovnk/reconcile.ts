@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { NODE_SUBNETS } from '../../../core/annotations.ts';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS, NODES } from '../../../core/kinds.ts';
-import type { ReleaseName } from '../../../simulation/built-in/releases.ts';
+import { type ReleaseName, releaseOf } from '../../../simulation/built-in/releases.ts';
 import {
   FRR_NAMESPACE,
   type FrrConfiguration,
@@ -67,6 +67,10 @@ export function* reconcile(cluster: Cluster, nowMs: number): Writes {
     const result = refusal === '' ? condition : mistaken(refusal, 'InternalError').condition;
     const status = result.status === 'True' ? 'Accepted' : `Not Accepted: ${result.message}`;
     const { generation = 0 } = ra.metadata;
+    const [before] = ra.status?.conditions ?? [];
+    const isLikeBefore =
+      before?.status === result.status && before.observedGeneration === generation;
+    if (isLikeBefore && releaseOf(cluster.release).keepsFirstReason) continue;
     const dated = { ...result, observedGeneration: generation };
     yield* writeStatus(ADVERTISEMENTS, ra, dated, nowMs, { status });
   }
