@@ -23,6 +23,10 @@ const TRAITS = {
   reassignsAtStart: ['1.2', '1.2'],
   /** A RouteAdvertisements that stays refused keeps its first reason, until `00434fcac`. */
   keepsFirstReason: ['1.1', '1.3'],
+  /** No route is updated while a router node lacks `node-primary-ifaddr`. */
+  needsIfaddr: ['1.3', 'newest'],
+  /** It cannot start while a network names a deleted RouteAdvertisements. No stand-in plays it. */
+  needsAdvertisements: ['1.1', '1.2'],
   /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
   allowsOwnAsn: ['newest', 'newest'],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */

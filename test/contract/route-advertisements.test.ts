@@ -193,13 +193,18 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       await scene.untilReason('Accepted');
     });
 
-    it('stays Accepted without updates while a router node lacks node-primary-ifaddr', async () => {
+    it('from 1.3 on is Accepted but stale while a router lacks node-primary-ifaddr', async () => {
       const forget = (node: string): Promise<unknown> =>
         scene.api.patch(`${nodes}/${node}`, {
           metadata: { annotations: { [PRIMARY_IFADDR]: null } },
         });
       await forget('b1');
       await advertise('before', '10.124.0.0/16');
+      if (!tested.needsIfaddr) {
+        await forget('a2');
+        await scene.network('after', layer2('10.125.0.0/16'));
+        return scene.untilAdvertised(inZoneA('10.124.0.0/16', '10.125.0.0/16'));
+      }
       await scene.assertNoReaction(() => forget('a2'));
       await scene.assertNoReaction(async () => {
         await scene.network('after', layer2('10.125.0.0/16'));

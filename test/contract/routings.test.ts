@@ -7,7 +7,8 @@ import { config, namespace, node, routing } from '../../dev/cluster/bgp-objects.
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { nodes } from '../../dev/cluster/objects.ts';
 import type { FrrConfiguration } from '../../dev/emulators/frrk8s/objects.ts';
-import { openRoutingController, whichManager } from '../../dev/ovnkube/choice.ts';
+import { openRoutingController, tested, whichManager } from '../../dev/ovnkube/choice.ts';
+import { OVNKUBE } from '../../dev/ovnkube/program.ts';
 
 const ROUTINGS = 'cudnbgproutings';
 const subnetOf = (index: number): string => `10.${100 + index}.0.0/16`;
@@ -84,7 +85,8 @@ describe(`routings beside ${whichManager}`, function () {
     await system.delete(ROUTINGS, 'net1');
     await untilGone('net1');
     await untilAdvertised(0);
-    assert.notEqual(passes(), before);
+    // Older releases are not delayed, so they may notice the label.
+    if (tested.needsIfaddr) assert.notEqual(passes(), before);
     await system.assertIdle(await system.untilIdle());
   });
 
@@ -109,10 +111,12 @@ describe(`routings beside ${whichManager}`, function () {
     });
     await add(3);
     await system.delete(ROUTINGS, 'net2');
-    // The real one may report the cause itself, after some failed passes.
-    await untilDegraded('net3', 'RouteAdvertisementsCreated', /node-primary-ifaddr .*b1/);
-    await untilDegraded('net2', 'CUDNCreated', /not withdrawn 10\.102.*is missing on b1/);
-    assert.deepEqual(advertised(), [subnetOf(2)]);
+    if (tested.needsIfaddr) {
+      // The real one may report the cause itself, after some failed passes.
+      await untilDegraded('net3', 'RouteAdvertisementsCreated', /node-primary-ifaddr .*b1/);
+      await untilDegraded('net2', 'CUDNCreated', /not withdrawn 10\.102.*is missing on b1/);
+      assert.deepEqual(advertised(), [subnetOf(2)]);
+    } else await untilAdvertised(3);
     await system.api.patch(`${nodes}/b1`, { metadata: node('b').metadata });
     await untilGone('net2');
     await system.untilPhase(ROUTINGS, 'net3', 'Ready');
@@ -128,6 +132,13 @@ describe(`routings beside ${whichManager}`, function () {
     await system.untilIdle();
     assert.equal(system.condition(ROUTINGS, 'net3', 'CUDNCreated')?.reason, 'Withdrawing');
     assert.deepEqual(advertised(), [subnetOf(3)]);
+    if (tested.needsAdvertisements && OVNKUBE !== '') {
+      await assert.rejects(startManager(), /ovnkube has ended/);
+      // The remedy of docs/install/platforms.md.
+      const attachments = '/apis/k8s.cni.cncf.io/v1/namespaces/app3/network-attachment-definitions';
+      const annotations = { 'k8s.ovn.org/route-advertisements': null };
+      await system.api.patch(`${attachments}/cluster-udn-net3`, { metadata: { annotations } });
+    }
     await startManager();
     await untilGone('net3');
     await untilAdvertised();

@@ -67,7 +67,7 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
   if (networks.length === 0) return pending('no networks selected');
   if (nodes.length === 0) return pending('no nodes selected');
   if (configs.length === 0) return pending('no FRRConfigurations selected');
-  const { allowsOwnAsn, refusesDualStack } = releaseOf(state.release);
+  const { allowsOwnAsn, needsIfaddr, refusesDualStack } = releaseOf(state.release);
   const problem = configs.map((one) => neighborProblem(one, refusesDualStack)).find(Boolean);
   if (problem !== undefined) return mistaken(problem);
   const generated = new Map<string, FrrSpec>();
@@ -78,7 +78,8 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
     if (each.some(({ length }) => length === 0)) return mistaken(`node "${name}" has no subnet`);
     const prefixes = [...new Set(each.flat())].sort();
     for (const config of configs.filter((one) => selects(one, labels))) {
-      const addresses = primaryIfaddr(annotations).value?.cidrs.map(({ address }) => address.text);
+      const cidrs = needsIfaddr ? primaryIfaddr(annotations).value?.cidrs : [];
+      const addresses = cidrs?.map(({ address }) => address.text);
       if (addresses === undefined) return undefined;
       const spec = generatedFor(ra, networks, { name, addresses, prefixes }, config);
       if (spec === undefined) return mistaken(noRouter(config.metadata.name, name));
