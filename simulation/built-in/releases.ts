@@ -26,7 +26,7 @@ const TRAITS = {
   /** No route is updated while a router node lacks `node-primary-ifaddr`. */
   needsIfaddr: ['1.3', 'newest'],
   /** It cannot start while a network names a deleted RouteAdvertisements. No stand-in plays it. */
-  needsAdvertisements: ['1.1', '1.2'],
+  needsAdvertisements: ['1.1', '1.3'],
   /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
   allowsOwnAsn: ['newest', 'newest'],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */

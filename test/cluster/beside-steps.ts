@@ -23,7 +23,7 @@ export async function assertNoMove(site: Site, step: () => Promise<unknown>): Pr
   assert.deepEqual(site.moves.slice(length), []);
 }
 
-/** The same if the cluster manager starts and assigns. 1.2 moves addresses, but each at most once. */
+/** The same if the cluster manager starts and assigns. 1.2 moves addresses, each at most once. */
 export async function assertCalmStart(site: Site, step: () => Promise<unknown>): Promise<void> {
   if (!tested.reassignsAtStart) return assertNoMove(site, step);
   const { length } = site.moves;

@@ -80,7 +80,7 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     assert.equal(scene.markOf('second'), '50001');
   });
 
-  it('4: undoes a status that another writer has changed, before 1.2 only an empty one', async () => {
+  it('4: undoes the status of another writer, before 1.2 only an empty one', async () => {
     await scene.startWith('a', 'b');
     const own = await scene.place('e', '10.0.1.1');
     const items = [{ egressIP: '10.0.1.1', node: own === 'a' ? 'b' : 'a' }];
