@@ -50,6 +50,7 @@ describe('the settings', () => {
       restoreLabels: 'always',
       requirePolicy: false,
       frrNamespace: 'openshift-frr-k8s',
+      connectorNamespace: 'openshift-bgp-cloud-connector',
       clusterCidrs: [],
       drainOn: [],
       noHostSubnetNodes: '',
