@@ -23,7 +23,7 @@ const ADDRESSES = ['10.0.9.1', '10.0.9.2'];
 /** The commands under "Draining a node", as people copy them. */
 function documented(): string {
   const text = readFileSync(join(repository, 'docs/guide/egress-ip.md'), 'utf8');
-  const [, block = ''] = /Without `sluice`:\n+```sh\n([^`]+)```/.exec(text) ?? [];
+  const [, block = ''] = /Without `sluice`.*:\n+```sh\n([^`]+)```/.exec(text) ?? [];
   assert.ok(block.includes('kubectl drain worker-3'), 'the guide has a block of commands');
   return block;
 }
