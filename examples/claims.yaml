@@ -1,6 +1,6 @@
 # An administrator offers a range of addresses, and a team claims one in its own namespace.
 #
-# Needs `claims.enabled` in the chart. It works unchanged in every way.
+# Works in every way, and needs `claims.enabled` in the chart.
 #
 #   kubectl label node worker-1 worker-2 k8s.ovn.org/egress-assignable=
 #   kubectl apply -f claims.yaml

@@ -1,20 +1,19 @@
 # Maintenance of a node: its addresses leave while it still works.
 #
-# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. For assist and pools, change the
-# file as examples/README.md says.
+# Works in assist, and also in pools and a takeover.
 #
-#   kubectl label node worker-1 worker-2 egress-pool=shop
+#   kubectl label node worker-1 worker-2 k8s.ovn.org/egress-assignable=
 #   kubectl apply -f drain.yaml
-#   kubectl wait egressip/shop-api --for=jsonpath='{.status.items[*].node}'=worker-1
+#   kubectl wait egressip/shop-api --for=jsonpath='{.status.items[*].node}'
 #
-# Before the maintenance:
+# Before the maintenance of the node that has the address:
 #
-#   kubectl annotate node worker-1 sluice.dev/drain=true
-#   kubectl wait egressip/shop-api --for=jsonpath='{.status.items[*].node}'=worker-2
+#   node=$(kubectl get egressip/shop-api -o jsonpath='{.status.items[*].node}')
+#   sluice drain "$node" --wait
 #
-# After it, worker-1 may host addresses again. Those that left do not come back by themselves:
+# After it, the node may host addresses again. Those that left do not come back by themselves:
 #
-#   kubectl annotate node worker-1 sluice.dev/drain-
+#   sluice drain "$node" --undo
 apiVersion: k8s.ovn.org/v1
 kind: EgressIP
 metadata:
@@ -23,5 +22,3 @@ spec:
   egressIPs: [203.0.113.110]
   namespaceSelector:
     matchLabels: { tenant: shop }
-  egressNodeSelector:
-    matchLabels: { egress-pool: shop }

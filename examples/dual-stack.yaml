@@ -1,10 +1,9 @@
 # An IPv4 and an IPv6 address for the same pods. Addresses of one EgressIP are always on different nodes, so
 # two nodes are needed.
 #
-# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. For assist and pools, change the
-# file as examples/README.md says.
+# Works in assist, and also in pools and a takeover.
 #
-#   kubectl label node worker-3 worker-4 egress-pool=bank
+#   kubectl label node worker-3 worker-4 k8s.ovn.org/egress-assignable=
 #   kubectl apply -f dual-stack.yaml
 #   kubectl wait egressip/bank-dual --for=jsonpath='{.status.items[?(@.egressIP=="203.0.113.210")].node}'
 #   kubectl wait egressip/bank-dual --for=jsonpath='{.status.items[?(@.egressIP=="2001:db8:113::210")].node}'
@@ -16,5 +15,3 @@ spec:
   egressIPs: [203.0.113.210, "2001:db8:113::210"]
   namespaceSelector:
     matchLabels: { tenant: bank }
-  egressNodeSelector:
-    matchLabels: { egress-pool: bank }

@@ -1,7 +1,7 @@
 # Two tenants, each with its own egress IPs on its own nodes.
 #
-# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. For assist and pools, change the
-# file as examples/README.md says.
+# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. In pools, put the selector
+# into an annotation (docs/guide/pools.md).
 #
 #   kubectl label node worker-1 worker-2 egress-pool=shop
 #   kubectl label node worker-3 worker-4 egress-pool=bank

@@ -106,6 +106,16 @@ describe('the documents', () => {
     );
   });
 
+  it('state the severity of each alert in its runbook', () => {
+    const severities = (file: string, pattern: RegExp) =>
+      [...read(file).matchAll(pattern)]
+        .map(([, alert, level = '']) => `${alert} ${level.toLowerCase()}`)
+        .sort();
+    const chart = severities('helm/sluice/files/alerts.yaml', /- alert: (\w+).*?severity: (\w+)/gs);
+    assert.ok(chart.length > 30);
+    assert.deepEqual(severities('docs/operate/alerts.md', /^### (\w+)\n\n\*(\w+)\.\* /gm), chart);
+  });
+
   for (const [file, generate] of Object.entries(generators))
     it(`${file} is current`, async () => {
       assert.equal(read(file), pageWith(file, await generate()), 'run `make docs`');

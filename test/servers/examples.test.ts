@@ -1,38 +1,73 @@
-/** Each example does what its text says: its commands run unchanged beside `make up`. */
+/** The commands of the examples and of the runbooks run beside `make up`. */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../../dev/controlplane/go-module.ts';
+import { sluiceProgram } from '../../dev/controlplane/services.ts';
 import { UpSession } from './dev/up-session.ts';
 
 const folder = join(repository, 'examples');
+const PLAY = 'PLAY=frr-k8s,ovn-kubernetes';
+const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
+
+const headOf = (file: string) =>
+  readFileSync(join(folder, file), 'utf8').split('\napiVersion:')[0] ?? '';
 
 /** The commands in the comment at the top of a file. */
-function commandsOf(text: string): string[] {
-  const head = text.slice(0, text.indexOf('\napiVersion:'));
-  return [...head.matchAll(/^# {3}(kubectl .+)$/gm)].map(([, command = '']) => command);
+function scriptOf(file: string): string {
+  const commands = headOf(file).match(/(?<=^# {3})(kubectl |sluice |\w+=).+$/gm) ?? [];
+  return [SHELL, ...commands].join('\n');
 }
 
 /** The examples that need another cloud than AWS. */
-const elsewhere = { 'azure.yaml': 'azure', 'google-cloud.yaml': 'gcp' } as const;
+const elsewhere: Record<string, string> = {
+  'azure.yaml': 'CLOUD=azure',
+  'google-cloud.yaml': 'CLOUD=gcp',
+};
+
+function settingsOf(file: string): string {
+  if (headOf(file).includes('Needs a takeover')) return 'WAY=confirmed';
+  return `WAY=assist ${elsewhere[file] ?? 'AWS=emulator'}`;
+}
 
 describe('the example', function () {
   this.timeout(300_000);
   const all = globSync('*.yaml', { cwd: folder }).sort();
-  describe('without a cloud or on AWS', () =>
-    tryOut(
-      all.filter((file) => !(file in elsewhere)),
-      'AWS=emulator',
-    ));
-  for (const [file, cloud] of Object.entries(elsewhere))
-    describe(`on ${cloud}`, () => tryOut([file], `CLOUD=${cloud}`));
+  for (const [settings, files] of Map.groupBy(all, settingsOf))
+    describe(`with ${settings}`, () => tryOut(files, settings.split(' ')));
 });
 
-function tryOut(files: readonly string[], cloud: string): void {
+describe('a runbook, in assist and with v1beta1,', function () {
+  this.timeout(300_000);
+  const page = readFileSync(join(repository, 'docs/operate/alerts.md'), 'utf8');
+  const commands = new Set(page.match(/(?<=`)(sluice|kubectl get) [^`]+/g));
   let up: UpSession;
 
   before(async () => {
-    up = await UpSession.open('SAMPLE=1', 'PLAY=frr-k8s,ovn-kubernetes', cloud);
+    up = await UpSession.open('SAMPLE=1', 'WAY=assist', PLAY);
+    await up.sh(scriptOf('bgp-bare-metal.yaml'));
+    await up.untilHealthy();
+  });
+
+  after(() => up?.end());
+
+  it('asks about the kinds of v1beta1', () => assert.ok(commands.has('sluice why bgpcc/cluster')));
+
+  for (const command of commands)
+    it(`can run ${command}`, async () => {
+      const typed = command.replace('NAME', 'shop').replace('NODE', 'worker-4');
+      // It judges the installation, and `make up` has no pods.
+      if (typed === 'sluice check')
+        assert.match(await up.sh(`${SHELL}; ${typed} || [ $? = 1 ]`), /NATS/);
+      else await up.sh(`${SHELL}; ${typed}`);
+    });
+});
+
+function tryOut(files: readonly string[], settings: readonly string[]): void {
+  let up: UpSession;
+
+  before(async () => {
+    up = await UpSession.open('SAMPLE=1', PLAY, ...settings);
     await up.sh('kubectl delete egressip --all');
   });
 
@@ -48,8 +83,8 @@ function tryOut(files: readonly string[], cloud: string): void {
 
   for (const file of files)
     it(`${file} does what it says`, async () => {
-      const commands = commandsOf(readFileSync(join(folder, file), 'utf8'));
-      assert.ok(commands.some((command) => command.startsWith('kubectl wait ')));
-      for (const command of commands) await up.sh(command);
+      assert.match(headOf(file), /Works in (assist|every way)|Needs a takeover/);
+      assert.match(scriptOf(file), /^kubectl wait /m);
+      await up.sh(scriptOf(file));
     });
 }
