@@ -6,7 +6,8 @@ import { PRIMARY_IFADDR, RESYNC } from '../../core/annotations.ts';
 import { config, namespace, node, routing } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { nodes } from '../../dev/cluster/objects.ts';
-import type { FrrConfiguration } from '../../dev/emulators/frrk8s/objects.ts';
+import { type FrrConfiguration, frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
+import { ADVERTISED_BY } from '../../dev/emulators/ovnk/objects.ts';
 import { openRoutingController, tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { OVNKUBE } from '../../dev/ovnkube/program.ts';
 
@@ -136,8 +137,10 @@ describe(`routings beside ${whichManager}`, function () {
       await assert.rejects(startManager(), /ovnkube has ended/);
       // The remedy of docs/install/platforms.md.
       const attachments = '/apis/k8s.cni.cncf.io/v1/namespaces/app3/network-attachment-definitions';
-      const annotations = { 'k8s.ovn.org/route-advertisements': null };
+      const annotations = { [ADVERTISED_BY]: null };
       await system.api.patch(`${attachments}/cluster-udn-net3`, { metadata: { annotations } });
+      const selector = `${ADVERTISED_BY}%3Dcudn-bgp-route-advertisements`;
+      await system.api.delete(`${frrConfigurations}?labelSelector=${selector}`);
     }
     await startManager();
     await untilGone('net3');
