@@ -114,6 +114,8 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     await scene.place('old', '10.0.1.1');
     await scene.setLabel('a', false);
     await scene.untilAssigned('old', '');
+    // A late event can make it write that status once more.
+    await scene.pause();
     await scene.assertNoReaction(async () => {
       await scene.request('waiting', ['10.0.1.2']);
       await scene.untilEvent('waiting', 'NoMatchingNodeFound');
