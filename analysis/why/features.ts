@@ -3,7 +3,7 @@ import { listOf, property } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { isSwitchedOff } from '../../services/publisher/report/built-in-feature.ts';
-import { evidence } from '../../services/publisher/report/objections.ts';
+import { managersIn } from '../../services/publisher/report/objections.ts';
 
 export const routingPaths: readonly string[] = [kinds.CUDNBgpRouting, kinds.BGPRouting].map(
   ({ collection }) => `${collection}?limit=500`,
@@ -39,7 +39,7 @@ interface Lack {
 
 /** Undefined = there is no Deployment to read them from. */
 export function missingFeatures(answers: ReadonlyMap<string, KubeAnswer>): Lack | undefined {
-  const manager = evidence.managers.find((one) => answers.get(one.deployment)?.status === 200);
+  const manager = managersIn(answers).find((one) => answers.get(one.deployment)?.status === 200);
   if (manager === undefined) return undefined;
   const pod = property(answers.get(manager.deployment)?.body, 'spec', 'template', 'spec');
   const configMaps = (name: string): unknown => {

@@ -27,10 +27,15 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
     ['publisher', 'patch', kinds.EgressIP, 'status'],
   ],
   cloud: [['publisher', 'create', kinds.CloudPrivateIPConfig]],
-  labels: [['publisher', 'patch', kinds.Node]],
+  labels: [
+    ['publisher', 'patch', kinds.Node],
+    ['publisher', 'patch', kinds.EgressIP],
+  ],
   claims: [
     ['publisher', 'patch', kinds.EgressIPRange, 'status'],
     ['publisher', 'patch', kinds.EgressIPClaim, 'status'],
+    ['publisher', 'patch', kinds.EgressIPRange],
+    ['publisher', 'patch', kinds.EgressIPClaim],
     ['publisher', 'create', kinds.EgressIP],
     ['publisher', 'delete', kinds.EgressIP],
   ],

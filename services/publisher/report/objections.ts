@@ -38,6 +38,15 @@ export const managerPaths: readonly string[] = evidence.managers.flatMap(
   ({ deployment, lease, configMaps }) => [deployment, lease, ...configMaps],
 );
 
+/** On OpenShift, any tenant may create a project with the name of upstream's namespace. */
+export function managersIn(answers: Answers): typeof evidence.managers {
+  const exists = (path: string): boolean => answers.get(path)?.status === 200;
+  const own = evidence.managers
+    .slice(1)
+    .filter(({ deployment, lease }) => exists(deployment) || exists(lease));
+  return exists(infrastructurePath) && own.length > 0 ? own : evidence.managers;
+}
+
 /** All paths of the evidence. */
 export const evidencePaths: readonly string[] = [evidence.crd, infrastructurePath, ...managerPaths];
 
@@ -62,7 +71,7 @@ export function objectionsOf(
   if (forbidden.length > 0)
     return [{ kind: 'unread', about: '', text: `not allowed to read ${forbidden.join(' and ')}` }];
   const found = (path: string): unknown => answers.get(path)?.body;
-  const managers = evidence.managers.map(({ namespace, deployment, lease }) =>
+  const managers = managersIn(answers).map(({ namespace, deployment, lease }) =>
     answers.get(deployment)?.status === 200
       ? deploymentObjection(found(deployment), namespace, answers)
       : leaseObjection(found(lease), namespace, nowMs),
@@ -100,7 +109,7 @@ const isSwitchedOn = (deployment: unknown, namespace: string, answers: Answers):
 /** It runs if it has a ready pod, and its lease, if there is one, has not lapsed. */
 export function builtInOf(answers: Answers, nowMs: number): BuiltIn {
   if (managerPaths.some((path) => answers.get(path)?.status === 403)) return 'unknown';
-  const states = evidence.managers.map((manager): BuiltIn => {
+  const states = managersIn(answers).map((manager): BuiltIn => {
     const [deployment, lease] = [manager.deployment, manager.lease].map((at) =>
       bodyAt(answers, at),
     );
@@ -118,13 +127,13 @@ export function builtInOf(answers: Answers, nowMs: number): BuiltIn {
 
 /** The lease was given back, so the next cluster manager is about to start. */
 export const isVacantIn = (answers: Answers): boolean =>
-  evidence.managers.some(
+  managersIn(answers).some(
     ({ lease }) => property(bodyAt(answers, lease), 'spec', 'holderIdentity') === '',
   );
 
 /** It changes with each renewal of the cluster manager's lease; '' = there is none. */
 export const renewalIn = (answers: Answers): string =>
-  evidence.managers
+  managersIn(answers)
     .map(({ lease }) => textOf(property(bodyAt(answers, lease), 'spec', 'renewTime')))
     .join('');
 

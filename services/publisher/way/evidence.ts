@@ -3,6 +3,7 @@ import type { Way } from '../../../core/ways.ts';
 import { evidencePaths, managerPaths, objectionsOf } from '../report/objections.ts';
 import {
   type Answers,
+  infrastructurePath,
   labelPolicyPaths,
   labelPolicyRefusals,
   poolsPaths,
@@ -32,10 +33,13 @@ const byNeed: Readonly<Record<Way['needs'], Evidence>> = {
     }),
   },
   'label-policy': {
-    paths: [...managerPaths, ...labelPolicyPaths],
+    paths: [infrastructurePath, ...managerPaths, ...labelPolicyPaths],
     found: (answers) => ({ objections: [], refusals: labelPolicyRefusals(answers) }),
   },
-  nothing: { paths: managerPaths, found: () => ({ objections: [], refusals: [] }) },
+  nothing: {
+    paths: [infrastructurePath, ...managerPaths],
+    found: () => ({ objections: [], refusals: [] }),
+  },
 };
 
 /** The chart installs the policy for the label together with the right. OLM cannot. */

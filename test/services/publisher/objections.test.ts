@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { KubeAnswer } from '../../../core/ports.ts';
 import {
+  builtInOf,
   evidence,
   evidencePaths,
   objectionsOf,
@@ -192,5 +193,20 @@ describe('the publisher refuses', () => {
     assert.deepEqual(poolsRefusals(cluster(metal, beta.slice(0, 1)), ''), [
       'the MutatingAdmissionPolicyBinding sluice-keeps-status is missing',
     ]);
+  });
+});
+
+describe('the cluster manager on OpenShift', () => {
+  it("is down, whatever a tenant runs in a project with upstream's name", () => {
+    const found = (body: object) => ({ status: 200, body, message: '', retryAfterMs: 0 });
+    const renewed = (ms: number) =>
+      found({ spec: { renewTime: new Date(ms).toISOString(), leaseDurationSeconds: 137 } });
+    const all = new Map([
+      [upstream?.lease ?? '', renewed(1e6)],
+      [openshift?.lease ?? '', renewed(0)],
+    ]);
+    assert.equal(builtInOf(all, 1e6), 'runs');
+    all.set(infrastructurePath, found({}));
+    assert.deepEqual([builtInOf(all, 1e6), objectionsOf(all, 1e6)], ['down', []]);
   });
 });
