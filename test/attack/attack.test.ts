@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { namespace } from '../chart/installed.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
-import { egressIPs, type Item, nodes } from '../../dev/cluster/objects.ts';
+import { egressIPs, type Item, markKey, nodes } from '../../dev/cluster/objects.ts';
 import { openApi } from '../../dev/controlplane/api.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { fixture } from '../fixture.ts';
@@ -106,7 +106,7 @@ describe('the address of a tenant fails over', function () {
 
   // Last, because it stops the publisher, which would restore the labels of these nodes.
   describe('and in assist, the token of the publisher', () => {
-    it('moves only the label of a node into its record and back', async () => {
+    it('moves only the label of a node into its record and back, and sets one annotation', async () => {
       const { plane } = site.installed;
       await site.installed.components.get('publisher')?.child.stop();
       plane.expectRefusal(/:sluice-publisher /);
@@ -125,8 +125,17 @@ describe('the address of a tenant fails over', function () {
           await assert.rejects(api.patch(`${nodes}/${node}`, body), /The publisher may /, what);
         for (const [node, body] of Object.values(usualForNodes))
           await api.patch(`${nodes}/${node}`, body);
-        for (const path of [`${nodes}/plain/status`, `${egressIPs}/${victim.name}`])
-          await assert.rejects(api.patch(path, { status: {} }), /: 403 /, path);
+        await assert.rejects(api.patch(`${nodes}/plain/status`, { status: {} }), /: 403 /);
+        const path = `${egressIPs}/${victim.name}?dryRun=All`;
+        await eventually('statuses are denied', { withinMs: 60_000, everyMs: 100 }, async () => {
+          return (
+            (await api.call('PATCH', path, { status: { items: [] } }, mergePatch)).status === 422
+          );
+        });
+        const annotated = (key: string) => ({ metadata: { annotations: { [key]: '54321' } } });
+        for (const body of [{ spec: { egressIPs: [] } }, annotated('a'), annotated(markKey)])
+          await assert.rejects(api.patch(path, body), /denied request/);
+        await api.patch(path, annotated('sluice.dev/retry'));
         await assert.rejects(api.delete(`${nodes}/plain`), /: 403 /);
         const claim = usual['a CloudPrivateIPConfig'];
         assert.equal(claim && (await write(api, claim)).status, 403);
