@@ -10,7 +10,7 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY OVNKUBE
+	WAY PLAY OVNKUBE OVN_RELEASE
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help

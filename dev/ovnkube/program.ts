@@ -25,10 +25,11 @@ export const OVNKUBE: string = ovnkubeOf(process.env);
 const INTERCONNECT = '--enable-interconnect';
 
 /** That of the program, or else the one that OVN_RELEASE names for the stand-ins. */
-export function testedRelease(): ReleaseName {
-  const ask = (flag: string): string => execFileSync(OVNKUBE, [flag], { encoding: 'utf8' });
-  let name: string | undefined = process.env['OVN_RELEASE'] || 'newest';
-  if (OVNKUBE !== '')
+export function testedRelease(env: NodeJS.ProcessEnv = process.env): ReleaseName {
+  const program = ovnkubeOf(env);
+  const ask = (flag: string): string => execFileSync(program, [flag], { encoding: 'utf8' });
+  let name: string | undefined = env['OVN_RELEASE'] || 'newest';
+  if (program !== '')
     name = ask('--help').includes(INTERCONNECT) ? /\d+\.\d+/.exec(ask('--version'))?.[0] : 'newest';
   const known = RELEASE_NAMES.find((one) => one === name);
   if (known !== undefined) return known;

@@ -89,7 +89,6 @@ describe('a hostile tenant with claims', function () {
       [{ addresses: ['999.0.0.1'] }, 'InvalidAddresses'],
       [{ range: 'closed' }, 'NotAllowed'],
       [{ podSelector: {} }, 'SelectsSamePods'],
-      [{ podSelector: { matchLabels: { '\u001b[31m': 'a\nb' } } }, 'InvalidSelector'],
     ] as const;
     for (const [index, [spec, reason]] of tries.entries()) {
       const claim = claimOf('evil', `try-${index}`, spec);
@@ -97,8 +96,16 @@ describe('a hostile tenant with claims', function () {
       assert.deepEqual(await untilClaim(evil, claim, reason), []);
       const { status } = await evil.get(pathOf(claim));
       assert.doesNotMatch(JSON.stringify(status), /honest|payments|victim/);
-      assert.equal(status.conditions[0].message.includes('\u001b'), false);
       await evil.delete(pathOf(claim));
+    }
+  });
+
+  it('cannot store a selector that Kubernetes would refuse', async () => {
+    for (const matchLabels of [{ '\u001b[31m': 'a\nb' }, { 'Example.com/app': 'x' }]) {
+      const claim = claimOf('evil', 'odd', { podSelector: { matchLabels } });
+      const { status, body } = await write(evil, post(claimsIn('evil'), claim));
+      assert.equal(status, 422);
+      assert.match(body.message, /a label key must be like app or example\.com\/app/);
     }
   });
 

@@ -5,7 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { finish } from '../../cli/process.ts';
 import { scheduleOf } from '../../chaos/kinds.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
-import { ovnkubeOf } from '../../../dev/ovnkube/program.ts';
+import { ovnkubeOf, testedRelease } from '../../../dev/ovnkube/program.ts';
 import { emulatorOf, settingsOf as upSettingsOf } from '../../../dev/up-settings.ts';
 import { settingsOf } from '../../../tools/release/settings.ts';
 import { crdFilesOf } from '../../e2e/clouds/settings.ts';
@@ -37,6 +37,7 @@ const parsed: Readonly<
   PLAY: ['frr-k8s', (env) => upSettingsOf(env).play, ['frr-k8s']],
   CRDS: ['helm/sluice/crds', (env) => crdFilesOf(env).length > 0, true],
   OVNKUBE: ['/opt/ovnkube', ovnkubeOf, '/opt/ovnkube'],
+  OVN_RELEASE: ['1.2', testedRelease, '1.2'],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],
