@@ -44,6 +44,8 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         quietMs: 500,
         frrNamespace: config.frrNamespace,
         isBgpOff: config.bgp === 'off',
+        areClaimsOff: config.claims === 'off',
+        areMachinesOff: config.machineApi === 'none',
         restoresAlways: config.restoreLabels === 'always',
         evidence,
       }),

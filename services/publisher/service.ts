@@ -19,6 +19,9 @@ export interface Settings {
   readonly frrNamespace?: string;
   /** Its own setting: after an upgrade it may start before the watcher has reported this. */
   readonly isBgpOff?: boolean;
+  /** The same for these two. Without the setting, the chart gives it no right on such objects. */
+  readonly areClaimsOff?: boolean;
+  readonly areMachinesOff?: boolean;
   /** false = outside of assist it has no right on nodes, as in the chart (ADR 53). */
   readonly restoresAlways?: boolean;
   /** Absent = the cluster is known to have what the way needs, as in a rehearsal. */
@@ -39,6 +42,8 @@ export function publisher(
       const state = initialState(way, quietMs, frrNamespace);
       if (evidence !== undefined) beginLooking(state, evidence);
       state.isBgpOff = state.staysWithoutBgp = isBgpOff;
+      state.areClaimsOff = settings.areClaimsOff ?? false;
+      state.areMachinesOff = settings.areMachinesOff ?? false;
       state.restoresAlways = settings.restoresAlways ?? true;
       return state;
     },

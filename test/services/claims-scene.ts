@@ -10,10 +10,11 @@ import { publisherPerform, publisherSources } from '../../services/publisher/ada
 import { publisher } from '../../services/publisher/service.ts';
 import type { SimulatedCloud } from '../../simulation/cloud.ts';
 import { egressServices, simulated, usualSettings } from '../../simulation/services.ts';
+import type { SimulatedService } from '../../simulation/simulation.ts';
 import { BuiltInScene, labelled } from '../simulation/built-in-scene.ts';
 
 export class ClaimsScene extends BuiltInScene {
-  /** The watcher reads them at its start. */
+  /** The watcher and the publisher read them at their start. */
   readonly settings: { claims: boolean };
 
   constructor(way: Way = wayOf('ask'), cloud?: SimulatedCloud) {
@@ -23,10 +24,14 @@ export class ClaimsScene extends BuiltInScene {
       claims: true,
       ...(cloud && { platform: 'AWS' }),
     };
-    const publishing = simulated(publisher({ way }), ({ cluster, clock }) => ({
-      sources: publisherSources(cluster, clock),
-      perform: publisherPerform(cluster, clock),
-    }));
+    const publishing: SimulatedService = {
+      name: 'publisher',
+      run: (parts, signal) =>
+        simulated(publisher({ way, areClaimsOff: !settings.claims }), ({ cluster, clock }) => ({
+          sources: publisherSources(cluster, clock),
+          perform: publisherPerform(cluster, clock),
+        })).run(parts, signal),
+    };
     super({ services: [...egressServices(settings).slice(0, 2), publishing], claims: true, cloud });
     this.settings = settings;
     const network = [{ ifaddr: { ipv4: '10.0.0.0/16' }, capacity: { ip: 10 } }];

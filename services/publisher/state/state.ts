@@ -28,6 +28,9 @@ export class SharedState {
   isBgpOff = false;
   /** The publisher's own setting says so, whatever the log has. */
   staysWithoutBgp = false;
+  /** Also by its own settings: the log may still have decisions from before they were changed. */
+  areClaimsOff = false;
+  areMachinesOff = false;
   /** Whether it may give a node its label back also when it does not assist. */
   restoresAlways = true;
   /** When the last write was done. */

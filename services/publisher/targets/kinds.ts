@@ -54,15 +54,18 @@ const egressNames = new Set(egressKinds.flatMap(({ names }) => names));
 export const kindOf = ({ kind }: Target): AnyTargetKind<State> => must(byName.get(kind), kind);
 
 /** Whether the log is out of date about objects of this kind, so that comparing them is wrong. */
-export const isSwitchedOff = ({ isBgpOff }: SharedState, kind: string): boolean =>
-  isBgpOff && !egressNames.has(kind);
+export function isSwitchedOff(state: SharedState, kind: string): boolean {
+  if (claimKind.names.includes(kind)) return state.areClaimsOff;
+  if (machineKind.names.includes(kind) && state.areMachinesOff) return true;
+  return state.isBgpOff && !egressNames.has(kind);
+}
 
 /** Whether objects of this kind are at most compared, and not written. */
 export function isShadowed(state: SharedState, kind: string): boolean {
+  if (isSwitchedOff(state, kind)) return true;
   // A pause stops only the EgressIPs of claims, so that their statuses can tell of it.
   if (claimKind.names.includes(kind)) return !state.way.writes.includes('claims');
-  if (!egressNames.has(kind))
-    return !state.mayWrite('routing') || state.successor !== undefined || state.isBgpOff;
+  if (!egressNames.has(kind)) return !state.mayWrite('routing') || state.successor !== undefined;
   if (kind === 'reminder') return !state.mayWrite('labels');
   // Where Sluice assigns, it returns a label that assist has removed, or says that it cannot.
   if (kind === 'node' && state.mayWrite('labels')) return false;

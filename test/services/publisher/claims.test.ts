@@ -196,7 +196,7 @@ describe('the publisher and claims', () => {
     assert.deepEqual(await scene.writesOf(() => scene.start()), []);
     assert.deepEqual(await scene.writesOf(() => scene.delete(CLAIM)), []);
     scene.settings.claims = true;
-    await scene.writesOf(() => scene.restart(['watcher']));
+    await scene.writesOf(() => scene.restart(['watcher', 'publisher']));
     assert.deepEqual([scene.egressIPOf('shop'), scene.reasonOf('bank')], [undefined, 'Assigned']);
   });
 

@@ -18,7 +18,11 @@ export function applyToEgressIPs(state: EgressIPState, stored: StoredEvent): voi
     case 'EgressIPObserved':
       return observeEgressIP(state, event.egressIP);
     case 'PlatformObserved':
-      return observeMarking(state, rolesOf(event.beside).marks === 'sluice');
+      // The fact may be from before the way was changed.
+      return observeMarking(
+        state,
+        rolesOf(event.beside).marks === 'sluice' && state.way.marks === 'sluice',
+      );
     case 'EgressIPDeleted':
       return deleteEgressIP(state, egressIPOf(state, event.name));
     case 'EgressIPDecided':
