@@ -124,6 +124,15 @@ describe('a claim', () => {
     ] as const)
       assert.equal(site.claim(key, more).state(key), reason);
   });
+
+  it('has the control characters of its selector escaped in the condition', () => {
+    const site = new ClaimBench().range(THREE);
+    site.claim(WEB, { podSelector: on({ '\u001b[31m\u202e\u009b': 'a\nb' }) });
+    const [ready] = site.claims.get(WEB)?.status?.conditions ?? [];
+    assert.equal(ready?.reason, 'InvalidSelector');
+    assert.match(ready.message, /\\u001b\[31m\\u202e\\u009b/);
+    assert.doesNotMatch(ready.message, /\p{C}/u);
+  });
 });
 
 describe('a released address', () => {
