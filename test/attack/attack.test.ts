@@ -106,7 +106,7 @@ describe('the address of a tenant fails over', function () {
 
   // Last, because it stops the publisher, which would restore the labels of these nodes.
   describe('and in assist, the token of the publisher', () => {
-    it('moves only a node label into its record and back, and sets one annotation', async () => {
+    it('moves only a node label to its record and back, and sets one annotation', async () => {
       const { plane } = site.installed;
       await site.installed.components.get('publisher')?.child.stop();
       plane.expectRefusal(/:sluice-publisher /);

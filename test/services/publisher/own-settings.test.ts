@@ -45,7 +45,7 @@ describe('a publisher that finds decisions of earlier settings on the log', () =
   });
 
   for (const areMachinesOff of [false, true])
-    it(`${areMachinesOff ? 'patches no Machine if they are off' : 'patches a Machine'}`, async () => {
+    it(areMachinesOff ? 'patches no Machine if they are off' : 'patches a Machine', async () => {
       const harness = new PublisherHarness(undefined, { way: wayOf('ask'), areMachinesOff });
       const machine = { name: 'm', uid: 'u', node: 'a', deletingMs: 0, hooks: [] };
       harness.receive('watcher', { kind: 'MachineObserved', machine });
