@@ -42,6 +42,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   const lines = [
     summary('CLUSTER', clusterText(report, place)),
     isDoubted ? { ...placed, state: 'problem' as const } : placed,
+    ...leftOutCauses(addresses).map((text) => summary('ADDRESSES', `not assigned: ${text}`)),
     ...problemLines(problems.filter((one) => !isInTable(one))),
     ...wayLines[failover],
   ];
@@ -58,6 +59,12 @@ const isInTable = ({ kind: { topic }, address }: Problem): boolean =>
 
 /** Of each reason; the rest is counted. */
 const MOST_LINES = 3;
+
+/** The state in the table does not say why the built-in controller gives no node. */
+function leftOutCauses(addresses: readonly AddressReport[]): readonly string[] {
+  const causes = addresses.flatMap(({ state, reason }) => (state === 'NotAssigned' ? reason : []));
+  return [...new Set(causes)].slice(0, MOST_LINES);
+}
 
 function problemLines(problems: readonly Problem[]): readonly SummaryLine[] {
   return [...Map.groupBy(problems, ({ kind }) => kind.reason)].flatMap(([reason, all]) =>
