@@ -155,10 +155,7 @@ describe('the documents', () => {
 
   it('README.md installs with the command of the manual, in assist', () => {
     const command = documented('docs/install/install.md', 'helm install sluice');
-    assert.equal(
-      documented('README.md', 'helm install').trim(),
-      `${command} --set config.SLUICE_TAKE_OVER=assist`,
-    );
+    assert.equal(documented('README.md', 'helm install').trim(), `${command} --set way=assist`);
   });
 
   it('ARCHITECTURE.md follows an event through functions that exist', () => {

@@ -27,7 +27,7 @@ import { findRelease, labelOf, refusal, type Release, userOf } from '../shared/r
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
-import { installFinding, installPaths, wayFor } from './install.ts';
+import { inSmallSize, installFinding, installPaths, sizeFindings, wayFor } from './install.ts';
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
 import { rightsFinding } from './rights.ts';
@@ -63,10 +63,13 @@ async function findingsOf(
   terminal: Terminal,
 ): Promise<readonly Finding[]> {
   const release = await releaseOf(cluster, options, namespace, terminal.signal);
-  return [
+  const findings = [
     ...(await inCluster(cluster, release, terminal)),
     ...(await inRelease(release, options, terminal)),
   ];
+  const isSmall = (pod: unknown): boolean =>
+    property(pod, 'metadata', 'labels', 'sluice.dev/size') === 'small';
+  return 'pods' in release && release.pods.some(isSmall) ? findings.map(inSmallSize) : findings;
 }
 
 type Found = Release | { readonly missing: string };
@@ -116,6 +119,7 @@ async function inCluster(
       ...clusterFindings(answers, setup, nowMs()),
       ...routingFeatureFindings(answers),
       installFinding(platform, answers),
+      ...sizeFindings(platform),
     ];
   }
   const settings = await settingsOf(cluster, release, signal);

@@ -32,16 +32,32 @@ export function installFinding(platform: Platform, answers: Answers): Finding {
   }
   const way = wayFor(platform);
   const flags = [
-    ...(way === 'ask' ? [] : [`--set config.SLUICE_TAKE_OVER=${way}`]),
-    ...(platform.isOpenShift ? ['--set runAsUser=null'] : []),
+    ...(way === 'ask' ? [] : [`--set way=${way}`]),
     ...routingFlags(platform, answers),
   ];
   const detail =
     way === 'ask'
       ? 'Sluice can assign the addresses, because no other controller does'
-      : `assist fits${alternativesOf(platform, answers)} (docs/install/platforms.md)`;
+      : `assist fits${alternativesOf(platform, answers)} (docs/concepts.md)`;
   return { ...ok(check, detail), command: [INSTALL, ...flags].join(' ') };
 }
+
+const SMALL_GIVES_UP =
+  'when the node of Sluice dies, the history is lost, and for up to three minutes only ' +
+  'OVN-Kubernetes fails over (docs/install/sizing.md)';
+
+/** The small size needs the built-in controller as its fallback. */
+export function sizeFindings(platform: Platform): readonly Finding[] {
+  if (platform.builtIn === 'unknown' || wayFor(platform) !== 'assist') return [];
+  const offer = 'add --set size=small for 4 pods without volumes, or 6 with BGP routing';
+  return [ok('size', `${offer}. It has no standby: ${SMALL_GIVES_UP}`)];
+}
+
+/** More replicas are no remedy in the small size, which ignores them. */
+export const inSmallSize = (finding: Finding): Finding =>
+  finding.check === 'loss of a node' && finding.state === 'warning'
+    ? { ...finding, advice: `set size=default, or use assist and accept this: ${SMALL_GIVES_UP}` }
+    : finding;
 
 function alternativesOf(platform: Platform, answers: Answers): string {
   const mutates = admission

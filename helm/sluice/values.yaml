@@ -1,3 +1,12 @@
+# -- How Sluice works with the EgressIP controller of OVN-Kubernetes: `assist`, `pools`, `takeover` or
+# `bgp-only` (`docs/concepts.md`). Empty: `config.SLUICE_TAKE_OVER` decides.
+way: ""
+
+# -- `default`, or `small`: one pod for each component and for NATS, and no volume (`docs/install/sizing.md`).
+size: default
+# -- With `size: small`, the resource requests of each component and of NATS.
+smallRequests: { cpu: 20m, memory: 64Mi }
+
 # -- Replaces the release name in the names of all objects.
 fullnameOverride: ""
 
@@ -12,15 +21,14 @@ image:
   pullPolicy: IfNotPresent
   # -- Secrets with credentials for the registry: `[{name: …}]`.
   pullSecrets: []
+  # -- Replaces the registry in the names of all images, for example `registry.example/mirror`.
+  mirror: ""
 
 # -- Settings of the components, as environment variables. `values.schema.json` lists all of them.
 config:
   # -- `enforce`, or `shadow`: Sluice writes nothing to the cluster and reports what it would write.
   SLUICE_MODE: enforce
-  # -- `ask`: if Sluice finds another EgressIP controller or an old CRD before its first write,
-  # EgressIPs stay in shadow mode (`docs/install/migration.md`). `confirmed`: it writes them anyway. `never`:
-  # it writes only objects of BGP routing. `assist`: the built-in controller assigns, and Sluice makes its
-  # failover fast. `pools`: Sluice assigns while that controller runs (`docs/install/platforms.md`).
+  # -- The way, as the components name it. Any value but `ask` must agree with `way`.
   SLUICE_TAKE_OVER: ask
 
 builtIn:
@@ -152,7 +160,7 @@ nats:
   accounts: auto
   image:
     # -- Image of the NATS servers.
-    repository: nats
+    repository: docker.io/library/nats
     # -- Tag, 2.12 or newer. The tests use 2.15.2.
     tag: 2.15.2-alpine
     # -- `sha256:…` pins the image. The tag is then ignored.
@@ -282,5 +290,6 @@ tolerations: []
 affinity: {}
 # -- Priority class of all pods.
 priorityClassName: system-cluster-critical
-# -- User ID of the processes. `null`: the platform chooses one. Required on OpenShift.
-runAsUser: 65532
+# -- User ID of the processes. `platform` or `null`: the platform chooses one. `auto`: `platform` on
+# OpenShift, otherwise 65532.
+runAsUser: auto

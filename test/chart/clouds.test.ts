@@ -6,6 +6,7 @@ import { repository } from '../../dev/controlplane/go-module.ts';
 import { asArgs, chart, helm3, objectsIn, Rendered } from '../../dev/controlplane/helm.ts';
 import { documented, documentedBlock } from '../e2e/documented.ts';
 
+const SCC = '--api-versions=security.openshift.io/v1';
 const MANAGED = '--api-versions=managed.openshift.io/v1alpha1';
 
 /** Renders the command of a guide that contains the words. */
@@ -13,7 +14,7 @@ async function renderedBy(guide: string, words: string, ...flags: string[]): Pro
   const [program, verb, ...args] = documented(`docs/guide/${guide}.md`, words).split(/[\s\\]+/);
   assert.deepEqual([program, verb], ['helm', 'install']);
   const given = args.map((arg) => (arg === 'helm/sluice' ? chart : arg));
-  const { status, out, err } = await (await helm3()).run(['template', ...given, ...flags]);
+  const { status, out, err } = await (await helm3()).run(['template', ...given, SCC, ...flags]);
   assert.equal(status, 0, err);
   return new Rendered(objectsIn(out));
 }

@@ -31,8 +31,7 @@ interface Platform {
   readonly flags: readonly string[];
 }
 
-const assist = '--set config.SLUICE_TAKE_OVER=assist';
-const anyUser = '--set runAsUser=null';
+const assist = '--set way=assist';
 const noCloud = '--set awsSync.enabled=false';
 
 /** without-bgp.test.ts has assist without frr-k8s. */
@@ -61,25 +60,25 @@ const openShift: readonly Platform[] = [
   {
     title: 'bare metal and the built-in controller',
     objects: [infrastructure('BareMetal'), manager],
-    flags: [assist, anyUser, noCloud],
+    flags: [assist, noCloud],
   },
   {
     title: 'AWS and a hosted control plane',
     type: 'AWS',
     objects: [infrastructure('AWS', 'External')],
-    flags: [assist, anyUser],
+    flags: [assist],
   },
   {
     title: 'Azure and no other controller',
     type: 'Azure',
     objects: [infrastructure('Azure')],
-    flags: [anyUser],
+    flags: [],
   },
   {
     title: 'OpenStack and no other controller',
     type: 'OpenStack',
     objects: [infrastructure('OpenStack')],
-    flags: [anyUser, noCloud],
+    flags: [noCloud],
   },
 ];
 

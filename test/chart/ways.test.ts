@@ -87,7 +87,8 @@ describe('the chart beside the built-in controller', function () {
     const env = { KUBECONFIG: system.plane.kubeconfig };
     const { out, err } = await run(process.execPath, args, { env });
     assert.match(out, /^ok +other EgressIP controllers +that of OVN-Kubernetes/m, err);
-    assert.match(out, /^ {2}helm install sluice .* --set config\.SLUICE_TAKE_OVER=assist /m);
+    assert.match(out, /^ {2}helm install sluice .* --set way=assist /m);
+    assert.match(out, /^ok +size +add --set size=small /m);
   });
 
   it('installs beside its policy, and restricts no other writer before a takeover', async () => {

@@ -23,7 +23,7 @@ describe('the chart without BGP routing', function () {
 
   it('is healthy and quiet when installed as `sluice check` says, and answers', async () => {
     const flags = await installAsAdvised(site);
-    assert.equal(flags, '--set config.SLUICE_TAKE_OVER=assist --set bgp.enabled=false');
+    assert.equal(flags, '--set way=assist --set bgp.enabled=false');
     await site.assign();
     await site.assertHealthyAndQuiet();
     const questions = [

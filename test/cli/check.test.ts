@@ -8,7 +8,7 @@ import {
   routingFeatureFindings,
   type Setup,
 } from '../../analysis/check.ts';
-import { installFinding } from '../../cli/check/install.ts';
+import { installFinding, sizeFindings } from '../../cli/check/install.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { wayOf } from '../../core/ways.ts';
 
@@ -174,7 +174,7 @@ describe('sluice check before an installation', () => {
   };
 
   it('chooses assist on OpenShift, and offers pools only outside clouds', () => {
-    const flags = '--set config.SLUICE_TAKE_OVER=assist --set runAsUser=null';
+    const flags = '--set way=assist';
     assert.deepEqual(advice(openShift('AWS', 'External'), mutates, frr()), ['assist fits', flags]);
     assert.deepEqual(advice(openShift('BareMetal'), builtIn, mutates, frr('openshift-frr-k8s')), [
       'assist fits; for node pools, choose pools',
@@ -187,9 +187,16 @@ describe('sluice check before an installation', () => {
     const config = '/api/v1/namespaces/ovn-kubernetes/configmaps/ovn-config';
     assert.deepEqual(advice(builtIn, frr('frr-k8s-system'), [config, answer(200, { data })]), [
       'assist fits; for node pools, choose a takeover',
-      '--set config.SLUICE_TAKE_OVER=assist --set config.SLUICE_FRR_NAMESPACE=frr-k8s-system ' +
+      '--set way=assist --set config.SLUICE_FRR_NAMESPACE=frr-k8s-system ' +
         '--set-literal config.SLUICE_CLUSTER_CIDRS=10.244.0.0/16,fd00:10::/48,10.96.0.0/16',
     ]);
+  });
+
+  it('offers the small size only for assist, and says what it gives up', () => {
+    const offers = (...found: readonly Answer[]): readonly string[] =>
+      sizeFindings(platformOf(new Map(found), Date.now())).map(({ detail }) => detail);
+    assert.match(offers(builtIn).join(), /--set size=small .* history is lost.* three minutes/);
+    assert.deepEqual([...offers(frr()), ...offers([manager, answer(403, {})])], []);
   });
 
   it('lets Sluice assign where nothing else does, and does not guess', () => {

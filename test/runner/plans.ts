@@ -32,7 +32,7 @@ const computing: readonly string[] = [
   'simulator/**',
   '{analysis,cli,core,services,simulation}/**',
   '*',
-  'chart/{alerts,olm,post-render,rights-by-way,template}.test.ts',
+  'chart/{alerts,olm,post-render,rights-by-way,template,values}.test.ts',
 ];
 
 /**
@@ -90,7 +90,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   test: {
     hasChecks: true,
     patterns: [
-      'chart/{olm,post-render,rights-by-way,template}.test.ts',
+      'chart/{olm,post-render,rights-by-way,template,values}.test.ts',
       'simulator/sample.test.ts',
       ...onceOnServers,
       ...withoutServers,

@@ -112,12 +112,16 @@ export function valuesSchema(): Schema {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'Values of the chart sluice',
     ...closed({
+      way: oneOf('', 'assist', 'pools', 'takeover', 'bgp-only'),
+      size: oneOf('default', 'small'),
+      smallRequests: free,
       fullnameOverride: { type: 'string', pattern: '^([a-z]([a-z0-9-]{0,38}[a-z0-9])?)?$' },
       image: closed({
         ...(image['properties'] as Record<string, Schema>),
         // The template rejects an empty value with a helpful message.
         repository: text,
         pullSecrets: list,
+        mirror: matching(String.raw`^([\w.-]+(:\d+)?(/[a-z0-9._-]+)*/?)?$`),
       }),
       config: config(),
       builtIn: closed({ users: { type: 'array', items: matching('^[A-Za-z0-9:@._/-]+$') } }),
@@ -180,7 +184,7 @@ export function valuesSchema(): Schema {
       tolerations: list,
       affinity: free,
       priorityClassName: text,
-      runAsUser: { type: ['integer', 'null'], minimum: 1 },
+      runAsUser: { type: ['integer', 'string', 'null'], minimum: 1, pattern: '^(auto|platform)$' },
       // Helm adds these to every subchart.
       global: free,
     }),

@@ -162,7 +162,7 @@
   for: 1h
   severity: warning
   summary: Sluice writes no EgressIP until you choose a way
-  description: It has found another controller or an old CRD. Set SLUICE_TAKE_OVER.
+  description: It has found another controller or an old CRD. Choose a way.
 - alert: SluiceWritesFail
   expr: >-
     sum by (namespace) (increase(sluice_writes_total{result=~"failed|stale",SCOPE}[10m]))

@@ -112,7 +112,7 @@ spec:
       {{- include "sluice.anyNode" . | nindent 6 }}
       containers:
         - name: uninstall
-          image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
+          image: {{ include "sluice.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command:
             - node

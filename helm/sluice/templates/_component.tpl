@@ -15,7 +15,7 @@
 {{- end }}
 {{- $nats := .root.Values.nats }}
 - name: SLUICE_LOG_REPLICAS
-  value: {{ ternary $nats.replicas $nats.externalReplicas $nats.enabled | toString | quote }}
+  value: {{ ternary (include "sluice.nats.replicas" .root) $nats.externalReplicas $nats.enabled | toString | quote }}
 # Only the publisher may create streams: it reads everything anyway (ADR 25).
 - name: SLUICE_LOG_STREAMS
   value: {{ ternary "make" "wait" (eq .component "publisher") }}

@@ -27,13 +27,13 @@ app.kubernetes.io/component: {{ .component }}
 
 {{/* The enabled components, as a YAML map from name to values. */}}
 {{- define "sluice.components" -}}
-watcher: {{ .Values.watcher | toJson }}
-assigner: {{ .Values.assigner | toJson }}
-publisher: {{ .Values.publisher | toJson }}
+watcher: {{ include "sluice.sized" (dict "root" . "values" .Values.watcher) }}
+assigner: {{ include "sluice.sized" (dict "root" . "values" .Values.assigner) }}
+publisher: {{ include "sluice.sized" (dict "root" . "values" .Values.publisher) }}
 {{- if .Values.bgp.enabled }}
-bgp: {{ .Values.bgp | toJson }}
+bgp: {{ include "sluice.sized" (dict "root" . "values" .Values.bgp) }}
 {{- if .Values.awsSync.enabled }}
-aws-sync: {{ .Values.awsSync | toJson }}
+aws-sync: {{ include "sluice.sized" (dict "root" . "values" .Values.awsSync) }}
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -44,12 +44,27 @@ aws-sync: {{ .Values.awsSync | toJson }}
 {{- end -}}
 
 {{- define "sluice.image" -}}
-{{- $_ := required "image.repository is required: the image of Sluice in your registry, such as registry.example/network/sluice" .image.repository -}}
-{{- $tag := .image.tag | default .appVersion -}}
+{{- $_ := required "image.repository is required: the image of Sluice in your registry, such as registry.example/network/sluice" .Values.image.repository -}}
+{{ include "sluice.imageName" (dict "root" . "image" .Values.image "tag" .Chart.AppVersion) }}
+{{- end -}}
+
+{{- define "sluice.nats.image" -}}
+{{ include "sluice.imageName" (dict "root" . "image" .Values.nats.image "tag" "") }}
+{{- end -}}
+
+{{/* Takes root, image, and the default tag. A mirror replaces the registry, and keeps the path. */}}
+{{- define "sluice.imageName" -}}
+{{- $name := .image.repository -}}
+{{- $mirror := .root.Values.image.mirror | default "" | trimSuffix "/" -}}
+{{- if and $mirror (not (hasPrefix (printf "%s/" $mirror) $name)) -}}
+{{- /* --reuse-values keeps the short name of older releases. */ -}}
+{{- if eq $name "nats" }}{{ $name = "library/nats" }}{{ end -}}
+{{- $name = printf "%s/%s" $mirror (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
+{{- end -}}
 {{- if .image.digest -}}
-{{ printf "%s@%s" .image.repository .image.digest }}
+{{ printf "%s@%s" $name .image.digest }}
 {{- else -}}
-{{ printf "%s:%s" .image.repository $tag }}
+{{ printf "%s:%s" $name (.image.tag | default .tag) }}
 {{- end -}}
 {{- end -}}
 
@@ -62,13 +77,13 @@ An address for each server, because the Service leads to a dead one for a while.
 these names: the servers check them among each other. That of a single server may have only the Service.
 */}}
 {{- define "sluice.natsUrl" -}}
-{{- if and .Values.nats.enabled (gt (int .Values.nats.replicas) 1) -}}
+{{- if and .Values.nats.enabled (gt (int (include "sluice.nats.replicas" .)) 1) -}}
 {{- $full := include "sluice.fullname" . -}}
-{{- range until (int .Values.nats.replicas) -}}
+{{- range until (int (include "sluice.nats.replicas" .)) -}}
 {{ if . }},{{ end }}tls://{{ $full }}-nats-{{ . }}.{{ $full }}-nats-headless.{{ $.Release.Namespace }}.svc:4222
 {{- end -}}
 {{- else if .Values.nats.enabled -}}
-tls://{{ include "sluice.fullname" . }}-nats.{{ .Release.Namespace }}.svc:4222
+tls://{{ include "sluice.fullname" . }}-nats.{{ .Release.Namespace }}.svc:{{ if include "sluice.isSmall" . }}4223{{ else }}4222{{ end }}
 {{- else -}}
 {{ required "nats.url is needed without nats.enabled" .Values.nats.url }}
 {{- end -}}
@@ -83,9 +98,15 @@ tls://{{ include "sluice.fullname" . }}-nats.{{ .Release.Namespace }}.svc:4222
 {{- end -}}
 {{- end -}}
 
+{{/* The restricted SCC of OpenShift accepts only the users of the namespace, and sets one itself. */}}
 {{- define "sluice.podSecurity" -}}
+{{- $user := .Values.runAsUser -}}
+{{- if eq (toString $user) "auto" -}}
+{{- $user = ternary "platform" 65532 (.Capabilities.APIVersions.Has "security.openshift.io/v1") -}}
+{{- end -}}
 runAsNonRoot: true
-{{- with .Values.runAsUser }}
+{{- /* As a float, a user of OpenShift's size would be printed with an exponent. */}}
+{{- with ternary 0 (int64 $user) (eq (toString $user) "platform") }}
 runAsUser: {{ . }}
 runAsGroup: {{ . }}
 fsGroup: {{ . }}

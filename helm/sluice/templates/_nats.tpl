@@ -134,7 +134,7 @@ tls {
   key_file: "/etc/nats-certs/tls.key"
   ca_file: "/etc/nats-certs/ca.crt"
 }
-{{- if gt (int .Values.nats.replicas) 1 }}
+{{- if gt (int (include "sluice.nats.replicas" .)) 1 }}
 cluster {
   name: {{ $full | quote }}
   listen: "0.0.0.0:6222"
@@ -144,7 +144,7 @@ cluster {
   ping_interval: "2s"
   ping_max: 4
   routes: [
-    {{- range until (int .Values.nats.replicas) }}
+    {{- range until (int (include "sluice.nats.replicas" .)) }}
     "nats://{{ $full }}-nats-{{ . }}.{{ $full }}-nats-headless.{{ $root.Release.Namespace }}.svc:6222"
     {{- end }}
   ]

@@ -100,6 +100,8 @@ It would also wait for a node that is tainted for ever, so with too few other no
 {{/* Replicas on different nodes, and in different zones if possible; takes root, component and policy. */}}
 {{- define "sluice.spread" -}}
 {{- $selector := dict "matchLabels" (include "sluice.selector" . | fromYaml) -}}
+{{- /* Nor must the server of the small size, which still runs when an installation grows. */ -}}
+{{- if eq .component "nats" }}{{ $_ := set $selector "matchExpressions" (list (dict "key" "sluice.dev/size" "operator" "DoesNotExist")) }}{{ end -}}
 {{- $both := dict "maxSkew" 1 "labelSelector" $selector -}}
 {{- /* Old pods must not count in a rollout: both new ones could end on one node. */ -}}
 {{- if ne .component "nats" }}{{ $_ := set $both "matchLabelKeys" (list "pod-template-hash") }}{{ end -}}

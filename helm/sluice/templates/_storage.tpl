@@ -27,7 +27,8 @@
 {{- if and (eq $wanted "auto") .Values.nats.storage.className }}{{ $wanted = "true" }}{{ end -}}
 {{- $name := printf "%s-nats" (include "sluice.fullname" .) -}}
 {{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
-{{- if $existing -}}
+{{- if include "sluice.isSmall" . -}}
+{{- else if $existing -}}
 {{- $has := not (empty $existing.spec.volumeClaimTemplates) -}}
 {{- if not (has $wanted (list "auto" (toString $has))) -}}
 {{- fail (printf "nats.storage: NATS runs %s volumes, and Kubernetes cannot change that in a StatefulSet. Run `kubectl -n %s delete statefulset %s` and upgrade again. No address moves, but the history is lost" (ternary "with" "without" $has) .Release.Namespace $name) -}}

@@ -1,11 +1,27 @@
 {{/* How Sluice works with the built-in controller (docs/install/platforms.md). */}}
 
+{{/* The value of SLUICE_TAKE_OVER. Helm cannot tell a given `ask` from the default, so `way` replaces it. */}}
+{{- define "sluice.takeOver" -}}
+{{- $old := .Values.config.SLUICE_TAKE_OVER | default "ask" -}}
+{{- $names := dict "assist" "assist" "pools" "pools" "takeover" "confirmed" "bgp-only" "never" -}}
+{{- $new := get $names (.Values.way | default "") | default $old -}}
+{{- if not (has $old (list "ask" $new)) -}}
+{{- fail (printf "way=%s contradicts config.SLUICE_TAKE_OVER=%s, which may come from an earlier installation. To let `way` decide, add --set config.SLUICE_TAKE_OVER=ask." .Values.way $old) -}}
+{{- end -}}
+{{ $new }}
+{{- end -}}
+
+{{/* Changes with the settings, so that the pods restart. */}}
+{{- define "sluice.configSum" -}}
+{{ set (deepCopy .Values.config) "SLUICE_TAKE_OVER" (include "sluice.takeOver" .) | toJson | sha256sum | trunc 16 | quote }}
+{{- end -}}
+
 {{/* `shadow`, or the value of SLUICE_TAKE_OVER. */}}
 {{- define "sluice.way" -}}
 {{- if eq (.Values.config.SLUICE_MODE | default "enforce") "shadow" -}}
 shadow
 {{- else -}}
-{{ .Values.config.SLUICE_TAKE_OVER | default "ask" }}
+{{ include "sluice.takeOver" . }}
 {{- end -}}
 {{- end -}}
 
@@ -76,23 +92,26 @@ true
 {{- /* `helm template` knows no kinds. */ -}}
 {{ $group }}/v1
 {{- else -}}
-{{- fail "SLUICE_TAKE_OVER=pools needs MutatingAdmissionPolicy, which this cluster does not serve: it is in Kubernetes 1.36, and behind a feature gate in 1.34. Use assist. With `helm template`, give --kube-version or --api-versions." -}}
+{{- fail "The way pools needs MutatingAdmissionPolicy, which this cluster does not serve: it is in Kubernetes 1.36, and behind a feature gate in 1.34. Use assist. With `helm template`, give --kube-version or --api-versions." -}}
 {{- end -}}
 {{- end -}}
 
 {{/* Fails for a way that cannot work on this platform. The publisher refuses it, too. */}}
 {{- define "sluice.checkWay" -}}
 {{- $way := include "sluice.way" . -}}
+{{- if and (eq (.Values.way | default "") "bgp-only") (not .Values.bgp.enabled) -}}
+{{- fail "way=bgp-only contradicts bgp.enabled=false. Set bgp.enabled=true, or choose another way." -}}
+{{- end -}}
 {{- $status := dict -}}
 {{- if and (has $way (list "confirmed" "pools")) (.Capabilities.APIVersions.Has "config.openshift.io/v1/Infrastructure") -}}
 {{- $status = lookup "config.openshift.io/v1" "Infrastructure" "" "cluster" | dig "status" dict -}}
 {{- end -}}
 {{- $platform := .Values.config.SLUICE_PLATFORM_TYPE | default (dig "platformStatus" "type" "" $status) -}}
 {{- if and (eq $way "pools") (has $platform (list "AWS" "Azure" "GCP" "OpenStack")) -}}
-{{- fail (printf "SLUICE_TAKE_OVER=pools does not work on %s: both controllers would write CloudPrivateIPConfigs. Use assist." $platform) -}}
+{{- fail (printf "The way pools does not work on %s: both controllers would write CloudPrivateIPConfigs. Use assist." $platform) -}}
 {{- end -}}
 {{- if and (eq $way "confirmed") (eq (dig "controlPlaneTopology" "" $status) "External") -}}
-{{- fail "SLUICE_TAKE_OVER=confirmed does not work with a hosted control plane: the built-in controller cannot be switched off. Use assist." -}}
+{{- fail "A takeover does not work with a hosted control plane: the built-in controller cannot be switched off. Use assist." -}}
 {{- end -}}
 {{- end -}}
 

@@ -2,6 +2,8 @@
 {{- $full := include "sluice.fullname" . }}
 {{- $placement := include "sluice.placement" . | fromYaml }}
 {{- $policy := include "sluice.nodeTaintsPolicy" (dict "root" . "placement" $placement "replicas" 2) }}
+{{- $isSmall := include "sluice.isSmall" . }}
+{{- $affinity := include "sluice.small.together" (dict "root" . "affinity" .Values.affinity) | fromYaml }}
 {{- range $component, $values := include "sluice.components" . | fromYaml }}
 {{- $names := dict "root" $root "component" $component }}
 ---
@@ -14,7 +16,9 @@ metadata:
 spec:
   replicas: {{ $values.replicas }}
   strategy:
-    {{- if gt (int $values.replicas) 1 }}
+    {{- if $isSmall }}
+    {{- include "sluice.small.strategy" $root | nindent 4 }}
+    {{- else if gt (int $values.replicas) 1 }}
     type: RollingUpdate
     {{- if (($root.Values.affinity).podAntiAffinity).requiredDuringSchedulingIgnoredDuringExecution }}
     # With this affinity there may be no node for a third pod.
@@ -32,10 +36,13 @@ spec:
   template:
     metadata:
       labels: {{- include "sluice.labels" $names | nindent 8 }}
+        {{- if $isSmall }}
+        sluice.dev/size: small
+        {{- end }}
         {{- with $root.Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         kubectl.kubernetes.io/default-container: {{ $component }}
-        sluice.dev/config: {{ toJson $root.Values.config | sha256sum | trunc 16 | quote }}
+        sluice.dev/config: {{ include "sluice.configSum" $root }}
         {{- with $root.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $full }}-{{ $component }}
@@ -54,18 +61,22 @@ spec:
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
       tolerations: {{- include "sluice.tolerations" (dict "root" $root "placement" $placement "isReplaced" true) | nindent 8 }}
-      affinity: {{- include "sluice.affinity" (dict "affinity" $root.Values.affinity "placement" $placement) | nindent 8 }}
+      affinity: {{- include "sluice.affinity" (dict "affinity" $affinity "placement" $placement) | nindent 8 }}
       topologySpreadConstraints: {{- include "sluice.spread" (dict "root" $root "component" $component "policy" $policy) | nindent 8 }}
       dnsConfig: {{- include "sluice.dnsConfig" $root | nindent 8 }}
       containers:
         - name: {{ $component }}
-          image: {{ include "sluice.image" (dict "image" $root.Values.image "appVersion" $root.Chart.AppVersion) }}
+          image: {{ include "sluice.image" $root }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
-          # More memory for new objects: shorter pauses of the garbage collector under load.
           command:
             - node
+            {{- if $isSmall }}
+            - --max-semi-space-size=1
+            {{- else }}
+            # More memory for new objects: shorter pauses of the garbage collector under load.
             - --min-semi-space-size=8
             - --max-semi-space-size=8
+            {{- end }}
             - /sluice/bin/{{ $component }}.mjs
           envFrom:
             - configMapRef:

@@ -8,7 +8,7 @@ metadata:
     # For the next upgrade.
     sluice.dev/way: {{ include "sluice.way" . }}
 data:
-  {{- range $name, $value := .Values.config }}
+  {{- range $name, $value := set (deepCopy .Values.config) "SLUICE_TAKE_OVER" (include "sluice.takeOver" .) }}
   {{ $name }}: {{ $value | toString | quote }}
   {{- end }}
 ---

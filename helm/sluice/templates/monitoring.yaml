@@ -26,6 +26,7 @@ spec:
 {{- if not .Values.nats.enabled }}{{ $disabled = append $disabled "SluiceLogAlmostFull" }}{{ end }}
 {{- /* An installation with a single replica has chosen that. */}}
 {{- $replicas := list .Values.watcher.replicas .Values.assigner.replicas .Values.publisher.replicas (ternary .Values.nats.replicas 3 .Values.nats.enabled) }}
+{{- if include "sluice.isSmall" . }}{{ $replicas = list 1 }}{{ end }}
 {{- range $replicas }}{{ if lt (int .) 2 }}{{ $disabled = append $disabled "SluiceOneLossFromStopping" }}{{ end }}{{ end }}
 {{- /* In these ways the statuses are those of the built-in controller, for good. */}}
 {{- if has (include "sluice.way" .) (list "assist" "never") }}{{ $disabled = append $disabled "SluiceShadowDiffers" }}{{ end }}

@@ -4,7 +4,12 @@
 {{- $names := dict "root" . "component" "nats" }}
 {{- $isPersistent := include "sluice.storage.isPersistent" . }}
 {{- $placement := include "sluice.placement" . | fromYaml }}
-{{- $where := dict "root" . "placement" $placement "replicas" .Values.nats.replicas }}
+{{- $isSmall := include "sluice.isSmall" . }}
+{{- $sized := include "sluice.sized" (dict "root" . "values" .Values.nats) | fromJson }}
+{{- $selector := include "sluice.selector" $names }}
+{{- if $isSmall }}{{ $selector = printf "%s\nsluice.dev/size: small" $selector }}{{ end }}
+{{- $affinity := include "sluice.small.together" (dict "root" .) | fromYaml }}
+{{- $where := dict "root" . "placement" $placement "replicas" $sized.replicas "affinity" $affinity "isReplaced" $isSmall }}
 {{- if and $isPersistent (include "sluice.storage.lacksDriver" $where) }}{{ $_ := set $placement "roles" list }}{{ end }}
 apiVersion: v1
 kind: ConfigMap
@@ -33,11 +38,17 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 spec:
-  selector: {{- include "sluice.selector" $names | nindent 4 }}
+  selector: {{- $selector | nindent 4 }}
   ports:
     - name: nats
       port: 4222
       targetPort: nats
+    {{- if $isSmall }}
+    # The components use this port, which ends with the size: on three servers they would create streams with one copy.
+    - name: small
+      port: 4223
+      targetPort: nats
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -56,24 +67,33 @@ spec:
     - { name: monitor, port: 8222, targetPort: monitor }
 ---
 apiVersion: apps/v1
-kind: StatefulSet
+{{- /* A StatefulSet does not replace the pod of a dead node. */}}
+kind: {{ if $isSmall }}Deployment{{ else }}StatefulSet{{ end }}
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
   labels: {{- include "sluice.labels" $names | nindent 4 }}
 spec:
-  replicas: {{ .Values.nats.replicas }}
+  replicas: {{ $sized.replicas }}
+  {{- if $isSmall }}
+  strategy: {{- include "sluice.small.strategy" . | nindent 4 }}
+  revisionHistoryLimit: 3
+  {{- else }}
   serviceName: {{ $full }}-nats-headless
   # Start all at once: a single server waits for the others and never becomes ready.
   podManagementPolicy: Parallel
   # DNS may give clients the old address of a new pod for 30 s.
   minReadySeconds: 35
+  {{- end }}
   selector:
-    matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
+    matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
       # Without versions, so that a new version of Sluice does not restart NATS.
       labels: {{- omit (include "sluice.labels" $names | fromYaml) "app.kubernetes.io/version" "helm.sh/chart" | toYaml | nindent 8 }}
+        {{- if $isSmall }}
+        sluice.dev/size: small
+        {{- end }}
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         kubectl.kubernetes.io/default-container: nats
@@ -89,7 +109,7 @@ spec:
       priorityClassName: {{ . }}
       {{- end }}
       # For so long a server waits for a missing one. Otherwise it stops within seconds.
-      terminationGracePeriodSeconds: 900
+      terminationGracePeriodSeconds: {{ if $isSmall }}20{{ else }}900{{ end }}
       securityContext: {{- include "sluice.podSecurity" . | nindent 8 }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
@@ -97,7 +117,7 @@ spec:
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      # No early eviction: a StatefulSet replaces a pod only after its node has confirmed the end.
+      # No early eviction from a StatefulSet: it replaces a pod only after its node has confirmed the end.
       tolerations: {{- include "sluice.tolerations" $where | nindent 8 }}
       affinity: {{- include "sluice.affinity" $where | nindent 8 }}
       # If two servers are on one node or in one zone, its loss costs the majority.
@@ -109,7 +129,7 @@ spec:
       {{- end }}
       containers:
         - name: nats
-          image: {{ include "sluice.image" (dict "image" .Values.nats.image "appVersion" "") }}
+          image: {{ include "sluice.nats.image" . }}
           imagePullPolicy: {{ .Values.nats.image.pullPolicy }}
           command: [nats-server, --config, /etc/nats/nats.conf]
           env:
@@ -131,7 +151,7 @@ spec:
             preStop:
               exec:
                 # In an image without a shell this fails, and the server is stopped at once.
-                command: [sh, /etc/nats/stop.sh, {{ .Values.nats.replicas | int | quote }}, /data/nats.pid]
+                command: [sh, /etc/nats/stop.sh, {{ $sized.replicas | int | quote }}, /data/nats.pid]
           # Until the server has caught up on every stream, a rollout or a drain must not stop the next one.
           startupProbe:
             httpGet: { path: /healthz, port: monitor }
@@ -150,7 +170,7 @@ spec:
             periodSeconds: 2
             failureThreshold: 7
             timeoutSeconds: 5
-          resources: {{- toYaml .Values.nats.resources | nindent 12 }}
+          resources: {{- toYaml $sized.resources | nindent 12 }}
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - { name: config, mountPath: /etc/nats, readOnly: true }
@@ -160,7 +180,7 @@ spec:
         # NATS reads a renewed certificate only on SIGHUP.
         - name: reloader
           {{- if contains "alpine" (toString .Values.nats.image.tag) }}
-          image: {{ include "sluice.image" (dict "image" .Values.nats.image "appVersion" "") }}
+          image: {{ include "sluice.nats.image" . }}
           imagePullPolicy: {{ .Values.nats.image.pullPolicy }}
           command:
             - sh
@@ -170,7 +190,7 @@ spec:
             - reloader
           {{- else }}
           # This image of NATS may have no shell. So each new image of Sluice restarts NATS.
-          image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
+          image: {{ include "sluice.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command:
             - node
@@ -211,7 +231,7 @@ spec:
           requests:
             storage: {{ .Values.nats.storage.size }}
   {{- end }}
-{{- if gt (int .Values.nats.replicas) 1 }}
+{{- if gt (int $sized.replicas) 1 }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

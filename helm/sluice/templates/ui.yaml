@@ -22,7 +22,7 @@ spec:
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         kubectl.kubernetes.io/default-container: ui
-        sluice.dev/config: {{ toJson .Values.config | sha256sum | trunc 16 | quote }}
+        sluice.dev/config: {{ include "sluice.configSum" . }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
@@ -34,7 +34,7 @@ spec:
       {{- include "sluice.anyNode" . | nindent 6 }}
       containers:
         - name: ui
-          image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
+          image: {{ include "sluice.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [node, /sluice/bin/sluice.mjs, ui, --port, "7171", --past, {{ .Values.ui.past | default "7d" | quote }}, --no-token, --no-browser]
           envFrom:

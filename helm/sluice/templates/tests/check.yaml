@@ -106,7 +106,7 @@ spec:
   {{- include "sluice.anyNode" . | nindent 2 }}
   containers:
     - name: check
-      image: {{ include "sluice.image" (dict "image" .Values.image "appVersion" .Chart.AppVersion) }}
+      image: {{ include "sluice.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       command:
         - node
