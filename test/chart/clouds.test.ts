@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { asArgs, chart, helm3, objectsIn, Rendered } from '../../dev/controlplane/helm.ts';
-import { documented, documentedBlock } from '../e2e/documented.ts';
+import { documented } from '../e2e/documented.ts';
 
 const SCC = '--api-versions=security.openshift.io/v1';
 const MANAGED = '--api-versions=managed.openshift.io/v1alpha1';
@@ -21,10 +21,9 @@ async function renderedBy(guide: string, words: string, ...flags: string[]): Pro
 
 describe('the guide', () => {
   for (const guide of ['azure', 'google-cloud'])
-    it(`${guide}.md has the objects of the example, which test/servers applies`, () => {
-      const example = readFileSync(join(repository, 'examples', `${guide}.yaml`), 'utf8');
-      const block = documentedBlock(`docs/guide/${guide}.md`, 'kind: BGPCloudConfiguration');
-      assert.deepEqual(objectsIn(block), objectsIn(example));
+    it(`${guide}.md links to the example that test/servers applies`, () => {
+      const text = readFileSync(join(repository, 'docs/guide', `${guide}.md`), 'utf8');
+      assert.ok(text.includes(`](../../examples/${guide}.yaml)`));
     });
 
   for (const [guide, words, variable, flags] of [
