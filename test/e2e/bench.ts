@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Row } from '../bench/row.ts';
 import { Addresses, describeChange } from './addresses.ts';
+import { smallInAssist, startBuiltIn } from './assist.ts';
 import { measureCutLeader, measureRack, measureRestart, measureUpgrade } from './bench-faults.ts';
 import { countFaults, rest, type Site } from './bench-site.ts';
+import { measureSmall } from './bench-small.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { workTree } from './cluster/images.ts';
 import type { Shape } from './cluster/layout.ts';
@@ -19,6 +21,7 @@ import { count } from './settings.ts';
 interface Setup extends Omit<Shape, 'storage'> {
   /** More words for `helm install`. */
   readonly options?: string;
+  readonly hasBuiltIn?: boolean;
 }
 
 type Measure = (site: Site) => Promise<Row[]>;
@@ -38,11 +41,13 @@ export const clusterParts: Readonly<Record<string, Part>> = Object.fromEntries([
   ),
   part('e2e-busy', workersOnly, measureBusy),
   part('e2e-second-fault', workersOnly, measureRestart, measureCutLeader, measureUpgrade),
+  part('e2e-small', { ...workersOnly, options: smallInAssist, hasBuiltIn: true }, measureSmall),
   part('e2e-rack', { ...apart, workers: 5 }, measureRack),
   part('e2e-fast', fast, (site) => measureLosses(site, 0.9, 3), measureBusy),
 ]);
 
-function part(name: string, { options, ...shape }: Setup, ...measures: Measure[]): [string, Part] {
+function part(name: string, setup: Setup, ...measures: Measure[]): [string, Part] {
+  const { options, hasBuiltIn, ...shape } = setup;
   const run: Part = async () => {
     const why = obstacle();
     // A part that was asked for by name fails instead.
@@ -52,6 +57,7 @@ function part(name: string, { options, ...shape }: Setup, ...measures: Measure[]
     }
     const cluster = await startCluster({ ...shape, storage: true });
     try {
+      if (hasBuiltIn) await startBuiltIn(cluster);
       await install(cluster, workTree, options);
       const site: Site = { name, cluster, addresses: new Addresses(cluster) };
       await rest(site);
