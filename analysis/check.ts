@@ -29,6 +29,7 @@ import { missingFeatures, routingFeatures } from './why/features.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
+export { builtInOf, evidencePaths } from '../services/publisher/report/objections.ts';
 export { routingPaths } from './why/features.ts';
 
 export { type Owner, ownerOf, sharedAddresses } from './problems/shared-addresses.ts';

@@ -1,10 +1,11 @@
-/** The chart's hook after an uninstall or a change of settings: what Helm cannot undo (ADR 53). */
+/** The chart's hooks around an uninstall or a change of settings: what Helm cannot do (ADR 53). */
 import { parseArgs } from 'node:util';
 import { sleep } from '../../adapters/clock.ts';
 import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { exit } from '../shared/failure.ts';
 import { removeFinalizers } from './finalizers.ts';
+import { refusalOf, type Uninstall } from './hand-back.ts';
 import { removeHooks } from './hooks.ts';
 import { restoreLabels } from './labels.ts';
 
@@ -62,14 +63,26 @@ async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
   return exit.notFine;
 }
 
-const work: Work = parseArgs({
+async function guard(cluster: OpenCluster, uninstall: Uninstall): Promise<number> {
+  const refusal = await refusalOf(cluster, uninstall, Date.now(), AbortSignal.timeout(DEADLINE_MS));
+  process.stderr.write(refusal);
+  return refusal === '' ? exit.fine : exit.notFine;
+}
+
+const text = { type: 'string', default: '' } as const;
+const work: Work & Uninstall = parseArgs({
   options: {
     pod: { type: 'string' },
     finalizers: { type: 'boolean' },
     labels: { type: 'boolean' },
     hooks: { type: 'boolean' },
+    way: text,
+    namespace: text,
+    publisher: text,
+    release: text,
+    revision: text,
   },
 }).values;
 const cluster: OpenCluster = openCluster(await clusterOf({}));
-process.exitCode = await cleanUp(cluster, work);
+process.exitCode = await (work.way === '' ? cleanUp(cluster, work) : guard(cluster, work));
 await cluster.close();

@@ -26,19 +26,35 @@ export async function shell({ plane }: Installed, commands: string): Promise<Ran
   return run('sh', ['-e', '-c', commands], { env: { KUBECONFIG: plane.kubeconfig, PATH } });
 }
 
-export function uninstall(system: Installed, programs: string): Promise<void> {
+/** `isGuarded` = the way is pools or a takeover, and the hook before the uninstall must agree. */
+export async function uninstall(
+  system: Installed,
+  programs: string,
+  isGuarded: boolean = false,
+): Promise<void> {
   // No kubelet ends the processes, so they outlive their roles.
   system.plane.expectRefusal(/:sluice-(watcher|publisher) .* is forbidden: User /);
-  return runHook(system, programs, 'uninstall', shell(system, commandsWith('helm uninstall')));
+  const helm = shell(system, commandsWith('helm uninstall'));
+  if (isGuarded) {
+    const { status, err } = await runJob(system, programs, 'hand-back-first');
+    assert.equal(status, 0, err);
+  }
+  await runHook(system, programs, 'uninstall', helm);
 }
 
-/** There is no Job controller here, so this runs the hook of Helm and reports its end. */
+/** Runs a hook of Helm. Both must succeed. */
 export async function runHook(
   system: Installed,
   programs: string,
   name: string,
   helm: Promise<Ran>,
 ): Promise<void> {
+  const hook = await runJob(system, programs, name);
+  for (const { status, out, err } of [hook, await helm]) assert.equal(status, 0, out + err);
+}
+
+/** There is no Job controller here, so this runs the pod of a Job and reports its end. */
+export async function runJob(system: Installed, programs: string, name: string): Promise<Ran> {
   const { api } = system.plane;
   const job = `/apis/batch/v1/namespaces/${namespace}/jobs/sluice-${name}`;
   const pod = await eventually(
@@ -46,15 +62,17 @@ export async function runHook(
     { withinMs: 60_000, everyMs: 200 },
     async () => {
       const { status, body } = await api.call('GET', job);
-      return status === 200 && (body.spec.template.spec as PodSpec);
+      return status === 200 && !body.status.startTime && (body.spec.template.spec as PodSpec);
     },
   );
   const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
   const hook = await runPod({ ...system.place, here }, name, pod);
   const now = new Date().toISOString();
-  const conditions = ['SuccessCriteriaMet', 'Complete'].map((type) => ({ type, status: 'True' }));
-  await api.patch(`${job}/status`, {
-    status: { startTime: now, completionTime: now, succeeded: 1, conditions },
-  });
-  for (const { status, out, err } of [hook, await helm]) assert.equal(status, 0, out + err);
+  const [types, counts] =
+    hook.status === 0
+      ? [['SuccessCriteriaMet', 'Complete'], { completionTime: now, succeeded: 1 }]
+      : [['FailureTarget', 'Failed'], { failed: 1 }];
+  const conditions = types.map((type) => ({ type, status: 'True' }));
+  await api.patch(`${job}/status`, { status: { startTime: now, ...counts, conditions } });
+  return hook;
 }

@@ -117,8 +117,10 @@ describe('Sluice with node pools beside the built-in controller', function () {
     await assertCalmStart(site, async () => {
       for (const node of new Set(site.placements.values())) await site.label(node, assignable);
       await site.stopSluice();
+      const publisher = '/apis/apps/v1/namespaces/sluice/deployments/sluice-publisher';
+      await site.api.patch(publisher, { spec: { replicas: 0 } });
       await site.manager.restart();
-      await uninstall(site.chart, site.programs);
+      await uninstall(site.chart, site.programs, true);
       await untilBuiltInWrites(true);
       // The built-in controller compares an EgressIP with its memory at each edit.
       for (const name of site.egressIPs.objects.keys())

@@ -1,4 +1,5 @@
-{{/* A hook that runs cli/uninstall. Takes root, component, hook, and what to clean up: pod, finalizers, labels, hooks. */}}
+{{/* A hook that runs cli/uninstall. Takes root, component, hook, and what to clean up: pod, finalizers, labels, hooks;
+or the way whose hand-back it checks. */}}
 {{- define "sluice.cleanup" -}}
 {{- $work := . }}
 {{- with .root }}
@@ -13,7 +14,7 @@ kind: ServiceAccount
 metadata:
   namespace: {{ .Release.Namespace }}
   {{- toYaml $metadata | nindent 2 }}
-{{- if $work.pod }}
+{{- if or $work.pod $work.way }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -21,10 +22,17 @@ metadata:
   namespace: {{ .Release.Namespace }}
   {{- toYaml $metadata | nindent 2 }}
 rules:
+  {{- if $work.way }}
+  - apiGroups: [apps]
+    resources: [deployments]
+    resourceNames: [{{ $full }}-publisher]
+    verbs: [get]
+  {{- else }}
   - apiGroups: [""]
     resources: [pods]
     resourceNames: [{{ $full }}-test]
     verbs: [delete]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -35,13 +43,22 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }
 {{- end }}
-{{- if or $work.finalizers $work.labels $work.hooks }}
+{{- if or $work.finalizers $work.labels $work.hooks $work.way }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   {{- toYaml $metadata | nindent 2 }}
 rules:
+  {{- if $work.way }}
+  - apiGroups: [k8s.ovn.org]
+    resources: [egressips]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
+  {{- include "sluice.evidenceRules" . | nindent 2 }}
+  {{- end }}
   {{- if $work.finalizers }}
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgpconfigs, cudnbgproutings, bgpcloudconfigurations, bgproutings]
@@ -92,6 +109,11 @@ spec:
   # Enough to replace a pod that was sent to a dead node, and less than Helm waits.
   activeDeadlineSeconds: 180
   backoffLimit: 2
+  {{- if $work.way }}
+  # A refusal is not tried again.
+  podFailurePolicy:
+    rules: [{ action: FailJob, onExitCodes: { operator: In, values: [1] } }]
+  {{- end }}
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
@@ -117,6 +139,13 @@ spec:
           command:
             - node
             - /sluice/bin/uninstall.mjs
+            {{- if $work.way }}
+            - --way={{ $work.way }}
+            - --namespace={{ .Release.Namespace }}
+            - --publisher={{ $full }}-publisher
+            - --release={{ .Release.Name }}
+            - --revision={{ .Release.Revision }}
+            {{- end }}
             {{- if $work.pod }}
             - --pod=/api/v1/namespaces/{{ .Release.Namespace }}/pods/{{ $full }}-test
             {{- end }}

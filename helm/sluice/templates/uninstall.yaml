@@ -10,6 +10,10 @@ By then the publisher has lost its rights, so it cannot undo that (ADR 53).
 {{- $leavesMachines := include "sluice.leavesMachines" . }}
 {{- $hooks := or (include "sluice.watchesMachines" .) $leavesMachines }}
 {{- include "sluice.cleanup" (dict "root" . "component" "uninstall" "hook" "post-delete" "pod" true "finalizers" $finalizers "labels" $labels "hooks" $hooks) }}
+{{- /* Helm prints only the name of a Job that fails. */}}
+{{- if has $way (list "pools" "confirmed") }}
+{{- include "sluice.cleanup" (dict "root" . "component" "hand-back-first" "hook" "pre-delete" "way" $way) }}
+{{- end }}
 {{- if $leaves }}
 {{- include "sluice.cleanup" (dict "root" . "component" "restore-labels" "hook" "post-upgrade" "labels" true) }}
 {{- end }}
