@@ -109,7 +109,7 @@ dist: proto ## builds a release in dist/: command line, image, chart, checksums;
 bundle: proto ## the programs of the image, in dist/
 	@sh tools/bundle.sh dist
 
-image: ## builds the image sluice:VERSION with docker, or BUILDER=podman; NODE_IMAGE= replaces the base image
+image: ## builds the image sluice:VERSION with docker, or BUILDER=podman; PLATFORMS='linux-x64 linux-arm64'; NODE_IMAGE= replaces the base image
 	@sh tools/image.sh "sluice:$$(sed -n 's/^appVersion: //p' helm/sluice/Chart.yaml)"
 
 proto: $(GENERATED) $(PAGE) ## generates the protobuf code and the page of `sluice ui`, if they have changed

@@ -1,6 +1,6 @@
 /** The base image of the Dockerfile; without a registry, one like it from Debian's packages. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync, realpathSync } from 'node:fs';
+import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
@@ -32,6 +32,31 @@ export function baseImage(): string {
   const own = `localhost/sluice-test-${official}`;
   if (!exists(own)) makeBaseImage(own);
   return own;
+}
+
+/**
+ * A list with the base image, and one for the other architecture in which nothing can run: its
+ * `node` is only the header of a program.
+ */
+export function baseImageOfBoth(): string {
+  const [other, machine] = process.arch === 'x64' ? ['arm64', 183] : ['amd64', 62];
+  const [list, image] = ['localhost/sluice-test-bases', `localhost/sluice-test-base-${other}`];
+  const folder = temporaryFolder();
+  const call = (...args: string[]): unknown => execFileSync(podman, args, { stdio: 'pipe' });
+  try {
+    mkdirSync(join(folder, 'usr/local/bin'), { recursive: true });
+    writeFileSync(join(folder, 'usr/local/bin/node'), Buffer.alloc(20).fill(machine, 18, 19));
+    writeFileSync(join(folder, 'usr/local/bin/npm'), '');
+    writeFileSync(join(folder, 'Dockerfile'), 'FROM scratch\nCOPY usr /usr\n');
+    call('build', `--platform=linux/${other}`, '--tag', image, folder);
+    spawnSync(podman, ['manifest', 'rm', list]);
+    call('manifest', 'create', list);
+    for (const one of [baseImage(), image])
+      call('manifest', 'add', list, `containers-storage:${one}`);
+    return list;
+  } finally {
+    removeFolder(folder);
+  }
 }
 
 /** Debian with Node and npm, and the certificates of this machine, which the registry may need. */

@@ -14,14 +14,20 @@ import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { projectPath } from '../../dev/controlplane/services.ts';
 import { lacks } from '../lacks.ts';
-import { baseImage, obstacle } from './base-image.ts';
+import { baseImage, baseImageOfBoth, obstacle } from './base-image.ts';
 import { newContainer, podman, sizeOf } from './containers.ts';
 
 interface Metafile {
   readonly inputs: Record<string, { format?: string; imports: { kind: string; path: string }[] }>;
 }
 
+interface ImageList {
+  readonly manifests: readonly { digest: string; platform: { architecture: string } }[];
+}
+
 const image = 'localhost/sluice-test:latest';
+/** The packages that npm has downloaded already. */
+const cache = join(homedir(), '.npm');
 
 describe('the image', function () {
   this.timeout(600_000);
@@ -43,8 +49,6 @@ describe('the image', function () {
 
   it('is built from the Dockerfile, without the settings of npm on this machine', () => {
     process.env['NODE_IMAGE'] = baseImage();
-    // The packages that npm has downloaded already.
-    const cache = join(homedir(), '.npm');
     buildImage(podman, image, [`--volume=${cache}:${cache}`]);
     console.log(`    the image has ${Math.round(sizeOf(image) / 1e6)} MB`);
     const list =
@@ -56,6 +60,26 @@ describe('the image', function () {
   it('prints the version and the help of the command line', () => {
     assert.match(inside(image, 'node', '/sluice/bin/sluice.mjs', '--version'), new RegExp(version));
     assert.match(inside(image), /^Usage: sluice/);
+  });
+
+  it('is built for x64 and arm64 under one name, without running a program for the other', () => {
+    const list = 'localhost/sluice-test-both:latest';
+    process.env['NODE_IMAGE'] = baseImageOfBoth();
+    buildImage(podman, list, [`--volume=${cache}:${cache}`], ['linux-x64', 'linux-arm64']);
+    const call = (...args: string[]): string => execFileSync(podman, args, { encoding: 'utf8' });
+    const { manifests } = JSON.parse(call('manifest', 'inspect', list)) as ImageList;
+    const found = manifests.map(({ digest, platform }) => {
+      const id = call('images', '--all', '--format={{.Digest}} {{.ID}}')
+        .split('\n')
+        .find((line) => line.startsWith(digest))
+        ?.split(' ')[1];
+      const mount = `--mount=type=image,source=${id},destination=/image`;
+      const look = `fs.accessSync('/image/sluice/bin/watcher.mjs');
+        console.log(fs.readdirSync('/image/usr/local/bin').join(),
+          fs.readFileSync('/image/usr/local/bin/node')[18])`;
+      return `${platform.architecture} ${inside(mount, image, 'node', '-e', look).trim()}`;
+    });
+    assert.deepEqual(found.sort(), ['amd64 node 62', 'arm64 node 183']);
   });
 
   it('starts each component with the rights that the chart gives it', async () => {

@@ -13,9 +13,14 @@ export function containerEngine(): string {
   throw new Error(`the image needs a container engine, and ${names} works here; or use IMAGE=off`);
 }
 
-/** `options` are those of the engine's `build`. */
-export function buildImage(engine: string, tag: string, options: readonly string[] = []): void {
-  const env = { ...process.env, BUILDER: engine };
+/** `options` are those of the engine's `build`. Without `platforms`, it is for this machine. */
+export function buildImage(
+  engine: string,
+  tag: string,
+  options: readonly string[] = [],
+  platforms: readonly string[] = [],
+): void {
+  const env = { ...process.env, BUILDER: engine, PLATFORMS: platforms.join() };
   const script = join(repository, 'tools', 'image.sh');
   const { status, stdout, stderr } = spawnSync('sh', [script, tag, ...options], {
     env,

@@ -24,7 +24,7 @@ import { buildProgram, bundleCommandLine } from './programs.ts';
 import type { Platform } from './runtimes.ts';
 import { settingsOf } from './settings.ts';
 
-const { wanted, withImage } = settingsOf(process.env);
+const { wanted, withImage, images } = settingsOf(process.env);
 const target = join(repository, 'dist');
 const scratch = mkdtempSync(join(tmpdir(), 'sluice-dist-'));
 
@@ -41,16 +41,9 @@ try {
   step('the code of the command line', () => bundleCommandLine(bundle));
   for (const platform of wanted)
     step(`the command line for ${platform.name}`, () => packProgram(platform, bundle));
-  if (engine !== undefined) {
-    const image = `sluice:${version}`;
-    step(`the image, with ${engine}`, () => buildImage(engine, image));
-    step('the archive of the image', () => {
-      const archive = join(scratch, 'image.tar');
-      saveImage(engine, image, archive);
-      execFileSync('gzip', ['-n', archive]);
-      copyFileSync(`${archive}.gz`, join(target, `sluice-${version}-image.tar.gz`));
-    });
-  }
+  if (engine !== undefined)
+    for (const platform of images)
+      step(`the image for ${platform}, with ${engine}`, () => packImage(engine, platform));
   list();
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
@@ -79,6 +72,16 @@ function packChart(): void {
   const folder = join(scratch, 'chart');
   cpSync(join(repository, 'helm'), folder, { recursive: true });
   pack(folder, `sluice-${version}.tgz`);
+}
+
+/** An archive for each architecture, because not every docker can load one with two. */
+function packImage(engine: string, platform: string): void {
+  const image = `sluice:${version}`;
+  const name = `sluice-${version}-image${platform === 'linux-x64' ? '' : '-arm64'}.tar`;
+  buildImage(engine, image, [], [platform]);
+  saveImage(engine, image, join(scratch, name));
+  execFileSync('gzip', ['-n', join(scratch, name)]);
+  copyFileSync(join(scratch, `${name}.gz`), join(target, `${name}.gz`));
 }
 
 /** `kubectl sluice` runs the program under its second name. */
