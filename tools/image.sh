@@ -19,6 +19,8 @@ done
 [ -z "$platforms" ] || set -- --platform "${platforms#,}" "$@"
 naming=--tag
 case ${builder##*/} in podman*)
+  # podman 4.3 does not set this for FROM.
+  [ -z "$platforms" ] || set -- --build-arg "BUILDPLATFORM=linux/$("$builder" info --format '{{.Host.Arch}}')" "$@"
   # podman adds to a list that has this name, and cannot replace an image by a list.
   if "$builder" manifest exists "$tag" 2>/dev/null; then "$builder" manifest rm "$tag" >/dev/null; fi
   case $platforms in ,*,*)
