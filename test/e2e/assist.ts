@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
-import { BUILT_IN_LEASE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_LEASE, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
 import { type Cluster, hub, until } from './cluster/cluster.ts';
 
 /** For `helm install`: the four pods that docs/install/sizing.md recommends. */
@@ -10,7 +10,7 @@ export const smallInAssist = '--set way=assist --set size=small --set bgp.enable
 
 /** It runs beside the API server, and so survives the loss of each node. */
 export async function startBuiltIn(cluster: Cluster): Promise<void> {
-  await cluster.shell(`kubectl create namespace ovn-kubernetes
+  await cluster.shell(`kubectl create namespace ${BUILT_IN_NAMESPACE}
     kubectl apply --server-side -f helm/sluice/crds/k8s.ovn.org_egressips.yaml
     kubectl wait --for=condition=Established crd/egressips.k8s.ovn.org`);
   cluster.launch('built-in', [
