@@ -2,6 +2,9 @@
 # manager. `make image` builds it, with NODE_IMAGE=… from a mirror of this base image.
 ARG NODE_IMAGE=node:24.21.0-bookworm-slim
 
+# It is first, because podman 4.3 keeps the platform of an earlier stage.
+FROM ${NODE_IMAGE} AS base
+
 # Commands run only on the platform of the builder, so another architecture needs no emulation.
 FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS build
 WORKDIR /build
@@ -11,8 +14,6 @@ RUN --mount=type=secret,id=npmrc \
   NPM_CONFIG_USERCONFIG=/run/secrets/npmrc npm ci --ignore-scripts
 COPY . ./
 RUN sh proto/generate.sh && sh tools/page.sh && sh tools/bundle.sh dist
-
-FROM ${NODE_IMAGE} AS base
 
 FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS runtime
 ARG TARGETARCH

@@ -16,18 +16,22 @@ for name in $(echo "${PLATFORMS:-}" | tr , ' '); do
     *) echo "unknown platform \"$name\" of the image; use linux-x64 or linux-arm64" >&2 && exit 64 ;;
   esac
 done
-[ -z "$platforms" ] || set -- --platform "${platforms#,}" "$@"
-naming=--tag
+folder=$(dirname "$0")/..
 case ${builder##*/} in podman*)
+  # podman adds to a list that has this name, and cannot replace a list by an image.
+  if "$builder" manifest exists "$tag" 2>/dev/null; then "$builder" manifest rm "$tag" >/dev/null; fi
   # podman 4.3 does not set this for FROM.
   [ -z "$platforms" ] || set -- --build-arg "BUILDPLATFORM=linux/$("$builder" info --format '{{.Host.Arch}}')" "$@"
-  # podman adds to a list that has this name, and cannot replace an image by a list.
-  if "$builder" manifest exists "$tag" 2>/dev/null; then "$builder" manifest rm "$tag" >/dev/null; fi
   case $platforms in ,*,*)
-    naming=--manifest
     if "$builder" image exists "$tag"; then "$builder" untag "$tag" "$tag"; fi
+    # One after the other, so that the second finds the bundle in the cache.
+    for platform in $(echo "$platforms" | tr , ' '); do
+      "$builder" build --manifest "$tag" --platform "$platform" "$@" "$folder"
+    done
+    exit
     ;;
   esac
   ;;
 esac
-exec "$builder" build "$naming" "$tag" "$@" "$(dirname "$0")/.."
+[ -z "$platforms" ] || set -- --platform "${platforms#,}" "$@"
+exec "$builder" build --tag "$tag" "$@" "$folder"
