@@ -185,7 +185,12 @@ export interface LeaseStore {
   /** The new revision; undefined if another process was faster. @throws without an answer. */
   put(words: Omit<StoredLease, 'revision'>, revision: number): Promise<number | undefined>;
   unique(): string;
+  /** Tells of what any replica stores, but may miss it. Without a renewal: read it again. */
+  listen?(listener: (renewal: Renewal | undefined) => void): void;
 }
+
+/** The lease was stored for this term, without an offer or a successor. */
+export type Renewal = Pick<StoredLease, 'revision' | 'term'>;
 
 /** A process that wants the lease. */
 export type LeaseCandidate = Pick<StoredLease, 'holder' | 'instance'>;

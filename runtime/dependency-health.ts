@@ -75,55 +75,46 @@ export function apiDependency(silentMs?: () => number): readonly Dependency<unkn
   return [{ name: 'the Kubernetes API', isLost, isReached: () => !isLost() }];
 }
 
-/** Logs each loss of a connection, and its return, until `signal` aborts. */
-export async function logConnection(
-  what: string,
-  check: () => Check,
-  logger: Logger,
-  signal: AbortSignal,
-): Promise<void> {
+/** Returns a check that logs each loss of a connection, and its return. */
+export function logConnection(what: string, check: () => Check, logger: Logger): () => void {
   let was = true;
-  while (!signal.aborted) {
+  return () => {
     const { ok: is, state } = check();
     if (is !== was && is) logger.info(`${what} is connected again`);
     else if (is !== was && state !== NOT_CONNECTED) logger.warn(state);
     else if (is !== was) logger.warn(`${what} is not connected: reconnecting`);
     was = is;
-    await sleep(RETRY_MS, signal);
-  }
+  };
 }
 
 /** Longer than an election, so that a replica does not change its server in the middle of each. */
 const SERVER_MS = 15_000;
 
 /** A server that is cut off from the other servers keeps its clients, and stores nothing. */
-export async function leaveServerWithoutMajority(
+export function leaveServerWithoutMajority(
   log: { changeServer?(): void },
   lease: { readonly refusal: string },
   logger: Logger,
-  signal: AbortSignal,
-): Promise<void> {
-  while (!signal.aborted && log.changeServer !== undefined) {
+): () => void {
+  let changedMs = -Infinity;
+  return () => {
     const because = lease.refusal;
-    if (because !== '') {
-      logger.warn('trying another NATS server', { because });
-      log.changeServer();
-    }
-    await sleep(because === '' ? RETRY_MS : SERVER_MS, signal);
-  }
+    if (because === '' || !log.changeServer || performance.now() - changedMs < SERVER_MS) return;
+    changedMs = performance.now();
+    logger.warn('trying another NATS server', { because });
+    log.changeServer();
+  };
 }
 
-/** Logs when the whole event log has been read, after each start from it. */
-export async function logProgress(
+/** Returns a check that logs when the whole event log has been read, after each start from it. */
+export function logProgress(
   stats: { readonly caughtUp: boolean; readonly eventsRead: number },
   logger: Logger,
-  signal: AbortSignal,
-): Promise<void> {
+): () => void {
   let was = false;
-  while (!signal.aborted) {
+  return () => {
     const { caughtUp: is, eventsRead: events } = stats;
     if (is && !was) logger.info('caught up with the event log', { events });
     was = is;
-    await sleep(RETRY_MS, signal);
-  }
+  };
 }

@@ -42,7 +42,7 @@ export async function openHealth(options: HealthOptions): Promise<Health> {
     requestTimeout: limitMs,
     headersTimeout: limitMs,
     // Node looks only every 30 s by default whether a request is over its time.
-    connectionsCheckingInterval: limitMs / 5,
+    connectionsCheckingInterval: limitMs,
   });
   server.timeout = limitMs;
   server.on('request', (request, response) => {

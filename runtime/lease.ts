@@ -6,14 +6,16 @@ import {
   type LeaseCandidate,
   type LeaseOffer,
   type LeaseStore,
+  type Renewal,
   StaleWriter,
   type StoredLease,
 } from '../core/ports.ts';
+import { Beat } from './beat.ts';
 
 /** Its holder gives it up this much earlier: clocks differ, and requests take time. */
 const MARGIN_MS = 500;
 const RENEW_MS = 1_000;
-/** How often a standby replica reads the lease, and a request without an answer is repeated. */
+/** How often a standby that hears no renewals reads the lease, and a request is repeated. */
 const READ_MS = 250;
 const CHECK_MS = 50;
 /** nats-server replaces a dead leader within 9 s; the rest is for the requests around that. */
@@ -27,6 +29,8 @@ const ELECTION_MS = 12_000;
 export class Lease {
   /** Set by the leader; it is stored with each renewal. */
   offer: LeaseOffer | undefined;
+  /** Comes just before each renewal, and after each look of a standby at the lease. */
+  readonly beat: Beat;
   readonly #store: LeaseStore;
   readonly #me: LeaseCandidate;
   readonly #clock: LeaseClock;
@@ -43,12 +47,21 @@ export class Lease {
   #held: StoredLease | undefined;
   /** Since when this standby has not been able to read the lease. */
   #unreadMs = Infinity;
+  /** What the store has told since the last look; `renewal` is undefined after any other change. */
+  #heard: { readonly renewal: Renewal | undefined } | undefined;
+  /** Ends the pause of a standby. */
+  #pause: AbortController | undefined;
 
   constructor(store: LeaseStore, me: LeaseCandidate, clock: LeaseClock = usualClock) {
     this.#store = store;
     this.#me = me;
     this.#clock = clock;
     this.#patience = new StandbyTimer(me.instance);
+    this.beat = new Beat(() => clock.monotonicMs());
+    store.listen?.((renewal) => {
+      this.#heard = { renewal };
+      this.#pause?.abort('heard');
+    });
   }
 
   get leads(): boolean {
@@ -126,17 +139,42 @@ export class Lease {
 
   /** Waits until this replica leads, or `signal` aborts. */
   async lead(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted && !this.leads) {
+    this.#heard = undefined;
+    for (let quietMs = 0; !signal.aborted && !this.leads; ) {
+      const renewed = this.#takeHeard();
       try {
-        await this.#tryToLead();
+        await this.#tryToLead(renewed ?? (await this.#store.read()));
         this.#trouble = '';
         this.#unreadMs = Infinity;
       } catch (error) {
-        this.#unreadMs = Math.min(this.#unreadMs, this.#clock.monotonicMs());
+        this.#unreadMs = Math.min(this.#unreadMs, this.#clock.monotonicMs() - quietMs);
         this.#trouble = error instanceof Error ? error.message : String(error);
       }
-      if (!this.leads) await this.#clock.sleep(READ_MS, signal);
+      if (this.leads) return;
+      this.beat.emit();
+      quietMs = renewed === undefined ? 0 : RENEW_MS;
+      await this.#untilHeard(quietMs + READ_MS, signal);
     }
+  }
+
+  /** The lease after a renewal that continues what this standby knows. Anything else is read. */
+  #takeHeard(): StoredLease | undefined {
+    const [renewal, held] = [this.#heard?.renewal, this.#held];
+    this.#heard = undefined;
+    if (renewal === undefined || held?.term !== renewal.term) return undefined;
+    const { holder, instance, revision } = held;
+    return renewal.revision >= revision ? { ...renewal, holder, instance } : undefined;
+  }
+
+  async #untilHeard(ms: number, signal: AbortSignal): Promise<void> {
+    if (this.#heard !== undefined || signal.aborted) return;
+    const pause = new AbortController();
+    const end = (): void => pause.abort('ended');
+    this.#pause = pause;
+    signal.addEventListener('abort', end);
+    await this.#clock.sleep(ms, pause.signal);
+    signal.removeEventListener('abort', end);
+    this.#pause = undefined;
   }
 
   /** Gives the lease back, so that another need not wait for its end; gives up after 1 s. */
@@ -153,8 +191,7 @@ export class Lease {
     waited.abort();
   }
 
-  async #tryToLead(): Promise<void> {
-    const held = await this.#store.read();
+  async #tryToLead(held: StoredLease): Promise<void> {
     this.#held = held;
     if (this.#patience.isFree(held, this.#clock.monotonicMs())) await this.#take(held.revision);
   }
@@ -183,6 +220,7 @@ export class Lease {
       Math.max(0, this.#renewed.monotonicMs + RENEW_MS - this.#clock.monotonicMs());
     for (let pauseMs = dueInMs(); ; ) {
       await this.#clock.sleep(pauseMs, signal);
+      if (!signal.aborted) this.beat.emit();
       if (signal.aborted) return;
       try {
         const known = await this.#renewOnce();

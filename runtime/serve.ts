@@ -1,5 +1,4 @@
 /** A service as a process: its settings, its health port, the log on NATS, and its end. */
-import { sleep } from '../adapters/clock.ts';
 import { openLog } from '../adapters/nats/connect.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
 import type { LogOptions } from '../adapters/nats/options.ts';
@@ -24,7 +23,7 @@ import type { Adapters } from './service-run.ts';
 import { Placement } from './standby/placement.ts';
 import { keepRefreshed } from './refresh.ts';
 import { checksOf, copyStatus, initialStats, natsCheck, podName } from './stats.ts';
-import { supervise } from './supervisor.ts';
+import { type Replica, supervise } from './supervisor.ts';
 
 /** What a service's `main.ts` builds on. */
 interface ServiceContext {
@@ -89,18 +88,16 @@ export async function serve<State, Input, Action>(
     more = opened.checks ?? more;
     stats.apiSilentMs = opened.apiSilentMs;
     log = await connected({ ...logOptionsOf(config, name), trace, signal: stop.signal }, logger);
-    void logConnection('NATS', nats, logger, stop.signal);
-    void logProgress(stats, logger, stop.signal);
     if (opened.service.refreshMetrics !== undefined) void keepRefreshed(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
     lease = new Lease(log.leaseOf(name), { holder: podName(), instance: config.instance });
-    void leaveServerWithoutMajority(log, lease, logger, stop.signal);
+    watchReplica({ log, lease, stats, logger }, stop.signal);
     // The watcher writes what it sees, and decides nothing.
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
     const { checkLog } = opened;
     const dependencies = [...apiDependency(opened.apiSilentMs), ...(opened.dependencies ?? [])];
-    const placement = new Placement({ name: podName(), component: name }, { sleep }, logger);
+    const placement = new Placement({ name: podName(), component: name }, lease.beat, logger);
     const upkeep = name === 'publisher' ? new LogUpkeep(log, logger) : undefined;
     const replica = { log, lease, stats, logger, checkLog, print, placement, upkeep };
     await supervise(opened.service, opened.adapters, { ...replica, dependencies }, stop.signal);
@@ -113,6 +110,20 @@ export async function serve<State, Input, Action>(
   }
   await trace?.close();
   await end(log, health);
+}
+
+function watchReplica(
+  { log, lease, stats, logger }: Pick<Replica, 'log' | 'lease' | 'stats' | 'logger'>,
+  signal: AbortSignal,
+): void {
+  const connection = logConnection('NATS', () => natsCheck(log, lease), logger);
+  const progress = logProgress(stats, logger);
+  const checks = [connection, progress, leaveServerWithoutMajority(log, lease, logger)];
+  log.onChange?.(() => signal.aborted || connection());
+  void lease.beat.until(() => {
+    for (const check of checks) check();
+    return false;
+  }, signal);
 }
 
 async function connected(options: LogOptions, logger: Logger): Promise<NatsLog> {
@@ -141,6 +152,7 @@ function logOptionsOf(config: Config, name: ServiceName): LogOptions {
     prefix: config.prefix,
     replicas: config.logReplicas,
     makes: config.logStreams === 'make',
+    hasLease: true,
     ...(user !== '' && { user, password }),
     ...(caFile !== '' && { tls: { caFile } }),
   };

@@ -1,6 +1,7 @@
 /** Runs a replica of a service: standby until it leads, and again from the log where needed. */
 import { openClock, sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
+import type { ServiceName } from '../core/events/event.ts';
 import { type Log, StaleWriter } from '../core/ports.ts';
 import type { Dependency, Metric, Service } from '../core/service.ts';
 import type { Lease } from './lease.ts';
@@ -31,6 +32,12 @@ export interface Replica<State = never> {
 const RESTART_MS = 250;
 /** A replica that starts alone leads sooner, and needs neither a standby nor a line in its log. */
 const STANDBY_AFTER_MS = 1_000;
+
+/** The streams by which a failover reaches each leader. */
+const FAILOVER_STREAMS: Partial<Record<ServiceName, readonly ServiceName[]>> = {
+  assigner: ['watcher'],
+  publisher: ['watcher', 'assigner'],
+};
 
 /** Runs until `signal` aborts. */
 export async function supervise<State, Input, Action>(
@@ -77,6 +84,7 @@ async function runOnce<State, Input, Action>(
   const end = new AbortController();
   const running = AbortSignal.any([signal, end.signal]);
   let standby: Standby<State, Input, Action> | undefined;
+  log.hurry?.([]);
   stats.coldReason = () => standby?.coldReason ?? 'its streams';
   const timer = setTimeout(() => {
     logger.info('standby', { leads: lease.standsBy, failureClass: lease.trouble });
@@ -87,6 +95,7 @@ async function runOnce<State, Input, Action>(
     await lease.lead(running);
     clearTimeout(timer);
     stats.leads = lease.leads;
+    log.hurry?.(FAILOVER_STREAMS[cold.service.name] ?? []);
     const within = AbortSignal.any([running, lease.over]);
     if (standby !== undefined && lease.leads) logger.info('this replica is now the leader');
     // Each of the next steps may wait for something that this replica cannot reach.

@@ -27,15 +27,17 @@ import {
   type Connection,
   type Delivery,
   type Headers,
+  REQUEST_MS,
   type Subscription,
   Unanswered,
+  unanswered,
 } from './connection.ts';
 import { RawHeaders } from './headers.ts';
 import { logOn, type NatsLog } from './log.ts';
 import { inboxPrefixOf, knowsBatches, type LogOptions, patience, type Tls } from './options.ts';
-import { AddressCache, destroyWhenSilent, openSocket } from './socket.ts';
+import { sharedInbox } from './shared-inbox.ts';
+import { AddressCache, destroyWhenSilent, openSocket, type Silence, silences } from './socket.ts';
 
-const requestTimeoutMs = 2_000;
 const REFRESH_ADDRESSES_MS = 30_000;
 
 /**
@@ -55,6 +57,8 @@ const final: ReadonlySet<string> = new Set([
   ErrorCode.AuthenticationExpired,
   ErrorCode.AccountExpired,
 ]);
+
+const PING = new TextEncoder().encode('PING\r\n');
 
 const never = new AbortController().signal;
 
@@ -83,7 +87,7 @@ async function connected(options: LogOptions): Promise<NatsConnection> {
   for (;;) {
     const attempt = connectionOptions(options);
     try {
-      return await connectOver(options.dial ?? overTcp, attempt);
+      return await connectOver(options, attempt);
     } catch (error) {
       const { code, chainedError, message } = error as Partial<NatsError>;
       if (code !== undefined && final.has(code)) throw error;
@@ -101,12 +105,14 @@ type Dial = (server: { hostname: string; port: number }) => Promise<Duplex> | Du
 /** A connection that ends when its server is silent, over TCP or a forwarded port. */
 class StreamTransport extends NodeTransport {
   readonly #open: Dial;
+  readonly #silence: Silence;
   #stream: Duplex | undefined;
   #isAbandoned = false;
 
-  constructor(open: Dial) {
+  constructor(open: Dial, silence: Silence) {
     super();
     this.#open = open;
+    this.#silence = silence;
   }
 
   /** The client uses only what every stream has. */
@@ -125,7 +131,7 @@ class StreamTransport extends NodeTransport {
 
   override setupHandlers(): void {
     super.setupHandlers();
-    destroyWhenSilent(this.socket);
+    destroyWhenSilent(this.socket, this.#silence, () => this.send(PING));
   }
 
   /** The client would leave the socket of an attempt open that has timed out. */
@@ -137,8 +143,12 @@ class StreamTransport extends NodeTransport {
 }
 
 /** The client has one way to connect for the whole process, so use it for one cluster only. */
-async function connectOver(open: Dial, options: ConnectionOptions): Promise<NatsConnection> {
-  setTransportFactory({ factory: () => new StreamTransport(open) });
+async function connectOver(
+  { dial, hasLease }: LogOptions,
+  options: ConnectionOptions,
+): Promise<NatsConnection> {
+  const silence = hasLease === true ? silences.withLease : silences.usual;
+  setTransportFactory({ factory: () => new StreamTransport(dial ?? overTcp, silence) });
   const connection = await NatsConnectionImpl.connect(options);
   const { servers } = (connection as NatsConnectionImpl).protocol;
   // The client forgets each server that failed before its first connection.
@@ -183,12 +193,13 @@ function connectionOptions(options: LogOptions): ConnectionOptions {
 
 function wireOver(connection: NatsConnection, inboxPrefix: string): Connection {
   const line = lineOf(connection);
-  return {
+  const wire: Connection = {
     connected: () => line.connected(),
     maxPayload: () => connection.info?.max_payload ?? 1_048_576,
     ready: (signal) => line.ready(signal),
     onChange: (listener) => line.onChange(listener),
     unique: () => nuid.next(),
+    shared: (topic, listener) => sharedInbox(wire, `${inboxPrefix}.${topic}`, listener),
     request: (subject, data, given) => request(connection, line, subject, data, given),
     publish: (subject, data, given, reply) => {
       if (connection.isClosed()) return;
@@ -198,6 +209,7 @@ function wireOver(connection: NatsConnection, inboxPrefix: string): Connection {
     subscribe: (listener, subject) =>
       subscribe(connection, subject ?? createInbox(inboxPrefix), listener),
   };
+  return wire;
 }
 
 /** Follows the connection; the client's iterator ends with it. */
@@ -223,7 +235,7 @@ async function request(
   data: Uint8Array,
   given: Headers = {},
 ): Promise<Delivery> {
-  const options = { timeout: requestTimeoutMs, ...headersOption(given) };
+  const options = { timeout: REQUEST_MS, ...headersOption(given) };
   const asked = connection.request(subject, data, options);
   // When the connection breaks first, nothing awaits the client's own rejection.
   asked.catch(() => {});
@@ -231,10 +243,7 @@ async function request(
     return new Received(await line.orBroken(asked));
   } catch (error) {
     if (!(error instanceof NatsError) || !doubtful.has(error.code)) throw error;
-    // NATS tells no client of an error of its disk: it leaves the write unanswered.
-    const isWrite = !subject.startsWith('$JS.API.');
-    const hint = isWrite ? ', and only the log of NATS says why, such as a full disk' : '';
-    throw new Unanswered(`${subject}: ${error.message}${hint}`, { cause: error });
+    throw unanswered(subject, error.message, { cause: error });
   }
 }
 

@@ -19,6 +19,21 @@ export class Unanswered extends Error {
   override readonly name = 'Unanswered';
 }
 
+export const REQUEST_MS = 2_000;
+
+/** NATS tells no client of an error of its disk: it leaves the write unanswered. */
+export function unanswered(subject: string, how: string, options?: ErrorOptions): Unanswered {
+  const isWrite = !subject.startsWith('$JS.API.');
+  const hint = isWrite ? ', and only the log of NATS says why, such as a full disk' : '';
+  return new Unanswered(`${subject}: ${how}${hint}`, options);
+}
+
+/** Like `Connection.request`. The listeners get `label`, which is one token, with the answer. */
+export type SharedRequest = (
+  label: string,
+  ...what: Parameters<Connection['request']>
+) => Promise<Delivery>;
+
 export interface Subscription {
   readonly inbox: string;
   close(): void;
@@ -38,6 +53,8 @@ export interface Connection {
   publish(subject: string, data: Uint8Array, headers: Headers, reply?: string): void;
   /** Listens on an inbox of its own, or on `subject`. */
   subscribe(listener: (delivery: Delivery) => void, subject?: string): Subscription;
+  /** For requests whose answers all clients with this login and `topic` hear. */
+  shared?(topic: string, listener: (label: string, answer: Delivery) => void): SharedRequest;
   /** Calls the listener when the connection breaks or returns; returns how to stop that. */
   onChange(listener: (connected: boolean) => void): () => void;
   /** An identifier that is unique across processes. */

@@ -4,31 +4,39 @@ import type { Connection } from './connection.ts';
 
 /** At most this many messages are requested or wait to be taken: the back pressure. */
 export const window = 1_000;
-/** The server reports when a pull request expires, and sends heartbeats before (in ns). */
-export const pull = { expires: 5e9, idle_heartbeat: 1e9 };
-/** Three heartbeats. */
-const silenceMs = 3_000;
-/** One heartbeat is missing. */
-export const doubtMs = 1_200;
+/** The server reports when a pull request expires, and sends heartbeats before. */
+const EXPIRES_NS = 60e9;
+const HEARTBEAT_MS = { urgent: 1_000, usual: 5_000 };
+/** A heartbeat that is so late is missing. */
+const LATE_MS = 200;
+/** After so much more silence, the server or the consumer is gone. */
+const GONE_MS = 1_800;
+
+interface PullActions {
+  readonly send: (request: object) => void;
+  readonly isUrgent: () => boolean;
+  readonly onDoubt: () => void;
+  readonly onGone: () => void;
+}
 
 export class Pulls {
-  readonly #send: (count: number) => void;
+  /** A heartbeat is missing, or none was seen since `hurry`. */
+  isDoubted = false;
+  readonly #actions: PullActions;
   /** Messages that the open pull requests may still bring. */
   #due = 0;
-  #aliveMs = performance.now();
+  #heartbeatMs: number;
+  #timer: NodeJS.Timeout | undefined;
 
-  /** `send` requests the given number of messages. */
-  constructor(send: (count: number) => void) {
-    this.#send = send;
+  constructor(actions: PullActions) {
+    this.#actions = actions;
+    this.#heartbeatMs = heartbeatMsOf(actions);
   }
 
   /** Requests more when half of the window is free. */
   refill(waiting: number): void {
     const free = window - waiting - this.#due;
-    if (free < window / 2) return;
-    if (this.#due === 0) this.alive();
-    this.#due += free;
-    this.#send(free);
+    if (free >= window / 2) this.#request(free);
   }
 
   /** `count` messages of a pull have arrived, or never will. */
@@ -37,16 +45,44 @@ export class Pulls {
   }
 
   alive(): void {
-    this.#aliveMs = performance.now();
+    this.isDoubted = false;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(this.#miss, this.#heartbeatMs + LATE_MS);
   }
 
-  /** Neither messages nor heartbeats arrive: the server or the consumer is gone. */
-  overdue(ms: number = silenceMs): boolean {
-    return this.#due > 0 && performance.now() - this.#aliveMs > ms;
+  /** Takes up a new pace. The consumer may have died since its last slow heartbeat. */
+  hurry(): void {
+    const before = this.#heartbeatMs;
+    this.#heartbeatMs = heartbeatMsOf(this.#actions);
+    if (this.#heartbeatMs < before) {
+      // An open request keeps its heartbeats.
+      this.#request(window / 2);
+      this.alive();
+    }
+    this.isDoubted = true;
+    this.#actions.onDoubt();
   }
+
+  close(): void {
+    clearTimeout(this.#timer);
+  }
+
+  #request(batch: number): void {
+    if (this.#due === 0) this.alive();
+    this.#due += batch;
+    this.#actions.send({ batch, expires: EXPIRES_NS, idle_heartbeat: this.#heartbeatMs * 1e6 });
+  }
+
+  readonly #miss = (): void => {
+    if (this.#due <= 0) return;
+    this.isDoubted = true;
+    this.#timer = setTimeout(this.#actions.onGone, GONE_MS);
+    this.#actions.onDoubt();
+  };
 }
 
-export const lookEveryMs = silenceMs / 4;
+const heartbeatMsOf = ({ isUrgent }: PullActions): number =>
+  HEARTBEAT_MS[isUrgent() ? 'urgent' : 'usual'];
 
 /** Where reading starts. */
 export type Start =

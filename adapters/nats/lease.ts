@@ -1,8 +1,8 @@
 /** A service's lease as the last message of its subject, in a small stream beside the log. */
 import type { ServiceName } from '../../core/events/event.ts';
-import type { LeaseStore, StoredLease } from '../../core/ports.ts';
+import type { LeaseStore, Renewal, StoredLease } from '../../core/ports.ts';
 import { ApiError, answerOf, ask, json, storedMessage, streamInfo } from './api.ts';
-import type { Connection } from './connection.ts';
+import type { Connection, Delivery, SharedRequest } from './connection.ts';
 import type { Place } from './streams.ts';
 import { hedged } from './wait.ts';
 import { asciiLine } from './writer.ts';
@@ -20,7 +20,15 @@ export const leaseSubject = (prefix: string, service: string): string =>
 export function leaseStore(connection: Connection, place: Place, service: ServiceName): LeaseStore {
   const stream = leaseStream(place.prefix);
   const subject = leaseSubject(place.prefix, service);
+  let listener: Parameters<NonNullable<LeaseStore['listen']>>[0] = () => {};
+  // A standby hears what NATS answers to the leader, so it need not ask.
+  const request: SharedRequest =
+    connection.shared?.(subject, (label, answer) => {
+      const revision = storedAt(answer);
+      if (revision !== undefined) listener(renewalOf(label, revision));
+    }) ?? ((_, ...what) => connection.request(...what));
   return {
+    listen: (given) => void (listener = given),
     read: async () => {
       const found = await storedMessage(connection, stream, { last_by_subj: subject });
       if (found === undefined) await ensure(connection, place);
@@ -32,13 +40,27 @@ export function leaseStore(connection: Connection, place: Place, service: Servic
       const offer = { lacks: lacks === '' ? [] : lacks.split(', '), to };
       return { ...stored, ...(lacks + to !== '' && { offer }), ...(successor && { successor }) };
     },
-    put: (words, revision) => put(connection, subject, words, revision),
+    put: (words, revision) => put(request, subject, words, revision),
     unique: () => connection.unique(),
   };
 }
 
+/** The label of an answer is the term that was renewed, or this. */
+const CHANGED = 'changed';
+
+const renewalOf = (label: string, revision: number): Renewal | undefined =>
+  label === CHANGED ? undefined : { term: label, revision };
+
+function storedAt({ data }: Delivery): number | undefined {
+  try {
+    return answerOf<{ seq?: number }>(data).seq;
+  } catch {
+    return undefined;
+  }
+}
+
 async function put(
-  connection: Connection,
+  request: SharedRequest,
   subject: string,
   { holder, instance, term, offer, successor }: Omit<StoredLease, 'revision'>,
   revision: number,
@@ -52,9 +74,10 @@ async function put(
     ...(successor && { Successor: successor }),
     'Nats-Expected-Last-Subject-Sequence': String(revision),
   };
+  const isRenewal = holder !== '' && !offer && !successor && /^\w+$/.test(term);
   try {
     return await hedged(async () => {
-      const { data } = await connection.request(subject, json({}), headers);
+      const { data } = await request(isRenewal ? term : CHANGED, subject, json({}), headers);
       return answerOf<{ seq: number }>(data).seq;
     });
   } catch (error) {

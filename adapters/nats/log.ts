@@ -26,6 +26,10 @@ export interface NatsLog extends Log, CheckpointLog {
   connected(): boolean;
   /** Why NATS has not stored the waiting events for a while, in its own words; else ''. */
   refusal?(): string;
+  /** Calls the listener when the connection breaks or returns. */
+  onChange?(listener: () => void): void;
+  /** From now on, only subscriptions to these streams notice a dead consumer within a second. */
+  hurry?(streams: readonly ServiceName[]): void;
   /** Connects to the next server; absent if there is only one. */
   changeServer?(): void;
   /** How many messages were ignored: not decoded, or not accepted (`core/events/accept.ts`). */
@@ -81,6 +85,27 @@ class AppendHealth {
   }
 }
 
+/** Which streams are urgent: all, until that is set. */
+class Pace {
+  readonly #listeners = new Set<() => void>();
+  #urgent: readonly ServiceName[] | undefined;
+
+  set(urgent: readonly ServiceName[]): void {
+    this.#urgent = urgent;
+    for (const listener of this.#listeners) listener();
+  }
+
+  of(stream: ServiceName): NonNullable<StreamReading['pace']> {
+    return {
+      isUrgent: () => this.#urgent?.includes(stream) ?? true,
+      onChange: (listener) => {
+        this.#listeners.add(listener);
+        return () => void this.#listeners.delete(listener);
+      },
+    };
+  }
+}
+
 /** The log at `place`; `hangUp` closes the connection. */
 export function logOn(connection: Connection, place: Place, close: () => Promise<void>): NatsLog {
   const closing = new AbortController();
@@ -104,12 +129,14 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
   const ensure = () => {
     return (ensuring ??= ensureStreams(connection, place).finally(() => (ensuring = undefined)));
   };
+  const pace = new Pace();
   const subscribed = (stream: ServiceName, ignores: readonly TopicKind[]) => {
     const start = { at: 'last-per-subject' } as const;
     const leave = (memory: StreamIdentity) =>
       void (memory.sequence > 0 && (known[stream] = memory));
     const ignored = ignores.map((kind) => subjectsOf(place.prefix, stream, `${kind}.`));
-    return { stream, ignored, reading: { ...readingOf(stream), start, ensure, leave } };
+    const reading = { ...readingOf(stream), start, ensure, leave, pace: pace.of(stream) };
+    return { stream, ignored, reading };
   };
   return {
     subscribe: (streams, signal, ignores = []) =>
@@ -131,6 +158,8 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
     ...others(connection, place, known),
     connected: () => connection.connected() && appends.refusal === '',
     refusal: () => (connection.connected() ? appends.refusal : ''),
+    onChange: (listener) => void connection.onChange(listener),
+    hurry: (streams) => pace.set(streams),
     unreadable: () => unreadable,
     close: () => end(closing, common.running, close),
   };

@@ -15,6 +15,8 @@ export interface LogOptions {
   readonly replicas?: 1 | 3;
   /** Whether missing streams are created, or waited for. */
   readonly makes?: boolean;
+  /** Whether a lease is answered on this connection each second, which saves the pings. */
+  readonly hasLease?: boolean;
   /** Adds the header `traceparent` to messages, and reads it. */
   readonly trace?: TraceHook | undefined;
   readonly user?: string;
@@ -43,17 +45,14 @@ export interface Tls {
 }
 
 /**
- * By default, the client would give up after ten attempts, notice a dead server after four minutes,
- * and wait 20 s for a connection whose packets were lost.
+ * By default, the client would give up after ten attempts, and wait 20 s for a connection whose
+ * packets were lost.
  */
 export const patience = {
   maxReconnectAttempts: -1,
   reconnectTimeWait: 500,
   reconnectJitter: 200,
   timeout: 3_000,
-  pingInterval: 250,
-  // A silent server is noticed long before, by `destroyWhenSilent`.
-  maxPingOut: 120,
 } as const;
 
 /**

@@ -3,12 +3,10 @@ import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { createConnection, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { patience } from './options.ts';
 
 /** How long DNS may take where it has answered before. Its own retry comes after 5 s. */
 const LOOKUP_MS = 100;
-/** A server that has sent nothing for so many pings counts as dead. */
-const SILENT_PINGS = 5;
+const PING_MS = 250;
 
 type Resolve = (host: string) => Promise<LookupAddress[]>;
 
@@ -54,15 +52,37 @@ export function openSocket(host: string, port: number, cache: AddressCache): Soc
   return createConnection({ host, port, lookup: cached, autoSelectFamily: true, noDelay: true });
 }
 
+/** After how much silence a server is pinged, and after how many pings it counts as dead. */
+export const silences = {
+  usual: { quietMs: PING_MS, pings: 5 },
+  withLease: { quietMs: 1_100, pings: 3 },
+} as const;
+
+export type Silence = (typeof silences)[keyof typeof silences];
+
 /**
- * Any data counts as an answer, because on a slow link the answer to a ping waits behind it. Ticks
+ * Any data counts as an answer, because on a slow link the answer to a ping waits behind it. Pings
  * are counted instead of time, so that a pause of this process is not taken for silence.
  */
-export function destroyWhenSilent(socket: Duplex): void {
-  let silent = 0;
-  socket.on('data', () => (silent = 0));
-  const timer = setInterval(() => {
-    if (socket.destroyed) clearInterval(timer);
-    else if (++silent > SILENT_PINGS) socket.destroy(new Error('the server is silent'));
-  }, patience.pingInterval).unref();
+export function destroyWhenSilent(
+  socket: Duplex,
+  { quietMs, pings }: Silence,
+  ping: () => void,
+): void {
+  let sent = 0;
+  // A ping before the login would be refused for good.
+  let hasAnswered = false;
+  let timer = setTimeout(ask, quietMs).unref();
+  function ask(): void {
+    if (socket.destroyed) return;
+    if (sent++ === pings) return void socket.destroy(new Error('the server is silent'));
+    if (hasAnswered) ping();
+    timer = setTimeout(ask, PING_MS).unref();
+  }
+  socket.on('data', () => {
+    sent = 0;
+    hasAnswered = true;
+    clearTimeout(timer);
+    timer = setTimeout(ask, quietMs).unref();
+  });
 }

@@ -3,18 +3,9 @@ import { StaleWriter } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
 import { isTransient, json, storedMessage, streamInfo } from './api.ts';
 import { type Connection, type Delivery, Unanswered } from './connection.ts';
-import {
-  createConsumer,
-  doubtMs,
-  lookEveryMs,
-  positionOf,
-  pull,
-  Pulls,
-  type Start,
-  window,
-} from './consumer.ts';
+import { createConsumer, positionOf, Pulls, type Start, window } from './consumer.ts';
 import { checkIdentity, type StreamIdentity } from './streams.ts';
-import { backOff } from './wait.ts';
+import { backOff, Notifier } from './wait.ts';
 
 /** How often the leader of the stream is asked while there is no working consumer. */
 const POLL_MS = 100;
@@ -36,6 +27,8 @@ export class Reader {
   #restart: () => void = () => {};
   #failures = 0;
   #hasCaughtUp = false;
+  /** Rings when the bridge may be needed. */
+  readonly #doubt = new Notifier();
 
   constructor(reading: StreamReading) {
     this.#reading = reading;
@@ -57,9 +50,12 @@ export class Reader {
     const stop = new AbortController();
     const within = AbortSignal.any([signal, stop.signal]);
     const reading = this.#read(within);
+    const ignore = this.#reading.pace?.onChange(() => this.#pulls?.hurry());
+    within.addEventListener('abort', () => this.#doubt.notify());
     try {
       await Promise.race([reading, this.#bridge(within)]);
     } finally {
+      ignore?.();
       stop.abort();
       await reading.catch(() => {});
       this.#reading.leave?.(this.#memory());
@@ -86,13 +82,13 @@ export class Reader {
    */
   async #bridge(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const isNeeded = this.#hasCaughtUp && (this.#pulls?.overdue(doubtMs) ?? true);
+      const isNeeded = this.#hasCaughtUp && (this.#pulls?.isDoubted ?? true);
       try {
         if (isNeeded && this.#waiting.length < window && (await this.#poll(signal))) continue;
       } catch (error) {
         if (!signal.aborted && !isTransient(error)) throw error;
       }
-      await sleep(isNeeded ? POLL_MS : 2 * POLL_MS, signal);
+      await (isNeeded ? sleep(POLL_MS, signal) : this.#doubt.rung());
     }
   }
 
@@ -141,15 +137,15 @@ export class Reader {
     const subscription = connection.subscribe((delivery) => this.#receive(delivery));
     const ignore = connection.onChange(this.#restart);
     signal.addEventListener('abort', this.#restart);
-    const watch = setInterval(() => this.#pulls?.overdue() && this.#restart(), lookEveryMs);
     try {
       await this.#open(name, subscription.inbox);
       if (!signal.aborted) await over;
     } finally {
-      clearInterval(watch);
       signal.removeEventListener('abort', this.#restart);
       ignore();
+      this.#pulls?.close();
       this.#pulls = undefined;
+      this.#doubt.notify();
       subscription.close();
       const unused = `${subscription.inbox}.closed`;
       connection.publish(`$JS.API.CONSUMER.DELETE.${stream}.${name}`, json({}), {}, unused);
@@ -167,8 +163,11 @@ export class Reader {
     this.#delivered = 0;
     this.#consumed = sequence;
     const next = `$JS.API.CONSUMER.MSG.NEXT.${stream}.${name}`;
-    this.#pulls = new Pulls((batch) => {
-      connection.publish(next, json({ ...pull, batch }), {}, inbox);
+    this.#pulls = new Pulls({
+      send: (request) => connection.publish(next, json(request), {}, inbox),
+      isUrgent: () => this.#reading.pace?.isUrgent() ?? true,
+      onDoubt: () => this.#doubt.notify(),
+      onGone: () => this.#restart(),
     });
     this.#pulls.refill(this.#waiting.length);
     if (pending === 0) this.#reached(0);
@@ -225,6 +224,8 @@ export interface StreamReading {
   readonly ensure: () => Promise<void>;
   /** Called when there is something to take. */
   readonly notify: () => void;
+  /** Whether a dead consumer must be noticed within a second; without it, yes. */
+  readonly pace?: { isUrgent(): boolean; onChange(listener: () => void): () => void };
   /** For this and the next two, see `ReadOptions`. */
   readonly needs?: (() => Promise<(subject: string) => boolean>) | undefined;
   readonly sequences?: readonly number[] | undefined;

@@ -1,5 +1,5 @@
 /** The file with the settings of the probes: read at the start, and again when it changes. */
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import {
   countWarning,
   graceOfCount,
@@ -26,7 +26,7 @@ export const tuningOf = (config: Config): ProbeSettings => ({
 });
 
 /** A mounted ConfigMap is late by up to a minute anyway. */
-const READ_MS = 1000;
+const READ_MS = 5_000;
 
 class ProbeFileError extends Error {
   override readonly name = 'ProbeFileError';
@@ -46,7 +46,7 @@ export async function* probeSettings(
   let text = '';
   let last = JSON.stringify(usual);
   for (; !signal.aborted; await clock.sleep(READ_MS, signal)) {
-    const now = await contentOf(path);
+    const now = contentOf(path);
     if (now === text) continue;
     text = now;
     const read = settingsOf(now, usual, (sentence) => reportFailure(`${path}: ${sentence}`));
@@ -60,9 +60,9 @@ export async function* probeSettings(
 }
 
 /** '' if the file does not exist or cannot be read. */
-async function contentOf(path: string): Promise<string> {
+function contentOf(path: string): string {
   try {
-    return await readFile(path, 'utf8');
+    return readFileSync(path, 'utf8');
   } catch {
     return '';
   }

@@ -2,10 +2,10 @@
 import { backoffMs } from '../../core/backoff.ts';
 import { list } from '../../core/sentences.ts';
 import type { Dependency } from '../../core/service.ts';
+import { JITTER_MS } from '../beat.ts';
 import type { Lease, LeaseClock } from '../lease.ts';
 import type { Logger } from '../logger.ts';
 
-const CHECK_MS = 250;
 /** A leader offers its lease when a dependency has been lost for this long. */
 const LOST_MS = 2_000;
 /** When a dependency returns for all replicas, the leader has this long to notice it, too. */
@@ -52,25 +52,24 @@ export class HandOver<State> {
   }
 
   /** Runs while this replica leads. Calls `leave` when a standby has accepted its offer. */
-  async lead(
-    state: () => State | undefined,
-    leave: () => void,
-    signal: AbortSignal,
-  ): Promise<void> {
+  lead(state: () => State | undefined, leave: () => void, signal: AbortSignal): Promise<void> {
     let since = new Map<string, number>();
-    while (await this.#tick(signal)) {
+    // An offer is stored with a renewal, so a check between two of them would gain nothing.
+    return this.#lease.beat.until(() => {
       const nowMs = this.#clock.monotonicMs();
       since = new Map(this.#lost(state()).map((name) => [name, since.get(name) ?? nowMs]));
-      const lacks = [...since].filter(([, ms]) => nowMs - ms >= LOST_MS).map(([name]) => name);
+      const isLong = (ms: number): boolean => nowMs - ms >= LOST_MS - JITTER_MS;
+      const lacks = [...since].filter(([, ms]) => isLong(ms)).map(([name]) => name);
       const to = lacks.length === 0 && nowMs < this.#invited.untilMs ? this.#invited.pod : '';
       if (lacks.length > 0 && lacks.join() !== this.#lease.offer?.lacks.join())
         this.#logger.warn(`cannot reach ${list(lacks)}: a standby that can may take over`);
       this.#lease.offer = lacks.length > 0 || to !== '' ? { lacks, to } : undefined;
-      if (!this.#lease.hasSuccessor) continue;
+      if (!this.#lease.hasSuccessor) return false;
       if (lacks.length > 0) this.#count(nowMs);
       this.#logger.info('handing the lease to a standby');
-      return leave();
-    }
+      leave();
+      return true;
+    }, signal);
   }
 
   /** Runs while another replica leads. */
@@ -123,7 +122,7 @@ export class HandOver<State> {
   }
 
   async #tick(signal: AbortSignal): Promise<boolean> {
-    await this.#clock.sleep(CHECK_MS, signal);
+    await this.#lease.beat.sleep(0, signal);
     return !signal.aborted;
   }
 }

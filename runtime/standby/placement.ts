@@ -8,6 +8,8 @@ type Pod = Extract<Event, { readonly kind: 'InstallationObserved' }>['pods'][num
 const CHECK_MS = 1_000;
 /** Nothing moves before the pods and the health of their nodes were the same for so many checks. */
 const STABLE_CHECKS = 8;
+/** Only an election moves the leaders of streams while the pods stay, which is rare. */
+const SETTLED_CHECKS = 64;
 /** A replica gives its lease away at most once in so many checks. */
 const HAND_OVER_CHECKS = 300;
 
@@ -56,7 +58,8 @@ export class Placement {
       if (signal.aborted) return;
       if (++this.#stable % STABLE_CHECKS !== 0) continue;
       const server = this.#safest('nats');
-      if (server !== undefined && gatherLeaders !== undefined)
+      const isDue = this.#stable <= SETTLED_CHECKS || this.#stable % SETTLED_CHECKS === 0;
+      if (isDue && server !== undefined && gatherLeaders !== undefined)
         await this.#gather(gatherLeaders(server.name), server);
       const me = this.#pods.find(({ name }) => name === this.#pod);
       if (me === undefined) this.#leaveIfDeleted(handOver);

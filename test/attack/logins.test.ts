@@ -101,7 +101,7 @@ describe('a NATS login of the chart', function () {
     await thief.close();
     const publisher = await open('publisher');
     // The reader's check for silence never runs, so a reader that needs it does not catch up.
-    mock.timers.enable({ apis: ['setInterval'] });
+    mock.timers.enable({ apis: ['setTimeout'] });
     let left = Infinity;
     try {
       for await (const { pending } of publisher.subscribe(

@@ -1,5 +1,5 @@
 /** Replicas that stand for one lease, on clocks that a test moves by hand. */
-import type { LeaseStore, StoredLease } from '../../core/ports.ts';
+import type { LeaseStore, Renewal, StoredLease } from '../../core/ports.ts';
 import { Lease } from '../../runtime/lease.ts';
 
 interface Sleeper {
@@ -15,6 +15,10 @@ export class Bench {
   silent: ('stored' | 'lost')[] = [];
   /** NATS answers nothing until then. */
   electedAtMs = 0;
+  /** Whether replicas hear what others store. */
+  isHeard = false;
+  reads = 0;
+  readonly #listeners = new Map<string, (renewal: Renewal | undefined) => void>();
   #numbers = 0;
   #sleepers: (Sleeper & { readonly owner: string })[] = [];
   readonly #frozen = new Set<string>();
@@ -25,7 +29,7 @@ export class Bench {
       nowMs: () => this.nowMs,
       sleep: (ms: number, signal: AbortSignal) => this.#sleep(holder, ms, signal),
     };
-    return new Lease(this.#store(), { holder, instance }, clock);
+    return new Lease(this.#store(holder), { holder, instance }, clock);
   }
 
   freeze(holder: string): void {
@@ -53,21 +57,31 @@ export class Bench {
     this.nowMs = endMs;
   }
 
-  #store(): LeaseStore {
+  #store(owner: string): LeaseStore {
     return {
-      read: () =>
-        this.nowMs < this.electedAtMs
+      listen: (listener) => void this.#listeners.set(owner, listener),
+      read: () => {
+        this.reads += 1;
+        return this.nowMs < this.electedAtMs
           ? Promise.reject(new Error('no leader'))
-          : Promise.resolve(this.stored),
+          : Promise.resolve(this.stored);
+      },
       put: (words, revision) => {
         const loss = this.nowMs < this.electedAtMs ? 'lost' : this.silent.shift();
         const known = revision === this.stored.revision;
         if (known && loss !== 'lost') this.stored = { ...words, revision: revision + 1 };
         if (loss !== undefined) return Promise.reject(new Error('no answer'));
+        if (known && this.isHeard) this.#tell(this.stored);
         return Promise.resolve(known ? this.stored.revision : undefined);
       },
       unique: () => `term-${(this.#numbers += 1)}`,
     };
+  }
+
+  #tell({ holder, offer, successor, term, revision }: StoredLease): void {
+    const renewal = holder === '' || offer || successor ? undefined : { term, revision };
+    for (const [owner, listener] of this.#listeners)
+      if (!this.#frozen.has(owner)) listener(renewal);
   }
 
   #sleep(owner: string, ms: number, signal: AbortSignal): Promise<void> {

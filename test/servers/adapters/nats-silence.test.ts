@@ -46,6 +46,24 @@ describe('the log beside a silent server', function () {
     assert.equal(await log.endOf('watcher'), 3);
   });
 
+  it('tells a standby of each renewal of the lease, and of any other change', async () => {
+    const { plane, log } = await open();
+    const other = await openLog({ servers: [plane.natsUrl], name: 'test' });
+    ends.unshift(() => other.close());
+    const [leader, standby] = [log.leaseOf('watcher'), other.leaseOf('watcher')];
+    const heard: unknown[] = [];
+    standby.listen?.((renewal) => heard.push(renewal));
+    await standby.read();
+    const words = { holder: 'one', instance: '', term: leader.unique() };
+    assert.equal(await log.leaseOf('assigner').put(words, 0), 1);
+    assert.equal(await leader.put(words, 0), 2);
+    assert.equal(await leader.put(words, 0), undefined);
+    assert.equal(await leader.put({ ...words, offer: { lacks: [], to: 'two' } }, 2), 3);
+    assert.equal(await leader.put({ ...words, holder: '' }, 3), 4);
+    await eventually('it has heard them', waiting, () => heard.length >= 3);
+    assert.deepEqual(heard, [{ term: words.term, revision: 2 }, undefined, undefined]);
+  });
+
   /** Two servers, which are relays to one. `isUp` gets the dials so far, this one last. */
   const openRelayed = async (isUp: (relays: number[]) => boolean) => {
     const { plane } = await open();
