@@ -11,6 +11,11 @@ const HEARTBEAT_MS = { urgent: 1_000, usual: 5_000 };
 const LATE_MS = 200;
 /** After so much more silence, the server or the consumer is gone. */
 const GONE_MS = 1_800;
+/**
+ * NATS sends each message as it is stored, and waking a process costs more than reading it. So a
+ * reader that is not urgent lets a burst gather: after so many messages it pauses.
+ */
+const BURST = { messages: 32, pauseMs: 500 };
 
 interface PullActions {
   readonly send: (request: object) => void;
@@ -27,16 +32,38 @@ export class Pulls {
   #due = 0;
   #heartbeatMs: number;
   #timer: NodeJS.Timeout | undefined;
+  #pause: NodeJS.Timeout | undefined;
+  #openedMs = -Infinity;
+  /** Whether what had gathered was requested since the last pause. */
+  #hasFollowed = false;
 
   constructor(actions: PullActions) {
     this.#actions = actions;
     this.#heartbeatMs = heartbeatMsOf(actions);
   }
 
-  /** Requests more when half of the window is free. */
-  refill(waiting: number): void {
+  /**
+   * Requests more when half of the window is free. `pending` is what the server has left, and
+   * undefined until the stream was read to its end once.
+   */
+  refill(waiting: number, pending?: number): void {
     const free = window - waiting - this.#due;
-    if (free >= window / 2) this.#request(free);
+    if (free < window / 2) return;
+    if (pending === undefined || this.#actions.isUrgent()) return this.#request(free);
+    if (this.#due > 0 || this.#pause !== undefined) return;
+    const isBehind = pending >= window / 2 || (pending > 0 && !this.#hasFollowed);
+    this.#hasFollowed = isBehind;
+    if (isBehind) return this.#request(Math.min(free, pending));
+    const leftMs = this.#openedMs + BURST.pauseMs - performance.now();
+    if (leftMs <= 0) this.#open();
+    else this.#pause = setTimeout(() => this.#open(), leftMs);
+  }
+
+  #open(): void {
+    clearTimeout(this.#pause);
+    this.#pause = undefined;
+    this.#openedMs = performance.now();
+    this.#request(BURST.messages);
   }
 
   /** `count` messages of a pull have arrived, or never will. */
@@ -52,6 +79,7 @@ export class Pulls {
 
   /** Takes up a new pace. The consumer may have died since its last slow heartbeat. */
   hurry(): void {
+    if (this.#pause !== undefined) this.#open();
     const before = this.#heartbeatMs;
     this.#heartbeatMs = heartbeatMsOf(this.#actions);
     if (this.#heartbeatMs < before) {
@@ -64,6 +92,7 @@ export class Pulls {
   }
 
   close(): void {
+    clearTimeout(this.#pause);
     clearTimeout(this.#timer);
   }
 

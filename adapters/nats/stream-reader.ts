@@ -23,6 +23,8 @@ export class Reader {
   #delivered = 0;
   /** The last sequence that the consumer has brought. */
   #consumed = 0;
+  /** What the consumer has still to bring. */
+  #left = 0;
   #pulls: Pulls | undefined;
   #restart: () => void = () => {};
   #failures = 0;
@@ -41,7 +43,7 @@ export class Reader {
     const messages = this.#waiting;
     this.#waiting = [];
     this.#reportedPending = this.#pending;
-    this.#pulls?.refill(0);
+    this.#refill();
     return { messages, pending: this.#pending ?? 0 };
   }
 
@@ -169,7 +171,8 @@ export class Reader {
       onDoubt: () => this.#doubt.notify(),
       onGone: () => this.#restart(),
     });
-    this.#pulls.refill(this.#waiting.length);
+    this.#left = pending;
+    this.#refill();
     if (pending === 0) this.#reached(0);
   }
 
@@ -190,7 +193,8 @@ export class Reader {
     this.#consumed = sequence;
     this.#accept({ delivery, sequence });
     this.#pulls?.settle(1);
-    this.#pulls?.refill(this.#waiting.length);
+    this.#left = pending;
+    this.#refill();
     this.#reached(pending);
     // Between accounts, NATS takes an empty message for the end of the answer: no more would come.
     if (delivery.data.length === 0) this.#restart();
@@ -208,7 +212,11 @@ export class Reader {
     const unused = Number(header('Nats-Pending-Messages'));
     if (status === 503 || status === 409 || unused === 0) return this.#restart();
     this.#pulls?.settle(unused);
-    this.#pulls?.refill(this.#waiting.length);
+    this.#refill();
+  }
+
+  #refill(): void {
+    this.#pulls?.refill(this.#waiting.length, this.#hasCaughtUp ? this.#left : undefined);
   }
 }
 

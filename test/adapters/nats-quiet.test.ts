@@ -49,9 +49,12 @@ describe('at rest', () => {
   });
 
   function consumer(isUrgent: boolean) {
-    const seen = { isUrgent, heartbeats: [] as number[], gone: 0 };
+    const seen = { isUrgent, heartbeats: [] as number[], batches: [] as number[], gone: 0 };
     const pulls = new Pulls({
-      send: (request) => seen.heartbeats.push(Reflect.get(request, 'idle_heartbeat') / 1e6),
+      send: (request) => {
+        seen.heartbeats.push(Reflect.get(request, 'idle_heartbeat') / 1e6);
+        seen.batches.push(Reflect.get(request, 'batch'));
+      },
       isUrgent: () => seen.isUrgent,
       onDoubt: () => {},
       onGone: () => seen.gone++,
@@ -74,6 +77,24 @@ describe('at rest', () => {
       pass(1_800);
       assert.equal(seen.gone, 1);
     });
+
+  it('a reader that is not urgent lets a burst gather, unless it falls far behind', () => {
+    const { pulls, seen } = consumer(false);
+    const arrive = (pending: number) => {
+      pulls.settle(seen.batches.at(-1) ?? 0);
+      pulls.refill(0, pending);
+      return seen.batches.slice(1);
+    };
+    assert.deepEqual(arrive(0), [32]);
+    assert.deepEqual(arrive(70), [32, 70]);
+    assert.deepEqual(arrive(3), [32, 70]);
+    pass(500);
+    assert.deepEqual(arrive(1_600), [32, 70, 32, 1_000]);
+    assert.deepEqual(arrive(600), [32, 70, 32, 1_000, 600]);
+    arrive(1);
+    pulls.hurry();
+    assert.equal(seen.batches.length, 7);
+  });
 
   it('a new leader doubts its consumer at once, and asks for quick heartbeats', () => {
     const { pulls, seen } = consumer(false);

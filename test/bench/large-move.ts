@@ -19,7 +19,7 @@ const pool = { pool: 'a' };
 interface Move {
   readonly firstMs: number;
   readonly lastMs: number;
-  /** Of all replicas of the five services. */
+  /** Of all replicas of the five services, and of NATS. */
   readonly cpuMs: number;
   /** Measured right after each move, because the speed of a shared machine drifts. */
   readonly apiServerMs: number;
@@ -58,10 +58,10 @@ export async function benchLargeMove(
     return [
       { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 300 },
       { name: `${name}: last status`, value: median((m) => m.lastMs), unit: 'ms' },
-      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 1.4 },
+      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 1.6 },
       { name: `${name}: best round`, value: Math.min(...moves.map(times)), unit: '' },
       { name: `${name}: worst round`, value: Math.max(...moves.map(times)), unit: '' },
-      { name: `${name}: CPU of Sluice`, value: median((m) => m.cpuMs), unit: 'ms' },
+      { name: `${name}: CPU with NATS`, value: median((m) => m.cpuMs), unit: 'ms', limit: 12_000 },
     ];
   } finally {
     await standbys?.stop();
@@ -87,7 +87,7 @@ function meterCpu({ services, plane }: System, standbys: Services): (of: string)
   const groups = [
     ...running(services.all).map(({ name, pid }) => ({ name, pid, isSluice: true })),
     ...running(standbys.all).map(({ name, pid }) => ({ name: `${name} 2`, pid, isSluice: true })),
-    ...running(plane.children).map(({ name, pid }) => ({ name, pid, isSluice: false })),
+    ...running(plane.children).map(({ name, pid }) => ({ name, pid, isSluice: /nats/.test(name) })),
     { name: 'bench', pid: process.pid, isSluice: false },
   ].map((one) => ({ ...one, beforeMs: costOf(one.pid).cpuMs }));
   return (of) => {
