@@ -3,7 +3,7 @@ import { listOf, property, textOf } from '../../core/json.ts';
 import type { Cluster, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
 import { type Api, openApi } from './api.ts';
-import { type ClusterOptions, type Timing, timingOf } from './options.ts';
+import { type ClusterOptions, type Timing, timingOf, watchTimingOf } from './options.ts';
 import { listAll, reflect } from './reflector.ts';
 
 /** The API refused the request, or did not answer. */
@@ -33,9 +33,18 @@ export function openCluster(options: ClusterOptions): OpenCluster {
   const onTrouble = options.onTrouble ?? (() => {});
   const closing = new AbortController();
   const orClosed = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, closing.signal]);
+  // All kinds that are not served are asked for together, which wakes the process once.
+  let checkMs = 0;
+  const absentWaitMs = (): number => {
+    const nowMs = performance.now();
+    if (checkMs - nowMs < timing.absentMs / 2) checkMs = nowMs + timing.absentMs;
+    return checkMs - nowMs;
+  };
   return {
-    watch: (collection, signal) =>
-      reflect(api, { collection, timing, onTrouble }, orClosed(signal)),
+    watch: (collection, signal) => {
+      const timing = watchTimingOf(options, collection);
+      return reflect(api, { collection, timing, onTrouble, absentWaitMs }, orClosed(signal));
+    },
     request: (request: KubeRequest, signal) => api.call(request, signal),
     hasStatusSubresource: (collection, signal) =>
       statusSubresource(api, collection, timing, orClosed(signal)),

@@ -1,4 +1,6 @@
 /** Where the Kubernetes API is, how requests are authorized, and their time limits. */
+import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../core/kinds.ts';
+import type { Collection } from '../../core/ports.ts';
 
 /**
  * The value of the `authorization` header. `fresh` = the server has just refused the last one.
@@ -75,4 +77,10 @@ const usual: Timing = {
 
 export function timingOf(options: Partial<Timing>): Timing {
   return { ...usual, ...options };
+}
+
+/** No failover waits for the other kinds, so their watches are renewed less often. */
+export function watchTimingOf(options: Partial<Timing>, collection: Collection): Timing {
+  const isUrgent = [NODES, EGRESSIPS, CLOUD_PRIVATE_IP_CONFIGS].includes(collection);
+  return timingOf({ ...(!isUrgent && { watchSeconds: 20, silenceMs: 45_000 }), ...options });
 }

@@ -28,6 +28,8 @@ interface Reflected {
   readonly collection: Collection;
   readonly timing: Timing;
   readonly onTrouble: (sentence: string) => void;
+  /** How long to wait while the kind is not served; `timing.absentMs` by default. */
+  readonly absentWaitMs?: () => number;
 }
 
 /** The server cannot continue from the given version. */
@@ -79,7 +81,7 @@ async function* relist(
   if (listing.answer.status === 404) {
     if (position.served !== false) yield [{ kind: 'NotServed', collection }];
     position.served = false;
-    return timing.absentMs;
+    return what.absentWaitMs?.() ?? timing.absentMs;
   }
   what.onTrouble(`${collection} cannot be listed: ${listing.answer.message}`);
   return listing.answer.status === 410 ? pace.expired() : pace.failed(listing.answer.retryAfterMs);

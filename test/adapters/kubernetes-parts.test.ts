@@ -5,8 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { answerOf } from '../../adapters/kubernetes/api.ts';
 import { inCluster, tokenFile } from '../../adapters/kubernetes/in-cluster.ts';
+import { watchTimingOf } from '../../adapters/kubernetes/options.ts';
 import { RelistBackoff } from '../../adapters/kubernetes/reflector.ts';
 import { Lines, Mailbox } from '../../adapters/kubernetes/watch.ts';
+import { EGRESSIPS, NAMESPACES, NODES } from '../../core/kinds.ts';
 import type { WatchEvent } from '../../core/ports.ts';
 
 const collection = '/apis/k8s.ovn.org/v1/egressips';
@@ -63,6 +65,17 @@ describe('the mailbox of a busy reader', () => {
     const length = batch?.watchEvents.length ?? 0;
     assert.ok(length >= 7 && length <= 14, `${length} watchEvents of 7 objects`);
     assert.equal(batch?.version, '10000');
+  });
+});
+
+describe('a watch', () => {
+  it('is renewed less often if no failover waits for it, but before it counts as dead', () => {
+    const timings = [NODES, EGRESSIPS, NAMESPACES].map((kind) => watchTimingOf({}, kind));
+    assert.deepEqual(
+      timings.map(({ watchSeconds }) => watchSeconds),
+      [6, 6, 20],
+    );
+    for (const { watchSeconds, silenceMs } of timings) assert.ok(silenceMs > 2_000 * watchSeconds);
   });
 });
 
