@@ -15,7 +15,7 @@ import { Beat } from './beat.ts';
 /** Its holder gives it up this much earlier: clocks differ, and requests take time. */
 const MARGIN_MS = 500;
 const RENEW_MS = 1_000;
-/** How often a standby that hears no renewals reads the lease, and a request is repeated. */
+/** How often a standby that receives no renewals reads the lease, and a request is repeated. */
 const READ_MS = 250;
 const CHECK_MS = 50;
 /** nats-server replaces a dead leader within 9 s; the rest is for the requests around that. */
@@ -48,7 +48,7 @@ export class Lease {
   /** Since when this standby has not been able to read the lease. */
   #unreadMs = Infinity;
   /** What the store has told since the last look; `renewal` is undefined after any other change. */
-  #heard: { readonly renewal: Renewal | undefined } | undefined;
+  #notice: { readonly renewal: Renewal | undefined } | undefined;
   /** Ends the pause of a standby. */
   #pause: AbortController | undefined;
 
@@ -59,8 +59,8 @@ export class Lease {
     this.#patience = new StandbyTimer(me.instance);
     this.beat = new Beat(() => clock.monotonicMs());
     store.listen?.((renewal) => {
-      this.#heard = { renewal };
-      this.#pause?.abort('heard');
+      this.#notice = { renewal };
+      this.#pause?.abort('notice');
     });
   }
 
@@ -139,9 +139,9 @@ export class Lease {
 
   /** Waits until this replica leads, or `signal` aborts. */
   async lead(signal: AbortSignal): Promise<void> {
-    this.#heard = undefined;
+    this.#notice = undefined;
     for (let quietMs = 0; !signal.aborted && !this.leads; ) {
-      const renewed = this.#takeHeard();
+      const renewed = this.#takeNotice();
       try {
         await this.#tryToLead(renewed ?? (await this.#store.read()));
         this.#trouble = '';
@@ -153,21 +153,21 @@ export class Lease {
       if (this.leads) return;
       this.beat.emit();
       quietMs = renewed === undefined ? 0 : RENEW_MS;
-      await this.#untilHeard(quietMs + READ_MS, signal);
+      await this.#untilNotice(quietMs + READ_MS, signal);
     }
   }
 
   /** The lease after a renewal that continues what this standby knows. Anything else is read. */
-  #takeHeard(): StoredLease | undefined {
-    const [renewal, held] = [this.#heard?.renewal, this.#held];
-    this.#heard = undefined;
+  #takeNotice(): StoredLease | undefined {
+    const [renewal, held] = [this.#notice?.renewal, this.#held];
+    this.#notice = undefined;
     if (renewal === undefined || held?.term !== renewal.term) return undefined;
     const { holder, instance, revision } = held;
     return renewal.revision >= revision ? { ...renewal, holder, instance } : undefined;
   }
 
-  async #untilHeard(ms: number, signal: AbortSignal): Promise<void> {
-    if (this.#heard !== undefined || signal.aborted) return;
+  async #untilNotice(ms: number, signal: AbortSignal): Promise<void> {
+    if (this.#notice !== undefined || signal.aborted) return;
     const pause = new AbortController();
     const end = (): void => pause.abort('ended');
     this.#pause = pause;

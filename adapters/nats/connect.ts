@@ -35,7 +35,6 @@ import {
 import { RawHeaders } from './headers.ts';
 import { logOn, type NatsLog } from './log.ts';
 import { inboxPrefixOf, knowsBatches, type LogOptions, patience, type Tls } from './options.ts';
-import { sharedInbox } from './shared-inbox.ts';
 import { AddressCache, destroyWhenSilent, openSocket, type Silence, silences } from './socket.ts';
 
 const REFRESH_ADDRESSES_MS = 30_000;
@@ -193,13 +192,13 @@ function connectionOptions(options: LogOptions): ConnectionOptions {
 
 function wireOver(connection: NatsConnection, inboxPrefix: string): Connection {
   const line = lineOf(connection);
-  const wire: Connection = {
+  return {
+    inboxPrefix,
     connected: () => line.connected(),
     maxPayload: () => connection.info?.max_payload ?? 1_048_576,
     ready: (signal) => line.ready(signal),
     onChange: (listener) => line.onChange(listener),
     unique: () => nuid.next(),
-    shared: (topic, listener) => sharedInbox(wire, `${inboxPrefix}.${topic}`, listener),
     request: (subject, data, given) => request(connection, line, subject, data, given),
     publish: (subject, data, given, reply) => {
       if (connection.isClosed()) return;
@@ -209,7 +208,6 @@ function wireOver(connection: NatsConnection, inboxPrefix: string): Connection {
     subscribe: (listener, subject) =>
       subscribe(connection, subject ?? createInbox(inboxPrefix), listener),
   };
-  return wire;
 }
 
 /** Follows the connection; the client's iterator ends with it. */

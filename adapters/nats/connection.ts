@@ -28,18 +28,14 @@ export function unanswered(subject: string, how: string, options?: ErrorOptions)
   return new Unanswered(`${subject}: ${how}${hint}`, options);
 }
 
-/** Like `Connection.request`. The listeners get `label`, which is one token, with the answer. */
-export type SharedRequest = (
-  label: string,
-  ...what: Parameters<Connection['request']>
-) => Promise<Delivery>;
-
 export interface Subscription {
   readonly inbox: string;
   close(): void;
 }
 
 export interface Connection {
+  /** What all inboxes of this login begin with, if it can subscribe. */
+  readonly inboxPrefix?: string;
   connected(): boolean;
   /** The largest message that the server takes, in bytes with its headers. */
   maxPayload(): number;
@@ -53,8 +49,6 @@ export interface Connection {
   publish(subject: string, data: Uint8Array, headers: Headers, reply?: string): void;
   /** Listens on an inbox of its own, or on `subject`. */
   subscribe(listener: (delivery: Delivery) => void, subject?: string): Subscription;
-  /** For requests whose answers all clients with this login and `topic` hear. */
-  shared?(topic: string, listener: (label: string, answer: Delivery) => void): SharedRequest;
   /** Calls the listener when the connection breaks or returns; returns how to stop that. */
   onChange(listener: (connected: boolean) => void): () => void;
   /** An identifier that is unique across processes. */

@@ -2,7 +2,13 @@
 import type { ServiceName } from '../../core/events/event.ts';
 import type { LeaseStore, Renewal, StoredLease } from '../../core/ports.ts';
 import { ApiError, answerOf, ask, json, storedMessage, streamInfo } from './api.ts';
-import type { Connection, Delivery, SharedRequest } from './connection.ts';
+import {
+  type Connection,
+  type Delivery,
+  REQUEST_MS,
+  Unanswered,
+  unanswered,
+} from './connection.ts';
 import type { Place } from './streams.ts';
 import { hedged } from './wait.ts';
 import { asciiLine } from './writer.ts';
@@ -21,12 +27,11 @@ export function leaseStore(connection: Connection, place: Place, service: Servic
   const stream = leaseStream(place.prefix);
   const subject = leaseSubject(place.prefix, service);
   let listener: Parameters<NonNullable<LeaseStore['listen']>>[0] = () => {};
-  // A standby hears what NATS answers to the leader, so it need not ask.
-  const request: SharedRequest =
-    connection.shared?.(subject, (label, answer) => {
-      const revision = storedAt(answer);
-      if (revision !== undefined) listener(renewalOf(label, revision));
-    }) ?? ((_, ...what) => connection.request(...what));
+  // A standby receives what NATS answers to the leader, so it need not ask.
+  const request = sharedInbox(connection, subject, (label, answer) => {
+    const revision = storedAt(answer);
+    if (revision !== undefined) listener(renewalOf(label, revision));
+  });
   return {
     listen: (given) => void (listener = given),
     read: async () => {
@@ -109,4 +114,44 @@ async function ensure(connection: Connection, place: Place): Promise<void> {
     // Another process was faster.
     if (!(error instanceof ApiError && error.errCode === nameInUse)) throw error;
   }
+}
+
+/** Like `Connection.request`. The listeners get `label`, which is one token, with the answer. */
+type SharedRequest = (
+  label: string,
+  ...what: Parameters<Connection['request']>
+) => Promise<Delivery>;
+
+/** All replicas share it. It lies within the inboxes of their login, so it needs no permission. */
+function sharedInbox(
+  connection: Connection,
+  topic: string,
+  listener: (label: string, answer: Delivery) => void,
+): SharedRequest {
+  if (connection.inboxPrefix === undefined) return (_, ...what) => connection.request(...what);
+  const inbox = `${connection.inboxPrefix}.${topic}`;
+  const waiting = new Map<string, (result: Delivery | Unanswered) => void>();
+  connection.onChange(() => {
+    for (const end of waiting.values()) end(new Unanswered('the connection broke'));
+  });
+  connection.subscribe((answer) => {
+    const [label = '', id = ''] = answer.subject.split('.').slice(-2);
+    waiting.get(id)?.(answer);
+    if (answer.data.length > 0) listener(label, answer);
+  }, `${inbox}.*.*`);
+  return (label, subject, data, headers = {}) =>
+    new Promise((resolve, reject) => {
+      const id = connection.unique();
+      const end = (result: Delivery | Unanswered): void => {
+        clearTimeout(timer);
+        waiting.delete(id);
+        if (result instanceof Unanswered) reject(result);
+        // Only the status "no responders" has no body.
+        else if (result.data.length === 0) reject(unanswered(subject, '503'));
+        else resolve(result);
+      };
+      const timer = setTimeout(() => end(unanswered(subject, 'TIMEOUT')), REQUEST_MS).unref();
+      waiting.set(id, end);
+      connection.publish(subject, data, headers, `${inbox}.${label}.${id}`);
+    });
 }

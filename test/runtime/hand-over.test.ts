@@ -6,8 +6,8 @@ import { Bench } from './lease-bench.ts';
 
 const forever = new AbortController().signal;
 
-for (const isHeard of [true, false])
-  describe(`the replicas of a component that ${isHeard ? 'hear' : 'read'} their lease`, () => {
+for (const notifies of [true, false])
+  describe(`the replicas of a component that ${notifies ? 'follow' : 'read'} their lease`, () => {
     let bench: Bench;
     /** Each replica that has led, in order. */
     let leaders: string[];
@@ -59,7 +59,7 @@ for (const isHeard of [true, false])
 
     beforeEach(async () => {
       [bench, leaders, cuts, cloudCalls] = [new Bench(), [], new Set(), 0];
-      bench.isHeard = isHeard;
+      bench.notifies = notifies;
       replicas.clear();
       for (const name of ['one', 'two', 'three']) {
         replicas.set(name, start(name));

@@ -15,8 +15,8 @@ export class Bench {
   silent: ('stored' | 'lost')[] = [];
   /** NATS answers nothing until then. */
   electedAtMs = 0;
-  /** Whether replicas hear what others store. */
-  isHeard = false;
+  /** Whether replicas are notified of what others store. */
+  notifies = false;
   reads = 0;
   readonly #listeners = new Map<string, (renewal: Renewal | undefined) => void>();
   #numbers = 0;
@@ -71,7 +71,7 @@ export class Bench {
         const known = revision === this.stored.revision;
         if (known && loss !== 'lost') this.stored = { ...words, revision: revision + 1 };
         if (loss !== undefined) return Promise.reject(new Error('no answer'));
-        if (known && this.isHeard) this.#tell(this.stored);
+        if (known && this.notifies) this.#tell(this.stored);
         return Promise.resolve(known ? this.stored.revision : undefined);
       },
       unique: () => `term-${(this.#numbers += 1)}`,

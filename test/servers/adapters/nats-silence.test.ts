@@ -51,8 +51,8 @@ describe('the log beside a silent server', function () {
     const other = await openLog({ servers: [plane.natsUrl], name: 'test' });
     ends.unshift(() => other.close());
     const [leader, standby] = [log.leaseOf('watcher'), other.leaseOf('watcher')];
-    const heard: unknown[] = [];
-    standby.listen?.((renewal) => heard.push(renewal));
+    const notices: unknown[] = [];
+    standby.listen?.((renewal) => notices.push(renewal));
     await standby.read();
     const words = { holder: 'one', instance: '', term: leader.unique() };
     assert.equal(await log.leaseOf('assigner').put(words, 0), 1);
@@ -60,8 +60,8 @@ describe('the log beside a silent server', function () {
     assert.equal(await leader.put(words, 0), undefined);
     assert.equal(await leader.put({ ...words, offer: { lacks: [], to: 'two' } }, 2), 3);
     assert.equal(await leader.put({ ...words, holder: '' }, 3), 4);
-    await eventually('it has heard them', waiting, () => heard.length >= 3);
-    assert.deepEqual(heard, [{ term: words.term, revision: 2 }, undefined, undefined]);
+    await eventually('it has received them', waiting, () => notices.length >= 3);
+    assert.deepEqual(notices, [{ term: words.term, revision: 2 }, undefined, undefined]);
   });
 
   /** Two servers, which are relays to one. `isUp` gets the dials so far, this one last. */

@@ -1,4 +1,4 @@
-/** A standby that hears the renewals asks nothing at rest, and takes over no later. */
+/** A standby that receives the renewals asks nothing at rest, and takes over no later. */
 import assert from 'node:assert/strict';
 import { LIFE_MS } from '../../runtime/lease.ts';
 import { Bench } from './lease-bench.ts';
@@ -7,7 +7,7 @@ const forever = new AbortController().signal;
 
 async function pair() {
   const bench = new Bench();
-  bench.isHeard = true;
+  bench.notifies = true;
   const [leader, standby] = [bench.replica('one'), bench.replica('two')];
   await leader.lead(forever);
   void standby.lead(forever);
@@ -15,7 +15,7 @@ async function pair() {
   return { bench, leader, standby };
 }
 
-describe('a standby that hears the renewals', () => {
+describe('a standby that receives the renewals', () => {
   it('reads nothing at rest, knows its leader, and wakes once a second', async () => {
     const { bench, standby } = await pair();
     const { reads } = bench;
@@ -44,7 +44,7 @@ describe('a standby that hears the renewals', () => {
 
   it('takes no silence for a dead leader: it reads again', async () => {
     const { bench, leader, standby } = await pair();
-    bench.isHeard = false;
+    bench.notifies = false;
     await bench.pass(60_000);
     assert.deepEqual([leader.mayWrite(), standby.leads, standby.standsBy], [true, false, 'one']);
   });
