@@ -81,12 +81,17 @@ function sessionsAt(state: Simulation, atMs: number): readonly KubeObject[] {
   return [...last.values()].flat().filter(isUp);
 }
 
+const hasSession = (state: Simulation, node: string, atMs: number): boolean =>
+  sessionsAt(state, atMs).some((one) => statusOf(one).node === node);
+
 function isDisturbed(state: Simulation, sinceMs: number): boolean {
   const isRecent = ({ afterMs }: Step): boolean =>
     BEGINNING_MS + afterMs >= sinceMs && BEGINNING_MS + afterMs <= state.scheduler.nowMs;
   return (
     state.plan.steps.some((step) => cuts.has(step.kind) && isRecent(step)) ||
-    changedSince(state, FRR_PODS, sinceMs) ||
+    changedSince(state, FRR_PODS, sinceMs, ({ object, atMs }) =>
+      hasSession(state, specOf(object).nodeName, atMs - 1),
+    ) ||
     hasServingRouterLeft(state, sinceMs)
   );
 }
@@ -110,8 +115,5 @@ const hasServingRouterLeft = (state: Simulation, sinceMs: number): boolean =>
       type === 'DELETED' ||
       (isRouter(before) &&
         (!isRouter(object) || specOf(before).providerID !== specOf(object).providerID));
-    return (
-      hasLeft &&
-      sessionsAt(state, atMs - 1).some((one) => statusOf(one).node === object.metadata.name)
-    );
+    return hasLeft && hasSession(state, object.metadata.name, atMs - 1);
   });
