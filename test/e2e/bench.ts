@@ -7,6 +7,7 @@ import type { Row } from '../bench/row.ts';
 import { Addresses, describeChange } from './addresses.ts';
 import { smallInAssist, startBuiltIn } from './assist.ts';
 import { measureCutLeader, measureRack, measureRestart, measureUpgrade } from './bench-faults.ts';
+import { measureRest } from './bench-rest.ts';
 import { countFaults, rest, type Site } from './bench-site.ts';
 import { measureSmall } from './bench-small.ts';
 import type { Cluster } from './cluster/cluster.ts';
@@ -22,6 +23,8 @@ interface Setup extends Omit<Shape, 'storage'> {
   /** More words for `helm install`. */
   readonly options?: string;
   readonly hasBuiltIn?: boolean;
+  /** The measure installs Sluice itself. */
+  readonly isBare?: boolean;
 }
 
 type Measure = (site: Site) => Promise<Row[]>;
@@ -42,12 +45,13 @@ export const clusterParts: Readonly<Record<string, Part>> = Object.fromEntries([
   part('e2e-busy', workersOnly, measureBusy),
   part('e2e-second-fault', workersOnly, measureRestart, measureCutLeader, measureUpgrade),
   part('e2e-small', { ...workersOnly, options: smallInAssist, hasBuiltIn: true }, measureSmall),
+  part('e2e-rest', { ...workersOnly, hasBuiltIn: true, isBare: true }, measureRest),
   part('e2e-rack', { ...apart, workers: 5 }, measureRack),
   part('e2e-fast', fast, (site) => measureLosses(site, 0.9, 3), measureBusy),
 ]);
 
 function part(name: string, setup: Setup, ...measures: Measure[]): [string, Part] {
-  const { options, hasBuiltIn, ...shape } = setup;
+  const { options, hasBuiltIn, isBare, ...shape } = setup;
   const run: Part = async () => {
     const why = obstacle();
     // A part that was asked for by name fails instead.
@@ -58,9 +62,9 @@ function part(name: string, setup: Setup, ...measures: Measure[]): [string, Part
     const cluster = await startCluster({ ...shape, storage: true });
     try {
       if (hasBuiltIn) await startBuiltIn(cluster);
-      await install(cluster, workTree, options);
+      if (!isBare) await install(cluster, workTree, options);
       const site: Site = { name, cluster, addresses: new Addresses(cluster) };
-      await rest(site);
+      if (!isBare) await rest(site);
       const rows: Row[] = [];
       for (const measure of measures) rows.push(...(await measure(site)));
       return rows.map((row) => ({ ...row, name: `${name}: ${row.name}` }));
