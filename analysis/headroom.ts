@@ -38,16 +38,18 @@ export interface Outlook {
 }
 
 /** The answer of the active assigner. */
-interface Answer {
+export interface Answer {
   readonly processed: Readonly<Record<string, number>>;
   readonly assured?: Assurance | undefined;
 }
 
 /** Whether the assigner has found nothing to do or to fear in exactly these events (ADR 73). */
 export const isAssured = (answer: Answer | undefined, last: LastEvents): boolean =>
-  answer?.assured?.hasHeadroom === true &&
+  answer?.assured?.hasHeadroom === true && isCurrent(answer, last);
+
+export const isCurrent = (answer: Answer | undefined, last: LastEvents): boolean =>
   (['watcher', 'assigner'] as const).every(
-    (stream) => (answer.processed[stream] ?? 0) === (last.get(stream)?.sequence ?? 0),
+    (stream) => (answer?.processed[stream] ?? 0) === (last.get(stream)?.sequence ?? 0),
   );
 
 /** The headroom is computed until `isLate`, which is asked every few milliseconds. */

@@ -34,6 +34,8 @@ export interface NodeReport {
   readonly label?: LabelReport;
   /** By address. */
   readonly addresses: readonly HostedAddress[];
+  /** How many more it has, of EgressIPs that were not read; absent = none. */
+  readonly unread?: number;
   /** How many addresses it can have; undefined = any number. */
   readonly capacity: number | undefined;
   /** How many EgressIPs select it. */
@@ -57,7 +59,7 @@ export function nodeReports(snapshot: Snapshot): readonly NodeReport[] {
     .map((node) =>
       reportOf(snapshot, node, hosted.get(node.name) ?? [], sessions.get(node.name) ?? []),
     )
-    .filter((one) => one.egressIPs + one.addresses.length + one.sessions.length > 0)
+    .filter((one) => one.unread || one.egressIPs + one.addresses.length + one.sessions.length > 0)
     .sort((a, b) => compareNames(a.node, b.node));
 }
 
@@ -133,7 +135,7 @@ function reportOf(
   sessions: Sessions,
 ): NodeReport {
   const { assigner } = snapshot;
-  const { name, ready, reachable, reachableBecause: probe, drainReason, assigned } = node;
+  const { name, ready, reachable, reachableBecause: probe, drainReason, load, unread } = node;
   const selecting = [...assigner.groups].filter(({ selector }) => selector.matches(node.labels));
   const left = Math.max(capacityLeft(node, 4), capacityLeft(node, 6), 0);
   const label = labelOf(snapshot, name);
@@ -150,7 +152,8 @@ function reportOf(
     problem: problemOf(node, selecting.length > 0),
     ...(label !== undefined && { label }),
     addresses: hosted.toSorted((a, b) => compareNames(a.address, b.address)),
-    capacity: left === Infinity ? undefined : assigned.size + left,
+    ...(unread > 0 && { unread }),
+    capacity: left === Infinity ? undefined : load + left,
     egressIPs: selecting.reduce((sum, { egressIPs }) => sum + egressIPs.size, 0),
     sessions,
   };

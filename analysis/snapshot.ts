@@ -2,6 +2,7 @@
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { TopicKind } from '../core/kinds.ts';
+import type { Overview } from '../core/service.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { decide } from '../services/assigner/decide.ts';
 import { type Settings, State } from '../services/assigner/state/state.ts';
@@ -21,6 +22,8 @@ export class Snapshot {
   #assigner: State | undefined = undefined;
   #decided: State | undefined = undefined;
   #bgp: BgpState | undefined = undefined;
+  /** How many addresses belong to EgressIPs that were not read; undefined = all were read. */
+  unread: number | undefined = undefined;
   /**
    * How many nodes of each selector are in which condition, in words: the same for many addresses.
    */
@@ -83,6 +86,20 @@ export class Snapshot {
   /** The assigner has nothing to decide on these events, which saves building a second state. */
   markDecided(): void {
     this.#decided = this.assigner;
+  }
+
+  /** The assigner's state gets only these EgressIPs. Afterwards, add nothing but outcomes. */
+  limitTo(names: ReadonlySet<string>, loads: Overview['loads']): void {
+    const topics = this.#events.map(({ event }) => topicOf(event));
+    const isRead = topics.map(({ kind, name }) => kind !== 'egressip' || names.has(name));
+    this.#assigner = this.assignerFrom(this.#events.filter((_, index) => isRead[index]));
+    this.markDecided();
+    this.unread = 0;
+    for (const [name, load] of loads) {
+      const node = this.#assigner.node(name);
+      node.unread = load - node.assigned.size;
+      this.unread += node.unread;
+    }
   }
 
   /** BGP routing is switched off, so what the log has about it is out of date. */

@@ -94,6 +94,21 @@ export interface Assurance {
   readonly hasHeadroom?: true;
   /** The only EgressIPs whose last outcome reports a failure, a conflict or shadow mode. */
   readonly troubled?: readonly string[];
+  /** Of the assigner. It takes milliseconds and is large, so it is sent only on request. */
+  readonly overview?: () => Overview | undefined;
+}
+
+/** The assigner has decided everything. Each EgressIP that is not `unusual` is fine. */
+export interface Overview {
+  readonly unusual: readonly string[];
+  /** One EgressIP for each node selector, and in assist for each way to read selectors. */
+  readonly samples: readonly string[];
+  /** How many addresses each node has, if any. */
+  readonly loads: readonly (readonly [node: string, addresses: number])[];
+  /** Some EgressIPs have a mark, and others have none. */
+  readonly isPartlyMarked: boolean;
+  /** The assigner's selector of nodes that never host, or ''. */
+  readonly excluded: string;
 }
 
 /**

@@ -2,6 +2,7 @@
  * Reads one stream for people, with direct gets only. A login that may create consumers could make
  * the server deliver messages to any subject, including those of the services' streams.
  */
+import { isToken, token } from '../../core/events/subject.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
 import { ask, json } from './api.ts';
@@ -130,8 +131,9 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     const listed = await subjectsOf(this.#reading).catch(() => undefined);
     if (listed === undefined) return this.#took(await this.#scan(), 0);
     const up_to_seq = listed.last;
-    const isNeeded = await this.#reading.needs?.();
-    const subjects = listed.subjects.filter((one) => isNeeded?.(behindService(one)) ?? true);
+    const asked = this.#reading.egressIPs?.(up_to_seq);
+    // It is awaited after the other subjects have been read.
+    asked?.catch(() => {});
     const found: Message[] = [];
     let last = 0;
     const open = async (messages: readonly Delivered[]): Promise<void> => {
@@ -140,14 +142,21 @@ export class DirectReader<Message extends { readonly sequence: number }> {
       for (const message of messages) found.push(...this.#open(message));
       last = Math.max(last, messages.at(-1)?.sequence ?? 0);
     };
-    let arrived: readonly Delivered[] = [];
-    for (let from = 0; from < subjects.length; from += BATCH) {
-      const next = this.#get({ multi_last: subjects.slice(from, from + BATCH), up_to_seq });
-      [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
-    }
-    await open(arrived);
+    const readAll = async (subjects: readonly string[]): Promise<void> => {
+      let arrived: readonly Delivered[] = [];
+      for (let from = 0; from < subjects.length; from += BATCH) {
+        const next = this.#get({ multi_last: subjects.slice(from, from + BATCH), up_to_seq });
+        [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
+      }
+      await open(arrived);
+    };
+    await readAll(listed.subjects.filter((one) => egressIPIn(one) === undefined));
+    const names = await asked;
+    const tokens = names && new Set(names.filter(isToken).map(token));
+    const own = listed.subjects.filter((one) => egressIPIn(one) !== undefined);
+    await readAll(own.filter((one) => tokens?.has(egressIPIn(one) ?? '') ?? true));
     // The last message tells how far the stream goes, and when it was written.
-    if (subjects.length < listed.subjects.length && last < up_to_seq)
+    if (names !== undefined && last < up_to_seq)
       await open((await this.#get({ seq: up_to_seq, ...this.#filter, batch: 1 })).messages);
     found.sort((a, b) => a.sequence - b.sequence);
     this.#opened(found, last, 0);
@@ -178,9 +187,9 @@ export class DirectReader<Message extends { readonly sequence: number }> {
   }
 }
 
-/** `egressip.web` of `sluice.publisher.egressip.web`. */
-const behindService = (subject: string): string =>
-  subject.slice(subject.indexOf('.', subject.indexOf('.') + 1) + 1);
+/** `web` of `sluice.publisher.egressip.web`. */
+const egressIPIn = (subject: string): string | undefined =>
+  /\.egressip\.([^.]+)$/.exec(subject)?.[1];
 
 /** The subjects that match the filter, and the end of the stream when the list began. */
 async function subjectsOf({

@@ -30,10 +30,10 @@ export interface ReadOptions {
   /** Probably only the first events are needed. NATS loads megabytes from disk for a single one. */
   readonly isBrief?: boolean;
   /**
-   * With `last-per-subject`: which subjects are needed, by the part behind the service. It is asked
-   * only for a stream with very many.
+   * With `last-per-subject`: the names of the EgressIPs that are needed; undefined = all. It is
+   * asked only for a stream with very many subjects, which is read up to the sequence `end`.
    */
-  readonly needs?: (stream: StreamName) => Promise<(subject: string) => boolean>;
+  readonly egressIPs?: (stream: StreamName, end: number) => Promise<readonly string[] | undefined>;
 }
 
 export type Read = StoredEvent & { readonly subject: string };

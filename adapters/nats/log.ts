@@ -43,7 +43,7 @@ export interface NatsLog extends Log, CheckpointLog {
   /** Answers `servicesNow` with the status of this replica. */
   answerFor(service: ServiceName, status: () => CopyStatus): void;
   /** Which services run at this moment. */
-  servicesNow(signal: AbortSignal): Promise<readonly ServiceNow[]>;
+  servicesNow(signal: AbortSignal, withOverview?: boolean): Promise<readonly ServiceNow[]>;
   /** How NATS stores each stream. */
   streamHealth(): Promise<readonly StreamHealth[]>;
   /** The last sequence that the leader of the stream has. @throws without an answer. */
@@ -170,14 +170,14 @@ function readingsFor(
   { prefix }: Place,
   options: ReadOptions,
 ): readonly Omit<StreamReading, 'notify'>[] {
-  const { filter, writer, needs, sequences, isBrief, onProgress } = options;
+  const { filter, writer, egressIPs, sequences, isBrief, onProgress } = options;
   return options.streams.map((stream) => ({
     connection,
     stream: streamName(prefix, stream),
     filter: subjectsOf(prefix, stream === 'history' ? (writer ?? stream) : stream, filter),
     start: startOf(options, stream),
     ensure: async () => {},
-    needs: needs && (() => needs(stream)),
+    egressIPs: egressIPs && ((end) => egressIPs(stream, end)),
     sequences,
     isBrief,
     onProgress,
@@ -202,7 +202,7 @@ export function others(
     storedBytes: () => storedBytes(connection, place.prefix),
     leaseOf: (service) => leaseStore(connection, place, service),
     answerFor: (service, status) => answerFor(connection, place.prefix, service, status),
-    servicesNow: (signal) => servicesNow(connection, place.prefix, signal),
+    servicesNow: (signal, more) => servicesNow(connection, place.prefix, signal, more),
     streamHealth: () => streamHealth(connection, place.prefix),
   };
 }

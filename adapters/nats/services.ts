@@ -4,10 +4,10 @@
  */
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
-import type { Assurance } from '../../core/service.ts';
+import type { Assurance, Overview } from '../../core/service.ts';
 import { sleep } from '../clock.ts';
 import { isTransient, json, storedMessage } from './api.ts';
-import { type Connection, Unanswered } from './connection.ts';
+import { type Connection, type Delivery, Unanswered } from './connection.ts';
 import { leaseStream, leaseSubject } from './lease.ts';
 
 /** What one replica of a service reports about itself. */
@@ -53,6 +53,9 @@ const WAITS_MS = [250, 750, 1_000];
 const GRACE_MS = 30;
 /** A valid answer is a few hundred bytes long. */
 const MOST_BYTES = 4_096;
+/** The same with an overview. Earlier releases ignore such an answer, and never ask for it. */
+const MOST_OVERVIEW_BYTES = 768 * 1_024;
+const OVERVIEW = 'overview';
 const MOST_COPIES = 20;
 
 const askSubject = (prefix: string): string => `${prefix}-status.ask`;
@@ -68,13 +71,16 @@ export function answerFor(
 ): void {
   const allowed = answerSubject(prefix, '');
   const id = connection.unique();
-  const answer = (reply: string): void => {
+  const answer = ({ reply, data }: Delivery): void => {
     // The request chooses the subject of the answer, which must not belong to a stream.
     if (!reply.startsWith(allowed)) return;
-    connection.publish(`${reply}.${service}`, json({ ...status(), id }), {});
+    const brief = { ...status(), id };
+    const overview = new TextDecoder().decode(data) === OVERVIEW && brief.assured?.overview?.();
+    const whole = json(overview ? { ...brief, overview } : brief);
+    const fits = whole.length <= Math.min(MOST_OVERVIEW_BYTES, connection.maxPayload());
+    connection.publish(`${reply}.${service}`, fits ? whole : json(brief), {});
   };
-  const listen = (): { close(): void } =>
-    connection.subscribe(({ reply }) => answer(reply), askSubject(prefix));
+  const listen = (): { close(): void } => connection.subscribe(answer, askSubject(prefix));
   let subscription = listen();
   // The client forgets a refused subscription, and in an upgrade the next server may allow it.
   connection.onChange((connected) => {
@@ -92,6 +98,7 @@ export async function servicesNow(
   connection: Connection,
   prefix: string,
   signal: AbortSignal,
+  withOverview: boolean = false,
 ): Promise<readonly ServiceNow[]> {
   const copies = new Map(serviceNames.map((service) => [service, new Map<string, CopyStatus>()]));
   const copiesOf = (service: ServiceName): readonly CopyStatus[] =>
@@ -104,14 +111,16 @@ export async function servicesNow(
     if (missing !== undefined && [...missing].every(leads)) answered.abort();
   };
   const subscription = connection.subscribe(({ subject, data }) => {
-    const answer = data.length > MOST_BYTES ? undefined : statusOf(data);
+    const most = withOverview && subject.endsWith('.assigner') ? MOST_OVERVIEW_BYTES : MOST_BYTES;
+    const answer = data.length > most ? undefined : statusOf(data);
     const known = copies.get(subject.slice(reply.length + 1) as ServiceName);
     if (answer === undefined || known === undefined) return;
     if (known.size < MOST_COPIES || known.has(answer.id)) known.set(answer.id, answer.status);
     check();
   }, `${reply}.*`);
   try {
-    const ask = (): void => connection.publish(askSubject(prefix), new Uint8Array(), {}, reply);
+    const question = new TextEncoder().encode(withOverview ? OVERVIEW : '');
+    const ask = (): void => connection.publish(askSubject(prefix), question, {}, reply);
     ask();
     const reading = leasesOf(connection, prefix).then((found) => {
       // Without its lease, any service may be running.
@@ -177,15 +186,33 @@ function statusOf(data: Uint8Array): { id: string; status: CopyStatus } | undefi
     problems: listOf(property(value, 'problems')).map(textOf),
     processed: Object.fromEntries(processed.map(([stream, last]) => [stream, Number(last) || 0])),
     ...(typeof apiSilentMs === 'number' && { apiSilentMs }),
-    ...(assured !== undefined && { assured: assuranceOf(assured) }),
+    ...(assured !== undefined && { assured: assuranceOf(assured, property(value, OVERVIEW)) }),
   };
   return { id: textOf(property(value, 'id')) || name, status };
 }
 
-function assuranceOf(value: unknown): Assurance {
+function assuranceOf(value: unknown, more: unknown): Assurance {
+  const overview = overviewOf(more);
   const troubled = property(value, 'troubled');
   return {
     ...(property(value, 'hasHeadroom') === true && { hasHeadroom: true }),
     ...(Array.isArray(troubled) && { troubled: listOf(troubled).map(textOf) }),
+    ...(overview && { overview: () => overview }),
+  };
+}
+
+/** Undefined unless it is complete: a missing list must not pass for an empty one. */
+function overviewOf(value: unknown): Overview | undefined {
+  const lists = ['unusual', 'samples', 'loads'].map((key) => property(value, key));
+  if (!lists.every(Array.isArray)) return undefined;
+  const [unusual = [], samples = [], pairs = []] = lists.map(listOf);
+  const loads = pairs.map(listOf).map(([node, load]) => [textOf(node), Number(load)] as const);
+  if (!loads.every(([, load]) => Number.isSafeInteger(load) && load > 0)) return undefined;
+  return {
+    unusual: unusual.map(textOf),
+    samples: samples.map(textOf),
+    loads,
+    isPartlyMarked: property(value, 'isPartlyMarked') !== false,
+    excluded: textOf(property(value, 'excluded')),
   };
 }

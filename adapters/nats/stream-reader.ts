@@ -235,7 +235,7 @@ export interface StreamReading {
   /** Whether a dead consumer must be noticed within a second; without it, yes. */
   readonly pace?: { isUrgent(): boolean; onChange(listener: () => void): () => void };
   /** For this and the next two, see `ReadOptions`. */
-  readonly needs?: (() => Promise<(subject: string) => boolean>) | undefined;
+  readonly egressIPs?: ((end: number) => Promise<readonly string[] | undefined>) | undefined;
   readonly sequences?: readonly number[] | undefined;
   readonly isBrief?: boolean | undefined;
   readonly onProgress?: (() => void) | undefined;

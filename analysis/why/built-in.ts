@@ -42,21 +42,26 @@ export function failoverIn(snapshot: Snapshot): Failover {
   return rolesOf(beside).chooses === 'built-in' ? 'assisted' : 'sluice';
 }
 
+/** After a takeover it is switched off, and gives the marks again only after handing back. */
+const isWaiting = (report: WayReported | undefined): boolean =>
+  report?.builtIn === 'off' && !wayOf(report.way, report.mode).writes.includes('statuses');
+
+const isNeeded = (snapshot: Snapshot): boolean =>
+  snapshot.assigner.roles.marks === 'built-in' || failoverIn(snapshot) !== 'sluice';
+
+/** Whether a missing or invalid mark hinders the cluster manager. */
+export const expectsMarks = (snapshot: Snapshot): boolean =>
+  isNeeded(snapshot) || isWaiting(reportIn(snapshot));
+
 export function builtInProblems(snapshot: Snapshot, nowMs: number): readonly BuiltInProblem[] {
   const report = reportIn(snapshot);
-  const { egressIPs, roles } = snapshot.assigner;
-  const all = [...egressIPs.values()].flatMap(({ observed }) => observed ?? []);
-  // After a takeover it is switched off, and gives the marks again only after handing back.
-  const isWaiting =
-    report?.builtIn === 'off' && !wayOf(report.way, report.mode).writes.includes('statuses');
-  const isNeeded = roles.marks === 'built-in' || failoverIn(snapshot) !== 'sluice';
-  const isDown = isNeeded && (report?.builtIn === 'down' || report?.builtIn === 'off');
-  const untilMs = isDown || isWaiting ? Infinity : nowMs - MARK_MS;
+  const all = [...snapshot.assigner.egressIPs.values()].flatMap(({ observed }) => observed ?? []);
+  const isDown = isNeeded(snapshot) && (report?.builtIn === 'down' || report?.builtIn === 'off');
+  const untilMs = isDown || isWaiting(report) ? Infinity : nowMs - MARK_MS;
   return [
     ...(isDown ? [managerProblem(report.builtIn === 'off')] : []),
     ...duplicateMarks(all),
-    ...invalidMarks(all, isNeeded || isWaiting),
-    ...(isNeeded || isWaiting ? missingMarks(all, untilMs) : []),
+    ...(expectsMarks(snapshot) ? [...invalidMarks(all), ...missingMarks(all, untilMs)] : []),
   ];
 }
 
@@ -90,11 +95,11 @@ function duplicateMarks(all: readonly EgressIP[]): readonly BuiltInProblem[] {
   });
 }
 
-function invalidMarks(all: readonly EgressIP[], isNeeded: boolean): readonly BuiltInProblem[] {
+function invalidMarks(all: readonly EgressIP[]): readonly BuiltInProblem[] {
   const isInvalid = (text?: string): boolean => text !== undefined && readMark(text) === undefined;
   const invalid = all.filter((one) => isInvalid(markText(one)));
   const egressIPs = namesOf(invalid);
-  if (egressIPs.length === 0 || !isNeeded) return [];
+  if (egressIPs.length === 0) return [];
   const detail = `the cluster manager cannot start with the invalid mark of ${list(egressIPs)}`;
   const advice = adviceFor(invalid, 'delete the EgressIP, and create it again without a mark');
   return [{ reason: 'InvalidMark', state: 'problem', egressIPs, detail, advice }];

@@ -2,12 +2,13 @@
 import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
-import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import type { Settings } from '../../analysis/snapshot.ts';
 import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
 import { list, NONE } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { type Readable, readAboutNodes } from '../shared/read.ts';
+import { readAboutNodes } from '../shared/read-snapshot.ts';
+import type { Readable } from '../shared/read.ts';
 import { type Rows, tableOf } from '../shared/rows.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 
@@ -21,8 +22,9 @@ interface NodesAsk {
 
 /** Exit code 1 when one of the nodes has a problem. Throws Failure 1 for an unknown name. */
 export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): Promise<number> {
-  const events = await readAboutNodes(log, terminal.signal);
-  const snapshot = new Snapshot(ask.settings, events);
+  // JSON lists every address.
+  const assigner = ask.output === 'json' ? undefined : terminal.assignerAnswer;
+  const snapshot = await readAboutNodes(log, ask.settings, terminal.signal, assigner);
   const all = nodeReports(snapshot);
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   for (const name of ask.names) requireNode(all, name);
@@ -102,8 +104,8 @@ function reachableText({ ready, reachable, hostSilent, isUnknown }: NodeReport):
 }
 
 /** `3 of 14`, or `3` where there is no limit. */
-export const loadText = ({ addresses, capacity }: NodeReport): string =>
-  `${addresses.length}${capacity === undefined ? '' : ` of ${capacity}`}`;
+export const loadText = ({ addresses, unread = 0, capacity }: NodeReport): string =>
+  `${addresses.length + unread}${capacity === undefined ? '' : ` of ${capacity}`}`;
 
 /** `2 of 2`: how many BGP sessions are established; '' = the node is no router. */
 export function sessionsText({ sessions }: NodeReport): string {

@@ -48,8 +48,9 @@ export async function componentsNow(
   log: Answering,
   nowMs: () => number,
   signal: AbortSignal,
+  withOverview: boolean = false,
 ): Promise<Components> {
-  const services = await log.servicesNow(signal);
+  const services = await log.servicesNow(signal, withOverview);
   const { needed, disabled } = await expectationOf(log, services, signal);
   const relevant = services.filter(({ service, copies, lease }) => {
     // A replica that was killed has not given its lease back.
@@ -104,7 +105,7 @@ export function withIsolation(components: Components, isolation: string): Compon
 /** Prints what an answer from the log may be wrong about; the returned terminal knows it, too. */
 export async function warned(log: Answering, terminal: Terminal): Promise<Terminal> {
   const { err, nowMs, signal } = terminal;
-  const components = await componentsNow(log, nowMs, signal);
+  const components = await componentsNow(log, nowMs, signal, true);
   // Without a watcher there may be no log, and everything is unconfirmed already.
   const isWatched = components.unconfirmed === '';
   const [prober] = isWatched ? await readLatest(log, ['watcher'], signal, 'prober.cluster') : [];

@@ -3,7 +3,6 @@ import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { StreamName } from '../../adapters/nats/streams.ts';
 import type { Cause, ServiceName } from '../../core/events/event.ts';
-import { isToken, token } from '../../core/events/subject.ts';
 import { exit, Failure } from './failure.ts';
 
 /** The part of the log that the commands use. */
@@ -56,34 +55,6 @@ export async function readLatest(
   const last = { streams, from: 'last-per-subject', ...(filter && { filter }) } as const;
   for await (const read of readToEnd(log, last, signal)) events.push(read);
   return events;
-}
-
-/**
- * The same, but a large log may leave out the publisher's outcomes on EgressIPs, a quarter of all,
- * except on those in `names`. Undefined = all are needed.
- */
-export async function readWithOutcomesOn(
-  log: Readable,
-  streams: readonly ServiceName[],
-  names: () => Promise<readonly string[] | undefined>,
-  signal: AbortSignal,
-): Promise<readonly Read[]> {
-  const needs: ReadOptions['needs'] = async (stream) => {
-    const only = stream === 'publisher' ? await names() : undefined;
-    if (only === undefined) return () => true;
-    const subjects = new Set(only.filter(isToken).map((name) => `egressip.${token(name)}`));
-    return (subject) => !subject.startsWith('egressip.') || subjects.has(subject);
-  };
-  const events: Read[] = [];
-  const last = { streams, from: 'last-per-subject', needs } as const;
-  for await (const read of readToEnd(log, last, signal)) events.push(read);
-  return events;
-}
-
-/** What describes nodes. Of the publisher, that is not its thousands of events on EgressIPs. */
-export async function readAboutNodes(log: Readable, signal: AbortSignal): Promise<readonly Read[]> {
-  const events = await readLatest(log, ['watcher', 'assigner', 'aws-sync', 'bgp'], signal);
-  return [...events, ...(await readLatest(log, ['publisher'], signal, 'node.*'))];
 }
 
 /** The oldest event of a stream. */

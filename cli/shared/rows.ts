@@ -12,7 +12,7 @@ export interface Row {
 }
 
 /** More rows than this are only counted. */
-const MAX_ROWS = 20;
+export const MAX_ROWS: number = 20;
 
 export interface Selection {
   readonly rows: Rows;
@@ -20,14 +20,20 @@ export interface Selection {
   readonly nouns: readonly [one: string, many: string];
   /** With `--all` it shows every row. */
   readonly command?: string;
+  /** How many more rows there are, all without a problem. */
+  readonly unread?: number;
 }
 
 export type Screen = Pick<Terminal, 'colours' | 'columns'>;
 
-export function shownRows<One extends Pick<Row, 'fine'>>(all: readonly One[], rows: Rows): One[] {
+export function shownRows<One extends Pick<Row, 'fine'>>(
+  all: readonly One[],
+  rows: Rows,
+  unread: number = 0,
+): One[] {
   const problems = all.filter(({ fine }) => !fine);
   if (rows === 'problems') return problems;
-  if (rows === 'brief' && all.length > MAX_ROWS) return problems.slice(0, MAX_ROWS);
+  if (rows === 'brief' && all.length + unread > MAX_ROWS) return problems.slice(0, MAX_ROWS);
   return [...problems, ...all.filter(({ fine }) => fine)];
 }
 
@@ -35,21 +41,21 @@ export function shownRows<One extends Pick<Row, 'fine'>>(all: readonly One[], ro
 export function tableOf(
   heads: readonly string[],
   all: readonly Row[],
-  { rows, nouns, command = 'sluice status' }: Selection,
+  { rows, nouns, command = 'sluice status', unread = 0 }: Selection,
   { colours, columns }: Screen,
 ): string {
   const problems = all.filter(({ fine }) => !fine);
-  const others = all.filter(({ fine }) => fine);
-  const shown = shownRows(all, rows);
+  const others = all.length - problems.length + unread;
+  const shown = shownRows(all, rows, unread);
   const paintOf = (row: number): Paint | undefined =>
     colours && row < problems.length ? paint.red : undefined;
   const cells = shown.map((row) => row.cells);
   const text = shown.length === 0 ? '' : table(heads, cells, { width: columns, paint: paintOf });
-  if (shown.length === all.length || rows === 'problems') return text;
+  if (shown.length === all.length + unread || rows === 'problems') return text;
   const more = problems.length - shown.length;
   const hidden = [
     more > 0 ? `${more} more ${nouns[more === 1 ? 0 : 1]} with a problem` : '',
-    others.length > 0 ? `${count(others.length, ...nouns)} without a problem` : '',
+    others > 0 ? `${count(others, ...nouns)} without a problem` : '',
   ];
   return `${text}${hidden.filter((part) => part !== '').join(', ')}: ${command} --all\n`;
 }

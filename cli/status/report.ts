@@ -13,7 +13,7 @@ import {
   type Topic,
   unprocessed,
 } from '../../analysis/problems.ts';
-import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
 import {
   type BuiltInProblem,
   builtInProblems,
@@ -46,6 +46,8 @@ export interface Report
     Pick<Components, 'unconfirmed' | 'canMove'> {
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
+  /** How many addresses are fine, and not in `egressIPs` because they were not read. */
+  readonly unread: number;
   /** With a filter, those of the chosen addresses and of the components. */
   readonly problems: readonly Problem[];
   /** How many events all components have written. */
@@ -102,8 +104,8 @@ export class StatusReader {
   readonly since: SinceReader;
   readonly #filter: Filter;
 
-  constructor(settings: Settings, filter: Filter) {
-    this.#snapshot = new Snapshot(settings);
+  constructor(snapshot: Snapshot, filter: Filter) {
+    this.#snapshot = snapshot;
     this.since = new SinceReader(this.#snapshot);
     this.#filter = filter;
   }
@@ -135,8 +137,9 @@ export class StatusReader {
     const selectors = selectionReportOf(this.#snapshot, names);
     const failover = failoverIn(this.#snapshot);
     const chosenBy = chooserIn(this.#snapshot);
+    const { unread } = this.#snapshot;
     const { pendingDecisions, headroom } = outlookOf(this.#snapshot, {
-      isAssured: isAssured(leaderOf(asked, 'assigner'), last),
+      isAssured: unread !== undefined || isAssured(leaderOf(asked, 'assigner'), last),
       ...(!isFiltered && { isLate: lateAfter(HEADROOM_MS) }),
     });
     const backlog = { ...status, pendingDecisions };
@@ -150,6 +153,7 @@ export class StatusReader {
       unconfirmed,
       canMove: canMove && !components.some(isStuckMover),
       egressIPs,
+      unread: isFiltered ? 0 : (unread ?? 0),
       hostsSilent,
       isolated,
       chosenBy,

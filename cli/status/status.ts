@@ -1,6 +1,7 @@
 /** `sluice status`: which components run, where each egress IP is, and the state of BGP routing. */
 import { sleep } from '../../adapters/clock.ts';
 import { Unanswered } from '../../adapters/nats/connection.ts';
+import type { Read } from '../../adapters/nats/history-reader.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import {
@@ -13,7 +14,7 @@ import {
   withoutOldPods,
 } from '../shared/components.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { readWithOutcomesOn } from '../shared/read.ts';
+import { ASSURANCE_MS, readSnapshot, type Shortcut } from '../shared/read-snapshot.ts';
 import type { Rows } from '../shared/rows.ts';
 import { CLEAR, type Terminal, writeJson } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
@@ -36,17 +37,17 @@ const DELAY_MS = 200;
 /** How often the components are asked with `watch`. */
 const COMPONENTS_MS = 2_000;
 
-/** Reading all outcomes is quicker than waiting for a component that is down. */
-const ASSURANCE_MS = 500;
-
 /** Exit code 0 when everything is fine, else 1; with `watch`, as it was at the end. */
 export async function status(log: Answering, ask: StatusAsk, terminal: Terminal): Promise<number> {
-  const reader = new StatusReader(ask.settings, ask);
   const startMs = terminal.nowMs();
   // Side by side, because a lost node delays both.
-  const answers = componentsNow(log, terminal.nowMs, terminal.signal);
+  const answers = componentsNow(log, terminal.nowMs, terminal.signal, true);
+  const known = answers.catch(() => undefined);
+  const amend = async (events: readonly Read[]): Promise<readonly Read[]> =>
+    withoutOldPods(events, (await known) ?? { all: [] });
+  const shortcut = shortcutOf(known, ask, terminal);
   const [reading, asked] = await Promise.allSettled([
-    readWithOutcomesOn(log, serviceNames, () => troubledOf(answers, terminal), terminal.signal),
+    readSnapshot(log, { ...ask, streams: serviceNames, shortcut, amend }, terminal.signal),
     answers,
   ]);
   if (reading.status === 'rejected') {
@@ -58,7 +59,7 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   // The log can be read while NATS elects leaders and the components reconnect.
   let components = asked.status === 'fulfilled' ? asked.value : noneAnswers(terminal.nowMs());
   const screen = new Screen(ask, terminal);
-  for (const read of withoutOldPods(reading.value, components)) reader.add(read);
+  const reader = new StatusReader(reading.value, ask);
   const show = async (): Promise<void> =>
     screen.show(await datedReport(log, reader, components, ask, terminal));
   await show();
@@ -78,13 +79,21 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   return screen.exitCode;
 }
 
-/** The EgressIPs whose outcomes matter, if the publisher names them soon. */
-async function troubledOf(
-  answers: Promise<Components>,
+/** What the components assure, if they answer soon, and if it suffices for this question. */
+async function shortcutOf(
+  answers: Promise<Components | undefined>,
+  { output, rows, headers, watch, node, names = [] }: StatusAsk,
   { signal }: Terminal,
-): Promise<readonly string[] | undefined> {
-  const found = await Promise.race([answers.catch(() => undefined), sleep(ASSURANCE_MS, signal)]);
-  return found ? leaderOf(found, 'publisher')?.assured?.troubled : undefined;
+): Promise<Shortcut> {
+  const found = await Promise.race([answers, sleep(ASSURANCE_MS, signal)]);
+  if (!found) return {};
+  const assigner = leaderOf(found, 'assigner');
+  const isBrief = output !== 'json' && rows !== 'all' && headers;
+  const isLimited = names.length > 0 || (isBrief && assigner?.assured?.hasHeadroom === true);
+  const suffices = isLimited && !watch && node === undefined && found.unconfirmed === '';
+  const { assured, processed } = leaderOf(found, 'publisher') ?? {};
+  const outcomesAt = processed?.['publisher'] ?? 0;
+  return { outcomes: assured?.troubled, outcomesAt, ...(suffices && { assigner }) };
 }
 
 async function datedReport(

@@ -47,7 +47,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     ...wayLines[failover],
   ];
   if (isFiltered) return lines;
-  if (headroom !== undefined && addresses.length > 0)
+  if (headroom !== undefined && addresses.length + report.unread > 0)
     lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)));
   if (bgp !== undefined) lines.push(summary('BGP', summaryOf(bgp, nowMs)));
   return lines;
@@ -129,11 +129,11 @@ function clusterText({ components, checkedMs, probing }: Report, place: string):
 
 /** `98 of 100 on their nodes, 1 without a node, 1 pending`. */
 function addressText(
-  { egressIPs, isFiltered, unconfirmed, problems }: Report,
+  { egressIPs, isFiltered, unconfirmed, problems, unread }: Report,
   addresses: readonly AddressReport[],
   unassigned: number,
 ): string {
-  const all = addresses.length;
+  const all = addresses.length + unread;
   if (all === 0 && egressIPs.length > 0)
     return `none: ${list(egressIPs.map(({ name }) => name))} without addresses in the spec`;
   if (all === 0) return isFiltered ? 'none on this node' : 'none: there is no EgressIP';

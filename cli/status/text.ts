@@ -43,14 +43,14 @@ export function rowsText(report: Report, { output, rows }: TextAsk, nowMs: numbe
 
 /** The EgressIPs of which an address is printed. */
 export function printedNames(
-  { egressIPs }: Report,
+  { egressIPs, unread }: Report,
   { output, rows = 'brief', headers }: TextAsk & { readonly headers: boolean },
 ): ReadonlySet<string> {
   const all = egressIPs.flatMap(({ name, addresses }) =>
     addresses.map(({ fine }) => ({ name, fine })),
   );
   const isWhole = output === 'json' || (!headers && rows !== 'problems');
-  return new Set(shownRows(all, isWhole ? 'all' : rows).map(({ name }) => name));
+  return new Set(shownRows(all, isWhole ? 'all' : rows, unread).map(({ name }) => name));
 }
 
 function addressTable(
@@ -64,7 +64,7 @@ function addressTable(
   const heads = ['EGRESSIP', 'ADDRESS', 'NODE', 'SINCE', 'STATE'];
   const wideHeads = wide ? ['SELECTOR', 'MARK', 'PREVIOUS', 'REASON'] : [];
   const nouns = ['address', 'addresses'] as const;
-  return tableOf([...heads, ...wideHeads], all, { rows, nouns }, screen);
+  return tableOf([...heads, ...wideHeads], all, { rows, nouns, unread: report.unread }, screen);
 }
 
 /** 18442 → `18,442`. */

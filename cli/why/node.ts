@@ -3,7 +3,6 @@ import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
 import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
-import { Snapshot } from '../../analysis/snapshot.ts';
 import { type NodeWarning, nodeWarnings } from '../../analysis/why.ts';
 import { type StoredEvent } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
@@ -12,7 +11,8 @@ import { count, list, moment, printable } from '../../core/sentences.ts';
 import { loadText, requireNode, sessionsText, unwrittenText } from '../nodes/nodes.ts';
 import { exit } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
-import { type Readable, readAboutNodes, readToEnd } from '../shared/read.ts';
+import { readAboutNodes } from '../shared/read-snapshot.ts';
+import { type Readable, readToEnd } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
@@ -44,7 +44,7 @@ export async function whyNode(
   terminal: Terminal,
 ): Promise<number> {
   const { signal, nowMs } = terminal;
-  const snapshot = new Snapshot(settings, await readAboutNodes(log, signal));
+  const snapshot = await readAboutNodes(log, settings, signal);
   const report = requireNode(nodeReports(snapshot), name);
   const { node, ready, reachable } = report;
   const histories = await nodeHistoryOf(log, [{ node, ready, reachable, matches: true }], signal);

@@ -1,15 +1,16 @@
 /** `sluice why`: explains where each address of an EgressIP is, and the state of BGP routing. */
 import { type Assignment, AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { isAssured } from '../../analysis/headroom.ts';
-import { Snapshot } from '../../analysis/snapshot.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
 import { unconfirmedOf } from '../../analysis/account.ts';
 import { aboutEgressIPs, isWell, lastEventsOf, problemsOf } from '../../analysis/problems.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
 import { isToken, token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
-import { parseObjectName } from '../shared/object-name.ts';
-import { type Readable, readLatest, readToEnd, readWithOutcomesOn } from '../shared/read.ts';
+import { addressIn, parseObjectName } from '../shared/object-name.ts';
+import { readSnapshot } from '../shared/read-snapshot.ts';
+import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
@@ -42,8 +43,11 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   const streams = ['watcher', 'assigner', 'publisher'] as const;
   const { signal } = terminal;
   const pastOf = pastsFor(log, ask.target, signal);
-  const events = await readWithOutcomesOn(log, streams, async () => [], signal);
-  const snapshot = new Snapshot(ask.settings, events);
+  // Any EgressIP may list an address.
+  const assigner = addressIn(ask.target) === undefined ? terminal.assignerAnswer : undefined;
+  const [names, shortcut] = [[parseObjectName(ask.target).name], { assigner, outcomes: [] }];
+  const wanted = { streams, settings: ask.settings, names, shortcut };
+  const snapshot = await readSnapshot(log, wanted, signal);
   if (isAssured(terminal.assignerAnswer, lastEventsOf(snapshot))) snapshot.markDecided();
   await refuseDeleted(log, snapshot, ask.target, terminal);
   refuseOtherKind(snapshot, ask.target);

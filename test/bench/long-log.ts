@@ -1,15 +1,15 @@
 /** The log of a large cluster: each node and EgressIP has all events that a stream keeps. */
 import type { NatsLog } from '../../adapters/nats/log.ts';
+import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { supposed } from '../../analysis/snapshot.ts';
 import { readLatest } from '../../cli/shared/read.ts';
 import type { Event, NewEvent, ServiceName } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { noFailure } from '../../core/events/write-failure.ts';
-import type { Assurance } from '../../core/service.ts';
+import type { Service } from '../../core/service.ts';
 import { staysOf } from '../../services/assigner/emit/stays.ts';
 import { assigner } from '../../services/assigner/service.ts';
 import type { Decided } from '../../services/assigner/state/entities.ts';
-import { publisher } from '../../services/publisher/service.ts';
 import { withFormer } from '../../services/watcher/objects/former.ts';
 import { forever } from '../adapters/nats-words.ts';
 import { egressIPAt, nodeAt, nodeName, sees } from './cluster.ts';
@@ -72,13 +72,18 @@ export async function writeLongLog(
   }
 }
 
-/** What the real publisher would assure after it has read this log. */
-export async function assuranceOfPublisher(log: NatsLog): Promise<Assurance> {
-  const service = publisher();
+/** What the real service would answer after it has read this log. */
+export async function answerOf<State, Input, Action>(
+  service: Service<State, Input, Action>,
+  log: NatsLog,
+): Promise<Pick<CopyStatus, 'assured' | 'processed'>> {
   const state = service.initialState();
-  for (const stored of await readLatest(log, service.subscribes, forever))
-    service.apply(state, stored);
-  return service.assures?.(state) ?? {};
+  const events = await readLatest(log, service.subscribes, forever);
+  for (const stored of events) service.apply(state, stored);
+  if (service.refreshMetrics !== undefined)
+    while (service.decide(state).more || service.refreshMetrics(state));
+  const processed = Object.fromEntries(events.map(({ stream, sequence }) => [stream, sequence]));
+  return { assured: service.assures?.(state), processed };
 }
 
 type NewDecision = NewEvent & { readonly event: Decided };

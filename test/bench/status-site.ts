@@ -9,13 +9,14 @@ import type { NatsLog } from '../../adapters/nats/log.ts';
 import { readLatest } from '../../cli/shared/read.ts';
 import type { ServiceName } from '../../core/events/event.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { publisher as publisherService } from '../../services/publisher/service.ts';
 import { forever } from '../adapters/nats-words.ts';
 import { Installed, namespace, openInstalled } from '../chart/installed.ts';
 import { playKubelet, runningPods } from '../chart/kubelet.ts';
 import { type PodPlace, secretOf } from '../chart/pods.ts';
 import { allRun } from '../cli/process.ts';
 import { egressIPAt } from './cluster.ts';
-import { assuranceOfPublisher, writeLongLog } from './long-log.ts';
+import { answerOf, writeLongLog } from './long-log.ts';
 
 export interface Shape {
   readonly nodes: number;
@@ -65,8 +66,9 @@ export async function onSite<Result>(
     const logs: Partial<Record<ServiceName, NatsLog>> = { watcher, assigner };
     await writeLongLog((service) => logs[service] ?? publisher, shape.nodes, shape.rounds);
     await untilInHistory(reader, shape.nodes);
-    const assured = await assuranceOfPublisher(reader);
-    await allRun(publisher, () => ({ assured }), ['publisher']);
+    const { assured, processed } = await answerOf(publisherService(), reader);
+    const answer = { assured, processed: { publisher: processed['publisher'] ?? 0 } };
+    await allRun(publisher, () => answer, ['publisher']);
     await allRun(watcher, () => ({}), ['watcher']);
     closers.unshift(await forwardPorts(system));
     await startAssigner(system, programs, reader);

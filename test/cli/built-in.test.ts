@@ -226,8 +226,7 @@ describe('beside the cluster manager', function () {
       if (isOn) scene.builtIn.start();
       await scene.begin();
       const nowMs = scene.clock.nowMs();
-      const reader = new StatusReader(settings, {});
-      for (const stored of scene.events) reader.add(stored);
+      const reader = new StatusReader(new Snapshot(settings, scene.events), {});
       const report = reader.report(noneAnswers(nowMs), nowMs);
       const text = summaryText(report, 'here', nowMs, { colours: false, columns: 200 });
       assert.equal(report.failover, failover);

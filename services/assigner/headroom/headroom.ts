@@ -95,4 +95,4 @@ export class Headroom {
   }
 }
 
-const isAtRest = (state: State): boolean => isComplete(state) && state.cycle.isIdle;
+export const isAtRest = (state: State): boolean => isComplete(state) && state.cycle.isIdle;

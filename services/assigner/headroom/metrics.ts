@@ -1,35 +1,45 @@
 /** The assigner with its headroom, for its metrics and for `sluice status`. */
 import type { InstallationPod } from '../../../core/events/fact.ts';
+import type { Mismatch } from '../../../core/events/mismatch.ts';
 import type { Metric, Service } from '../../../core/service.ts';
 import { apply } from '../apply.ts';
 import { claimMetrics } from '../claims/report.ts';
 import type { State } from '../state/state.ts';
 import { Headroom } from './headroom.ts';
 import type { UnassignedAddress } from './impact.ts';
+import { overviewOf } from './overview.ts';
 import { stopsOf } from './stops.ts';
 
 interface WithHeadroom {
   /** Undefined until the metrics are refreshed for the first time. */
   headroom: Headroom | undefined;
   pods: readonly InstallationPod[];
+  /** By node. */
+  readonly mismatches: Map<string, readonly Mismatch[]>;
 }
 
 type StateWithHeadroom = State & WithHeadroom;
 
-const unread: WithHeadroom = { headroom: undefined, pods: [] };
+const unread = (): WithHeadroom => ({ headroom: undefined, pods: [], mismatches: new Map() });
 
 export const withHeadroom = <Input, Action>(
   service: Service<State, Input, Action>,
 ): Service<StateWithHeadroom, Input, Action> => ({
   ...service,
-  initialState: () => Object.assign(service.initialState(), unread),
+  initialState: () => Object.assign(service.initialState(), unread()),
   apply: (state, stored) => {
-    if (stored.event.kind === 'InstallationObserved') state.pods = stored.event.pods;
+    const { event } = stored;
+    if (event.kind === 'InstallationObserved') state.pods = event.pods;
+    if (event.kind === 'MismatchObserved') state.mismatches.set(event.name, event.mismatches);
+    if (event.kind === 'MismatchForgotten') state.mismatches.delete(event.name);
     return state.headroom === undefined ? apply(state, stored) : state.headroom.apply(stored);
   },
   refreshMetrics: (state) => (state.headroom ??= new Headroom(state)).step(),
   metrics: headroomMetrics,
-  assures: ({ headroom }) => (headroom?.isMet === true ? { hasHeadroom: true } : {}),
+  assures: (state) => ({
+    ...(state.headroom?.isMet === true && { hasHeadroom: true }),
+    overview: () => overviewOf(state, [...state.mismatches.values()].flat()),
+  }),
 });
 
 function* headroomMetrics(state: StateWithHeadroom): Generator<Metric> {

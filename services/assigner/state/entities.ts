@@ -218,6 +218,8 @@ export class NodeState {
   readonly cloudAddresses = new SparseMap<4 | 6>();
   /** Canonical address → its EgressIP. */
   readonly assigned = new Map<string, EgressIPState>();
+  /** For commands: how many more addresses it has, of EgressIPs that were not read. */
+  unread = 0;
   observed: Node | undefined = undefined;
   /** Whether `infrastructure` was read for a cloud. */
   readOnCloud = false;
@@ -232,7 +234,7 @@ export class NodeState {
   }
 
   get load(): number {
-    return this.assigned.size;
+    return this.assigned.size + this.unread;
   }
 
   get draining(): boolean {

@@ -2,12 +2,15 @@
 import assert from 'node:assert/strict';
 import { openLog } from '../../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../../adapters/nats/log.ts';
+import type { CopyStatus } from '../../../adapters/nats/services.ts';
 import { readAt, readLatest } from '../../../cli/shared/read.ts';
 import { status } from '../../../cli/status/status.ts';
-import type { Assurance } from '../../../core/service.ts';
+import { withHeadroom } from '../../../services/assigner/headroom/metrics.ts';
+import { assigner } from '../../../services/assigner/service.ts';
+import { publisher } from '../../../services/publisher/service.ts';
 import { type NatsServer, startNatsServer } from '../../adapters/nats-server.ts';
 import { forever } from '../../adapters/nats-words.ts';
-import { appendTo, assuranceOfPublisher, plain, writeLongLog } from '../../bench/long-log.ts';
+import { answerOf, appendTo, plain, writeLongLog } from '../../bench/long-log.ts';
 import { allRun } from '../../cli/process.ts';
 import { screenAt } from '../../cli/stage.ts';
 
@@ -17,7 +20,7 @@ describe('a log of 1,100 EgressIPs', function () {
   this.timeout(60_000);
   let server: NatsServer;
   let log: NatsLog;
-  let assured: Assurance | undefined;
+  const answers: Record<string, Partial<CopyStatus>> = {};
 
   before(async () => {
     server = await startNatsServer();
@@ -32,7 +35,7 @@ describe('a log of 1,100 EgressIPs', function () {
       { ...second.event, conflictingWriter: 'other' },
     ];
     await appendTo(log, 'publisher', [failed, fought, { ...first.event, name: 'last' }].map(plain));
-    await allRun(log, (service) => (service === 'publisher' && assured ? { assured } : {}));
+    await allRun(log, (service) => answers[service] ?? {});
   });
 
   after(async () => {
@@ -40,27 +43,36 @@ describe('a log of 1,100 EgressIPs', function () {
     await server.stop();
   });
 
-  it('has the same status without the outcomes that the publisher calls plain', async () => {
-    const nowMs = Date.now();
-    const run = async (): Promise<{ text: string; outcomes: number }> => {
-      const [screen, counted] = [screenAt(nowMs), { outcomes: 0 }];
+  it('has the same status without the events that the components call plain', async () => {
+    const [nowMs, settings] = [Date.now(), { excluded: undefined }];
+    const run = async (): Promise<{ text: string; read: readonly number[] }> => {
+      const [screen, streams] = [screenAt(nowMs), new Array<string>()];
       const read: NatsLog['read'] = async function* (options, signal) {
         for await (const one of log.read(options, signal)) {
-          if (one.stream === 'publisher') counted.outcomes++;
+          if (one.subject.includes('.egressip.')) streams.push(one.stream);
           yield one;
         }
       };
-      const services = await log.servicesNow(forever);
-      const ask = { output: 'json', watch: false, headers: true, place: '' } as const;
-      const settings = { excluded: undefined };
+      const services = await log.servicesNow(forever, true);
+      const ask = { output: 'table', watch: false, headers: true, place: '' } as const;
       await status({ read, servicesNow: async () => services }, { ...ask, settings }, screen);
-      return { text: screen.text(), ...counted };
+      const counts = ['watcher', 'publisher'].map((own) => streams.filter((one) => one === own));
+      return { text: screen.text(), read: counts.map(({ length }) => length) };
     };
-    const { text, outcomes } = await run();
-    assert.equal(outcomes, 2 * NODES + 1);
-    assert.match(text, /"state": "failing"[^]*other keeps changing the status/);
-    assured = await assuranceOfPublisher(log);
-    assert.deepEqual(await run(), { text, outcomes: 3 });
+    const { text, read } = await run();
+    assert.deepEqual(read, [2 * NODES, 2 * NODES + 1]);
+    assert.match(text, /publisher is failing[^]*2200 addresses without a problem/);
+    answers['publisher'] = await answerOf(publisher(), log);
+    assert.deepEqual(await run(), { text, read: [2 * NODES, 3] });
+    answers['assigner'] = await answerOf(withHeadroom(assigner(settings)), log);
+    // One for each of three selectors, of which one is troubled; the other troubled one; the last.
+    assert.deepEqual(await run(), { text, read: [4, 3] });
+  });
+
+  it('has an answer that earlier releases accept, unless the overview is asked for', async () => {
+    answers['assigner'] = await answerOf(withHeadroom(assigner({ excluded: undefined })), log);
+    const { copies = [] } = (await log.servicesNow(forever))[1] ?? {};
+    assert.deepEqual(copies[0]?.assured, { hasHeadroom: true });
   });
 
   it('gives events by their positions, and none for a position that it lacks', async () => {
