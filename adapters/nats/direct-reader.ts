@@ -116,12 +116,11 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     if (messages.length > 0 || this.#reportedPending !== pending) this.#reading.notify();
   }
 
-  /** Where NATS no longer has a message, it sends the next one. */
+  /** Without `batch`, for which NATS would search its files to count the later messages. */
   async #each(sequences: readonly number[]): Promise<void> {
     const found: Delivered[] = [];
     for (const seq of sequences.toSorted((a, b) => a - b))
-      if (seq > (found.at(-1)?.sequence ?? 0))
-        found.push(...(await this.#get({ seq, ...this.#filter, batch: 1 })).messages);
+      found.push(...(await this.#get({ seq })).messages);
     this.#took(found, 0);
   }
 
@@ -157,7 +156,7 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     await readAll(own.filter((one) => tokens?.has(egressIPIn(one) ?? '') ?? true));
     // The last message tells how far the stream goes, and when it was written.
     if (names !== undefined && last < up_to_seq)
-      await open((await this.#get({ seq: up_to_seq, ...this.#filter, batch: 1 })).messages);
+      await open((await this.#get({ seq: up_to_seq })).messages);
     found.sort((a, b) => a.sequence - b.sequence);
     this.#opened(found, last, 0);
   }
@@ -226,6 +225,7 @@ const SILENCE_MS = 2_000;
 /** The query as JetStream expects it; without `batch`, there is one message at most. */
 type Query =
   | { readonly last_by_subj: string }
+  | { readonly seq: number }
   | { readonly multi_last: readonly string[]; readonly up_to_seq?: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly seq: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly start_time: string };
@@ -248,7 +248,7 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
       silence.refresh();
       const { status } = delivery;
       if (status === 0) messages.push(stored(delivery));
-      if (status === 0 && !('last_by_subj' in query)) return;
+      if (status === 0 && ('batch' in query || 'multi_last' in query)) return;
       // 204 = end of the batch, 404 = no messages, 413 = too many subjects.
       if (![0, 204, 404, 413].includes(status)) return fail(`status ${status}`);
       end();
