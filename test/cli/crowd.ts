@@ -1,4 +1,4 @@
-/** A random cluster in which most EgressIPs are fine, and changes that make some of them unusual. */
+/** A random cluster in which most EgressIPs are fine, and changes that make some unusual. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
 import type { StoredEvent } from '../../core/events/event.ts';

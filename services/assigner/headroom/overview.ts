@@ -35,7 +35,7 @@ export function overviewOf(state: State, mismatches: readonly Mismatch[]): Overv
   };
 }
 
-/** Spec, decision and status agree, and nothing is to be said about its nodes or its claim. */
+/** Spec, decision and status agree, and its nodes and its claim are in order. */
 function isPlain(state: State, egressIP: EgressIPState): boolean {
   const { observed, decided, requested, assignments, invalid } = egressIP;
   if (observed === undefined || decided?.uid !== observed.uid) return false;
