@@ -130,9 +130,12 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     const listed = await subjectsOf(this.#reading).catch(() => undefined);
     if (listed === undefined) return this.#took(await this.#scan(), 0);
     const up_to_seq = listed.last;
-    const asked = this.#reading.egressIPs?.(up_to_seq);
-    // It is awaited after the other subjects have been read.
-    asked?.catch(() => {});
+    const names = await this.#reading.egressIPs?.(up_to_seq);
+    const tokens = names && new Set(names.filter(isToken).map(token));
+    const subjects = listed.subjects.filter((subject) => {
+      const [, , kind, name = ''] = subject.split('.');
+      return kind !== 'egressip' || tokens?.has(name) !== false;
+    });
     const found: Message[] = [];
     let last = 0;
     const open = async (messages: readonly Delivered[]): Promise<void> => {
@@ -141,21 +144,14 @@ export class DirectReader<Message extends { readonly sequence: number }> {
       for (const message of messages) found.push(...this.#open(message));
       last = Math.max(last, messages.at(-1)?.sequence ?? 0);
     };
-    const readAll = async (subjects: readonly string[]): Promise<void> => {
-      let arrived: readonly Delivered[] = [];
-      for (let from = 0; from < subjects.length; from += BATCH) {
-        const next = this.#get({ multi_last: subjects.slice(from, from + BATCH), up_to_seq });
-        [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
-      }
-      await open(arrived);
-    };
-    await readAll(listed.subjects.filter((one) => egressIPIn(one) === undefined));
-    const names = await asked;
-    const tokens = names && new Set(names.filter(isToken).map(token));
-    const own = listed.subjects.filter((one) => egressIPIn(one) !== undefined);
-    await readAll(own.filter((one) => tokens?.has(egressIPIn(one) ?? '') ?? true));
+    let arrived: readonly Delivered[] = [];
+    for (let from = 0; from < subjects.length; from += BATCH) {
+      const next = this.#get({ multi_last: subjects.slice(from, from + BATCH), up_to_seq });
+      [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
+    }
+    await open(arrived);
     // The last message tells how far the stream goes, and when it was written.
-    if (names !== undefined && last < up_to_seq)
+    if (subjects.length < listed.subjects.length && last < up_to_seq)
       await open((await this.#get({ seq: up_to_seq })).messages);
     found.sort((a, b) => a.sequence - b.sequence);
     this.#opened(found, last, 0);
@@ -185,10 +181,6 @@ export class DirectReader<Message extends { readonly sequence: number }> {
       throw new StaleWriter(`stream ${this.#reading.stream} went back to ${last}`);
   }
 }
-
-/** `web` of `sluice.publisher.egressip.web`. */
-const egressIPIn = (subject: string): string | undefined =>
-  /\.egressip\.([^.]+)$/.exec(subject)?.[1];
 
 /** The subjects that match the filter, and the end of the stream when the list began. */
 async function subjectsOf({

@@ -9,7 +9,7 @@ import { type Readable, readLatest, readToEnd } from './read.ts';
 import { MAX_ROWS } from './rows.ts';
 
 /** Reading everything is quicker than waiting longer for a component that may be down. */
-export const ASSURANCE_MS: number = 750;
+export const ASSURANCE_MS: number = 1_000;
 
 /** What the components have said. */
 export interface Shortcut {
