@@ -113,7 +113,10 @@ export class Snapshot {
     if (this.#bgp === undefined) {
       const state = new BgpState();
       const streams = this.isBgpOff ? [] : (['watcher', 'aws-sync', 'bgp'] as const);
-      for (const stored of inOrder(this, streams)) applyToBgp(state, stored);
+      // Nodes take long to read, and matter only to a configuration or a routing.
+      const isUsed = this.#events.some(({ event }) => event.kind.startsWith('Bgp'));
+      for (const stored of inOrder(this, streams))
+        if (isUsed || stored.event.kind !== 'NodeObserved') applyToBgp(state, stored);
       this.#bgp = state;
     }
     return this.#bgp;
