@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { range } from '../bench/measure.ts';
 import type { Row } from '../bench/row.ts';
+import { smallInAssist } from './assist.ts';
 import type { Site } from './bench-site.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import { type Build, loadSluice, workTree } from './cluster/images.ts';
@@ -26,7 +27,7 @@ export async function measureRest({ cluster }: Site): Promise<Row[]> {
   await cluster.apply(range(ADDRESSES).map(egressIP));
   const before = await useOf(cluster, await loadSluice(cluster, RELEASE));
   const usual = await useOf(cluster, workTree);
-  const small = await useOf(cluster, workTree, '--set size=small');
+  const small = await useOf(cluster, workTree, smallInAssist);
   const cpu = (name: string, { millicores }: Use, limit: number): Row[] => [
     { name: `${name}: CPU`, value: millicores, unit: 'm' },
     {
