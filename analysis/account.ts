@@ -165,5 +165,9 @@ export const isolationOf = (snapshot: Snapshot): string =>
 export const ISOLATED = 'the prober appears isolated';
 
 /** Why the log may call a dead node alive although the watcher runs, or ''. */
-export const unconfirmedOf = (snapshot: Snapshot): string =>
-  isolationOf(snapshot) === '' ? '' : ISOLATED;
+export function unconfirmedOf(snapshot: Snapshot): string {
+  if (isolationOf(snapshot) !== '') return ISOLATED;
+  // The components may have answered just before the log was lost.
+  const isListed = snapshot.latest('watcher', 'sync', 'cluster') !== undefined;
+  return isListed ? '' : 'the watcher has not listed the whole cluster yet';
+}

@@ -1,7 +1,7 @@
 /** Components of Sluice that do not work, and why the log may be out of date. */
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { count, moment } from '../../core/sentences.ts';
-import { ISOLATED, isolationOf } from '../account.ts';
+import { ISOLATED, isolationOf, unconfirmedOf } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
 
@@ -40,9 +40,10 @@ const PROBER_ISOLATED: Kind = { ...UNCONFIRMED, reason: 'ProberIsolated', topic:
 export function componentProblems(
   snapshot: Snapshot,
   nowMs: number,
-  { all = [], unconfirmed = '' }: Health,
+  { all = [], unconfirmed: given = '' }: Health,
 ): readonly Problem[] {
   const remedy = 'see sluice check';
+  const unconfirmed = given || unconfirmedOf(snapshot);
   const last = all.length === 0 ? new Map() : lastEventsOf(snapshot);
   const problems = all.flatMap((one): readonly Problem[] => {
     const stuck = unprocessed(one, last, nowMs);

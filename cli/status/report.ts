@@ -1,6 +1,6 @@
 /** Everything that `sluice status` shows: from the log, and from the components themselves. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
-import { isolationOf } from '../../analysis/account.ts';
+import { isolationOf, unconfirmedOf } from '../../analysis/account.ts';
 import { type HeadroomReport, isAssured, outlookOf } from '../../analysis/headroom.ts';
 import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
 import {
@@ -118,7 +118,8 @@ export class StatusReader {
   /** Throws Failure 1 when the filter names an object that does not exist. */
   report(asked: Components, nowMs: number): Report {
     const known = withIsolation(asked, isolationOf(this.#snapshot));
-    const { all, checkedMs, warnings, unconfirmed, canMove } = known;
+    const { all, checkedMs, warnings, canMove } = known;
+    const unconfirmed = known.unconfirmed || unconfirmedOf(this.#snapshot);
     const status = statusOf(this.#snapshot, nowMs);
     const { hostsSilent, isolated, probing } = status;
     const chosen = filtered(status.egressIPs, this.#filter, this.#snapshot);

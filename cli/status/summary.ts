@@ -136,6 +136,7 @@ function addressText(
   const all = addresses.length + unread;
   if (all === 0 && egressIPs.length > 0)
     return `none: ${list(egressIPs.map(({ name }) => name))} without addresses in the spec`;
+  if (all === 0 && unconfirmed !== '') return `unknown (${unconfirmed})`;
   if (all === 0) return isFiltered ? 'none on this node' : 'none: there is no EgressIP';
   const unwritten = addresses.filter(({ node, written }) => node !== '' && !written);
   const pending = unwritten.filter(({ shadow }) => !shadow).length;

@@ -68,3 +68,14 @@ describe('sluice status in a large cluster', () => {
     assert.deepEqual([...new Snapshot(settings, events).assigner.nodes.keys()], ['a']);
   });
 });
+
+describe('sluice status on a log that was just lost', () => {
+  it('gives no all-clear before the watcher has listed the cluster', async () => {
+    const { events, nowMs } = new Scene().see(seen(node('worker-1', 1)));
+    const screen = screenAt(nowMs);
+    const settings = { excluded: undefined };
+    const ask = { output: 'table', watch: false, headers: true, settings, place: 'log' } as const;
+    assert.equal(await status(logOf(events), ask, screen), 1);
+    assert.match(screen.text(), /^ADDRESSES +unknown \(the watcher has not listed/m);
+  });
+});
