@@ -111,10 +111,12 @@ describe(`routings beside ${whichManager}`, function () {
       metadata: { annotations: { [PRIMARY_IFADDR]: null } },
     });
     await add(3);
+    // With no network selected, it withdraws all routes without a look at the nodes. So net2 may
+    // go only after net3 is selected. The real one may report the cause itself.
+    if (tested.needsIfaddr)
+      await untilDegraded('net3', 'RouteAdvertisementsCreated', /node-primary-ifaddr .*b1/);
     await system.delete(ROUTINGS, 'net2');
     if (tested.needsIfaddr) {
-      // The real one may report the cause itself, after some failed passes.
-      await untilDegraded('net3', 'RouteAdvertisementsCreated', /node-primary-ifaddr .*b1/);
       await untilDegraded('net2', 'CUDNCreated', /not withdrawn 10\.102.*is missing on b1/);
       assert.deepEqual(advertised(), [subnetOf(2)]);
     } else await untilAdvertised(3);
