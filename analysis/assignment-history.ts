@@ -30,7 +30,8 @@ export class AssignmentHistory {
 
   /** Takes the assigner's events in order; ignores known and other ones. */
   add(stored: StoredEvent): void {
-    const { event, sequence } = stored;
+    const { event, sequence, isUndated } = stored;
+    if (isUndated) return;
     if (event.kind !== 'EgressIPDecided' && event.kind !== 'EgressIPForgotten') return;
     const known = this.#byName.get(event.name);
     if (known !== undefined && known.sequence >= sequence) return;

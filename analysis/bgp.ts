@@ -11,7 +11,7 @@ import {
   routingTopic,
   toApi,
 } from '../core/events/apis.ts';
-import type { Api, BgpConfig, Condition, Phase, Resource } from '../core/events/bgp.ts';
+import type { Api, BgpConfig, BgpRouting, Condition, Phase, Resource } from '../core/events/bgp.ts';
 import { traitsOf } from '../core/events/clouds.ts';
 import { byName } from '../core/names.ts';
 import { readyNodes, type SessionState, sessionsOf } from '../services/bgp/conditions/sessions.ts';
@@ -27,6 +27,7 @@ import { cudnOf } from '../services/bgp/network-owners.ts';
 import { ObservedRoutes } from '../services/bgp/routes.ts';
 import type { State } from '../services/bgp/state.ts';
 import type { Snapshot } from './snapshot.ts';
+import { configuredGroups, observedStatusOf } from './why/operators.ts';
 
 export interface ResourceStatus {
   /** Absent = v1alpha1. */
@@ -87,7 +88,8 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
     .map((one) => statusOf(snapshot, configTopic(one), one))
     .find(({ phase }) => phase !== 'Ready');
   const { localASN, livenessDetection, deleting } = shown;
-  const groups = groupsOf(state, config) ?? [];
+  const groups =
+    groupsOf(state, config) ?? (snapshot.isDirect ? configuredGroups(state, config) : []);
   return {
     ...statusOf(snapshot, configTopic(shown), shown),
     ...(cloud !== 'aws' && { cloud: name }),
@@ -173,8 +175,14 @@ export function wrongRouters({ bgp: state }: Snapshot): (routing?: RoutingView) 
 }
 
 /** In the words of its API. */
-function statusOf(snapshot: Snapshot, kind: Resource, named: Named): ResourceStatus {
-  const status = loggedStatusOf(snapshot, kind, named);
+function statusOf(
+  snapshot: Snapshot,
+  kind: Resource,
+  named: BgpConfig | BgpRouting,
+): ResourceStatus {
+  const status = snapshot.isDirect
+    ? observedStatusOf(snapshot.bgp, named)
+    : loggedStatusOf(snapshot, kind, named);
   const { api } = named;
   if (api === undefined) return status;
   const steps = status.conditions.filter((one) => !repeatsPhase(one));

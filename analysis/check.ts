@@ -30,6 +30,7 @@ import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export { builtInOf, evidencePaths } from '../services/publisher/report/objections.ts';
+export * from './why/evidence.ts';
 export { routingPaths } from './why/features.ts';
 
 export { type Owner, ownerOf, sharedAddresses } from './problems/shared-addresses.ts';

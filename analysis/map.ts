@@ -116,7 +116,8 @@ export class EgressMap {
   /** Since when things are as they are: earlier events say so. */
   #remember(stored: StoredEvent): void {
     this.#history.add(stored);
-    const { event, atMs } = stored;
+    const { event } = stored;
+    const atMs = stored.isUndated ? 0 : stored.atMs;
     const note = (complaint: string, isSo: boolean): void => {
       if (!isSo) this.#downMs.delete(complaint);
       else if (!this.#downMs.has(complaint)) this.#downMs.set(complaint, atMs);

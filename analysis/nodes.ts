@@ -18,7 +18,7 @@ export interface NodeReport {
   readonly ready: boolean;
   /** Undefined = not probed, or `isUnknown`. */
   readonly reachable: boolean | undefined;
-  /** Results of probes are ignored, so it may be silent; absent = they count. */
+  /** Probes are ignored or were not sent, so it may be silent; absent = they count. */
   readonly isUnknown?: true;
   /** Its own address has never answered, only the agent: a failure takes longer to detect. */
   readonly hostSilent: boolean;
@@ -139,7 +139,8 @@ function reportOf(
   const selecting = [...assigner.groups].filter(({ selector }) => selector.matches(node.labels));
   const left = Math.max(capacityLeft(node, 4), capacityLeft(node, 6), 0);
   const label = labelOf(snapshot, name);
-  const isUnknown = reachable === true && !node.probingOff && isolationOf(snapshot) !== '';
+  const isIgnored = !node.probingOff && isolationOf(snapshot) !== '';
+  const isUnknown = reachable === true && (isIgnored || snapshot.isDirect);
   return {
     node: name,
     ready,

@@ -24,6 +24,8 @@ export class Snapshot {
   #bgp: BgpState | undefined = undefined;
   /** How many addresses belong to EgressIPs that were not read; undefined = all were read. */
   unread: number | undefined = undefined;
+  /** It was made from objects alone: no node was probed, and there is no past. */
+  isDirect: boolean = false;
   /**
    * How many nodes of each selector are in which condition, in words: the same for many addresses.
    */
@@ -36,6 +38,7 @@ export class Snapshot {
 
   /** An event that is older than the known one on its subject changes nothing. */
   add(stored: StoredEvent): void {
+    this.isDirect ||= stored.isUndated === true;
     const { kind, name } = topicOf(stored.event);
     const kinds = (this.#index[stored.stream] ??= new Map());
     const names: Map<string, number> = kinds.get(kind) ?? new Map();

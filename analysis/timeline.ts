@@ -38,7 +38,8 @@ export class Timeline {
   }
 
   add(stored: StoredEvent): void {
-    const { event } = stored;
+    const { event, isUndated } = stored;
+    if (isUndated) return;
     const before = this.#now;
     let moves = 0;
     switch (event.kind) {

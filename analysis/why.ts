@@ -4,6 +4,8 @@
 import type { Address } from '../core/address.ts';
 import { must } from '../core/assert.ts';
 import { describeDrain, type DrainReason } from '../core/node-annotations.ts';
+import { describeInvalid } from '../services/assigner/assist/obstacles.ts';
+import { fits } from '../services/assigner/placement/capacity.ts';
 import {
   type Eligibility,
   eligibilityOf,
@@ -14,7 +16,7 @@ import type { EgressIPState, NodeState } from '../services/assigner/state/entiti
 import { type Chooser, chooserOf, hindranceOf, labelOf, type LabelReport } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
 import { type AddressStatus, addressStatuses } from './account.ts';
-import { compareNames } from './status.ts';
+import { compareNames, failoverIn } from './status.ts';
 import {
   addressesOf,
   type AddressState,
@@ -59,7 +61,8 @@ export interface NodeView {
     | 'hosts another address'
     | 'hosts it'
     | 'must release it'
-    | 'address taken';
+    | 'address taken'
+    | 'full';
   readonly verdict: string;
 }
 
@@ -83,6 +86,8 @@ export interface Explanation {
   /** The selector that was probably meant, where no node matches. */
   readonly correction: SelectorCorrection | undefined;
   readonly chosenBy: Chooser;
+  /** No probe was sent, and Sluice may not be installed. */
+  readonly isDirect: boolean;
   /** Assist: what has become of the label of its node. */
   readonly label: LabelReport | undefined;
   /** Assist: why the removal of a label does not move it, as a sentence; or ''. */
@@ -115,6 +120,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
   const isStuck = parsed !== undefined && !hasNode && soon === undefined;
   const remedies = isStuck ? remediesFor(snapshot, egressIP, address) : [];
   const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacleOf(state));
+  const isAlone = snapshot.isDirect && failoverIn(snapshot) === 'built-in';
   return {
     egressIP: name,
     address,
@@ -128,8 +134,9 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     together: isStuck && remedies.length === 0 ? neededTogether(snapshot, egressIP, address) : [],
     correction: correctSelector(assigner, egressIP.observed?.nodeSelector),
     chosenBy: chooserOf(assigner),
+    isDirect: snapshot.isDirect,
     label: state.kind === 'placed' ? labelOf(snapshot, state.placement.node) : undefined,
-    hindrance: hindranceOf(assigner, egressIP),
+    hindrance: isAlone ? describeInvalid(egressIP) : hindranceOf(assigner, egressIP),
     choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
     soon,
     nodeWarnings: nodeWarnings(snapshot, address),
@@ -174,7 +181,7 @@ function obstacleOf(state: AddressState): string {
 }
 
 function nodesOf(
-  { assigner }: Snapshot,
+  { assigner, isDirect }: Snapshot,
   egressIP: EgressIPState,
   address: Address,
   obstacle: string,
@@ -183,6 +190,7 @@ function nodesOf(
   return [...assigner.nodes.values()]
     .filter(({ exists, name }) => exists || hosts.has(name))
     .map((node) => viewOf(egressIP, address, node, obstacle))
+    .map((view) => (isDirect ? { ...view, reachable: undefined } : view))
     .sort((a, b) => compareNames(a.node, b.node));
 }
 
@@ -195,8 +203,9 @@ function viewOf(
   const hosts = egressIP.assignments.get(address.text)?.node === node.name;
   const otherAddress = otherAddressOn(egressIP, address.text, node.name);
   const eligibility = eligibilityOf(egressIP, address, node);
-  const rule = ruleOf(eligibility, hosts, otherAddress !== '', node.draining);
-  const isTaken = rule === 'may host' && obstacle !== '';
+  const usual = ruleOf(eligibility, hosts, otherAddress !== '', node.draining);
+  const isTaken = usual === 'may host' && obstacle !== '';
+  const rule = usual === 'may host' && !fits(node, address) ? 'full' : usual;
   const reason =
     mayStay(eligibility) && node.draining
       ? `drained: ${describeDrain(node.drainReason)}`
@@ -244,6 +253,8 @@ function verdictOf(rule: NodeView['rule'], reason: string, otherAddress: string)
       return 'hosts it';
     case 'may host':
       return 'may host it';
+    case 'full':
+      return 'has no capacity left in the cloud';
     default:
       return reason;
   }

@@ -11,17 +11,13 @@ import { plan } from './plan/command.ts';
 import { postRender } from './manifests/post-render/command.ts';
 import { runCommand } from './run/command.ts';
 import { completion } from './shared/completion.ts';
-import {
-  connectionOptions,
-  excludedOption,
-  settingsOf,
-  withCurrentLog,
-} from './shared/connection.ts';
-import { withNamespace } from './shared/object-name.ts';
+import { connectionOptions, excludedOption, settingsOf } from './shared/connection.ts';
+import { directOptions, withCurrentAnswers } from './shared/direct/choice.ts';
+import { parseObjectName, withNamespace } from './shared/object-name.ts';
 import { output, type Terminal } from './shared/terminal.ts';
-import { versionCommand } from './shared/version-command.ts';
 import { status } from './status/command.ts';
 import { ranges } from './status/ranges/command.ts';
+import { versionCommand } from './status/version.ts';
 import { supportBundleOf } from './support-bundle/command.ts';
 import { tail } from './tail/command.ts';
 import { ui } from './ui/command.ts';
@@ -81,11 +77,13 @@ const why = (terminal: Terminal): CommandSpec => ({
     output('text', 'json'),
     { flags: '--all', description: 'each node and each address, however many there are' },
     excludedOption,
+    ...directOptions,
     ...connectionOptions,
   ],
   examples: [
     ['sluice why egressip/prod-web', 'all addresses of an EgressIP'],
     ['sluice why prod-web 203.0.113.10', 'one of them'],
+    ['sluice why prod-web --from must-gather.tar.gz', 'from files, without Sluice'],
     ['sluice why 203.0.113.10', 'every EgressIP that asks for it'],
     ['sluice why pod/shop/cart', 'the egress IP of a pod; also pod/cart -n shop'],
     ['sluice why namespace/shop', 'the EgressIPs that select a namespace'],
@@ -101,11 +99,18 @@ const why = (terminal: Terminal): CommandSpec => ({
       import('./why/question.ts'),
     ]);
     checkTarget(target, address);
-    const { pod, options } = await podOf(target, given, terminal.signal);
+    const { pod, options } = await podOf(target, given, terminal);
+    const { kind, name } = parseObjectName(target);
+    const namespace = kind === 'namespace' ? name : pod?.namespace;
     const form = options['output'] === 'json' ? 'json' : 'text';
     const settings = settingsOf(options);
     const ask = { target, address, output: form, all: options['all'] === true, settings } as const;
-    return withCurrentLog(options, terminal, (log, to) => run(log, { ...ask, pod }, to));
+    return withCurrentAnswers(
+      options,
+      terminal,
+      (log, to) => run(log, { ...ask, pod }, to),
+      namespace,
+    );
   },
 });
 

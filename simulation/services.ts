@@ -1,4 +1,5 @@
 /** Joins the services, the same code that runs in a cluster, to simulated adapters. */
+import type { Cluster } from '../core/ports.ts';
 import type { Service } from '../core/service.ts';
 import { readConfig } from '../runtime/config/config.ts';
 import { watcherSettingsOf } from '../runtime/config/watcher-settings.ts';
@@ -30,6 +31,17 @@ export const egressServices = (
     sources: publisherSources(cluster, clock),
     perform: publisherPerform(cluster, clock),
   })),
+];
+
+/** Watcher and assigner alone, on another cluster than the simulated one. Nothing is probed. */
+export const observingServices = (
+  settings: Settings,
+  cluster: Cluster,
+): readonly SimulatedService[] => [
+  simulated(watcher(settings), ({ clock }) => ({
+    sources: watcherSources(cluster, clock, settings),
+  })),
+  simulated(assigner({ excluded: settings.excluded }), () => ({})),
 ];
 
 export const simulated = <State, Input, Action>(

@@ -2,7 +2,7 @@
 import { count } from '../../core/sentences.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { builtInProblems } from '../why/built-in.ts';
-import { selectionReportOf } from '../why/selections.ts';
+import { hasNamespaces, selectionReportOf } from '../why/selections.ts';
 import type { Kind, Problem } from './problem.ts';
 
 export const selectorKind = (reason: string): Kind => ({
@@ -30,7 +30,8 @@ export function selectorProblems(snapshot: Snapshot): readonly Problem[] {
       remedy: 'correct the selectors, or the labels of the namespaces',
     }),
   );
-  if (unchecked === '') return found;
+  // A direct answer has already named the kinds that it lacks.
+  if (unchecked === '' || (snapshot.isDirect && !hasNamespaces(snapshot))) return found;
   const [cause, remedy] = [`not checked: ${unchecked}`, 'see sluice check'];
   const whole = { kind: UNCHECKED, object: 'component/watcher', egressIPs: names, cause, remedy };
   return [...found, whole];

@@ -1,5 +1,5 @@
 /** Whether an address has a node, and if not, why: as a value and in words. */
-import type { Placement, Refusal } from '../../core/events/decision.ts';
+import { isOverlooked, type Placement, type Refusal } from '../../core/events/decision.ts';
 import { count, explainRefusal, list } from '../../core/sentences.ts';
 import { describeMatchingNodes } from '../../services/assigner/emit/sentences.ts';
 import { conditionTexts } from '../../services/assigner/placement/node-condition.ts';
@@ -43,16 +43,31 @@ export function explainState(
     case 'placed':
       return `on ${state.placement.node}`;
     case 'refused':
-      return explainRefusal(
-        state.refusal,
-        describeMatchingNodes(assigner, egressIP),
-        egressIP.decided?.placements,
+      return (
+        explainRefusal(
+          state.refusal,
+          describeMatchingNodes(assigner, egressIP),
+          egressIP.decided?.placements,
+        ) + hintAt(assigner, egressIP, state.refusal)
       );
     case 'probing':
       return `waiting for the first probe of ${count(state.nodes, 'node')}`;
     case 'undecided':
       return 'not decided yet';
   }
+}
+
+/** What the decision leaves out, because it changes often or holds only for some releases. */
+function hintAt(assigner: State, { decided }: EgressIPState, refusal: Refusal): string {
+  if (refusal.reason !== 'NotAssigned') return '';
+  const error = assigner.failures.get(refusal.address)?.why ?? '';
+  if (error !== '') return ` (${error})`;
+  const conflict = decided?.refusals.find(
+    ({ reason }) => reason === 'HostConflict' || reason === 'AddressInUse',
+  );
+  return conflict === undefined || !isOverlooked(refusal)
+    ? ''
+    : `; before 1.3 it stops at the conflict of ${conflict.address}, so remove that address`;
 }
 
 /** The nodes whose trouble `explainState` names. */

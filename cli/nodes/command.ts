@@ -1,11 +1,7 @@
 /** The options and the help of `sluice nodes`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
-import {
-  connectionOptions,
-  excludedOption,
-  settingsOf,
-  withCurrentLog,
-} from '../shared/connection.ts';
+import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
+import { directOptions, withCurrentAnswers } from '../shared/direct/choice.ts';
 import { nameOf } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
@@ -24,6 +20,7 @@ export const nodes = (terminal: Terminal): CommandSpec => ({
     { flags: '--all', description: 'every node, however many there are' },
     output('table', 'json'),
     excludedOption,
+    ...directOptions,
     ...connectionOptions,
   ],
   examples: [
@@ -39,6 +36,6 @@ export const nodes = (terminal: Terminal): CommandSpec => ({
       output: options['output'] === 'json' ? 'json' : 'table',
       settings: settingsOf(options),
     } as const;
-    return withCurrentLog(options, terminal, (log, to) => run(log, ask, to));
+    return withCurrentAnswers(options, terminal, (log, to) => run(log, ask, to));
   },
 });

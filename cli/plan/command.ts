@@ -1,11 +1,7 @@
 /** The options and the help of `sluice plan`. */
 import type { CommandSpec, Options } from '../../adapters/command-line.ts';
-import {
-  connectionOptions,
-  excludedOption,
-  settingsOf,
-  checkCurrentLog,
-} from '../shared/connection.ts';
+import { connectionOptions, excludedOption, settingsOf, checked } from '../shared/connection.ts';
+import { directOptions, withCurrentAnswers } from '../shared/direct/choice.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
 export const plan = (terminal: Terminal): CommandSpec => ({
@@ -35,6 +31,7 @@ export const plan = (terminal: Terminal): CommandSpec => ({
     },
     output('table', 'json'),
     excludedOption,
+    ...directOptions,
     ...connectionOptions,
   ],
   examples: [
@@ -49,24 +46,28 @@ export const plan = (terminal: Terminal): CommandSpec => ({
       'only if every address finds a node',
     ],
   ],
-  run: async (_, options) => {
-    const { plan: run, requireChange } = await import('./plan.ts');
-    const { liveReader } = await import('./live.ts');
-    const ask = {
-      lose: words(options, 'lose'),
-      label: words(options, 'label'),
-      unlabel: words(options, 'unlabel'),
-      delete: words(options, 'delete'),
-      files: words(options, 'file'),
-      recursive: options['recursive'] === true,
-      readLive: liveReader(options, terminal.signal),
-      output: options['output'] === 'json' ? 'json' : 'table',
-      settings: settingsOf(options),
-    } as const;
-    requireChange(ask);
-    return checkCurrentLog(options, terminal, (log, to) => run(log, ask, to));
-  },
+  run: (_, options) => runPlan(options, terminal),
 });
+
+async function runPlan(options: Options, terminal: Terminal): Promise<number> {
+  const { plan: run, requireChange } = await import('./plan.ts');
+  const { liveReader } = await import('./live.ts');
+  const ask = {
+    lose: words(options, 'lose'),
+    label: words(options, 'label'),
+    unlabel: words(options, 'unlabel'),
+    delete: words(options, 'delete'),
+    files: words(options, 'file'),
+    recursive: options['recursive'] === true,
+    readLive: liveReader(options, terminal.signal),
+    output: options['output'] === 'json' ? 'json' : 'table',
+    settings: settingsOf(options),
+  } as const;
+  requireChange(ask);
+  return withCurrentAnswers(options, terminal, async (log, to) =>
+    checked(await run(log, ask, to), to),
+  );
+}
 
 function words(options: Options, name: string): readonly string[] {
   const value = options[name];

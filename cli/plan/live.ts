@@ -20,6 +20,8 @@ export const liveReader =
     const { clusterOf } = await import('../shared/cluster.ts');
     const { openCluster } = await import('../../adapters/kubernetes/cluster.ts');
     const found = new Map<string, JsonObject>();
+    // The kubeconfig may be for another cluster than the files.
+    if (options['from'] !== undefined) return found;
     const config = await clusterOf(options).catch((error: unknown) => {
       if (error instanceof Failure && !options['kubeconfig'] && !options['context']) return;
       throw error;

@@ -67,7 +67,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const nowMs = terminal.nowMs();
   const { draft, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
   const { changed, facts } = draft;
-  const withBgp = changed.bgp || draft.hasBgpConfig;
+  const withBgp = changed.bgp || (draft.hasBgpConfig && !snapshot.isDirect);
   if (withBgp) requireBgp(snapshot);
   const forecast = forecastOf(snapshot, facts, nowMs, withBgp);
   const { plan: found, bgp, tenants, claims, problems } = forecast;
@@ -78,6 +78,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const doubt = doubtAbout(forecast);
   const notes = [...files.notes, ...(doubt === undefined ? [] : [doubt.sentence])];
   if (tenants.unjudged !== '') notes.push(`the selectors are not judged: ${tenants.unjudged}`);
+  if (draft.hasBgpConfig && !withBgp) notes.push('the effect on BGP routing is unknown');
   for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
   const isKnown = tenants.unjudged === '' && (terminal.warnings ?? []).length === 0;
   const isUnsafe = !isWell(problems) || doubt?.isUnsafe === true;
@@ -108,8 +109,8 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     if (isolates) terminal.out(isolationText(failover));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     terminal.out(namespaceText(tenants) + claimText(claims));
-    if (failover === 'assisted' && found.addresses.some(({ to }) => to !== ''))
-      terminal.out(ASSIST_TEXT);
+    const isGuess = failover === 'assisted' || (snapshot.isDirect && failover === 'built-in');
+    if (isGuess && found.addresses.some(({ to }) => to !== '')) terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
     terminal.out(problemText(problems));
   }
@@ -133,7 +134,7 @@ async function draftOf(
   const isClaimed = (kind: string): boolean => /^egressip(range|claim)$/i.test(kind);
   const kinds = [...objects, ...ask.delete.map((word) => parseObjectName(word))];
   if (kinds.some(({ kind }) => isClaimed(kind)) && !hasClaims(snapshot))
-    throw claimsAreOff(exit.unavailable);
+    throw claimsAreOff(exit.unavailable, snapshot);
   const draft = new Draft(snapshot);
   const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
   const live = (existing.length > 0 && (await ask.readLive?.(existing))) || new Map();
@@ -150,6 +151,8 @@ async function draftOf(
 }
 
 function requireBgp(snapshot: Snapshot): void {
+  if (snapshot.isDirect)
+    throw new Failure(exit.unavailable, 'a plan for BGP objects needs an installed Sluice');
   if (snapshot.isBgpOff) throw bgpIsOff(exit.unavailable);
   const missing = missingForBgpPlan(snapshot);
   if (missing !== '')

@@ -23,7 +23,10 @@ export function withDump(script: Script): Script {
 }
 
 /** Without the annotation, nothing in the cluster asks a cloud for addresses. */
-function platformOf(infrastructures: readonly JsonObject[], nodes: readonly JsonObject[]): string {
+export function platformOf(
+  infrastructures: readonly JsonObject[],
+  nodes: readonly JsonObject[],
+): string {
   const own = infrastructures.findLast((one) => property(one, 'metadata', 'name') === 'cluster');
   const status = property(own, 'status');
   const named = property(status, 'platformStatus', 'type') || property(status, 'platform');

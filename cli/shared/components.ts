@@ -9,7 +9,10 @@ import { type Readable, readLatest, readToEnd } from './read.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A log that also knows which components run. */
-export type Answering = Readable & Pick<NatsLog, 'servicesNow'>;
+export interface Answering extends Readable, Pick<NatsLog, 'servicesNow'> {
+  /** It was made from objects alone: no component answers, and this is what it cannot know. */
+  readonly direct?: Pick<Components, 'warnings' | 'unconfirmed'>;
+}
 
 export interface ComponentNow {
   readonly component: ServiceName;
@@ -50,6 +53,7 @@ export async function componentsNow(
   signal: AbortSignal,
   withOverview: boolean = false,
 ): Promise<Components> {
+  if (log.direct) return { ...log.direct, all: [], checkedMs: nowMs(), canMove: true };
   const services = await log.servicesNow(signal, withOverview);
   const { needed, disabled } = await expectationOf(log, services, signal);
   const relevant = services.filter(({ service, copies, lease }) => {
@@ -113,7 +117,8 @@ export async function warned(log: Answering, terminal: Terminal): Promise<Termin
   err(warningLines(warnings));
   const current: Terminal['current'] = (events) => withoutOldPods(events, components);
   const assignerAnswer = leaderOf(components, 'assigner');
-  return { ...terminal, assignerAnswer, warnings, unconfirmed, current };
+  const isDirect = log.direct !== undefined;
+  return { ...terminal, assignerAnswer, warnings, unconfirmed, current, isDirect };
 }
 
 /** Neither a component nor its lease could be reached. */

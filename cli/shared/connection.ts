@@ -107,12 +107,18 @@ async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     const other = await fallbackOf(options, env);
-    if (other === undefined) throw error;
+    if (other === undefined) throw options['hasDirect'] ? withDirect(error) : error;
     const way = await serverWay({ ...options, server: other }, terminal);
     terminal.err(warningLines([`reading ${way.place}, because ${error.message}`]));
     return way;
   }
 }
+
+/** Unless the API server itself is the trouble, its objects can be read without Sluice. */
+const withDirect = (failure: Failure): Failure =>
+  failure.exitCode === exit.unavailable && !failure.problem.startsWith('the Kubernetes API')
+    ? new Failure(failure.exitCode, failure.message, 'For an answer without Sluice, add --direct')
+    : failure;
 
 /**
  * Where the first release read the log with these options, for when no Helm release can be used.

@@ -1,6 +1,7 @@
 /** The options and the help of `sluice status`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
-import { connectionOptions, excludedOption, settingsOf, withLog } from '../shared/connection.ts';
+import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
+import { directOptions, withAnswers } from '../shared/direct/choice.ts';
 import { addressIn, nameOf } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
@@ -20,10 +21,12 @@ export const status = (terminal: Terminal): CommandSpec => ({
     { flags: '-w, --watch', description: 'refresh whenever something changes' },
     { flags: '--no-headers', description: 'only the address rows, separated by tabs' },
     excludedOption,
+    ...directOptions,
     ...connectionOptions,
   ],
   examples: [
     ['sluice status', 'what is wrong'],
+    ['sluice status --direct', 'the same without Sluice in the cluster'],
     ['sluice status prod-web', 'one EgressIP'],
     ['sluice status --node worker-1', 'the addresses of a node'],
     ['sluice status -o wide', 'with selectors, marks, reasons and versions'],
@@ -44,6 +47,6 @@ export const status = (terminal: Terminal): CommandSpec => ({
       headers: options['headers'] !== false,
       settings: settingsOf(options),
     } as const;
-    return withLog(options, terminal, (log, place) => run(log, { ...ask, place }, terminal));
+    return withAnswers(options, terminal, (log, to, place) => run(log, { ...ask, place }, to));
   },
 });

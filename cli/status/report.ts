@@ -46,6 +46,8 @@ export interface Report
     Pick<Components, 'unconfirmed' | 'canMove'> {
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
+  /** It was made from objects alone. */
+  readonly isDirect: boolean;
   /** How many addresses are fine, and not in `egressIPs` because they were not read. */
   readonly unread: number;
   /** With a filter, those of the chosen addresses and of the components. */
@@ -167,6 +169,7 @@ export class StatusReader {
       isFiltered,
       selectors,
       fine: isWell(problems),
+      isDirect: this.#snapshot.isDirect,
       problems,
     };
   }

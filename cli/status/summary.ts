@@ -47,8 +47,12 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     ...wayLines[failover],
   ];
   if (isFiltered) return lines;
+  const doubted = (line: SummaryLine): SummaryLine =>
+    report.isDirect && line.state === 'fine'
+      ? { ...line, text: `unknown; if all ready nodes answer, ${line.text}`, state: 'warning' }
+      : line;
   if (headroom !== undefined && addresses.length + report.unread > 0)
-    lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)));
+    lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)).map(doubted));
   if (bgp !== undefined) lines.push(summary('BGP', summaryOf(bgp, nowMs)));
   return lines;
 }
@@ -118,7 +122,8 @@ function obstacleOf(
   return stuck.length === 0 ? '' : `the drain of ${list(stuck)} has not finished`;
 }
 
-function clusterText({ components, checkedMs, probing }: Report, place: string): string {
+function clusterText({ components, checkedMs, probing, isDirect }: Report, place: string): string {
+  if (isDirect) return `${place}: objects only, without Sluice's log`;
   const others = components.filter(({ state }) => state !== 'running');
   const running = `all ${components.length} components running`;
   const words = others.map(({ component, state }) => `${component} is ${state}`).join(', ');
@@ -129,7 +134,7 @@ function clusterText({ components, checkedMs, probing }: Report, place: string):
 
 /** `98 of 100 on their nodes, 1 without a node, 1 pending`. */
 function addressText(
-  { egressIPs, isFiltered, unconfirmed, problems, unread }: Report,
+  { egressIPs, isFiltered, unconfirmed, problems, unread, isDirect }: Report,
   addresses: readonly AddressReport[],
   unassigned: number,
 ): string {
@@ -145,7 +150,7 @@ function addressText(
   const placed = all - unassigned - unwritten.length - down;
   const differing = problems.filter(({ kind }) => isMismatch(kind.reason));
   const { size } = new Set(differing.map(({ object }) => object));
-  const where = size > 0 ? 'assigned' : 'on their nodes';
+  const where = size > 0 || isDirect ? 'assigned' : 'on their nodes';
   const confirmed =
     placed === all
       ? `${count(all, 'address', 'addresses')}, all ${where}`

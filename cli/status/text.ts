@@ -25,7 +25,7 @@ export function textOf(report: Report, ask: TextAsk, nowMs: number, screen: Scre
   const areRunning = report.components.every(({ state }) => state === 'running');
   const parts = [
     warningLines(report.warnings) + summaryText(report, ask.place, nowMs, screen),
-    areRunning && !isWhole ? '' : componentTable(report, wide, nowMs),
+    (areRunning && !isWhole) || report.isDirect ? '' : componentTable(report, wide, nowMs),
     addressTable(report, ask, nowMs, screen),
     report.bgp === undefined || report.isFiltered ? '' : bgpTables(report.bgp, rows, nowMs, screen),
   ];
@@ -117,10 +117,10 @@ export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
   const { headroom, bgp, fine, chosenBy, labels, maintenance, selectors } = report;
   return {
-    fine,
+    fine: fine && !report.isDirect,
     problems: report.problems.map(problemRecord),
     events,
-    ...(probing !== undefined && { probing }),
+    ...(report.isDirect ? { direct: true } : probing !== undefined && { probing }),
     ...(isolated !== '' && { proberIsolated: isolated }),
     ...(hostsSilent.length > 0 && { hostsSilent }),
     chosenBy,

@@ -1,20 +1,29 @@
 /** The files of a support bundle from the cluster: objects, logs and metrics. */
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
+import { infrastructurePath, managerPaths, managersIn } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { kinds, withFrrIn } from '../../core/kinds.ts';
+import { textsOf } from '../../core/kube-object.ts';
 import { clusterOf } from '../shared/cluster.ts';
+import { ADMISSION, admissionKinds } from '../shared/direct/layout.ts';
 import { frrNamespaceOf } from '../shared/frr-namespace.ts';
-import { findRelease } from '../shared/release.ts';
+import { findRelease, labelOf } from '../shared/release.ts';
 import { redact, redactText } from './redact.ts';
 import type { Piece } from './support-bundle.ts';
 
-/** What Sluice reads and writes, without the namespaces of tenants. Never add Secrets. */
-const objectsOf = (frrNamespace: string): readonly (readonly [file: string, path: string])[] => [
-  ...Object.values(kinds)
-    .filter((kind) => kind !== kinds.Namespace && kind !== kinds.Pod)
-    .map((kind) => [kind.plural, withFrrIn(frrNamespace, kind).collection] as const),
+type Reader = Pick<OpenCluster, 'get'>;
+type Named = readonly [file: string, path: string];
+
+const OURS = 'labelSelector=app.kubernetes.io%2Fpart-of%3Dsluice';
+
+/** What Sluice reads and writes, and what may refuse it. Never add Secrets. */
+const objectsOf = (frrNamespace: string): readonly Named[] => [
+  ...Object.values(kinds).map(
+    (kind): Named => [kind.plural, withFrrIn(frrNamespace, kind).collection],
+  ),
   ['frrnodestates', '/apis/frrk8s.metallb.io/v1beta1/frrnodestates'],
+  ...admissionKinds.map((plural): Named => [plural, `/apis/${ADMISSION}/v1/${plural}`]),
 ];
 
 const own: readonly (readonly [file: string, rest: string])[] = [
@@ -22,10 +31,14 @@ const own: readonly (readonly [file: string, rest: string])[] = [
   ['statefulsets', 'apis/apps/v1'],
   ['pods', 'api/v1'],
   ['configmaps', 'api/v1'],
+  ['events', 'api/v1'],
+  ['persistentvolumeclaims', 'api/v1'],
+  ['resourcequotas', 'api/v1'],
+  ['networkpolicies', 'apis/networking.k8s.io/v1'],
 ];
 
-/** How many lines of the log of each pod. */
-const LINES = 5_000;
+/** Of each log. */
+const LIMITS = `tailLines=5000&limitBytes=${10 * 2 ** 20}`;
 
 /** Throws Failure 64 without a kubeconfig. */
 export async function openFor(options: Options): Promise<OpenCluster> {
@@ -44,7 +57,7 @@ export async function namespaceOf(
 }
 
 export async function clusterPieces(
-  cluster: OpenCluster,
+  cluster: Reader,
   namespace: string,
   signal: AbortSignal,
 ): Promise<readonly Piece[]> {
@@ -62,50 +75,84 @@ export async function clusterPieces(
   const within = (kind: string, group: string): Piece =>
     objects(`${namespace}-${kind}`, `/${group}/namespaces/${namespace}/${kind}`);
   const frrNamespace = await frrNamespaceOf(cluster, namespace, signal);
-  return [
+  const logsOf = (place: string, selector: string, folder: string): Promise<readonly Piece[]> =>
+    podPieces(cluster, `/api/v1/namespaces/${place}/pods`, selector, folder, signal);
+  const pieces = [
     objects('version', '/version'),
     ...objectsOf(frrNamespace).map(([file, path]) => objects(file, path)),
     ...own.map(([kind, group]) => within(kind, group)),
-    ...(await podPieces(cluster, namespace, signal)),
+    ...(await logsOf(namespace, OURS, 'pods')),
   ];
+  const read = async (path: string) => [path, await cluster.get(path, signal)] as const;
+  const answers = new Map(await Promise.all([infrastructurePath, ...managerPaths].map(read)));
+  for (const { namespace: place, deployment, lease, configMaps } of managersIn(answers)) {
+    for (const path of [deployment, lease, ...configMaps])
+      if (answers.get(path)?.status !== 404)
+        pieces.push(objects(path.split('/').slice(-3).join('-'), path));
+    const labels = property(answers.get(deployment)?.body, 'spec', 'selector', 'matchLabels');
+    const selector = Object.entries(textsOf(labels)).map((pair) => pair.join('='));
+    if (selector.length > 0)
+      pieces.push(
+        ...(await logsOf(place, `labelSelector=${encodeURIComponent(selector.join())}`, place)),
+      );
+  }
+  return pieces;
 }
 
 async function podPieces(
-  cluster: OpenCluster,
-  namespace: string,
+  cluster: Reader,
+  pods: string,
+  selector: string,
+  folder: string,
   signal: AbortSignal,
 ): Promise<readonly Piece[]> {
-  const pods = `/api/v1/namespaces/${namespace}/pods`;
-  const selector = encodeURIComponent('app.kubernetes.io/part-of=sluice');
-  const { body } = await cluster.get(`${pods}?labelSelector=${selector}`, signal);
-  const names = listOf(property(body, 'items')).map((pod) =>
-    textOf(property(pod, 'metadata', 'name')),
+  const { status, body, message } = await cluster.get(`${pods}?${selector}`, signal);
+  if (status !== 200)
+    return [{ name: `${folder}/`, about: pods, read: () => Promise.reject(new Error(message)) }];
+  return listOf(property(body, 'items')).flatMap((pod) =>
+    filesOf(pod).map(
+      ([file, rest]): Piece => ({
+        name: `${folder}/${file}`,
+        about: `${pods}/${rest}`,
+        read: async () => {
+          const answer = await answerOf(cluster, `${pods}/${rest}`, signal);
+          return redactText(typeof answer === 'string' ? answer : JSON.stringify(answer));
+        },
+      }),
+    ),
   );
-  const piece = (name: string, path: string): Piece => ({
-    name: `pods/${name}`,
-    about: path,
-    read: async () => {
-      const answer = await answerOf(cluster, path, signal);
-      return redactText(typeof answer === 'string' ? answer : JSON.stringify(answer));
-    },
+}
+
+/** The log of the first container is `POD.log`, and that of another one `POD.CONTAINER.log`. */
+function filesOf(pod: unknown): readonly Named[] {
+  const name = textOf(property(pod, 'metadata', 'name'));
+  const all = (part: string, ...keys: string[]): readonly unknown[] =>
+    keys.flatMap((key) => listOf(property(pod, part, key)));
+  const statuses = all('status', 'containerStatuses', 'initContainerStatuses');
+  const logs = all('spec', 'containers', 'initContainers').flatMap((one, index): Named[] => {
+    const container = textOf(property(one, 'name'));
+    const file = index === 0 ? name : `${name}.${container}`;
+    const path = `${name}/log?container=${container}&${LIMITS}`;
+    const status = statuses.find((other) => property(other, 'name') === container);
+    const previous: Named = [`${file}.previous.log`, `${path}&previous=true`];
+    return [
+      [`${file}.log`, path],
+      ...(property(status, 'lastState', 'terminated') ? [previous] : []),
+    ];
   });
-  // The pods of NATS have neither metrics nor readiness in this form.
-  const pagesOf = (name: string): readonly Piece[] =>
-    /-nats-\d+$/.test(name)
-      ? []
-      : ['metrics', 'readyz'].map((page) =>
-          piece(`${name}.${page}.txt`, `${pods}/${name}:8080/proxy/${page}`),
-        );
-  return names.flatMap((name) => [
-    ...pagesOf(name),
-    piece(`${name}.log`, `${pods}/${name}/log?tailLines=${LINES}`),
-  ]);
+  // Only the components have metrics and readiness in this form.
+  const isComponent = labelOf(pod, 'part-of') === 'sluice' && labelOf(pod, 'component') !== 'nats';
+  const pages = isComponent ? ['metrics', 'readyz'] : [];
+  return [
+    ...pages.map((page): Named => [`${name}.${page}.txt`, `${name}:8080/proxy/${page}`]),
+    ...logs,
+  ];
 }
 
 /**
  * The body, also if a component is not ready: then it contains the reason. @throws Error
  */
-async function answerOf(cluster: OpenCluster, path: string, signal: AbortSignal): Promise<unknown> {
+async function answerOf(cluster: Reader, path: string, signal: AbortSignal): Promise<unknown> {
   const { status, body, message } = await cluster.get(path, signal);
   const isReason = status === 503 && path.endsWith('/readyz') && typeof body === 'string';
   if (status === 200 || isReason) return body;

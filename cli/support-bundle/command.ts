@@ -3,14 +3,16 @@ import type { CommandSpec, Options } from '../../adapters/command-line.ts';
 import { connectionOptions, readingCluster, withLog } from '../shared/connection.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
+import { redactText } from './redact.ts';
 import type { Piece } from './support-bundle.ts';
 
 export const supportBundleOf = (terminal: Terminal, version: string): CommandSpec => ({
   name: 'support-bundle',
   summary: 'collect logs, status and objects in one file for a support request',
   description:
-    'Collects versions, the status, the event log of the last day, the objects that Sluice reads ' +
-    'and writes, and the logs and metrics of its pods in a .tar.gz. Secrets are never included; ' +
+    'Collects versions, status, check, the event log of the last day, the objects that Sluice ' +
+    'reads and writes, the Events, volumes and policies of its namespace, and the logs of its ' +
+    'pods and of the cluster manager in a .tar.gz. Secrets are never included; ' +
     'passwords, tokens, account IDs and the notes in annotations are removed. Exit code 1 when ' +
     'something could not be read. With --server and without a kubeconfig, only the event log is ' +
     'read.',
@@ -78,6 +80,18 @@ async function logOf(options: Options, terminal: Terminal): Promise<readonly Pie
   return logPieces((group) => withLog(options, terminal, group), sinceMs, terminal);
 }
 
+const checked = (options: Options, terminal: Terminal): Piece => ({
+  name: 'check.txt',
+  about: 'the findings of sluice check',
+  read: async () => {
+    const [{ check }, { written }] = await Promise.all([
+      import('../check/check.ts'),
+      import('./log.ts'),
+    ]);
+    return redactText(await written(terminal, (to) => check({ ...options, wait: '0s' }, to)));
+  },
+});
+
 async function withCluster(
   options: Options,
   terminal: Terminal,
@@ -92,7 +106,10 @@ async function withCluster(
   const cluster = await openFor(options);
   try {
     const namespace = await namespaceOf(cluster, options, signal);
-    return await group(await clusterPieces(cluster, namespace, signal));
+    return await group([
+      checked(options, terminal),
+      ...(await clusterPieces(cluster, namespace, signal)),
+    ]);
   } finally {
     await cluster.close();
   }

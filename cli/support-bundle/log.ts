@@ -15,21 +15,15 @@ export function logPieces(
   const settings = { excluded: undefined };
   const statusAsk = { watch: false, headers: true, settings, place: 'log' } as const;
   const filter = { services: [], topics: [] };
-  const written = async (
-    group: (log: NatsLog, to: Terminal) => Promise<number>,
-  ): Promise<string> => {
-    const parts: string[] = [];
-    const out = (text: string): void => void parts.push(text);
-    await withLog((log) => group(log, { ...terminal, colours: false, screen: false, out }));
-    return parts.join('');
-  };
+  const fromLog = (command: (log: NatsLog, to: Terminal) => Promise<number>): Promise<string> =>
+    written(terminal, (to) => withLog((log) => command(log, to)));
   return [
     {
       name: 'status.txt',
       about: 'the components and all addresses',
       read: async () =>
         redactText(
-          await written((log, to) =>
+          await fromLog((log, to) =>
             status(log, { ...statusAsk, output: 'wide', rows: 'all' }, to),
           ),
         ),
@@ -39,7 +33,7 @@ export function logPieces(
       about: `the log since ${new Date(sinceMs).toISOString()}, one JSON object per line`,
       read: async () => {
         const ask = { filter, sinceMs, follow: false, output: 'json' } as const;
-        return redactLines(await written((log, to) => tail(log, ask, to)));
+        return redactLines(await fromLog((log, to) => tail(log, ask, to)));
       },
     },
   ];
@@ -47,3 +41,14 @@ export function logPieces(
 
 const redactLines = (text: string): string =>
   text.replaceAll(/^.+$/gm, (line) => JSON.stringify(redact(JSON.parse(line))));
+
+/** What a command prints. */
+export async function written(
+  terminal: Terminal,
+  command: (to: Terminal) => Promise<number>,
+): Promise<string> {
+  const parts: string[] = [];
+  const out = (text: string): void => void parts.push(text);
+  await command({ ...terminal, colours: false, screen: false, columns: undefined, out });
+  return parts.join('');
+}

@@ -1,10 +1,12 @@
 /** Removes secrets and account IDs from texts and objects. */
 import {
+  BRIDGE_EGRESS_IPS,
   CLOUD_OWNER,
   egressIPAnnotations,
   nodeAnnotations,
   ORPHAN_AWS,
   ROUTE_ADVERTISEMENTS,
+  SECONDARY_EGRESS_IPS,
 } from '../../core/annotations.ts';
 import { settings } from '../../core/events/apis.ts';
 import { isObject } from '../../core/json.ts';
@@ -19,6 +21,8 @@ const copies = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-con
 /** Other annotations may contain private notes. */
 const keptAnnotations: ReadonlySet<string> = new Set([
   ...nodeAnnotations,
+  BRIDGE_EGRESS_IPS,
+  SECONDARY_EGRESS_IPS,
   ...egressIPAnnotations,
   ...Object.values(settings),
   CLOUD_OWNER,

@@ -63,7 +63,7 @@ async function printed(
   const nowMs = (): number => atMs;
   const none = { colours: false, screen: false, env: {}, err: () => {} };
   const unconfirmed = timeOf(query, 'at') === undefined ? live.unconfirmed : '';
-  await run(live.copy.at(atMs), { ...none, unconfirmed, out, nowMs, signal });
+  await run(live.copy.at(atMs), { ...none, ...live.limits, unconfirmed, out, nowMs, signal });
   return written.join('');
 }
 

@@ -1,6 +1,7 @@
 /** The options and the help of `sluice ui`. */
 import type { CommandSpec, Options } from '../../adapters/command-line.ts';
-import { connectionOptions, excludedOption, settingsOf, withLog } from '../shared/connection.ts';
+import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
+import { directOptions, withAnswers } from '../shared/direct/choice.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
@@ -24,6 +25,7 @@ export const ui = (terminal: Terminal): CommandSpec => ({
       description: 'everybody who can connect to the port may read; for a pod with port-forwarding',
     },
     excludedOption,
+    ...directOptions,
     ...connectionOptions,
   ],
   examples: [
@@ -43,7 +45,9 @@ export const ui = (terminal: Terminal): CommandSpec => ({
       needsToken: options['token'] !== false,
       open: options['browser'] === false ? undefined : browserFor(terminal),
     };
-    return withLog(options, terminal, (log) => run(log, ask, terminal));
+    // It ends with Ctrl-C, whatever is unknown.
+    await withAnswers(options, terminal, (log, to) => run(log, ask, to));
+    return exit.fine;
   },
 });
 

@@ -74,6 +74,11 @@ export class Live {
     return this.#unconfirmed;
   }
 
+  /** What answers from objects alone cannot know. */
+  get limits(): Pick<Terminal, 'isDirect' | 'warnings'> {
+    return this.#log.direct ? { isDirect: true, warnings: this.#log.direct.warnings } : {};
+  }
+
   get nowMs(): number {
     return this.#terminal.nowMs();
   }
@@ -94,7 +99,8 @@ export class Live {
   async load(): Promise<void> {
     const { signal } = this.#terminal;
     const reads: Read[] = [];
-    const recent = { streams: serviceNames, from: 'all' } as const;
+    const from = this.#log.direct ? 'last-per-subject' : 'all';
+    const recent = { streams: serviceNames, from } as const;
     for await (const read of readToEnd(this.#log, recent, signal)) reads.push(read);
     const sinceMs = Math.max(0, this.nowMs - this.#options.pastMs);
     const history = { streams: ['history'], from: 'all', sinceMs } as const;
@@ -199,6 +205,7 @@ export class Live {
     const { all, warnings, unconfirmed } = withIsolation(this.#answer, this.#view.isolation);
     this.#unconfirmed = unconfirmed;
     const states = all.map(({ component, state, detail }) => ({ component, state, detail }));
-    this.#components = { all: states, warnings, ...(unconfirmed !== '' && { unconfirmed }) };
+    const doubt = unconfirmed || (this.#log.direct ? 'the objects were read once' : '');
+    this.#components = { all: states, warnings, ...(doubt !== '' && { unconfirmed: doubt }) };
   }
 }

@@ -56,7 +56,8 @@ export class LogCopy {
     const events = this.until(atMs);
     return {
       async *read({ streams, filter, sinceMs = 0, from }) {
-        const isWanted = ({ stream, subject, atMs: writtenMs }: Read): boolean =>
+        const isWanted = ({ stream, subject, atMs: writtenMs, isUndated }: Read): boolean =>
+          (from === 'last-per-subject' || !isUndated) &&
           (streams.includes('history') || streams.includes(stream)) &&
           writtenMs >= sinceMs &&
           (filter === undefined || matches(subject, filter));

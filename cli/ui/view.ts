@@ -14,6 +14,7 @@ const FEW_OBJECTS = 1_000;
 const PAUSE = 5;
 
 const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
+const UNPROBED = { fine: false, headline: 'no problem found; reachability is unknown' } as const;
 
 export class View {
   readonly #map: EgressMap;
@@ -96,7 +97,8 @@ export class View {
     const isDoubted = isChanged || this.#health.all?.some(({ warning }) => warning !== undefined);
     if (startMs < this.#pauseEndMs)
       return last.fine && (isDoubted || this.#health.unconfirmed) ? { ...last, ...CHECKING } : last;
-    const verdict = verdictFor(problemsOf(this.#snapshot, atMs, this.#health), atMs);
+    const found = verdictFor(problemsOf(this.#snapshot, atMs, this.#health), atMs);
+    const verdict = found.fine && this.#snapshot.isDirect ? { ...found, ...UNPROBED } : found;
     const tookMs = performance.now() - startMs;
     const { nodes, egressIPs } = this.#map.all;
     const isLarge = nodes.length + egressIPs.length > FEW_OBJECTS;

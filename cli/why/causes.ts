@@ -30,6 +30,7 @@ export async function causesOf(
   most: number,
   signal: AbortSignal,
 ): Promise<readonly Link[]> {
+  if (start.isUndated) return [];
   const events = new Map<string, StoredEvent>();
   const { stream, sequence } = start;
   const links: Link[] = [{ stream, sequence, stored: start, depth: 0 }];

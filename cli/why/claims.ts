@@ -70,7 +70,7 @@ export async function whyClaim(
     const parts = [
       [summary, ...sentences].map((line) => `${printable(line)}\n`).join(''),
       conditions.length > 0 && conditionTable(conditions),
-      causes && `Because of:\n${causesTable(causes, terminal.nowMs())}`,
+      causes?.length && `Because of:\n${causesTable(causes, terminal.nowMs())}`,
     ];
     terminal.out(parts.filter(Boolean).join('\n'));
   }
@@ -116,12 +116,17 @@ export function named<View>(
 ): View {
   const view = all.get(name);
   if (view !== undefined) return view;
-  if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine);
+  if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine, snapshot);
   throw new Failure(exit.notFine, `there is no ${kind} "${name}".${didYouMean(name, all.keys())}`);
 }
 
-export const claimsAreOff = (code: number): Failure =>
-  new Failure(code, CLAIMS_OFF, 'Set claims.enabled in the chart, or see: sluice check');
+export const claimsAreOff = (code: number, { isDirect }: Snapshot): Failure =>
+  isDirect
+    ? new Failure(
+        exit.unavailable,
+        'the ranges and claims are unknown, or the cluster has no such kinds',
+      )
+    : new Failure(code, CLAIMS_OFF, 'Set claims.enabled in the chart, or see: sluice check');
 
 /** Throws Failure 1 if the target is an address that a range holds, and no EgressIP lists. */
 export function refuseHeld(

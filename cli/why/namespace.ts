@@ -50,7 +50,8 @@ export async function whyNamespace(
 ): Promise<number> {
   if (!isToken(name)) throw new Failure(exit.usage, `"${name}" is not the name of a namespace`);
   const answer = await answerOf(log, name, ask, terminal);
-  if (ask.output === 'json') writeJson(terminal, recordOf(answer, terminal.nowMs()), 2);
+  const certain = { ...answer, fine: answer.fine && terminal.isDirect !== true };
+  if (ask.output === 'json') writeJson(terminal, recordOf(certain, terminal.nowMs()), 2);
   else terminal.out(textOf(answer, terminal.nowMs()));
   return answer.fine ? exit.fine : exit.notFine;
 }
@@ -128,13 +129,16 @@ async function namespaceOf(
   name: string,
   signal: AbortSignal,
 ): Promise<Namespace> {
+  if (!hasNamespaces(snapshot) && snapshot.isDirect)
+    throw new Failure(exit.unavailable, `the labels of namespace ${name} are unknown`);
   if (!hasNamespaces(snapshot))
     throw new Failure(exit.unavailable, NO_NAMESPACES, 'See: sluice check');
   const [namespace] = namespacesIn(snapshot);
   if (namespace !== undefined) return namespace;
   const all = namespacesIn(await readFacts(log, ['namespacelabels.*'], signal));
   const names = all.map((one) => one.name);
-  throw new Failure(exit.notFine, `the log has no namespace "${name}".${didYouMean(name, names)}`);
+  const none = snapshot.isDirect ? 'there is no' : 'the log has no';
+  throw new Failure(exit.notFine, `${none} namespace "${name}".${didYouMean(name, names)}`);
 }
 
 function overlappingOf(matching: readonly Match[]): readonly string[] {
@@ -174,7 +178,8 @@ async function complete(
   const history = new AssignmentHistory();
   for (const { egressIP } of matches) {
     const filter = `egressip.${token(egressIP.name)}`;
-    const past = { streams: ['assigner', 'publisher'], filter, from: 'all' } as const;
+    const from = snapshot.isDirect ? 'last-per-subject' : 'all';
+    const past = { streams: ['assigner', 'publisher'], filter, from } as const;
     for await (const read of readToEnd(log, past, signal)) {
       history.add(read);
       snapshot.add(read);

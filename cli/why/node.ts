@@ -101,7 +101,9 @@ function textOf(answer: Answer, terminal: Terminal): string {
   return [
     `${printable(headOf(answer, nowMs))}\n${notes}${label}${bgp}`,
     rows.length === 0 ? '' : table(['EGRESSIP', 'ADDRESS', 'IF THE NODE IS LOST'], rows),
-    `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,
+    past.length === 0
+      ? ''
+      : `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,
   ]
     .filter((part) => part !== '')
     .join('\n');
@@ -141,6 +143,7 @@ function headOf(answer: Answer, nowMs: number): string {
     stuck.length === 0
       ? ''
       : ` Without it, ${count(stuck.length, 'address', 'addresses')} would have no node: ${names}.`;
-  const state = answer.unconfirmed === '' ? 'works' : `is unconfirmed (${answer.unconfirmed})`;
+  const works = answer.isUnknown ? 'is ready' : 'works';
+  const state = answer.unconfirmed === '' ? works : `is unconfirmed (${answer.unconfirmed})`;
   return `${node} ${state} and has ${has}.${loss}`;
 }

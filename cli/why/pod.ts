@@ -9,8 +9,10 @@ import { NAMESPACES } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { readingCluster } from '../shared/connection.ts';
+import { isDirect } from '../shared/direct/choice.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
+import type { Terminal } from '../shared/terminal.ts';
 
 export interface Pod {
   readonly namespace: string;
@@ -37,7 +39,7 @@ const validName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
 export async function podOf(
   target: string,
   options: Options,
-  signal: AbortSignal,
+  terminal: Terminal,
 ): Promise<{ readonly pod?: Pod; readonly options: Options }> {
   const { kind, name: path } = parseObjectName(target);
   if (kind !== 'pod') return { options };
@@ -51,8 +53,26 @@ export async function podOf(
       `"${names.join('/')}" is not the name of a pod`,
       'Use pod/NAMESPACE/NAME, or pod/NAME -n NAMESPACE',
     );
-  const pod = await readPod(names.at(-2), names.at(-1) ?? '', options, signal);
+  const [namespace, name = ''] = [names.at(-2), names.at(-1)];
+  const pod =
+    isDirect(options) && typeof options['from'] === 'string'
+      ? await dumpedPod(namespace ?? 'default', name, options['from'], terminal)
+      : await readPod(namespace, name, options, terminal.signal);
   return { pod, options: readingCluster(isShort ? { ...options, namespace: undefined } : options) };
+}
+
+async function dumpedPod(
+  namespace: string,
+  name: string,
+  from: string,
+  terminal: Terminal,
+): Promise<Pod> {
+  const { dumpedObjects } = await import('../shared/direct/dump.ts');
+  const objects = await dumpedObjects(from, terminal, namespace);
+  const object = await objects.get(`${NAMESPACES}/${namespace}/pods/${name}`);
+  if (object !== undefined) return podIn(namespace, name, object);
+  const advice = `For all its pods: sluice why namespace/${namespace}`;
+  throw new Failure(exit.unavailable, `pod ${namespace}/${name} is not in the files`, advice);
 }
 
 async function readPod(

@@ -27,6 +27,8 @@ export interface SelectionFields {
   readonly claim?: Owner;
   /** It outlives its claim. */
   readonly claimWarning?: string;
+  /** Why the cluster manager of OVN-Kubernetes does not serve it, or may not start again. */
+  readonly builtInWarnings?: readonly string[];
   readonly selects?: Selected;
   readonly selectorWarning?: SelectionWarning;
 }
@@ -45,7 +47,12 @@ export function selectionOf(
   const left = problems.find(
     ({ kind, object }) => kind.topic === 'CLAIMS' && object === `egressip/${name}`,
   );
+  const builtInWarnings = problems
+    .filter(({ kind }) => kind.topic === 'BUILT-IN')
+    .filter(({ egressIPs = [] }) => egressIPs.length === 0 || egressIPs.includes(name))
+    .map(({ cause, remedy }) => `${cause}. To do: ${remedy}`);
   return {
+    ...(builtInWarnings.length > 0 && { builtInWarnings }),
     ...(claim && { claim }),
     ...(left && { claimWarning: `${left.cause}. To do: ${left.remedy}` }),
     ...(selects && { selects }),
@@ -54,10 +61,11 @@ export function selectionOf(
 }
 
 export function selectionText(name: string, fields: SelectionFields): string {
-  const { claim, claimWarning, selects, selectorWarning } = fields;
+  const { claim, claimWarning, builtInWarnings = [], selects, selectorWarning } = fields;
   const lines = [
     ...(claim ? [`${name} belongs to ${claimTitle(claim)}, of range ${claim.range}.`] : []),
     ...(claimWarning ? [`Warning: ${claimWarning}`] : []),
+    ...builtInWarnings.map((warning) => `Warning: ${warning}`),
     ...(selects?.namespaces ? [`${name} selects ${selectedText(selects)}.`] : []),
     ...(selectorWarning ? [`Warning: ${name} ${selectorWarning.message}.`] : []),
   ];

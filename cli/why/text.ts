@@ -116,18 +116,18 @@ function nextText({ soon }: Answer): string {
 
 const heads = ['NODE', 'SELECTOR', 'READY', 'REACHABLE', 'NETWORK', 'ALSO HAS', 'VERDICT'];
 
-function nodeTable({ nodes, nodeHistory, unconfirmed }: Answer, nowMs: number): string {
-  const yes = unconfirmed ? 'unknown' : 'yes';
+function nodeTable({ nodes, nodeHistory, unconfirmed, isDirect }: Answer, nowMs: number): string {
+  const [yes, unprobed] = [unconfirmed ? 'unknown' : 'yes', isDirect ? 'unknown' : NONE];
   return table(
     heads,
-    nodes.map((view) => nodeRow(view, nodeHistory.get(view.node) ?? {}, yes, nowMs)),
+    nodes.map((view) => nodeRow(view, nodeHistory.get(view.node) ?? {}, [yes, unprobed], nowMs)),
   );
 }
 
 function nodeRow(
   view: NodeView,
   { notReadyMs, unreachableMs }: NodeHistory,
-  answering: string,
+  [answering, unprobed]: readonly [string, string],
   nowMs: number,
 ): string[] {
   const { node, matches, ready, reachable, network, otherAddress, verdict } = view;
@@ -137,7 +137,7 @@ function nodeRow(
     node,
     matches ? 'yes' : 'no',
     ready ? 'yes' : no(notReadyMs),
-    reachable === undefined ? NONE : reachable ? answering : no(unreachableMs),
+    reachable === undefined ? unprobed : reachable ? answering : no(unreachableMs),
     network || NONE,
     otherAddress || NONE,
     verdict,
@@ -224,6 +224,11 @@ function adviceText(explanation: Explanation): string {
   const { remedies, together, nodes, state, soon, correction } = explanation;
   if (state.kind === 'placed' || soon !== undefined) return '';
   if (state.kind === 'refused' && state.refusal.because !== undefined) return '';
+  if (isLeftOut(state) && explanation.isDirect)
+    return (
+      `${BUILT_IN} also leaves out nodes whose health port does not answer it, which is unknown ` +
+      'here. See the log of its cluster manager.\n'
+    );
   if (isLeftOut(state))
     return (
       'Sluice makes that change three times in a minute. ' +

@@ -65,6 +65,8 @@ export interface StoredEvent extends Basis {
   /** The event as one sentence. */
   readonly summary: string;
   readonly event: Event;
+  /** A command has made it from objects alone, so its time and its causes say nothing (ADR 79). */
+  readonly isUndated?: true;
 }
 
 /** An event to be appended to the log. */

@@ -10,6 +10,7 @@ import { benchBeside } from './beside.ts';
 import { benchClaims } from './claims.ts';
 import { benchCloud } from './clouds.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
+import { benchDirect } from './direct.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
@@ -37,6 +38,7 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   ui: benchUi,
   'status-chart': benchStatus,
   'status-long': benchLongLog,
+  direct: benchDirect,
   year: benchYear,
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),

@@ -4,12 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { clusterPieces } from '../../cli/support-bundle/cluster.ts';
 import { redact, redactText } from '../../cli/support-bundle/redact.ts';
 import { type Piece, supportBundle } from '../../cli/support-bundle/support-bundle.ts';
-import { ApiserverDouble } from '../adapters/apiserver-double.ts';
 import { screenAt } from './stage.ts';
+
+const APP = 'app.kubernetes.io/';
 
 const piece = (name: string, text: string): Piece => ({
   name,
@@ -70,19 +70,46 @@ describe('a support bundle', () => {
     await assert.rejects(supportBundle([piece('a', 'b')], ask, screenAt(0)), /EEXIST/);
   });
 
-  it('reads no Secret, and the objects of frr-k8s in the namespace of the settings', async () => {
-    const api = await ApiserverDouble.start();
-    const cluster = openCluster({ server: api.url });
-    const listing = clusterPieces(cluster, 'sluice', new AbortController().signal);
-    const settings = { metadata: { name: 'sluice-config' }, data: { SLUICE_FRR_NAMESPACE: 'frr' } };
-    (await api.next()).list('1', [settings]);
-    (await api.next()).list('1', [{ metadata: { name: 'sluice-watcher-1' } }]);
-    const pieces = await listing;
+  it('reads no Secret, each container, and frr-k8s in the namespace of the settings', async () => {
+    const pod = (name: string, component: string, containers: string[], crashed = '') => ({
+      metadata: {
+        name,
+        labels:
+          component === '' ? {} : { [`${APP}part-of`]: 'sluice', [`${APP}component`]: component },
+      },
+      spec: { containers: containers.map((one) => ({ name: one })) },
+      status: { containerStatuses: [{ name: crashed, lastState: { terminated: {} } }] },
+    });
+    const manager = 'namespaces/openshift-ovn-kubernetes';
+    const bodies: Readonly<Record<string, object>> = {
+      'sluice/configmaps': { items: [{ data: { SLUICE_FRR_NAMESPACE: 'frr' } }] },
+      'sluice/pods': {
+        items: [pod('w', 'watcher', ['watcher'], 'watcher'), pod('n', 'nats', ['nats', 'reload'])],
+      },
+      [`${manager}/deployments/`]: { spec: { selector: { matchLabels: { app: 'cp' } } } },
+      [`${manager}/pods?labelSelector=app%3Dcp`]: {
+        items: [pod('m', '', ['proxy', 'manager'], 'manager')],
+      },
+    };
+    const get = async (path: string) => {
+      const [, body] = Object.entries(bodies).find(([part]) => path.includes(part)) ?? [];
+      return { status: body === undefined ? 404 : 200, body, message: '', retryAfterMs: 0 };
+    };
+    const pieces = await clusterPieces({ get }, 'sluice', new AbortController().signal);
     assert.ok(pieces.every(({ about }) => !about.includes('secrets')));
     assert.ok(pieces.some(({ about }) => about.endsWith('/namespaces/frr/frrconfigurations')));
-    assert.ok(pieces.some(({ about }) => about.endsWith('/sluice-watcher-1:8080/proxy/metrics')));
-    await cluster.close();
-    await api.stop();
+    assert.ok(pieces.some(({ about }) => about.endsWith('/w:8080/proxy/metrics')));
+    assert.ok(pieces.some(({ about }) => /m\/log\?container=manager&.*previous=true$/.test(about)));
+    assert.deepEqual(
+      pieces.map(({ name }) => name).filter((name) => !name.startsWith('objects/')),
+      [
+        ...['metrics.txt', 'readyz.txt', 'log', 'previous.log'].map((end) => `pods/w.${end}`),
+        ...['pods/n.log', 'pods/n.reload.log'],
+        ...['log', 'manager.log', 'manager.previous.log'].map(
+          (end) => `openshift-ovn-kubernetes/m.${end}`,
+        ),
+      ],
+    );
   });
 
   const texts: readonly (readonly [string, string])[] = [

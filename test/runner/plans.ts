@@ -53,10 +53,10 @@ const onceOnServers: readonly string[] = [
   'servers/clouds/clouds.test.ts',
   'chart/{references,without-bgp,permissions}.test.ts',
   'attack/claim-writes.test.ts',
-  'cluster/{beside-assist,beside-pools,bgp-ready,cloud,drain,first-write}.test.ts',
+  'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'cluster/{claims,claims-restore,nats,placement,probes,replicas,shadow}.test.ts',
   'contract/{egressips,route-advertisements}.test.ts',
-  'servers/{cli/sluice,dev/rights}.test.ts',
+  'servers/{cli/sluice,cli/support-bundle-process,dev/rights}.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',
 ];
 
@@ -102,7 +102,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   },
   contract: {
     hasChecks: false,
-    patterns: ['cluster/{beside-assist,beside-pools,takeover}.test.ts', 'contract/**'],
+    patterns: ['cluster/{beside-assist,beside-pools,direct,takeover}.test.ts', 'contract/**'],
     tools: [...servers, 'kubectl'],
     maySkip: false,
     seedShare: 1,

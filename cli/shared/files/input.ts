@@ -18,8 +18,7 @@ export interface Input {
  * Failure 64.
  */
 export async function readInputs(path: string, recursive = false): Promise<readonly Input[]> {
-  if (/^https?:\/\//.test(path))
-    throw new Failure(exit.usage, `${path} is not a file`, 'Download it, or pipe it and name -');
+  refuseUrl(path);
   const isFolder = path !== '-' && (await stat(path).catch(unreadable(path))).isDirectory();
   const files = isFolder ? await filesIn(path, recursive) : [path];
   if (files.length === 0)
@@ -27,6 +26,11 @@ export async function readInputs(path: string, recursive = false): Promise<reado
   const inputs: Input[] = [];
   for (const file of files) inputs.push({ file, text: await readInput(file) });
   return inputs;
+}
+
+export function refuseUrl(path: string): void {
+  if (/^https?:\/\//.test(path))
+    throw new Failure(exit.usage, `${path} is not a file`, 'Download it, or pipe it and name -');
 }
 
 async function filesIn(folder: string, recursive: boolean): Promise<readonly string[]> {
@@ -42,26 +46,35 @@ async function filesIn(folder: string, recursive: boolean): Promise<readonly str
 
 /** Throws Failure 64 when it cannot be read, is too large, or is no text. */
 export async function readInput(file: string): Promise<string> {
-  return bytesOf(file).then(decodeText).catch(unreadable(file));
+  if (file === '-') return textOfStream(process.stdin).catch(unreadable(file));
+  const read = async (): Promise<string> => {
+    refuseAbove((await stat(file)).size);
+    return textOfStream(createReadStream(file, { highWaterMark: 2 ** 20 }));
+  };
+  return read().catch(unreadable(file));
 }
 
-async function bytesOf(file: string): Promise<Buffer> {
-  const refuseAbove = (bytes: number): void => {
-    if (bytes > MOST_MIB * 2 ** 20) throw new Error(`it is larger than ${MOST_MIB} MiB`);
-  };
-  if (file !== '-') refuseAbove((await stat(file)).size);
-  const stream = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 2 ** 20 });
+function refuseAbove(bytes: number): void {
+  if (bytes > MOST_MIB * 2 ** 20) throw new Error(`it is larger than ${MOST_MIB} MiB`);
+}
+
+/** `expected` is its size in bytes, if that is known. Throws Error. */
+export async function textOfStream(
+  stream: AsyncIterable<Buffer>,
+  expected: number = 0,
+): Promise<string> {
+  refuseAbove(expected);
   const chunks: Buffer[] = [];
   let size = 0;
-  for await (const chunk of stream as AsyncIterable<Buffer>) {
+  for await (const chunk of stream) {
     size += chunk.length;
     refuseAbove(size);
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks);
+  return decodeText(Buffer.concat(chunks));
 }
 
-const unreadable =
+export const unreadable =
   (file: string) =>
   (error: unknown): never => {
     const why = error instanceof Error ? error.message : String(error);

@@ -34,6 +34,8 @@ export interface Problem {
   readonly path: Path;
   readonly message: string;
   readonly isUnknownField?: true;
+  /** No API server would have stored it, whatever its CRD. */
+  readonly isWrongType?: true;
 }
 
 const text: Schema = { type: 'string' };
@@ -105,7 +107,8 @@ export function problemsOf(kind: string, object: JsonObject): readonly Problem[]
 
 function* check(schema: Schema, value: unknown, path: Path): Generator<Problem> {
   const why = whyInvalid(schema, value);
-  if (why !== undefined) yield { path, message: `${pathText(path)}: ${why}` };
+  const type = forms[schema.type ?? '']?.[1](value) === false && { isWrongType: true as const };
+  if (why !== undefined) yield { path, message: `${pathText(path)}: ${why}`, ...type };
   else if (isObject(value)) yield* checkFields(schema, value, path);
   else if (Array.isArray(value)) yield* checkItems(schema, value, path);
 }

@@ -1,12 +1,8 @@
 /** The options and the help of `sluice ranges`. */
 import type { CommandSpec } from '../../../adapters/command-line.ts';
 import { textOf } from '../../../core/json.ts';
-import {
-  checkCurrentLog,
-  connectionOptions,
-  excludedOption,
-  settingsOf,
-} from '../../shared/connection.ts';
+import { checked, connectionOptions, excludedOption, settingsOf } from '../../shared/connection.ts';
+import { directOptions, withCurrentAnswers } from '../../shared/direct/choice.ts';
 import { nameOf } from '../../shared/object-name.ts';
 import { output, type Terminal } from '../../shared/terminal.ts';
 
@@ -27,6 +23,7 @@ export const ranges = (terminal: Terminal): CommandSpec => ({
     { flags: '--all', description: 'every row of the table, however many there are' },
     output('table', 'json', 'csv'),
     excludedOption,
+    ...directOptions,
     ...connectionOptions,
   ],
   examples: [
@@ -42,6 +39,8 @@ export const ranges = (terminal: Terminal): CommandSpec => ({
       output: textOf(options['output']),
       settings: settingsOf(options),
     };
-    return checkCurrentLog(options, terminal, (log, to) => run(log, ask, to));
+    return withCurrentAnswers(options, terminal, async (log, to) =>
+      checked(await run(log, ask, to), to),
+    );
   },
 });

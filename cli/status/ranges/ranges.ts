@@ -46,7 +46,7 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
   const events = await readLatest(log, ['watcher', 'assigner'], terminal.signal);
   const outcomes = await readLatest(log, ['publisher'], terminal.signal, 'egressiprange.*');
   const snapshot = new Snapshot(ask.settings, [...events, ...outcomes]);
-  if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine);
+  if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine, snapshot);
   const all = new Map(
     rangeViews(snapshot)
       .toSorted(byName)

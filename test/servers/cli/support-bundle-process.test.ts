@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { egressIPObject, egressIPs } from '../../../dev/cluster/objects.ts';
+import { egressIPObject, egressIPs, nodeObject, nodes } from '../../../dev/cluster/objects.ts';
 import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { finish, start } from '../../cli/process.ts';
 
@@ -16,6 +16,7 @@ describe('sluice support-bundle on a cluster', function () {
   before(async () => {
     plane = await startControlPlane();
     await plane.api.call('POST', egressIPs, egressIPObject('web', ['10.0.1.1']));
+    await plane.api.call('POST', nodes, nodeObject('n1', 1));
     const named = (kind: string, name: string) => ({
       ...{ apiVersion: 'v1', kind, metadata: { name, namespace: 'default' } },
     });
@@ -43,6 +44,13 @@ describe('sluice support-bundle on a cluster', function () {
     assert.doesNotMatch(read('missing.txt'), /objects/);
     // No service ever ran here.
     assert.match(read('missing.txt'), /^status\.txt: .*has no event log/m);
+    assert.match(read('check.txt'), /Kubernetes/);
+    for (const kind of ['events', 'persistentvolumeclaims', 'networkpolicies'])
+      assert.match(read(`objects/default-${kind}.json`), /"items"/);
+    assert.match(read('objects/validatingadmissionpolicies.json'), /"items"/);
+    const why = await finish(start(['why', 'web', '--from', file], {}));
+    assert.match(why.out, /It would be placed if: n1 gets/, why.err);
+    assert.doesNotMatch(why.out + why.err, /cannot read|left out|not in the files\): [^t]/);
     const all = spawnSync('grep', ['-r', 'hunter2', join(folder, 'sluice')]);
     assert.equal(String(all.stdout), '');
   });

@@ -1,8 +1,8 @@
 /** `sluice version`: of this program, and of each component that runs. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
-import { connectionOptions, withLog } from './connection.ts';
-import { exit, Failure } from './failure.ts';
-import { output, type Terminal, writeJson } from './terminal.ts';
+import { connectionOptions, withLog } from '../shared/connection.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { output, type Terminal, writeJson } from '../shared/terminal.ts';
 
 export const versionCommand = (terminal: Terminal, client: string): CommandSpec => ({
   name: 'version',

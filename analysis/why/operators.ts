@@ -1,0 +1,68 @@
+/** BGP routing by its objects alone: what an operator reports, and what it has configured. */
+import { phases } from '../../core/conditions.ts';
+import type { BgpConfig, BgpRouting, Condition, Phase } from '../../core/events/bgp.ts';
+import { integerOf } from '../../core/kube-object.ts';
+import { neighborsOf } from '../../services/bgp/desired/frr-spec.ts';
+import { selectorOf } from '../../services/bgp/desired/kept-zones.ts';
+import { ownFrrConfigurations } from '../../services/bgp/desired/object.ts';
+import type { Group } from '../../services/bgp/desired/zones.ts';
+import { cudnOf } from '../../services/bgp/network-owners.ts';
+import { ObservedRoutes } from '../../services/bgp/routes.ts';
+import type { State } from '../../services/bgp/state.ts';
+
+interface Reported {
+  readonly phase: Phase | '';
+  readonly conditions: readonly Condition[];
+  readonly sinceMs: 0;
+}
+
+/** The status is a fact, but Ready must also be current, and have a generated prefix (B17). */
+export function observedStatusOf(state: State, object: BgpConfig | BgpRouting): Reported {
+  const { status: observed, generation } = object;
+  const phase = phases.find((one) => one === observed.phase) ?? '';
+  const conditions = observed.conditions.map(({ type, status, reason, message }): Condition => {
+    return {
+      type,
+      status: status === 'True' || status === 'False' ? status : 'Unknown',
+      reason,
+      message,
+    };
+  });
+  const refuted = (reason: string, because: string): Reported => {
+    const message = `its operator reports Ready, but ${because}`;
+    const own: Condition = { type: 'Confirmed', status: 'False', reason, message };
+    return { phase: 'Degraded', conditions: [own, ...conditions], sinceMs: 0 };
+  };
+  if (
+    phase === 'Ready' &&
+    observed.observedGeneration > 0 &&
+    observed.observedGeneration < generation
+  )
+    return refuted('Outdated', 'of an earlier spec; check that it runs');
+  if (phase === 'Ready' && 'subnets' in object && isUnadvertised(state, object))
+    return refuted('RAFailed', 'no generated FRRConfiguration has a prefix of the network');
+  return { phase, conditions, sinceMs: 0 };
+}
+
+function isUnadvertised(state: State, routing: BgpRouting): boolean {
+  const network = state.object('ClusterUserDefinedNetwork', routing.networkRef ?? cudnOf(routing));
+  const isKnown = state.isServed('frrconfigurations') && state.isServed('routeadvertisements');
+  if (network === undefined || !isKnown) return false;
+  const routes = new ObservedRoutes(state);
+  return !routes.advertisements.some((name) => routes.isAdvertised(name, network));
+}
+
+/** Without a login to the cloud, only the FRRConfigurations show its neighbors. */
+export const configuredGroups = (state: State, config: BgpConfig): readonly Group[] =>
+  ownFrrConfigurations(state).map(({ name, spec }) => ({
+    ...selectorOf(spec),
+    title: name,
+    zone: '',
+    identity: name,
+    neighbors: neighborsOf(spec).map(([address, { asn }]) => ({
+      address,
+      remoteASN: integerOf(asn),
+    })),
+    localASN: config.localASN,
+    livenessDetection: config.livenessDetection,
+  }));

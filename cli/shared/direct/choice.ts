@@ -1,0 +1,53 @@
+/** Chooses where a command gets its events: from the log, or from objects alone (ADR 79). */
+import type { Options, OptionSpec } from '../../../adapters/command-line.ts';
+import { type Answering, warned } from '../components.ts';
+import { withLog } from '../connection.ts';
+import { exit, Failure } from '../failure.ts';
+import type { Terminal } from '../terminal.ts';
+
+export const directOptions: readonly OptionSpec[] = [
+  { flags: '--direct', description: 'read the cluster of the kubeconfig; needs no Sluice' },
+  {
+    flags: '--from <path>',
+    description: 'read a dump, must-gather or support bundle: a file, folder or archive, or -',
+  },
+];
+
+/** Throws Failure 64 if the options name two sources. */
+export function isDirect(options: Options): boolean {
+  const [own] = ['from', 'direct'].filter((name) => options[name] !== undefined);
+  if (own === undefined) return false;
+  const others = own === 'from' ? ['direct', 'server', 'kubeconfig', 'context'] : ['server'];
+  const other = [...others, 'release', 'watch'].find((name) => options[name] !== undefined);
+  if (other === undefined) return true;
+  throw new Failure(exit.usage, `--${own} cannot be used with --${other}`);
+}
+
+type Use = (log: Answering, terminal: Terminal, place: string) => Promise<number>;
+
+/**
+ * Without Sluice something is always unknown, so good news has the exit code 3. `namespace` is the
+ * one that the question is about.
+ */
+export async function withAnswers(
+  options: Options,
+  terminal: Terminal,
+  use: Use,
+  namespace: string = '',
+): Promise<number> {
+  if (!isDirect(options))
+    return withLog({ ...options, hasDirect: true }, terminal, (log, at) => use(log, terminal, at));
+  const { directLog } = await import('./log.ts');
+  const { log, place, atMs } = await directLog(options, terminal, namespace);
+  const code = await use(log, { ...terminal, nowMs: () => atMs }, place);
+  return code === exit.fine ? exit.outdated : code;
+}
+
+/** The same for answers that begin with the warnings; the terminal adds them to JSON. */
+export const withCurrentAnswers: typeof withAnswers = (options, terminal, use, namespace) =>
+  withAnswers(
+    options,
+    terminal,
+    async (log, to, place) => use(log, await warned(log, to), place),
+    namespace,
+  );

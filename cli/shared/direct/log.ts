@@ -1,0 +1,119 @@
+/** An event log in memory: what watcher and assigner say about objects that never change. */
+import { once } from 'node:events';
+import type { Options } from '../../../adapters/command-line.ts';
+import type { Read } from '../../../adapters/nats/history-reader.ts';
+import type { StoredEvent } from '../../../core/events/event.ts';
+import { subjectOf } from '../../../core/events/subject.ts';
+import { FRR_NAMESPACE } from '../../../core/kinds.ts';
+import type { Cluster } from '../../../core/ports.ts';
+import { moment } from '../../../core/sentences.ts';
+import { wayOf } from '../../../core/ways.ts';
+import { noAnswer } from '../../../simulation/api-server.ts';
+import { observingServices, type Settings, usualSettings } from '../../../simulation/services.ts';
+import { Simulation } from '../../../simulation/simulation.ts';
+import { LogCopy, lastOfEach } from '../../ui/log-copy.ts';
+import type { Answering } from '../components.ts';
+import { settingsOf } from '../connection.ts';
+import { Failure } from '../failure.ts';
+import { INTERRUPTED } from '../read.ts';
+import type { Terminal } from '../terminal.ts';
+import { liveObjects } from './objects.ts';
+import { type Survey, surveyOf } from './survey.ts';
+
+/** No rule waits longer, so each state counts as lasting. */
+const LASTING_MS = 130_000;
+
+interface DirectLog {
+  readonly log: Answering;
+  readonly place: string;
+  readonly atMs: number;
+}
+
+/** `namespace` is the one that the question is about, or ''. Throws Failure. */
+export async function directLog(
+  options: Options,
+  terminal: Terminal,
+  namespace: string,
+): Promise<DirectLog> {
+  const { excluded } = settingsOf(options);
+  const { from } = options;
+  const objects =
+    typeof from === 'string'
+      ? await (await import('./dump.ts')).dumpedObjects(from, terminal, namespace)
+      : await liveObjects(options, terminal);
+  let survey: Survey;
+  try {
+    survey = await surveyOf(objects, terminal.env['SLUICE_FRR_NAMESPACE']);
+  } catch (error) {
+    throw terminal.signal.aborted ? new Failure(INTERRUPTED, 'interrupted') : error;
+  } finally {
+    await objects.close();
+  }
+  if (terminal.signal.aborted) throw new Failure(INTERRUPTED, 'interrupted');
+  const { place, atMs } = objects;
+  const copy = new LogCopy();
+  copy.load(await eventsOf(survey, excluded, atMs));
+  const { read } = copy.at(Infinity);
+  const when = moment(atMs, terminal.nowMs());
+  const first = `unknown (objects as of ${when}): whether the nodes answer, and all history`;
+  const log: Answering = {
+    direct: {
+      warnings: [first, ...survey.unknown],
+      unconfirmed: survey.hasEgressIPs ? '' : 'the EgressIPs are unknown',
+    },
+    servicesNow: async () => [],
+    async *read(wanted, signal) {
+      yield* read(wanted, signal);
+      if (wanted.follow && !signal.aborted) await once(signal, 'abort');
+    },
+  };
+  return { log, place, atMs };
+}
+
+async function eventsOf(
+  survey: Survey,
+  excluded: Settings['excluded'],
+  atMs: number,
+): Promise<readonly Read[]> {
+  const { way, platform } = survey;
+  const settings: Settings = {
+    ...usualSettings,
+    probing: 'off',
+    claims: true,
+    excluded,
+    platform,
+    frrNamespace: survey.frrNamespace || FRR_NAMESPACE,
+    // In assist the decisions repeat the statuses, by the rules of the built-in controller.
+    beside: way.way === 'never' ? 'assist' : wayOf(way.way).beside,
+  };
+  const simulation = new Simulation({
+    services: observingServices(settings, frozen(survey)),
+    startMs: atMs - LASTING_MS,
+    maxRounds: 10_000_000,
+  });
+  const all: StoredEvent[] = [
+    { stream: 'publisher', sequence: 1, atMs, causes: [], summary: '', event: way },
+  ];
+  simulation.log.onStored = (stored) => all.push(stored);
+  simulation.start();
+  await simulation.advance(LASTING_MS);
+  await simulation.end();
+  return lastOfEach(
+    all.map((one) => ({
+      ...one,
+      isUndated: true,
+      subject: subjectOf('sluice', one.stream, one.event),
+    })),
+  );
+}
+
+/** It lists each collection once, and takes no request. */
+const frozen = ({ lists }: Survey): Cluster => ({
+  async *watch(collection, signal) {
+    const objects = lists.get(collection);
+    yield [objects ? { kind: 'Replaced', collection, objects } : { kind: 'NotServed', collection }];
+    if (!signal.aborted) await once(signal, 'abort');
+  },
+  request: async () => noAnswer('the cluster is only read'),
+  hasStatusSubresource: async () => false,
+});

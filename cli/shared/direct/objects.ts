@@ -1,0 +1,53 @@
+/** The objects of a cluster at one time, from its API server or from files. */
+import type { Options } from '../../../adapters/command-line.ts';
+import { KubeFailure, openCluster } from '../../../adapters/kubernetes/cluster.ts';
+import type { Collection, KubeObject } from '../../../core/ports.ts';
+import { clusterOf } from '../cluster.ts';
+import { refusal } from '../release.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** `absent` = the cluster does not have the kind. */
+export type Listing = readonly KubeObject[] | 'absent' | { readonly unknown: string };
+
+export interface Objects {
+  /** For the first line of `status`. */
+  readonly place: string;
+  readonly atMs: number;
+  /** Files are collected over minutes, so their times cannot be compared to the second. */
+  readonly isLive: boolean;
+  /** What could not be read, a sentence each. */
+  readonly notes: readonly string[];
+  list(collection: Collection): Promise<Listing>;
+  /** Undefined = it does not exist, or is unknown. */
+  get(path: string): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+/** It only gets and lists. Throws Failure without a kubeconfig, an answer or a login. */
+export async function liveObjects(options: Options, { signal, nowMs }: Terminal): Promise<Objects> {
+  const config = await clusterOf(options);
+  const cluster = openCluster(config);
+  const version = await cluster.get('/version', signal);
+  if (version.status === 0 || version.status === 401) {
+    await cluster.close();
+    throw refusal(version, '');
+  }
+  const failed = (error: unknown): Listing => {
+    if (!(error instanceof KubeFailure)) throw error;
+    const { status, message } = error.answer;
+    if (status === 401) throw refusal(error.answer, '');
+    return status === 404 ? 'absent' : { unknown: status === 403 ? 'forbidden' : message };
+  };
+  return {
+    place: config.context === '' ? config.server : `context ${config.context}`,
+    atMs: nowMs(),
+    isLive: true,
+    notes: [],
+    list: (collection) => cluster.list(collection, signal).catch(failed),
+    get: async (path) => {
+      const { status, body } = await cluster.get(path, signal);
+      return status === 200 ? body : undefined;
+    },
+    close: () => cluster.close(),
+  };
+}

@@ -1,0 +1,171 @@
+/** Reads what the watcher and the publisher would read, and notes what stays unknown. */
+import { resourceKinds, routingKindsWith, wayPaths, wayShownBy } from '../../../analysis/check.ts';
+import type { WayReported } from '../../../core/events/outcome.ts';
+import { property, textOf } from '../../../core/json.ts';
+import {
+  CLAIMS,
+  EGRESSIPS,
+  kinds,
+  NAMESPACES,
+  NODES,
+  RANGES,
+  withFrrIn,
+} from '../../../core/kinds.ts';
+import { assignedItems, textsOf } from '../../../core/kube-object.ts';
+import { isCloud } from '../../../core/cloud-private-ip.ts';
+import { ownerOf } from '../../../core/events/claims.ts';
+import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts';
+import { list } from '../../../core/sentences.ts';
+import { platformOf } from '../../rehearse/dump.ts';
+import { exit, Failure } from '../failure.ts';
+import { FRR_NAMESPACES } from './layout.ts';
+import type { Listing, Objects } from './objects.ts';
+
+export interface Survey {
+  /** A collection that is missing here counts as not served. */
+  readonly lists: ReadonlyMap<Collection, readonly KubeObject[]>;
+  readonly platform: string;
+  readonly frrNamespace: string;
+  readonly way: WayReported;
+  readonly hasEgressIPs: boolean;
+  /** A sentence each. */
+  readonly unknown: readonly string[];
+}
+
+const { CloudPrivateIPConfig, FRRConfiguration, Infrastructure } = kinds;
+
+/** Throws Failure 69 if the objects do not suffice for any answer. */
+export async function surveyOf(objects: Objects, frrIn: string | undefined): Promise<Survey> {
+  const reader = new Reader(objects);
+  const [nodes, egressIPs, infrastructures, claims, ranges, , ...routed] = await Promise.all(
+    [
+      NODES,
+      EGRESSIPS,
+      Infrastructure.collection,
+      CLAIMS,
+      RANGES,
+      NAMESPACES,
+      ...resourceKinds.map((one) => one.collection),
+    ].map(reader.read),
+  );
+  const isRouted = routed.some((one) => one !== undefined && one.length > 0);
+  if (nodes === undefined) throw reader.lacks(NODES);
+  if (egressIPs === undefined && !isRouted) throw reader.lacks(EGRESSIPS);
+  const platform = platformOf(infrastructures ?? [], nodes) || 'None';
+  const [frrNamespace, way] = await Promise.all([
+    isRouted ? readRouting(reader, frrIn) : '',
+    wayIn(objects, egressIPs ?? [], platform),
+    isCloud(platform) && reader.read(CloudPrivateIPConfig.collection),
+  ]);
+  const { lists, unknown } = reader;
+  const isClaimed = egressIPs?.some(({ metadata }) =>
+    ownerOf(metadata.name, textsOf(property(metadata, 'labels'))),
+  );
+  // kubectl leaves no trace of a kind without objects.
+  const empty = [
+    EGRESSIPS,
+    CloudPrivateIPConfig.collection,
+    ...(ranges && !claims && !isClaimed ? [CLAIMS] : []),
+  ];
+  for (const collection of empty) if (!lists.has(collection)) lists.set(collection, []);
+  if (way.builtIn === 'unknown')
+    unknown.set(
+      'the cluster manager',
+      objects.isLive ? 'forbidden or not found' : 'not in the files',
+    );
+  const byReason = Map.groupBy(
+    [...unknown].sort(([a], [b]) => (a < b ? -1 : 1)),
+    ([, because]) => because,
+  );
+  const sentences = [...byReason].map(
+    ([because, all]) => `unknown (${because}): ${all.map(([what]) => what).join(', ')}`,
+  );
+  const notes = [
+    ...sentences,
+    ...objects.notes,
+    ...(objects.isLive ? [] : missingNodes(nodes, egressIPs ?? [])),
+  ];
+  return {
+    lists,
+    platform,
+    frrNamespace,
+    way,
+    hasEgressIPs: egressIPs !== undefined,
+    unknown: notes,
+  };
+}
+
+const pluralOf = (collection: Collection): string => /([^/?]+)(\?.*)?$/.exec(collection)?.[1] ?? '';
+
+class Reader {
+  readonly objects: Objects;
+  readonly lists = new Map<Collection, readonly KubeObject[]>();
+  /** Why, by plural. */
+  readonly unknown = new Map<string, string>();
+
+  constructor(objects: Objects) {
+    this.objects = objects;
+  }
+
+  readonly read = async (collection: Collection): Promise<readonly KubeObject[] | undefined> => {
+    const listing = await this.objects.list(collection);
+    if (listing === 'absent') return undefined;
+    if ('unknown' in listing) return void this.unknown.set(pluralOf(collection), listing.unknown);
+    this.lists.set(collection, listing);
+    return listing;
+  };
+
+  lacks(collection: Collection): Failure {
+    const plural = pluralOf(collection);
+    const because = this.unknown.get(plural) ?? 'the cluster does not have this kind';
+    const [note] = this.objects.notes;
+    const advice = this.objects.isLive
+      ? ''
+      : 'A dump needs: kubectl get nodes,egressips,namespaces -o yaml';
+    const why = note === undefined ? because : `${because}; ${note}`;
+    const problem = `every answer is unknown without the ${plural} (${why})`;
+    return new Failure(exit.unavailable, problem, advice);
+  }
+}
+
+const hasObjects = (listing: Listing): boolean => Array.isArray(listing) && listing.length > 0;
+
+/** Returns the namespace of frr-k8s: the given one, or the usual one that has configurations. */
+async function readRouting(reader: Reader, given: string | undefined): Promise<string> {
+  const names = given ? [given] : FRR_NAMESPACES;
+  const found = await Promise.all(
+    names.map((name) => reader.objects.list(withFrrIn(name, FRRConfiguration).collection)),
+  );
+  const namespace = names[Math.max(0, found.findIndex(hasObjects))] ?? '';
+  await Promise.all(routingKindsWith(namespace).map(({ collection }) => reader.read(collection)));
+  // Without its pod, a session would count as stale.
+  if (reader.unknown.has('pods'))
+    reader.lists.delete(withFrrIn(namespace, kinds.BGPSessionState).collection);
+  return namespace;
+}
+
+async function wayIn(
+  objects: Objects,
+  egressIPs: readonly KubeObject[],
+  platform: string,
+): Promise<WayReported> {
+  const answerTo = async (path: string): Promise<[string, KubeAnswer]> => {
+    const body = await objects.get(path);
+    return [path, { status: body === undefined ? 404 : 200, body, message: '', retryAfterMs: 0 }];
+  };
+  const answers = new Map(await Promise.all(wayPaths.map(answerTo)));
+  return wayShownBy(answers, egressIPs, platform, objects.isLive ? objects.atMs : 0);
+}
+
+function missingNodes(
+  nodes: readonly KubeObject[],
+  egressIPs: readonly KubeObject[],
+): readonly string[] {
+  const named = new Set(
+    egressIPs.flatMap(assignedItems).map((item) => textOf(property(item, 'node'))),
+  );
+  const missing = named.difference(new Set(['', ...nodes.map(({ metadata }) => metadata.name)]));
+  return missing.size === 0
+    ? []
+    : [`nodes that are not in the files count as gone: ${list([...missing])}`];
+}

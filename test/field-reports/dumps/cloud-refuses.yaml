@@ -1,0 +1,48 @@
+# ovn-kubernetes#6450: the cloud refuses the address on a full node.
+apiVersion: v1
+kind: List
+items:
+- apiVersion: config.openshift.io/v1
+  kind: Infrastructure
+  metadata: {name: cluster}
+  spec: {}
+  status:
+    platformStatus: {type: AWS}
+- apiVersion: v1
+  kind: Node
+  metadata:
+    name: n1
+    creationTimestamp: "2026-03-01T08:00:00Z"
+    labels:
+      k8s.ovn.org/egress-assignable: ""
+    annotations:
+      k8s.ovn.org/node-primary-ifaddr: '{"ipv4":"10.0.0.1/24"}'
+      k8s.ovn.org/host-cidrs: '["10.0.0.1/24"]'
+      k8s.ovn.org/node-subnets: '{"default":["10.244.1.0/24"]}'
+      cloud.network.openshift.io/egress-ipconfig: '[{"interface":"eni-1","ifaddr":{"ipv4":"10.0.0.0/24"},"capacity":{"ipv4":10}}]'
+  status:
+    conditions:
+    - {type: Ready, status: "True", lastHeartbeatTime: "2026-03-02T10:00:00Z"}
+- apiVersion: k8s.ovn.org/v1
+  kind: EgressIP
+  metadata:
+    name: web
+    creationTimestamp: "2026-03-02T09:00:00Z"
+    annotations: {k8s.ovn.org/egressip-mark: "50000"}
+  spec:
+    egressIPs: ["10.0.0.100"]
+    namespaceSelector: {matchLabels: {team: web}}
+- apiVersion: cloud.network.openshift.io/v1
+  kind: CloudPrivateIPConfig
+  metadata:
+    name: 10.0.0.100
+    annotations: {k8s.ovn.org/egressip-owner-ref: web}
+  spec: {node: n1}
+  status:
+    node: n1
+    conditions:
+    - type: Assigned
+      status: "False"
+      reason: CloudResponseError
+      message: "PrivateIpAddressLimitExceeded: Number of private addresses will exceed limit"
+      lastTransitionTime: "2026-03-02T09:00:05Z"
