@@ -16,4 +16,9 @@ export type { NamespacePlan } from './plan/namespaces.ts';
 export { betaRoutingOf, cloudConfigurationOf } from '../services/watcher/objects/project-beta.ts';
 export { configOf, routingOf } from '../services/watcher/objects/project-bgp.ts';
 export { claimOf, rangeOf } from '../services/watcher/objects/project-claims.ts';
-export { egressIPOf, namespaceLabelsOf, nodeOf } from '../services/watcher/objects/project.ts';
+export {
+  egressIPOf,
+  limitedSelectorOf,
+  namespaceLabelsOf,
+  nodeOf,
+} from '../services/watcher/objects/project.ts';

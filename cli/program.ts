@@ -2,6 +2,7 @@
 import type { CommandSpec, ProgramSpec } from '../adapters/command-line.ts';
 import { version } from '../adapters/version.ts';
 import { check } from './check/command.ts';
+import { reach } from './check/reach/command.ts';
 import { convert } from './manifests/convert/command.ts';
 import { diff } from './diff/command.ts';
 import { drain } from './drain/command.ts';
@@ -38,6 +39,7 @@ export function programOf(terminal: Terminal): ProgramSpec {
     verify(terminal),
     rehearse(terminal),
     check(terminal),
+    reach(terminal),
     convert(terminal),
     postRender(terminal),
     runCommand(terminal),

@@ -15,7 +15,7 @@ export const drain = (terminal: Terminal): CommandSpec => ({
     'code 0 means that every address has another node, and that the old and the new node confirm ' +
     'it, unless a line says that one cannot; 1 means that the time was over before. ' +
     'In assist it says why a node keeps its label, and fails at once ' +
-    'if an address cannot be moved. Only drain and run change the cluster.',
+    'if an address cannot be moved. Only drain, reach and run change the cluster.',
   operands: [['<node...>', 'names of up to 50 nodes']],
   options: [
     { flags: '--wait', description: 'wait until every address has left the node' },

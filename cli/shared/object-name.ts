@@ -144,7 +144,7 @@ export function joinNames(
   const options = commands.find(({ name }) => name === command)?.options ?? [];
   const withValue = options.flatMap(({ flags }) => (flags.includes('<') ? flags.split(/,? /) : []));
   // Where several names are allowed, `ns` or `pod` may be that of an EgressIP.
-  const hasOneTarget = command === 'why' || command === 'history';
+  const hasOneTarget = command === 'why' || command === 'history' || command === 'reach';
   const isKind = (word: string): boolean =>
     kindWords.includes(kindOf(word)) || (hasOneTarget && explainedKinds.includes(kindOf(word)));
   const isName = (word: string): boolean =>

@@ -29,6 +29,8 @@ export interface Lab {
   readonly enter: NonNullable<ServicesOptions['enter']>;
   /** The command line that runs a program in the network of a pod, or of the outside host. */
   within(name: Talker | 'outside', command: readonly string[]): [string, ...string[]];
+  /** Runs `ovn-nbctl`, and waits until the nodes have the change. */
+  northbound(...words: readonly string[]): Promise<unknown>;
   /** Cuts or repairs the cables of nodes, all at the same moment. */
   cut(...names: readonly NodeName[]): Promise<void>;
   repair(...names: readonly NodeName[]): Promise<void>;
@@ -93,6 +95,7 @@ export async function startLab(ground: Entrance, cluster: Cluster): Promise<Lab>
       await promise;
     },
     within: (name, command) => boxOf(name).command('wire', command),
+    northbound: (...words) => control.run('network', 'ovn-nbctl', '--wait=hv', ...words),
     stopAgent: async (name) => programs.get(name)?.kill(),
     cut: (...names) => setCables(router, names, 'down'),
     repair: (...names) => setCables(router, names, 'up'),

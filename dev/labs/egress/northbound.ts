@@ -1,7 +1,7 @@
 /** The logical network in OVN's northbound database, as OVN-Kubernetes lays it out. */
 import { addressesOf, type Dual, lan, macOf, nodeNames, podNetwork } from './addresses.ts';
 
-const CLUSTER = 'ovn_cluster_router';
+export const CLUSTER = 'ovn_cluster_router';
 const both = (address: Dual, v4: number, v6 = 64): string[] => [
   `${address.ipv4}/${v4}`,
   `${address.ipv6}/${v6}`,

@@ -57,6 +57,15 @@ export async function loadPause(cluster: Cluster): Promise<void> {
   await deliver(cluster, pauseImage, pauseImage);
 }
 
+/** An image with a shell and the curl of this machine. */
+export async function loadCurl(cluster: Cluster, name: string): Promise<void> {
+  const [own, curl] = ['localhost/sluice-test-curl:1', '/usr/bin/curl'];
+  for (const [library] of (await output(['ldd', curl])).matchAll(/\/\S+/g))
+    fs.cpSync(library, cluster.path('image-curl', library), { dereference: true });
+  await busyboxImage(cluster, own, ['curl'], curl);
+  await deliver(cluster, own, name);
+}
+
 async function checkOut(
   cluster: Cluster,
   commit: string,

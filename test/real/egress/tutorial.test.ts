@@ -19,6 +19,7 @@ import { missingCommands } from '../../../dev/labs/namespaces.ts';
 import { steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { describeRealEgress } from './describe.ts';
+import { playJobs } from './jobs.ts';
 
 const page = readFileSync(join(repository, 'docs/tutorial.md'), 'utf8');
 const blocks = (language: string): string[] =>
@@ -34,11 +35,12 @@ const POD = '/api/v1/namespaces/tutorial/pods/blue';
 const EXEC = 'kubectl -n tutorial exec blue --';
 const FAILED = 'failed with status';
 
-/** Without times, durations and the widths of columns. */
+/** Without times, durations, counts and the widths of columns. */
 const timeless = (text: string): string =>
   text
     .replace(/(\d+\/\w+\/\d+ )?\d\d:\d\d:\d\d(\.\d+)?/g, 'TIME')
     .replace(/\b(\d+(\.\d+)? ?(ms|s|m))+\b/g, 'DURATION')
+    .replace(/seen (\d+) times in \1 /, 'seen N times in N ')
     .replace(/ +/g, ' ')
     .trim();
 
@@ -58,7 +60,7 @@ describeRealEgress('the tutorial', function (ground) {
   let lab: Lab;
   let builtIn: ClusterManager;
   let server: ChildProcess | undefined;
-  let serverLog = '';
+  let stopJobs = (): void => {};
   let env: NodeJS.ProcessEnv;
 
   before(async function () {
@@ -80,6 +82,7 @@ describeRealEgress('the tutorial', function (ground) {
     const kubectl = (await findTools(['kubectl'])).get('kubectl') ?? '';
     const PATH = `${dirname(kubectl)}:${process.env['PATH']}`;
     env = { PATH, KUBECONFIG: kubeconfig, NATS_URL: natsUrl, HOME: folder, TMPDIR: folder };
+    stopJobs = await playJobs(system, lab);
     await startServer();
   });
 
@@ -88,6 +91,7 @@ describeRealEgress('the tutorial', function (ground) {
       process.kill(-server.pid);
       await once(server, 'close');
     }
+    stopJobs();
     await builtIn?.stop();
     await lab?.stop();
     await system?.stop();
@@ -95,11 +99,11 @@ describeRealEgress('the tutorial', function (ground) {
 
   async function startServer(): Promise<void> {
     const [file, ...words] = lab.within('outside', ['sh', '-c', serverCommand]);
-    server = spawn(file, words, { env: { ...env, PYTHONUNBUFFERED: '1' }, detached: true });
-    for (const stream of [server.stdout, server.stderr])
-      stream?.on('data', (text: Buffer) => (serverLog += text.toString()));
-    const waiting = { withinMs: 60_000, detail: () => serverLog };
-    await eventually('the server listens', waiting, () => serverLog.includes('Serving HTTP'));
+    server = spawn(file, words, { env, detached: true, stdio: 'ignore' });
+    const request = lab.within('outside', ['curl', '-s', '127.0.0.1:8080']).join(' ');
+    await eventually('the server answers', { withinMs: 60_000 }, async () => {
+      return (await run(request)) === '127.0.0.1\n';
+    });
   }
 
   /** What the commands print, and their status if they fail. */
@@ -116,15 +120,6 @@ describeRealEgress('the tutorial', function (ground) {
     });
   }
 
-  /** What the server logs about a request. */
-  async function request(block: string): Promise<string> {
-    serverLog = '';
-    const complaint = await run(block);
-    if (complaint !== '') return complaint;
-    await eventually('the server logs', { withinMs: 30_000 }, () => serverLog.endsWith('\n'));
-    return serverLog;
-  }
-
   /** What the scheduler and the kubelet report. */
   async function startPod(): Promise<void> {
     const { api } = system;
@@ -138,7 +133,6 @@ describeRealEgress('the tutorial', function (ground) {
   }
 
   async function outputOf(block: string): Promise<string> {
-    if (block.startsWith(EXEC)) return request(block);
     const [out] = await Promise.all([run(block), block.includes(' run blue') && startPod()]);
     return out;
   }
