@@ -11,7 +11,6 @@ import {
   StaleWriter,
 } from '../core/ports.ts';
 import { Activity } from './activity.ts';
-import { SimulatedBuiltIn } from './built-in/simulated.ts';
 import { SimulatedClock } from './clock.ts';
 import type { SimulatedCloud } from './cloud.ts';
 import { CloudController } from './cloud-controller.ts';
@@ -33,7 +32,7 @@ export interface SimulatedService {
   run(adapters: Parts, signal: AbortSignal): Promise<void>;
 }
 
-interface SimulationOptions {
+export interface SimulationOptions {
   readonly services: readonly SimulatedService[];
   readonly statusSubresource?: boolean;
   /** Ranges, claims and namespaces are served. The watcher has a setting of the same name. */
@@ -62,8 +61,6 @@ export class Simulation {
   readonly log: SimulatedLog;
   readonly cluster: SimulatedCluster;
   readonly prober: SimulatedProber;
-  /** The controller of OVN-Kubernetes. It runs only if it is started. */
-  readonly builtIn: SimulatedBuiltIn;
   readonly #services: readonly SimulatedService[];
   readonly #maxRounds: number;
   readonly #runs = new Map<ServiceName, ServiceRun>();
@@ -77,7 +74,6 @@ export class Simulation {
     this.log = new SimulatedLog(this.activity, this.clock);
     this.cluster = new SimulatedCluster(this.activity, this.clock, options.statusSubresource);
     this.prober = new SimulatedProber(this.activity);
-    this.builtIn = new SimulatedBuiltIn(this, { cloud: options.cloud !== undefined });
     this.#services = options.services;
     this.#cloud = options.cloud;
     for (const collection of options.cloud === undefined
@@ -112,9 +108,8 @@ export class Simulation {
     }
   }
 
-  /** Stops everything, also the other controllers. */
+  /** Stops everything, also the cloud controller. */
   async end(): Promise<void> {
-    await this.builtIn.stop();
     this.#controller?.stop.abort(new Error('the end'));
     await this.#controller?.ended;
     await this.stop();

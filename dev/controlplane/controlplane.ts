@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { BUILT_IN_USER } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_USER } from '../emulators/built-in/requests.ts';
 import { type Api, openApi } from './api.ts';
 import type { Progress } from './build.ts';
 import type { Child } from './child.ts';

@@ -3,8 +3,8 @@ import { openClock } from '../../adapters/clock.ts';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { openProber } from '../../adapters/probes/prober.ts';
-import { BuiltInController, type BuiltInSettings } from '../../simulation/built-in/controller.ts';
-import { Requests } from '../../simulation/built-in/requests.ts';
+import { BuiltInController, type BuiltInSettings } from './built-in/controller.ts';
+import { Requests } from './built-in/requests.ts';
 import { eventually } from '../controlplane/wait.ts';
 
 export class ClusterManager {

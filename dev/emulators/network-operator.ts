@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { property } from '../../core/json.ts';
-import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from './built-in/requests.ts';
 import { type Api, type ApiObject, pathOf } from '../controlplane/api.ts';
 import { chartCrds } from '../controlplane/crd.ts';
 import { chart, objectsIn } from '../controlplane/helm.ts';

@@ -1,6 +1,6 @@
 /** The cluster manager for a test: a stand-in, or the real program that OVNKUBE names. */
-import type { BuiltInSettings } from '../../simulation/built-in/controller.ts';
-import { type Release, releaseOf } from '../../simulation/built-in/releases.ts';
+import type { BuiltInSettings } from '../emulators/built-in/controller.ts';
+import { type Release, releaseOf } from '../emulators/built-in/releases.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { ClusterManager } from '../emulators/built-in-controller.ts';
 import { FRR_NAMESPACE } from '../emulators/frrk8s/objects.ts';

@@ -1,5 +1,5 @@
 /** What the real cluster manager needs in a cluster, beyond what the stand-ins need. */
-import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../emulators/built-in/requests.ts';
 import type { Api, ApiObject } from '../controlplane/api.ts';
 import { eventually } from '../controlplane/wait.ts';
 

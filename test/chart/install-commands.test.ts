@@ -9,7 +9,7 @@ import { startCloud } from '../../dev/controlplane/cloud-controller.ts';
 import type { ControlPlaneOptions } from '../../dev/controlplane/controlplane.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { BUILT_IN_LEASE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_LEASE } from '../../dev/emulators/built-in/requests.ts';
 import { fixture } from '../fixture.ts';
 import {
   clusterManager,

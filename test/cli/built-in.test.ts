@@ -10,7 +10,7 @@ import { noneAnswers } from '../../cli/shared/components.ts';
 import { EGRESS_NODE_SELECTOR, EGRESSIP_MARK } from '../../core/annotations.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
-import type { ReleaseName } from '../../simulation/built-in/releases.ts';
+import type { ReleaseName } from '../../dev/emulators/built-in/releases.ts';
 import { MANAGER, managerObject, managersIn, WayScene } from '../services/way-scene.ts';
 import { logOf, screenAt } from './stage.ts';
 

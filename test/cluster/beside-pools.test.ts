@@ -4,7 +4,7 @@ import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import { egressIPs, markKey } from '../../dev/cluster/objects.ts';
 import { openApi } from '../../dev/controlplane/api.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../dev/emulators/built-in/requests.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { uninstall } from '../chart/runbook.ts';
 import { assignable, PUBLISHER, Site } from './beside-site.ts';

@@ -34,7 +34,7 @@ import {
   BUILT_IN_LEASE,
   BUILT_IN_NAMESPACE,
   BUILT_IN_USER,
-} from '../../simulation/built-in/requests.ts';
+} from '../../dev/emulators/built-in/requests.ts';
 import { bundle, type Installed, openInstalled } from '../chart/installed.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 

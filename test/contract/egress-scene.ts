@@ -10,8 +10,8 @@ import { eventually } from '../../dev/controlplane/wait.ts';
 import { platformCrd } from '../../dev/emulators/network-operator.ts';
 import { egressIPController } from '../../dev/ovnkube/choice.ts';
 import type { EgressIPController } from '../../dev/ovnkube/program.ts';
-import type { BuiltInSettings } from '../../simulation/built-in/controller.ts';
-import { BUILT_IN_NAMESPACE, BUILT_IN_USER } from '../../simulation/built-in/requests.ts';
+import type { BuiltInSettings } from '../../dev/emulators/built-in/controller.ts';
+import { BUILT_IN_NAMESPACE, BUILT_IN_USER } from '../../dev/emulators/built-in/requests.ts';
 
 export const labelled: Labels = { [EGRESS_ASSIGNABLE]: '' };
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { HOST_CIDRS } from '../../core/annotations.ts';
 import { egressIPs, markKey, nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
-import { BUILT_IN_LEASE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_LEASE } from '../../dev/emulators/built-in/requests.ts';
 import { EgressScene, labelled } from './egress-scene.ts';
 
 describe(`the contract for EgressIPs, with ${whichManager}`, function () {

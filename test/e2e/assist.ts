@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
-import { BUILT_IN_LEASE, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_LEASE, BUILT_IN_NAMESPACE } from '../../dev/emulators/built-in/requests.ts';
 import { type Cluster, hub, until } from './cluster/cluster.ts';
 
 /** For `helm install`: the four pods that docs/install/sizing.md recommends. */

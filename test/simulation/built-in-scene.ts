@@ -10,13 +10,26 @@ import { property } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { KubeRequest } from '../../core/ports.ts';
 import { egressIPObject, nodeObject, type NodeOptions } from '../../dev/cluster/objects.ts';
-import { itemsIn } from '../../simulation/built-in/memory.ts';
-import { Simulation } from '../../simulation/simulation.ts';
+import { itemsIn } from '../../dev/emulators/built-in/memory.ts';
+import { SimulatedBuiltIn } from '../../dev/emulators/built-in/simulated.ts';
+import { Simulation, type SimulationOptions } from '../../simulation/simulation.ts';
 
 export const labelled: Labels = { [EGRESS_ASSIGNABLE]: '' };
 
 export class BuiltInScene extends Simulation {
+  /** It runs only if it is started. */
+  readonly builtIn: SimulatedBuiltIn;
   #numbers = 0;
+
+  constructor(options: SimulationOptions) {
+    super(options);
+    this.builtIn = new SimulatedBuiltIn(this, { cloud: options.cloud !== undefined });
+  }
+
+  override async end(): Promise<void> {
+    await this.builtIn.stop();
+    await super.end();
+  }
 
   node(name: string, options: NodeOptions = { labels: labelled }): void {
     this.cluster.set(NODES, name, { ...nodeObject(name, ++this.#numbers, options) });

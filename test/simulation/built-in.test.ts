@@ -5,7 +5,7 @@ import { property } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import type { KubeRequest } from '../../core/ports.ts';
 import { readiness } from '../../dev/cluster/objects.ts';
-import { BUILT_IN_LEASE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_LEASE } from '../../dev/emulators/built-in/requests.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { BuiltInScene, labelled } from './built-in-scene.ts';
 

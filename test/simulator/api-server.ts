@@ -10,7 +10,7 @@ import {
 } from '../../core/kinds.ts';
 import type { Clock, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
 import { failure, type Review, serve } from '../../simulation/api-server.ts';
-import { keepingStatus } from '../../simulation/built-in/policy.ts';
+import { keepingStatus } from '../../dev/emulators/built-in/policy.ts';
 import { Store } from '../../simulation/store.ts';
 import { MARK } from './objects.ts';
 

@@ -1,7 +1,7 @@
 /** The built-in controller in a simulation: a process beside the services, which also restarts. */
 import { openClock } from '../../adapters/clock.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
-import { BuiltInController } from '../../simulation/built-in/controller.ts';
+import { BuiltInController } from '../../dev/emulators/built-in/controller.ts';
 import { clusterOf } from './api-port.ts';
 import { draw } from './draw.ts';
 import { proberOf } from './probe-port.ts';

@@ -2,7 +2,7 @@
 import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
-import { BUILT_IN_LEASE, BUILT_IN_NAMESPACE } from '../../simulation/built-in/requests.ts';
+import { BUILT_IN_LEASE, BUILT_IN_NAMESPACE } from '../../dev/emulators/built-in/requests.ts';
 import { type Draw, draw } from './draw.ts';
 import type { Simulation } from './simulation.ts';
 import { readEgressIP } from './truth.ts';

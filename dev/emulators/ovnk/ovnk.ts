@@ -7,7 +7,7 @@ import {
   NODES,
   CUDNS,
 } from '../../../core/kinds.ts';
-import type { ReleaseName } from '../../../simulation/built-in/releases.ts';
+import type { ReleaseName } from '../built-in/releases.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE, type FrrConfiguration, within } from '../frrk8s/objects.ts';

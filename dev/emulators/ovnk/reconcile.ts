@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { NODE_SUBNETS } from '../../../core/annotations.ts';
 import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { ADVERTISEMENTS, FRR_CONFIGURATIONS, CUDNS, NODES } from '../../../core/kinds.ts';
-import { type ReleaseName, releaseOf } from '../../../simulation/built-in/releases.ts';
+import { type ReleaseName, releaseOf } from '../built-in/releases.ts';
 import {
   FRR_NAMESPACE,
   type FrrConfiguration,

@@ -3,7 +3,7 @@
  */
 import { familyOf as familyOfText } from '../../../core/address.ts';
 import { primaryIfaddr } from '../../../core/node-annotations.ts';
-import { type ReleaseName, releaseOf } from '../../../simulation/built-in/releases.ts';
+import { type ReleaseName, releaseOf } from '../built-in/releases.ts';
 import { familyOf, familyOfPrefix } from '../frrk8s/neighbor.ts';
 import {
   FRR_NAMESPACE,

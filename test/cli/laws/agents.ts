@@ -2,8 +2,8 @@
 import { BRIDGE_EGRESS_IPS } from '../../../core/annotations.ts';
 import { property } from '../../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
-import { itemsIn } from '../../../simulation/built-in/memory.ts';
-import type { Release } from '../../../simulation/built-in/releases.ts';
+import { itemsIn } from '../../../dev/emulators/built-in/memory.ts';
+import type { Release } from '../../../dev/emulators/built-in/releases.ts';
 import type { BuiltInScene } from '../../simulation/built-in-scene.ts';
 
 export class Agent {

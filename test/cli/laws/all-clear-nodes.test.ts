@@ -12,7 +12,7 @@ import {
   RELEASE_NAMES,
   type ReleaseName,
   releaseOf,
-} from '../../../simulation/built-in/releases.ts';
+} from '../../../dev/emulators/built-in/releases.ts';
 import { egressServices, simulated, usualSettings } from '../../../simulation/services.ts';
 import { seeds } from '../../seeds.ts';
 import { BuiltInScene } from '../../simulation/built-in-scene.ts';

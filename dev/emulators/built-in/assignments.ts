@@ -1,7 +1,7 @@
 /** How the built-in controller brings EgressIPs in line with its memory. */
-import type { Item } from '../../core/events/fact.ts';
-import { EGRESSIPS } from '../../core/kinds.ts';
-import type { KubeObject } from '../../core/ports.ts';
+import type { Item } from '../../../core/events/fact.ts';
+import { EGRESSIPS } from '../../../core/kinds.ts';
+import type { KubeObject } from '../../../core/ports.ts';
 import type { CloudAddresses } from './cloud.ts';
 import { addressesIn, hasInvalidAddress, itemsIn, markIn, type Memory } from './memory.ts';
 import { isAccepted, type Requests } from './requests.ts';

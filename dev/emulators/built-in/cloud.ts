@@ -1,11 +1,11 @@
 /** How the built-in controller asks a cloud for its addresses. */
-import { parseAddress } from '../../core/address.ts';
-import { CLOUD_OWNER } from '../../core/annotations.ts';
-import { cloudName } from '../../core/cloud-private-ip.ts';
-import type { Item } from '../../core/events/fact.ts';
-import { listOf, property, textOf } from '../../core/json.ts';
-import { CLOUD_PRIVATE_IP_CONFIGS, kinds } from '../../core/kinds.ts';
-import type { KubeAnswer, KubeObject } from '../../core/ports.ts';
+import { parseAddress } from '../../../core/address.ts';
+import { CLOUD_OWNER } from '../../../core/annotations.ts';
+import { cloudName } from '../../../core/cloud-private-ip.ts';
+import type { Item } from '../../../core/events/fact.ts';
+import { listOf, property, textOf } from '../../../core/json.ts';
+import { CLOUD_PRIVATE_IP_CONFIGS, kinds } from '../../../core/kinds.ts';
+import type { KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { isAccepted, type Requests } from './requests.ts';
 
 export const ownerIn = (config: KubeObject): string =>

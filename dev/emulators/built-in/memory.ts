@@ -1,11 +1,11 @@
 /** The memory of the built-in controller: the node of each address, and the marks it gave. */
-import { type Address, canonicalAddress, parseAddress } from '../../core/address.ts';
-import { EGRESSIP_MARK, type Labels } from '../../core/annotations.ts';
-import type { Item, LabelSelector } from '../../core/events/fact.ts';
-import { isObject, listOf, property, textOf } from '../../core/json.ts';
-import { textsOf } from '../../core/kube-object.ts';
-import type { KubeObject } from '../../core/ports.ts';
-import { compile, type Selector } from '../../core/selector.ts';
+import { type Address, canonicalAddress, parseAddress } from '../../../core/address.ts';
+import { EGRESSIP_MARK, type Labels } from '../../../core/annotations.ts';
+import type { Item, LabelSelector } from '../../../core/events/fact.ts';
+import { isObject, listOf, property, textOf } from '../../../core/json.ts';
+import { textsOf } from '../../../core/kube-object.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { compile, type Selector } from '../../../core/selector.ts';
 import type { EgressNode } from './nodes.ts';
 import type { Release } from './releases.ts';
 

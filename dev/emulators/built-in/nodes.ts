@@ -1,16 +1,16 @@
 /** What the built-in controller knows of a node, and how it probes it. */
-import { type Address, contains } from '../../core/address.ts';
-import { HOST_CIDRS, type Labels } from '../../core/annotations.ts';
-import { cloudConfig } from '../../core/cloud-private-ip.ts';
-import { listOf, property } from '../../core/json.ts';
-import { textsOf } from '../../core/kube-object.ts';
+import { type Address, contains } from '../../../core/address.ts';
+import { HOST_CIDRS, type Labels } from '../../../core/annotations.ts';
+import { cloudConfig } from '../../../core/cloud-private-ip.ts';
+import { listOf, property } from '../../../core/json.ts';
+import { textsOf } from '../../../core/kube-object.ts';
 import {
   hostCidrs,
   managementAddresses,
   primaryIfaddr,
   secondaryNetwork,
-} from '../../core/node-annotations.ts';
-import type { Clock, KubeObject, Prober, ProbeRequest } from '../../core/ports.ts';
+} from '../../../core/node-annotations.ts';
+import type { Clock, KubeObject, Prober, ProbeRequest } from '../../../core/ports.ts';
 
 /** A silent node delays the round by this. */
 const DEADLINE_MS = 1_000;

@@ -2,8 +2,8 @@
  * A stand-in for the egress IP controller in the cluster manager of OVN-Kubernetes, faults and all.
  * It works with a real or a simulated API server. docs/dev/built-in-controller.md has its rules.
  */
-import { same } from '../../core/json.ts';
-import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../core/kinds.ts';
+import { same } from '../../../core/json.ts';
+import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import type {
   Clock,
   Cluster,
@@ -12,8 +12,8 @@ import type {
   Prober,
   ProbeRequest,
   WatchEvent,
-} from '../../core/ports.ts';
-import { Notifier } from '../activity.ts';
+} from '../../../core/ports.ts';
+import { Notifier } from '../../../simulation/activity.ts';
 import { Assignments } from './assignments.ts';
 import { CloudAddresses, ownerIn } from './cloud.ts';
 import { markIn, Memory } from './memory.ts';

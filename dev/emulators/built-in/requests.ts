@@ -1,9 +1,9 @@
 /** The requests of the built-in controller, at its pace. */
-import { EGRESSIP_MARK } from '../../core/annotations.ts';
-import type { Item } from '../../core/events/fact.ts';
-import { listOf, property } from '../../core/json.ts';
-import { EGRESSIPS, EVENTS } from '../../core/kinds.ts';
-import type { Clock, Cluster, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
+import { EGRESSIP_MARK } from '../../../core/annotations.ts';
+import type { Item } from '../../../core/events/fact.ts';
+import { listOf, property } from '../../../core/json.ts';
+import { EGRESSIPS, EVENTS } from '../../../core/kinds.ts';
+import type { Clock, Cluster, KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
 
 export const BUILT_IN_NAMESPACE = 'openshift-ovn-kubernetes';
 export const BUILT_IN_ACCOUNT = 'ovn-kubernetes-control-plane';

@@ -1,8 +1,8 @@
 /** What the mutating admission policy for node pools does to a write of the built-in controller. */
-import { listOf, property } from '../../core/json.ts';
-import { EGRESSIPS } from '../../core/kinds.ts';
-import { textsOf } from '../../core/kube-object.ts';
-import type { KubeObject, KubeRequest } from '../../core/ports.ts';
+import { listOf, property } from '../../../core/json.ts';
+import { EGRESSIPS } from '../../../core/kinds.ts';
+import { textsOf } from '../../../core/kube-object.ts';
+import type { KubeObject, KubeRequest } from '../../../core/ports.ts';
 
 /** The patch of an EgressIP, changed so that the stored status and annotations stay. */
 export function keepingStatus(

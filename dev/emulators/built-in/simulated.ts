@@ -1,9 +1,9 @@
 /** The built-in controller in a simulated cluster. */
-import { EGRESSIPS } from '../../core/kinds.ts';
-import type { Clock, KubeAnswer, KubeRequest, Prober } from '../../core/ports.ts';
-import { type Activity, round } from '../activity.ts';
-import { noAnswer } from '../api-server.ts';
-import type { Served, SimulatedCluster } from '../cluster.ts';
+import { EGRESSIPS } from '../../../core/kinds.ts';
+import type { Clock, KubeAnswer, KubeRequest, Prober } from '../../../core/ports.ts';
+import { type Activity, round } from '../../../simulation/activity.ts';
+import { noAnswer } from '../../../simulation/api-server.ts';
+import type { Served, SimulatedCluster } from '../../../simulation/cluster.ts';
 import { BuiltInController, type BuiltInSettings } from './controller.ts';
 import { keepingStatus } from './policy.ts';
 import type { ReleaseName } from './releases.ts';
