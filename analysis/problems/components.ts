@@ -43,7 +43,8 @@ export function componentProblems(
   { all = [], unconfirmed: given = '' }: Health,
 ): readonly Problem[] {
   const remedy = 'see sluice check';
-  const unconfirmed = given || unconfirmedOf(snapshot);
+  // Without Sluice no answer is an all-clear, and what is unknown is no fault.
+  const unconfirmed = snapshot.isDirect ? '' : given || unconfirmedOf(snapshot);
   const last = all.length === 0 ? new Map() : lastEventsOf(snapshot);
   const problems = all.flatMap((one): readonly Problem[] => {
     const stuck = unprocessed(one, last, nowMs);

@@ -124,7 +124,7 @@ export const claimsAreOff = (code: number, { isDirect }: Snapshot): Failure =>
   isDirect
     ? new Failure(
         exit.unavailable,
-        'the ranges and claims are unknown, or the cluster has no such kinds',
+        'the ranges and claims are unknown: they also need the namespaces',
       )
     : new Failure(code, CLAIMS_OFF, 'Set claims.enabled in the chart, or see: sluice check');
 
