@@ -61,7 +61,7 @@ export async function loadPause(cluster: Cluster): Promise<void> {
 export async function loadCurl(cluster: Cluster, name: string): Promise<void> {
   const [own, curl] = ['localhost/sluice-test-curl:1', '/usr/bin/curl'];
   for (const [library] of (await output(['ldd', curl])).matchAll(/\/\S+/g))
-    fs.cpSync(library, cluster.path('image-curl', library), { dereference: true });
+    fs.cpSync(fs.realpathSync(library), cluster.path('image-curl', library));
   await busyboxImage(cluster, own, ['curl'], curl);
   await deliver(cluster, own, name);
 }

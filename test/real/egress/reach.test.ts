@@ -4,6 +4,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { egressIPs, nodes } from '../../../dev/cluster/objects.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { addressesOf, outside, workers } from '../../../dev/labs/egress/addresses.ts';
 import { type LabSystem, openLabSystem } from '../../../dev/labs/egress/lab-system.ts';
 import { CLUSTER } from '../../../dev/labs/egress/northbound.ts';
@@ -139,18 +140,25 @@ describeRealEgress('sluice reach', function (ground) {
   it("reports the gap of a cut cable as the lab's own packets show it", async () => {
     const child = begin(`blue --echo ${ECHO} --duration 15s -o json`);
     const ended = finish(child);
-    await sluice.system.until('the pod asks', () => child.stderr?.readableDidRead === true);
+    await eventually(
+      'the pod asks',
+      { withinMs: 60_000 },
+      () => child.stderr?.readableDidRead === true,
+    );
     await sleep(2_000);
     const cutMs = Date.now();
-    const { outMs, from, to } = await sluice.moves('blue', (host) => sluice.lab.cut(host));
+    const { outMs, answerMs, from, to } = await sluice.moves('blue', (host) =>
+      sluice.lab.cut(host),
+    );
     const { code, out } = await ended;
     const { incidents, addresses } = JSON.parse(out);
     const [{ time, ms, source }] = incidents;
     console.log(
-      `      the lab: ${outMs} ms; reach: ${ms} ms, from ${Date.parse(time) - cutMs} ms on`,
+      `      the lab: ${outMs} ms without egress, ${answerMs} ms without answers; reach: ${ms} ms`,
     );
+    assert.ok(Math.abs(Date.parse(time) - cutMs) < 1_000, out);
     assert.deepEqual([code, source, addresses[0].nodes], [1, '', [from, to]], out);
-    // Both measure the same gap, and reach asks only every 100 ms.
-    assert.ok(Math.abs(ms - outMs) < 400 + outMs / 10, `${outMs} ms: ${out}`);
+    // A connection needs answers, which return later than packets leave. reach asks every 100 ms.
+    assert.ok(Math.abs(ms - answerMs) < 400 + answerMs / 10, `${answerMs} ms: ${out}`);
   });
 });
