@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { stringifyYaml } from '../../adapters/yaml.ts';
-import { egressIPs, nodes, readiness } from '../../dev/cluster/objects.ts';
+import { egressIPs, markKey, nodes, readiness } from '../../dev/cluster/objects.ts';
 import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { bundle } from '../chart/installed.ts';
@@ -27,7 +27,7 @@ interface Size {
 
 const sizes: readonly Size[] = [
   { nodes: 100, egressIPs: 500, limit: 3_000 },
-  { nodes: 5_000, egressIPs: 5_000, limit: 20_000 },
+  { nodes: 5_000, egressIPs: 10_000, limit: 20_000 },
 ];
 
 /** Nodes 20 apart have the network and the pool of an EgressIP. */
@@ -46,7 +46,8 @@ async function fill({ api, builtIn }: ControlPlane, size: Size): Promise<void> {
     const spec = { egressIPs: addresses, namespaceSelector };
     const body = { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata: { name }, spec };
     assert.equal((await api.call('POST', egressIPs, body)).status, 201);
-    const annotations = { 'k8s.ovn.org/egressip-mark': String(50_000 + index) };
+    // There are only 5,001 marks.
+    const annotations = index > 5_000 ? {} : { [markKey]: String(50_000 + index) };
     await builtIn.patch(`${egressIPs}/${name}`, { metadata: { annotations }, status: { items } });
   };
   for (const [count, make] of [
@@ -61,7 +62,7 @@ async function run(programs: string, words: readonly string[], expected: RegExp)
   const args = ['--import', PEAK, join(programs, 'bin', 'sluice.mjs'), ...words];
   const startMs = performance.now();
   const { code, out, err } = await finish(spawn(process.execPath, args));
-  assert.ok(code === 3 && expected.test(out), `${words.join(' ')}: ${err}${out.slice(0, 2_000)}`);
+  assert.ok((code === 1 || code === 3) && expected.test(out), `${words.join(' ')}: ${err}${out.slice(0, 2_000)}`);
   return { ms: performance.now() - startMs, mib: Number(err.trim().split('\n').at(-1)) / 1_024 };
 }
 
@@ -81,7 +82,7 @@ async function rowsOf(programs: string, plane: ControlPlane, size: Size): Promis
       });
   const dump = join(plane.folder, 'dump.yaml');
   writeFileSync(dump, stringifyYaml({ apiVersion: 'v1', kind: 'List', items }));
-  const all = new RegExp(`${2 * size.egressIPs} of ${2 * size.egressIPs} assigned`);
+  const all = new RegExp(` ${2 * size.egressIPs} addresses, all assigned`);
   const rows: Row[] = [];
   for (const [line, expected] of [
     ['status', all],
