@@ -62,7 +62,10 @@ async function run(programs: string, words: readonly string[], expected: RegExp)
   const args = ['--import', PEAK, join(programs, 'bin', 'sluice.mjs'), ...words];
   const startMs = performance.now();
   const { code, out, err } = await finish(spawn(process.execPath, args));
-  assert.ok((code === 1 || code === 3) && expected.test(out), `${words.join(' ')}: ${err}${out.slice(0, 2_000)}`);
+  assert.ok(
+    (code === 1 || code === 3) && expected.test(out),
+    `${words.join(' ')}: ${err}${out.slice(0, 2_000)}`,
+  );
   return { ms: performance.now() - startMs, mib: Number(err.trim().split('\n').at(-1)) / 1_024 };
 }
 
