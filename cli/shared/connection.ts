@@ -115,10 +115,13 @@ async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
 }
 
 /** Unless the API server itself is the trouble, its objects can be read without Sluice. */
-const withDirect = (failure: Failure): Failure =>
-  failure.exitCode === exit.unavailable && !failure.problem.startsWith('the Kubernetes API')
-    ? new Failure(failure.exitCode, failure.message, 'For an answer without Sluice, add --direct')
-    : failure;
+function withDirect(failure: Failure): Failure {
+  const { exitCode, problem, message } = failure;
+  if (exitCode !== exit.unavailable || problem.startsWith('the Kubernetes API')) return failure;
+  // The other advice may end with a command to copy.
+  const advice = `For an answer without Sluice, add --direct${message.slice(problem.length)}`;
+  return new Failure(exitCode, problem, advice);
+}
 
 /**
  * Where the first release read the log with these options, for when no Helm release can be used.
