@@ -2,6 +2,7 @@
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { infrastructurePath, managerPaths, managersIn } from '../../analysis/check.ts';
+import { serviceNames } from '../../core/events/event.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { kinds, withFrrIn } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
@@ -141,7 +142,7 @@ function filesOf(pod: unknown): readonly Named[] {
     ];
   });
   // Only the components have metrics and readiness in this form.
-  const isComponent = labelOf(pod, 'part-of') === 'sluice' && labelOf(pod, 'component') !== 'nats';
+  const isComponent = serviceNames.some((one) => one === labelOf(pod, 'component'));
   const pages = isComponent ? ['metrics', 'readyz'] : [];
   return [
     ...pages.map((page): Named => [`${name}.${page}.txt`, `${name}:8080/proxy/${page}`]),

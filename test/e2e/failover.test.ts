@@ -31,5 +31,13 @@ describeCluster('three real kubelets', { workers: 3, controlPlanes: 0, storage: 
 
   it('move no address when the node returns', () => scene.restore(lost));
 
+  it('give a support bundle with the logs from before the loss', async () => {
+    const said = await scene.cluster.shell(`sluice support-bundle --file ~/bundle.tgz >/dev/null
+      tar -tzf ~/bundle.tgz; sluice status --from ~/bundle.tgz || echo exit $?`);
+    for (const file of [/nats-0\.log/, /\.previous\.log/, /check\.txt/, /sluice-events\.json/])
+      assert.match(said, file);
+    assert.match(said, /ADDRESSES +\d+ addresses, all assigned/);
+  });
+
   it('keep all addresses after `helm uninstall`', () => scene.uninstall());
 });
