@@ -60,7 +60,11 @@ export async function subjectOf(
   const { kind, name } = parseObjectName(target);
   const claim = kind === 'egressipclaim' ? claimNamed(name) : undefined;
   const place = kind === 'namespace' ? name : (claim?.namespace ?? given);
-  if (!(claim || kind === 'namespace' || kind === 'egressip') || !/^[a-z0-9-]{0,63}$/.test(place))
+  if (
+    !(claim || kind === 'namespace' || kind === 'egressip') ||
+    !/^[a-z0-9-]{0,63}$/.test(place) ||
+    name === ''
+  )
     throw new Failure(
       exit.usage,
       `"${target}" is no namespace, EgressIP or claim with valid names`,
@@ -70,7 +74,7 @@ export async function subjectOf(
   const all = (hasStatus ? listed : await ofClaims(reader, place)).map(egressIPOf);
   if (hasStatus) reader.require(EGRESSIPS, 'list the EgressIPs');
   if (kind === 'namespace') {
-    const namespace = await namespaceOf(reader, place);
+    const namespace = await namespaceOf(reader, place, hasStatus);
     const found = matchesOf(all, namespace, undefined).matching.map((one) => one.egressIP);
     if (found.length === 0) reader.require(EGRESSIPS, `find a claim in ${place}, or the EgressIPs`);
     const egressIP = theOne(found, `EgressIP selects namespace ${place}`, `NAME -n ${place}`);
@@ -83,7 +87,7 @@ export async function subjectOf(
   const { invalid = 'its selectors are too large' } = podSelectionOf(egressIP) ?? {};
   if (invalid !== '') throw new Failure(exit.notFine, `${target} selects no pod: ${invalid}`);
   const candidates = place
-    ? [await namespaceOf(reader, place)]
+    ? [await namespaceOf(reader, place, hasStatus)]
     : (await reader.list(NAMESPACES)).map(namespaceLabelsOf);
   reader.require(NAMESPACES, 'choose a namespace without -n');
   const found = candidates.filter((one) => matchesOf([egressIP], one, undefined).matching.length);
@@ -100,10 +104,15 @@ function theOne<T extends { name: string }>(found: readonly T[], what: string, h
   throw new Failure(exit.usage, `more than one ${what}: ${names}`, `Choose one with ${how}`);
 }
 
-async function namespaceOf({ cluster, signal }: Reader, name: string): Promise<Namespace> {
+/** The EgressIP of a claim needs no label but the name. */
+async function namespaceOf(
+  { cluster, signal }: Reader,
+  name: string,
+  needsLabels: boolean,
+): Promise<Namespace> {
   const answer = await cluster.get(`${NAMESPACES}/${name}`, signal);
   if (answer.status === 200) return namespaceLabelsOf(answer.body as KubeObject);
-  if (answer.status !== 403) throw refused(`read namespace ${name}`, answer);
+  if (answer.status !== 403 || needsLabels) throw refused(`read namespace ${name}`, answer);
   return { name, uid: '', labels: { 'kubernetes.io/metadata.name': name } };
 }
 
