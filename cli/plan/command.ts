@@ -1,7 +1,7 @@
 /** The options and the help of `sluice plan`. */
 import type { CommandSpec, Options } from '../../adapters/command-line.ts';
-import { connectionOptions, excludedOption, settingsOf, checked } from '../shared/connection.ts';
-import { directOptions, withCurrentAnswers } from '../shared/direct/choice.ts';
+import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
+import { checkCurrentAnswers, directOptions } from '../shared/direct/choice.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
 export const plan = (terminal: Terminal): CommandSpec => ({
@@ -64,9 +64,7 @@ async function runPlan(options: Options, terminal: Terminal): Promise<number> {
     settings: settingsOf(options),
   } as const;
   requireChange(ask);
-  return withCurrentAnswers(options, terminal, async (log, to) =>
-    checked(await run(log, ask, to), to),
-  );
+  return checkCurrentAnswers(options, terminal, (log, to) => run(log, ask, to));
 }
 
 function words(options: Options, name: string): readonly string[] {

@@ -117,8 +117,7 @@ export async function warned(log: Answering, terminal: Terminal): Promise<Termin
   err(warningLines(warnings));
   const current: Terminal['current'] = (events) => withoutOldPods(events, components);
   const assignerAnswer = leaderOf(components, 'assigner');
-  const isDirect = log.direct !== undefined;
-  return { ...terminal, assignerAnswer, warnings, unconfirmed, current, isDirect };
+  return { ...terminal, assignerAnswer, warnings, unconfirmed, current };
 }
 
 /** Neither a component nor its lease could be reached. */

@@ -37,12 +37,14 @@ export async function* readToEnd(
     clearTimeout(timer);
   }
   // Part of the log must not be mistaken for all of it.
-  if (signal.aborted) throw new Failure(INTERRUPTED, 'interrupted');
+  if (signal.aborted) throw interrupted();
   if (silence.signal.aborted) throw noLog(silenceMs);
 }
 
 /** The exit code of a program that Ctrl-C ended. */
 export const INTERRUPTED = 130;
+
+export const interrupted = (): Failure => new Failure(INTERRUPTED, 'interrupted');
 
 /** The last event on each subject, one stream after the other. */
 export async function readLatest(

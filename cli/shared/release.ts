@@ -16,6 +16,9 @@ export interface Release {
   readonly pods: readonly unknown[];
 }
 
+/** The query for the objects of any release. */
+export const OF_SLUICE: string = 'labelSelector=app.kubernetes.io%2Fpart-of%3Dsluice';
+
 /** The namespace in all examples. */
 const usual = 'sluice';
 
@@ -42,7 +45,7 @@ export async function findRelease(
 ): Promise<Release> {
   const near = new Set(namespace === '' ? [usual, current || usual] : [namespace]);
   const podsIn = (where: string): Promise<KubeAnswer> =>
-    cluster.get(`/api/v1${where}/pods?labelSelector=app.kubernetes.io%2Fpart-of%3Dsluice`, signal);
+    cluster.get(`/api/v1${where}/pods?${OF_SLUICE}`, signal);
   const answers = await Promise.all([...near].map((one) => podsIn(`/namespaces/${one}`)));
   const isAnswered = answers.some(({ status }) => status === 200);
   let found = releasesIn(answers, release);

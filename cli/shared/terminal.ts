@@ -21,8 +21,6 @@ export interface Terminal {
   readonly warnings?: readonly string[];
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
-  /** The answer is made from objects alone, so it is never an all-clear. */
-  readonly isDirect?: boolean;
   /** What the active assigner has answered, if it works. */
   readonly assignerAnswer?: CopyStatus | undefined;
   /** Leaves out the events that the running components show to be out of date. */

@@ -9,14 +9,12 @@ import { textsOf } from '../../core/kube-object.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { ADMISSION, admissionKinds } from '../shared/direct/layout.ts';
 import { frrNamespaceOf } from '../shared/frr-namespace.ts';
-import { findRelease, labelOf } from '../shared/release.ts';
+import { findRelease, labelOf, OF_SLUICE } from '../shared/release.ts';
 import { redact, redactText } from './redact.ts';
 import type { Piece } from './support-bundle.ts';
 
 type Reader = Pick<OpenCluster, 'get'>;
 type Named = readonly [file: string, path: string];
-
-const OURS = 'labelSelector=app.kubernetes.io%2Fpart-of%3Dsluice';
 
 /** What Sluice reads and writes, and what may refuse it. Never add Secrets. */
 const objectsOf = (frrNamespace: string): readonly Named[] => [
@@ -82,7 +80,7 @@ export async function clusterPieces(
     objects('version', '/version'),
     ...objectsOf(frrNamespace).map(([file, path]) => objects(file, path)),
     ...own.map(([kind, group]) => within(kind, group)),
-    ...(await logsOf(namespace, OURS, 'pods')),
+    ...(await logsOf(namespace, OF_SLUICE, 'pods')),
   ];
   const read = async (path: string) => [path, await cluster.get(path, signal)] as const;
   const answers = new Map(await Promise.all([infrastructurePath, ...managerPaths].map(read)));

@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import tar from 'tar-stream';
 import { exit, Failure } from '../shared/failure.ts';
+import { interrupted } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 
 /** One file of the bundle. */
@@ -30,7 +31,7 @@ export async function supportBundle(
   const entries: Entry[] = [];
   const missing: string[] = [];
   for (const { name, read } of pieces) {
-    if (terminal.signal.aborted) throw new Failure(130, 'interrupted');
+    if (terminal.signal.aborted) throw interrupted();
     terminal.err(`${name} … `);
     try {
       const text = await read();

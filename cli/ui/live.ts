@@ -75,8 +75,8 @@ export class Live {
   }
 
   /** What answers from objects alone cannot know. */
-  get limits(): Pick<Terminal, 'isDirect' | 'warnings'> {
-    return this.#log.direct ? { isDirect: true, warnings: this.#log.direct.warnings } : {};
+  get limits(): Pick<Terminal, 'warnings'> {
+    return this.#log.direct ? { warnings: this.#log.direct.warnings } : {};
   }
 
   get nowMs(): number {

@@ -49,8 +49,8 @@ export async function whyNamespace(
   terminal: Terminal,
 ): Promise<number> {
   if (!isToken(name)) throw new Failure(exit.usage, `"${name}" is not the name of a namespace`);
-  const answer = await answerOf(log, name, ask, terminal);
-  const certain = { ...answer, fine: answer.fine && terminal.isDirect !== true };
+  const { isDirect, ...answer } = await answerOf(log, name, ask, terminal);
+  const certain = { ...answer, fine: answer.fine && !isDirect };
   if (ask.output === 'json') writeJson(terminal, recordOf(certain, terminal.nowMs()), 2);
   else terminal.out(textOf(answer, terminal.nowMs()));
   return answer.fine ? exit.fine : exit.notFine;
@@ -70,7 +70,7 @@ async function answerOf(
   name: string,
   ask: WhyAsk,
   terminal: Terminal,
-): Promise<NamespaceAnswer> {
+): Promise<NamespaceAnswer & Pick<Snapshot, 'isDirect'>> {
   const ownNode = [ask.pod?.node ?? ''].filter(isToken).map((node) => `node.${token(node)}`);
   const [general, specs] = await Promise.all([
     readFacts(log, ['*.cluster', `namespacelabels.${token(name)}`, ...ownNode], terminal.signal),
@@ -103,6 +103,7 @@ async function answerOf(
     more: matching.length - shown.length,
     overlapping,
     unknown,
+    isDirect: snapshot.isDirect,
     nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
     fine: isClear && !isSkipped && serving.every(({ fine }) => fine),
   };

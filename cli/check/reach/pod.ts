@@ -6,7 +6,7 @@ import { NAMESPACES } from '../../../core/kinds.ts';
 import { conditionsOf } from '../../../core/kube-object.ts';
 import type { KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { exit, Failure } from '../../shared/failure.ts';
-import { INTERRUPTED } from '../../shared/read.ts';
+import { interrupted } from '../../shared/read.ts';
 import type { Terminal } from '../../shared/terminal.ts';
 import { age } from '../../shared/time.ts';
 import { type JobPlan, jobOf } from './job.ts';
@@ -62,7 +62,7 @@ async function started(
       : textOf(
           property(first(await cluster.get(`${within}/events?${selector}`, signal)), 'message'),
         );
-    if (signal.aborted) throw new Failure(INTERRUPTED, 'interrupted');
+    if (signal.aborted) throw interrupted();
     if (fatal !== '') throw new Failure(exit.unavailable, `the pod cannot run: ${fatal}`);
     if (nowMs() >= untilMs) {
       const [waiting] = conditionsOf(property(pod, 'status')).filter(

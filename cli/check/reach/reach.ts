@@ -13,7 +13,7 @@ import type { KubeObject } from '../../../core/ports.ts';
 import { clusterOf } from '../../shared/cluster.ts';
 import { exit, Failure } from '../../shared/failure.ts';
 import { withNamespace } from '../../shared/object-name.ts';
-import { INTERRUPTED } from '../../shared/read.ts';
+import { INTERRUPTED, interrupted } from '../../shared/read.ts';
 import { type Terminal, writeJson } from '../../shared/terminal.ts';
 import { durationOf } from '../../shared/time.ts';
 import { causesOf, nodeWith, ownerOf } from './causes.ts';
@@ -55,7 +55,7 @@ export async function reach(typed: string, given: Options, terminal: Terminal): 
     if (terminal.signal.aborted) return INTERRUPTED;
     return report.fine ? exit.fine : report.answered ? exit.notFine : exit.outdated;
   } catch (error) {
-    throw terminal.signal.aborted ? new Failure(INTERRUPTED, 'interrupted') : error;
+    throw terminal.signal.aborted ? interrupted() : error;
   } finally {
     await reader.cluster.close();
   }
@@ -95,6 +95,13 @@ const addressesOf = ({ addresses }: EgressIP): readonly string[] => [
   ...new Set(addresses.map(canonicalAddress)),
 ];
 
+/** One with an address of that family, or else one with a name. '' = the family is not tested. */
+function urlFor(family: 4 | 6, addresses: readonly string[], urls: readonly URL[]): string {
+  if (!addresses.some((one) => familyOf(one) === family)) return '';
+  const own = urls.find((url) => literalIn(url) !== '' && familyOf(literalIn(url)) === family);
+  return (own ?? urls.find((url) => literalIn(url) === ''))?.href ?? '';
+}
+
 async function planOf(
   reader: Reader,
   { egressIP, namespace }: Subject,
@@ -117,14 +124,7 @@ async function planOf(
     )
   )
     throw new Failure(exit.usage, '--echo is inside the cluster, where traffic has no egress IP');
-  const urlFor = (family: number): string =>
-    (addresses.some((one) => familyOf(one) === family) &&
-      (
-        ask.urls.find((url) => literalIn(url) !== '' && familyOf(literalIn(url)) === family) ??
-        ask.urls.find((url) => literalIn(url) === '')
-      )?.href) ||
-    '';
-  const urls = { 4: urlFor(4), 6: urlFor(6) };
+  const urls = { 4: urlFor(4, addresses, ask.urls), 6: urlFor(6, addresses, ask.urls) };
   if (urls[4] + urls[6] === '')
     throw new Failure(
       exit.usage,

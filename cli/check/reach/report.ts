@@ -51,15 +51,14 @@ export function reportOf(observed: Observed): Report {
     const seen = counted.filter(({ source }) => source === address).length;
     return { address, nodes, seen, requests: counted.length };
   });
-  const incidents = all
-    .flatMap((one) => one.incidents)
-    .sort((a, b) => a.atMs - b.atMs)
-    .map(({ atMs, untilMs, requests, source, error }) => {
-      const [time, owner] = [new Date(atMs).toISOString(), source && ownerOf(source)];
-      return { time, ms: untilMs - atMs, requests, source, owner, error };
-    });
+  const found = all.flatMap((one) => one.incidents).sort((a, b) => a.atMs - b.atMs);
+  const wrong = [...new Set(found.flatMap(({ source }) => source || []))];
+  const owners = new Map(wrong.map((source) => [source, ownerOf(source)]));
+  const incidents = found.map(({ atMs, untilMs, requests, source, error }) => {
+    const [time, owner] = [new Date(atMs).toISOString(), owners.get(source) ?? ''];
+    return { time, ms: untilMs - atMs, requests, source, owner, error };
+  });
   const unseen = addresses.filter(({ seen }) => seen === 0).map(({ address }) => address);
-  const wrong = [...new Set(incidents.flatMap(({ source }) => source || []))];
   const gaps = incidents.filter(({ source }) => source === '').length;
   const answered = wrong.length > 0 || unseen.length < addresses.length;
   const faults = [

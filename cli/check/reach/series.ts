@@ -49,15 +49,11 @@ export function sampleIn(line: string): (Sample & { family: number; number: numb
   // agnhost's /clientip adds the port.
   const bare = /^(?:\[(.+)\]|([\d.]+)):\d+$/.exec(answer)?.slice(1).join('') ?? answer;
   const source = (code === 0 && status === '200' && parseAddress(bare)?.text) || '';
-  const [, error = ''] =
-    (
-      [
-        [code !== 0, curlErrors[code] ?? `curl ended with ${code}`],
-        [status !== '200', `the server answered with status ${status}`],
-        [source === '', `the answer is no address: "${cut(answer, 60)}"`],
-        [connected - resolved > REPEATED_S, 'the first packet was lost'],
-      ] as const
-    ).find(([applies]) => applies) ?? [];
+  let error = '';
+  if (code !== 0) error = curlErrors[code] ?? `curl ended with ${code}`;
+  else if (status !== '200') error = `the server answered with status ${status}`;
+  else if (source === '') error = `the answer is no address: "${cut(answer, 60)}"`;
+  else if (connected - resolved > REPEATED_S) error = 'the first packet was lost';
   return { atMs, source, error, family: Number(family), number: Number(number) };
 }
 

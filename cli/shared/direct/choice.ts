@@ -1,7 +1,7 @@
 /** Chooses where a command gets its events: from the log, or from objects alone (ADR 79). */
 import type { Options, OptionSpec } from '../../../adapters/command-line.ts';
 import { type Answering, warned } from '../components.ts';
-import { withLog } from '../connection.ts';
+import { checked, withLog } from '../connection.ts';
 import { exit, Failure } from '../failure.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -50,4 +50,14 @@ export const withCurrentAnswers: typeof withAnswers = (options, terminal, use, n
     terminal,
     async (log, to, place) => use(log, await warned(log, to), place),
     namespace,
+  );
+
+/** The same for checks that scripts rely on: with a warning, they do not exit with 0. */
+export const checkCurrentAnswers = (
+  options: Options,
+  terminal: Terminal,
+  check: Use,
+): Promise<number> =>
+  withCurrentAnswers(options, terminal, async (log, to, place) =>
+    checked(await check(log, to, place), to),
   );

@@ -11,7 +11,7 @@ import { count } from '../../../core/sentences.ts';
 import { exit, Failure } from '../failure.ts';
 import { type Entry, entriesOf } from '../files/entries.ts';
 import { problemsOf } from '../files/validate.ts';
-import { INTERRUPTED } from '../read.ts';
+import { interrupted } from '../read.ts';
 import type { Terminal } from '../terminal.ts';
 import { FRR_NAMESPACES, resourceOf, resources, roleOf } from './layout.ts';
 import type { Listing, Objects } from './objects.ts';
@@ -56,7 +56,7 @@ async function read(
     if (!(error instanceof Failure)) throw error;
     broken.push(error.message);
   }
-  if (signal.aborted) throw new Failure(INTERRUPTED, 'interrupted');
+  if (signal.aborted) throw interrupted();
   const used = isMustGather ? [dumps.gathered] : [dumps.loose, dumps.gathered];
   const notes = [...broken, ...used.flatMap((one) => one.notes)];
   if (used.every(({ found }) => found.size === 0))

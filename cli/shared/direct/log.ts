@@ -14,8 +14,7 @@ import { Simulation } from '../../../simulation/simulation.ts';
 import { LogCopy, lastOfEach } from '../../ui/log-copy.ts';
 import type { Answering } from '../components.ts';
 import { settingsOf } from '../connection.ts';
-import { Failure } from '../failure.ts';
-import { INTERRUPTED } from '../read.ts';
+import { interrupted } from '../read.ts';
 import type { Terminal } from '../terminal.ts';
 import { liveObjects } from './objects.ts';
 import { type Survey, surveyOf } from './survey.ts';
@@ -45,11 +44,11 @@ export async function directLog(
   try {
     survey = await surveyOf(objects, terminal.env['SLUICE_FRR_NAMESPACE']);
   } catch (error) {
-    throw terminal.signal.aborted ? new Failure(INTERRUPTED, 'interrupted') : error;
+    throw terminal.signal.aborted ? interrupted() : error;
   } finally {
     await objects.close();
   }
-  if (terminal.signal.aborted) throw new Failure(INTERRUPTED, 'interrupted');
+  if (terminal.signal.aborted) throw interrupted();
   const { place, atMs } = objects;
   const copy = new LogCopy();
   copy.load(await eventsOf(survey, excluded, atMs));

@@ -1,8 +1,8 @@
 /** The options and the help of `sluice ranges`. */
 import type { CommandSpec } from '../../../adapters/command-line.ts';
 import { textOf } from '../../../core/json.ts';
-import { checked, connectionOptions, excludedOption, settingsOf } from '../../shared/connection.ts';
-import { directOptions, withCurrentAnswers } from '../../shared/direct/choice.ts';
+import { connectionOptions, excludedOption, settingsOf } from '../../shared/connection.ts';
+import { checkCurrentAnswers, directOptions } from '../../shared/direct/choice.ts';
 import { nameOf } from '../../shared/object-name.ts';
 import { output, type Terminal } from '../../shared/terminal.ts';
 
@@ -39,8 +39,6 @@ export const ranges = (terminal: Terminal): CommandSpec => ({
       output: textOf(options['output']),
       settings: settingsOf(options),
     };
-    return withCurrentAnswers(options, terminal, async (log, to) =>
-      checked(await run(log, ask, to), to),
-    );
+    return checkCurrentAnswers(options, terminal, (log, to) => run(log, ask, to));
   },
 });
