@@ -8,9 +8,11 @@ import { sleep } from '../clock.ts';
 import { ask, json } from './api.ts';
 import { type Connection, type Delivery, type Subscription, Unanswered } from './connection.ts';
 import type { Arrived, Delivered, StreamReading } from './stream-reader.ts';
-import { backOff, REPEAT_MS, yieldToEventLoop } from './wait.ts';
+import { backOff, REPEAT_MS } from './wait.ts';
 
 const BATCH = 1_000;
+/** Batches on their way, so that the servers work while this process decodes. */
+const LANES = 3;
 /** How often the end of the stream is checked for new messages. */
 const POLL_MS = 100;
 /**
@@ -130,29 +132,36 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     const listed = await subjectsOf(this.#reading).catch(() => undefined);
     if (listed === undefined) return this.#took(await this.#scan(), 0);
     const up_to_seq = listed.last;
-    const names = await this.#reading.egressIPs?.(up_to_seq);
-    const tokens = names && new Set(names.filter(isToken).map(token));
-    const subjects = listed.subjects.filter((subject) => {
-      const [, , kind, name = ''] = subject.split('.');
-      return kind !== 'egressip' || tokens?.has(name) !== false;
-    });
     const found: Message[] = [];
     let last = 0;
-    const open = async (messages: readonly Delivered[]): Promise<void> => {
-      // The next request leaves first, so that the server works while these are decoded.
-      await yieldToEventLoop();
-      for (const message of messages) found.push(...this.#open(message));
-      last = Math.max(last, messages.at(-1)?.sequence ?? 0);
+    const read = async (subjects: readonly string[]): Promise<void> => {
+      let from = 0;
+      const lane = async (): Promise<void> => {
+        while (from < subjects.length) {
+          const multi_last = subjects.slice(from, (from += BATCH));
+          const { messages } = await this.#get({ multi_last, up_to_seq });
+          for (const message of messages) found.push(...this.#open(message));
+          last = Math.max(last, messages.at(-1)?.sequence ?? 0);
+        }
+      };
+      await Promise.all(Array.from({ length: LANES }, lane));
     };
-    let arrived: readonly Delivered[] = [];
-    for (let from = 0; from < subjects.length; from += BATCH) {
-      const next = this.#get({ multi_last: subjects.slice(from, from + BATCH), up_to_seq });
-      [{ messages: arrived }] = await Promise.all([next, open(arrived)]);
-    }
-    await open(arrived);
+    const { egressIPs = [], others = [] } = Object.groupBy(listed.subjects, (subject) =>
+      subject.split('.', 3)[2] === 'egressip' ? 'egressIPs' : 'others',
+    );
+    // The nodes are needed in any case, so they do not wait for the components' answers.
+    const [names] = await Promise.all([this.#reading.egressIPs?.(up_to_seq), read(others)]);
+    const tokens = names && new Set(names.filter(isToken).map(token));
+    const needed = egressIPs.filter(
+      (subject) => tokens?.has(subject.split('.')[3] ?? '') !== false,
+    );
+    await read(needed);
     // The last message tells how far the stream goes, and when it was written.
-    if (subjects.length < listed.subjects.length && last < up_to_seq)
-      await open((await this.#get({ seq: up_to_seq })).messages);
+    if (needed.length < egressIPs.length && last < up_to_seq) {
+      const { messages } = await this.#get({ seq: up_to_seq });
+      found.push(...messages.flatMap(this.#open));
+      last = messages.at(-1)?.sequence ?? last;
+    }
     found.sort((a, b) => a.sequence - b.sequence);
     this.#opened(found, last, 0);
   }
@@ -222,6 +231,9 @@ type Query =
   | { readonly batch: number; readonly next_by_subj: string; readonly seq: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly start_time: string };
 
+/** The last message of a large read. An answer that waits behind these is late, and not lost. */
+const busy = new WeakMap<Connection, Delivery>();
+
 /** Rejects with Unanswered when the batch is incomplete, or there is no such stream. */
 function directGet(connection: Connection, stream: string, query: Query): Promise<Batch> {
   return new Promise((resolve, reject) => {
@@ -250,8 +262,11 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
     // NATS gives each request to any server, also to a dead one. The first to answer is followed.
     const send = (): void => {
       const attempt: Subscription = connection.subscribe((delivery) => {
-        clearInterval(repeat);
-        for (const other of attempts) if (other !== attempt) other.close();
+        if (messages.length === 0) {
+          clearInterval(repeat);
+          for (const other of attempts) if (other !== attempt) other.close();
+        }
+        if ('up_to_seq' in query) busy.set(connection, delivery);
         receive(delivery);
       });
       attempts.push(attempt);
@@ -259,7 +274,11 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
     };
     send();
     const silence = setTimeout(() => fail('no answer'), SILENCE_MS);
-    const repeat = setInterval(() => connection.connected() && send(), REPEAT_MS);
+    let seen = busy.get(connection);
+    const repeat = setInterval(() => {
+      if (seen === busy.get(connection) && connection.connected()) send();
+      seen = busy.get(connection);
+    }, REPEAT_MS);
   });
 }
 
