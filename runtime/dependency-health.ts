@@ -7,6 +7,8 @@ import type { Logger } from './logger.ts';
 const RETRY_MS = 500;
 /** How often a server that answers is asked. */
 const ASK_MS = 1_000;
+/** Without a standby, only people and alerts read the result. */
+const ASK_ALONE_MS = 5_000;
 /** The API server has missed a question or two. */
 const SILENT_MS = 2_500;
 
@@ -55,13 +57,15 @@ export function watchDependency(
 export function silenceOf(
   answers: (signal: AbortSignal) => Promise<boolean>,
   signal: AbortSignal,
+  standby: 'expected' | 'none' = 'expected',
 ): () => number {
+  const askMs = standby === 'none' ? ASK_ALONE_MS : ASK_MS;
   let answeredMs = performance.now();
   const ask = async (): Promise<void> => {
     while (!signal.aborted) {
       // A late answer still counts, but the next question does not wait for it.
       const asked = answers(signal).then((yes) => yes && (answeredMs = performance.now()));
-      await Promise.all([sleep(ASK_MS, signal), Promise.race([asked, sleep(2 * ASK_MS, signal)])]);
+      await Promise.all([sleep(askMs, signal), Promise.race([asked, sleep(2 * ASK_MS, signal)])]);
     }
   };
   void ask();

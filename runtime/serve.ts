@@ -96,7 +96,8 @@ export async function serve<State, Input, Action>(
     const prints = config.printDecisions && name !== 'watcher';
     const print = prints ? eventPrinter(openLogger(name, 'info', bufferedOutput())) : undefined;
     const { checkLog } = opened;
-    const dependencies = [...apiDependency(opened.apiSilentMs), ...(opened.dependencies ?? [])];
+    const api = config.standby === 'none' ? [] : apiDependency(opened.apiSilentMs);
+    const dependencies = [...api, ...(opened.dependencies ?? [])];
     const placement = new Placement({ name: podName(), component: name }, lease.beat, logger);
     const upkeep = name === 'publisher' ? new LogUpkeep(log, logger) : undefined;
     const replica = { log, lease, stats, logger, checkLog, print, placement, upkeep };

@@ -40,7 +40,7 @@ export interface Components {
   readonly canMove: boolean;
 }
 
-/** The watcher and the publisher check the API server every second. */
+/** The watcher and the publisher check the API server every five seconds at least. */
 const API_SILENCE_MS = 15_000;
 
 /** If the log does not answer within this time, it does not exist. */

@@ -211,6 +211,13 @@ export const environment = {
     oneOf('always', 'in-assist'),
     'always',
   ),
+  standby: setting(
+    'SLUICE_STANDBY',
+    'With none, watcher and publisher check the API server every 5 s instead of each second, and ' +
+      'keep their lease without it. The chart sets that for a single replica.',
+    oneOf('expected', 'none'),
+    'expected',
+  ),
   requirePolicy: setting(
     'SLUICE_REQUIRE_POLICY',
     'In assist, touch no label while the admission policy sluice-publisher-node is not in force.',

@@ -68,7 +68,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
     checkLog: (log, within) => record.check(log, within),
     last: () => record.close(),
     checks: () => [kubernetesHealth.check()],
-    apiSilentMs: silenceOf(answers, signal),
+    apiSilentMs: silenceOf(answers, signal, config.standby),
     close: async () => void (await Promise.all([cluster.close(), healthCluster.close()])),
   };
 });

@@ -46,7 +46,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
     },
     dependencies: [theNodes],
     checks: () => [kubernetesHealth.check()],
-    apiSilentMs: silenceOf(answers, signal),
+    apiSilentMs: silenceOf(answers, signal, config.standby),
     close: async () => {
       prober.close();
       await Promise.all([cluster.close(), podCluster.close()]);

@@ -79,6 +79,18 @@ describe('the placement of the chart', function () {
     assert.deepEqual(env[0], { name: 'NATS_URL', value: urls.join() });
   });
 
+  it('tells watcher and publisher if they have no standby', async () => {
+    const told = (all: Rendered) =>
+      ['watcher', 'publisher'].map((name) => {
+        const [{ env }] = all.one('Deployment', `sluice-${name}`).spec.template.spec.containers;
+        return env.find((one: { name: string }) => one.name === 'SLUICE_STANDBY')?.value;
+      });
+    assert.deepEqual(told(usual), [undefined, undefined]);
+    assert.deepEqual(told(await system.helm.objects({ size: 'small' })), ['none', 'none']);
+    const one = await system.helm.objects({ 'publisher.replicas': 1 });
+    assert.deepEqual(told(one), [undefined, 'none']);
+  });
+
   it('has no pod that `kubectl drain` refuses', () => {
     assert.doesNotMatch(JSON.stringify(usual.all), /emptyDir/);
   });

@@ -39,6 +39,10 @@
 - name: SLUICE_CLAIMS
   value: "on"
 {{- end }}
+{{- if and (include "sluice.usesApi" .component) (eq (int .values.replicas) 1) }}
+- name: SLUICE_STANDBY
+  value: none
+{{- end }}
 {{- if eq .component "watcher" }}
 - name: SLUICE_PODS
   value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}

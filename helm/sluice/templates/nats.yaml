@@ -167,8 +167,8 @@ spec:
           # A server that is cut off from the majority is not ready. An election is over sooner.
           readinessProbe:
             httpGet: { path: "/healthz?js-meta-only=true", port: monitor }
-            periodSeconds: 2
-            failureThreshold: 7
+            periodSeconds: 5
+            failureThreshold: 4
             timeoutSeconds: 5
           resources: {{- toYaml $sized.resources | nindent 12 }}
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
