@@ -63,9 +63,15 @@ if (chosen.length === 0) {
 }
 console.log(['FIGURE', 'VALUE', 'UNIT', 'LIMIT'].map(cell).join(''));
 const rows: Row[] = [];
-for (const [, measure] of chosen) {
-  const measured = await measure();
+for (const [name, measure] of chosen) {
+  const startMs = performance.now();
+  // One failure must not cost the figures of all later parts.
+  const measured = await measure().catch((error: unknown): readonly Row[] => {
+    console.error(error);
+    return [{ name: `${name}: failed`, value: 1, unit: 'times', limit: 0 }];
+  });
   for (const row of measured) console.log(line(row));
+  console.error(`${name} took ${Math.round((performance.now() - startMs) / 1000)} s`);
   rows.push(...measured);
 }
 mkdirSync('.bench', { recursive: true });
