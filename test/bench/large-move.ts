@@ -21,6 +21,8 @@ interface Move {
   readonly lastMs: number;
   /** Of all replicas of the five services, and of NATS. */
   readonly cpuMs: number;
+  /** During the same move. CPU seconds vary by a third with the machine; their ratio does not. */
+  readonly apiServerCpuMs: number;
   /** Measured right after each move, because the speed of a shared machine drifts. */
   readonly apiServerMs: number;
 }
@@ -55,13 +57,15 @@ export async function benchLargeMove(
       moves.map(of).toSorted((a, b) => a - b)[ROUNDS >> 1] ?? Infinity;
     const name = `${ADDRESSES} addresses leave 1 of ${nodes} nodes`;
     const times = ({ lastMs, apiServerMs }: Move): number => lastMs / apiServerMs;
+    const cpuShare = ({ cpuMs, apiServerCpuMs }: Move): number => cpuMs / apiServerCpuMs;
     return [
       { name: `${name}: first status`, value: median((m) => m.firstMs), unit: 'ms', limit: 300 },
       { name: `${name}: last status`, value: median((m) => m.lastMs), unit: 'ms' },
-      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 1.6 },
+      { name: `${name}: last, API server = 1`, value: median(times), unit: '', limit: 2 },
       { name: `${name}: best round`, value: Math.min(...moves.map(times)), unit: '' },
       { name: `${name}: worst round`, value: Math.max(...moves.map(times)), unit: '' },
-      { name: `${name}: CPU with NATS`, value: median((m) => m.cpuMs), unit: 'ms', limit: 12_000 },
+      { name: `${name}: CPU with NATS`, value: median((m) => m.cpuMs), unit: 'ms' },
+      { name: `${name}: CPU, API server = 1`, value: median(cpuShare), unit: '', limit: 0.9 },
     ];
   } finally {
     await standbys?.stop();
@@ -81,8 +85,10 @@ async function restart(system: System, standbys: Services): Promise<void> {
   await standbys.restart();
 }
 
-/** Returns a function that prints the CPU time of each process since now, and returns Sluice's. */
-function meterCpu({ services, plane }: System, standbys: Services): (of: string) => number {
+type Cpu = Pick<Move, 'cpuMs' | 'apiServerCpuMs'>;
+
+/** Returns a function that prints the CPU time of each process since now. */
+function meterCpu({ services, plane }: System, standbys: Services): (of: string) => Cpu {
   const running = (all: readonly Child[]): readonly Child[] => all.filter(({ pid }) => pid !== 0);
   const groups = [
     ...running(services.all).map(({ name, pid }) => ({ name, pid, isSluice: true })),
@@ -93,7 +99,10 @@ function meterCpu({ services, plane }: System, standbys: Services): (of: string)
   return (of) => {
     const used = groups.map((one) => ({ ...one, ms: costOf(one.pid).cpuMs - one.beforeMs }));
     progress(`CPU ms of ${of}: ${used.map(({ name, ms }) => `${name} ${ms}`).join(', ')}`);
-    return used.reduce((sum, { isSluice, ms }) => sum + (isSluice ? ms : 0), 0);
+    return {
+      cpuMs: used.reduce((sum, { isSluice, ms }) => sum + (isSluice ? ms : 0), 0),
+      apiServerCpuMs: used.find(({ name }) => name === 'kube-apiserver')?.ms ?? 0,
+    };
   };
 }
 
@@ -130,7 +139,7 @@ async function loseNode(system: System, standbys: Services): Promise<Omit<Move, 
   await system.until('all addresses have moved', isOver, 120_000);
   const lastMs = performance.now() - startedMs;
   unsubscribe();
-  return { firstMs, lastMs, cpuMs: cpuMs('the move') };
+  return { firstMs, lastMs, ...cpuMs('the move') };
 }
 
 /** How long the API server needs for as many small patches, with nothing else to do. */

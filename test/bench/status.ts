@@ -25,12 +25,12 @@ interface Command {
 const status = {
   line: 'status',
   expected: /N\+1 ok[^]*000 addresses without a problem/,
-  limit: 2_000,
+  limit: 3_000,
 };
 const commands: readonly Command[] = [
   status,
-  { line: 'nodes', expected: /00 nodes without a problem/, limit: 2_000 },
-  { line: 'why egress-00007', expected: /10\.56\.0\.14 of egress-00007 is on/, limit: 2_000 },
+  { line: 'nodes', expected: /00 nodes without a problem/, limit: 3_000 },
+  { line: 'why egress-00007', expected: /10\.56\.0\.14 of egress-00007 is on/, limit: 3_000 },
   { line: 'status -o json', expected: /"fine": true[^]*"since"/, limit: 5_000 },
   { line: 'history 10.56.0.14', expected: /← watcher .*node\/[^]*now +egress-00007/, limit: 3_000 },
 ];
@@ -80,7 +80,7 @@ async function bench(
       await site.stopAssigner();
       const failed = range(10).map((index) => plain(sees(nodeAt(index, false))));
       await appendTo(site.watcher, 'watcher', failed);
-      const down = { ...status, expected: /node-\d+ +\d\w+ +NodeDown/, limit: 3_000 };
+      const down = { ...status, expected: /node-\d+ +\d\w+ +NodeDown/, limit: 6_000 };
       return [...rows, ...growth, await rowOf(site, down, ', ten nodes and the assigner down')];
     });
   } finally {

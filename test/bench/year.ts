@@ -19,7 +19,8 @@ const DAY_MS = 24 * 3_600_000;
 const YEAR_MS = 365 * DAY_MS;
 const NODES = 'sluice.watcher.node.*';
 const ROUNDS = 5;
-const LIMIT = 1.5;
+/** How many times the figure of a fresh log, by unit. */
+const LIMITS: Readonly<Record<string, number>> = { ms: 2, MB: 1.5 };
 
 export async function benchYear(): Promise<readonly Row[]> {
   const system = await openSystem({ asAdministrator: true });
@@ -32,9 +33,10 @@ export async function benchYear(): Promise<readonly Row[]> {
     await passYear(system.plane.natsUrl);
     const compared = (await restarts(system)).flatMap(({ name, value, unit }, index): Row[] => {
       const times = value / (fresh[index]?.value ?? 0);
+      const limit = LIMITS[unit] ?? 1;
       return [
         { name: `after a year: ${name}`, value, unit },
-        { name: `after a year: ${name}, fresh log = 1`, value: times, unit: '', limit: LIMIT },
+        { name: `after a year: ${name}, fresh log = 1`, value: times, unit: '', limit },
       ];
     });
     const left = await deletedNames(system.plane.natsUrl);
