@@ -8,29 +8,28 @@ import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
 import { EGRESS_IPCONFIG } from '../../core/annotations.ts';
 import { EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
-import { wayOf } from '../../core/ways.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
-import { AssistScene } from '../services/assist-scene.ts';
-import { labelled } from '../simulation/built-in-scene.ts';
+import { assistWorld, select, startBoth } from '../worlds/assist.ts';
+import { labelled, type World } from '../worlds/world.ts';
 import { logOf, type Screen, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
 describe('the command line in assist', function () {
   this.timeout(60_000);
-  let scene: AssistScene;
-  afterEach(() => scene.end());
+  let world: World;
+  afterEach(() => world.end());
 
   beforeEach(async () => {
-    scene = new AssistScene();
-    for (const node of ['a', 'b']) scene.node(node);
-    scene.placed('web', 1, 'a');
-    await scene.begin();
+    world = assistWorld();
+    for (const node of ['a', 'b']) world.node(node);
+    world.placed('web', 1, 'a');
+    await startBoth(world);
   });
 
   async function run(command: (log: ReturnType<typeof logOf>, screen: Screen) => Promise<number>) {
-    const screen = screenAt(scene.clock.nowMs());
-    return { code: await command(logOf(scene.events), screen), text: screen.text() };
+    const screen = screenAt(world.nowMs);
+    return { code: await command(logOf(world.events), screen), text: screen.text() };
   }
 
   const statusNow = (output: 'table' | 'json' = 'table') =>
@@ -54,8 +53,8 @@ describe('the command line in assist', function () {
   };
 
   async function cut(node: string): Promise<void> {
-    scene.prober.setReachable(node, false);
-    await scene.advance(2_500);
+    world.prober.setReachable(node, false);
+    await world.advance(2_500);
   }
 
   it('says that OVN-Kubernetes chose the node, and why the label is gone', async () => {
@@ -73,35 +72,35 @@ describe('the command line in assist', function () {
     assert.match((await whyNow('node/a')).text, removed);
     assert.match((await past('web')).text, /a → b: a is unreachable.*chosen by OVN-Kubernetes/);
     assert.match((await past('node/a')).text, /loses the label .*[^]*publisher .* removed the/);
-    const { nodes, egressIPs } = new EgressMap(settings, scene.events).changes();
+    const { nodes, egressIPs } = new EgressMap(settings, world.events).changes();
     assert.match(nodes.find(({ name }) => name === 'a')?.label?.text ?? '', removed);
     assert.equal(egressIPs[0]?.addresses[0]?.node, 'b');
   });
 
   it('is not fine while the label cannot be removed', async () => {
     const denied = { status: 403, body: undefined, message: 'no rights', retryAfterMs: 0 };
-    scene.cluster.fault = ({ method, path }) =>
+    world.cluster.fault = ({ method, path }) =>
       method === 'PATCH' && path.startsWith(NODES) ? denied : undefined;
     await cut('a');
     assert.match((await whyNow('web')).text, /was last seen on a, .*the write fails: no rights/);
-    await scene.advance(15_000);
+    await world.advance(15_000);
     const { code, text } = await statusNow();
-    assert.deepEqual([code, scene.nodesOf('web')], [1, 'b']);
+    assert.deepEqual([code, world.nodesOf('web')], [1, 'b']);
     assert.match(text, /it should lose its label, but the write fails: no rights/);
   });
 
   it('is not fine while a tool puts the label back', async () => {
     await cut('a');
-    scene.label('a', true);
-    await scene.advance(1_000);
+    world.label('a', true);
+    await world.advance(1_000);
     const { code, text } = await statusNow();
     assert.equal(code, 1);
     assert.match(text, /but somebody puts it back/);
   });
 
   it('does not call an address placed while the built-in controller is stopped', async () => {
-    await scene.builtIn.stop();
-    scene.egressIP('db', ['10.0.1.2']);
+    await world.builtIn.stop();
+    world.egressIP('db', ['10.0.1.2']);
     await cut('a');
     const { code, text } = await statusNow();
     assert.equal(code, 1);
@@ -118,32 +117,32 @@ describe('the command line in assist', function () {
 
   it('names a joining node in plan, status and why', async () => {
     const obstacle = /assigns no address while node new has no valid k8s.ovn.org\/host-cidrs/;
-    scene.joining('new');
-    await scene.advance(500);
+    world.joining('new');
+    await world.advance(500);
     const { code, text } = await lose('node/a');
     assert.equal(code, 2);
     assert.match(text, obstacle);
     assert.match((await statusNow()).text, /HEADROOM .*\ba\b/);
-    scene.drain('a');
-    scene.egressIP('db', ['10.0.1.2']);
-    await scene.advance(500);
+    world.drain('a');
+    world.egressIP('db', ['10.0.1.2']);
+    await world.advance(500);
     for (const target of ['web', 'db', 'node/a'])
       assert.match((await whyNow(target)).text, obstacle);
-    scene.node('new', {});
-    await scene.advance(500);
+    world.node('new', {});
+    await world.advance(500);
     assert.match((await whyNow('web')).text, /is on b .*, before on a: a /);
   });
 
   it('says in a plain sentence that the old node was drained', async () => {
-    scene.drain('a');
-    await scene.advance(500);
+    world.drain('a');
+    await world.advance(500);
     assert.match((await whyNow('web')).text, /before on a: a was drained\b/);
   });
 
   it('connects an address on a dead node with the invalid address of its EgressIP', async () => {
     const obstacle = /skips EgressIP web while it lists the invalid address "typo"/;
-    scene.patch(`${EGRESSIPS}/web`, { spec: { egressIPs: ['10.0.1.1', 'typo'] } });
-    await scene.advance(500);
+    world.patch(`${EGRESSIPS}/web`, { spec: { egressIPs: ['10.0.1.1', 'typo'] } });
+    await world.advance(500);
     const { code, text } = await lose('node/a');
     assert.equal(code, 2);
     assert.match(text, obstacle);
@@ -154,36 +153,36 @@ describe('the command line in assist', function () {
   });
 
   it('plans within a pool, and gives the line that its selector lacks', async () => {
-    scene.patch(`${NODES}/a`, { metadata: { labels: { pool: 'dmz' } } });
-    scene.select('web', 'dmz', false);
-    await scene.advance(500);
+    world.patch(`${NODES}/a`, { metadata: { labels: { pool: 'dmz' } } });
+    select(world, 'web', 'dmz', false);
+    await world.advance(500);
     assert.equal((await lose('node/a')).code, 2);
     const advice = /cannot move EgressIP web if OVN-Kubernetes obeys .* operator: Exists}/;
     assert.match((await whyNow('web')).text, advice);
-    scene.patch(`${NODES}/a`, { metadata: { labels: { pool: null } } });
-    await scene.advance(11_000);
+    world.patch(`${NODES}/a`, { metadata: { labels: { pool: null } } });
+    await world.advance(11_000);
     assert.equal((await lose('node/a')).code, 0);
     assert.doesNotMatch((await whyNow('web')).text, /cannot move/);
     assert.match((await past('web')).text, /its nodes show that OVN-Kubernetes ignores selectors/);
   });
 
   it('blames the built-in controller on a cloud only when a move is overdue', async () => {
-    await scene.end();
-    scene = new AssistScene(wayOf('assist'), new SimulatedCloud({ delayMs: 5_000 }));
-    scene.cluster.set(INFRASTRUCTURES, 'cluster', { status: { platform: 'AWS' } });
+    await world.end();
+    world = assistWorld({ cloud: new SimulatedCloud({ delayMs: 5_000 }) });
+    world.cluster.set(INFRASTRUCTURES, 'cluster', { status: { platform: 'AWS' } });
     const annotations = { [EGRESS_IPCONFIG]: '[{"ifaddr":{"ipv4":"10.0.0.0/16"}}]' };
-    for (const node of ['a', 'b']) scene.node(node, { labels: labelled, annotations });
-    scene.egressIP('web', ['10.0.1.1']);
-    await scene.begin();
-    scene.drain(scene.nodesOf('web'));
-    await scene.advance(20_000);
+    for (const node of ['a', 'b']) world.node(node, { labels: labelled, annotations });
+    world.egressIP('web', ['10.0.1.1']);
+    await startBoth(world);
+    world.drain(world.nodesOf('web'));
+    await world.advance(20_000);
     const { text } = await past('web');
     assert.match(text, /has no node: it waits for the cloud/);
     assert.doesNotMatch(text, /has not assigned it/);
-    assert.equal(scene.writes.length, 1);
-    await scene.builtIn.stop();
-    scene.egressIP('db', ['10.0.1.2']);
-    await scene.advance(121_000);
+    assert.equal(world.writes.length, 1);
+    await world.builtIn.stop();
+    world.egressIP('db', ['10.0.1.2']);
+    await world.advance(121_000);
     assert.match((await whyNow('db')).text, /OVN-Kubernetes has not assigned it/);
   });
 });

@@ -11,20 +11,28 @@ import { EGRESS_NODE_SELECTOR, EGRESSIP_MARK } from '../../core/annotations.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import type { ReleaseName } from '../../dev/emulators/built-in/releases.ts';
-import { MANAGER, managerObject, managersIn, WayScene } from '../services/way-scene.ts';
+import {
+  begin,
+  MANAGER,
+  managerObject,
+  managersIn,
+  shadowDifferences,
+  wayWorld,
+} from '../worlds/ways.ts';
+import type { World } from '../worlds/world.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
 describe('beside the cluster manager', function () {
   this.timeout(60_000);
-  let scene: WayScene;
-  afterEach(() => scene.end());
+  let world: World;
+  afterEach(() => world.end());
 
   async function statusNow(output: 'table' | 'json' = 'table') {
-    const screen = screenAt(scene.clock.nowMs());
+    const screen = screenAt(world.nowMs);
     const ask = { output, watch: false, headers: true, settings, place: 'here' };
-    return { code: await status(logOf(scene.events), ask, screen), text: screen.text() };
+    return { code: await status(logOf(world.events), ask, screen), text: screen.text() };
   }
 
   const reasons = async (): Promise<readonly string[]> =>
@@ -33,26 +41,26 @@ describe('beside the cluster manager', function () {
     );
 
   const checked = (): string =>
-    markFindings(new Snapshot(settings, scene.events), scene.clock.nowMs())
+    markFindings(new Snapshot(settings, world.events), world.nowMs)
       .map(({ state, detail }) => `${state}: ${detail}`)
       .join('\n');
 
   const annotate = (name: string, annotations: object): void =>
-    scene.patch(`${EGRESSIPS}/${name}`, { metadata: { annotations } });
+    world.patch(`${EGRESSIPS}/${name}`, { metadata: { annotations } });
 
   /** One node of a pool, without the label: the mark follows the first status. */
   async function inPools(): Promise<void> {
-    scene = new WayScene(wayOf('pools'));
-    scene.node('a', { labels: { pool: 'dmz' } });
-    scene.node('b');
-    scene.egressIP('old', ['10.0.1.1']);
-    scene.builtIn.start();
-    await scene.begin();
-    await scene.advance(10_500);
+    world = wayWorld(wayOf('pools'));
+    world.node('a', { labels: { pool: 'dmz' } });
+    world.node('b');
+    world.egressIP('old', ['10.0.1.1']);
+    world.builtIn.start();
+    await begin(world);
+    await world.advance(10_500);
   }
 
   function inPool(name: string, addresses: readonly string[]): void {
-    scene.egressIP(name, addresses);
+    world.egressIP(name, addresses);
     annotate(name, { [EGRESS_NODE_SELECTOR]: 'pool=dmz' });
   }
 
@@ -61,77 +69,77 @@ describe('beside the cluster manager', function () {
 
     for (const downMs of [5_000, 60_000, 300_000])
       it(`causes no duplicate mark while the manager is down for ${downMs} ms`, async () => {
-        scene.label('b', false);
-        await scene.builtIn.stop();
+        world.label('b', false);
+        await world.builtIn.stop();
         inPool('new', ['10.0.1.2', '10.0.1.3']);
-        await scene.advance(downMs);
-        assert.equal(scene.nodesOf('new'), '');
-        scene.builtIn.start();
-        await scene.advance(70_000);
-        assert.deepEqual([scene.builtIn.exit, scene.nodesOf('new')], ['', 'a']);
-        assert.deepEqual([scene.markOf('old'), scene.markOf('new')], ['50000', '50001']);
+        await world.advance(downMs);
+        assert.equal(world.nodesOf('new'), '');
+        world.builtIn.start();
+        await world.advance(70_000);
+        assert.deepEqual([world.builtIn.exit, world.nodesOf('new')], ['', 'a']);
+        assert.deepEqual([world.markOf('old'), world.markOf('new')], ['50000', '50001']);
       });
 
     it('does not take the two writes of a hand-over for renewals', async () => {
-      scene.label('b', false);
+      world.label('b', false);
       inPool('new', ['10.0.1.2', '10.0.1.3']);
-      await scene.advance(20_000);
-      await scene.builtIn.resign();
-      await scene.advance(30_000);
-      assert.equal(scene.nodesOf('new'), '');
-      scene.builtIn.start();
-      await scene.advance(70_000);
-      assert.deepEqual([scene.builtIn.exit, scene.markOf('new')], ['', '50001']);
+      await world.advance(20_000);
+      await world.builtIn.resign();
+      await world.advance(30_000);
+      assert.equal(world.nodesOf('new'), '');
+      world.builtIn.start();
+      await world.advance(70_000);
+      assert.deepEqual([world.builtIn.exit, world.markOf('new')], ['', '50001']);
     });
 
     it('does not wait for a mark that only a status brings', async () => {
-      scene.label('b', false);
+      world.label('b', false);
       inPool('whole', ['10.0.1.4']);
       inPool('part', ['10.0.1.2', '10.0.1.3']);
-      await scene.advance(1_000);
-      assert.deepEqual([scene.nodesOf('whole'), scene.nodesOf('part')], ['a', '']);
-      await scene.advance(60_000);
-      assert.deepEqual([scene.nodesOf('part'), scene.markOf('part')], ['a', '50002']);
+      await world.advance(1_000);
+      assert.deepEqual([world.nodesOf('whole'), world.nodesOf('part')], ['a', '']);
+      await world.advance(60_000);
+      assert.deepEqual([world.nodesOf('part'), world.markOf('part')], ['a', '50002']);
     });
 
     it('empties a status without a mark that loses a node while the manager is down', async () => {
-      await scene.builtIn.stop();
-      scene.node('c', { labels: { pool: 'dmz' } });
+      await world.builtIn.stop();
+      world.node('c', { labels: { pool: 'dmz' } });
       inPool('new', ['10.0.1.2', '10.0.1.3']);
-      await scene.advance(11_000);
-      assert.equal(scene.nodesOf('new'), 'a c');
-      scene.prober.setReachable('c', false);
-      await scene.advance(15_000);
-      assert.equal(scene.nodesOf('new'), '');
+      await world.advance(11_000);
+      assert.equal(world.nodesOf('new'), 'a c');
+      world.prober.setReachable('c', false);
+      await world.advance(15_000);
+      assert.equal(world.nodesOf('new'), '');
     });
 
     it('shows a manager that is down, and the marks that are missing', async () => {
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
-      await scene.builtIn.stop();
+      await world.builtIn.stop();
       inPool('new', ['10.0.1.2']);
-      await scene.advance(150_000);
+      await world.advance(150_000);
       const { code, text } = await statusNow();
       assert.deepEqual([code, await reasons()], [1, ['ManagerDown', 'MissingMark']]);
       assert.match(text, /BUILT-IN +the cluster manager of OVN-Kubernetes is down\. To do: look/);
       assert.match(checked(), /^problem: no mark on new/);
-      scene.builtIn.start();
-      await scene.advance(11_000);
+      world.builtIn.start();
+      await world.advance(11_000);
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
       assert.match(checked(), /^ok/);
     });
 
     it('does not deny that a mark is missing while it is not late yet', async () => {
       assert.equal(checked(), 'ok: none is missing or used twice');
-      scene.label('b', false);
+      world.label('b', false);
       inPool('part', ['10.0.1.2', '10.0.1.3']);
-      await scene.advance(1_000);
+      await world.advance(1_000);
       assert.equal(checked(), 'ok: none is used twice; no valid mark yet on part');
     });
 
     it('shows a duplicate mark, and which EgressIP to delete', async () => {
-      scene.egressIP('copy', ['10.0.1.2']);
+      world.egressIP('copy', ['10.0.1.2']);
       annotate('copy', { [EGRESSIP_MARK]: '50000' });
-      await scene.advance(1_000);
+      await world.advance(1_000);
       const { code, text } = await statusNow();
       assert.deepEqual([code, await reasons()], [1, ['DuplicateMark']]);
       assert.match(text, /old, copy share the mark 50000[^]*delete copy/);
@@ -140,20 +148,20 @@ describe('beside the cluster manager', function () {
 
     it('warns that an invalid address prevents the mark, and places the valid one', async () => {
       inPool('typo', ['10.0.1.2', '10.0.1']);
-      await scene.advance(1_000);
-      assert.deepEqual([scene.nodesOf('typo'), await reasons()], ['a', ['InvalidAddress']]);
+      await world.advance(1_000);
+      assert.deepEqual([world.nodesOf('typo'), await reasons()], ['a', ['InvalidAddress']]);
       assert.match(checked(), /^warning: no mark on typo/);
     });
   });
 
   it('shows an EgressIP without a mark at once while handing back', async () => {
-    scene = new WayScene(wayOf('confirmed', 'shadow'));
-    scene.cluster.set(managersIn('ovn-kubernetes'), MANAGER, managerObject(false));
-    scene.node('a');
-    scene.egressIP('old', ['10.0.1.2']);
+    world = wayWorld(wayOf('confirmed', 'shadow'));
+    world.cluster.set(managersIn('ovn-kubernetes'), MANAGER, managerObject(false));
+    world.node('a');
+    world.egressIP('old', ['10.0.1.2']);
     annotate('old', { [EGRESSIP_MARK]: '50000' });
-    scene.egressIP('new', ['10.0.1.1']);
-    await scene.begin();
+    world.egressIP('new', ['10.0.1.1']);
+    await begin(world);
     assert.match(checked(), /^problem: no mark on new/);
   });
 
@@ -169,13 +177,13 @@ describe('beside the cluster manager', function () {
   ];
 
   async function beside(way: Way, release: ReleaseName) {
-    scene = new WayScene(way);
-    scene.node('a');
-    scene.egressIP('web', ['10.0.1.1']);
-    scene.builtIn.release = release;
-    scene.builtIn.start();
-    await scene.begin();
-    await scene.advance(120_000);
+    world = wayWorld(way);
+    world.node('a');
+    world.egressIP('web', ['10.0.1.1']);
+    world.builtIn.release = release;
+    world.builtIn.start();
+    await begin(world);
+    await world.advance(120_000);
   }
 
   for (const [way] of ways.slice(1, -1)) {
@@ -185,48 +193,48 @@ describe('beside the cluster manager', function () {
       await beside(way, '1.0');
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
       assert.match(checked(), /^ok: no EgressIP has one/);
-      assert.equal(scene.shadowDifferences, 0);
-      scene.builtIn.release = '1.1';
-      await scene.builtIn.restart();
-      await scene.advance(70_000);
-      assert.deepEqual([(await statusNow()).code, scene.markOf('web')], [0, '50000']);
+      assert.equal(shadowDifferences(world), 0);
+      world.builtIn.release = '1.1';
+      await world.builtIn.restart();
+      await world.advance(70_000);
+      assert.deepEqual([(await statusNow()).code, world.markOf('web')], [0, '50000']);
     });
 
     it(`${title}: a hand-over is no outage, unless nobody takes the Lease`, async () => {
       await beside(way, 'newest');
-      await scene.builtIn.resign();
-      await scene.advance(58_000);
+      await world.builtIn.resign();
+      await world.advance(58_000);
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
-      await scene.advance(30_000);
+      await world.advance(30_000);
       assert.deepEqual([(await statusNow()).code, await reasons()], [1, ['ManagerDown']]);
     });
   }
 
   it('pools: without marks, a partial status neither waits nor is emptied', async () => {
     await beside(wayOf('pools'), '1.0');
-    scene.egressIP('part', ['10.0.1.2', '10.0.1.3']);
-    await scene.advance(1_000);
-    assert.equal(scene.nodesOf('part'), 'a');
-    await scene.builtIn.stop();
-    await scene.advance(200_000);
-    assert.deepEqual([scene.nodesOf('part'), await reasons()], ['a', ['ManagerDown']]);
-    scene.builtIn.release = '1.1';
-    scene.builtIn.start();
-    await scene.advance(70_000);
-    assert.deepEqual([scene.builtIn.exit, await reasons()], ['', []]);
+    world.egressIP('part', ['10.0.1.2', '10.0.1.3']);
+    await world.advance(1_000);
+    assert.equal(world.nodesOf('part'), 'a');
+    await world.builtIn.stop();
+    await world.advance(200_000);
+    assert.deepEqual([world.nodesOf('part'), await reasons()], ['a', ['ManagerDown']]);
+    world.builtIn.release = '1.1';
+    world.builtIn.start();
+    await world.advance(70_000);
+    assert.deepEqual([world.builtIn.exit, await reasons()], ['', []]);
   });
 
   for (const [way, failover] of ways)
     it(`says who fails over with ${way.name}${way.isShadow ? ' in shadow mode' : ''}`, async () => {
-      scene = new WayScene(way);
+      world = wayWorld(way);
       const isOn = way.name !== 'confirmed' || way.isShadow;
-      scene.cluster.set(managersIn('ovn-kubernetes'), MANAGER, managerObject(isOn));
-      for (const node of ['a', 'b']) scene.node(node);
-      scene.egressIP('web', ['10.0.1.1']);
-      if (isOn) scene.builtIn.start();
-      await scene.begin();
-      const nowMs = scene.clock.nowMs();
-      const reader = new StatusReader(new Snapshot(settings, scene.events), {});
+      world.cluster.set(managersIn('ovn-kubernetes'), MANAGER, managerObject(isOn));
+      for (const node of ['a', 'b']) world.node(node);
+      world.egressIP('web', ['10.0.1.1']);
+      if (isOn) world.builtIn.start();
+      await begin(world);
+      const nowMs = world.nowMs;
+      const reader = new StatusReader(new Snapshot(settings, world.events), {});
       const report = reader.report(noneAnswers(nowMs), nowMs);
       const text = summaryText(report, 'here', nowMs, { colours: false, columns: 200 });
       assert.equal(report.failover, failover);
@@ -237,7 +245,7 @@ describe('beside the cluster manager', function () {
       const pods = [{ ...pod, hostsAddresses: true }];
       const event = { kind: 'InstallationObserved', pods } as const;
       const about = { sequence: 1_000, atMs: nowMs, causes: [], summary: '' };
-      const log = logOf([...scene.events, { stream: 'watcher', event, ...about }]);
+      const log = logOf([...world.events, { stream: 'watcher', event, ...about }]);
       const screen = screenAt(nowMs);
       const changes = { lose: ['node/a'], delete: [], label: [], unlabel: [], files: [] };
       await plan(log, { ...changes, output: 'table', settings }, screen);

@@ -16,10 +16,11 @@ import { why } from '../../cli/why/why.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, NODES, RANGES } from '../../core/kinds.ts';
 import { failure } from '../../simulation/api-server.ts';
+import { remove, setNamespace, tenantsWorld } from '../worlds/tenants.ts';
+import type { World } from '../worlds/world.ts';
 import { askAll, logAt } from './all-commands.ts';
 import { planned } from './planned.ts';
 import { screenAt } from './stage.ts';
-import { Tenants } from './tenants.ts';
 
 const settings = { excluded: undefined };
 const installed = ['watcher', 'assigner', 'publisher'] as const;
@@ -47,12 +48,12 @@ const claim = (namespace: string, more: object = {}) => ({
 const DMZ = '203.0.113.100-203.0.113.150';
 
 describe('commands on ranges and claims', () => {
-  let site: Tenants;
+  let world: World;
   let running: readonly string[];
-  const log = () => logAt({ events: site.events, nowMs: site.nowMs, running, installed });
+  const log = () => logAt({ events: world.events, nowMs: world.nowMs, running, installed });
 
   async function run(command: (to: Terminal) => Promise<number>) {
-    const screen = screenAt(site.nowMs);
+    const screen = screenAt(world.nowMs);
     try {
       const code = await command(await warned(log(), { ...screen, err: () => {} }));
       return { code, text: screen.text() };
@@ -74,32 +75,28 @@ describe('commands on ranges and claims', () => {
       const ask = { lose: [], label: [], unlabel: [], files: [], delete: words, settings };
       return plan(log(), { ...ask, output: 'table' }, to);
     });
-  const planApplying = (...objects: object[]) => planned(site.events, site.nowMs, objects);
+  const planApplying = (...objects: object[]) => planned(world.events, world.nowMs, objects);
 
   async function put(object: { kind: string; metadata: { name: string; namespace?: string } }) {
     const { name, namespace } = object.metadata;
     const [collection, key] = namespace ? [CLAIMS, `${namespace}/${name}`] : [RANGES, name];
-    site.cluster.set(collection, key, object as JsonObject);
-    await site.pass(5_000);
+    world.cluster.set(collection, key, object as JsonObject);
+    await world.advance(5_000);
   }
 
-  async function release(namespace: string): Promise<void> {
-    const path = `${claimsIn(namespace)}/web`;
-    site.cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
-    await site.pass(5_000);
-  }
+  const release = (namespace: string) => remove(world, `${claimsIn(namespace)}/web`);
 
   // The EgressIP `shop` has the first address, blog the second, and the third is held.
   beforeEach(async () => {
     running = installed;
-    site = await Tenants.open(true);
+    world = await tenantsWorld(true);
     for (const name of ['blog', 'old', 'new'])
-      await site.namespace(name, { egress: 'allowed', 'kubernetes.io/metadata.name': name });
+      await setNamespace(world, name, { egress: 'allowed', 'kubernetes.io/metadata.name': name });
     for (const object of [range('dmz', DMZ), claim('blog'), claim('old')]) await put(object);
     await release('old');
   });
 
-  afterEach(() => site.stop());
+  afterEach(() => world.end());
 
   it('lists used, held and free addresses with their owners', async () => {
     const { code, text } = await list('csv');
@@ -154,7 +151,7 @@ describe('commands on ranges and claims', () => {
 
   it("only warns of a tenant's mistake, except where it is asked about", async () => {
     await put(claim('new', { range: 'none' }));
-    const all = await askAll(log(), site.events, site.nowMs, 'claim/new/web', 'worker-1');
+    const all = await askAll(log(), world.events, world.nowMs, 'claim/new/web', 'worker-1');
     assert.deepEqual([all.status.code, all.why.code], [0, 1]);
     assert.match(all.status.text, /CLAIMS +claim new\/web is not Ready \(RangeNotFound\)/);
     const [{ object }] = JSON.parse(all.json.text).problems;
@@ -170,7 +167,7 @@ describe('commands on ranges and claims', () => {
       assert.deepEqual(named, ['egressipclaim/blog:web', { namespace: undefined }]);
     }
     assert.throws(() => withNamespace('claim/web', {}), /-n NAMESPACE/);
-    const found = (word: string) => site.events.filter((one) => passes(parseFilter([word]), one));
+    const found = (word: string) => world.events.filter((one) => passes(parseFilter([word]), one));
     assert.ok(found('claim/old/web').length > 2);
     assert.equal(
       found('claim/web').length,
@@ -180,7 +177,7 @@ describe('commands on ranges and claims', () => {
     const past = (name: string, more: object = {}) =>
       run((to) => history(log(), { ...ask, target: targetOf(name), ...more }, to));
     assert.match((await past('claim/old/web')).text, /gets 203.0.113.102.*releases/s);
-    assert.match((await past('claim/old/web', { atMs: site.nowMs - 6_000 })).text, /web is Ready/);
+    assert.match((await past('claim/old/web', { atMs: world.nowMs - 6_000 })).text, /web is Ready/);
   });
 
   it('predicts the address that a claim then gets', async () => {
@@ -246,13 +243,7 @@ describe('commands on ranges and claims', () => {
     await put(range('dmz', '203.0.113.110/31'));
     assert.deepEqual(await rows(), [outside]);
     assert.ok((await list('csv', { state: 'used' })).text.includes(outside));
-    site.cluster.action({
-      method: 'DELETE',
-      path: `${RANGES}/dmz`,
-      contentType: '',
-      body: undefined,
-    });
-    await site.pass(5_000);
+    await remove(world, `${RANGES}/dmz`);
     assert.deepEqual(await rows(), [outside]);
     assert.match((await explain('203.0.113.102')).text, /range dmz holds/);
     assert.match(
@@ -280,11 +271,11 @@ describe('commands on ranges and claims', () => {
   });
 
   it('gives no all-clear while an EgressIP outlives its claim', async () => {
-    site.cluster.fault = ({ method }) =>
+    world.cluster.fault = ({ method }) =>
       method === 'DELETE' ? failure(403, 'a webhook says no') : undefined;
     await release('blog');
-    await site.pass(60_000);
-    const { status } = await askAll(log(), site.events, site.nowMs, 'claim.blog.web', 'worker-1');
+    await world.advance(60_000);
+    const { status } = await askAll(log(), world.events, world.nowMs, 'claim.blog.web', 'worker-1');
     for (const { code, text } of [
       status,
       await explain('claim/blog/web'),
@@ -305,14 +296,14 @@ describe('commands on ranges and claims', () => {
       EgressIPClaim: CLAIMS,
     };
     const items = Object.entries(kinds).flatMap(([kind, collection]) =>
-      site.cluster.list(collection).map((one) => ({ ...one, kind })),
+      world.cluster.list(collection).map((one) => ({ ...one, kind })),
     );
     const claims = {
       'blog/web': { addresses: ['203.0.113.101'] },
       'old/web': { addresses: ['203.0.113.102'] },
     };
     const documents = [
-      { settings: { start: new Date(site.nowMs).toISOString() } },
+      { settings: { start: new Date(world.nowMs).toISOString() } },
       { kind: 'List', items },
       {
         step: 'it returns',
@@ -327,8 +318,8 @@ describe('commands on ranges and claims', () => {
   });
 
   it('says so where claims are off', async () => {
-    await site.stop();
-    site = await Tenants.open();
+    await world.end();
+    world = await tenantsWorld();
     for (const { code, text } of [await list('csv'), await explain('range/dmz')])
       assert.deepEqual([code, /claims are off/.test(text)], [1, true]);
     await assert.rejects(planApplying(range('dmz', DMZ)), { exitCode: 69 });

@@ -1,18 +1,18 @@
 /** In assist, the commands say why the built-in controller leaves an address without a node. */
 import assert from 'node:assert/strict';
-import { serviceNames } from '../../core/events/event.ts';
 import { wayOf } from '../../core/ways.ts';
-import { ClaimsScene } from '../services/claims-scene.ts';
+import { claimsWorld } from '../worlds/claims.ts';
+import type { World } from '../worlds/world.ts';
 import { askAll } from './all-commands.ts';
 import { logOf } from './stage.ts';
 
 describe('an address whose node dies while another joins', () => {
-  let scene: ClaimsScene;
-  afterEach(() => scene.end());
+  let world: World;
+  afterEach(() => world.end());
 
   async function assertSaid(pattern: RegExp): Promise<void> {
-    const events = serviceNames.flatMap((name) => scene.log.events(name));
-    const { status, why } = await askAll(logOf(events), events, scene.clock.nowMs(), 'web', 'a');
+    const { events } = world;
+    const { status, why } = await askAll(logOf(events), events, world.nowMs, 'web', 'a');
     for (const { code, text } of [status, why]) {
       assert.match(text.replace(/\s+/g, ' '), pattern);
       assert.equal(code, 1);
@@ -20,14 +20,14 @@ describe('an address whose node dies while another joins', () => {
   }
 
   it('has its cause and a remedy in status and why', async () => {
-    scene = new ClaimsScene(wayOf('assist'));
-    scene.builtIn.start();
-    await scene.writesOf(() => [scene.start(), scene.egressIP('web', ['10.0.2.1'])]);
-    scene.joining('new');
-    await scene.writesOf(() => scene.prober.setReachable(scene.nodesOf('web'), false));
+    world = claimsWorld({ way: wayOf('assist') });
+    world.builtIn.start();
+    await world.writesOf(() => [world.start(), world.egressIP('web', ['10.0.2.1'])]);
+    world.joining('new');
+    await world.writesOf(() => world.prober.setReachable(world.nodesOf('web'), false));
     await assertSaid(/while node new has no valid \S+; let it join, or delete it/);
-    await scene.builtIn.stop();
-    await scene.writesOf(() => scene.node('new', {}));
+    await world.builtIn.stop();
+    await world.writesOf(() => world.node('new', {}));
     await assertSaid(/although a node could host it; it tries again only after a change/);
   }).timeout(30_000);
 });

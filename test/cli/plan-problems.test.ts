@@ -2,15 +2,16 @@
 import assert from 'node:assert/strict';
 import { BgpSimulation } from '../services/bgp/field.ts';
 import { awsEndpoints, givenAws, givenConfig, zones3 } from '../services/bgp/givens.ts';
+import { tenantsWorld } from '../worlds/tenants.ts';
+import type { World } from '../worlds/world.ts';
 import { configObject, egressIPObject, planned } from './planned.ts';
-import { Tenants } from './tenants.ts';
 
 describe('the problems of a plan', () => {
-  let site: Tenants;
+  let world: World;
   before(async () => {
-    site = await Tenants.open();
+    world = await tenantsWorld();
   });
-  after(() => site.stop());
+  after(() => world.end());
 
   const usual = {
     egressIPs: ['203.0.113.100'],
@@ -19,7 +20,7 @@ describe('the problems of a plan', () => {
   const app = (operator: string, ...values: string[]) => ({ key: 'app', operator, values });
   const pods = (...matchExpressions: object[]) => ({ podSelector: { matchExpressions } });
   const verdictOn = async (...objects: object[]): Promise<string> => {
-    const { code, safe, reasons } = await planned(site.events, site.nowMs, objects);
+    const { code, safe, reasons } = await planned(world.events, world.nowMs, objects);
     assert.equal(safe, code === 0);
     return [code, ...new Set(reasons)].join(', ');
   };
@@ -66,7 +67,12 @@ describe('the problems of a plan', () => {
   });
 
   it('is not safe while a component is down', async () => {
-    const { code, safe } = await planned(site.events, site.nowMs, [shop({})], ['watcher is down']);
+    const { code, safe } = await planned(
+      world.events,
+      world.nowMs,
+      [shop({})],
+      ['watcher is down'],
+    );
     assert.deepEqual({ code, safe }, { code: 3, safe: false });
   });
 

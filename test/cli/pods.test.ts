@@ -17,23 +17,24 @@ import { property } from '../../core/json.ts';
 import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { namespaceObject, tenantEgressIP } from '../cluster/tenants.ts';
+import { remove, setEgressIP, setNamespace, tenantsWorld } from '../worlds/tenants.ts';
+import type { World } from '../worlds/world.ts';
 import { logOf, screenAt } from './stage.ts';
-import { Tenants } from './tenants.ts';
 
 const settings = { excluded: undefined };
 const SHOP = '203.0.113.100';
 
 describe('pods, namespaces and addresses', () => {
-  let site: Tenants;
+  let world: World;
   beforeEach(async () => {
-    site = await Tenants.open();
+    world = await tenantsWorld();
   });
-  afterEach(() => site.stop());
+  afterEach(() => world.end());
 
   type Command = (log: ReturnType<typeof logOf>, terminal: Terminal) => Promise<number>;
   /** The exit code, a space, and what it printed. */
-  async function run(command: Command, events: readonly StoredEvent[] = site.events) {
-    const screen = screenAt(site.nowMs);
+  async function run(command: Command, events: readonly StoredEvent[] = world.events) {
+    const screen = screenAt(world.nowMs);
     try {
       const code = await command(logOf(events), screen);
       return `${code} ${screen.text()}`;
@@ -60,7 +61,7 @@ describe('pods, namespaces and addresses', () => {
       status(log, { output: 'table', watch: false, headers: true, settings, place: '' }, to),
     );
   const warnings = () =>
-    site.cluster.list(EVENTS).flatMap((one) => (one['type'] === 'Warning' ? [one['reason']] : []));
+    world.cluster.list(EVENTS).flatMap((one) => (one['type'] === 'Warning' ? [one['reason']] : []));
 
   it('names the EgressIP, the address and the node of a pod', async () => {
     assert.match(
@@ -86,22 +87,22 @@ describe('pods, namespaces and addresses', () => {
     const asked = { output: 'table', watch: false, headers: true, settings, place: '' } as const;
     const refusal = await run((log, to) => status(log, { ...asked, names: [SHOP] }, to));
     assert.match(refusal, /^1 .*For an address: sluice why 203\.0\.113\.100$/);
-    await site.namespace('mail', {});
+    await setNamespace(world, 'mail', {});
     assert.match(await whyOf('mail'), /^1 "mail" is a namespace.* sluice why namespace\/mail$/);
   });
 
   const annotate = (name: string, more: object): Promise<void> => {
-    const node = site.cluster.get(NODES, name)!;
+    const node = world.cluster.get(NODES, name)!;
     const annotations = { ...(property(node, 'metadata', 'annotations') as object), ...more };
-    site.cluster.set(NODES, name, { ...node, metadata: { ...node.metadata, annotations } });
-    return site.pass(40_000);
+    world.cluster.set(NODES, name, { ...node, metadata: { ...node.metadata, annotations } });
+    return world.advance(40_000);
   };
 
   it('warns of a node whose own list differs, and moves nothing', async () => {
-    const from = site.events.length;
+    const from = world.events.length;
     await annotate('worker-1', { 'k8s.ovn.org/bridge-egress-ips': '[]' });
     await annotate('worker-2', { 'k8s.ovn.org/secondary-host-egress-ips': `["${SHOP}"]` });
-    const kinds = site.events.slice(from).map(({ event }) => event.kind);
+    const kinds = world.events.slice(from).map(({ event }) => event.kind);
     assert.deepEqual(kinds, ['MismatchObserved', 'MismatchObserved']);
     const both = /^1 [^]*Warning: worker-1 does not list .*\n *Warning: worker-2 still holds/;
     for (const answer of [await whyOf('shop'), await whyPod({})]) assert.match(answer, both);
@@ -143,18 +144,18 @@ describe('pods, namespaces and addresses', () => {
 
   it('names no address of a secondary host network for a user-defined network', async () => {
     await annotate('worker-1', { 'k8s.ovn.org/host-cidrs': '["203.0.113.1/24","192.0.2.1/24"]' });
-    await site.egressIP('shop', '192.0.2.50', { tenant: 'shop' });
+    await setEgressIP(world, 'shop', '192.0.2.50', { tenant: 'shop' });
     assert.match(await whyPod({}), /^0 [^]*192\.0\.2\.50 of shop is on worker-1/);
     const refused = /^1 [^]*50 cannot be used: a secondary host network does not serve user-def/;
     assert.match(await whyPod(onNetworks({ 'shop/net': { role: 'primary' } })), refused);
-    await site.namespace('shop', {
+    await setNamespace(world, 'shop', {
       tenant: 'shop',
       'k8s.ovn.org/primary-user-defined-network': '',
     });
     assert.match(await whyOf('ns/shop'), refused);
-    await site.egressIP('shop', SHOP, { tenant: 'shop' });
+    await setEgressIP(world, 'shop', SHOP, { tenant: 'shop' });
     assert.match(await whyOf('ns/shop'), /^0 /);
-    const unmarked = site.events.map((stored) => {
+    const unmarked = world.events.map((stored) => {
       const { event } = stored;
       if (event.kind !== 'EgressIPObserved') return stored;
       return { ...stored, event: { ...event, egressIP: { ...event.egressIP, annotations: {} } } };
@@ -164,9 +165,9 @@ describe('pods, namespaces and addresses', () => {
 
   it('names no address for a pod on a node that OVN-Kubernetes does not serve', async () => {
     const labels = { 'kubernetes.io/os': 'windows' };
-    site.cluster.set(NODES, 'win', { metadata: { name: 'win', labels } });
-    site.cluster.set(NODES, 'bare', { metadata: { name: 'bare' } });
-    await site.pass(1_000);
+    world.cluster.set(NODES, 'win', { metadata: { name: 'win', labels } });
+    world.cluster.set(NODES, 'bare', { metadata: { name: 'bare' } });
+    await world.advance(1_000);
     for (const spec of [{ nodeName: 'win' }, { nodeName: 'new', os: { name: 'windows' } }])
       assert.match(await whyPod({ spec }), /^1 .*uses no egress IP: .* hybrid overlay\.\n$/);
     assert.match(await whyPod({ spec: { nodeName: 'bare' } }), /^1 .*its node no pod subnet/);
@@ -185,33 +186,34 @@ describe('pods, namespaces and addresses', () => {
   });
 
   it('says why the address of a pod has no node', async () => {
-    await site.egressIP('shop', '198.51.100.1', { tenant: 'shop' });
+    await setEgressIP(world, 'shop', '198.51.100.1', { tenant: 'shop' });
     assert.match(await whyPod({}), /^1 [^]*198\.51\.100\.1 of shop has no node[^]*sluice why shop/);
   });
 
   it('names near misses, and warns once of an EgressIP that selects no namespace', async () => {
-    await site.namespace('shop', { tenant: 'shopp' });
+    await setNamespace(world, 'shop', { tenant: 'shopp' });
     assert.match(await whyPod({}), /^1 [^]*shop needs tenant=shop; the namespace has tenant=shopp/);
     assert.doesNotMatch(await whyPod({}), /bank/);
-    await site.namespace('shop', {});
+    await setNamespace(world, 'shop', {});
     assert.match(await whyOf('ns/shop'), /the namespace has no label tenant/);
     assert.match(await statusOf(), /^0 SELECTORS +shop selects no namespace: none matches tenant=/);
     assert.match(await whyOf('shop'), /Warning: shop selects no namespace/);
     assert.deepEqual(warnings(), ['NoMatchingNamespace']);
-    const writes = () => site.cluster.requests.filter(({ request }) => request.method !== 'GET');
-    const before = [site.events.length, writes()];
-    await site.restart();
-    assert.deepEqual([site.events.length, writes()], before);
-    await site.namespace('shop', { tenant: 'shop' });
+    const writes = () => world.cluster.requests.filter(({ request }) => request.method !== 'GET');
+    const before = [world.events.length, writes()];
+    await world.restart();
+    await world.advance(60_000);
+    assert.deepEqual([world.events.length, writes()], before);
+    await setNamespace(world, 'shop', { tenant: 'shop' });
     assert.doesNotMatch(await statusOf(), /SELECTORS/);
-    await site.egressIP('shop', SHOP, { tenant: 'shop' }, { app: 'cart' });
+    await setEgressIP(world, 'shop', SHOP, { tenant: 'shop' }, { app: 'cart' });
     const pod = { metadata: { labels: { app: 'card' } } };
     assert.match(await whyPod(pod), /^1 [^]*shop needs app=cart; the pod has app=card/);
     assert.match(await whyOf('namespace/shopp'), /^1 .*no namespace "shopp". Did you mean "shop"/);
   });
 
   it('reports EgressIPs that can select the same pods, and the edit', async () => {
-    await site.egressIP('bank', '203.0.113.200', {});
+    await setEgressIP(world, 'bank', '203.0.113.200', {});
     assert.match(await whyPod({}), /^1 .* 2 EgressIPs: bank, shop\. .*which one is undefined/);
     assert.match(await statusOf(), /bank can select the same pods as shop in namespace shop/);
     assert.deepEqual(warnings(), ['OverlappingSelectors', 'OverlappingSelectors']);
@@ -219,11 +221,11 @@ describe('pods, namespaces and addresses', () => {
   });
 
   it('knows that a trafficSelector shares a pod, and limits its address', async () => {
-    const bank = site.cluster.get(EGRESSIPS, 'bank')!;
+    const bank = world.cluster.get(EGRESSIPS, 'bank')!;
     const trafficSelector = { matchLabels: { group: 'oam' } };
     const spec = { ...(bank['spec'] as object), namespaceSelector: {}, trafficSelector };
-    site.cluster.set(EGRESSIPS, 'bank', { ...bank, spec });
-    await site.pass(60_000);
+    world.cluster.set(EGRESSIPS, 'bank', { ...bank, spec });
+    await world.advance(60_000);
     const answer = await whyPod({});
     assert.match(answer, /^0 .* 2 EgressIPs: bank, shop\.\n/);
     assert.match(answer, /^bank \(.*; only traffic of the EgressTrafficClasses: group=oam\)$/m);
@@ -266,7 +268,7 @@ describe('pods, namespaces and addresses', () => {
   });
 
   it('calls the selectors of an earlier release unknown', async () => {
-    const old = site.events.map((stored) => {
+    const old = world.events.map((stored) => {
       const { event } = stored;
       if (event.kind !== 'EgressIPObserved') return stored;
       const egressIP = { ...event.egressIP, namespaceSelector: undefined };
@@ -278,21 +280,21 @@ describe('pods, namespaces and addresses', () => {
   });
 
   it('finds the owner of an address at a time, although it is deleted', async () => {
-    const shopMs = site.nowMs;
-    await site.pass(1_000);
-    await site.namespace('outlet', { tenant: 'shop' });
-    const sinceMs = site.nowMs;
-    await site.delete('shop');
-    const betweenMs = site.nowMs - 1;
+    const shopMs = world.nowMs;
+    await world.advance(1_000);
+    await setNamespace(world, 'outlet', { tenant: 'shop' });
+    const sinceMs = world.nowMs;
+    await remove(world, `${EGRESSIPS}/shop`);
+    const betweenMs = world.nowMs - 1;
     assert.match(await whyOf('shop'), /^1 EgressIP shop was deleted at .*100 on worker-1\. See/);
-    await site.egressIP('bank', SHOP, { tenant: 'bank' });
+    await setEgressIP(world, 'bank', SHOP, { tenant: 'bank' });
     assert.match(
       await historyOf(SHOP, shopMs),
       /^0 .* to EgressIP shop, on worker-1 .*\nIt served namespace shop .*\n.*shop was deleted at/,
     );
     assert.match(await historyOf(SHOP, betweenMs), /^1 no EgressIP listed 203\.0\.113\.100 at/);
     assert.match(await historyOf(SHOP, 1), /^1 .*not known.*before what the log retains/);
-    const { owners } = JSON.parse((await historyOf(SHOP, site.nowMs, 'json')).slice(2));
+    const { owners } = JSON.parse((await historyOf(SHOP, world.nowMs, 'json')).slice(2));
     assert.deepEqual(
       [owners.length, owners[0].egressIP, owners[0].namespaces],
       [1, 'bank', ['bank']],
@@ -307,11 +309,11 @@ describe('pods, namespaces and addresses', () => {
   });
 
   it('finds an owner that has not changed for as long as the history goes back', async () => {
-    const cutMs = site.nowMs + 1;
-    await site.pass(1_000);
-    await site.egressIP('bank', '203.0.113.201', { tenant: 'bank' });
-    const young = logOf(site.events.filter(({ atMs }) => atMs >= cutMs));
-    const at = { target: targetOf(SHOP), atMs: site.nowMs, sinceMs: undefined, settings };
+    const cutMs = world.nowMs + 1;
+    await world.advance(1_000);
+    await setEgressIP(world, 'bank', '203.0.113.201', { tenant: 'bank' });
+    const young = logOf(world.events.filter(({ atMs }) => atMs >= cutMs));
+    const at = { target: targetOf(SHOP), atMs: world.nowMs, sinceMs: undefined, settings };
     const printed = await run((log, to) => {
       const read: typeof log.read = (options, signal) =>
         (options.streams.includes('history') ? young : log).read(options, signal);

@@ -16,9 +16,9 @@ import {
   redecided,
   settled,
 } from '../services/publisher/bgp-scene.ts';
+import { type Answer, verified } from '../worlds/verify.ts';
 import { egressIP, where } from './scene.ts';
 import { logOf } from './stage.ts';
-import { type Answer, verified } from './verify-bench.ts';
 
 /** On the log as it is, so many seconds later. */
 const verify = (

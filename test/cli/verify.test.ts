@@ -7,8 +7,9 @@ import { must } from '../../core/assert.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
+import { decidingWorld, decisionsIn, say, see, verifyLog, withByte } from '../worlds/verify.ts';
+import type { World } from '../worlds/world.ts';
 import { egressIP, node, probe, seen, synced, where } from './scene.ts';
-import { Bench, withByte } from './verify-bench.ts';
 
 const production = { tier: 'production' };
 const web = ['203.0.113.100'];
@@ -24,35 +25,35 @@ function written(on: string): Fact {
 }
 
 /** prod-web is placed on worker-1, moves to worker-2, loses it, and comes back after a restart. */
-async function eventful(): Promise<Bench> {
-  const bench = new Bench();
+async function eventful(): Promise<World> {
+  const world = decidingWorld();
   const nodes = [node('worker-1', 1, production), node('worker-2', 2, production)];
-  await bench.see(synced('grpc'), ...nodes.map(seen));
-  await bench.see(probe('worker-1', true), probe('worker-2', true));
-  await bench.see(egressIP('prod-web', web, wanted));
-  await bench.see(probe('worker-1', false));
-  await bench.see(seen(node('worker-2', 2)));
-  await bench.simulation.restart();
-  await bench.see(probe('worker-1', true));
-  await bench.see(written('worker-1'));
-  await bench.simulation.advance(60_000);
-  return bench;
+  await see(world, synced('grpc'), ...nodes.map(seen));
+  await see(world, probe('worker-1', true), probe('worker-2', true));
+  await see(world, egressIP('prod-web', web, wanted));
+  await see(world, probe('worker-1', false));
+  await see(world, seen(node('worker-2', 2)));
+  await world.restart();
+  await see(world, probe('worker-1', true));
+  await see(world, written('worker-1'));
+  await world.advance(60_000);
+  return world;
 }
 
-const nth = (bench: Bench, index: number): StoredEvent =>
-  must(bench.decisions[index], 'a decision');
+const nth = (world: World, index: number): StoredEvent =>
+  must(decisionsIn(world)[index], 'a decision');
 
 describe('sluice verify', () => {
-  let bench: Bench;
+  let world: World;
 
   beforeEach(async () => {
-    bench = await eventful();
+    world = await eventful();
   });
 
-  afterEach(() => bench.simulation.end());
+  afterEach(() => world.end());
 
   it('explains an unchanged log, even after a restart, and says what it compared', async () => {
-    const { code, text } = await bench.verify();
+    const { code, text } = await verifyLog(world);
     assert.match(text, /^assigner +4 decisions replayed since .* \(assigner 1\), 2 runs$/m);
     assert.match(text, /^cluster +1 EgressIP as the watcher last saw them$/m);
     assert.match(text, /^OK: [1-9]\d* decisions?, \d+ writes?, \d+ EgressIPs? verified\.$/m);
@@ -60,9 +61,9 @@ describe('sluice verify', () => {
   });
 
   it('finds a decision that another process wrote', async () => {
-    const { event, summary, positions = [], atMs } = nth(bench, 0);
-    await bench.say('assigner', { event, summary, causes: [], positions, atMs: atMs + 1 });
-    const { code, text } = await bench.verify();
+    const { event, summary, positions = [], atMs } = nth(world, 0);
+    await say(world, 'assigner', { event, summary, causes: [], positions, atMs: atMs + 1 });
+    const { code, text } = await verifyLog(world);
     assert.match(
       text,
       /^assigner 5 .* egressip\/prod-web +unexplained +says "203\.0\.113\.100 pl/m,
@@ -71,9 +72,9 @@ describe('sluice verify', () => {
   });
 
   it('finds a decision that does not say which events the service had read', async () => {
-    const { event } = nth(bench, 0);
-    await bench.say('assigner', { event, summary: 'trust me', causes: [] });
-    const { code, text } = await bench.verify();
+    const { event } = nth(world, 0);
+    await say(world, 'assigner', { event, summary: 'trust me', causes: [] });
+    const { code, text } = await verifyLog(world);
     assert.match(
       text,
       /^assigner 5 .*says "trust me"; it does not name the events that it is based on$/m,
@@ -82,18 +83,18 @@ describe('sluice verify', () => {
   });
 
   it('continues after a forged decision that a later run of the service adopted', async () => {
-    const { event, summary, positions = [] } = nth(bench, 1);
+    const { event, summary, positions = [] } = nth(world, 1);
     const causes = [{ stream: 'watcher', sequence: 6 } as const];
-    await bench.say('assigner', { event, summary, causes, positions });
-    await bench.simulation.advance(20);
-    assert.ok(bench.decisions.length > 5, 'the service corrected it');
-    const { text } = await bench.verify();
+    await say(world, 'assigner', { event, summary, causes, positions });
+    await world.advance(20);
+    assert.ok(decisionsIn(world).length > 5, 'the service corrected it');
+    const { text } = await verifyLog(world);
     assert.deepEqual(text.match(/(changed|unexplained|missing|gap) /g), ['unexplained ']);
   });
 
   it('finds a decision in which one letter was changed, and trusts the rest', async () => {
-    const changed = withByte(bench.events, nth(bench, 1), 'worker-2', 'worker-3');
-    const { code, text } = await bench.verify(changed);
+    const changed = withByte(world.events, nth(world, 1), 'worker-2', 'worker-3');
+    const { code, text } = await verifyLog(world, changed);
     assert.match(text, /^assigner 2 .* changed +its data differ from what the rules lead to/m);
     assert.equal(
       text.match(/changed|unexplained|missing/g)?.length,
@@ -105,7 +106,7 @@ describe('sluice verify', () => {
 
   it('finds every single byte of a decision that was changed', async function () {
     this.timeout(60_000);
-    const decision = nth(bench, 2);
+    const decision = nth(world, 2);
     const { event, summary, causes, atMs, positions = [] } = decision;
     const bytes = encode({ event, summary, causes: [], atMs: 0 });
     let found = 0;
@@ -119,7 +120,10 @@ describe('sluice verify', () => {
       const { stream, sequence } = decision;
       const one: StoredEvent = { ...back, causes, atMs, positions, stream, sequence };
       if (Buffer.compare(encode(one), encode(decision)) === 0) continue;
-      const { code } = await bench.verify(bench.events.map((h) => (h === decision ? one : h)));
+      const { code } = await verifyLog(
+        world,
+        world.events.map((h) => (h === decision ? one : h)),
+      );
       assert.equal(code, 1, `byte ${index}`);
       found++;
     }
@@ -127,40 +131,47 @@ describe('sluice verify', () => {
   });
 
   it('finds a decision with a cause that the service had not read', async () => {
-    const early = { ...nth(bench, 0), causes: [{ stream: 'watcher', sequence: 7 } as const] };
-    const { text } = await bench.verify(bench.events.map((h) => (h === nth(bench, 0) ? early : h)));
+    const early = { ...nth(world, 0), causes: [{ stream: 'watcher', sequence: 7 } as const] };
+    const { text } = await verifyLog(
+      world,
+      world.events.map((h) => (h === nth(world, 0) ? early : h)),
+    );
     assert.match(text, /unexplained .*; its cause watcher 7 had not been read yet$/m);
   });
 
   it('finds missing facts and missing decisions', async () => {
     const fact = must(
-      bench.events.find(({ summary }) => summary === 'ReachabilityObserved'),
+      world.events.find(({ summary }) => summary === 'ReachabilityObserved'),
       'a probe',
     );
-    const { code, text } = await bench.verify(bench.events.filter((one) => one !== fact));
+    const { code, text } = await verifyLog(
+      world,
+      world.events.filter((one) => one !== fact),
+    );
     assert.match(text, /gap +1 event of the watcher before it are missing from the log$/m);
     assert.equal(code, 1);
-    const less = bench.events.filter((one) => one !== nth(bench, 1));
-    const without = await bench.verify(less);
+    const less = world.events.filter((one) => one !== nth(world, 1));
+    const without = await verifyLog(world, less);
     assert.match(without.text, /^assigner 3 .* gap +1 event of the assigner before it/m);
     assert.equal(without.code, 1);
   });
 
   it('reports facts that the service had read and that are no longer on the log', async () => {
-    const { text } = await bench.verify(
-      bench.events.filter((one) => one.summary !== 'EgressIPObserved'),
+    const { text } = await verifyLog(
+      world,
+      world.events.filter((one) => one.summary !== 'EgressIPObserved'),
     );
     assert.match(text, /gap/);
-    const last = bench.events.filter(
+    const last = world.events.filter(
       ({ stream, sequence }) => stream !== 'watcher' || sequence < 8,
     );
-    const { code, text: short } = await bench.verify(last);
+    const { code, text: short } = await verifyLog(world, last);
     assert.match(short, /gap +it is based on watcher 8, which is missing from the log$/m);
     assert.equal(code, 1);
   });
 
   it('skips decisions whose basis is no longer on the log, and counts them', async () => {
-    const older = bench.events.map(({ stream, sequence, atMs, causes, summary, event }) => ({
+    const older = world.events.map(({ stream, sequence, atMs, causes, summary, event }) => ({
       stream,
       sequence,
       atMs,
@@ -168,21 +179,21 @@ describe('sluice verify', () => {
       summary,
       event,
     }));
-    const { code, text } = await bench.verify(older);
+    const { code, text } = await verifyLog(world, older);
     assert.match(text, /^assigner +0 decisions replayed; 4 older ones cannot be compared$/m);
     assert.equal(code, 0);
   });
 
   it('starts at a given time, with the last events before it', async () => {
-    const sinceMs = nth(bench, 2).atMs - 10;
-    const { code, text } = await bench.verify(bench.events, { sinceMs });
+    const sinceMs = nth(world, 2).atMs - 10;
+    const { code, text } = await verifyLog(world, world.events, { sinceMs });
     assert.match(text, /^assigner +2 decisions replayed since .* \(assigner 3\)/m);
     assert.equal(code, 0, `it exits with ${code}:\n${text}`);
   });
 
   it('writes every finding as JSON', async () => {
-    await bench.say('assigner', { event: nth(bench, 0).event, summary: 'trust me', causes: [] });
-    const { text } = await bench.verify(bench.events, { output: 'json' });
+    await say(world, 'assigner', { event: nth(world, 0).event, summary: 'trust me', causes: [] });
+    const { text } = await verifyLog(world, world.events, { output: 'json' });
     const { services, findings } = JSON.parse(text) as Record<string, Record<string, unknown>[]>;
     assert.deepEqual(
       services?.map(({ service, decisions }) => [service, decisions]),

@@ -8,7 +8,8 @@ import { backupOf } from '../../dev/cluster/backup.ts';
 import { rangeObject } from '../../dev/cluster/claim-objects.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { mergePatch } from '../../simulation/patch.ts';
-import { ClaimsScene } from './claims-scene.ts';
+import { addClaim, claimsWorld, egressIPOf, reasonOf, statusOf } from '../worlds/claims.ts';
+import type { World } from '../worlds/world.ts';
 
 const RANGE = `${RANGES}/dmz`;
 const KINDS = [NAMESPACES, CLAIMS, RANGES, EGRESSIPS];
@@ -20,53 +21,53 @@ const ordersOf = (all: readonly string[]): string[][] =>
 
 describe('the addresses of claims', function () {
   this.timeout(120_000);
-  let scene: ClaimsScene;
+  let world: World;
   let backup: Map<string, object[]>;
-  afterEach(() => scene.end());
+  afterEach(() => world.end());
 
-  const does = (work: () => unknown) => scene.writesOf(work, 5_000);
+  const does = (work: () => unknown) => world.writesOf(work, 5_000);
   /** The last numbers of the addresses, or the reasons. */
   const has = (...namespaces: string[]): string =>
     namespaces
       .map((one) =>
-        scene.reasonOf(one) === 'Assigned'
-          ? listOf(property(scene.egressIPOf(one), 'spec', 'egressIPs'))
+        reasonOf(world, one) === 'Assigned'
+          ? listOf(property(egressIPOf(world, one), 'spec', 'egressIPs'))
               .join()
               .replace('10.0.1.', '')
-          : scene.reasonOf(one),
+          : reasonOf(world, one),
       )
       .join(' ');
-  const range = (name: string) => scene.create(RANGES, rangeObject(name, ['10.0.1.10-10.0.1.19']));
+  const range = (name: string) => world.create(RANGES, rangeObject(name, ['10.0.1.10-10.0.1.19']));
 
   function restore(kind: string, changes = {}, only = /./): void {
     for (const one of backup.get(kind) ?? []) {
       const path =
         kind === CLAIMS ? claimsIn(String(property(one, 'metadata', 'namespace'))) : kind;
-      const exists = scene.cluster.get(kind, String(property(one, 'metadata', 'name')));
+      const exists = world.cluster.get(kind, String(property(one, 'metadata', 'name')));
       if (!exists && only.test(JSON.stringify(one)))
-        scene.create(path, mergePatch(one, changes) as object);
+        world.create(path, mergePatch(one, changes) as object);
     }
   }
 
   async function newCluster(): Promise<void> {
-    await scene.end();
-    scene = new ClaimsScene();
+    await world.end();
+    world = claimsWorld();
     // No uid of the old cluster may return.
     for (let times = 0; times < 50; times++) {
-      scene.delete(RANGE);
+      world.delete(RANGE);
       range('dmz');
     }
-    scene.delete(RANGE);
+    world.delete(RANGE);
   }
 
   // The first address is held, and the order of the others is not that of the names.
   beforeEach(async () => {
-    scene = new ClaimsScene();
-    scene.start();
-    for (const name of ['old', 'shop', 'lab']) await does(() => scene.claim(name));
-    await does(() => scene.delete(`${NAMESPACES}/old`));
+    world = claimsWorld();
+    world.start();
+    for (const name of ['old', 'shop', 'lab']) await does(() => addClaim(world, name));
+    await does(() => world.delete(`${NAMESPACES}/old`));
     assert.equal(has('shop', 'lab'), '11 12');
-    backup = new Map(KINDS.map((kind) => [kind, scene.cluster.list(kind).map(backupOf)]));
+    backup = new Map(KINDS.map((kind) => [kind, world.cluster.list(kind).map(backupOf)]));
   });
 
   for (const isRunning of [true, false])
@@ -74,23 +75,23 @@ describe('the addresses of claims', function () {
       for (const order of [...ordersOf(KINDS), ...ordersOf(KINDS.slice(0, 3))]) {
         if (order.indexOf(CLAIMS) < order.indexOf(NAMESPACES)) continue;
         await newCluster();
-        if (isRunning) scene.start();
-        scene.claim('early');
-        scene.claim('thief', { addresses: ['10.0.1.11'] });
+        if (isRunning) world.start();
+        addClaim(world, 'early');
+        addClaim(world, 'thief', { addresses: ['10.0.1.11'] });
         for (const kind of order) await does(() => restore(kind));
-        await does(() => scene.start());
+        await does(() => world.start());
         assert.equal(
           has('shop', 'lab', 'early', 'thief'),
           '11 12 13 AddressUnavailable',
           order.join(),
         );
-        assert.deepEqual(await does(() => scene.restart()), []);
+        assert.deepEqual(await does(() => world.restart()), []);
       }
     });
 
   it('return where the range comes from its manifest', async () => {
     await newCluster();
-    await does(() => [scene.start(), range('dmz'), restore(NAMESPACES), restore(CLAIMS)]);
+    await does(() => [world.start(), range('dmz'), restore(NAMESPACES), restore(CLAIMS)]);
     assert.equal(has('shop', 'lab'), '11 12');
   });
 
@@ -99,7 +100,7 @@ describe('the addresses of claims', function () {
     const old = { metadata: { annotations: null, labels: { [KEY_DIGEST]: null } } };
     restore(NAMESPACES, {}, /shop/);
     await does(() => [restore(EGRESSIPS, old), range('dmz')]);
-    await does(() => [restore(NAMESPACES, {}, /"lab"/), restore(CLAIMS, old), scene.start()]);
+    await does(() => [restore(NAMESPACES, {}, /"lab"/), restore(CLAIMS, old), world.start()]);
     assert.equal(has('shop', 'lab'), '11 10');
   });
 
@@ -108,14 +109,14 @@ describe('the addresses of claims', function () {
     restore(RANGES, {
       metadata: { annotations: { [restoreAnnotations.record]: 'complete 1\n10.0.' } },
     });
-    await does(() => [scene.start(), scene.claim('early')]);
+    await does(() => [world.start(), addClaim(world, 'early')]);
     assert.equal(has('early'), 'RangeFull');
   });
 
   it('return with a namespace, each time, and also after the log is lost', async () => {
     for (const isLost of [false, true]) {
-      await does(() => scene.delete(`${NAMESPACES}/shop`));
-      if (isLost) await does(() => scene.log.lose());
+      await does(() => world.delete(`${NAMESPACES}/shop`));
+      if (isLost) await does(() => world.log.lose());
       await does(() => [restore(NAMESPACES, {}, /shop/), restore(CLAIMS, {}, /shop/)]);
       assert.equal(has('shop'), '11');
     }
@@ -123,79 +124,79 @@ describe('the addresses of claims', function () {
 
   it('do not go to another tenant who copies all that the EgressIP shows', async () => {
     for (const guess of Object.values(
-      property(scene.egressIPOf('shop'), 'metadata', 'labels') as object,
+      property(egressIPOf(world, 'shop'), 'metadata', 'labels') as object,
     )) {
-      await scene.stop();
-      scene.delete(`${NAMESPACES}/shop`);
+      await world.stop();
+      world.delete(`${NAMESPACES}/shop`);
       restore(NAMESPACES, {}, /shop/);
       restore(CLAIMS, { metadata: { annotations: { [restoreAnnotations.key]: guess } } }, /shop/);
-      await does(() => scene.start());
-      assert.deepEqual([has('shop'), scene.egressIPOf('shop')], ['AddressUnavailable', undefined]);
-      assert.match(JSON.stringify(scene.statusOf('shop')), /held for an earlier namespace/);
+      await does(() => world.start());
+      assert.deepEqual([has('shop'), egressIPOf(world, 'shop')], ['AddressUnavailable', undefined]);
+      assert.match(JSON.stringify(statusOf(world, 'shop')), /held for an earlier namespace/);
     }
   });
 
   it('are handed to a namespace that was created again, in place of its new address', async () => {
-    await does(() => [scene.delete(`${NAMESPACES}/shop`), scene.claim('shop')]);
+    await does(() => [world.delete(`${NAMESPACES}/shop`), addClaim(world, 'shop')]);
     assert.equal(has('shop'), '13');
     await does(() =>
-      scene.patch(RANGE, { spec: { handOver: [{ address: '10.0.1.11', claim: 'shop/web' }] } }),
+      world.patch(RANGE, { spec: { handOver: [{ address: '10.0.1.11', claim: 'shop/web' }] } }),
     );
-    await does(() => scene.claim('next'));
+    await does(() => addClaim(world, 'next'));
     assert.equal(has('shop', 'next'), '11 14');
   });
 
   for (const name of ['dmz', 'renamed'])
     it(`stay held while range and claims are pruned, and return with range ${name}`, async () => {
-      await does(() => scene.delete(RANGE));
-      for (const one of ['shop', 'lab']) await does(() => scene.delete(`${claimsIn(one)}/web`));
-      await does(() => scene.restart());
+      await does(() => world.delete(RANGE));
+      for (const one of ['shop', 'lab']) await does(() => world.delete(`${claimsIn(one)}/web`));
+      await does(() => world.restart());
       await does(() => range(name));
-      await does(() => scene.log.lose());
+      await does(() => world.log.lose());
       for (const one of ['early', 'lab', 'shop'])
-        await does(() => scene.claim(one, { range: name }));
+        await does(() => addClaim(world, one, { range: name }));
       assert.equal(has('shop', 'lab', 'early'), '11 12 13');
     });
 
   for (const way of ['ask', 'assist'] as const) {
     async function onCloud(): Promise<SimulatedCloud> {
-      await scene.end();
+      await world.end();
       const cloud = new SimulatedCloud();
-      scene = new ClaimsScene(wayOf(way), cloud);
-      scene.patch(RANGE, { spec: { holdFor: '1m' } });
-      scene.start();
-      if (way === 'assist') scene.builtIn.start();
+      world = claimsWorld({ way: wayOf(way), cloud });
+      world.patch(RANGE, { spec: { holdFor: '1m' } });
+      world.start();
+      if (way === 'assist') world.builtIn.start();
       return cloud;
     }
 
     it(`are replaced and skipped if the cloud never took them, in ${way}`, async () => {
       const cloud = await onCloud();
       for (const last of [10, 11, 19]) cloud.addresses.set(`10.0.1.${last}`, 'a load balancer');
-      scene.claim('asks', { addresses: ['10.0.1.19'] });
-      await scene.writesOf(() => scene.claim('shop'), 240_000);
+      addClaim(world, 'asks', { addresses: ['10.0.1.19'] });
+      await world.writesOf(() => addClaim(world, 'shop'), 240_000);
       assert.equal(has('shop', 'asks'), '12 CloudRefused');
-      await does(() => scene.log.lose());
-      await does(() => scene.claim('lab'));
+      await does(() => world.log.lose());
+      await does(() => addClaim(world, 'lab'));
       assert.equal(has('lab'), '13');
       assert.match(
-        JSON.stringify(scene.cluster.get(RANGES, 'dmz')),
+        JSON.stringify(world.cluster.get(RANGES, 'dmz')),
         /has refused 10.0.1.10, 10.0.1.11/,
       );
     });
 
     it(`stay if they have worked, or if the cloud lacks room, in ${way}`, async () => {
       const cloud = await onCloud();
-      await scene.writesOf(() => scene.claim('shop'));
+      await world.writesOf(() => addClaim(world, 'shop'));
       for (const node of ['a', 'b']) cloud.limits.set(node, 0);
-      await scene.writesOf(() => scene.claim('lab'), 120_000);
+      await world.writesOf(() => addClaim(world, 'lab'), 120_000);
       assert.deepEqual(
-        [has('lab'), property(scene.statusOf('lab'), 'addresses')],
+        [has('lab'), property(statusOf(world, 'lab'), 'addresses')],
         ['CloudRefused', ['10.0.1.11']],
       );
       for (const node of ['a', 'b']) cloud.assignFailures.set(node, 'it is in use');
-      await scene.writesOf(() => scene.label(scene.nodesOf('claim.shop.web'), false), 120_000);
+      await world.writesOf(() => world.label(world.nodesOf('claim.shop.web'), false), 120_000);
       assert.deepEqual(
-        [has('shop'), property(scene.statusOf('shop'), 'addresses')],
+        [has('shop'), property(statusOf(world, 'shop'), 'addresses')],
         ['CloudRefused', ['10.0.1.10']],
       );
     });

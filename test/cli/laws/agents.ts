@@ -4,36 +4,36 @@ import { property } from '../../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { itemsIn } from '../../../dev/emulators/built-in/memory.ts';
 import type { Release } from '../../../dev/emulators/built-in/releases.ts';
-import type { BuiltInScene } from '../../simulation/built-in-scene.ts';
+import type { World } from '../../worlds/world.ts';
 
 export class Agent {
   /** The node answers ARP for these. */
   held = new Set<string>();
   listed = new Set<string>();
   readonly name: string;
-  readonly #scene: BuiltInScene;
+  readonly #world: World;
   readonly #release: Release;
   #state: 'runs' | 'frozen' | 'off' = 'runs';
 
-  constructor(scene: BuiltInScene, name: string, release: Release) {
-    [this.#scene, this.name, this.#release] = [scene, name, release];
+  constructor(world: World, name: string, release: Release) {
+    [this.#world, this.name, this.#release] = [world, name, release];
   }
 
   freeze(): void {
     this.#state = 'frozen';
-    this.#scene.prober.setReachable(this.name, 'host');
+    this.#world.prober.setReachable(this.name, 'host');
   }
 
   /** The Node stays Ready, as it does at first. */
   powerOff(): void {
     this.#state = 'off';
     this.held.clear();
-    this.#scene.prober.setReachable(this.name, false);
+    this.#world.prober.setReachable(this.name, false);
   }
 
   /** Thaws or boots. */
   resume(): void {
-    const { cluster, clock, prober } = this.#scene;
+    const { cluster, clock, prober } = this.#world;
     if (this.#state === 'off') {
       const node = cluster.get(NODES, this.name)!;
       const nodeInfo = { bootID: String(clock.nowMs()) };
@@ -48,7 +48,7 @@ export class Agent {
   /** Follows the statuses, with one write for each address. */
   step(): void {
     if (this.#state !== 'runs') return;
-    const items = this.#scene.cluster.list(EGRESSIPS).flatMap(itemsIn);
+    const items = this.#world.cluster.list(EGRESSIPS).flatMap(itemsIn);
     const own = new Set(
       items.flatMap(({ node, egressIP }) => (node === this.name ? egressIP : [])),
     );
@@ -66,6 +66,6 @@ export class Agent {
     if (!this.#release.hasBridgeLists) return;
     this.listed = listed;
     const annotations = { [BRIDGE_EGRESS_IPS]: JSON.stringify([...listed]) };
-    this.#scene.patch(`${NODES}/${this.name}`, { metadata: { annotations } });
+    this.#world.patch(`${NODES}/${this.name}`, { metadata: { annotations } });
   }
 }

@@ -3,19 +3,15 @@
  * and answers for the address of another, and a healthy cluster is green. More: SEEDS=20.
  */
 import assert from 'node:assert/strict';
-import { serviceNames } from '../../../core/events/event.ts';
 import { type Way, wayOf } from '../../../core/ways.ts';
 import { seeded } from '../../../dev/every.ts';
-import { publisherPerform, publisherSources } from '../../../services/publisher/adapter.ts';
-import { publisher } from '../../../services/publisher/service.ts';
 import {
   RELEASE_NAMES,
   type ReleaseName,
   releaseOf,
 } from '../../../dev/emulators/built-in/releases.ts';
-import { egressServices, simulated, usualSettings } from '../../../simulation/services.ts';
 import { seeds } from '../../seeds.ts';
-import { BuiltInScene } from '../../simulation/built-in-scene.ts';
+import { World } from '../../worlds/world.ts';
 import { askAll } from '../all-commands.ts';
 import { logOf } from '../stage.ts';
 import { Agent } from './agents.ts';
@@ -23,17 +19,12 @@ import { Agent } from './agents.ts';
 const SEEDS = seeds(2, 1);
 const evidence = { record: '', platform: 'None', requiresPolicy: false };
 
-class Site extends BuiltInScene {
+class AgentsWorld extends World {
   readonly agents: readonly Agent[];
   readonly seen = new Set<string>();
 
   constructor(way: Way, release: ReleaseName) {
-    const settings = { ...usualSettings, ...(way.beside && { beside: way.beside }) };
-    const publishing = simulated(publisher({ way, evidence }), ({ cluster, clock }) => ({
-      sources: publisherSources(cluster, clock),
-      perform: publisherPerform(cluster, clock),
-    }));
-    super({ services: [...egressServices(settings).slice(0, 2), publishing] });
+    super({ way, evidence });
     this.agents = ['a', 'b', 'c'].map((name) => new Agent(this, name, releaseOf(release)));
     for (const { name } of this.agents) this.node(name);
     this.builtIn.release = release;
@@ -51,7 +42,7 @@ class Site extends BuiltInScene {
   /** After a minute, it compares the answers with what the nodes really do. */
   async judge(when: string): Promise<void> {
     await this.pass(60);
-    const events = serviceNames.flatMap((name) => this.log.events(name));
+    const { events } = this;
     const doubles = this.agents.flatMap((agent) =>
       [...agent.held]
         .map((address) => ({ agent, address, egressIP: `e${address.at(-1)}` }))
@@ -61,7 +52,7 @@ class Site extends BuiltInScene {
     // Without an entry, nothing in the cluster shows it.
     if (shown === undefined && doubles.length > 0) return;
     const [egressIP, node] = [shown?.egressIP ?? 'e1', shown?.agent.name ?? 'a'];
-    const asked = await askAll(logOf(events), events, this.clock.nowMs(), egressIP, node);
+    const asked = await askAll(logOf(events), events, this.nowMs, egressIP, node);
     const { status, json, why, whyNode, headline } = asked;
     const text = `${when}: ${headline.sentence}\n${status.text}`;
     const codes = [status.code, json.code, why.code, Number(!headline.isWell)];
@@ -75,23 +66,24 @@ class Site extends BuiltInScene {
   }
 }
 
-async function play(site: Site, seed: number): Promise<void> {
+async function play(world: AgentsWorld, seed: number): Promise<void> {
   const draw = seeded(seed);
-  const host = () => draw.one(site.agents.filter(({ held }) => held.size > 1));
+  const host = () => draw.one(world.agents.filter(({ held }) => held.size > 1));
   for (let number = 1; number <= 9; number++) {
-    site.egressIP(`e${number}`, [`10.0.1.${number}`]);
-    await site.pass(4);
+    world.egressIP(`e${number}`, [`10.0.1.${number}`]);
+    await world.pass(4);
   }
-  await site.judge(`seed ${seed}, at rest`);
+  await world.judge(`seed ${seed}, at rest`);
   const later = draw.one([['powerOff'], ['freeze', 'powerOff']] as const);
   for (const faults of [['freeze'], later] as const) {
     const agent = host();
     for (const fault of [...faults, 'resume'] as const) {
       agent[fault]();
-      await site.judge(`seed ${seed}, ${fault} of ${agent.name}`);
+      await world.judge(`seed ${seed}, ${fault} of ${agent.name}`);
       if (draw.next() > 0.3) continue;
-      await site.restart();
-      await site.judge(`seed ${seed}, a restart after ${fault} of ${agent.name}`);
+      await world.stop();
+      await world.startAnew();
+      await world.judge(`seed ${seed}, a restart after ${fault} of ${agent.name}`);
     }
   }
 }
@@ -108,10 +100,10 @@ describe('the all-clear, judged by the nodes,', () => {
           ...(hasBridgeLists ? ['StillHeld'] : []),
         ];
         for (let round = 1; round <= SEEDS; round++) {
-          const site = new Site(way, release);
-          await play(site, 100 * round + 10 * row + column);
-          await site.end();
-          assert.deepEqual([...site.seen].toSorted(), expected);
+          const world = new AgentsWorld(way, release);
+          await play(world, 100 * round + 10 * row + column);
+          await world.end();
+          assert.deepEqual([...world.seen].toSorted(), expected);
         }
       }).timeout(30_000 * SEEDS);
 });

@@ -10,8 +10,9 @@ import { seeded } from '../../../dev/every.ts';
 import { seeds } from '../../seeds.ts';
 import { BgpSimulation } from '../../services/bgp/field.ts';
 import { givenRouting, neighbor, zones3 } from '../../services/bgp/givens.ts';
+import { tenantsWorld } from '../../worlds/tenants.ts';
+import type { World } from '../../worlds/world.ts';
 import { configObject, egressIPObject, planned } from '../planned.ts';
-import { Tenants } from '../tenants.ts';
 
 const SEEDS = seeds(200, 40);
 
@@ -72,18 +73,18 @@ interface Held {
   readonly status?: { readonly items?: readonly { readonly egressIP: string }[] };
 }
 
-const heldIn = ({ cluster }: Tenants, path: string, name: string) =>
+const heldIn = ({ cluster }: World, path: string, name: string) =>
   cluster.get(path, name) as unknown as Held | undefined;
 
-const egressIPsOf = (site: Tenants): readonly Held[] =>
-  ['shop', 'bank', 'third'].flatMap((name) => heldIn(site, EGRESSIPS, name) ?? []);
+const egressIPsOf = (world: World): readonly Held[] =>
+  ['shop', 'bank', 'third'].flatMap((name) => heldIn(world, EGRESSIPS, name) ?? []);
 
 /** The pods that leave with an egress IP. */
-function servedIn(site: Tenants): ReadonlySet<string> {
-  const working = egressIPsOf(site).filter(({ status }) => (status?.items?.length ?? 0) > 0);
+function servedIn(world: World): ReadonlySet<string> {
+  const working = egressIPsOf(world).filter(({ status }) => (status?.items?.length ?? 0) > 0);
   return new Set(
     namespaces.flatMap((name) => {
-      const labels = heldIn(site, NAMESPACES, name)?.metadata.labels ?? {};
+      const labels = heldIn(world, NAMESPACES, name)?.metadata.labels ?? {};
       const selecting = working.filter(({ spec }) => matches(spec.namespaceSelector, labels));
       return pods
         .filter((pod) => selecting.some(({ spec }) => matches(spec.podSelector, pod)))
@@ -92,16 +93,16 @@ function servedIn(site: Tenants): ReadonlySet<string> {
   );
 }
 
-const addressesIn = (site: Tenants, of: (one: Held) => readonly string[]): ReadonlySet<string> =>
+const addressesIn = (world: World, of: (one: Held) => readonly string[]): ReadonlySet<string> =>
   new Set(
-    egressIPsOf(site).flatMap((one) => of(one).map((text) => `${one.metadata.name} ${text}`)),
+    egressIPsOf(world).flatMap((one) => of(one).map((text) => `${one.metadata.name} ${text}`)),
   );
 
-const placedIn = (site: Tenants): ReadonlySet<string> =>
-  addressesIn(site, ({ status }) => status?.items?.map(({ egressIP }) => egressIP) ?? []);
+const placedIn = (world: World): ReadonlySet<string> =>
+  addressesIn(world, ({ status }) => status?.items?.map(({ egressIP }) => egressIP) ?? []);
 
 /** One object of a file, and how to apply it. */
-function editOf(site: Tenants, draw: Draw): { object: object; apply: () => void } {
+function editOf(world: World, draw: Draw): { object: object; apply: () => void } {
   const kind = draw.one(['EgressIP', 'EgressIP', 'EgressIP', 'Namespace', 'Node']);
   if (kind === 'EgressIP') {
     const name = draw.one(['shop', 'shop', 'bank', 'third']);
@@ -110,20 +111,20 @@ function editOf(site: Tenants, draw: Draw): { object: object; apply: () => void 
       egressIPs: ['203.0.113.77'],
       namespaceSelector: draw.one(choices.namespaceSelector),
     };
-    const known = heldIn(site, EGRESSIPS, name)?.spec ?? { ...usual, podSelector: {} };
+    const known = heldIn(world, EGRESSIPS, name)?.spec ?? { ...usual, podSelector: {} };
     const object = egressIPObject(name, { ...known, [field]: draw.one<unknown>(choices[field]) });
     const { spec, metadata } = object;
-    const whole = () => ({ metadata, ...site.cluster.get(EGRESSIPS, name), spec });
-    return { object, apply: () => site.cluster.set(EGRESSIPS, name, whole()) };
+    const whole = () => ({ metadata, ...world.cluster.get(EGRESSIPS, name), spec });
+    return { object, apply: () => world.cluster.set(EGRESSIPS, name, whole()) };
   }
   const [path, name, labels] =
     kind === 'Node'
       ? [NODES, draw.one(['worker-1', 'worker-2']), { pool: draw.one(['a', 'b']) }]
       : [NAMESPACES, draw.one(namespaces), { tenant: draw.one(['shop', 'bank', 'outlet']) }];
-  const known = site.cluster.get(path, name);
+  const known = world.cluster.get(path, name);
   const whole = { ...known, metadata: { ...known?.metadata, name, labels } };
   const object = { apiVersion: 'v1', kind, metadata: { name, labels } };
-  return { object, apply: () => site.cluster.set(path, name, whole) };
+  return { object, apply: () => world.cluster.set(path, name, whole) };
 }
 
 function zonesFor(draw: Draw, zones: readonly Zone[]): readonly Zone[] {
@@ -161,23 +162,23 @@ describe('a plan that exits with 0', () => {
   it('leaves each pod an egress IP, and each listed address a node', async () => {
     const seen = { cut: 0, safe: 0 };
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const [draw, site] = [seeded(seed), await Tenants.open()];
+      const [draw, world] = [seeded(seed), await tenantsWorld()];
       for (let step = 0; step < 5; step++) {
-        const { object, apply } = editOf(site, draw);
-        const [served, placed] = [servedIn(site), placedIn(site)];
-        const { code, safe } = await planned(site.events, site.nowMs, [object]);
+        const { object, apply } = editOf(world, draw);
+        const [served, placed] = [servedIn(world), placedIn(world)];
+        const { code, safe } = await planned(world.events, world.nowMs, [object]);
         apply();
-        await site.pass(60_000);
-        const listed = addressesIn(site, ({ spec }) => spec.egressIPs);
-        const unplaced = placed.intersection(listed).difference(placedIn(site));
-        const lost = [...served.difference(servedIn(site)), ...unplaced];
+        await world.advance(60_000);
+        const listed = addressesIn(world, ({ spec }) => spec.egressIPs);
+        const unplaced = placed.intersection(listed).difference(placedIn(world));
+        const lost = [...served.difference(servedIn(world)), ...unplaced];
         const about = `seed ${seed}, step ${step}: ${JSON.stringify(object)} cuts ${lost.join()}`;
         assert.equal(safe, code === 0, about);
         if (lost.length > 0) assert.equal(code, 2, about);
         seen.cut += Number(lost.length > 0);
         seen.safe += Number(safe);
       }
-      await site.stop();
+      await world.end();
     }
     assert.ok(seen.cut > SEEDS / 2 && seen.safe > SEEDS, JSON.stringify(seen));
   }).timeout(2_000 * SEEDS);

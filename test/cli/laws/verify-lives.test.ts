@@ -1,7 +1,14 @@
 /** Random runs with crashes at any moment: every decision can be repeated. */
 import assert from 'node:assert/strict';
 import { seeded } from '../../../dev/every.ts';
-import { Bench } from '../verify-bench.ts';
+import {
+  append,
+  decidingWorld,
+  decisionsIn,
+  verifyLog,
+  verifyWithout,
+} from '../../worlds/verify.ts';
+import type { World } from '../../worlds/world.ts';
 import { routedFacts } from '../verify-routed.ts';
 import { beginning, randomLife } from '../verify-steps.ts';
 import { seeds } from '../../seeds.ts';
@@ -11,41 +18,40 @@ const FIRST = Number(process.env['FIRST'] ?? 1);
 const STEPS = 200;
 
 /** Facts come alone or together, in the middle of turns and of crashes; time goes on or jumps. */
-async function life(seed: number): Promise<Bench> {
+async function life(seed: number): Promise<World> {
   const draw = seeded(seed);
   const step = randomLife(draw);
-  const bench = new Bench();
-  await bench.append(...beginning(draw));
+  const world = decidingWorld();
+  await append(world, ...beginning(draw));
   for (let steps = 0; steps < STEPS; steps++) {
     const facts = Array.from({ length: draw.one([1, 1, 1, 3, 8]) }, step);
-    await bench.append(...facts);
-    await bench.simulation.clock.yieldToEventLoop();
+    await append(world, ...facts);
+    await world.clock.yieldToEventLoop();
     const roll = draw.next();
-    if (roll < 0.08) await bench.simulation.restart();
-    if (roll > 0.2)
-      await bench.simulation.advance(draw.one([1, 14, 16, 40, 5_000, 70_000, 700_000]));
+    if (roll < 0.08) await world.restart();
+    if (roll > 0.2) await world.advance(draw.one([1, 14, 16, 40, 5_000, 70_000, 700_000]));
   }
-  await bench.simulation.advance(20);
-  await bench.simulation.end();
-  return bench;
+  await world.advance(20);
+  await world.end();
+  return world;
 }
 
 /** The events of a cluster with BGP routing, each at its time, for a service that crashes. */
-async function routedLife(seed: number): Promise<Bench> {
+async function routedLife(seed: number): Promise<World> {
   const draw = seeded(seed);
-  const bench = new Bench();
+  const world = decidingWorld();
   let lastMs = 0;
   for await (const facts of routedFacts(draw, STEPS)) {
     const lateMs = facts.nowMs - lastMs;
     lastMs = facts.nowMs;
-    await bench.append(...facts.facts);
+    await append(world, ...facts.facts);
     const roll = draw.next();
-    if (roll < 0.08) await bench.simulation.restart(['bgp']);
-    await bench.simulation.advance(roll < 0.2 ? 1 : Math.min(lateMs, 500_000));
+    if (roll < 0.08) await world.restart(['bgp']);
+    await world.advance(roll < 0.2 ? 1 : Math.min(lateMs, 500_000));
   }
-  await bench.simulation.advance(20);
-  await bench.simulation.end();
-  return bench;
+  await world.advance(20);
+  await world.end();
+  return world;
 }
 
 describe('sluice verify after random events', function () {
@@ -54,11 +60,11 @@ describe('sluice verify after random events', function () {
   it('explains every decision of 200 random steps with crashes', async () => {
     let [decisions, restarts] = [0, 0];
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-      const bench = await life(seed);
-      const { text } = await bench.verify();
+      const world = await life(seed);
+      const { text } = await verifyLog(world);
       const [, summary = '', lives = ''] = /^assigner +(\d+) .* (\d+) runs?/m.exec(text) ?? [];
       assert.doesNotMatch(text, /changed|unexplained|missing|gap/, `seed ${seed}:\n${text}`);
-      assert.equal(Number(summary), bench.decisions.length, `seed ${seed}: all are compared`);
+      assert.equal(Number(summary), decisionsIn(world).length, `seed ${seed}: all are compared`);
       decisions += Number(summary);
       restarts += Number(lives) - 1;
     }
@@ -69,9 +75,9 @@ describe('sluice verify after random events', function () {
   it('starts in the middle of a run where the history is shorter', async () => {
     let [decisions, unsure] = [0, 0];
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-      const bench = await life(seed);
-      const at = Math.floor(seeded(seed).next() * bench.events.length);
-      const { text } = await bench.verifyWithout(at);
+      const world = await life(seed);
+      const at = Math.floor(seeded(seed).next() * world.events.length);
+      const { text } = await verifyWithout(world, at);
       assert.doesNotMatch(text, /changed|unexplained|missing|gap/, `seed ${seed}:\n${text}`);
       decisions += Number(/^assigner +(\d+) decisions? replayed/m.exec(text)?.[1]);
       unsure += text.match(/ unsure /g)?.length ?? 0;
@@ -84,8 +90,8 @@ describe('sluice verify after random events', function () {
   it('explains every decision of bgp, including its delays', async () => {
     let [decisions, restarts] = [0, 0];
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-      const bench = await routedLife(seed);
-      const { text } = await bench.verify();
+      const world = await routedLife(seed);
+      const { text } = await verifyLog(world);
       const [, summary = '', lives = ''] = /^bgp +(\d+) .* (\d+) runs?/m.exec(text) ?? [];
       assert.doesNotMatch(text, /changed|unexplained|missing|gap/, `seed ${seed}:\n${text}`);
       decisions += Number(summary);

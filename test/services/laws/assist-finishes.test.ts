@@ -7,7 +7,8 @@ import { wayOf } from '../../../core/ways.ts';
 import { seeded } from '../../../dev/every.ts';
 import { SimulatedCloud } from '../../../simulation/cloud.ts';
 import { seeds } from '../../seeds.ts';
-import { ClaimsScene } from '../claims-scene.ts';
+import { addClaim, claimsWorld, reasonOf, statusOf } from '../../worlds/claims.ts';
+import type { World } from '../../worlds/world.ts';
 
 const SEEDS = seeds(80, 12);
 const addresses = { x: ['10.0.2.1'], y: ['10.0.2.2'], pair: ['10.0.2.3', '10.0.2.4'] };
@@ -15,48 +16,48 @@ const names = ['x', 'y', 'pair'] as const;
 
 describe('assist finishes what the built-in controller leaves', function () {
   this.timeout(10_000 * SEEDS);
-  let scene: ClaimsScene;
-  afterEach(() => scene.end());
+  let world: World;
+  afterEach(() => world.end());
 
   async function begin(cloud?: SimulatedCloud): Promise<void> {
-    scene = new ClaimsScene(wayOf('assist'), cloud);
-    scene.builtIn.start();
-    scene.start();
-    await scene.advance(10_000);
+    world = claimsWorld({ way: wayOf('assist'), cloud });
+    world.builtIn.start();
+    world.start();
+    await world.advance(10_000);
   }
 
   const create = (name: (typeof names)[number]) =>
-    scene.egressIP(name, [], {
+    world.egressIP(name, [], {
       spec: { egressIPs: addresses[name], namespaceSelector: { matchLabels: { name } } },
     });
 
   it('when a node dies while another joins, and no node is empty', async () => {
     await begin();
-    await scene.writesOf(() => [create('x'), scene.claim('shop')], 5_000);
-    const [dead, other] = [scene.nodesOf('claim.shop.web'), scene.nodesOf('x')];
+    await world.writesOf(() => [create('x'), addClaim(world, 'shop')], 5_000);
+    const [dead, other] = [world.nodesOf('claim.shop.web'), world.nodesOf('x')];
     assert.notEqual(dead, other);
-    scene.joining('new');
-    await scene.writesOf(() => scene.prober.setReachable(dead, false));
-    assert.equal(scene.nodesOf('claim.shop.web'), '');
-    assert.match(JSON.stringify(scene.statusOf('shop')), /while a node joins/);
-    const before = scene.cluster.get(EGRESSIPS, 'x');
-    await scene.writesOf(() => scene.node('new', {}), 1_000);
-    assert.match(JSON.stringify(scene.statusOf('shop')), /Sluice makes it try again/);
-    await scene.advance(3_000);
+    world.joining('new');
+    await world.writesOf(() => world.prober.setReachable(dead, false));
+    assert.equal(world.nodesOf('claim.shop.web'), '');
+    assert.match(JSON.stringify(statusOf(world, 'shop')), /while a node joins/);
+    const before = world.cluster.get(EGRESSIPS, 'x');
+    await world.writesOf(() => world.node('new', {}), 1_000);
+    assert.match(JSON.stringify(statusOf(world, 'shop')), /Sluice makes it try again/);
+    await world.advance(3_000);
     assert.deepEqual(
-      [scene.nodesOf('claim.shop.web'), scene.reasonOf('shop')],
+      [world.nodesOf('claim.shop.web'), reasonOf(world, 'shop')],
       [other, 'Assigned'],
     );
-    assert.equal(scene.cluster.get(EGRESSIPS, 'x'), before);
+    assert.equal(world.cluster.get(EGRESSIPS, 'x'), before);
   });
 
   it('and rests after three attempts if that controller is down, also on a cloud', async () => {
     for (const cloud of [undefined, new SimulatedCloud()]) {
       await begin(cloud);
-      await scene.builtIn.stop();
-      assert.equal((await scene.writesOf(() => create('x'), 300_000)).length, 3);
-      assert.deepEqual(await scene.writesOf(() => scene.restart()), []);
-      await scene.end();
+      await world.builtIn.stop();
+      assert.equal((await world.writesOf(() => create('x'), 300_000)).length, 3);
+      assert.deepEqual(await world.writesOf(() => world.restart()), []);
+      await world.end();
     }
   });
 
@@ -67,31 +68,31 @@ describe('assist finishes what the built-in controller leaves', function () {
       await begin(seed % 3 === 0 ? new SimulatedCloud() : undefined);
       const dead = new Set<string>();
       const drain = (value: string | null) => (node: string) =>
-        scene.patch(`${NODES}/${node}`, {
+        world.patch(`${NODES}/${node}`, {
           metadata: { annotations: { 'sluice.dev/drain': value } },
         });
       const deeds: readonly ((node: string) => unknown)[] = [
-        () => create(one(names.filter((name) => !scene.cluster.get(EGRESSIPS, name)))),
-        (node) => [dead.add(node), scene.prober.setReachable(node, false)],
-        (node) => [dead.delete(node), scene.prober.setReachable(node, true)],
-        () => scene.joining('new'),
-        () => scene.joining('new'),
+        () => create(one(names.filter((name) => !world.cluster.get(EGRESSIPS, name)))),
+        (node) => [dead.add(node), world.prober.setReachable(node, false)],
+        (node) => [dead.delete(node), world.prober.setReachable(node, true)],
+        () => world.joining('new'),
+        () => world.joining('new'),
         drain('true'),
         drain(null),
-        () => one([() => scene.restart(), () => scene.log.lose()])(),
+        () => one([() => world.restart(), () => world.log.lose()])(),
       ];
       create('x');
       for (let round = 0; round < 3; round++) {
         for (let step = 0; step < 5; step++) {
-          await one(deeds.slice(Number(scene.cluster.list(EGRESSIPS).length === names.length)))(
+          await one(deeds.slice(Number(world.cluster.list(EGRESSIPS).length === names.length)))(
             one(['a', 'b']),
           );
-          await scene.advance(one([0, 1_000, 15_000]));
+          await world.advance(one([0, 1_000, 15_000]));
         }
-        one([() => scene.node('new', {}), () => scene.delete(`${NODES}/new`)])();
-        await scene.advance(30_000);
-        for (const name of names.filter((own) => scene.cluster.get(EGRESSIPS, own))) {
-          const hosts = scene
+        one([() => world.node('new', {}), () => world.delete(`${NODES}/new`)])();
+        await world.advance(30_000);
+        for (const name of names.filter((own) => world.cluster.get(EGRESSIPS, own))) {
+          const hosts = world
             .nodesOf(name)
             .split(' ')
             .filter((node) => node !== '' && !dead.has(node));
@@ -100,10 +101,10 @@ describe('assist finishes what the built-in controller leaves', function () {
             Math.min(addresses[name].length, 2 - dead.size),
             `seed ${seed}, round ${round}: ${name}`,
           );
-          if (property(scene.annotationsOf(name), RETRY)) reminded++;
+          if (property(world.annotationsOf(name), RETRY)) reminded++;
         }
       }
-      await scene.end();
+      await world.end();
     }
     assert.ok(reminded > 0);
   });

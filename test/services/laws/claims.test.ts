@@ -5,12 +5,12 @@
  */
 import assert from 'node:assert/strict';
 import type { ServiceName } from '../../../core/events/event.ts';
-import { CLAIMS, EGRESSIPS, NAMESPACES, NODES, RANGES } from '../../../core/kinds.ts';
+import { CLAIMS, EGRESSIPS, NAMESPACES, RANGES } from '../../../core/kinds.ts';
 import { seeded } from '../../../dev/every.ts';
-import { egressServices, usualSettings } from '../../../simulation/services.ts';
-import { Simulation } from '../../../simulation/simulation.ts';
-import { node, START_MS } from '../../cli/scene.ts';
+import { START_MS } from '../../cli/scene.ts';
 import { seeds } from '../../seeds.ts';
+import { addWorkers } from '../../worlds/tenants.ts';
+import { labelled, World } from '../../worlds/world.ts';
 
 const SEEDS = seeds(100, 10);
 const FIRST = Number(process.env['FIRST'] ?? 1);
@@ -35,13 +35,7 @@ interface Seen {
   };
 }
 
-class World {
-  readonly simulation = new Simulation({
-    services: egressServices({ ...usualSettings, probing: 'off', claims: true }),
-    startMs: START_MS,
-    claims: true,
-  });
-  readonly cluster = this.simulation.cluster;
+class FaultyWorld extends World {
   readonly broken: string[] = [];
   readonly seen = { given: 0, returned: 0, reused: 0, kills: 0 };
   /** The process dies before this many further writes have been answered. */
@@ -52,15 +46,11 @@ class World {
   readonly #owners = new Map<string, { owner: string; wantedMs: number }>();
 
   constructor(seed: number) {
+    super({ settings: { probing: 'off', claims: true }, startMs: START_MS });
     this.#draw = seeded(seed);
     const { cluster } = this;
-    for (const number of [1, 2]) {
-      const { name, annotations } = node(`worker-${number}`, number);
-      const status = { conditions: [{ type: 'Ready', status: 'True' }] };
-      const labels = { 'k8s.ovn.org/egress-assignable': '' };
-      cluster.set(NODES, name, { metadata: { name, annotations, labels }, status });
-    }
-    for (const name of namespaces) this.#addNamespace(name);
+    addWorkers(this, labelled);
+    for (const name of namespaces) this.namespace(name);
     const groups = [{ name: 'one', addresses: pool }];
     const spec = { groups, namespaceSelector: {}, maxPerNamespace: 2, holdFor: '10m' };
     cluster.set(RANGES, 'dmz', { metadata: {}, spec });
@@ -68,7 +58,7 @@ class World {
       this.check();
       if (request.method !== 'GET' && --this.#writesLeft < 0) this.#kill();
     };
-    this.simulation.start();
+    this.start();
   }
 
   all(collection: string): readonly Seen[] {
@@ -78,20 +68,11 @@ class World {
   #kill(): void {
     this.#writesLeft = Infinity;
     this.seen.kills++;
-    void this.simulation.stop(this.#draw.one([services, ['publisher'], ['assigner'], ['watcher']]));
-  }
-
-  #addNamespace(name: string): void {
-    const labels = { 'kubernetes.io/metadata.name': name };
-    this.cluster.set(NAMESPACES, name, { metadata: { name, labels } });
-  }
-
-  #delete(path: string): void {
-    this.cluster.action({ method: 'DELETE', path, contentType: '', body: undefined });
+    void this.stop(this.#draw.one([services, ['publisher'], ['assigner'], ['watcher']]));
   }
 
   check(): void {
-    const nowMs = this.simulation.clock.nowMs();
+    const { nowMs } = this;
     const taken = new Set<string>();
     for (const { metadata, spec } of this.all(EGRESSIPS))
       for (const address of spec.egressIPs) {
@@ -129,14 +110,14 @@ class World {
     this.cluster.fault = () => undefined;
     for (const collection of [CLAIMS, RANGES, EGRESSIPS, NAMESPACES])
       this.cluster.release(collection);
-    await this.simulation.settle();
-    this.simulation.start();
-    await this.simulation.advance(ms);
+    await this.settle();
+    this.start();
+    await this.advance(ms);
     this.check();
   }
 
   async step(): Promise<string> {
-    const { cluster, simulation } = this;
+    const { cluster } = this;
     const draw = this.#draw;
     const [namespace, name] = [draw.one(namespaces), draw.one(['x', 'y', 'z'])];
     const claim = (): void => {
@@ -151,13 +132,13 @@ class World {
       'claim again': claim,
       'delete a claim': () => {
         const one = some.length === 0 ? { namespace, name } : draw.one(some);
-        this.#delete(
+        this.delete(
           `/apis/sluice.dev/v1alpha1/namespaces/${one.namespace}/egressipclaims/${one.name}`,
         );
       },
       'replace a namespace': () => {
-        this.#delete(`${NAMESPACES}/${namespace}`);
-        this.#addNamespace(namespace);
+        this.delete(`${NAMESPACES}/${namespace}`);
+        this.namespace(namespace);
         claim();
       },
       'kill at a write': () => void (this.#writesLeft = draw.one([0, 0, 1, 2, 3])),
@@ -168,7 +149,7 @@ class World {
           return { status: 504, message: 'timeout', body: undefined } as never;
         };
       },
-      'lose the log': () => simulation.log.lose(),
+      'lose the log': () => this.log.lose(),
       lag: () => cluster.hold(draw.one([CLAIMS, RANGES, EGRESSIPS, NAMESPACES])),
       heal: () => this.heal(0),
       'let holds end': () => this.heal(HOLD_MS / 2),
@@ -178,13 +159,13 @@ class World {
         const own = `claim.${namespace}.${name}`;
         const had = this.all(EGRESSIPS).find(({ metadata }) => metadata.name === own);
         if (had === undefined) return;
-        this.#delete(`${EGRESSIPS}/${own}`);
+        this.delete(`${EGRESSIPS}/${own}`);
         await this.heal(60_000);
         assert.deepEqual(cluster.get(EGRESSIPS, own)?.['spec'], had.spec);
         this.seen.returned++;
       },
       'by hand': async () => {
-        if (cluster.get(EGRESSIPS, 'hand') !== undefined) return this.#delete(`${EGRESSIPS}/hand`);
+        if (cluster.get(EGRESSIPS, 'hand') !== undefined) return this.delete(`${EGRESSIPS}/hand`);
         await this.heal(60_000);
         const address = draw.one(pool);
         if (this.all(EGRESSIPS).some(({ spec }) => spec.egressIPs.includes(address)))
@@ -197,12 +178,12 @@ class World {
     const what = draw.one(Object.keys(steps));
     this.check();
     await steps[what]?.();
-    await simulation.advance(draw.one([0, 0, 500, 1_500, 20_000]));
+    await this.advance(draw.one([0, 0, 500, 1_500, 20_000]));
     return `${what} (${namespace}/${name})`;
   }
 }
 
-async function assertAtRest(world: World): Promise<void> {
+async function assertAtRest(world: FaultyWorld): Promise<void> {
   await world.heal(3 * HOLD_MS);
   const claims = world.all(CLAIMS);
   const wanted = claims.flatMap(({ metadata: { namespace, name }, status }) =>
@@ -225,19 +206,16 @@ async function assertAtRest(world: World): Promise<void> {
   for (const { status } of claims)
     assert.ok(final.includes(status?.conditions[0]?.reason ?? ''), JSON.stringify(status));
   const { length } = world.cluster.requests;
-  await world.simulation.restart();
-  await world.simulation.advance(HOLD_MS);
-  const writes = world.cluster.requests
-    .slice(length)
-    .filter(({ request }) => request.method !== 'GET');
-  assert.deepEqual(writes, []);
+  await world.restart();
+  await world.advance(HOLD_MS);
+  assert.deepEqual(world.writesTo('/', length), []);
 }
 
 describe('claims under faults', () => {
   it('get no address twice or during its hold, keep theirs, and leak none', async () => {
     const seen = new Set<string>();
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-      const world = new World(seed);
+      const world = new FaultyWorld(seed);
       const steps: string[] = [];
       try {
         for (let step = 0; step < 60 && world.broken.length === 0; step++)
@@ -250,7 +228,7 @@ describe('claims under faults', () => {
           cause: error,
         });
       } finally {
-        await world.simulation.end();
+        await world.end();
       }
       for (const [what, times] of Object.entries(world.seen)) if (times > 0) seen.add(what);
     }

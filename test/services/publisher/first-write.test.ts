@@ -4,38 +4,51 @@ import { EGRESSIPS, INFRASTRUCTURES, NODES } from '../../../core/kinds.ts';
 import { type WayName, wayOf } from '../../../core/ways.ts';
 import { evidence } from '../../../services/publisher/report/objections.ts';
 import { labelPolicyPaths } from '../../../services/publisher/report/refusals.ts';
-import { answer, MANAGER, managerObject, managersIn, RECORD, WayScene } from '../way-scene.ts';
+import {
+  answer,
+  begin,
+  checksOf,
+  keepStatus,
+  MANAGER,
+  managerObject,
+  managersIn,
+  pausedUntil,
+  RECORD,
+  recordOf,
+  wayWorld,
+} from '../../worlds/ways.ts';
+import type { World } from '../../worlds/world.ts';
 
 describe('the first write of an installation', function () {
   this.timeout(60_000);
-  let scene: WayScene;
+  let world: World;
   let created = 0;
-  beforeEach(() => void (scene = new WayScene()));
-  afterEach(() => scene.end());
+  beforeEach(() => void (world = wayWorld()));
+  afterEach(() => world.end());
 
   const [upstream, openShift] = ['ovn-kubernetes', 'openshift-ovn-kubernetes'];
   const manager = (isOn: boolean, namespace = upstream, status: object = {}): void =>
-    scene.cluster.set(managersIn(namespace), MANAGER, managerObject(isOn, status));
+    world.cluster.set(managersIn(namespace), MANAGER, managerObject(isOn, status));
   const rollOut = (): void => manager(false, upstream, { replicas: 2 });
 
   /** `writes` if a new EgressIP gets a status, else until what the writes are held. */
   async function outcome(): Promise<string> {
     const name = `e${++created}`;
-    if (scene.cluster.get(NODES, 'a') === undefined) scene.node('a');
-    scene.egressIP(name, [`10.0.1.${created}`]);
-    await scene.advance(2_000);
-    const isWritten = scene.nodesOf(name) === 'a';
-    assert.ok(!isWritten || scene.pausedUntil === '', 'it writes during a pause');
-    return isWritten ? 'writes' : scene.pausedUntil;
+    if (world.cluster.get(NODES, 'a') === undefined) world.node('a');
+    world.egressIP(name, [`10.0.1.${created}`]);
+    await world.advance(2_000);
+    const isWritten = world.nodesOf(name) === 'a';
+    assert.ok(!isWritten || pausedUntil(world) === '', 'it writes during a pause');
+    return isWritten ? 'writes' : pausedUntil(world);
   }
 
   async function start(way: WayName = 'ask', mode?: 'shadow'): Promise<string> {
-    await scene.begin(wayOf(way, mode));
+    await begin(world, wayOf(way, mode));
     return outcome();
   }
 
   async function afterLook(): Promise<string> {
-    await scene.advance(10_000);
+    await world.advance(10_000);
     return outcome();
   }
 
@@ -43,8 +56,8 @@ describe('the first write of an installation', function () {
     manager(true);
     assert.equal(await start(), 'confirmation');
     assert.equal(await start(), 'confirmation');
-    assert.deepEqual([scene.writesTo(RECORD), scene.writesTo(EGRESSIPS)], [[], []]);
-    assert.deepEqual([scene.checks[0]?.ok, scene.checks[0]?.needsPerson], [false, true]);
+    assert.deepEqual([world.writesTo(RECORD), world.writesTo(EGRESSIPS)], [[], []]);
+    assert.deepEqual([checksOf(world)[0]?.ok, checksOf(world)[0]?.needsPerson], [false, true]);
     manager(false);
     assert.equal(await afterLook(), 'confirmation');
     manager(true);
@@ -55,15 +68,15 @@ describe('the first write of an installation', function () {
     manager(true);
     assert.equal(await start('confirmed'), 'writes');
     assert.equal(await start('confirmed'), 'writes');
-    assert.equal(scene.writesTo(RECORD).length, 1);
+    assert.equal(world.writesTo(RECORD).length, 1);
     const accepted = '{"way":"confirmed","objections":["controller/ovn-kubernetes"],"held":false}';
-    assert.deepEqual(scene.record, { enforces: 'true', accepted });
+    assert.deepEqual(recordOf(world), { enforces: 'true', accepted });
     assert.equal(await start(), 'writes');
   });
 
   it('is recorded later if recording fails at first', async () => {
     let failures = 1;
-    scene.cluster.fault = ({ method, path }) =>
+    world.cluster.fault = ({ method, path }) =>
       method === 'PATCH' && path.startsWith(RECORD) && failures-- > 0 ? answer(500) : undefined;
     manager(true);
     assert.equal(await start('confirmed'), 'writes');
@@ -71,11 +84,11 @@ describe('the first write of an installation', function () {
   });
 
   it('waits for the API server, and logs that once', async () => {
-    scene.answers.set(evidence.crd, answer(500));
+    world.answers.set(evidence.crd, answer(500));
     assert.equal(await start(), '');
-    scene.answers.clear();
+    world.answers.clear();
     assert.equal(await outcome(), 'writes');
-    assert.deepEqual(scene.warnings, ['cannot look for other controllers yet']);
+    assert.deepEqual(world.publisher.warnings, ['cannot look for other controllers yet']);
   });
 
   for (const way of ['ask', 'confirmed'] as const)
@@ -89,15 +102,15 @@ describe('the first write of an installation', function () {
       const waiting = `e${created}`;
       manager(false);
       assert.equal(await afterLook(), 'writes');
-      assert.equal(scene.nodesOf(waiting), 'a');
+      assert.equal(world.nodesOf(waiting), 'a');
     });
 
   it('stops without a ConfigMap, too, also when the service starts again', async () => {
-    scene = new WayScene(wayOf('confirmed'), { record: '' });
+    world = wayWorld(wayOf('confirmed'), { record: '' });
     assert.equal(await start('confirmed'), 'writes');
     manager(true);
     assert.equal(await afterLook(), 'repair');
-    await scene.restart(['publisher']);
+    await world.restart(['publisher']);
     assert.equal(await outcome(), 'repair');
   });
 
@@ -106,7 +119,7 @@ describe('the first write of an installation', function () {
     await start('confirmed');
     manager(true, openShift);
     assert.equal(await afterLook(), 'repair');
-    assert.doesNotMatch(scene.checks[0]?.state ?? '', /Deployment ovn-kubernetes/);
+    assert.doesNotMatch(checksOf(world)[0]?.state ?? '', /Deployment ovn-kubernetes/);
     for (const namespace of [upstream, openShift]) manager(false, namespace);
     assert.equal(await afterLook(), 'writes');
     manager(true);
@@ -116,14 +129,14 @@ describe('the first write of an installation', function () {
   it('does not stop for a rollout, an old CRD, or because it cannot look', async () => {
     manager(true);
     await start('confirmed');
-    scene.answers.set(evidence.crd, answer(403));
-    assert.deepEqual([await afterLook(), scene.checks[0]?.ok], ['writes', false]);
-    scene.answers.clear();
+    world.answers.set(evidence.crd, answer(403));
+    assert.deepEqual([await afterLook(), checksOf(world)[0]?.ok], ['writes', false]);
+    world.answers.clear();
     assert.equal(await afterLook(), 'writes');
     rollOut();
-    assert.deepEqual([await afterLook(), scene.checks[0]?.ok], ['writes', true]);
-    scene.answers.set(evidence.crd, answer(200, {}));
-    assert.deepEqual([await afterLook(), scene.checks[0]?.ok], ['writes', false]);
+    assert.deepEqual([await afterLook(), checksOf(world)[0]?.ok], ['writes', true]);
+    world.answers.set(evidence.crd, answer(200, {}));
+    assert.deepEqual([await afterLook(), checksOf(world)[0]?.ok], ['writes', false]);
   });
 
   it('accepts a new confirmation after ask', async () => {
@@ -135,29 +148,29 @@ describe('the first write of an installation', function () {
 
   it('cannot be confirmed with a hosted control plane', async () => {
     const hosted = { status: { controlPlaneTopology: 'External' } };
-    scene.answers.set(`${INFRASTRUCTURES}/cluster`, answer(200, hosted));
+    world.answers.set(`${INFRASTRUCTURES}/cluster`, answer(200, hosted));
     assert.equal(await start('confirmed'), 'repair');
-    assert.deepEqual(scene.writesTo(RECORD), []);
-    scene.answers.clear();
+    assert.deepEqual(world.writesTo(RECORD), []);
+    world.answers.clear();
     assert.equal(await afterLook(), 'writes');
-    assert.equal(scene.writesTo(RECORD).length, 1);
+    assert.equal(world.writesTo(RECORD).length, 1);
   });
 
   it('in pools needs the policy all the time', async () => {
     assert.equal(await start('pools'), 'repair');
-    scene.keepsStatus(true);
+    keepStatus(world, true);
     assert.equal(await afterLook(), 'writes');
-    scene.keepsStatus(false);
+    keepStatus(world, false);
     assert.equal(await afterLook(), 'repair');
-    assert.deepEqual(scene.writesTo(RECORD), []);
+    assert.deepEqual(world.writesTo(RECORD), []);
   });
 
   for (const data of [{ log: '{"marks":{}}' }, { enforces: 'true' }])
     it(`goes on after a release that recorded ${JSON.stringify(data)}`, async () => {
-      scene.patch(RECORD, { data });
+      world.patch(RECORD, { data });
       manager(true);
       assert.equal(await start(), 'writes');
-      scene.patch(RECORD, { data: { log: '{"checkpoints":{}}' } });
+      world.patch(RECORD, { data: { log: '{"checkpoints":{}}' } });
       assert.equal(await start(), 'writes');
       manager(true, openShift);
       assert.equal(await afterLook(), 'repair');
@@ -165,9 +178,9 @@ describe('the first write of an installation', function () {
 
   it('counts neither writes of BGP objects alone, nor those before shadow mode', async () => {
     manager(true);
-    scene.patch(RECORD, { data: { log: '{"checkpoints":{}}' } });
+    world.patch(RECORD, { data: { log: '{"checkpoints":{}}' } });
     assert.equal(await start(), 'confirmation');
-    scene.patch(RECORD, { data: { log: '{"marks":{}}' } });
+    world.patch(RECORD, { data: { log: '{"marks":{}}' } });
     await start('ask', 'shadow');
     assert.equal(await start(), 'confirmation');
   });
@@ -182,7 +195,7 @@ describe('the first write of an installation', function () {
 
   it('reports its way once, and again only when something changes', async () => {
     const reports = (): readonly string[] =>
-      scene.events.filter(({ event }) => event.kind === 'WayReported').map((one) => one.summary);
+      world.events.filter(({ event }) => event.kind === 'WayReported').map((one) => one.summary);
     await start();
     await start();
     await afterLook();
@@ -195,23 +208,23 @@ describe('the first write of an installation', function () {
 
 describe('assist with SLUICE_REQUIRE_POLICY', function () {
   this.timeout(60_000);
-  let scene: WayScene;
-  afterEach(() => scene.end());
+  let world: World;
+  afterEach(() => world.end());
 
   const [policy = '', binding = ''] = labelPolicyPaths;
   const bound = (action: string, policyName = 'sluice-publisher-node') =>
     answer(200, { spec: { policyName, validationActions: [action] } });
 
   async function loseNode(requiresPolicy: boolean, ...found: ReturnType<typeof answer>[]) {
-    scene = new WayScene(wayOf('assist'), { requiresPolicy });
-    for (const [index, one] of found.entries()) scene.answers.set(index ? binding : policy, one);
-    for (const node of ['a', 'b']) scene.node(node);
-    scene.egressIP('web', ['10.0.1.1']);
-    scene.builtIn.start();
-    await scene.begin();
-    await scene.advance(10_500);
-    scene.prober.setReachable('a', false);
-    await scene.advance(5_000);
+    world = wayWorld(wayOf('assist'), { requiresPolicy });
+    for (const [index, one] of found.entries()) world.answers.set(index ? binding : policy, one);
+    for (const node of ['a', 'b']) world.node(node);
+    world.egressIP('web', ['10.0.1.1']);
+    world.builtIn.start();
+    await begin(world);
+    await world.advance(10_500);
+    world.prober.setReachable('a', false);
+    await world.advance(5_000);
   }
 
   for (const [because, ...found] of [
@@ -223,16 +236,19 @@ describe('assist with SLUICE_REQUIRE_POLICY', function () {
   ] as const)
     it(`touches no label until the repair: ${because}`, async () => {
       await loseNode(true, ...found);
-      assert.deepEqual([scene.writesTo(NODES), scene.pausedUntil], [[], 'repair']);
+      assert.deepEqual([world.writesTo(NODES), pausedUntil(world)], [[], 'repair']);
       const remedy = 'kubectl apply -f olm/publisher-policies.yaml';
-      assert.match(scene.checks[0]?.state ?? '', new RegExp(`no label: .*${because}.*${remedy}`));
-      scene.answers.set(policy, answer(200)).set(binding, bound('Deny'));
-      await scene.advance(10_000);
-      assert.deepEqual([scene.writesTo(NODES).length, scene.checks[0]?.ok], [1, true]);
+      assert.match(
+        checksOf(world)[0]?.state ?? '',
+        new RegExp(`no label: .*${because}.*${remedy}`),
+      );
+      world.answers.set(policy, answer(200)).set(binding, bound('Deny'));
+      await world.advance(10_000);
+      assert.deepEqual([world.writesTo(NODES).length, checksOf(world)[0]?.ok], [1, true]);
     });
 
   it('is not needed without the setting', async () => {
     await loseNode(false);
-    assert.deepEqual([scene.writesTo(NODES).length, scene.checks], [1, []]);
+    assert.deepEqual([world.writesTo(NODES).length, checksOf(world)], [1, []]);
   });
 });

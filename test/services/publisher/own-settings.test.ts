@@ -2,19 +2,20 @@
 import assert from 'node:assert/strict';
 import { EGRESSIPS } from '../../../core/kinds.ts';
 import { wayOf } from '../../../core/ways.ts';
-import { ClaimsScene } from '../claims-scene.ts';
-import { WayScene } from '../way-scene.ts';
+import { addClaim, claimsWorld, reasonOf } from '../../worlds/claims.ts';
+import { begin, keepStatus, wayWorld } from '../../worlds/ways.ts';
+import type { World } from '../../worlds/world.ts';
 import { PublisherHarness } from './harness.ts';
 
 describe('a publisher that finds decisions of earlier settings on the log', () => {
-  let scene: ClaimsScene | WayScene | undefined;
-  afterEach(() => scene?.end());
+  let world: World | undefined;
+  afterEach(() => world?.end());
 
   it('sends no request for claims if they are off', async () => {
-    const own = (scene = new ClaimsScene());
-    await own.writesOf(() => [own.start(), own.claim('shop')]);
+    const own = (world = claimsWorld());
+    await own.writesOf(() => [own.start(), addClaim(own, 'shop')]);
     await own.stop(['publisher']);
-    await own.writesOf(() => own.claim('bank'));
+    await own.writesOf(() => addClaim(own, 'bank'));
     await own.stop();
     own.settings.claims = false;
     const { length } = own.cluster.requests;
@@ -28,18 +29,18 @@ describe('a publisher that finds decisions of earlier settings on the log', () =
     own.settings.claims = true;
     await own.stop();
     await own.writesOf(() => own.start());
-    assert.equal(own.reasonOf('bank'), 'Assigned');
+    assert.equal(reasonOf(own, 'bank'), 'Assigned');
   });
 
   it('gives no mark in pools', async () => {
-    const own = (scene = new WayScene(wayOf('never')));
+    const own = (world = wayWorld(wayOf('never')));
     own.node('a');
     own.egressIP('web', ['10.0.1.1']);
-    await own.begin();
+    await begin(own);
     await own.advance(5_000);
     assert.deepEqual(own.writesTo(EGRESSIPS), []);
-    own.keepsStatus(true);
-    await own.begin(wayOf('pools'));
+    keepStatus(own, true);
+    await begin(own, wayOf('pools'));
     await own.advance(5_000);
     assert.deepEqual([own.nodesOf('web'), own.markOf('web')], ['a', undefined]);
   });

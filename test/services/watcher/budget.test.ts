@@ -11,7 +11,7 @@ import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, NODES, RANGES } from '../../..
 import { claimObject, rangeObject } from '../../../dev/cluster/claim-objects.ts';
 import { Budget, OWN_BYTES, OWN_PER_DAY } from '../../../services/watcher/objects/budget.ts';
 import { costOf } from '../../../services/watcher/objects/claim-budget.ts';
-import { ClaimsScene } from '../claims-scene.ts';
+import { addClaim, claimsWorld } from '../../worlds/claims.ts';
 import { gone, listed, noProbes, put, Watched } from './bench.ts';
 
 const DAY_MS = 86_400_000;
@@ -156,37 +156,32 @@ describe('the budget of a namespace on the log', function () {
 
   for (const [size, selector] of Object.entries({ small, large }))
     it(`pays for all events that follow ${size} claims which come and go`, async () => {
-      const scene = new ClaimsScene();
-      scene.claim('evil', { range: 'none' });
-      scene.create(RANGES, rangeObject('quick', ['10.0.1.20-10.0.1.29'], { holdFor: '0s' }));
-      scene.start();
+      const world = claimsWorld();
+      addClaim(world, 'evil', { range: 'none' });
+      world.create(RANGES, rangeObject('quick', ['10.0.1.20-10.0.1.29'], { holdFor: '0s' }));
+      world.start();
       let bytes = 0;
       for (let round = 0; round < 20; round++) {
         const name = `c${round}`.padEnd(63, 'x');
-        scene.create(
+        world.create(
           claimsIn('evil'),
           claimObject('evil', name, { range: 'quick', podSelector: selector(round) }),
         );
-        await scene.advance(3_000);
-        assert.ok(scene.cluster.get(EGRESSIPS, `claim.evil.${name}`));
-        scene.cluster.action({
-          method: 'DELETE',
-          path: `${claimsIn('evil')}/${name}`,
-          contentType: '',
-          body: undefined,
-        });
-        await scene.advance(3_000);
+        await world.advance(3_000);
+        assert.ok(world.cluster.get(EGRESSIPS, `claim.evil.${name}`));
+        world.delete(`${claimsIn('evil')}/${name}`);
+        await world.advance(3_000);
       }
       // 300 bytes are for the subject, and for what NATS adds.
       for (const stream of serviceNames)
-        for (const stored of scene.log.events(stream).filter(({ event }) => isOfTenant(event)))
+        for (const stored of world.log.events(stream).filter(({ event }) => isOfTenant(event)))
           bytes +=
             encode(stored).length + JSON.stringify(headersOf(stream, stored, 'id', 0)).length + 300;
       const costs = new Map<string, number>();
-      for (const { event } of scene.log.events('watcher').toReversed())
+      for (const { event } of world.log.events('watcher').toReversed())
         if (event.kind === 'ClaimObserved') costs.set(event.claim.uid, costOf(event.claim));
       const paid = costs.values().reduce((sum, cost) => sum + cost);
-      await scene.end();
+      await world.end();
       assert.ok(bytes < paid, `${bytes} bytes for ${paid}`);
     });
 });

@@ -1,8 +1,7 @@
 /** Which nodes are probed, when, and what a changed node or a takeover means for it. */
 import assert from 'node:assert/strict';
 import type { Action } from '../../../services/watcher/actions.ts';
-import { egressServices, usualSettings } from '../../../simulation/services.ts';
-import { BuiltInScene } from '../../simulation/built-in-scene.ts';
+import { World } from '../../worlds/world.ts';
 import { Timeline } from './probes-timeline.ts';
 import {
   EGRESSIPS,
@@ -60,18 +59,18 @@ describe('probes', () => {
   }).timeout(60_000);
 
   it('let EgressIPs be assigned evenly within 2 s to nodes never probed before', async () => {
-    const scene = new BuiltInScene({ services: egressServices(usualSettings) });
+    const world = new World();
     try {
-      for (const name of ['a', 'b', 'c']) scene.node(name);
-      scene.start();
-      await scene.advance(30_000);
+      for (const name of ['a', 'b', 'c']) world.node(name);
+      world.start();
+      await world.advance(30_000);
       const names = [1, 2, 3, 4, 5, 6].map(String);
-      for (const name of names) scene.egressIP(name, [`10.0.1.${name}`]);
-      await scene.advance(2_000);
-      const hosts = names.map((name) => scene.nodesOf(name));
+      for (const name of names) world.egressIP(name, [`10.0.1.${name}`]);
+      await world.advance(2_000);
+      const hosts = names.map((name) => world.nodesOf(name));
       assert.equal(hosts.sort().join(), 'a,a,b,b,c,c');
     } finally {
-      await scene.end();
+      await world.end();
     }
   });
 
