@@ -1,7 +1,8 @@
 /** Random clusters beside the assigner, and random changes to them. */
 import type { Fact, Node } from '../../core/events/fact.ts';
 import { seeded } from '../../dev/every.ts';
-import { Bench, egressIP, node, on, nodeObserved } from '../services/assigner/bench.ts';
+import { configObserved, egressIP, node, probe, seen, where } from '../facts.ts';
+import { Bench } from '../services/assigner/bench.ts';
 import { withCapacity } from '../services/assigner/capacity-bench.ts';
 import { Observed, selects } from '../services/assigner/ownership.ts';
 
@@ -46,9 +47,7 @@ export class Cluster extends Observed {
       (name) => !candidates.some((one) => one.name === name),
     );
     return [
-      ...first.map(({ name, uid }): Fact => {
-        return { kind: 'ReachabilityObserved', name, uid, reachable: true, because: 'answers' };
-      }),
+      ...first.map(({ name }) => probe(name, true, 'answers')),
       ...left.map((name): Fact => ({ kind: 'ReachabilityForgotten', name })),
     ];
   }
@@ -57,23 +56,18 @@ export class Cluster extends Observed {
     if (!this.cloud) return [];
     const asked = new Map<string, { owner: string; node: string }>();
     for (const [owner, { placements }] of this.bench.decided)
-      for (const { address, node: where } of placements) asked.set(address, { owner, node: where });
+      for (const { address, node: host } of placements) asked.set(address, { owner, node: host });
     const gone = [...this.claims.values()].filter(
       ({ name, owner }) => owner !== '' && !asked.has(name),
     );
-    const made = [...asked].filter(([name, { owner, node: where }]) => {
+    const made = [...asked].filter(([name, { owner, node: host }]) => {
       const claim = this.claims.get(name);
       // Not managed by Sluice.
       if (claim?.owner === '') return false;
-      return claim?.owner !== owner || claim.statusNode !== where;
+      return claim?.owner !== owner || claim.statusNode !== host;
     });
     return [
-      ...made.map(([name, { owner, node: where }]): Fact => {
-        const done = { assigned: 'True', message: '', sinceMs: 0, deleting: false };
-        const uid = this.claims.get(name)?.uid ?? `uid-${name}`;
-        const claim = { name, uid, owner, node: where, statusNode: where, ...done };
-        return { kind: 'CloudPrivateIPConfigObserved', config: claim };
-      }),
+      ...made.map(([name, { owner, node: host }]) => inCloud(name, host, owner)),
       ...gone.map(({ name, uid }): Fact => ({ kind: 'CloudPrivateIPConfigDeleted', name, uid })),
     ];
   }
@@ -82,7 +76,7 @@ export class Cluster extends Observed {
   get assigned(): ReadonlyMap<string, string> {
     const homes = new Map<string, string>();
     for (const [name, { placements }] of this.bench.decided)
-      for (const { address, node: where } of placements) homes.set(`${name} ${address}`, where);
+      for (const { address, node: host } of placements) homes.set(`${name} ${address}`, host);
     return homes;
   }
 }
@@ -99,7 +93,7 @@ export function randomNode(draw: Draw, name: string): Node {
 
 export function randomEgressIP(draw: Draw, name: string): Fact {
   const chosen = Array.from({ length: draw.one([1, 1, 2, 3]) }, () => draw.one(pool));
-  const nodeSelector = draw.one([on({}), on({ tier: 'p' }), on({ tier: 'q' })]);
+  const nodeSelector = draw.one([where({}), where({ tier: 'p' }), where({ tier: 'q' })]);
   return egressIP(name, chosen, { nodeSelector, createdMs: objects.indexOf(name) });
 }
 
@@ -108,17 +102,15 @@ export function randomCluster(seed: number): Cluster {
   const draw = seeded(seed);
   const cluster = new Cluster(draw.next() < 0.5, draw.one(['off', 'grpc']));
   const some = names.slice(0, draw.one([2, 3, 4, 5, 6]));
-  cluster.change(some.map((name) => nodeObserved(randomNode(draw, name))));
+  cluster.change(some.map((name) => seen(randomNode(draw, name))));
   for (const name of objects.slice(0, draw.one([2, 4, 6])))
     cluster.change([randomEgressIP(draw, name)]);
   if (cluster.probing === 'grpc' && draw.next() < 0.4) cluster.change([silent(cluster, draw)]);
   return cluster;
 }
 
-function silent({ nodes }: Cluster, draw: Draw): Fact {
-  const { name, uid } = draw.one([...nodes.values()]);
-  return { kind: 'ReachabilityObserved', name, uid, reachable: false, because: 'silent' };
-}
+const silent = ({ nodes }: Cluster, draw: Draw): Fact =>
+  probe(draw.one([...nodes.keys()]), false, 'silent');
 
 /** A change that a user may plan. */
 export function randomChange(cluster: Cluster, draw: Draw): readonly Fact[] {
@@ -132,11 +124,9 @@ export function randomChange(cluster: Cluster, draw: Draw): readonly Fact[] {
     case 'zone':
       return zoneOf(cluster, target.labels[ZONE] ?? '').map(gone);
     case 'label':
-      return [
-        nodeObserved({ ...target, labels: { ...target.labels, tier: draw.one(['p', 'q', 'r']) } }),
-      ];
+      return [seen({ ...target, labels: { ...target.labels, tier: draw.one(['p', 'q', 'r']) } })];
     case 'ready':
-      return [nodeObserved({ ...target, ready: !target.ready })];
+      return [seen({ ...target, ready: !target.ready })];
     case 'apply':
       return [randomEgressIP(draw, draw.one(objects))];
     case 'delete': {
@@ -153,11 +143,11 @@ function foreign({ cloud, claims }: Cluster, draw: Draw, target: Node): Fact {
   const name = draw.one(['10.0.0.200', '10.0.0.201']);
   if (!cloud) return gone(target);
   if (claims.has(name)) return { kind: 'CloudPrivateIPConfigDeleted', name, uid: `uid-${name}` };
-  const place = { node: target.name, statusNode: target.name };
-  const done = { assigned: 'True', message: '', sinceMs: 0, deleting: false };
-  const claim = { name, uid: `uid-${name}`, owner: '', ...place, ...done };
-  return { kind: 'CloudPrivateIPConfigObserved', config: claim };
+  return inCloud(name, target.name, '');
 }
+
+const inCloud = (address: string, host: string, owner: string): Fact =>
+  configObserved(address, { owner, node: host, statusNode: host, assigned: 'True' });
 
 export const gone = ({ name, uid }: Node): Fact => ({ kind: 'NodeDeleted', name, uid });
 

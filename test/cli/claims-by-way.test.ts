@@ -7,16 +7,9 @@ import { status } from '../../cli/status/status.ts';
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
 import { claimsIn, EGRESSIPS } from '../../core/kinds.ts';
 import { type WayName, wayOf } from '../../core/ways.ts';
+import { answer } from '../services/publisher/harness.ts';
 import { addClaim, claimsWorld, readyOf } from '../worlds/claims.ts';
-import {
-  answer,
-  begin,
-  keepStatus,
-  MANAGER,
-  managerObject,
-  managersIn,
-  wayWorld,
-} from '../worlds/ways.ts';
+import { begin, keepStatus, MANAGER, managerObject, managersIn, wayWorld } from '../worlds/ways.ts';
 import type { World } from '../worlds/world.ts';
 import { logOf, screenAt } from './stage.ts';
 

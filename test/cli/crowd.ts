@@ -10,12 +10,12 @@ import { withHeadroom } from '../../services/assigner/headroom/metrics.ts';
 import { assigner } from '../../services/assigner/service.ts';
 import { Cluster, gone, ZONE } from '../analysis/plan-worlds.ts';
 import { range } from '../bench/measure.ts';
-import { ASSIGNABLE, egressIP, node, nodeObserved, on } from '../services/assigner/bench.ts';
+import { ASSIGNABLE, egressIP, itemsOf, node, seen, where } from '../facts.ts';
 import { withCapacity } from '../services/assigner/capacity-bench.ts';
 
 const service = withHeadroom(assigner({ excluded: undefined }));
 const addressAt = (index: number): string => `10.0.0.${100 + index}`;
-const seen = (one: EgressIP): Fact => ({ kind: 'EgressIPObserved', egressIP: one });
+const changed = (one: EgressIP): Fact => ({ kind: 'EgressIPObserved', egressIP: one });
 
 export class Crowd {
   readonly draw: ReturnType<typeof seeded>;
@@ -29,12 +29,16 @@ export class Crowd {
     const cluster = (this.#cluster = new Cluster(draw.next() < 0.25, draw.one(['off', 'grpc'])));
     const nodes = range(draw.one([12, 24])).map((index) => {
       const labels = { [ASSIGNABLE]: '', tier: index % 2 ? 'p' : 'q', [ZONE]: `z${index % 3}` };
-      return nodeObserved(withCapacity(node(`n${index}`, 1 + index, { labels }), { ipv4: 9 }));
+      return seen(withCapacity(node(`n${index}`, 1 + index, { labels }), { ipv4: 9 }));
     });
     const isMarked = draw.next() < 0.7;
     const egressIPs = this.names.map((name, index) => {
       const addresses = range(1 + (index % 2)).map((one) => addressAt(2 * index + one));
-      const nodeSelector = draw.one([on({ tier: 'p' }), on({ tier: 'p' }), on({ tier: 'q' })]);
+      const nodeSelector = draw.one([
+        where({ tier: 'p' }),
+        where({ tier: 'p' }),
+        where({ tier: 'q' }),
+      ]);
       const annotations = isMarked ? { [EGRESSIP_MARK]: `${50_000 + index}` } : {};
       return egressIP(name, addresses, { nodeSelector, annotations, createdMs: index });
     });
@@ -90,13 +94,16 @@ export class Crowd {
     return [
       { kind: 'EgressIPDeleted', name, uid },
       { kind: 'SelectionObserved', selection: { ...selection, hasMoreOverlaps: false } },
-      seen({ ...one, addresses: [...addresses, this.draw.one([addressAt(2), '10.0.0.200', 'x'])] }),
-      seen({ ...one, addresses: addresses.slice(1) }),
-      seen({ ...one, items: this.draw.one([[], [...items, ...items]]) }),
-      seen({ ...one, annotations: { [EGRESSIP_MARK]: mark } }),
-      seen({ ...one, annotations: {} }),
-      seen({ ...one, nodeSelector: on({ [ZONE]: 'z1' }) }),
-      seen({ ...one, claim }),
+      changed({
+        ...one,
+        addresses: [...addresses, this.draw.one([addressAt(2), '10.0.0.200', 'x'])],
+      }),
+      changed({ ...one, addresses: addresses.slice(1) }),
+      changed({ ...one, items: this.draw.one([[], [...items, ...items]]) }),
+      changed({ ...one, annotations: { [EGRESSIP_MARK]: mark } }),
+      changed({ ...one, annotations: {} }),
+      changed({ ...one, nodeSelector: where({ [ZONE]: 'z1' }) }),
+      changed({ ...one, claim }),
     ];
   }
 
@@ -106,13 +113,13 @@ export class Crowd {
     const probe = { kind: 'ReachabilityObserved', name, uid, because: 'silent' } as const;
     return [
       gone(target),
-      nodeObserved({ ...target, ready: !target.ready }),
-      nodeObserved({ ...target, cordoned: true }),
-      nodeObserved({
+      seen({ ...target, ready: !target.ready }),
+      seen({ ...target, cordoned: true }),
+      seen({
         ...target,
         annotations: { ...target.annotations, 'sluice.dev/drain': 'true' },
       }),
-      nodeObserved({ ...target, labels: { ...labels, tier: 'r' } }),
+      seen({ ...target, labels: { ...labels, tier: 'r' } }),
       this.draw.one([
         { ...probe, reachable: false },
         { ...probe, reachable: true, suspect: true },
@@ -140,14 +147,9 @@ export class Crowd {
     if (this.draw.next() >= share) return;
     const { egressIPs, bench } = this.#cluster;
     const { decided } = bench;
-    const facts = [...egressIPs.values()].map((one) => {
-      const placements = decided.get(one.name)?.placements ?? [];
-      const items = placements.map(({ address, node: host }) => ({
-        egressIP: address,
-        node: host,
-      }));
-      return seen({ ...one, items });
-    });
+    const facts = [...egressIPs.values()].map((one) =>
+      changed({ ...one, items: itemsOf(decided.get(one.name)?.placements) }),
+    );
     this.#cluster.change(facts);
   }
 }

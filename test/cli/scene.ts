@@ -2,61 +2,25 @@
 import { Snapshot } from '../../analysis/snapshot.ts';
 import type { Labels } from '../../core/annotations.ts';
 import type { Event, NewEvent, ServiceName, StoredEvent } from '../../core/events/event.ts';
-import type { Fact, LabelSelector, Node } from '../../core/events/fact.ts';
+import type { Fact, Item, LabelSelector, Node } from '../../core/events/fact.ts';
 import { assigner } from '../../services/assigner/service.ts';
+import { egressIP as anyEgressIP, itemsOf, node as anyNode } from '../facts.ts';
 import { Driver } from '../services/driver.ts';
+
+export { probe, seen, synced, where } from '../facts.ts';
 
 export const START_MS = Date.parse('2026-11-30T10:14:00Z');
 
-/** A node of 203.0.113.0/24 that lacks nothing; `last` is the last part of its address. */
-export function node(
-  name: string,
-  last: number,
-  labels: Labels = {},
-  more: Partial<Node> = {},
-): Node {
-  const cidr = `203.0.113.${last}/24`;
-  const annotations = {
-    'k8s.ovn.org/node-primary-ifaddr': JSON.stringify({ ipv4: cidr }),
-    'k8s.ovn.org/node-subnets': JSON.stringify({ default: [`10.128.${last}.0/24`] }),
-    'k8s.ovn.org/host-cidrs': JSON.stringify([cidr]),
-  };
-  return { name, uid: `uid-${name}`, labels, ready: true, annotations, ...hostless, ...more };
-}
+/** A node of 203.0.113.0/24, the network of the manual, with only these labels. */
+export const node = (name: string, last: number, labels: Labels = {}, more: Partial<Node> = {}) =>
+  anyNode(name, last, { network: '203.0.113', labels, ...more });
 
-/** Neither an instance of a cloud nor an address is known of the nodes of this scene. */
-const hostless = { providerID: '', internalIPs: [] };
-
-export const seen = (one: Node): Fact => ({ kind: 'NodeObserved', node: one });
-
-export const where = (labels: Labels): LabelSelector => ({
-  matchLabels: labels,
-  matchExpressions: [],
-});
-
-export function egressIP(
+export const egressIP = (
   name: string,
   addresses: readonly string[],
   nodeSelector: LabelSelector | undefined,
-  items: readonly { egressIP: string; node: string }[] = [],
-): Fact {
-  const base = { name, uid: `uid-${name}`, createdMs: 0, addresses, items, annotations: {} };
-  return { kind: 'EgressIPObserved', egressIP: { ...base, nodeSelector } };
-}
-
-export const probe = (name: string, reachable: boolean, because = ''): Fact => ({
-  kind: 'ReachabilityObserved',
-  name,
-  uid: `uid-${name}`,
-  reachable,
-  because: because || (reachable ? 'port 9107 answered' : 'port 9107 silent for 3 probes'),
-});
-
-export const synced = (probing: 'off' | 'grpc' = 'off'): Fact => ({
-  kind: 'Synced',
-  kinds: ['nodes', 'egressips', 'cloudprivateipconfigs'],
-  probing,
-});
+  items: readonly Item[] = [],
+): Fact => anyEgressIP(name, addresses, { nodeSelector, items });
 
 export class Scene {
   readonly #driver = new Driver(START_MS);
@@ -82,11 +46,7 @@ export class Scene {
     for (const { observed: egress, decided, name } of latest.assigner.egressIPs.values()) {
       const fact = latest.latest('watcher', 'egressip', name)?.event;
       if (egress === undefined || fact?.kind !== 'EgressIPObserved') continue;
-      const placements = decided?.placements ?? [];
-      const items = placements.map(({ address, node: host }) => ({
-        egressIP: address,
-        node: host,
-      }));
+      const items = itemsOf(decided?.placements);
       this.seeUndecided({ ...fact, egressIP: { ...fact.egressIP, items } });
     }
     return this.decide();

@@ -11,7 +11,7 @@ import { why } from '../../cli/why/why.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { compile } from '../../core/selector.ts';
-import { on } from '../services/assigner/bench.ts';
+import { where as on } from '../facts.ts';
 import { seeds } from '../seeds.ts';
 import { Crowd } from './crowd.ts';
 import { copy, logOf, screenAt } from './stage.ts';

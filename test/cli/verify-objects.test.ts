@@ -6,6 +6,7 @@ import type { AwsFact, ObservedPeer, PeerChange } from '../../core/events/aws.ts
 import type { CloudPrivateIPConfig, Fact } from '../../core/events/fact.ts';
 import { noFailure } from '../../core/events/write-failure.ts';
 import { canonicalJson } from '../../core/json.ts';
+import { configObserved } from '../facts.ts';
 import { type PublisherHarness, routingHarness } from '../services/publisher/harness.ts';
 import type { Json } from '../services/publisher/cluster-model.ts';
 import { answer } from '../services/publisher/harness.ts';
@@ -170,13 +171,9 @@ describe('sluice verify and the objects of BGP routing', () => {
 
 describe('sluice verify and CloudPrivateIPConfigs', () => {
   const address = '203.0.113.100';
-  const claim = (more: Partial<CloudPrivateIPConfig>): Fact => ({
-    kind: 'CloudPrivateIPConfigObserved',
-    config: {
-      ...{ name: address, uid: 'uid-1', owner: 'web', node: 'a', statusNode: 'a' },
-      ...{ assigned: 'True', message: '', sinceMs: 0, deleting: false, ...more },
-    },
-  });
+  const done = { uid: 'uid-1', owner: 'web', node: 'a', statusNode: 'a', assigned: 'True' };
+  const claim = (more: Partial<CloudPrivateIPConfig>): Fact =>
+    configObserved(address, { ...done, ...more });
 
   /** web was decided to be on a, on a cloud; nothing is written yet. */
   function decidedOnA(): PublisherHarness {

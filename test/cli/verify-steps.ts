@@ -8,7 +8,8 @@ import {
 } from '../../core/annotations.ts';
 import type { EgressIP, Fact, LabelSelector } from '../../core/events/fact.ts';
 import type { seeded } from '../../dev/every.ts';
-import { node, where } from './scene.ts';
+import { configObserved, probe, synced, where } from '../facts.ts';
+import { node } from './scene.ts';
 
 type Draw = ReturnType<typeof seeded>;
 
@@ -24,9 +25,7 @@ const capacity = (ipv4: number): string =>
 
 /** What comes first: the first complete picture, on a cloud or not. */
 export function beginning({ next }: Draw): readonly Fact[] {
-  const kinds = ['nodes', 'egressips', 'cloudprivateipconfigs'];
-  const synced: Fact = { kind: 'Synced', kinds, probing: 'grpc' };
-  return next() < 0.3 ? [AWS, synced] : [synced];
+  return next() < 0.3 ? [AWS, synced('grpc')] : [synced('grpc')];
 }
 
 /** The next step each time. */
@@ -67,7 +66,7 @@ function randomNode({ one, next }: Draw, name: string) {
 function randomAnswer({ next }: Draw, name: string): Fact {
   if (next() < 0.15) return { kind: 'ReachabilityForgotten', name };
   const reachable = next() < 0.75;
-  return { kind: 'ReachabilityObserved', name, uid: `uid-${name}`, reachable, because: 'probe' };
+  return probe(name, reachable, 'probe');
 }
 
 function randomClaim({ one, next }: Draw): Fact {
@@ -76,10 +75,7 @@ function randomClaim({ one, next }: Draw): Fact {
   const assigned = one(['True', 'False', 'Unknown', '']);
   const at = { node: one(names), statusNode: one(['', ...names]), owner: one(['', ...objects]) };
   const rest = { message: 'cloud', sinceMs: 0, deleting: next() < 0.1 };
-  return {
-    kind: 'CloudPrivateIPConfigObserved',
-    config: { name, uid: `uid-${name}`, ...at, assigned, ...rest },
-  };
+  return configObserved(name, { ...at, assigned, ...rest });
 }
 
 function randomEgressIP({ one, next }: Draw, name: string, uid: string): EgressIP {

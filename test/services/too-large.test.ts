@@ -4,7 +4,8 @@ import { encode } from '../../adapters/nats/envelope.ts';
 import { asciiLine } from '../../adapters/nats/writer.ts';
 import type { Event } from '../../core/events/event.ts';
 import type { KubeObject } from '../../core/ports.ts';
-import { Bench, egressIP, node, on, nodeObserved } from './assigner/bench.ts';
+import { egressIP, node, seen, where } from '../facts.ts';
+import { Bench } from './assigner/bench.ts';
 import { addresses, nodesOfTwoNetworks } from './assigner/two-networks.ts';
 import { CLAIMS, EGRESSIPS, listed, NODES, noProbes, Watched } from './watcher/bench.ts';
 
@@ -20,7 +21,9 @@ describe('an EgressIP with 500 addresses', function () {
   it('gets a node for each of them, and few Events', () => {
     const bench = new Bench();
     bench.observe(nodesOfTwoNetworks(5_000));
-    const [decision] = bench.observe([egressIP('big', addresses(500), { nodeSelector: on({}) })]);
+    const [decision] = bench.observe([
+      egressIP('big', addresses(500), { nodeSelector: where({}) }),
+    ]);
     assert.equal(Object.keys(bench.placements('big')).length, 500);
     assert.ok(decision?.kind === 'EgressIPDecided');
     assert.deepEqual(
@@ -123,7 +126,7 @@ describe('an oversized object', function () {
       for (const [at, [, fact]] of watched.written.entries())
         checkSize(what, fact, watched.sentences[at] ?? '');
       const bench = new Bench();
-      bench.observe([nodeObserved(node('a', 1))]);
+      bench.observe([seen(node('a', 1))]);
       const decisions = bench.observe(watched.written.map(([, fact]) => fact));
       for (const [at, decision] of decisions.entries())
         checkSize(what, decision, bench.sentences.slice(-decisions.length)[at] ?? '');

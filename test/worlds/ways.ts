@@ -1,19 +1,15 @@
 /** A world whose publisher reads the evidence for its way before it writes. */
 import { property } from '../../core/json.ts';
-import type { KubeAnswer } from '../../core/ports.ts';
 import type { Check } from '../../core/service.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import { publisherMetrics } from '../../services/publisher/report/metrics.ts';
 import type { EvidenceSettings } from '../../services/publisher/state/standing.ts';
 import { pauseMetrics, wayChecks } from '../../services/publisher/way/report.ts';
+import { answer } from '../services/publisher/harness.ts';
 import { World, type WorldOptions } from './world.ts';
 
 const RECORDS = '/api/v1/namespaces/sluice/configmaps';
 export const RECORD = `${RECORDS}/sluice-log`;
-
-export const answer = (status: number, body?: unknown): KubeAnswer => {
-  return { status, body, message: `status ${status}`, retryAfterMs: 0 };
-};
 
 /** The Deployment of the cluster manager, with its EgressIP controller on or off. */
 export const managerObject = (isOn: boolean, status: object = {}): Record<string, unknown> => ({

@@ -3,6 +3,7 @@ import type { Event, ServiceName, StoredEvent } from '../../../core/events/event
 import { ui } from '../../../cli/ui/ui.ts';
 import { assigner } from '../../../services/assigner/service.ts';
 import { egressIPAt, nodeAt, sees, synced } from '../../bench/cluster.ts';
+import { itemsOf } from '../../facts.ts';
 import { logOf, screenAt } from '../stage.ts';
 
 const NODES = 5_000;
@@ -42,7 +43,7 @@ class LargeCluster {
   publish(decided: readonly StoredEvent[]): readonly StoredEvent[] {
     return decided.flatMap(({ event }) => {
       if (event.kind !== 'EgressIPDecided') return [];
-      const items = event.placements.map(({ address, node }) => ({ egressIP: address, node }));
+      const items = itemsOf(event.placements);
       const egressIP = { ...egressIPAt(Number(event.name.split('-')[1])), items };
       return [this.write('watcher', { kind: 'EgressIPObserved', egressIP }, 'its status changed')];
     });

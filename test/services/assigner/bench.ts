@@ -1,10 +1,9 @@
 /** The assigner with a log and a clock that the test controls. */
 import assert from 'node:assert/strict';
 import { withHeadroom } from '../../../services/assigner/headroom/metrics.ts';
-import type { Labels } from '../../../core/annotations.ts';
 import type { Decision } from '../../../core/events/decision.ts';
 import type { ServiceName, StoredEvent } from '../../../core/events/event.ts';
-import type { EgressIP, Fact, LabelSelector, Node } from '../../../core/events/fact.ts';
+import type { Fact } from '../../../core/events/fact.ts';
 import { assigner } from '../../../services/assigner/service.ts';
 import type { Streams } from '../../../simulation/streams.ts';
 import { Driver } from '../driver.ts';
@@ -127,38 +126,3 @@ export class Bench {
     return Object.fromEntries(refusals.map(({ address, reason }) => [address, reason]));
   }
 }
-
-export const ASSIGNABLE = 'k8s.ovn.org/egress-assignable';
-
-/** A ready node of 10.0.0.0/24 with an address that ends in `host`, and further host CIDRs. */
-export function node(
-  name: string,
-  host: number,
-  more: Partial<Node> & { hosts?: string[] } = {},
-): Node {
-  const { hosts = [], ...rest } = more;
-  const primary = `10.0.0.${host}/24`;
-  return {
-    name,
-    uid: `uid-${name}`,
-    labels: { [ASSIGNABLE]: '' },
-    ready: true,
-    providerID: '',
-    internalIPs: [],
-    annotations: {
-      'k8s.ovn.org/node-primary-ifaddr': JSON.stringify({ ipv4: primary, ipv6: '' }),
-      'k8s.ovn.org/node-subnets': JSON.stringify({ default: `10.128.${host}.0/24` }),
-      'k8s.ovn.org/host-cidrs': JSON.stringify([primary, ...hosts]),
-    },
-    ...rest,
-  };
-}
-
-export const nodeObserved = (seen: Node): Fact => ({ kind: 'NodeObserved', node: seen });
-
-export function egressIP(name: string, addresses: string[], more: Partial<EgressIP> = {}): Fact {
-  const base = { name, uid: `uid-${name}`, createdMs: 0, items: [], annotations: {} };
-  return { kind: 'EgressIPObserved', egressIP: { ...base, addresses, ...more } };
-}
-
-export const on = (matchLabels: Labels): LabelSelector => ({ matchLabels, matchExpressions: [] });

@@ -1,9 +1,6 @@
-/** Nodes with a limited capacity, and CloudPrivateIPConfigs, for laws of the assigner. */
-import { parseAddress } from '../../../core/address.ts';
-import { must } from '../../../core/assert.ts';
-import { cloudName } from '../../../core/cloud-private-ip.ts';
-import type { CloudPrivateIPConfig, Fact, Node } from '../../../core/events/fact.ts';
-import { node } from './bench.ts';
+/** Nodes with a limited capacity, for laws of the assigner. */
+import type { Node } from '../../../core/events/fact.ts';
+import { node } from '../../facts.ts';
 
 const CONFIG = 'cloud.network.openshift.io/egress-ipconfig';
 
@@ -31,12 +28,3 @@ export function capacityOf({ annotations }: Node): Required<Capacity> {
 }
 
 export const isIPv6 = (address: string): boolean => address.includes(':');
-
-export function configObserved(address: string, more: Partial<CloudPrivateIPConfig>): Fact {
-  const name = cloudName(must(parseAddress(address), address));
-  const base = { name, uid: `uid-${name}`, owner: 'x', node: '', statusNode: '', assigned: '' };
-  return {
-    kind: 'CloudPrivateIPConfigObserved',
-    config: { ...base, message: '', sinceMs: 0, deleting: false, ...more },
-  };
-}

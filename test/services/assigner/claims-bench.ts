@@ -10,7 +10,8 @@ import {
 import type { Decision } from '../../../core/events/decision.ts';
 import type { EgressIP, Fact } from '../../../core/events/fact.ts';
 import { same } from '../../../core/json.ts';
-import { Bench, node, nodeObserved, on } from './bench.ts';
+import { egressIP, itemsOf, node, seen, where } from '../../facts.ts';
+import { Bench } from './bench.ts';
 
 export const HOUR = 3_600_000;
 const NAME = 'kubernetes.io/metadata.name';
@@ -26,13 +27,18 @@ export class ClaimBench {
 
   constructor(nodes = [node('a', 1), node('b', 2)], platform: '' | 'AWS' = '') {
     this.bench = new Bench('off', platform);
-    this.see(...nodes.map(nodeObserved), { kind: 'ClaimListObserved', listed: true });
+    this.see(...nodes.map(seen), { kind: 'ClaimListObserved', listed: true });
   }
 
   range(addresses: string[][], more: Partial<Range> = {}): this {
     const name = more.name ?? 'dmz';
     const groups = addresses.map((own, at) => ({ name: `g${at}`, addresses: own }));
-    const usual = { namespaceSelector: on({}), maxPerNamespace: 1, holdForMs: HOUR, endHolds: [] };
+    const usual = {
+      namespaceSelector: where({}),
+      maxPerNamespace: 1,
+      holdForMs: HOUR,
+      endHolds: [],
+    };
     const known = this.ranges.get(name) ?? { name, ...this.#born(), ...usual };
     return this.see({ kind: 'RangeObserved', range: { ...known, groups, ...more } });
   }
@@ -58,11 +64,8 @@ export class ClaimBench {
 
   /** An EgressIP of an administrator. */
   handMade(name: string, address: string, namespace = 'admin'): this {
-    const selecting = { namespaceSelector: on({ [NAME]: namespace }), items: [], annotations: {} };
-    return this.see({
-      kind: 'EgressIPObserved',
-      egressIP: { name, ...this.#born(), addresses: [address], ...selecting },
-    });
+    const namespaceSelector = where({ [NAME]: namespace });
+    return this.see(egressIP(name, [address], { ...this.#born(), namespaceSelector }));
   }
 
   /** `Assigned 10.0.0.100`, from the status. */
@@ -123,10 +126,7 @@ export class ClaimBench {
     }
     if (decision.kind !== 'EgressIPDecided') return [];
     const known = this.egressIPs.get(decision.name);
-    const items = decision.placements.map(({ address, node: on }) => ({
-      egressIP: address,
-      node: on,
-    }));
+    const items = itemsOf(decision.placements);
     if (known === undefined || same(known.items, items)) return [];
     return [{ kind: 'EgressIPObserved', egressIP: { ...known, items } }];
   }
@@ -141,11 +141,11 @@ export class ClaimBench {
     const { range, namespaceUid, addresses, podSelector, nodeSelector } = allocation;
     const made = known ?? { name, ...this.#born(), items: [], annotations: {} };
     const selectors = {
-      namespaceSelector: on({ [NAME]: named.namespace }),
+      namespaceSelector: where({ [NAME]: named.namespace }),
       podSelector,
       nodeSelector,
     };
-    const egressIP = { ...made, ...selectors, addresses, claim: { ...named, range, namespaceUid } };
-    return same(known, egressIP) ? facts : [...facts, { kind: 'EgressIPObserved', egressIP }];
+    const next = { ...made, ...selectors, addresses, claim: { ...named, range, namespaceUid } };
+    return same(known, next) ? facts : [...facts, { kind: 'EgressIPObserved', egressIP: next }];
   }
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { MOST_HOLDS } from '../../../core/events/claims.ts';
 import { addressesOfRange } from '../../../services/assigner/claims/report.ts';
-import { node, nodeObserved, on } from './bench.ts';
+import { node, seen, where } from '../../facts.ts';
 import { withCapacity } from './capacity-bench.ts';
 import { ClaimBench, HOUR } from './claims-bench.ts';
 
@@ -65,7 +65,7 @@ describe('a claim', () => {
   it('gets no EgressIP until nodes can host all its addresses', () => {
     const site = new ClaimBench([node('a', 1)]).range([['10.0.0.100'], ['10.0.0.200']]).claim(WEB);
     assert.deepEqual([site.state(WEB), site.egressIPs.size], ['NoNode', 0]);
-    assert.equal(site.see(nodeObserved(node('b', 2))).state(WEB), 'Assigned 10.0.0.100 10.0.0.200');
+    assert.equal(site.see(seen(node('b', 2))).state(WEB), 'Assigned 10.0.0.100 10.0.0.200');
   });
 
   it('skips what a cloud reserves, and counts the room that others are about to take', () => {
@@ -89,7 +89,7 @@ describe('a claim', () => {
 
   it('cannot widen its pods to those of another claim', () => {
     const site = new ClaimBench().range(THREE, { maxPerNamespace: 3 });
-    const pods = (app: string) => ({ podSelector: on({ app }) });
+    const pods = (app: string) => ({ podSelector: where({ app }) });
     site.see(
       site.claimFact(WEB, pods('web')),
       site.claimFact('shop:db', pods('db')),
@@ -100,14 +100,14 @@ describe('a claim', () => {
       site.claim(WEB, { podSelector: undefined }).state(WEB),
       'SelectsSamePods 10.0.0.100',
     );
-    assert.deepEqual(site.egressIPs.get('claim.shop.web')?.podSelector, on({ app: 'web' }));
+    assert.deepEqual(site.egressIPs.get('claim.shop.web')?.podSelector, where({ app: 'web' }));
     assert.equal(site.state('shop:db'), 'Assigned 10.0.0.101');
   });
 
   it('says why it is refused', () => {
     const site = withWeb().range([['10.0.0.110']], {
       name: 'vip',
-      namespaceSelector: on({ vip: 'yes' }),
+      namespaceSelector: where({ vip: 'yes' }),
     });
     const invalid = {
       matchLabels: {},
@@ -127,7 +127,7 @@ describe('a claim', () => {
 
   it('has the control characters of its selector escaped in the condition', () => {
     const site = new ClaimBench().range(THREE);
-    site.claim(WEB, { podSelector: on({ '\u001b[31m\u202e\u009b': 'a\nb' }) });
+    site.claim(WEB, { podSelector: where({ '\u001b[31m\u202e\u009b': 'a\nb' }) });
     const [ready] = site.claims.get(WEB)?.status?.conditions ?? [];
     assert.equal(ready?.reason, 'InvalidSelector');
     assert.match(ready.message, /\\u001b\[31m\\u202e\\u009b/);
@@ -275,7 +275,7 @@ describe('a claim that has its addresses', () => {
 
   it('takes an invalid selector out of its EgressIP', () => {
     const site = withWeb();
-    const [known, podSelector] = [site.egressIPs.get('claim.shop.web'), on({ 'a b': 'x' })];
+    const [known, podSelector] = [site.egressIPs.get('claim.shop.web'), where({ 'a b': 'x' })];
     assert.ok(known);
     site.see(site.claimFact(WEB, { podSelector }), {
       kind: 'EgressIPObserved',
@@ -284,7 +284,7 @@ describe('a claim that has its addresses', () => {
     assert.equal(site.state(WEB), 'InvalidSelector 10.0.0.100');
     assert.deepEqual(
       site.egressIPs.get(known.name)?.podSelector,
-      on({ 'sluice.dev/no-pod': 'true' }),
+      where({ 'sluice.dev/no-pod': 'true' }),
     );
   });
 });

@@ -1,22 +1,23 @@
 /** A host address cannot be an egress IP, even if other annotations of the node are invalid. */
 import assert from 'node:assert/strict';
 import { apply } from '../../../services/assigner/apply.ts';
-import { Bench, egressIP, node, on, nodeObserved } from './bench.ts';
+import { egressIP, node, seen, where } from '../../facts.ts';
+import { Bench } from './bench.ts';
 
-const any = on({});
+const any = where({});
 
 function broken(name: string, host: number, hostCidrs: string | undefined) {
   const plain = node(name, host);
   const { 'k8s.ovn.org/host-cidrs': _, ...annotations } = plain.annotations;
   const more = hostCidrs === undefined ? {} : { 'k8s.ovn.org/host-cidrs': hostCidrs };
-  return nodeObserved({ ...plain, annotations: { ...annotations, ...more } });
+  return seen({ ...plain, annotations: { ...annotations, ...more } });
 }
 
 describe('the primary address of a node', () => {
   for (const hostCidrs of [undefined, 'garbage', '[]', '["10.0.0.1"]'])
     it(`cannot be an egress IP even if host-cidrs is ${hostCidrs ?? 'absent'}`, () => {
       const bench = new Bench();
-      bench.observe([broken('a', 1, hostCidrs), nodeObserved(node('b', 2))]);
+      bench.observe([broken('a', 1, hostCidrs), seen(node('b', 2))]);
       bench.observe([egressIP('x', ['10.0.0.1', '10.0.0.9'], { nodeSelector: any })]);
       assert.deepEqual(bench.refusals('x'), { '10.0.0.1': 'HostConflict' });
       assert.deepEqual(bench.placements('x'), { '10.0.0.9': 'b' });
@@ -25,8 +26,8 @@ describe('the primary address of a node', () => {
   it('still cannot be an egress IP after host-cidrs becomes invalid', () => {
     const bench = new Bench();
     bench.observe([
-      nodeObserved(node('a', 1)),
-      nodeObserved(node('b', 2)),
+      seen(node('a', 1)),
+      seen(node('b', 2)),
       egressIP('x', ['10.0.0.1'], { nodeSelector: any }),
     ]);
     assert.deepEqual(
@@ -41,8 +42,8 @@ describe('the primary address of a node', () => {
   it('can be an egress IP a minute after the node is deleted', () => {
     const bench = new Bench();
     bench.observe([
-      nodeObserved(node('a', 1)),
-      nodeObserved(node('b', 2)),
+      seen(node('a', 1)),
+      seen(node('b', 2)),
       egressIP('x', ['10.0.0.1'], { nodeSelector: any }),
     ]);
     bench.observe([{ kind: 'NodeDeleted', name: 'a', uid: 'uid-a' }]);
@@ -53,9 +54,9 @@ describe('the primary address of a node', () => {
 });
 
 describe('a node that lists a foreign address in host-cidrs', () => {
-  const tenant = egressIP('tenant', ['10.0.0.100'], { nodeSelector: on({ pool: 'a' }) });
+  const tenant = egressIP('tenant', ['10.0.0.100'], { nodeSelector: where({ pool: 'a' }) });
   const good = node('good', 1, { labels: { pool: 'a' } });
-  const greedy = (...hosts: string[]) => nodeObserved(node('greedy', 2, { labels: {}, hosts }));
+  const greedy = (...hosts: string[]) => seen(node('greedy', 2, { labels: {}, hosts }));
   const kubeEvents = (bench: Bench) =>
     bench.decisions.flatMap((one) =>
       'kubeEvents' in one ? one.kubeEvents.map(({ reason, note }) => `${reason} ${note}`) : [],
@@ -63,7 +64,7 @@ describe('a node that lists a foreign address in host-cidrs', () => {
 
   it('does not take the address from its node, and both get a Warning', () => {
     const bench = new Bench();
-    bench.observe([nodeObserved(good), greedy(), tenant]);
+    bench.observe([seen(good), greedy(), tenant]);
     bench.decisions.length = 0;
     bench.observe([greedy('10.0.0.100/24')]);
     assert.deepEqual(bench.placements('tenant'), { '10.0.0.100': 'good' });
@@ -79,16 +80,12 @@ describe('a node that lists a foreign address in host-cidrs', () => {
 
   it('does not prevent the address from returning to its node', () => {
     const bench = new Bench();
-    bench.observe([
-      nodeObserved(good),
-      greedy('10.0.0.100/24'),
-      nodeObserved(node('spare', 3, { labels: {} })),
-    ]);
+    bench.observe([seen(good), greedy('10.0.0.100/24'), seen(node('spare', 3, { labels: {} }))]);
     bench.observe([greedy(), tenant]);
     bench.advance(60_000);
-    bench.observe([greedy('10.0.0.100/24'), nodeObserved({ ...good, ready: false })]);
+    bench.observe([greedy('10.0.0.100/24'), seen({ ...good, ready: false })]);
     assert.deepEqual(bench.refusals('tenant'), { '10.0.0.100': 'NoAvailableNode' });
-    bench.observe([nodeObserved(good)]);
+    bench.observe([seen(good)]);
     assert.deepEqual(bench.placements('tenant'), { '10.0.0.100': 'good' });
   });
 
@@ -111,7 +108,7 @@ describe('an invalid host-cidrs annotation', () => {
   for (const [shape, hostCidrs] of Object.entries(shapes))
     it(`affects only its own node: ${shape}`, () => {
       const bench = new Bench();
-      bench.observe([broken('a', 1, hostCidrs), nodeObserved(node('b', 2))]);
+      bench.observe([broken('a', 1, hostCidrs), seen(node('b', 2))]);
       bench.observe([egressIP('x', ['10.0.0.9'], { nodeSelector: any })]);
       assert.equal(Object.keys(bench.placements('x')).length, 1);
       assert.match(
@@ -128,7 +125,7 @@ describe('EgressIPs that request the same addresses', () => {
 
   it('are not all checked because of one more', () => {
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 1)), nodeObserved(node('b', 2))]);
+    bench.observe([seen(node('a', 1)), seen(node('b', 2))]);
     for (let index = 1; index <= 20; index++) bench.observe([same(index)]);
     const checkedAfter = (index: number): readonly string[] => {
       apply(bench.state, bench.log.add('watcher', same(index)));

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { REBALANCE } from '../../../core/annotations.ts';
 import { must } from '../../../core/assert.ts';
 import type { Decision } from '../../../core/events/decision.ts';
-import { Bench, type Decided, egressIP, node, nodeObserved, on } from './bench.ts';
-import { cloudNode, configObserved } from './capacity-bench.ts';
+import { configObserved, egressIP, node, seen, where } from '../../facts.ts';
+import { Bench, type Decided } from './bench.ts';
+import { cloudNode } from './capacity-bench.ts';
 
 const ADDRESS = '10.0.0.100';
 const last = (bench: Bench): Decided => must(bench.decided.get('x'), 'decision');
@@ -24,8 +25,8 @@ describe('a request that the cloud does not answer', () => {
   function unanswered(): Bench {
     const bench = new Bench('off', 'AWS');
     bench.observe([
-      nodeObserved(cloudNode('a', {})),
-      egressIP('x', [ADDRESS], { nodeSelector: on({}) }),
+      seen(cloudNode('a', {})),
+      egressIP('x', [ADDRESS], { nodeSelector: where({}) }),
     ]);
     bench.observe([configObserved(ADDRESS, { node: 'a' })]);
     bench.advance(61_000);
@@ -56,11 +57,11 @@ describe('the problems of an EgressIP', () => {
 
   it('each have the reason of their Event', () => {
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 1)), egressIP('x', [ADDRESS])]);
+    bench.observe([seen(node('a', 1)), egressIP('x', [ADDRESS])]);
     bench.observe([
       egressIP('x', [ADDRESS], invalid),
       egressIP('y', [ADDRESS]),
-      nodeObserved(node('b', 2, { labels: {}, hosts: [`${ADDRESS}/24`] })),
+      seen(node('b', 2, { labels: {}, hosts: [`${ADDRESS}/24`] })),
     ]);
     const reasons = ['InvalidAnnotation', 'UnsupportedRequest', 'EgressIPConflict'];
     assert.deepEqual(last(bench).problemReasons, reasons);
@@ -73,7 +74,7 @@ describe('the problems of an EgressIP', () => {
   ] as const)
     it(`with ${problemReasons.length} stored reasons are not reported again, and end`, () => {
       const bench = new Bench();
-      bench.observe([nodeObserved(node('a', 1)), egressIP('x', [ADDRESS], invalid)]);
+      bench.observe([seen(node('a', 1)), egressIP('x', [ADDRESS], invalid)]);
       assert.deepEqual(restartWith(bench, { problemReasons }), []);
       bench.observe([egressIP('x', [ADDRESS])]);
       assert.equal(bench.sentences.at(-1), summary);

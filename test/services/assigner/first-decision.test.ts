@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Fact } from '../../../core/events/fact.ts';
 import { assigner } from '../../../services/assigner/service.ts';
-import { egressIP, node, nodeObserved } from './bench.ts';
+import { egressIP, node, seen } from '../../facts.ts';
 
 const ADDRESSES = 250;
 
@@ -29,12 +29,12 @@ describe('the assigner, when a node with many addresses fails', () => {
       egressIP(`e${index}`, [`10.0.0.${index + 5}`], { createdMs: index }),
     );
     const synced: Fact = { kind: 'Synced', kinds: ['nodes', 'egressips'], probing: 'off' };
-    read(nodeObserved(node('a', 1)), ...all, synced);
+    read(seen(node('a', 1)), ...all, synced);
     decide('end');
-    read(nodeObserved(node('b', 2)), nodeObserved(node('c', 3)));
+    read(seen(node('b', 2)), seen(node('c', 3)));
     decide('end');
 
-    read(nodeObserved(node('a', 1, { ready: false })));
+    read(seen(node('a', 1, { ready: false })));
     decide('event');
     const loads = (): number[] => ['a', 'b', 'c'].map((name) => state.node(name).load);
     const [waiting = 0] = loads();

@@ -6,15 +6,16 @@ import { applyObjects } from '../../../cli/plan/apply.ts';
 import { parseFiles } from '../../../cli/plan/file.ts';
 import type { Decision } from '../../../core/events/decision.ts';
 import type { DrainReason } from '../../../core/node-annotations.ts';
-import { Bench, egressIP, node, on, nodeObserved } from './bench.ts';
+import { egressIP, node, seen, where } from '../../facts.ts';
+import { Bench } from './bench.ts';
 
 const PREFER = 'sluice.dev/prefer';
 const REBALANCE = 'sluice.dev/rebalance';
-const any = on({});
+const any = where({});
 
 function drained(name: string, host: number, value = 'true') {
   const plain = node(name, host);
-  return nodeObserved({
+  return seen({
     ...plain,
     annotations: { ...plain.annotations, 'sluice.dev/drain': value },
   });
@@ -23,7 +24,7 @@ function drained(name: string, host: number, value = 'true') {
 /** `count` EgressIPs with one address each, all on `a`, the only node. */
 function withAssigned(count: number, annotations: Record<string, string> = {}): Bench {
   const bench = new Bench();
-  bench.observe([nodeObserved(node('a', 1))]);
+  bench.observe([seen(node('a', 1))]);
   for (let index = 0; index < count; index++)
     bench.observe([
       egressIP(`e${index}`, [`10.0.0.${100 + index}`], { nodeSelector: any, annotations }),
@@ -34,7 +35,7 @@ function withAssigned(count: number, annotations: Record<string, string> = {}): 
 function loads(bench: Bench): Record<string, number> {
   const loads: Record<string, number> = {};
   for (const { placements } of bench.decided.values())
-    for (const { node: where } of placements) loads[where] = (loads[where] ?? 0) + 1;
+    for (const { node: host } of placements) loads[host] = (loads[host] ?? 0) + 1;
   return loads;
 }
 
@@ -43,7 +44,7 @@ describe('preferred nodes', () => {});
 describe('a draining node', () => {
   it('stays drained in a plan that changes it by a file without the reason', () => {
     const after = (drained: DrainReason, file: string): DrainReason | undefined => {
-      const event = nodeObserved(node('a', 1, { drainReason: drained }));
+      const event = seen(node('a', 1, { drainReason: drained }));
       const at = { stream: 'watcher', sequence: 1, atMs: 0, causes: [], summary: '' } as const;
       const snapshot = new Snapshot({ excluded: undefined });
       snapshot.add({ ...at, event });
@@ -63,7 +64,7 @@ describe('a draining node', () => {
 describe('rebalancing', () => {
   it('moves addresses until the loads differ by one at most, and then stops', () => {
     const bench = withAssigned(7, { [REBALANCE]: '100/min' });
-    bench.observe([nodeObserved(node('b', 2)), nodeObserved(node('c', 3))]);
+    bench.observe([seen(node('b', 2)), seen(node('c', 3))]);
     assert.deepEqual(
       Object.values(loads(bench)).sort((a, b) => a - b),
       [2, 2, 3],
@@ -73,7 +74,7 @@ describe('rebalancing', () => {
 
   it('does not move an address from a preferred node to another one', () => {
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 1, { labels: { fast: 'yes' } }))]);
+    bench.observe([seen(node('a', 1, { labels: { fast: 'yes' } }))]);
     for (let index = 0; index < 4; index++)
       bench.observe([
         egressIP(`e${index}`, [`10.0.0.${100 + index}`], {
@@ -81,7 +82,7 @@ describe('rebalancing', () => {
           annotations: { [PREFER]: 'fast=yes', [REBALANCE]: '100/min' },
         }),
       ]);
-    assert.deepEqual(bench.observe([nodeObserved(node('b', 2))]), []);
+    assert.deepEqual(bench.observe([seen(node('b', 2))]), []);
   });
 });
 
@@ -120,7 +121,7 @@ describe('an invalid policy annotation', () => {
   it('is not reported again when the address moves, nor after a restart', () => {
     const bench = withAssigned(0);
     bench.observe([web({ [REBALANCE]: 'fast' })]);
-    bench.observe([nodeObserved(node('b', 2))]);
+    bench.observe([seen(node('b', 2))]);
     const moved = bench.observe([{ kind: 'NodeDeleted', name: 'a', uid: 'uid-a' }]);
     assert.deepEqual(bench.placements('web'), { '10.0.0.200': 'b' });
     assert.deepEqual(warned(moved), []);
@@ -144,7 +145,7 @@ describe('an invalid policy annotation', () => {
 
   it('is reported on the Node, which is not drained', () => {
     const bench = withAssigned(2);
-    bench.observe([nodeObserved(node('b', 2))]);
+    bench.observe([seen(node('b', 2))]);
     assert.deepEqual(warned(bench.observe([drained('a', 1, 'yes please')])), [
       'sluice.dev/drain="yes please" is ignored; use true to drain the node',
     ]);

@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import type { Fact } from '../../../core/events/fact.ts';
 import { seeded } from '../../../dev/every.ts';
-import { ASSIGNABLE, Bench, egressIP, node, on, nodeObserved } from './bench.ts';
-import { configObserved, cloudNode } from './capacity-bench.ts';
+import { ASSIGNABLE, configObserved, egressIP, node, seen, where } from '../../facts.ts';
+import { Bench } from './bench.ts';
+import { cloudNode } from './capacity-bench.ts';
 
 const RUNS = 150;
 const STEPS = 40;
-const any = on({});
+const any = where({});
 
 type Draw = ReturnType<typeof seeded>;
 
@@ -21,7 +22,7 @@ const capacities = [{ ip: 1 }, { ip: 2 }, { ipv4: 1, ipv6: 1 }, { ipv4: 2, ipv6:
 function randomNode({ one, next }: Draw): Fact {
   const made = cloudNode(one(nodes), one(capacities), { ready: next() < 0.85 });
   const drain: Record<string, string> = next() < 0.4 ? { 'sluice.dev/drain': 'true' } : {};
-  return nodeObserved({ ...made, annotations: { ...made.annotations, ...drain } });
+  return seen({ ...made, annotations: { ...made.annotations, ...drain } });
 }
 
 function randomEgressIP({ one, next }: Draw): Fact {
@@ -33,11 +34,11 @@ function randomEgressIP({ one, next }: Draw): Fact {
 }
 
 function randomClaim({ one, next }: Draw, nowMs: number): Fact {
-  const where = one(nodes);
+  const host = one(nodes);
   return configObserved(one(addresses.slice(0, 4)), {
     owner: one(['e1', 'e2', 'e3']),
-    node: where,
-    statusNode: next() < 0.7 ? where : '',
+    node: host,
+    statusNode: next() < 0.7 ? host : '',
     assigned: one(['True', 'False', '']),
     sinceMs: nowMs - one([0, 10_000]),
   });
@@ -72,13 +73,13 @@ describe('the assigner', function () {
     const bench = new Bench();
     const plain = node('a', 1);
     const annotations = { ...plain.annotations, 'sluice.dev/drain': 'true' };
-    bench.observe([nodeObserved(plain), nodeObserved(node('b', 2, { labels: {} }))]);
-    bench.observe([egressIP('z', ['10.0.0.200'], { nodeSelector: on({ [ASSIGNABLE]: '' }) })]);
+    bench.observe([seen(plain), seen(node('b', 2, { labels: {} }))]);
+    bench.observe([egressIP('z', ['10.0.0.200'], { nodeSelector: where({ [ASSIGNABLE]: '' }) })]);
     bench.observe([egressIP('a', ['10.0.0.200', '10.0.0.201'], { nodeSelector: any })]);
     const held = { '10.0.0.200': 'AddressInUse' };
     assert.deepEqual(bench.refusals('a'), held);
-    const ill = nodeObserved(node('b', 2, { labels: {}, ready: false }));
-    bench.observe([nodeObserved({ ...plain, annotations }), ill]);
+    const ill = seen(node('b', 2, { labels: {}, ready: false }));
+    bench.observe([seen({ ...plain, annotations }), ill]);
     assert.equal(bench.refusals('a')['10.0.0.200'], 'AddressInUse');
     assert.deepEqual(bench.placements('z'), { '10.0.0.200': 'a' });
     assert.deepEqual(bench.replay(), [], 'a restart decides nothing');

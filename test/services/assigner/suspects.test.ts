@@ -1,7 +1,8 @@
 /** Nodes whose last probe failed keep their addresses, and get no new ones (rule E22). */
 import assert from 'node:assert/strict';
 import type { Fact } from '../../../core/events/fact.ts';
-import { Bench, egressIP, node, nodeObserved } from './bench.ts';
+import { egressIP, node, seen } from '../../facts.ts';
+import { Bench } from './bench.ts';
 
 const probed = (name: string, state: 'good' | 'suspect' | 'unreachable'): Fact => ({
   kind: 'ReachabilityObserved',
@@ -16,7 +17,7 @@ const probed = (name: string, state: 'good' | 'suspect' | 'unreachable'): Fact =
 function bench(): Bench {
   const names = ['a', 'b', 'c'];
   const made = new Bench('grpc');
-  made.observe(names.map((name, index) => nodeObserved(node(name, index + 1))));
+  made.observe(names.map((name, index) => seen(node(name, index + 1))));
   made.observe(names.map((name) => probed(name, 'good')));
   made.observe([egressIP('web', ['10.0.0.100'])]);
   assert.deepEqual(made.placements('web'), { '10.0.0.100': 'a' });

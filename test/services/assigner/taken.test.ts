@@ -2,17 +2,18 @@
 import assert from 'node:assert/strict';
 import { GATEWAY_CONFIG, PREFER, REBALANCE } from '../../../core/annotations.ts';
 import type { Fact, Node } from '../../../core/events/fact.ts';
-import { Bench, egressIP, node, nodeObserved } from './bench.ts';
+import { egressIP, node, seen } from '../../facts.ts';
+import { Bench } from './bench.ts';
 
 function withGateway(plain: Node, config: unknown): Fact {
   const annotations = { ...plain.annotations, [GATEWAY_CONFIG]: JSON.stringify(config) };
-  return nodeObserved({ ...plain, annotations });
+  return seen({ ...plain, annotations });
 }
 
 const hosts = ['10.1.0.9/25', '10.2.0.0/31', '10.3.0.255/32', '2001:db8::9/64'];
 const routers = { default: { 'next-hops': ['10.0.0.1', '2001:DB8::1'], 'next-hop': '10.0.0.254' } };
 const windows = { annotations: {}, internalIPs: ['10.0.0.70'], externalIPs: ['10.0.0.71'] };
-const nodes = [withGateway(node('a', 11, { hosts }), routers), nodeObserved(node('w', 0, windows))];
+const nodes = [withGateway(node('a', 11, { hosts }), routers), seen(node('w', 0, windows))];
 
 describe('a taken address', () => {
   for (const [address, why] of [
@@ -68,7 +69,7 @@ describe('a taken address', () => {
       'cloud.network.openshift.io/egress-ipconfig': config,
     };
     const bench = new Bench('off', 'AWS');
-    bench.observe([nodeObserved({ ...plain, annotations }), egressIP('x', ['10.0.0.100'])]);
+    bench.observe([seen({ ...plain, annotations }), egressIP('x', ['10.0.0.100'])]);
     assert.deepEqual(bench.placements('x'), { '10.0.0.100': 'a' });
   });
 });
@@ -79,9 +80,9 @@ describe('a virtual IP that leaves its node', () => {
 
   function left(isRequested: boolean): Bench {
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 11, vip)), nodeObserved(node('b', 12))]);
+    bench.observe([seen(node('a', 11, vip)), seen(node('b', 12))]);
     bench.observe(isRequested ? [x] : []);
-    bench.observe([nodeObserved(node('a', 11))]);
+    bench.observe([seen(node('a', 11))]);
     bench.observe([x]);
     return bench;
   }
@@ -91,7 +92,7 @@ describe('a virtual IP that leaves its node', () => {
     it(`is not assigned on its way to another node, if requested ${when}`, () => {
       const bench = left(isRequested);
       bench.advance(5_000);
-      bench.observe([nodeObserved(node('b', 12, vip))]);
+      bench.observe([seen(node('b', 12, vip))]);
       bench.advance(600_000);
       assert.deepEqual(bench.refusals('x'), { '10.0.0.5': 'HostConflict' });
     });
@@ -109,16 +110,16 @@ describe('a virtual IP that leaves its node', () => {
 
   it('is not assigned if it left while the assigner was stopped', () => {
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 11, vip)), x]);
-    bench.log.add('watcher', nodeObserved(node('a', 11)));
+    bench.observe([seen(node('a', 11, vip)), x]);
+    bench.log.add('watcher', seen(node('a', 11)));
     bench.replay(() => bench.log.latest('watcher', 'assigner'));
     assert.notEqual(bench.decided.get('x')?.refusals[0]?.heldUntilMs, undefined);
   });
 });
 
 describe('a cordoned node', () => {
-  const cordoned = nodeObserved(node('a', 11, { cordoned: true }));
-  const b = nodeObserved(node('b', 12, { labels: { ...node('b', 12).labels, slow: 'yes' } }));
+  const cordoned = seen(node('a', 11, { cordoned: true }));
+  const b = seen(node('b', 12, { labels: { ...node('b', 12).labels, slow: 'yes' } }));
 
   it('comes after a node with more addresses, even if it is preferred', () => {
     const bench = new Bench();
@@ -137,7 +138,7 @@ describe('a cordoned node', () => {
 
   it('keeps its addresses', () => {
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 11)), b, egressIP('x', ['10.0.0.101'])]);
+    bench.observe([seen(node('a', 11)), b, egressIP('x', ['10.0.0.101'])]);
     assert.deepEqual(bench.observe([cordoned]), []);
     assert.deepEqual(bench.placements('x'), { '10.0.0.101': 'a' });
   });

@@ -4,7 +4,8 @@ import { encode } from '../../../adapters/nats/envelope.ts';
 import { must } from '../../../core/assert.ts';
 import type { Fact } from '../../../core/events/fact.ts';
 import { summarize, transitionEvent } from '../../../core/events/transitions.ts';
-import { Bench, type Decided, egressIP, node, nodeObserved, on } from './bench.ts';
+import { egressIP, node, seen, where } from '../../facts.ts';
+import { Bench, type Decided } from './bench.ts';
 
 const last = (bench: Bench): Decided => must(bench.decided.get('web'), 'decision');
 
@@ -20,13 +21,13 @@ function moved(addresses: number, nameLength: number): Decided {
         'k8s.ovn.org/node-primary-ifaddr': JSON.stringify({ ipv4 }),
         'k8s.ovn.org/host-cidrs': JSON.stringify([ipv4]),
       };
-      return nodeObserved({ ...base, annotations });
+      return seen({ ...base, annotations });
     });
   const all = range.map((at) => `10.9.${at >> 8}.${at & 255}`);
   const bench = new Bench();
   bench.observe([...nodesOf('a', 1), ...nodesOf('b', 2)]);
   for (const pool of ['a', 'b'])
-    bench.observe([egressIP('web', all, { nodeSelector: on({ pool }) })]);
+    bench.observe([egressIP('web', all, { nodeSelector: where({ pool }) })]);
   return last(bench);
 }
 
@@ -36,13 +37,13 @@ describe('the transitions of a decision', function () {
   it('name the address, both nodes and the reason', () => {
     const address = '10.0.0.100';
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 1)), egressIP('web', [address])]);
+    bench.observe([seen(node('a', 1)), egressIP('web', [address])]);
     assert.deepEqual(last(bench).transitions, [{ address, from: '', to: 'a', because: '' }]);
-    bench.observe([nodeObserved(node('b', 2)), nodeObserved(node('a', 1, { ready: false }))]);
+    bench.observe([seen(node('b', 2)), seen(node('a', 1, { ready: false }))]);
     assert.deepEqual(last(bench).transitions, [
       { address, from: 'a', to: 'b', because: 'a is not ready' },
     ]);
-    bench.observe([nodeObserved(node('b', 2, { ready: false }))]);
+    bench.observe([seen(node('b', 2, { ready: false }))]);
     assert.deepEqual(last(bench).transitions, [
       { address, from: 'b', to: '', because: 'b is not ready' },
     ]);
@@ -51,7 +52,7 @@ describe('the transitions of a decision', function () {
   it('omit an address that was adopted', () => {
     const items = [{ egressIP: '10.0.0.100', node: 'a' }];
     const bench = new Bench();
-    bench.observe([nodeObserved(node('a', 1)), egressIP('web', ['10.0.0.100'], { items })]);
+    bench.observe([seen(node('a', 1)), egressIP('web', ['10.0.0.100'], { items })]);
     assert.deepEqual(last(bench).transitions, []);
   });
 

@@ -4,7 +4,8 @@ import type { CloudProvider } from '../../../core/cloud-port.ts';
 import { azureKey } from '../../../core/events/clouds.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { AzureEmulator, PLACE } from '../../../dev/emulators/azure/azure.ts';
-import { JsonBench, routerNode } from './json-bench.ts';
+import { routerNode } from './cluster.ts';
+import { JsonBench } from './json-bench.ts';
 
 export class AzureBench extends JsonBench {
   readonly azure = new AzureEmulator(() => this.clock.nowMs());

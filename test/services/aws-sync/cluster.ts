@@ -1,6 +1,7 @@
 /** Facts about a cluster in AWS. */
 import type { AwsScope, BgpConfig, Condition } from '../../../core/events/bgp.ts';
 import type { Event } from '../../../core/events/event.ts';
+import type { Node } from '../../../core/events/fact.ts';
 import type { Machine, Peer } from '../../../dev/emulators/aws/model.ts';
 import {
   type RegionControl,
@@ -8,6 +9,8 @@ import {
   topology,
   type TopologySize,
 } from '../../../dev/emulators/aws/region.ts';
+import { bareNode } from '../../facts.ts';
+import { givenAws, givenConfig } from '../bgp/givens.ts';
 import { AwsBench, type BenchOptions } from './bench.ts';
 import type { SyncBench } from './sync-bench.ts';
 
@@ -16,69 +19,32 @@ export const OWNER = 'cudn-bgp-routing-operator/test-cluster';
 /** When the bench's clock begins. */
 export const BEGUN_MS = Date.UTC(2026, 0, 5, 10);
 
-const status = { phase: '', observedGeneration: 0, conditions: [], aws: '' };
-
 /** ASN 65001, keepalive, nodes with the label `bgp_router: "true"`, one Route Server. */
 export function config(
   routeServerIDs: readonly string[],
   given: Partial<BgpConfig> = {},
 ): BgpConfig {
-  const aws = {
-    region: 'us-east-1',
-    routeServerIDs,
-    adoptionPolicy: 'IfMatches',
-    sourceDestCheckScope: 'RouterNodes',
-    restoreSourceDestCheck: false,
-  };
-  return {
-    name: 'cluster',
-    uid: 'uid-config',
-    createdMs: BEGUN_MS,
-    generation: 1,
-    deleting: false,
-    finalizers: [],
-    annotations: {},
-    localASN: 65_001,
-    connectTime: '',
-    zones: [],
-    livenessDetection: 'bgp-keepalive',
-    routerNodeSelector: { bgp_router: 'true' },
-    allowedSubnets: [],
-    aws,
-    status,
-    ...given,
-  };
+  const aws = { ...givenAws, routeServerIDs };
+  return givenConfig({ createdMs: BEGUN_MS, zones: [], aws, ...given });
 }
 
 export const seen = (of: BgpConfig): Event => ({ kind: 'BgpConfigObserved', config: of });
 
-interface NodeGiven {
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly providerID?: string;
-  readonly internalIPs?: readonly string[];
-  readonly uid?: string;
+type Place = Pick<Machine, 'providerID' | 'address' | 'zone'>;
+
+const routerIn = (zone: string) => ({ bgp_router: 'true', 'topology.kubernetes.io/zone': zone });
+
+/** A router node on a machine of any cloud, unless `given` says otherwise. */
+export function routerNode(name: string, machine: Place, given: Partial<Node> = {}): Event {
+  const { providerID, address, zone } = machine;
+  const usual = { labels: routerIn(zone), providerID, internalIPs: [address] };
+  return { kind: 'NodeObserved', node: bareNode(name, { ...usual, ...given }) };
 }
 
-/** A router node on a machine, unless its labels say otherwise. */
-export function node(name: string, machine: Machine, given: NodeGiven = {}): Event {
-  const labels = {
-    bgp_router: 'true',
-    'topology.kubernetes.io/zone': machine.zone,
-    'kubernetes.io/hostname': name,
-  };
-  const { uid = `uid-${name}`, providerID = machine.providerID } = given;
-  return {
-    kind: 'NodeObserved',
-    node: {
-      name,
-      uid,
-      labels: given.labels ?? labels,
-      ready: true,
-      annotations: {},
-      providerID,
-      internalIPs: given.internalIPs ?? [machine.address],
-    },
-  };
+/** The same with the label for its host name. */
+export function node(name: string, machine: Place, given: Partial<Node> = {}): Event {
+  const labels = { ...routerIn(machine.zone), 'kubernetes.io/hostname': name };
+  return routerNode(name, machine, { labels, ...given });
 }
 
 export const gone = (name: string): Event => ({ kind: 'NodeDeleted', name, uid: `uid-${name}` });

@@ -9,7 +9,8 @@ import { COMPUTE, PLACE } from '../../../dev/emulators/gcp/conventions.ts';
 import { GcpEmulator } from '../../../dev/emulators/gcp/gcp.ts';
 import { machineOf } from '../../../dev/emulators/gcp/spokes.ts';
 import { seeded } from '../../../dev/every.ts';
-import { JsonBench, routerNode } from './json-bench.ts';
+import { routerNode } from './cluster.ts';
+import { JsonBench } from './json-bench.ts';
 
 export class GcpBench extends JsonBench {
   readonly gcp = new GcpEmulator(() => this.clock.nowMs());

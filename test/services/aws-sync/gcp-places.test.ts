@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { gcpKey } from '../../../core/events/clouds.ts';
 import { PLACE, refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { subnetLink } from '../../../dev/emulators/gcp/gcp.ts';
-import { gone, message } from './cluster.ts';
+import { gone, message, routerNode } from './cluster.ts';
 import { GcpBench, ours } from './gcp-bench.ts';
-import { MINUTE, routerNode } from './json-bench.ts';
+import { MINUTE } from './json-bench.ts';
 
 const subnetwork = subnetLink('more');
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import type { Node } from '../../../core/events/fact.ts';
 import { type JsonObject, property } from '../../../core/json.ts';
 import { refusal } from '../../../dev/emulators/gcp/conventions.ts';
-import { message } from './cluster.ts';
+import { message, routerNode } from './cluster.ts';
 import { GcpBench, ours } from './gcp-bench.ts';
-import { MINUTE, routerNode } from './json-bench.ts';
+import { MINUTE } from './json-bench.ts';
 
 const OLD = { creationTimestamp: '2001-01-01T00:00:00.000-08:00' };
 const REASON = 'NestedVirtualizationOff';

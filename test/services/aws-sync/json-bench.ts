@@ -1,9 +1,9 @@
 /** What the benches for Azure and Google Cloud share: the config, and the way to the emulator. */
 import type { Login, Transport } from '../../../adapters/cloud/json-client.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
-import type { Event } from '../../../core/events/event.ts';
 import type { Clock } from '../../../core/ports.ts';
-import type { Machine, Reply, Request } from '../../../dev/emulators/https.ts';
+import type { Reply, Request } from '../../../dev/emulators/https.ts';
+import { givenAws } from '../bgp/givens.ts';
 import { config, seen, synced } from './cluster.ts';
 import { SyncBench } from './sync-bench.ts';
 
@@ -23,8 +23,7 @@ export abstract class JsonBench extends SyncBench {
 
   constructor(scope: Pick<AwsScope, 'region' | 'routeServerIDs'> & Partial<AwsScope>) {
     super();
-    const usual = { adoptionPolicy: 'IfMatches', sourceDestCheckScope: 'RouterNodes' };
-    this.config = config([], { aws: { ...usual, restoreSourceDestCheck: false, ...scope } });
+    this.config = config([], { aws: { ...givenAws, ...scope } });
     this.observe(...synced, seen(this.config));
   }
 
@@ -58,10 +57,4 @@ export abstract class JsonBench extends SyncBench {
       },
     };
   }
-}
-
-export function routerNode(name: string, { providerID, address, zone }: Machine): Event {
-  const labels = { bgp_router: 'true', 'topology.kubernetes.io/zone': zone };
-  const node = { name, uid: `uid-${name}`, labels, ready: true, annotations: {} };
-  return { kind: 'NodeObserved', node: { ...node, providerID, internalIPs: [address] } };
 }

@@ -8,6 +8,7 @@ import type {
   Zone,
 } from '../../../core/events/bgp.ts';
 import type { Node } from '../../../core/events/fact.ts';
+import { bareNode } from '../../facts.ts';
 
 export const CONFIG_FINALIZER = 'networking.openshift.io/cudnbgpconfig';
 
@@ -86,17 +87,8 @@ export const awsEndpoints = (letter: string, address: string) => ({
   livenessDetection: 'bgp-keepalive',
 });
 
-export function givenNode(name: string, zoneLetter: string, labels: Labels = {}): Node {
-  return {
-    name,
-    uid: `uid-${name}`,
-    ready: true,
-    annotations: {},
-    providerID: '',
-    labels: { bgp_router: 'true', [ZONE]: `us-east-1${zoneLetter}`, ...labels },
-    internalIPs: [],
-  };
-}
+export const givenNode = (name: string, zoneLetter: string, labels: Labels = {}): Node =>
+  bareNode(name, { labels: { bgp_router: 'true', [ZONE]: `us-east-1${zoneLetter}`, ...labels } });
 
 export const givenNamespace = (name: string, network: string): UdnNamespace => ({
   name,

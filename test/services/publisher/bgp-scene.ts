@@ -72,66 +72,33 @@ export const condition = (
   message = 'all is well',
 ): Condition => ({ type, status, reason, message });
 
-export function configDecided(
-  uid: string,
-  phase: Phase,
-  conditions: readonly Condition[],
-  given: Partial<ConfigDecided> = {},
-): ConfigDecided {
-  return {
-    kind: 'BgpConfigDecided',
-    name: 'cluster',
-    uid,
-    generation: 1,
-    phase,
-    conditions,
-    finalizer: true,
-    wasReady: false,
-    sinceMs: 0,
-    kubeEvents: [],
-    ...given,
-  };
-}
+/** The decision of one kind on an object of generation 1; `usual` has its other fields. */
+const decisionOf =
+  <Decided>(usual: Omit<Decided, 'uid' | 'generation' | 'phase' | 'conditions' | 'kubeEvents'>) =>
+  (uid: string, phase: Phase, conditions: readonly Condition[], given: Partial<Decided> = {}) =>
+    ({ ...usual, uid, generation: 1, phase, conditions, kubeEvents: [], ...given }) as Decided;
 
-export function routingDecided(
-  uid: string,
-  phase: Phase,
-  conditions: readonly Condition[],
-  given: Partial<RoutingDecided> = {},
-): RoutingDecided {
-  return {
-    kind: 'BgpRoutingDecided',
-    name: 'prod',
-    uid,
-    generation: 1,
-    network: 'prod',
-    phase,
-    conditions,
-    finalizer: true,
-    ownsNetwork: true,
-    wasReady: false,
-    sinceMs: 0,
-    kubeEvents: [],
-    ...given,
-  };
-}
+const fresh = { finalizer: true, wasReady: false, sinceMs: 0 };
 
-export const awsDecided = (
-  uid: string,
-  phase: Phase,
-  conditions: readonly Condition[],
-  given: Partial<AwsDecided> = {},
-): AwsDecided => ({
+export const configDecided = decisionOf<ConfigDecided>({
+  kind: 'BgpConfigDecided',
+  name: 'cluster',
+  ...fresh,
+});
+
+export const routingDecided = decisionOf<RoutingDecided>({
+  kind: 'BgpRoutingDecided',
+  name: 'prod',
+  network: 'prod',
+  ownsNetwork: true,
+  ...fresh,
+});
+
+export const awsDecided = decisionOf<AwsDecided>({
   kind: 'AwsDecided',
   name: 'cluster',
-  uid,
-  generation: 1,
-  phase,
-  conditions,
   status: '',
   released: false,
-  kubeEvents: [],
-  ...given,
 });
 
 export const kubeEvent = (reason: KubeEvent['reason'], note: string): KubeEvent => ({

@@ -5,7 +5,6 @@ import { type WayName, wayOf } from '../../../core/ways.ts';
 import { evidence } from '../../../services/publisher/report/objections.ts';
 import { labelPolicyPaths } from '../../../services/publisher/report/refusals.ts';
 import {
-  answer,
   begin,
   checksOf,
   keepStatus,
@@ -18,6 +17,7 @@ import {
   wayWorld,
 } from '../../worlds/ways.ts';
 import type { World } from '../../worlds/world.ts';
+import { answer } from './harness.ts';
 
 describe('the first write of an installation', function () {
   this.timeout(60_000);

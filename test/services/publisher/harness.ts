@@ -19,16 +19,9 @@ interface Pending {
   readonly resolve: (answer: KubeAnswer) => void;
 }
 
-export const answer = (
-  status: number,
-  body: unknown,
-  message = `status ${status}`,
-): KubeAnswer => ({
-  status,
-  body,
-  message,
-  retryAfterMs: 0,
-});
+export function answer(status: number, body?: unknown, message = `status ${status}`): KubeAnswer {
+  return { status, body, message, retryAfterMs: 0 };
+}
 
 export class PublisherHarness {
   readonly model: ClusterModel;

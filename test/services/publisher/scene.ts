@@ -5,15 +5,13 @@ import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { summarize, transitionEvent } from '../../../core/events/transitions.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
 import { wayOf } from '../../../core/ways.ts';
+import { bareNode, seen } from '../../facts.ts';
 import { ClusterModel } from './cluster-model.ts';
 import { PublisherHarness } from './harness.ts';
 
 export const item = (egressIP: string, node: string): Item => ({ egressIP, node });
 
-export function nodeSeen(name: string): Fact {
-  const node = { name, uid: `uid-${name}`, labels: {}, ready: true, annotations: {} };
-  return { kind: 'NodeObserved', node: { ...node, providerID: '', internalIPs: [] } };
-}
+export const nodeSeen = (name: string): Fact => seen(bareNode(name));
 
 interface Recorded {
   readonly reason: string;

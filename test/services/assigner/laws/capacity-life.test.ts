@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import type { CloudPrivateIPConfig, Fact, Node } from '../../../../core/events/fact.ts';
 import { seeded } from '../../../../dev/every.ts';
-import { Bench, egressIP, on, nodeObserved } from '../bench.ts';
-import { capacityOf, configObserved, cloudNode, isIPv6 } from '../capacity-bench.ts';
+import { configObserved, egressIP, seen, where } from '../../../facts.ts';
+import { Bench } from '../bench.ts';
+import { capacityOf, cloudNode, isIPv6 } from '../capacity-bench.ts';
 import { Observed, selects } from '../ownership.ts';
 import { seeds } from '../../../seeds.ts';
 
@@ -13,7 +14,7 @@ const PATIENCE_MS = 5_000;
 const COOLDOWN_MS = 15 * 60_000;
 
 const names = ['a', 'b', 'c', 'd'];
-const pools = [on({}), on({ pool: 'p' }), on({ pool: 'q' })];
+const pools = [where({}), where({ pool: 'p' }), where({ pool: 'q' })];
 const requests: Readonly<Record<string, readonly string[]>> = {
   w: ['10.0.0.100', 'fd00::100'],
   x: ['10.0.0.101', '10.0.0.102'],
@@ -30,7 +31,7 @@ const ownerOf = (address: string): string =>
 class Run {
   readonly draw: Draw;
   readonly bench = new Bench('off', 'AWS');
-  readonly seen = new Observed();
+  readonly truth = new Observed();
   /** By address, not by name. */
   readonly claims = new Map<string, CloudPrivateIPConfig>();
   /** `address node` → the end of the cooldown. */
@@ -43,15 +44,15 @@ class Run {
   }
 
   learn(fact: Fact): void {
-    this.seen.learn(fact);
+    this.truth.learn(fact);
     if (fact.kind !== 'EgressIPDeleted') return;
     for (const key of this.cooldowns.keys())
       if (requests[fact.name]?.includes(key.split(' ')[0] ?? '')) this.cooldowns.delete(key);
   }
 
   isEligible(address: string, node: string): boolean {
-    const spec = this.seen.egressIPs.get(ownerOf(address));
-    const host = this.seen.nodes.get(node);
+    const spec = this.truth.egressIPs.get(ownerOf(address));
+    const host = this.truth.nodes.get(node);
     if (spec === undefined || host === undefined) return false;
     return selects(spec, host) && spec.addresses.includes(address);
   }
@@ -89,7 +90,7 @@ function randomFact(run: Run): Fact | undefined {
   const roll = draw.next();
   const name = draw.one(names);
   if (roll < 0.03) return { kind: 'NodeDeleted', name, uid: `uid-${name}` };
-  if (roll < 0.15) return nodeObserved(randomNode(draw, name));
+  if (roll < 0.15) return seen(randomNode(draw, name));
   const object = draw.one(Object.keys(requests));
   if (roll < 0.17) return { kind: 'EgressIPDeleted', name: object, uid: `uid-${object}` };
   if (roll < 0.25) {
@@ -147,11 +148,11 @@ function judgeCycle(run: Run, before: ReadonlyMap<string, string>, at: string): 
 }
 
 function judgeGain(run: Run, address: string, node: string, at: string): void {
-  const seen = run.seen.nodes.get(node);
-  assert.ok(seen !== undefined);
+  const host = run.truth.nodes.get(node);
+  assert.ok(host !== undefined);
   // What the cloud has already assigned there is adopted, and uses no further capacity.
   if (run.claims.get(address)?.node === node) return;
-  const { ip, ipv4, ipv6 } = capacityOf(seen);
+  const { ip, ipv4, ipv6 } = capacityOf(host);
   const taken = run.taken(node, run.bench.assigned);
   assert.ok(taken[4] + taken[6] <= ip, `${at}: ${address} is one too many on ${node}`);
   const family = isIPv6(address) ? taken[6] <= ipv6 : taken[4] <= ipv4;
@@ -179,12 +180,12 @@ function giveUp(run: Run, address: string, node: string): void {
 
 /** Every address has a node that can have one without moving another. */
 function judgeRest(run: Run, at: string): void {
-  const { bench, seen } = run;
-  for (const [name, { addresses }] of run.seen.egressIPs)
+  const { bench, truth } = run;
+  for (const [name, { addresses }] of run.truth.egressIPs)
     for (const address of addresses) {
       if (bench.assigned.has(address)) continue;
       const others = addresses.map((other) => bench.assigned.get(other));
-      const open = [...seen.nodes.values()].filter((node) => {
+      const open = [...truth.nodes.values()].filter((node) => {
         if (!run.isEligible(address, node.name) || others.includes(node.name)) return false;
         if (inCooldown(run, name, address, node.name)) return false;
         const assigned = new Map(bench.assigned).set(address, node.name);
@@ -193,8 +194,8 @@ function judgeRest(run: Run, at: string): void {
         const own = isIPv6(address) ? taken[6] <= ipv6 : taken[4] <= ipv4;
         return own && taken[4] + taken[6] <= ip;
       });
-      const where = open.map((node) => node.name).join();
-      assert.equal(where, '', `${at}: ${address} of ${name} could be on ${where}`);
+      const names = open.map((node) => node.name).join();
+      assert.equal(names, '', `${at}: ${address} of ${name} could be on ${names}`);
     }
 }
 

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import type { EgressIP, Fact, Node } from '../../../../core/events/fact.ts';
 import { seeded } from '../../../../dev/every.ts';
-import { Bench, egressIP, on, nodeObserved } from '../bench.ts';
+import { egressIP, seen, where } from '../../../facts.ts';
+import { Bench } from '../bench.ts';
 import { type Capacity, capacityOf, cloudNode, isIPv6 } from '../capacity-bench.ts';
 import { selects } from '../ownership.ts';
 import { seeds } from '../../../seeds.ts';
@@ -100,7 +101,7 @@ function randomCloud(draw: Draw, kind: Kind): Cloud {
         ? `fd00::${index + 1}${at}`
         : `10.0.0.${100 + 10 * index + at}`,
     );
-    const nodeSelector = draw.one([on({}), on({ p: '1' }), on({ q: '1' })]);
+    const nodeSelector = draw.one([where({}), where({ p: '1' }), where({ q: '1' })]);
     const fact = egressIP(name, addresses, { nodeSelector, createdMs: index });
     if (fact.kind === 'EgressIPObserved') egressIPs.push(fact.egressIP);
   }
@@ -108,7 +109,7 @@ function randomCloud(draw: Draw, kind: Kind): Cloud {
 }
 
 const factsOf = ({ nodes, egressIPs }: Cloud): Fact[] => [
-  ...nodes.map(nodeObserved),
+  ...nodes.map(seen),
   ...egressIPs.map((one): Fact => ({ kind: 'EgressIPObserved', egressIP: one })),
 ];
 
@@ -168,7 +169,7 @@ function gapsOf(seed: number, kind: Kind): readonly number[] {
     const name = draw.one(cloud.nodes).name;
     const changed = randomNode(draw, name, kind);
     cloud.nodes = cloud.nodes.map((one) => (one.name === name ? changed : one));
-    bench.observe([nodeObserved(changed)]);
+    bench.observe([seen(changed)]);
     gaps.push(gapOf(bench, cloud, before));
   }
   return gaps;

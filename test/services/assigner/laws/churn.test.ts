@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import type { EgressIP, Fact, Node } from '../../../../core/events/fact.ts';
 import { seeded } from '../../../../dev/every.ts';
-import { Bench, egressIP, node, on, nodeObserved } from '../bench.ts';
+import { egressIP, node, seen, where } from '../../../facts.ts';
+import { Bench } from '../bench.ts';
 import { hostCidrs, isNear, Observed, selects } from '../ownership.ts';
 import { seeds } from '../../../seeds.ts';
 
@@ -33,7 +34,7 @@ function randomFact({ one, next }: Draw, truth: Observed, step: number): Fact {
     const labels = { tier: one(['p', 'q']) };
     const known = truth.nodes.get(name)?.uid;
     const uid = known !== undefined && next() < 0.8 ? known : `uid-${name}-${step}-${roll}`;
-    return nodeObserved(node(name, octet(name), { uid, labels, ready: next() < 0.8, hosts }));
+    return seen(node(name, octet(name), { uid, labels, ready: next() < 0.8, hosts }));
   }
   if (roll < 0.6) {
     const known = truth.nodes.get(name);
@@ -45,14 +46,14 @@ function randomFact({ one, next }: Draw, truth: Observed, step: number): Fact {
   if (roll < 0.65)
     return { kind: 'EgressIPDeleted', name: object, uid: truth.egressIPs.get(object)?.uid ?? '' };
   const chosen = [one(addresses), one(addresses), one(addresses)].slice(0, one([1, 2, 3]));
-  const nodeSelector = one([on({}), on({ tier: 'p' }), on({ tier: 'q' })]);
+  const nodeSelector = one([where({}), where({ tier: 'p' }), where({ tier: 'q' })]);
   const known = truth.egressIPs.get(object)?.uid;
   const uid = known !== undefined && next() < 0.8 ? known : `uid-${object}-${step}-${roll}`;
   return egressIP(object, chosen, { uid, nodeSelector, createdMs: objects.indexOf(object) });
 }
 
-const mayHost = (truth: Observed, seen: Node, spec: EgressIP, address: string): boolean =>
-  truth.answers.get(seen.name) === true && selects(spec, seen) && isNear(seen, address);
+const mayHost = (truth: Observed, host: Node, spec: EgressIP, address: string): boolean =>
+  truth.answers.get(host.name) === true && selects(spec, host) && isNear(host, address);
 
 /** Once every node has answered, every address must have a node that can have one. */
 function judgeAtRest(bench: Bench, truth: Observed, seed: string): void {
