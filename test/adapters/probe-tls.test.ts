@@ -15,7 +15,7 @@ import {
   SHORT_MS,
   startProber,
   stopProbes,
-} from './probe-scene.ts';
+} from './probe-site.ts';
 
 describe('a gRPC probe over TLS', () => {
   const folder = mkdtempSync(join(tmpdir(), 'sluice-probe-'));

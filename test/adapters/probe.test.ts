@@ -19,7 +19,7 @@ import {
   SHORT_MS,
   startProber,
   stopProbes,
-} from './probe-scene.ts';
+} from './probe-site.ts';
 
 const soon = { withinMs: 30_000 };
 

@@ -4,14 +4,14 @@ import { adviceOn } from '../../analysis/bgp.ts';
 import { ClusterDiff } from '../../analysis/diff.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
-import { BgpSimulation } from '../services/bgp/field.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
-async function field(): Promise<BgpSimulation> {
-  const made = BgpSimulation.withNodes('ab');
+async function field(): Promise<BgpBench> {
+  const made = BgpBench.withNodes('ab');
   made.config(givenConfig({ zones: zones3.slice(0, 2) }));
   made.namespace('app1', 'prod');
   made.routing(givenRouting());
@@ -19,17 +19,14 @@ async function field(): Promise<BgpSimulation> {
   return made;
 }
 
-async function show(made: BgpSimulation): Promise<{ code: number; text: string }> {
+async function show(made: BgpBench): Promise<{ code: number; text: string }> {
   const screen = screenAt(made.nowMs + 90_000);
   const ask = { output: 'table', watch: false, headers: true, settings, place: 'here' } as const;
   const code = await status(logOf(made.log), ask, screen);
   return { code, text: screen.text() };
 }
 
-async function explain(
-  made: BgpSimulation,
-  target: string,
-): Promise<{ code: number; text: string }> {
+async function explain(made: BgpBench, target: string): Promise<{ code: number; text: string }> {
   const screen = screenAt(made.nowMs + 90_000);
   const more = { address: undefined, output: 'text', all: false, settings } as const;
   const code = await why(logOf(made.log), { target, ...more }, screen);
@@ -78,7 +75,7 @@ prod     prod     10.100.0.0/16  app1        90s    Ready
   });
 
   it('also shows how AWS sees each session', async () => {
-    const made = BgpSimulation.withNodes('a');
+    const made = BgpBench.withNodes('a');
     const aws = {
       ...{ region: 'us-east-1', routeServerIDs: ['rs-1'], adoptionPolicy: 'IfMatches' },
       ...{ sourceDestCheckScope: 'RouterNodes', restoreSourceDestCheck: false },
@@ -132,13 +129,13 @@ prod     prod     10.100.0.0/16  app1        90s    Ready
   });
 
   it('has no part about BGP where BGP routing is not used', async () => {
-    const { text } = await show(BgpSimulation.withNodes('a'));
+    const { text } = await show(BgpBench.withNodes('a'));
     assert.doesNotMatch(text, /BGP|bgp|aws-sync/);
   });
 });
 
 describe('a typo in routerNodeSelector', () => {
-  const typo = async (): Promise<BgpSimulation> => {
+  const typo = async (): Promise<BgpBench> => {
     const made = await field();
     const routerNodeSelector = { 'bgp-router': 'true' };
     made.config(givenConfig({ zones: zones3.slice(0, 2), routerNodeSelector, generation: 2 }));

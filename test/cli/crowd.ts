@@ -8,10 +8,10 @@ import { noFailure } from '../../core/events/write-failure.ts';
 import { seeded } from '../../dev/every.ts';
 import { withHeadroom } from '../../services/assigner/headroom/metrics.ts';
 import { assigner } from '../../services/assigner/service.ts';
-import { Cluster, gone, ZONE } from '../analysis/plan-worlds.ts';
+import { Cluster, gone, ZONE } from '../analysis/random-clusters.ts';
 import { range } from '../bench/measure.ts';
 import { ASSIGNABLE, egressIP, itemsOf, node, seen, where } from '../facts.ts';
-import { withCapacity } from '../services/assigner/capacity-bench.ts';
+import { withCapacity } from '../services/assigner/capacity.ts';
 
 const service = withHeadroom(assigner({ excluded: undefined }));
 const addressAt = (index: number): string => `10.0.0.${100 + index}`;

@@ -6,7 +6,7 @@ import type { Decision } from '../../core/events/decision.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Item } from '../../core/events/fact.ts';
 import { wayOf } from '../../core/ways.ts';
-import { frr, routing, settled } from '../services/publisher/bgp-scene.ts';
+import { frr, routing, settled } from '../services/publisher/bgp-decisions.ts';
 import { routingHarness } from '../services/publisher/harness.ts';
 import { egressIP } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';

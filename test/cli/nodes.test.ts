@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { nodes } from '../../cli/nodes/nodes.ts';
 import { why } from '../../cli/why/why.ts';
 import type { NodeReport } from '../../analysis/nodes.ts';
-import { BgpSimulation } from '../services/bgp/field.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenNode, zones3 } from '../services/bgp/givens.ts';
 import { egressIP, node, probe, Scene, seen, synced, where } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
@@ -102,7 +102,7 @@ worker-2  yes    yes        cordoned  1          –    –
   });
 
   it('counts the BGP sessions of routers', async () => {
-    const made = BgpSimulation.withNodes('ab');
+    const made = BgpBench.withNodes('ab');
     made.config(givenConfig({ zones: zones3.slice(0, 2) }));
     made.silentPeers.add('10.0.2.91');
     await made.rest();
@@ -115,7 +115,7 @@ worker-2  yes    yes        cordoned  1          –    –
   });
 
   it('does not count sessions as down that the cluster does not report', async () => {
-    const made = BgpSimulation.withNodes('a', ['bgpsessionstates']);
+    const made = BgpBench.withNodes('a', ['bgpsessionstates']);
     made.observe(seen(node('worker-a', 1, givenNode('worker-a', 'a').labels)));
     await made.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
     const events = made.log.filter(({ event }) => event.kind !== 'SessionObserved');

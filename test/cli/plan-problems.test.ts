@@ -1,6 +1,6 @@
 /** What `sluice plan` calls unsafe, and what it only warns of. */
 import assert from 'node:assert/strict';
-import { BgpSimulation } from '../services/bgp/field.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
 import { awsEndpoints, givenAws, givenConfig, zones3 } from '../services/bgp/givens.ts';
 import { tenantsWorld } from '../worlds/tenants.ts';
 import type { World } from '../worlds/world.ts';
@@ -77,7 +77,7 @@ describe('the problems of a plan', () => {
   });
 
   it('has a new ASN, unless another node in a cloud carries the traffic meanwhile', async () => {
-    const manual = await BgpSimulation.ready('ab');
+    const manual = await BgpBench.ready('ab');
     const edited = configObject({ localASN: 65002, availabilityZones: zones3.slice(0, 2) });
     const { code, reasons } = await planned(manual.log, manual.nowMs, [edited]);
     assert.deepEqual([code, ...reasons], [2, 'problem SessionsReset']);
@@ -86,7 +86,7 @@ describe('the problems of a plan', () => {
       ['ab', [0, 'warning SessionsReset']],
       ['aa', [0, 'warning SessionsReset']],
     ] as const) {
-      const field = BgpSimulation.withNodes('');
+      const field = BgpBench.withNodes('');
       for (const [at, letter] of letters.split('').entries()) field.addNode(`worker-${at}`, letter);
       const groups = [...new Set(letters)].map((one, at) => awsEndpoints(one, `10.0.${at}.5`));
       field.config(givenConfig({ zones: [], aws: givenAws }));

@@ -10,7 +10,7 @@ import { parseFiles } from '../../cli/plan/file.ts';
 import { plan, type PlanAsk } from '../../cli/plan/plan.ts';
 import { bgpText } from '../../cli/plan/text.ts';
 import { Failure } from '../../cli/shared/failure.ts';
-import { BgpSimulation } from '../services/bgp/field.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { logOf, screenAt } from './stage.ts';
@@ -18,8 +18,8 @@ import { logOf, screenAt } from './stage.ts';
 const nothing = { lose: [], label: [], unlabel: [], delete: [], files: [] } as const;
 
 /** Three zones and the network prod, all as decided. */
-async function field(): Promise<BgpSimulation> {
-  const made = BgpSimulation.withNodes('abc');
+async function field(): Promise<BgpBench> {
+  const made = BgpBench.withNodes('abc');
   made.namespace('app-prod', 'prod');
   made.config(givenConfig({ zones: zones3 }));
   made.routing(givenRouting('prod'));
@@ -28,7 +28,7 @@ async function field(): Promise<BgpSimulation> {
 }
 
 async function run(
-  { log, nowMs }: Pick<BgpSimulation, 'log' | 'nowMs'>,
+  { log, nowMs }: Pick<BgpBench, 'log' | 'nowMs'>,
   more: Partial<PlanAsk>,
 ): Promise<{ code: number; text: string }> {
   const screen = screenAt(nowMs);
@@ -37,10 +37,10 @@ async function run(
   return { code, text: screen.text() };
 }
 
-const snapshotOf = ({ log }: BgpSimulation): Snapshot => new Snapshot({ excluded: undefined }, log);
+const snapshotOf = ({ log }: BgpBench): Snapshot => new Snapshot({ excluded: undefined }, log);
 
 /** What a file with this text would do. */
-function planned(field: BgpSimulation, text: string): string {
+function planned(field: BgpBench, text: string): string {
   const { nowMs } = field;
   const snapshot = snapshotOf(field);
   const draft = new Draft(snapshot);
@@ -99,7 +99,7 @@ spec:
   gcp:
     { project: shop, region: us-east1, cloudRouterName: r, ncc: { hubName: h, spokePrefix: p } }
 `;
-    const text = planned(BgpSimulation.withNodes('ab'), file);
+    const text = planned(BgpBench.withNodes('ab'), file);
     assert.match(text, /^Nested virtualization may restart .* one at a time: worker-a, worker-b\./);
     assert.match(text, /new or cordoned, and has no peers yet\. Nothing is drained\./);
     const beside = planned(await field(), file);
@@ -233,7 +233,7 @@ spec:
   });
 
   it('fails until the watcher has listed the whole cluster', () => {
-    const young = new BgpSimulation();
+    const young = new BgpBench();
     young.observe({ kind: 'KindObserved', plural: 'cudnbgpconfigs', served: true });
     assert.notEqual(missingForBgpPlan(snapshotOf(young)), '');
   });
@@ -241,7 +241,7 @@ spec:
 
 describe('sluice plan where sessions are not reported', () => {
   it('does not call it safe to lose the last router of a zone', async () => {
-    const made = BgpSimulation.withNodes('abc', ['bgpsessionstates']);
+    const made = BgpBench.withNodes('abc', ['bgpsessionstates']);
     made.config(givenConfig({ zones: zones3 }));
     await made.rest();
     const log = made.log.filter(({ event }) => event.kind !== 'SessionObserved');

@@ -16,7 +16,7 @@ import {
   frrSpec,
   redecided,
   settled,
-} from '../services/publisher/bgp-scene.ts';
+} from '../services/publisher/bgp-decisions.ts';
 import { type Answer, verified } from '../worlds/verify.ts';
 import { egressIP, where } from './scene.ts';
 import { logOf } from './stage.ts';

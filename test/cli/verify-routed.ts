@@ -1,6 +1,6 @@
 /** Events of a watcher, in a cluster with BGP routing that obeys late, forgets and is edited. */
 import type { Fact } from '../../core/events/fact.ts';
-import { BgpSimulation } from '../services/bgp/field.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import type { seeded } from '../../dev/every.ts';
 
@@ -15,7 +15,7 @@ export async function* routedFacts(
   draw: Draw,
   steps: number,
 ): AsyncGenerator<{ readonly facts: readonly Fact[]; readonly nowMs: number }> {
-  const simulation = BgpSimulation.withNodes('abc');
+  const simulation = BgpBench.withNodes('abc');
   for (const name of names) simulation.namespace(`app-${name}`, name);
   for (let step = 0, seen = 0; step < steps; step++) {
     await act(simulation, draw, step);
@@ -29,7 +29,7 @@ export async function* routedFacts(
   }
 }
 
-async function act(simulation: BgpSimulation, { one, next }: Draw, step: number): Promise<void> {
+async function act(simulation: BgpBench, { one, next }: Draw, step: number): Promise<void> {
   const name = one(names);
   const zone = one(zones3);
   const address = zone.neighbors[0]?.address ?? '';
@@ -45,13 +45,13 @@ async function act(simulation: BgpSimulation, { one, next }: Draw, step: number)
   ])();
 }
 
-function putRouting(simulation: BgpSimulation, name: (typeof names)[number], step: number): void {
+function putRouting(simulation: BgpBench, name: (typeof names)[number], step: number): void {
   if (simulation.routings.has(name)) return;
   const subnets = [networks[name]];
   simulation.routing(givenRouting(name, { uid: `routing-${step}`, network: name, subnets }));
 }
 
-function edit(simulation: BgpSimulation, kind: (typeof edited)[number], isRemoved: boolean): void {
+function edit(simulation: BgpBench, kind: (typeof edited)[number], isRemoved: boolean): void {
   const [name] = simulation.names(kind);
   if (name === undefined) return;
   if (isRemoved) simulation.remove(kind, name);

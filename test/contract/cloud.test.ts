@@ -6,7 +6,7 @@ import { type RunningCloud, startCloud } from '../../dev/controlplane/cloud-cont
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { whichManager } from '../../dev/ovnkube/choice.ts';
 import { steps } from '../hooks.ts';
-import { EgressScene, labelled } from './egress-scene.ts';
+import { EgressSite, labelled } from './egress-site.ts';
 
 const ADDRESS = '10.0.1.1';
 const path = `${CLOUD_PRIVATE_IP_CONFIGS}/${ADDRESS}`;
@@ -14,68 +14,68 @@ const path = `${CLOUD_PRIVATE_IP_CONFIGS}/${ADDRESS}`;
 describe(`the contract for clouds, with ${whichManager}`, function () {
   this.timeout(120_000);
   steps();
-  let scene: EgressScene;
+  let site: EgressSite;
   let cloud: RunningCloud | undefined;
   let host = '';
 
   before(async () => {
-    scene = await EgressScene.open({ probing: 'off', cloud: true });
+    site = await EgressSite.open({ probing: 'off', cloud: true });
     const config = [{ interface: 'eni-0', ifaddr: { ipv4: '10.0.0.0/16' }, capacity: { ipv4: 4 } }];
     const annotations = { 'cloud.network.openshift.io/egress-ipconfig': JSON.stringify(config) };
-    for (const name of ['a', 'b']) await scene.node(name, { labels: labelled, annotations });
-    await scene.manager.restart();
+    for (const name of ['a', 'b']) await site.node(name, { labels: labelled, annotations });
+    await site.manager.restart();
   });
   after(async () => {
     await cloud?.stop();
-    await scene?.stop();
+    await site?.stop();
   });
 
   /** The node that the CloudPrivateIPConfig asks for; '' = there is no such object. */
   const requested = async (): Promise<string> =>
-    (await scene.api.call('GET', path)).body.spec?.node ?? '';
+    (await site.api.call('GET', path)).body.spec?.node ?? '';
 
   const untilRequested = (isWanted: (node: string) => boolean): Promise<unknown> => {
-    const waiting = { withinMs: 60_000, detail: () => scene.snapshot() };
+    const waiting = { withinMs: 60_000, detail: () => site.snapshot() };
     return eventually('the request is as expected', waiting, async () =>
       isWanted(await requested()),
     );
   };
 
   it('11: writes an address into the status only after the cloud has confirmed it', async () => {
-    await scene.request('e', [ADDRESS]);
+    await site.request('e', [ADDRESS]);
     await untilRequested((node) => node !== '');
-    await scene.pause();
-    assert.equal(scene.assignments('e'), '');
+    await site.pause();
+    assert.equal(site.assignments('e'), '');
     host = await requested();
-    cloud = await startCloud(scene.plane.kubeconfig);
-    await scene.untilAssigned('e', `${ADDRESS} on ${host}`);
+    cloud = await startCloud(site.plane.kubeconfig);
+    await site.untilAssigned('e', `${ADDRESS} on ${host}`);
   });
 
   it('11: asks for another node when the first loses its label', async () => {
-    await scene.setLabel(host, false);
+    await site.setLabel(host, false);
     host = host === 'a' ? 'b' : 'a';
     await untilRequested((node) => node === host);
-    await scene.untilAssigned('e', `${ADDRESS} on ${host}`);
+    await site.untilAssigned('e', `${ADDRESS} on ${host}`);
   });
 
   it('11: undoes the request of another writer', async () => {
-    await scene.api.patch(path, { spec: { node: host === 'a' ? 'b' : 'a' } });
+    await site.api.patch(path, { spec: { node: host === 'a' ? 'b' : 'a' } });
     await untilRequested((node) => node === host);
-    await scene.untilAssigned('e', `${ADDRESS} on ${host}`);
+    await site.untilAssigned('e', `${ADDRESS} on ${host}`);
   });
 
   it('11: releases the address of a deleted EgressIP', async () => {
-    await scene.api.delete(`${egressIPs}/e`);
+    await site.api.delete(`${egressIPs}/e`);
     await untilRequested((node) => node === '');
   });
 
   it('10: gives no mark twice on a cloud', async () => {
-    await scene.manager.restart();
-    await scene.place('old', '10.0.1.2');
-    await scene.manager.stop();
-    await scene.request('new', ['10.0.1.3']);
-    await scene.manager.launch();
-    await scene.untilAssigned('new', / on /);
-    assert.deepEqual([scene.markOf('old'), scene.markOf('new')], ['50000', '50001']);
+    await site.manager.restart();
+    await site.place('old', '10.0.1.2');
+    await site.manager.stop();
+    await site.request('new', ['10.0.1.3']);
+    await site.manager.launch();
+    await site.untilAssigned('new', / on /);
+    assert.deepEqual([site.markOf('old'), site.markOf('new')], ['50000', '50001']);
   });
 });

@@ -7,7 +7,7 @@ import { HealthAgent } from '../../dev/emulators/health-agent.ts';
 import { NodePort } from '../../dev/emulators/node-port.ts';
 import { whichManager } from '../../dev/ovnkube/choice.ts';
 import { steps } from '../hooks.ts';
-import { EgressScene, labelled } from './egress-scene.ts';
+import { EgressSite, labelled } from './egress-site.ts';
 
 const ROUND_MS = 5_000;
 
@@ -15,49 +15,49 @@ describe(`the contract for probes, with ${whichManager}`, function () {
   this.timeout(120_000);
   steps();
   const agent = new HealthAgent();
-  let scene: EgressScene;
+  let site: EgressSite;
   let health: NodePort;
 
   before(async () => {
     await agent.start();
     const port = await freePort();
     health = await NodePort.open('127.64.1.2', port, agent);
-    scene = await EgressScene.open({ probing: { mode: 'grpc', port } });
-    await scene.post(nodes, nodeObject('a', 1, { labels: labelled }));
-    await scene.post(nodes, nodeObject('closed', 2, { labels: labelled }));
-    await scene.manager.restart();
+    site = await EgressSite.open({ probing: { mode: 'grpc', port } });
+    await site.post(nodes, nodeObject('a', 1, { labels: labelled }));
+    await site.post(nodes, nodeObject('closed', 2, { labels: labelled }));
+    await site.manager.restart();
   });
   after(async () => {
-    await scene?.stop();
+    await site?.stop();
     health?.close();
     await agent.stop();
   });
 
   it('7: uses only a node whose health port answers', async () => {
-    assert.equal(await scene.place('e', '10.0.1.1'), 'a');
-    assert.equal(await scene.place('other', '10.0.1.2'), 'a');
+    assert.equal(await site.place('e', '10.0.1.1'), 'a');
+    assert.equal(await site.place('other', '10.0.1.2'), 'a');
   });
 
   it('7: forgives a silent node one round, and then takes its addresses', async () => {
     await sleep(ROUND_MS);
     const silentMs = performance.now();
     health.silence();
-    await scene.untilAssigned('e', '');
+    await site.untilAssigned('e', '');
     assert.ok(performance.now() - silentMs >= ROUND_MS);
   });
 
   it('7: uses the node again when it answers', async () => {
     health.revive();
-    for (const name of ['e', 'other']) await scene.untilAssigned(name, /on a$/);
+    for (const name of ['e', 'other']) await site.untilAssigned(name, /on a$/);
   });
 
   it('8: uses a node when its label returns, although it has died meanwhile', async () => {
-    await scene.setLabel('a', false);
-    await scene.untilAssigned('e', '');
+    await site.setLabel('a', false);
+    await site.untilAssigned('e', '');
     health.silence();
     await sleep(2 * ROUND_MS);
-    await scene.setLabel('a', true);
-    await scene.untilAssigned('e', '10.0.1.1 on a');
-    await scene.untilAssigned('e', '');
+    await site.setLabel('a', true);
+    await site.untilAssigned('e', '10.0.1.1 on a');
+    await site.untilAssigned('e', '');
   });
 });

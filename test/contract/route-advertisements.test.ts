@@ -12,50 +12,50 @@ import {
   PROTECTION,
 } from '../../dev/emulators/ovnk/objects.ts';
 import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
-import { layer2, layer3, LOCAL_ASN, RoutingScene } from './routing-scene.ts';
+import { layer2, layer3, LOCAL_ASN, RoutingSite } from './routing-site.ts';
 
 const NEIGHBOR = '10.0.9.1';
 
 describe(`the contract for RouteAdvertisements, with ${whichManager}`, function () {
   this.timeout(120_000);
-  let scene: RoutingScene;
+  let site: RoutingSite;
   before(async () => {
-    scene = await RoutingScene.open();
+    site = await RoutingSite.open();
   });
-  beforeEach(() => scene.reset());
-  after(() => scene?.stop());
+  beforeEach(() => site.reset());
+  after(() => site?.stop());
 
-  const inZoneA = (...prefixes: readonly string[]): RoutingScene['advertised'] => ({
+  const inZoneA = (...prefixes: readonly string[]): RoutingSite['advertised'] => ({
     'a/a1': prefixes,
     'a/a2': prefixes,
   });
 
   /** Zone a advertises a new network. */
   async function advertise(name: string, subnet: string): Promise<void> {
-    await scene.network(name, layer2(subnet));
-    await scene.source('a', [NEIGHBOR]);
-    await scene.advertise();
-    await scene.untilAdvertised(inZoneA(subnet));
-    await scene.untilReason('Accepted');
+    await site.network(name, layer2(subnet));
+    await site.source('a', [NEIGHBOR]);
+    await site.advertise();
+    await site.untilAdvertised(inZoneA(subnet));
+    await site.untilReason('Accepted');
   }
 
   const relabel = (name: string, labels: object): Promise<unknown> =>
-    scene.api.patch(`${networks}/${name}`, { metadata: { labels } });
+    site.api.patch(`${networks}/${name}`, { metadata: { labels } });
 
   describe('a network', () => {
     it('is created in its namespace, and protected until it is deleted', async () => {
-      const { status, reason, message } = await scene.network('plain', layer2('10.100.0.0/16'));
+      const { status, reason, message } = await site.network('plain', layer2('10.100.0.0/16'));
       assert.deepEqual([status, reason], ['True', 'NetworkAttachmentDefinitionCreated']);
       assert.match(message, /\[plain\]$/);
-      assert.deepEqual(scene.networks.objects.get('plain')?.metadata.finalizers, [PROTECTION]);
-      await scene.api.delete(`${networks}/plain`);
-      await scene.eventually('it is gone', () => !scene.networks.objects.has('plain'));
+      assert.deepEqual(site.networks.objects.get('plain')?.metadata.finalizers, [PROTECTION]);
+      await site.api.delete(`${networks}/plain`);
+      await site.eventually('it is gone', () => !site.networks.objects.has('plain'));
     });
 
     it('is refused in a namespace without the label, or with another primary network', async () => {
-      const bare = await scene.network('bare', layer2('10.101.0.0/16'), false);
-      await scene.network('first', layer2('10.102.0.0/16'));
-      const second = await scene.networkIn('first', 'second', layer2('10.103.0.0/16'));
+      const bare = await site.network('bare', layer2('10.101.0.0/16'), false);
+      await site.network('first', layer2('10.102.0.0/16'));
+      const second = await site.networkIn('first', 'second', layer2('10.103.0.0/16'));
       for (const { status, reason } of [bare, second])
         assert.deepEqual([status, reason], ['False', 'NetworkAttachmentDefinitionSyncError']);
       assert.ok(bare.message.includes(PRIMARY_LABEL), bare.message);
@@ -64,7 +64,7 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
 
     it('is refused with an IPv6 subnet in a cluster with only IPv4', async () => {
       const dual = layer2('10.104.0.0/16', '2001:db8:104::/64');
-      const { status, reason, message } = await scene.network('dual', dual);
+      const { status, reason, message } = await site.network('dual', dual);
       assert.deepEqual([status, reason], ['False', 'NetworkAttachmentDefinitionSyncError']);
       assert.match(message, /the cluster does not support ipv6/);
     });
@@ -73,23 +73,23 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
   describe('a copy of an FRRConfiguration', () => {
     it('exists for each of its nodes, until the RouteAdvertisements is deleted', async () => {
       await advertise('each', '10.110.0.0/16');
-      assert.equal(scene.condition?.observedGeneration, 1);
-      for (const { metadata } of scene.copies.values())
+      assert.equal(site.condition?.observedGeneration, 1);
+      for (const { metadata } of site.copies.values())
         assert.ok(metadata.name.startsWith(GENERATED), metadata.name);
-      await scene.label('b1', { zone: 'a' });
-      await scene.api.delete(`${nodes}/a2`);
-      await scene.untilAdvertised({ 'a/a1': ['10.110.0.0/16'], 'a/b1': ['10.110.0.0/16'] });
-      await scene.api.delete(`${advertisements}/${scene.name}`);
-      await scene.untilAdvertised({});
+      await site.label('b1', { zone: 'a' });
+      await site.api.delete(`${nodes}/a2`);
+      await site.untilAdvertised({ 'a/a1': ['10.110.0.0/16'], 'a/b1': ['10.110.0.0/16'] });
+      await site.api.delete(`${advertisements}/${site.name}`);
+      await site.untilAdvertised({});
     });
 
     it('keeps the neighbors of its family, and imports between the VRFs both ways', async () => {
       await advertise('vrf', '10.111.0.0/16');
-      await scene.source('a', [NEIGHBOR, '2001:db8::1']);
-      await scene.network('also', layer2('10.112.0.0/16'));
+      await site.source('a', [NEIGHBOR, '2001:db8::1']);
+      await site.network('also', layer2('10.112.0.0/16'));
       const prefixes = ['10.111.0.0/16', '10.112.0.0/16'];
-      await scene.untilAdvertised(inZoneA(...prefixes));
-      const [first, ...others] = scene.copies.get('a/a1')?.spec?.bgp?.routers ?? [];
+      await site.untilAdvertised(inZoneA(...prefixes));
+      const [first, ...others] = site.copies.get('a/a1')?.spec?.bgp?.routers ?? [];
       assert.deepEqual(first?.imports, [{ vrf: 'also' }, { vrf: 'vrf' }]);
       assert.deepEqual(
         first?.neighbors?.map(({ address, toAdvertise }) => [address, toAdvertise?.allowed]),
@@ -102,11 +102,11 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
     });
 
     it('has allowas-in in the place of the raw lines of its source, after 1.3', async () => {
-      await scene.network('raw', layer2('10.113.0.0/16'));
+      await site.network('raw', layer2('10.113.0.0/16'));
       const raw = { priority: 5, rawConfig: 'ip prefix-list mine permit any' };
-      await scene.source('a', ['10.0.9.2', NEIGHBOR], { raw });
-      await scene.advertise();
-      await scene.untilAdvertised(inZoneA('10.113.0.0/16'));
+      await site.source('a', ['10.0.9.2', NEIGHBOR], { raw });
+      await site.advertise();
+      await site.untilAdvertised(inZoneA('10.113.0.0/16'));
       const lines = [
         `router bgp ${LOCAL_ASN}`,
         ' address-family ipv4 unicast',
@@ -118,29 +118,29 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       ];
       const rawConfig = `${lines.join('\n')}\n`;
       const expected = tested.allowsOwnAsn ? { priority: 10, rawConfig } : raw;
-      assert.deepEqual(scene.copies.get('a/a1')?.spec?.raw, expected);
-      assert.deepEqual((await scene.api.get(`${frrConfigurations}/a`)).spec.raw, raw);
+      assert.deepEqual(site.copies.get('a/a1')?.spec?.raw, expected);
+      assert.deepEqual((await site.api.get(`${frrConfigurations}/a`)).spec.raw, raw);
     });
 
     it('selects the name of its node as the host name, whatever the label says', async () => {
-      await scene.label('a1', { 'kubernetes.io/hostname': 'short' });
+      await site.label('a1', { 'kubernetes.io/hostname': 'short' });
       await advertise('host', '10.114.0.0/16');
-      assert.deepEqual(scene.copies.get('a/a1')?.spec?.nodeSelector, {
+      assert.deepEqual(site.copies.get('a/a1')?.spec?.nodeSelector, {
         matchLabels: { 'kubernetes.io/hostname': 'a1' },
       });
     });
 
     it('has only the subnet of its own node in a Layer3 network', async () => {
-      await scene.network('routed', layer3('10.115.0.0/16'));
-      await scene.source('a', [NEIGHBOR]);
-      await scene.advertise();
+      await site.network('routed', layer3('10.115.0.0/16'));
+      await site.source('a', [NEIGHBOR]);
+      await site.advertise();
       const subnetsOf = (node: string): readonly string[] => {
-        const text = scene.nodes.objects.get(node)?.metadata.annotations?.[NODE_SUBNETS];
+        const text = site.nodes.objects.get(node)?.metadata.annotations?.[NODE_SUBNETS];
         return JSON.parse(text ?? '{}').cluster_udn_routed ?? [];
       };
       const names = ['a1', 'a2', 'b1'];
-      await scene.eventually('each node has a subnet', () => names.flatMap(subnetsOf).length === 3);
-      await scene.untilAdvertised({ 'a/a1': subnetsOf('a1'), 'a/a2': subnetsOf('a2') });
+      await site.eventually('each node has a subnet', () => names.flatMap(subnetsOf).length === 3);
+      await site.untilAdvertised({ 'a/a1': subnetsOf('a1'), 'a/a2': subnetsOf('a2') });
       assert.equal(new Set(names.flatMap(subnetsOf)).size, 3);
       const whole = parseCidr('10.115.0.0/16');
       for (const own of names.flatMap(subnetsOf).map(parseCidr))
@@ -150,18 +150,18 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
 
   describe('a RouteAdvertisements', () => {
     it('is pending without a network or a source, and then advertises nothing', async () => {
-      await scene.advertise();
-      await scene.untilReason('ConfigurationPending', /no networks selected/);
-      await scene.network('late', layer2('10.120.0.0/16'));
-      await scene.pause();
+      await site.advertise();
+      await site.untilReason('ConfigurationPending', /no networks selected/);
+      await site.network('late', layer2('10.120.0.0/16'));
+      await site.pause();
       const missing = tested.keepsFirstReason ? /no networks sel/ : /no FRRConfigurations selected/;
-      await scene.untilReason('ConfigurationPending', missing);
-      await scene.source('a', [NEIGHBOR]);
-      await scene.untilAdvertised(inZoneA('10.120.0.0/16'));
-      await scene.untilReason('Accepted');
-      await scene.api.delete(`${frrConfigurations}/a`);
-      await scene.untilReason('ConfigurationPending', /no FRRConfigurations selected/);
-      await scene.untilAdvertised({});
+      await site.untilReason('ConfigurationPending', missing);
+      await site.source('a', [NEIGHBOR]);
+      await site.untilAdvertised(inZoneA('10.120.0.0/16'));
+      await site.untilReason('Accepted');
+      await site.api.delete(`${frrConfigurations}/a`);
+      await site.untilReason('ConfigurationPending', /no FRRConfigurations selected/);
+      await site.untilAdvertised({});
     });
 
     it('is refused with both families on one session, and keeps its copies', async () => {
@@ -173,72 +173,72 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
           ]
         : [{ disableMP: false }, /DisableMP==false not supported/];
       const neighbor = { address: NEIGHBOR, asn: 1, ...both };
-      await scene.source('a', [], { bgp: { routers: [{ asn: 2, neighbors: [neighbor] }] } });
-      await scene.untilReason('ConfigurationError', message);
-      assert.deepEqual(scene.advertised, inZoneA('10.121.0.0/16'));
+      await site.source('a', [], { bgp: { routers: [{ asn: 2, neighbors: [neighbor] }] } });
+      await site.untilReason('ConfigurationError', message);
+      assert.deepEqual(site.advertised, inZoneA('10.121.0.0/16'));
     });
 
     it('is refused as a whole while a zone has no neighbor of the right family', async () => {
       await advertise('old', '10.122.0.0/16');
-      await scene.source('b', ['2001:db8::1']);
-      await scene.untilReason('ConfigurationError', /"b" selected for node "b1" has no VRF match/);
-      await scene.assertNoReaction(async () => {
-        await scene.network('new', layer2('10.123.0.0/16'));
-        await scene.pause();
+      await site.source('b', ['2001:db8::1']);
+      await site.untilReason('ConfigurationError', /"b" selected for node "b1" has no VRF match/);
+      await site.assertNoReaction(async () => {
+        await site.network('new', layer2('10.123.0.0/16'));
+        await site.pause();
         await relabel('old', { advertise: 'no' });
       });
-      assert.deepEqual(scene.advertised, inZoneA('10.122.0.0/16'));
-      await scene.api.delete(`${frrConfigurations}/b`);
-      await scene.untilAdvertised(inZoneA('10.123.0.0/16'));
-      await scene.untilReason('Accepted');
+      assert.deepEqual(site.advertised, inZoneA('10.122.0.0/16'));
+      await site.api.delete(`${frrConfigurations}/b`);
+      await site.untilAdvertised(inZoneA('10.123.0.0/16'));
+      await site.untilReason('Accepted');
     });
 
     it('from 1.3 on is Accepted but stale while a router lacks node-primary-ifaddr', async () => {
       const forget = (node: string): Promise<unknown> =>
-        scene.api.patch(`${nodes}/${node}`, {
+        site.api.patch(`${nodes}/${node}`, {
           metadata: { annotations: { [PRIMARY_IFADDR]: null } },
         });
       await forget('b1');
       await advertise('before', '10.124.0.0/16');
       if (!tested.needsIfaddr) {
         await forget('a2');
-        await scene.network('after', layer2('10.125.0.0/16'));
-        return scene.untilAdvertised(inZoneA('10.124.0.0/16', '10.125.0.0/16'));
+        await site.network('after', layer2('10.125.0.0/16'));
+        return site.untilAdvertised(inZoneA('10.124.0.0/16', '10.125.0.0/16'));
       }
-      await scene.assertNoReaction(() => forget('a2'));
-      await scene.assertNoReaction(async () => {
-        await scene.network('after', layer2('10.125.0.0/16'));
-        await scene.pause();
+      await site.assertNoReaction(() => forget('a2'));
+      await site.assertNoReaction(async () => {
+        await site.network('after', layer2('10.125.0.0/16'));
+        await site.pause();
         await relabel('before', { advertise: 'no' });
       });
-      await scene.api.delete(`${nodes}/a2`);
-      await scene.untilAdvertised({ 'a/a1': ['10.125.0.0/16'] });
+      await site.api.delete(`${nodes}/a2`);
+      await site.untilAdvertised({ 'a/a1': ['10.125.0.0/16'] });
     });
   });
 
   describe('a network that loses its label', () => {
     /** The cluster manager is then the last to have added something to the network's objects. */
     async function advertiseLater(name: string, subnet: string): Promise<void> {
-      await scene.network(name, layer2(subnet));
-      await scene.source('a', [NEIGHBOR]);
-      await scene.pause();
-      await scene.advertise();
-      await scene.untilAdvertised(inZoneA(subnet));
-      await scene.untilReason('Accepted');
-      await scene.pause();
+      await site.network(name, layer2(subnet));
+      await site.source('a', [NEIGHBOR]);
+      await site.pause();
+      await site.advertise();
+      await site.untilAdvertised(inZoneA(subnet));
+      await site.untilReason('Accepted');
+      await site.pause();
     }
 
     it('may stay advertised until something else causes a pass', async () => {
       await advertiseLater('missed', '10.130.0.0/16');
-      await scene.assertNoReaction(() => relabel('missed', { advertise: null }));
-      await scene.label('b1', { rack: '7' });
-      await scene.untilAdvertised({});
+      await site.assertNoReaction(() => relabel('missed', { advertise: null }));
+      await site.label('b1', { rack: '7' });
+      await site.untilAdvertised({});
     });
 
     it('is withdrawn if it gains another label at the same time', async () => {
       await advertiseLater('noticed', '10.131.0.0/16');
       await relabel('noticed', { advertise: null, withdrawn: 'true' });
-      await scene.untilAdvertised({});
+      await site.untilAdvertised({});
     });
   });
 });

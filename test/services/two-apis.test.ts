@@ -1,28 +1,28 @@
 /** Objects of v1alpha1 and v1beta1 at the same time (ADR 61). */
 import assert from 'node:assert/strict';
 import type { BgpConfig } from '../../core/events/bgp.ts';
-import { BgpSimulation } from './bgp/field.ts';
+import { BgpBench } from './bgp/bench.ts';
 import { givenConfig, givenRouting, NOW_MS } from './bgp/givens.ts';
 
 const beta = { api: 'v1beta1', uid: 'uid-beta', createdMs: NOW_MS + 1_000 } as const;
 const BETA = 'v1beta1/cluster';
 
-async function running(): Promise<BgpSimulation> {
-  const cluster = await BgpSimulation.ready('abc');
+async function running(): Promise<BgpBench> {
+  const cluster = await BgpBench.ready('abc');
   await cluster.namespace('app', 'prod').routing(givenRouting()).rest();
   return cluster;
 }
 
 /** Everything that the cluster has seen of managed objects and sessions. */
-const changes = ({ log }: BgpSimulation): number =>
+const changes = ({ log }: BgpBench): number =>
   log.filter(({ event }) => /^(Object|Session)(Observed|Deleted)$/.test(event.kind)).length;
 
-const deleting = (cluster: BgpSimulation, id: string): BgpConfig => ({
+const deleting = (cluster: BgpBench, id: string): BgpConfig => ({
   ...cluster.configs.get(id)!,
   deleting: true,
 });
 
-const reasonOf = (cluster: BgpSimulation, id: string): string | undefined =>
+const reasonOf = (cluster: BgpBench, id: string): string | undefined =>
   cluster.configs.get(id)?.status.conditions.find(({ type }) => type === 'Available')?.reason;
 
 describe('bgp with both APIs', () => {
@@ -61,7 +61,7 @@ describe('bgp with both APIs', () => {
   });
 
   it('cleans up if both configs are deleted at once', async () => {
-    const cluster = await BgpSimulation.ready('abc');
+    const cluster = await BgpBench.ready('abc');
     await cluster.config(givenConfig(beta)).rest();
     await cluster.deleteConfig().config(deleting(cluster, BETA)).rest();
     assert.deepEqual([cluster.configs.size, cluster.names('FRRConfiguration')], [0, []]);
@@ -78,7 +78,7 @@ describe('bgp with both APIs', () => {
   });
 
   it('removes the finalizer of the other API from a copied manifest', async () => {
-    const cluster = BgpSimulation.withNodes('abc');
+    const cluster = BgpBench.withNodes('abc');
     const finalizers = ['networking.openshift.io/cudnbgpconfig'];
     await cluster.config(givenConfig({ ...beta, finalizers })).rest();
     await cluster.config(deleting(cluster, BETA)).rest();

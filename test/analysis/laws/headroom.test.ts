@@ -9,8 +9,8 @@ import type { Fact } from '../../../core/events/fact.ts';
 import { seeded } from '../../../dev/every.ts';
 import { configObserved, egressIP, node, seen } from '../../facts.ts';
 import { Bench } from '../../services/assigner/bench.ts';
-import { withCapacity } from '../../services/assigner/capacity-bench.ts';
-import { Cluster, gone, randomChange, randomCluster, ZONE, zoneOf } from '../plan-worlds.ts';
+import { withCapacity } from '../../services/assigner/capacity.ts';
+import { Cluster, gone, randomChange, randomCluster, ZONE, zoneOf } from '../random-clusters.ts';
 import { seeds } from '../../seeds.ts';
 
 const SEEDS = seeds(120);

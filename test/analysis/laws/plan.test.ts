@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type Plan, planOf } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { seeded } from '../../../dev/every.ts';
-import { type Cluster, randomChange, randomCluster } from '../plan-worlds.ts';
+import { type Cluster, randomChange, randomCluster } from '../random-clusters.ts';
 import { seeds } from '../../seeds.ts';
 
 const SEEDS = seeds(600);

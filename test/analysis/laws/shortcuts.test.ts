@@ -12,7 +12,7 @@ import type { Decided } from '../../../services/assigner/state/entities.ts';
 import { range } from '../../bench/measure.ts';
 import { byEarlierRelease } from '../../cli/stage.ts';
 import { seeds } from '../../seeds.ts';
-import { randomChange, randomCluster } from '../plan-worlds.ts';
+import { randomChange, randomCluster } from '../random-clusters.ts';
 
 const SEEDS = seeds(120);
 const settings = { excluded: undefined };

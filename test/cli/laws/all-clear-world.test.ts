@@ -31,7 +31,7 @@ import { applyConfig, remove } from '../../simulator/routing/workload.ts';
 import { servicesOf } from '../../simulator/services.ts';
 import { Simulation } from '../../simulator/simulation.ts';
 import { askAll, logAt, type Moment } from '../all-commands.ts';
-import { copiesIn, type Harm, harmsIn } from './world.ts';
+import { copiesIn, type Harm, harmsIn } from './harms.ts';
 
 const SEEDS = seeds(2, 1);
 const FIRST = Number(process.env['FIRST'] ?? 1);

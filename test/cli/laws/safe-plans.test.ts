@@ -8,7 +8,7 @@ import type { Zone } from '../../../core/events/bgp.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../../../core/kinds.ts';
 import { seeded } from '../../../dev/every.ts';
 import { seeds } from '../../seeds.ts';
-import { BgpSimulation } from '../../services/bgp/field.ts';
+import { BgpBench } from '../../services/bgp/bench.ts';
 import { givenRouting, neighbor, zones3 } from '../../services/bgp/givens.ts';
 import { tenantsWorld } from '../../worlds/tenants.ts';
 import type { World } from '../../worlds/world.ts';
@@ -145,7 +145,7 @@ function zonesFor(draw: Draw, zones: readonly Zone[]): readonly Zone[] {
 }
 
 /** The nodes with a session. The routers are those of `zones3`, and they expect the ASN 65001. */
-function connectedIn(field: BgpSimulation): ReadonlySet<string> {
+function connectedIn(field: BgpBench): ReadonlySet<string> {
   const { localASN, zones = [] } = field.configs.get('cluster') ?? {};
   const real = new Set(zones3.flatMap(({ neighbors }) => neighbors.map(({ address }) => address)));
   const answering = zones
@@ -187,7 +187,7 @@ describe('a plan that exits with 0', () => {
     const seen = { cut: 0, safe: 0 };
     for (let seed = 1; seed <= SEEDS; seed++) {
       const draw = seeded(seed);
-      const field = await BgpSimulation.ready(draw.one(['a', 'ab', 'abc']));
+      const field = await BgpBench.ready(draw.one(['a', 'ab', 'abc']));
       await field.namespace('app-prod', 'prod').routing(givenRouting('prod')).rest();
       const config = field.configs.get('cluster') ?? assert.fail('no config');
       const zones = zonesFor(draw, config.zones);

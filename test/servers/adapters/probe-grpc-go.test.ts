@@ -9,7 +9,7 @@ import { repository } from '../../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
 import { lacks } from '../../lacks.ts';
-import { answers, probe, SHORT_MS, startProber, stopProbes } from '../../adapters/probe-scene.ts';
+import { answers, probe, SHORT_MS, startProber, stopProbes } from '../../adapters/probe-site.ts';
 
 const never = new AbortController().signal;
 

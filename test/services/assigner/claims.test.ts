@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { MOST_HOLDS } from '../../../core/events/claims.ts';
 import { addressesOfRange } from '../../../services/assigner/claims/report.ts';
 import { node, seen, where } from '../../facts.ts';
-import { withCapacity } from './capacity-bench.ts';
+import { withCapacity } from './capacity.ts';
 import { ClaimBench, HOUR } from './claims-bench.ts';
 
 const THREE = [['10.0.0.100-10.0.0.102']];

@@ -5,7 +5,7 @@ import { must } from '../../../core/assert.ts';
 import type { Decision } from '../../../core/events/decision.ts';
 import { configObserved, egressIP, node, seen, where } from '../../facts.ts';
 import { Bench, type Decided } from './bench.ts';
-import { cloudNode } from './capacity-bench.ts';
+import { cloudNode } from './capacity.ts';
 
 const ADDRESS = '10.0.0.100';
 const last = (bench: Bench): Decided => must(bench.decided.get('x'), 'decision');

@@ -4,7 +4,7 @@ import type { Fact } from '../../../core/events/fact.ts';
 import { seeded } from '../../../dev/every.ts';
 import { ASSIGNABLE, configObserved, egressIP, node, seen, where } from '../../facts.ts';
 import { Bench } from './bench.ts';
-import { cloudNode } from './capacity-bench.ts';
+import { cloudNode } from './capacity.ts';
 
 const RUNS = 150;
 const STEPS = 40;

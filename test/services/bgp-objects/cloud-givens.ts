@@ -2,7 +2,7 @@
 import { apiOf } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { azureKey, gcpKey } from '../../../core/events/clouds.ts';
-import type { BgpSimulation } from '../bgp/field.ts';
+import type { BgpBench } from '../bgp/bench.ts';
 import { givenAws, givenConfig, neighbor } from '../bgp/givens.ts';
 
 export const azure = azureKey({ subscription: 's', resourceGroup: 'g', routeServer: 'edge' });
@@ -19,10 +19,10 @@ export const cloudConfig = (region: string, more: Partial<BgpConfig> = {}): BgpC
   givenConfig({ zones: [], aws: { ...givenAws, region, routeServerIDs: ['edge'] }, ...more });
 
 export function inCloud(
-  cluster: BgpSimulation,
+  cluster: BgpBench,
   region: string,
   more: Partial<BgpConfig> = {},
-): BgpSimulation {
+): BgpBench {
   const config = cloudConfig(region, more);
   const { name, uid, generation, localASN } = config;
   const neighbors = cloudAddresses.map((address) => ({

@@ -1,6 +1,6 @@
 /** The FRRConfigurations for Azure, Google Cloud and multi-hop neighbors. */
 import assert from 'node:assert/strict';
-import { BgpSimulation } from '../bgp/field.ts';
+import { BgpBench } from '../bgp/bench.ts';
 import { azure, cloudAddresses, google, inCloud } from './cloud-givens.ts';
 import { givenConfig, givenRouting, neighbor } from '../bgp/givens.ts';
 import { advertised } from '../bgp/ovnk.ts';
@@ -19,7 +19,7 @@ const specOf = (neighbors: readonly object[]): object => ({
 });
 
 /** The spec of the only FRRConfiguration, once both nodes advertise a network with it. */
-async function advertising(cluster: BgpSimulation): Promise<unknown> {
+async function advertising(cluster: BgpBench): Promise<unknown> {
   await cluster.namespace('app1', 'prod').routing(givenRouting()).rest();
   assert.deepEqual(cluster.denied, []);
   assert.deepEqual(advertised(cluster), ['cluster-udn-prod']);
@@ -34,7 +34,7 @@ describe('the FRRConfiguration', () => {
   it('has multi-hop neighbors and a short hold time on Azure', async () => {
     const more = { ebgpMultiHop: true, holdTime: '30s', keepaliveTime: '10s' };
     assert.deepEqual(
-      await advertising(inCloud(BgpSimulation.withNodes('ab'), azure)),
+      await advertising(inCloud(BgpBench.withNodes('ab'), azure)),
       specOf(cloudAddresses.map((address) => ({ ...plain(address), ...more }))),
     );
   });
@@ -44,7 +44,7 @@ describe('the FRRConfiguration', () => {
       '      router bgp 65001\n' +
       '       neighbor 10.0.0.5 disable-connected-check\n' +
       '       neighbor 10.0.0.6 disable-connected-check\n';
-    assert.deepEqual(await advertising(inCloud(BgpSimulation.withNodes('ab'), google)), {
+    assert.deepEqual(await advertising(inCloud(BgpBench.withNodes('ab'), google)), {
       ...specOf(cloudAddresses.map(plain)),
       raw: { priority: 20, rawConfig },
     });
@@ -55,7 +55,7 @@ describe('the FRRConfiguration', () => {
       { ...neighbor('10.0.0.5'), ebgpMultiHop: true as const },
       neighbor('10.0.0.6'),
     ];
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     cluster.config(givenConfig({ zones: [{ nodeSelector: {}, neighbors }] }));
     assert.deepEqual(
       await advertising(cluster),

@@ -5,7 +5,7 @@ import { Snapshot } from '../../../analysis/snapshot.ts';
 import { HOSTNAME } from '../../../core/annotations.ts';
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import { canonicalJson } from '../../../core/json.ts';
-import { BgpSimulation } from '../bgp/field.ts';
+import { BgpBench } from '../bgp/bench.ts';
 import { givenRouting } from '../bgp/givens.ts';
 import { azure, inCloud } from './cloud-givens.ts';
 import { theirs } from './networks.ts';
@@ -29,8 +29,8 @@ const inherited = canonicalJson({
   },
 });
 
-async function running(isInherited: boolean): Promise<BgpSimulation> {
-  const cluster = BgpSimulation.withNodes('abc');
+async function running(isInherited: boolean): Promise<BgpBench> {
+  const cluster = BgpBench.withNodes('abc');
   for (const node of nodes) cluster.label(node, HOSTNAME, node);
   if (isInherited) cluster.put('FRRConfiguration', 'bgp-cc-1', { labels: theirs, spec: inherited });
   await inCloud(cluster, azure).namespace('app1', 'prod').routing(givenRouting()).rest();
@@ -38,7 +38,7 @@ async function running(isInherited: boolean): Promise<BgpSimulation> {
 }
 
 /** aws-sync reports that this many nodes have the new ASN. */
-function report(cluster: BgpSimulation, moved: number): void {
+function report(cluster: BgpBench, moved: number): void {
   const { uid = '', groups: [first] = [] } = cluster.state.neighbors ?? {};
   assert.ok(first);
   const group = (key: string, localASN: number, own: string[]): NeighborGroup => ({
@@ -52,7 +52,7 @@ function report(cluster: BgpSimulation, moved: number): void {
 }
 
 /** The nodes that have lost a session or their routes on the way. */
-async function interrupted(cluster: BgpSimulation): Promise<readonly string[]> {
+async function interrupted(cluster: BgpBench): Promise<readonly string[]> {
   const lost = new Set<string>();
   for (let round = 0; round < 12; round++) {
     cluster.decide();

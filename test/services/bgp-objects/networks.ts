@@ -2,13 +2,13 @@
 import { type Labels, MANAGED_BY, NETWORK_REF } from '../../../core/annotations.ts';
 import type { BgpRouting, ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
-import type { BgpSimulation } from '../bgp/field.ts';
+import type { BgpBench } from '../bgp/bench.ts';
 import { givenRouting } from '../bgp/givens.ts';
 
 export const CUDN = 'ClusterUserDefinedNetwork';
 export const theirs: Labels = { [MANAGED_BY]: 'bgp-cloud-connector' };
 
-export function withBeta(cluster: BgpSimulation): BgpSimulation {
+export function withBeta(cluster: BgpBench): BgpBench {
   for (const plural of ['bgpcloudconfigurations', 'bgproutings'])
     cluster.observe({ kind: 'KindObserved', plural, served: true });
   return cluster;
@@ -28,7 +28,7 @@ export const layer3 = (cidr: string, role = 'Primary'): object => ({
 
 /** With a namespace; by default its administrator has opted in. */
 export function putNetwork(
-  cluster: BgpSimulation,
+  cluster: BgpBench,
   name: string,
   network: object = layer3('10.150.0.0/16'),
   labels: Labels = { [NETWORK_REF]: `uid-${name}` },

@@ -1,7 +1,7 @@
 /** A BGPRouting with `networkRef` advertises a network of others, and never writes it. */
 import assert from 'node:assert/strict';
 import { ADVERTISE, BGP_MANAGER, MANAGED_BY, NETWORK_REF } from '../../../core/annotations.ts';
-import { BgpSimulation } from '../bgp/field.ts';
+import { BgpBench } from '../bgp/bench.ts';
 import { givenConfig, givenRouting, NOW_MS, zones3 } from '../bgp/givens.ts';
 import { advertised } from '../bgp/ovnk.ts';
 import { advertisementsSpec, CUDN, layer3, putNetwork, reference, withBeta } from './networks.ts';
@@ -10,9 +10,9 @@ const ID = 'v1beta1/blue';
 const RESOLVED = 'NetworkResolved';
 const ACCEPTED = 'RouteAdvertisementsAccepted';
 
-const ready = async (): Promise<BgpSimulation> => withBeta(await BgpSimulation.ready('ab'));
+const ready = async (): Promise<BgpBench> => withBeta(await BgpBench.ready('ab'));
 
-async function referring(): Promise<BgpSimulation> {
+async function referring(): Promise<BgpBench> {
   const cluster = await ready();
   putNetwork(cluster, 'tenant');
   await cluster.routing(reference('blue', 'tenant')).rest();
@@ -20,7 +20,7 @@ async function referring(): Promise<BgpSimulation> {
   return cluster;
 }
 
-const networkDecisions = ({ log }: BgpSimulation): readonly string[] =>
+const networkDecisions = ({ log }: BgpBench): readonly string[] =>
   log.flatMap(({ event }) =>
     event.kind === 'ObjectDecided' && event.object === CUDN
       ? [`${event.name} ${event.desired}`]
@@ -50,7 +50,7 @@ describe('a referenced network', () => {
     assert.deepEqual(networkDecisions(cluster), []);
   });
 
-  const spoilers: Readonly<Record<string, (cluster: BgpSimulation) => unknown>> = {
+  const spoilers: Readonly<Record<string, (cluster: BgpBench) => unknown>> = {
     NetworkNotFound: (cluster) => cluster.remove(CUDN, 'tenant'),
     NetworkDeleting: (cluster) => cluster.put(CUDN, 'tenant', { deleting: true }),
     UnsupportedNetwork: (cluster) =>
@@ -73,7 +73,7 @@ describe('a referenced network', () => {
     });
 
   it('waits for the config, and is not Ready while OVN-Kubernetes is silent', async () => {
-    const cluster = withBeta(BgpSimulation.withNodes('a'));
+    const cluster = withBeta(BgpBench.withNodes('a'));
     cluster.ovnStopped = true;
     putNetwork(cluster, 'tenant');
     await cluster.routing(reference('blue', 'tenant')).rest();

@@ -9,7 +9,7 @@ import { canonicalJson } from '../../../core/json.ts';
 import { INFRASTRUCTURES } from '../../../core/kinds.ts';
 import { SUCCESSORS } from '../../../services/watcher/objects/successor.ts';
 import { calls, message, scene, seen, standing } from '../aws-sync/cluster.ts';
-import { BgpSimulation } from '../bgp/field.ts';
+import { BgpBench } from '../bgp/bench.ts';
 import { givenConfig, givenRouting, neighbor } from '../bgp/givens.ts';
 import { advertised } from '../bgp/ovnk.ts';
 import { listed, noProbes, notServed, put, Watched } from '../watcher/bench.ts';
@@ -54,8 +54,8 @@ function frrSpec(region: string): string {
   });
 }
 
-async function left(region: string, name = 'bgp-cc-1'): Promise<BgpSimulation> {
-  const cluster = BgpSimulation.withNodes('ab', ['bgpcloudconfigurations', 'bgproutings']);
+async function left(region: string, name = 'bgp-cc-1'): Promise<BgpBench> {
+  const cluster = BgpBench.withNodes('ab', ['bgpcloudconfigurations', 'bgproutings']);
   cluster.put('FRRConfiguration', name, { labels: theirs, spec: frrSpec(region) });
   // A public subnet, which Sluice would not allow for a new network.
   const layer2 = { role: 'Primary', ipam: { lifecycle: 'Persistent' }, subnets: ['198.18.0.0/24'] };
@@ -75,17 +75,17 @@ async function left(region: string, name = 'bgp-cc-1'): Promise<BgpSimulation> {
   return cluster;
 }
 
-const withRoutings = (cluster: BgpSimulation): BgpSimulation =>
+const withRoutings = (cluster: BgpBench): BgpBench =>
   withBeta(
     cluster
       .routing(givenRouting('prod', { api, subnets: ['198.18.0.0/24'] }))
       .routing(reference('blue', 'tenant')),
   );
 
-const uids = ({ objects }: BgpSimulation): readonly string[] =>
+const uids = ({ objects }: BgpBench): readonly string[] =>
   [...objects.values()].map(({ name, uid }) => `${name} ${uid}`);
 
-async function restAdvertising(cluster: BgpSimulation): Promise<void> {
+async function restAdvertising(cluster: BgpBench): Promise<void> {
   for (let round = 0; round < 10; round++) {
     cluster.decide();
     await cluster.react();

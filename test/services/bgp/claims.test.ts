@@ -1,15 +1,15 @@
 /** Which CUDNBgpRouting gets a network that several of them request. */
 import assert from 'node:assert/strict';
 import type { BgpRouting } from '../../../core/events/bgp.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, NOW_MS, ROUTING_FINALIZER, zones3 } from './givens.ts';
 
 const first = givenRouting('a', { network: 'prod' });
 const second = givenRouting('b', { network: 'prod', subnets: ['10.200.0.0/16'] });
 
 /** The config waits for FRR: no network is created yet. */
-async function waiting(): Promise<BgpSimulation> {
-  const cluster = new BgpSimulation();
+async function waiting(): Promise<BgpBench> {
+  const cluster = new BgpBench();
   cluster.serve();
   cluster.addNode('worker-a', 'a', false);
   cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
@@ -18,13 +18,9 @@ async function waiting(): Promise<BgpSimulation> {
 }
 
 /** The config is Ready. */
-const ready = async (): Promise<BgpSimulation> =>
-  (await BgpSimulation.ready('a')).namespace('app', 'prod');
+const ready = async (): Promise<BgpBench> => (await BgpBench.ready('a')).namespace('app', 'prod');
 
-async function add(
-  cluster: BgpSimulation,
-  ...routings: readonly BgpRouting[]
-): Promise<BgpSimulation> {
+async function add(cluster: BgpBench, ...routings: readonly BgpRouting[]): Promise<BgpBench> {
   for (const routing of routings) await cluster.routing(routing).rest();
   return cluster;
 }

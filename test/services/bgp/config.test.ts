@@ -1,18 +1,18 @@
 /** CUDNBgpConfig without a cloud: from an empty cluster to established sessions. */
 import assert from 'node:assert/strict';
 import { ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenNode, neighbor, zone, zones3 } from './givens.ts';
 
 const ours = { [MANAGED_BY]: BGP_MANAGER };
 const crd = { platform: ['networks', 'frrconfigurations', 'routeadvertisements'] };
 
-const conditions = (cluster: BgpSimulation): string[] =>
+const conditions = (cluster: BgpBench): string[] =>
   cluster.configState().conditions.map((one) => `${one.type} ${one.status} ${one.reason}`);
 
 describe('a CUDNBgpConfig without a cloud', () => {
   it('enables FRR, creates one FRRConfiguration per zone and becomes Ready (rule B5)', async () => {
-    const cluster = await BgpSimulation.ready('abc');
+    const cluster = await BgpBench.ready('abc');
     const { phase, finalizer } = cluster.configState();
     assert.deepEqual({ phase, finalizer }, { phase: 'Ready', finalizer: true });
     assert.deepEqual(conditions(cluster), [
@@ -34,7 +34,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('creates FRRConfigurations like the original, plus a label and connectTime', async () => {
-    const cluster = await BgpSimulation.ready('a');
+    const cluster = await BgpBench.ready('a');
     const found = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a');
     assert.deepEqual(found?.labels, { ...ours, [ADVERTISED]: 'true' });
     const each = (address: string) => ({
@@ -53,7 +53,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('gives each neighbor a BFD profile when livenessDetection is bfd (rule B5)', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     await cluster
       .config(givenConfig({ zones: zones3.slice(0, 1), livenessDetection: 'bfd' }))
       .rest();
@@ -66,7 +66,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('prefers the selector of the zone, and selects all nodes with an empty one', async () => {
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     cluster.observe({
       kind: 'NodeObserved',
       node: givenNode('other', 'c', { bgp_router: 'edge' }),
@@ -83,14 +83,14 @@ describe('a CUDNBgpConfig without a cloud', () => {
       },
     );
     const all = { nodeSelector: {}, neighbors: [neighbor('100.72.142.4', 64501)] };
-    const two = BgpSimulation.withNodes('ab');
+    const two = BgpBench.withNodes('ab');
     await two.config(givenConfig({ zones: [all], routerNodeSelector: {} })).rest();
     assert.equal(two.configState().phase, 'Ready');
     assert.match(two.message('SessionsEstablished'), /^2 sessions established/);
   });
 
   it('peers with IPv4 and IPv6 neighbors, however an address is written', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     const both = ['100.72.142.4', '2A00:8a00:4000:780::4'].map((one) => neighbor(one, 64501));
     cluster.config(givenConfig({ zones: [{ nodeSelector: {}, neighbors: both }] }));
     cluster.decide();
@@ -106,7 +106,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('deletes FRRConfigurations without a zone, but only its own (rules B5 and B2)', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     const spec = JSON.stringify({
       nodeSelector: { matchLabels: { x: 'y' } },
       bgp: { routers: [] },
@@ -123,7 +123,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('reports an object of another owner with its name, and leaves it alone', async () => {
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     const spec = JSON.stringify({ nodeSelector: {}, bgp: { routers: [] } });
     cluster.put('FRRConfiguration', 'cudn-bgp-us-east-1a', { labels: { owner: 'user' }, spec });
     await cluster.config(givenConfig({ zones: zones3.slice(0, 2) })).rest();
@@ -140,7 +140,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('restores its label on an object that lost it (rule B2)', async () => {
-    const cluster = await BgpSimulation.ready('a');
+    const cluster = await BgpBench.ready('a');
     cluster.put('FRRConfiguration', 'cudn-bgp-us-east-1a', { labels: {} });
     cluster.decide();
     assert.equal(
@@ -151,7 +151,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('is Configuring while FRR starts, and continues when one node runs it', async () => {
-    const cluster = new BgpSimulation();
+    const cluster = new BgpBench();
     cluster.serve();
     for (const letter of 'abc') cluster.addNode(`worker-${letter}`, letter, false);
     await cluster.config(givenConfig()).rest();
@@ -169,7 +169,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('waits for kinds that are not served yet (rule B15)', async () => {
-    const cluster = BgpSimulation.withNodes('a', [...crd.platform, 'bgpsessionstates']);
+    const cluster = BgpBench.withNodes('a', [...crd.platform, 'bgpsessionstates']);
     await cluster.config(givenConfig({ zones: [zone('a', '10.0.1.47')] })).rest();
     assert.deepEqual(conditions(cluster), [
       'NetworkOperatorPatched False PatchFailed',
@@ -183,7 +183,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('is not reconciled before every kind is listed', () => {
-    const cluster = new BgpSimulation();
+    const cluster = new BgpBench();
     cluster.observe({ kind: 'KindObserved', plural: 'cudnbgpconfigs', served: true });
     cluster.config(givenConfig());
     assert.equal(cluster.decide(), 0);
@@ -197,7 +197,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('keeps the other routing providers of the Network', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     const providers = ['Other'];
     cluster.put('Network', 'cluster', {
       spec: JSON.stringify({ additionalRoutingCapabilities: { providers } }),
@@ -208,7 +208,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('reports after ten seconds that the patch of the Network is missing', async () => {
-    const cluster = await BgpSimulation.ready('abc');
+    const cluster = await BgpBench.ready('abc');
     cluster.put('Network', 'cluster', { spec: '{}' });
     cluster.decide();
     assert.equal(cluster.condition('NetworkOperatorPatched'), 'True Patched');
@@ -220,7 +220,7 @@ describe('a CUDNBgpConfig without a cloud', () => {
   });
 
   it('changes nothing if its name is not "cluster"', () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     cluster.config(givenConfig({ name: 'mine' }));
     cluster.decide();
     const decided = cluster.state.configsDecided.get('mine');

@@ -1,12 +1,12 @@
 /** How a CUDNBgpConfig is deleted, and what it does with AWS. */
 import assert from 'node:assert/strict';
 import type { Phase } from '../../../core/events/bgp.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { awsEndpoints, givenAws, givenConfig, givenRouting } from './givens.ts';
-import { awsDecided } from '../publisher/bgp-scene.ts';
+import { awsDecided } from '../publisher/bgp-decisions.ts';
 
-async function running(): Promise<BgpSimulation> {
-  const cluster = await BgpSimulation.ready('abc');
+async function running(): Promise<BgpBench> {
+  const cluster = await BgpBench.ready('abc');
   for (const [index, network] of ['prod', 'second', 'third'].entries()) {
     cluster.namespace(`app-${network}`, network);
     if (index < 2)
@@ -50,7 +50,7 @@ describe('a CUDNBgpConfig that is deleted', () => {
   });
 
   it('waits until its FRRConfigurations are gone', async () => {
-    const cluster = await BgpSimulation.ready('a');
+    const cluster = await BgpBench.ready('a');
     cluster.put('FRRConfiguration', 'cudn-bgp-us-east-1a', { finalizers: ['somebody'] });
     await cluster.deleteConfig().rest();
     assert.equal(cluster.condition('DeletionBlocked'), 'True FRRConfigurationsExist');
@@ -67,7 +67,7 @@ describe('a CUDNBgpConfig that is deleted', () => {
   });
 
   it('is released at once if frr-k8s is no longer served (rule B13)', async () => {
-    const cluster = await BgpSimulation.ready('a');
+    const cluster = await BgpBench.ready('a');
     cluster.observe({ kind: 'KindObserved', plural: 'frrconfigurations', served: false });
     await cluster.deleteConfig().rest();
     assert.equal(cluster.configs.size, 0);
@@ -84,7 +84,7 @@ describe('a CUDNBgpConfig that is deleted', () => {
   });
 
   it('leaves nothing behind for a routing that never ran', async () => {
-    const cluster = await BgpSimulation.ready('abc');
+    const cluster = await BgpBench.ready('abc');
     assert.equal(cluster.names('FRRConfiguration').length, 3);
     await cluster.routing(givenRouting('late')).rest();
     assert.equal(cluster.routingState('late').phase, 'Degraded', 'its namespace is missing');
@@ -101,7 +101,7 @@ describe('a CUDNBgpConfig with AWS', () => {
   const groups = [awsEndpoints('a', '10.0.1.47'), awsEndpoints('b', '10.0.2.91')];
 
   it('creates FRRConfigurations from discovered endpoints, and waits for aws-sync', async () => {
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     await cluster.config(givenConfig({ zones: [], aws })).rest();
     assert.equal(cluster.condition('FRRConfigurationApplied'), 'Unknown WaitingForNeighbors');
     assert.equal(cluster.condition('SessionsEstablished'), 'Unknown WaitingForNeighbors');
@@ -118,7 +118,7 @@ describe('a CUDNBgpConfig with AWS', () => {
   });
 
   it('ignores endpoints of an earlier object, and an empty discovery', async () => {
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     cluster.config(givenConfig({ zones: [], aws }));
     await cluster.observeAws({ kind: 'NeighborsObserved', uid: 'another', groups }).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), []);
@@ -128,7 +128,7 @@ describe('a CUDNBgpConfig with AWS', () => {
   });
 
   it('selects nodes by name where a zone has several subnets', () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     cluster.config(givenConfig({ zones: [], aws }));
     const sub = {
       ...awsEndpoints('a', '10.0.1.47'),
@@ -148,7 +148,7 @@ describe('a CUDNBgpConfig with AWS', () => {
   });
 
   it('deletes FRRConfigurations first, then waits until AWS is released', async () => {
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     cluster.config(givenConfig({ zones: [], aws }));
     cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups });
     await cluster.observeAws(result('Ready')).rest();

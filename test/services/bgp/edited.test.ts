@@ -11,8 +11,8 @@ import {
   configDecided,
   config as configObject,
   standing,
-} from '../publisher/bgp-scene.ts';
-import { BgpSimulation } from './field.ts';
+} from '../publisher/bgp-decisions.ts';
+import { BgpBench } from './bench.ts';
 import { CONFIG_FINALIZER, givenAws, givenConfig, neighbor, zone, zones3 } from './givens.ts';
 
 const inAws = (generation: number): BgpConfig =>
@@ -20,7 +20,7 @@ const inAws = (generation: number): BgpConfig =>
 
 describe('a CUDNBgpConfig whose spec is edited', () => {
   it('waits for a new result from AWS when spec.aws comes back', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     cluster.config(givenConfig({ zones: zones3.slice(0, 1), generation: 2 }));
     cluster.observeAws(awsDecided('uid-config', 'Ready', [], { generation: 2, released: true }));
     await cluster.rest();
@@ -32,7 +32,7 @@ describe('a CUDNBgpConfig whose spec is edited', () => {
   });
 
   it('keeps its finalizer although AWS was released for a spec without spec.aws', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     cluster.config(givenConfig({ generation: 2 }));
     cluster.observeAws(awsDecided('uid-config', 'Ready', [], { generation: 2, released: true }));
     await cluster.rest();
@@ -44,7 +44,7 @@ describe('a CUDNBgpConfig whose spec is edited', () => {
   });
 
   it('withdraws only objects that were never created when it moves to AWS', async () => {
-    const cluster = BgpSimulation.withNodes('ab');
+    const cluster = BgpBench.withNodes('ab');
     await cluster.config(givenConfig({ zones: zones3.slice(0, 1) })).rest();
     cluster.publisherStopped = true;
     await cluster.config(givenConfig({ zones: zones3.slice(0, 2), generation: 2 })).rest();
@@ -61,7 +61,7 @@ describe('a CUDNBgpConfig whose spec is edited', () => {
   });
 
   it('withdraws an edit that was refused before it moved to AWS', async () => {
-    const cluster = await BgpSimulation.ready('a');
+    const cluster = await BgpBench.ready('a');
     const running = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec;
     cluster.publisherStopped = true;
     await cluster.config(givenConfig({ zones: [zone('a', '10.0.1.99')], generation: 2 })).rest();
@@ -92,7 +92,7 @@ describe('an invalid CUDNBgpConfig that an old schema accepts', () => {
   };
   for (const [words, more] of Object.entries(invalid))
     it(`reports the invalid field: ${words}`, async () => {
-      const cluster = BgpSimulation.withNodes('a');
+      const cluster = BgpBench.withNodes('a');
       await cluster.config(givenConfig({ zones: zones3.slice(0, 1), ...more })).rest();
       assert.equal(cluster.condition('FRRConfigurationApplied'), 'False ApplyFailed');
       assert.ok(cluster.message('FRRConfigurationApplied').includes(words));
@@ -101,7 +101,7 @@ describe('an invalid CUDNBgpConfig that an old schema accepts', () => {
     });
 
   it('keeps the running FRRConfigurations until it is corrected', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     const zones = zones3.slice(0, 1);
     await cluster.config(givenConfig({ zones })).rest();
     const before = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a');
@@ -177,7 +177,7 @@ describe('the status of an edited CUDNBgpConfig in AWS', () => {
 
 describe('a CUDNBgpConfig that is deleted before FRR was enabled', () => {
   it('does not claim that FRR is being enabled', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     await cluster.config({ ...inAws(1), deleting: true, finalizers: ['ours'] }).rest();
     assert.equal(cluster.condition('NetworkOperatorPatched'), 'Unknown Deleting');
     assert.equal(cluster.spec('Network', 'cluster') instanceof Object, true);

@@ -4,31 +4,31 @@ import { HOSTNAME, ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
 import { CUDN, putNetwork, reference } from '../bgp-objects/networks.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, zone, zones3 } from './givens.ts';
 import { routesIn } from './ovnk.ts';
 
 const TYPE = 'RouteAdvertisementsCreated';
 const [PROD, TEST, V6] = ['10.100.0.0/16', '10.101.0.0/16', 'fd00:100::/64'];
 
-const add = (cluster: BgpSimulation, name: string, ...subnets: string[]): Promise<number> =>
+const add = (cluster: BgpBench, name: string, ...subnets: string[]): Promise<number> =>
   cluster.namespace(name, name).routing(givenRouting(name, { subnets })).rest();
 
-async function advertising(letters = 'ab'): Promise<BgpSimulation> {
-  const cluster = await BgpSimulation.ready(letters);
+async function advertising(letters = 'ab'): Promise<BgpBench> {
+  const cluster = await BgpBench.ready(letters);
   await add(cluster, 'prod', PROD);
   assert.equal(cluster.routingState().phase, 'Ready');
   return cluster;
 }
 
-const passesIn = ({ log }: BgpSimulation): number =>
+const passesIn = ({ log }: BgpBench): number =>
   new Set(
     log.flatMap(({ event }) =>
       event.kind === 'ObjectObserved' ? (event.observed.labels[RESYNC] ?? []) : [],
     ),
   ).size;
 
-async function assertAtRest(cluster: BgpSimulation): Promise<void> {
+async function assertAtRest(cluster: BgpBench): Promise<void> {
   const before = cluster.log.length;
   await cluster.restart().rest();
   await cluster.pass(3_600_000);
@@ -37,7 +37,7 @@ async function assertAtRest(cluster: BgpSimulation): Promise<void> {
 
 describe('a routing of which OVN-Kubernetes generates nothing', () => {
   it('names the features if nothing was ever reported, and asks for three passes', async () => {
-    const cluster = await BgpSimulation.ready('ab');
+    const cluster = await BgpBench.ready('ab');
     cluster.ovnStopped = true;
     await add(cluster, 'prod', PROD);
     await cluster.pass(59_000);
@@ -133,7 +133,7 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
 });
 
 describe('a withdrawal that OVN-Kubernetes misses', () => {
-  async function missing(): Promise<BgpSimulation> {
+  async function missing(): Promise<BgpBench> {
     const cluster = await advertising('a');
     cluster.missedLabels = new MissedLabels();
     await add(cluster, 'test', TEST);
@@ -202,13 +202,13 @@ describe('the facts of an earlier release, which have no prefixes', () => {
 });
 
 describe('a zone with neighbors of another address family', () => {
-  const withZone = (cluster: BgpSimulation, ...addresses: string[]): Promise<number> => {
+  const withZone = (cluster: BgpBench, ...addresses: string[]): Promise<number> => {
     const known = cluster.configs.get('cluster') ?? givenConfig();
     const zones = [...zones3.slice(0, 1), zone('b', ...addresses)];
     return cluster.config({ ...known, generation: known.generation + 1, zones }).rest();
   };
 
-  async function mixed(): Promise<BgpSimulation> {
+  async function mixed(): Promise<BgpBench> {
     const cluster = (await advertising('a')).addNode('worker-b', 'b');
     await withZone(cluster, 'fd00:2::1');
     return cluster;
@@ -268,9 +268,7 @@ describe('a zone with neighbors of another address family', () => {
 
 describe('a referenced Layer3 network', () => {
   it('is Ready, and names the nodes whose subnets no router advertises', async () => {
-    const cluster = (await BgpSimulation.ready('a'))
-      .addNode('plain', 'a')
-      .label('plain', 'bgp_router');
+    const cluster = (await BgpBench.ready('a')).addNode('plain', 'a').label('plain', 'bgp_router');
     putNetwork(cluster, 'tenant');
     await cluster.routing(reference('blue', 'tenant')).rest();
     assert.equal(cluster.routingState('v1beta1/blue').phase, 'Ready');

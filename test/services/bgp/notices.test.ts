@@ -1,19 +1,19 @@
 /** The Kubernetes Events and metrics of BGP routing. */
 import assert from 'node:assert/strict';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, zones3 } from './givens.ts';
 
 /** All notices since, each as `Warning Degraded: …`. */
-function kubeEvents(cluster: BgpSimulation, from = 0): string[] {
+function kubeEvents(cluster: BgpBench, from = 0): string[] {
   const notices = cluster.log
     .slice(from)
     .flatMap(({ event }): readonly KubeEvent[] => ('kubeEvents' in event ? event.kubeEvents : []));
   return notices.map(({ type, reason, note }) => `${type} ${reason}: ${note}`);
 }
 
-async function running(): Promise<BgpSimulation> {
-  const cluster = BgpSimulation.withNodes('ab');
+async function running(): Promise<BgpBench> {
+  const cluster = BgpBench.withNodes('ab');
   cluster.config(givenConfig({ zones: zones3.slice(0, 2) }));
   cluster.namespace('app1', 'prod');
   await cluster.routing(givenRouting()).rest();
@@ -97,7 +97,7 @@ describe('the metrics of BGP routing', () => {
   });
 
   it('are 0 without a CUDNBgpConfig', () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     cluster.decide();
     const values = [...(cluster.service.metrics?.(cluster.state) ?? [])].map(({ value }) => value);
     assert.deepEqual(new Set(values), new Set([0]));

@@ -24,7 +24,7 @@ import {
   selectedBy,
   serve,
 } from '../../../dev/emulators/ovnk/rules.ts';
-import type { BgpSimulation } from './field.ts';
+import type { BgpBench } from './bench.ts';
 
 const DUAL_STACK = [4, 6] as const;
 
@@ -36,26 +36,26 @@ const kubeObject = ({ name, uid, generation, labels, annotations, spec }: Manage
   spec: JSON.parse(spec || '{}') as unknown,
 });
 
-const allOf = (simulation: BgpSimulation, kind: ManagedKind): readonly ManagedObject[] =>
+const allOf = (simulation: BgpBench, kind: ManagedKind): readonly ManagedObject[] =>
   [...simulation.objects.values()].filter(({ object, spec }) => object === kind && spec !== '{}');
 
-const networksIn = (simulation: BgpSimulation): readonly Network[] =>
+const networksIn = (simulation: BgpBench): readonly Network[] =>
   allOf(simulation, 'ClusterUserDefinedNetwork').map((one) => kubeObject(one) as Network);
 
-const nodesIn = (simulation: BgpSimulation): readonly Node[] =>
+const nodesIn = (simulation: BgpBench): readonly Node[] =>
   [...simulation.nodes.values()].map(({ name, uid, labels }) => {
     const all = { ...labels, 'kubernetes.io/hostname': name };
     const annotations = simulation.bareNodes.has(name) ? {} : routerAnnotations('127.65.0.1');
     return { metadata: { name, uid, labels: all, annotations, resourceVersion: '' } };
   });
 
-const namespacesIn = (simulation: BgpSimulation): readonly Namespace[] =>
+const namespacesIn = (simulation: BgpBench): readonly Namespace[] =>
   [...simulation.namespaces.values()].map(({ name, uid, network }) => {
     const labels = { [PRIMARY_LABEL]: '', 'cluster-udn': network };
     return { metadata: { name, uid, labels, resourceVersion: '' } };
   });
 
-function configsIn(simulation: BgpSimulation): readonly FrrConfiguration[] {
+function configsIn(simulation: BgpBench): readonly FrrConfiguration[] {
   return allOf(simulation, 'FRRConfiguration').map((one) => {
     const { metadata, spec } = kubeObject(one);
     return frrConfiguration(one.name, generatedSpecs.get(one) ?? (spec as FrrSpec), metadata);
@@ -63,7 +63,7 @@ function configsIn(simulation: BgpSimulation): readonly FrrConfiguration[] {
 }
 
 function advertisementsIn(
-  simulation: BgpSimulation,
+  simulation: BgpBench,
   all: readonly Network[] = networksIn(simulation),
 ): readonly [ManagedObject, Advertised][] {
   const nodes = nodesIn(simulation);
@@ -79,7 +79,7 @@ function advertisementsIn(
 }
 
 /** The networks that an accepted RouteAdvertisements selects. */
-export function advertised(simulation: BgpSimulation): string[] {
+export function advertised(simulation: BgpBench): string[] {
   const accepted = advertisementsIn(simulation).filter(([, { condition }]) => {
     return condition.status === 'True';
   });
@@ -90,7 +90,7 @@ export function advertised(simulation: BgpSimulation): string[] {
 }
 
 /** Reports conditions, and creates and deletes the copies for each node. */
-export function updateOvnk(simulation: BgpSimulation): void {
+export function updateOvnk(simulation: BgpBench): void {
   const networks = networksIn(simulation);
   const namespaces = namespacesIn(simulation);
   for (const network of allOf(simulation, 'ClusterUserDefinedNetwork'))
@@ -127,7 +127,7 @@ export function updateOvnk(simulation: BgpSimulation): void {
 }
 
 /** The networks with the labels that OVN-Kubernetes has noticed. */
-function seenIn(simulation: BgpSimulation): readonly Network[] {
+function seenIn(simulation: BgpBench): readonly Network[] {
   const networks = networksIn(simulation);
   const advertisements = allOf(simulation, 'RouteAdvertisements').map(
     (one) => kubeObject(one) as RouteAdvertisements,
@@ -140,7 +140,7 @@ function seenIn(simulation: BgpSimulation): readonly Network[] {
 }
 
 /** The prefixes that each node offers to its neighbors. */
-export function routesIn(simulation: BgpSimulation): Record<string, readonly string[]> {
+export function routesIn(simulation: BgpBench): Record<string, readonly string[]> {
   const copies = configsIn(simulation).filter(({ metadata }) =>
     metadata.name.startsWith(GENERATED),
   );
@@ -155,7 +155,7 @@ export function routesIn(simulation: BgpSimulation): Record<string, readonly str
   return routes;
 }
 
-function report(simulation: BgpSimulation, seen: ManagedObject, condition: Condition): void {
+function report(simulation: BgpBench, seen: ManagedObject, condition: Condition): void {
   if (seen.conditions.some(({ reason }) => reason === 'Frozen')) return;
   const conditions: readonly ObservedCondition[] = [
     { observedGeneration: 0, ...condition, sinceMs: 1 },
@@ -165,14 +165,14 @@ function report(simulation: BgpSimulation, seen: ManagedObject, condition: Condi
 }
 
 /** Why the webhook of frr-k8s refuses this spec, or undefined. */
-export function refusalOf(simulation: BgpSimulation, name: string, spec: string) {
+export function refusalOf(simulation: BgpBench, name: string, spec: string) {
   const nodes = nodesIn(simulation).map(({ metadata }) => [metadata.name, metadata.labels]);
   const candidate = frrConfiguration(name, JSON.parse(spec) as FrrSpec);
   return judge(candidate, configsIn(simulation), Object.fromEntries(nodes)).refusal;
 }
 
 /** The sessions of all nodes. */
-export function allSessions(simulation: BgpSimulation): readonly Session[] {
+export function allSessions(simulation: BgpBench): readonly Session[] {
   const configs = configsIn(simulation);
   return nodesIn(simulation).flatMap(
     ({ metadata }) => sessionsOf(metadata.name, metadata.labels ?? {}, configs) ?? [],

@@ -1,6 +1,6 @@
 /** Which subnets a CUDNBgpRouting can have. */
 import assert from 'node:assert/strict';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, NOW_MS, zone, zones3 } from './givens.ts';
 import { advertised } from './ovnk.ts';
 
@@ -10,8 +10,8 @@ const clusterNetworks = JSON.stringify({
 });
 
 /** A config that is Ready, and namespaces for the networks prod and other. */
-async function field(allowedSubnets: readonly string[] = []): Promise<BgpSimulation> {
-  const made = BgpSimulation.withNodes('a');
+async function field(allowedSubnets: readonly string[] = []): Promise<BgpBench> {
+  const made = BgpBench.withNodes('a');
   made.put('Network', 'cluster', { spec: clusterNetworks });
   const [node] = made.nodes.values();
   assert.ok(node);
@@ -55,8 +55,8 @@ describe('without a Network.operator', () => {
     reserved: ['10.245.0.0/16'],
   } as const;
 
-  function upstream(subnet: string, unserved: readonly string[] = []): BgpSimulation {
-    const made = BgpSimulation.withNodes('a', ['networks', ...unserved]);
+  function upstream(subnet: string, unserved: readonly string[] = []): BgpBench {
+    const made = BgpBench.withNodes('a', ['networks', ...unserved]);
     const [node] = made.nodes.values();
     assert.ok(node);
     const annotations = { 'k8s.ovn.org/node-subnets': '{"default":["10.244.1.0/24"]}' };

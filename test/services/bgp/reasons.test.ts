@@ -5,7 +5,7 @@ import type { BgpConfig, BgpRouting, ManagedKind } from '../../../core/events/bg
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { conditionForFailure } from '../../../services/aws-sync/status/conditions.ts';
 import { failureConditions } from '../../../services/publisher/targets/bgp-status/conditions.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
 import { seedReasons } from './operator-reasons.ts';
 
@@ -14,10 +14,7 @@ const RA = 'cudn-bgp-route-advertisements';
 const THEIRS = '{"frrConfigurationSelector":{"matchLabels":{"x":"y"}},"networkSelectors":[]}';
 
 /** The cluster after a CUDNBgpConfig was created in it. */
-async function configured(
-  cluster: BgpSimulation,
-  more: Partial<BgpConfig> = {},
-): Promise<BgpSimulation> {
+async function configured(cluster: BgpBench, more: Partial<BgpConfig> = {}): Promise<BgpBench> {
   await cluster.config(givenConfig({ zones: zones3.slice(0, 1), ...more })).rest();
   return cluster;
 }
@@ -25,9 +22,9 @@ async function configured(
 /** A cluster whose config is Ready, after the CUDNBgpRouting prod was created in it. */
 async function routed(
   more: Partial<BgpRouting>,
-  prepare?: (cluster: BgpSimulation) => unknown,
-): Promise<BgpSimulation> {
-  const cluster = (await BgpSimulation.ready('a')).namespace('app', 'prod');
+  prepare?: (cluster: BgpBench) => unknown,
+): Promise<BgpBench> {
+  const cluster = (await BgpBench.ready('a')).namespace('app', 'prod');
   await prepare?.(cluster);
   await cluster.routing(givenRouting('prod', more)).rest();
   return cluster;
@@ -55,7 +52,7 @@ describe('the condition', () => {
     wrong: string,
     failure: string,
     detail: RegExp,
-    made: () => Promise<BgpSimulation>,
+    made: () => Promise<BgpBench>,
   ): void {
     const [type = '', reason = ''] = failure.split(' ');
     it(`${type} is ${reason} when ${wrong}`, async () => {
@@ -67,19 +64,19 @@ describe('the condition', () => {
   }
 
   reports('no Network exists', 'NetworkOperatorPatched PatchFailed', /cluster does not exist/, () =>
-    configured(BgpSimulation.withNodes('a').remove('Network', 'cluster')),
+    configured(BgpBench.withNodes('a').remove('Network', 'cluster')),
   );
   reports('Networks are not served', 'NetworkOperatorPatched PatchFailed', /not serve netw/, () =>
-    configured(BgpSimulation.withNodes('a', ['networks'])),
+    configured(BgpBench.withNodes('a', ['networks'])),
   );
   reports('FRR does not run', 'FRRNamespaceReady WaitingForFRR', /not ready/, () =>
-    configured(BgpSimulation.withNodes('a').pod('worker-a', false)),
+    configured(BgpBench.withNodes('a').pod('worker-a', false)),
   );
   reports('frr-k8s is not installed', 'FRRConfigurationApplied ApplyFailed', /not serve frrc/, () =>
-    configured(BgpSimulation.withNodes('a', ['frrconfigurations'])),
+    configured(BgpBench.withNodes('a', ['frrconfigurations'])),
   );
   reports('the ASN is invalid', 'FRRConfigurationApplied ApplyFailed', /^spec\.bgp\.localASN/, () =>
-    configured(BgpSimulation.withNodes('a'), { localASN: 0 }),
+    configured(BgpBench.withNodes('a'), { localASN: 0 }),
   );
   reports('another routing has the network', 'CUDNCreated DuplicateNetwork', /"other"/, () =>
     routed({}, (cluster) =>

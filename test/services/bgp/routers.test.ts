@@ -1,29 +1,29 @@
 /** What happens to BGP sessions when a typo or a removed label leaves no router node. */
 import assert from 'node:assert/strict';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { awsEndpoints, givenAws, givenConfig, givenRouting, zone, zones3 } from './givens.ts';
-import { awsDecided } from '../publisher/bgp-scene.ts';
+import { awsDecided } from '../publisher/bgp-decisions.ts';
 
 const typo = { routerNodeSelector: { 'bgp-router': 'true' }, generation: 2 };
 
 /** Three zones with a node each, and the network prod; all is Ready. */
-async function running(): Promise<BgpSimulation> {
-  const cluster = await BgpSimulation.ready('abc');
+async function running(): Promise<BgpBench> {
+  const cluster = await BgpBench.ready('abc');
   cluster.namespace('app', 'prod');
   await cluster.routing(givenRouting()).rest();
   return cluster;
 }
 
 /** `6 sessions, Degraded: False NoRouterNodes`: what runs, and what the config reports. */
-function status(cluster: BgpSimulation): string {
+function status(cluster: BgpBench): string {
   const up = [...cluster.sessions.values()].filter((state) => state === 'Established');
   const { phase } = cluster.configState();
   return `${up.length} sessions, ${phase}: ${cluster.condition('SessionsEstablished')}`;
 }
 
-const message = (cluster: BgpSimulation): string => cluster.message('SessionsEstablished');
+const message = (cluster: BgpBench): string => cluster.message('SessionsEstablished');
 
-const metric = (cluster: BgpSimulation, name: string): number =>
+const metric = (cluster: BgpBench, name: string): number =>
   [...(cluster.service.metrics?.(cluster.state) ?? [])]
     .filter((one) => one.name === name)
     .reduce((sum, { value }) => sum + value, 0);
@@ -76,7 +76,7 @@ describe('a typo in routerNodeSelector', () => {
   });
 
   it('closes no session in AWS, where a zone without a router node is no failure', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     const groups = [awsEndpoints('a', '10.0.1.1'), awsEndpoints('b', '10.0.2.1')];
     cluster.config(givenConfig({ zones: [], aws: givenAws }));
     cluster.observeAws({ kind: 'NeighborsObserved', uid: 'uid-config', groups });
@@ -149,7 +149,7 @@ describe('removing the router label', () => {
 
 describe('a new CUDNBgpConfig', () => {
   it('is Degraded when no node has matched its selector for five minutes', async () => {
-    const cluster = BgpSimulation.withNodes('z');
+    const cluster = BgpBench.withNodes('z');
     await cluster.config(givenConfig({ routerNodeSelector: { bgp_router: 'none' } })).rest();
     assert.equal(status(cluster), '0 sessions, Configuring: False NoRouterNodes');
     await cluster.pass(300_000);

@@ -1,7 +1,7 @@
 /** CUDNBgpRouting: claims, gate, namespaces, networks, and how one ends. */
 import assert from 'node:assert/strict';
 import { BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenNamespace, givenRouting, NOW_MS, zone, zones3 } from './givens.ts';
 import { advertised } from './ovnk.ts';
 
@@ -9,8 +9,8 @@ const CUDN = 'ClusterUserDefinedNetwork';
 const RA = 'cudn-bgp-route-advertisements';
 
 /** A config that is Ready, and a namespace for network prod. */
-async function field(): Promise<BgpSimulation> {
-  const made = BgpSimulation.withNodes('a');
+async function field(): Promise<BgpBench> {
+  const made = BgpBench.withNodes('a');
   made.config(givenConfig({ zones: zones3.slice(0, 1) }));
   await made.namespace('app1', 'prod').rest();
   assert.equal(made.configState().phase, 'Ready');
@@ -92,7 +92,7 @@ describe('a CUDNBgpRouting', () => {
   });
 
   it('is Pending until the config was Ready, then keeps its network (rule B12)', async () => {
-    const f = new BgpSimulation();
+    const f = new BgpBench();
     f.serve();
     f.addNode('worker-a', 'a', false);
     f.namespace('app1', 'prod');

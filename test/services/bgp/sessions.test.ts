@@ -1,24 +1,24 @@
 /** Whether sessions are established, and what that means for the phase. */
 import assert from 'node:assert/strict';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, zones3 } from './givens.ts';
 
 const peers = (from: number, to: number): string[] =>
   zones3.slice(from, to).flatMap(({ neighbors }) => neighbors.map(({ address }) => address));
 
-const deaf = (cluster: BgpSimulation, addresses: readonly string[]): void => {
+const deaf = (cluster: BgpBench, addresses: readonly string[]): void => {
   for (const address of addresses) cluster.silentPeers.add(address);
 };
 
-const ready = async (letters = 'abc'): Promise<BgpSimulation> => {
-  const cluster = BgpSimulation.withNodes(letters);
+const ready = async (letters = 'abc'): Promise<BgpBench> => {
+  const cluster = BgpBench.withNodes(letters);
   await cluster.config(givenConfig({ zones: zones3.slice(0, letters.length) })).rest();
   return cluster;
 };
 
 describe('sessions', () => {
   it('keep a new config Configuring, after five minutes Degraded, until one is up', async () => {
-    const cluster = BgpSimulation.withNodes('abc');
+    const cluster = BgpBench.withNodes('abc');
     deaf(cluster, peers(0, 3));
     await cluster.config(givenConfig()).rest();
     assert.equal(cluster.condition('FRRConfigurationApplied'), 'True Applied');

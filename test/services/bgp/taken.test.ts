@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import type { ManagedKind } from '../../../core/events/bgp.ts';
 import { managedOf } from '../../../core/kube-object.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenNode, givenRouting } from './givens.ts';
 import { advertised } from './ovnk.ts';
 
-type Show = (f: BgpSimulation) => void;
+type Show = (f: BgpBench) => void;
 
-function put(f: BgpSimulation, kind: ManagedKind, name: string, given: object): void {
+function put(f: BgpBench, kind: ManagedKind, name: string, given: object): void {
   const metadata = { name, uid: name, resourceVersion: '1' };
   const { spec } = managedOf(kind, { metadata, spec: given });
   f.put(kind, name, { spec, labels: kind === 'Network' ? {} : { export: 'bgp' } });
@@ -107,8 +107,8 @@ const taken: readonly (readonly [title: string, network: string, what: string, s
   ['advertised Layer3 network', V4, LEGACY, legacy(layer3)],
 ];
 
-async function routed(subnet: string, show: Show = () => {}): Promise<BgpSimulation> {
-  const f = await BgpSimulation.ready('a');
+async function routed(subnet: string, show: Show = () => {}): Promise<BgpBench> {
+  const f = await BgpBench.ready('a');
   show(f);
   const subnets = subnet.includes(':') ? ['10.100.0.0/16', subnet] : [subnet];
   await f.namespace('app', 'prod').routing(givenRouting('prod', { subnets })).rest();

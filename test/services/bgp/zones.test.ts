@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
 import type { Zone } from '../../../core/events/bgp.ts';
-import { BgpSimulation } from './field.ts';
+import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, neighbor, zone, zones3 } from './givens.ts';
 import { advertised } from './ovnk.ts';
 import type { FrrSpec } from '../../../dev/emulators/frrk8s/objects.ts';
@@ -15,21 +15,21 @@ interface Present {
 const ours = { [MANAGED_BY]: BGP_MANAGER };
 const ZONE = 'topology.kubernetes.io/zone';
 
-const edit = (cluster: BgpSimulation, zones: readonly Zone[], more: object = {}): void => {
+const edit = (cluster: BgpBench, zones: readonly Zone[], more: object = {}): void => {
   const config = cluster.configs.get('cluster');
   assert.ok(config);
   cluster.config({ ...config, zones, generation: config.generation + 1, ...more });
 };
 
-const decisions = (cluster: BgpSimulation, letter: string): unknown =>
+const decisions = (cluster: BgpBench, letter: string): unknown =>
   cluster.state.objectsDecided.get(`FRRConfiguration/cudn-bgp-us-east-1${letter}`);
 
 /** A cluster whose network is advertised. */
 async function running(
   letters = 'abc',
   zones = zones3.slice(0, letters.length),
-): Promise<BgpSimulation> {
-  const cluster = BgpSimulation.withNodes(letters);
+): Promise<BgpBench> {
+  const cluster = BgpBench.withNodes(letters);
   cluster.config(givenConfig({ zones }));
   cluster.namespace('app1', 'prod');
   await cluster.routing(givenRouting()).rest();
@@ -50,7 +50,7 @@ describe('zones', () => {
   });
 
   it('lose their label before an edit, even if no copy of them was reported yet', async () => {
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     cluster.ovnStopped = true;
     cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
     cluster.namespace('app1', 'prod');
@@ -69,7 +69,7 @@ describe('zones', () => {
       nodeSelector: { [ZONE]: 'us-east-1a', subnet: number },
       neighbors: [neighbor(address)],
     });
-    const cluster = BgpSimulation.withNodes('a');
+    const cluster = BgpBench.withNodes('a');
     await cluster.config(givenConfig({ zones: [sub('1', '10.0.1.47')] })).rest();
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1a']);
     edit(cluster, [sub('2', '10.0.4.1'), sub('1', '10.0.1.47')]);
@@ -107,7 +107,7 @@ describe('a changed session parameter', () => {
     assert.equal(cluster.configState().phase, 'Ready');
   });
 
-  const unlabelled = (cluster: BgpSimulation): string[] =>
+  const unlabelled = (cluster: BgpBench): string[] =>
     cluster
       .names('FRRConfiguration')
       .filter((name) => cluster.object('FRRConfiguration', name)?.labels[ADVERTISED] !== 'true');
@@ -179,8 +179,8 @@ describe('a changed session parameter', () => {
 
 describe('objects of the original operator', () => {
   /** As the original left them: numbered names, its own BFD profile, no connect time. */
-  async function taken(): Promise<BgpSimulation> {
-    const cluster = BgpSimulation.withNodes('abc');
+  async function taken(): Promise<BgpBench> {
+    const cluster = BgpBench.withNodes('abc');
     for (const [index, { nodeSelector, neighbors }] of zones3.entries()) {
       const all = neighbors.map(({ address, remoteASN }) => ({
         address,

@@ -15,7 +15,7 @@ import {
   routing,
   routingDecided,
   standing,
-} from './bgp-scene.ts';
+} from './bgp-decisions.ts';
 import { answer } from './harness.ts';
 
 const TYPE = 'FRRConfigurationApplied';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { canonicalJson } from '../../../core/json.ts';
 import type { Json } from './cluster-model.ts';
 import type { PublisherHarness } from './harness.ts';
-import { frrIn, frrSpec, redecided, settled, standing } from './bgp-scene.ts';
+import { frrIn, frrSpec, redecided, settled, standing } from './bgp-decisions.ts';
 
 const managedFields = [
   { manager: 'sluice', time: '2026-01-05T10:00:02Z', fieldsV1: { 'f:spec': {} } },

@@ -3,7 +3,16 @@ import assert from 'node:assert/strict';
 import { specDiffers } from '../../../services/publisher/targets/bgp-object/differences.ts';
 import type { Json } from './cluster-model.ts';
 import { type PublisherHarness, routingHarness } from './harness.ts';
-import { config, decided, frr, frrIn, frrSpec, LABELS, redecided, settled } from './bgp-scene.ts';
+import {
+  config,
+  decided,
+  frr,
+  frrIn,
+  frrSpec,
+  LABELS,
+  redecided,
+  settled,
+} from './bgp-decisions.ts';
 
 const FRR = 'frrconfigurations/cudn-bgp-a';
 

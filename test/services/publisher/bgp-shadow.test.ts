@@ -12,7 +12,7 @@ import {
   frrIn,
   frrSpec,
   LABELS,
-} from './bgp-scene.ts';
+} from './bgp-decisions.ts';
 import { answer } from './harness.ts';
 import { wayOf } from '../../../core/ways.ts';
 

@@ -11,7 +11,7 @@ import {
   routing,
   routingDecided,
   standing,
-} from './bgp-scene.ts';
+} from './bgp-decisions.ts';
 
 const patched = condition('NetworkOperatorPatched', 'True', 'Patched');
 const waiting = condition('FRRNamespaceReady', 'False', 'WaitingForFRR', 'no pod is Ready');

@@ -11,54 +11,54 @@ import {
   frrSpec,
   LABELS,
   standing,
-} from './bgp-scene.ts';
-import { item, nodeSeen, openScene, type Scene } from './scene.ts';
+} from './bgp-decisions.ts';
+import { type EgressBench, item, nodeSeen, openBench } from './egress-bench.ts';
 
 const CHECKS = "refused by the publisher's own checks";
 
 /** The refusals on the log, after long enough for late facts. */
-async function refusals(scene: Scene): Promise<readonly string[]> {
-  await scene.pass(10_000);
-  return scene.summaries(CHECKS);
+async function refusals(bench: EgressBench): Promise<readonly string[]> {
+  await bench.pass(10_000);
+  return bench.summaries(CHECKS);
 }
 
 describe('the publisher', () => {
   it('writes no address to a status that is not in the spec', async () => {
-    const scene = await openScene(['web', 'victim']);
-    scene.model.ask('web', ['10.0.0.1']);
-    scene.place('web', [item('10.0.0.2', 'n1')]);
-    const [refusal = ''] = await refusals(scene);
+    const bench = await openBench(['web', 'victim']);
+    bench.model.ask('web', ['10.0.0.1']);
+    bench.place('web', [item('10.0.0.2', 'n1')]);
+    const [refusal = ''] = await refusals(bench);
     assert.match(refusal, /10\.0\.0\.2 is not in the spec of EgressIP web/);
-    assert.deepEqual(scene.items(), []);
+    assert.deepEqual(bench.items(), []);
   });
 
   it('writes no unknown node to a status until it has observed the node', async () => {
-    const scene = await openScene(['web']);
-    scene.place('web', [item('10.0.0.1', 'n9')]);
-    assert.equal((await refusals(scene)).length, 1);
-    assert.deepEqual(scene.items(), []);
-    scene.receive('watcher', nodeSeen('n9'));
-    await scene.pass(30_000);
-    assert.deepEqual(scene.items(), [item('10.0.0.1', 'n9')]);
+    const bench = await openBench(['web']);
+    bench.place('web', [item('10.0.0.1', 'n9')]);
+    assert.equal((await refusals(bench)).length, 1);
+    assert.deepEqual(bench.items(), []);
+    bench.receive('watcher', nodeSeen('n9'));
+    await bench.pass(30_000);
+    assert.deepEqual(bench.items(), [item('10.0.0.1', 'n9')]);
   });
 
   it('reports no refusal if it observes the node a moment later', async () => {
-    const scene = await openScene(['web']);
-    await scene.assign('web', [item('10.0.0.1', 'n9')]);
-    scene.receive('watcher', nodeSeen('n9'));
-    assert.deepEqual(await refusals(scene), []);
-    assert.deepEqual(scene.items(), [item('10.0.0.1', 'n9')]);
+    const bench = await openBench(['web']);
+    await bench.assign('web', [item('10.0.0.1', 'n9')]);
+    bench.receive('watcher', nodeSeen('n9'));
+    assert.deepEqual(await refusals(bench), []);
+    assert.deepEqual(bench.items(), [item('10.0.0.1', 'n9')]);
   });
 
   const metadataServices = ['169.254.169.254', '168.63.129.16', '100.100.100.200', '192.0.0.192'];
   for (const address of [...metadataServices, '127.0.0.1', 'fe80::1', '::1', 'ff02::1'])
     it(`does not assign the reserved address ${address}`, async () => {
-      const scene = await openScene(['web'], { cloud: true });
-      scene.model.ask('web', [address]);
-      scene.place('web', [item(address, 'n1')]);
-      assert.match((await refusals(scene))[0] ?? '', /is a reserved address/);
-      assert.equal(scene.model.cloudConfig(address), undefined);
-      assert.deepEqual(scene.items(), []);
+      const bench = await openBench(['web'], { cloud: true });
+      bench.model.ask('web', [address]);
+      bench.place('web', [item(address, 'n1')]);
+      assert.match((await refusals(bench))[0] ?? '', /is a reserved address/);
+      assert.equal(bench.model.cloudConfig(address), undefined);
+      assert.deepEqual(bench.items(), []);
     });
 });
 

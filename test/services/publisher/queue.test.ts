@@ -4,7 +4,7 @@ import { newLanes } from '../../../services/publisher/state/lanes.ts';
 import { ConcurrencyLimit } from '../../../services/publisher/state/limit.ts';
 import { WorkQueue } from '../../../services/publisher/state/queue.ts';
 import { EgressIPTarget } from '../../../services/publisher/targets/egressip/target.ts';
-import { item } from './scene.ts';
+import { item } from './egress-bench.ts';
 
 const numbers = (count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => index + 1);

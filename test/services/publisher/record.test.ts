@@ -2,18 +2,18 @@
 import assert from 'node:assert/strict';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
 import { EventHistory } from '../../../services/publisher/state/event-history.ts';
-import { item, openScene } from './scene.ts';
+import { item, openBench } from './egress-bench.ts';
 
 const warning = (note: string): KubeEvent => ({ reason: 'NoAvailableNode', type: 'Warning', note });
 
 describe('a Kubernetes Event', () => {
   it('is counted as a series when it is repeated', async () => {
-    const scene = await openScene(['web']);
+    const bench = await openBench(['web']);
     for (const node of ['n1', 'n2', 'n1']) {
-      await scene.assign('web', [item('10.0.0.1', node)], [warning('no node is ready')]);
-      await scene.sleep(60_000);
+      await bench.assign('web', [item('10.0.0.1', node)], [warning('no node is ready')]);
+      await bench.sleep(60_000);
     }
-    const [first, ...more] = scene.model.events;
+    const [first, ...more] = bench.model.events;
     assert.equal(first?.method, 'POST');
     const { name } = (first.body as { metadata: { name: string } }).metadata;
     const counts = more.map(({ method, path, body }) => {
@@ -43,27 +43,27 @@ describe('a Kubernetes Event', () => {
   });
 
   it('is created again when the one to be counted was deleted', async () => {
-    const scene = await openScene(['web']);
-    await scene.assign('web', [item('10.0.0.1', 'n1')], [warning('a')]);
+    const bench = await openBench(['web']);
+    await bench.assign('web', [item('10.0.0.1', 'n1')], [warning('a')]);
     const gone = ({ method, path }: { method: string; path: string }): number =>
       method === 'PATCH' && path.includes('/events/') ? 404 : 0;
-    await scene.assign('web', [item('10.0.0.1', 'n2')], [warning('a')], gone);
-    await scene.pass(1_000);
-    assert.equal(scene.recorded().length, 2);
+    await bench.assign('web', [item('10.0.0.1', 'n2')], [warning('a')], gone);
+    await bench.pass(1_000);
+    assert.equal(bench.recorded().length, 2);
   });
 
   it('is not created again after a restart', async () => {
-    const scene = await openScene(['web']);
-    await scene.assign('web', [item('10.0.0.1', 'n1')], [warning('a')]);
-    await scene.restart();
-    assert.equal(scene.model.events.length, 1);
+    const bench = await openBench(['web']);
+    await bench.assign('web', [item('10.0.0.1', 'n1')], [warning('a')]);
+    await bench.restart();
+    assert.equal(bench.model.events.length, 1);
   });
 
   it('has no control or direction characters', async () => {
-    const scene = await openScene(['web']);
+    const bench = await openBench(['web']);
     const note = 'label \u001b[2Jx\u202egnp.exe\nREADY is invalid';
-    await scene.assign('web', [], [{ reason: 'InvalidSelector', type: 'Warning', note }]);
-    const [recorded] = scene.recorded();
+    await bench.assign('web', [], [{ reason: 'InvalidSelector', type: 'Warning', note }]);
+    const [recorded] = bench.recorded();
     assert.equal(recorded?.note, 'label \\u001b[2Jx\\u202egnp.exe\\u000aREADY is invalid');
   });
 });

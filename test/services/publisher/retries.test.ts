@@ -5,7 +5,7 @@ import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { wayOf } from '../../../core/ways.ts';
 import { ClusterModel } from './cluster-model.ts';
 import { answer, PublisherHarness } from './harness.ts';
-import { decided, item, nodeSeen } from './scene.ts';
+import { decided, item, nodeSeen } from './egress-bench.ts';
 
 const MANY = 1_000;
 

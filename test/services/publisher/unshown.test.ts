@@ -11,8 +11,8 @@ import {
   routing,
   routingDecided,
   settled,
-} from './bgp-scene.ts';
-import { item, openScene } from './scene.ts';
+} from './bgp-decisions.ts';
+import { item, openBench } from './egress-bench.ts';
 
 const FRR = 'frrconfigurations/cudn-bgp-a';
 
@@ -168,34 +168,34 @@ describe('a write that was reverted while the watcher was away', () => {
   });
 
   it('is repeated for the status of an EgressIP', async () => {
-    const scene = await openScene(['web']);
-    scene.place('web', [item('10.0.0.1', 'n1')]);
-    await scene.decide();
-    while (scene.pending.length > 0) await scene.serve(0);
-    scene.model.facts.length = 0;
-    assert.deepEqual(scene.items(), [item('10.0.0.1', 'n1')]);
-    scene.model.setItems('web', []);
-    scene.model.facts.length = 0;
-    await scene.pass(30_000);
-    assert.deepEqual(scene.items(), [item('10.0.0.1', 'n1')]);
+    const bench = await openBench(['web']);
+    bench.place('web', [item('10.0.0.1', 'n1')]);
+    await bench.decide();
+    while (bench.pending.length > 0) await bench.serve(0);
+    bench.model.facts.length = 0;
+    assert.deepEqual(bench.items(), [item('10.0.0.1', 'n1')]);
+    bench.model.setItems('web', []);
+    bench.model.facts.length = 0;
+    await bench.pass(30_000);
+    assert.deepEqual(bench.items(), [item('10.0.0.1', 'n1')]);
   });
 
   it('is repeated for a moved CloudPrivateIPConfig', async () => {
     const address = '10.0.0.1';
-    const scene = await openScene(['web'], { cloud: true });
-    await scene.assign('web', [item(address, 'n1')]);
-    scene.model.setCloudConfig(address, { statusNode: 'n1', assigned: 'True' });
-    await scene.rest();
-    scene.place('web', [item(address, 'n2')]);
-    await scene.decide();
-    await scene.serve(0);
-    scene.deliver();
-    await scene.decide();
-    while (scene.pending.length > 0) await scene.serve(0);
-    assert.equal(scene.model.cloudConfig(address)?.node, 'n2');
-    scene.model.setCloudConfig(address, { node: 'n1' });
-    scene.model.facts.length = 0;
-    await scene.pass(30_000);
-    assert.equal(scene.model.cloudConfig(address)?.node, 'n2');
+    const bench = await openBench(['web'], { cloud: true });
+    await bench.assign('web', [item(address, 'n1')]);
+    bench.model.setCloudConfig(address, { statusNode: 'n1', assigned: 'True' });
+    await bench.rest();
+    bench.place('web', [item(address, 'n2')]);
+    await bench.decide();
+    await bench.serve(0);
+    bench.deliver();
+    await bench.decide();
+    while (bench.pending.length > 0) await bench.serve(0);
+    assert.equal(bench.model.cloudConfig(address)?.node, 'n2');
+    bench.model.setCloudConfig(address, { node: 'n1' });
+    bench.model.facts.length = 0;
+    await bench.pass(30_000);
+    assert.equal(bench.model.cloudConfig(address)?.node, 'n2');
   });
 });

@@ -4,7 +4,7 @@ import type { CloudPrivateIPConfig, Fact, Node } from '../../../../core/events/f
 import { seeded } from '../../../../dev/every.ts';
 import { configObserved, egressIP, seen, where } from '../../../facts.ts';
 import { Bench } from '../bench.ts';
-import { capacityOf, cloudNode, isIPv6 } from '../capacity-bench.ts';
+import { capacityOf, cloudNode, isIPv6 } from '../capacity.ts';
 import { Observed, selects } from '../ownership.ts';
 import { seeds } from '../../../seeds.ts';
 

@@ -4,7 +4,7 @@ import type { EgressIP, Fact, Node } from '../../../../core/events/fact.ts';
 import { seeded } from '../../../../dev/every.ts';
 import { egressIP, seen, where } from '../../../facts.ts';
 import { Bench } from '../bench.ts';
-import { type Capacity, capacityOf, cloudNode, isIPv6 } from '../capacity-bench.ts';
+import { type Capacity, capacityOf, cloudNode, isIPv6 } from '../capacity.ts';
 import { selects } from '../ownership.ts';
 import { seeds } from '../../../seeds.ts';
 

@@ -1,7 +1,7 @@
 /** Which of three CUDNBgpRoutings owns a network, in every small cluster and at any time. */
 import assert from 'node:assert/strict';
 import type { BgpRouting } from '../../../../core/events/bgp.ts';
-import { BgpSimulation } from '../field.ts';
+import { BgpBench } from '../bench.ts';
 import { givenConfig, givenRouting, NOW_MS, zones3 } from '../givens.ts';
 import { advertised } from '../ovnk.ts';
 import { type Choose, everyAsync } from '../../../../dev/every.ts';
@@ -10,8 +10,8 @@ const CUDN = 'ClusterUserDefinedNetwork';
 const networks = ['x', 'y'];
 const subnets = { x: '10.1.0.0/16', y: '10.2.0.0/16' };
 
-async function open(): Promise<BgpSimulation> {
-  const cluster = BgpSimulation.withNodes('a');
+async function open(): Promise<BgpBench> {
+  const cluster = BgpBench.withNodes('a');
   cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
   for (const network of networks) cluster.namespace(`app-${network}`, network);
   await cluster.rest();
@@ -28,7 +28,7 @@ function routingsOf(choose: Choose, ages: readonly number[]): BgpRouting[] {
 }
 
 /** What must hold at any moment, whatever is under way. */
-function anytime(cluster: BgpSimulation): void {
+function anytime(cluster: BgpBench): void {
   for (const network of networks) {
     const holders = [...cluster.state.routingsDecided.values()].filter(
       (one) => one.ownsNetwork && one.network === network,
@@ -46,7 +46,7 @@ function anytime(cluster: BgpSimulation): void {
 }
 
 /** What must hold at the end. */
-async function atRest(cluster: BgpSimulation): Promise<void> {
+async function atRest(cluster: BgpBench): Promise<void> {
   const live = [...cluster.routings.values()];
   const expected = [...new Set(live.map(({ network }) => `cluster-udn-${network}`))].toSorted();
   assert.deepEqual(cluster.names(CUDN), expected, 'a network exists while a CUDNBgpRouting has it');
@@ -66,7 +66,7 @@ async function atRest(cluster: BgpSimulation): Promise<void> {
 }
 
 /** Runs until nothing changes, and checks the owners in each round. */
-async function settle(cluster: BgpSimulation): Promise<void> {
+async function settle(cluster: BgpBench): Promise<void> {
   for (let round = 0; round < 30; round++) {
     const decided = cluster.decide();
     anytime(cluster);

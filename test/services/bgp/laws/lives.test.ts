@@ -1,7 +1,7 @@
 /** Random runs of bgp in a cluster that is slow, edited by others and restarted. */
 import assert from 'node:assert/strict';
 import type { Zone } from '../../../../core/events/bgp.ts';
-import { BgpSimulation } from '../field.ts';
+import { BgpBench } from '../bench.ts';
 import { givenConfig, givenRouting, neighbor, zones3 } from '../givens.ts';
 import { advertised } from '../ovnk.ts';
 import type { FrrSpec } from '../../../../dev/emulators/frrk8s/objects.ts';
@@ -17,18 +17,18 @@ const kinds = ['FRRConfiguration', 'ClusterUserDefinedNetwork', 'RouteAdvertisem
 
 class Life {
   readonly draw: ReturnType<typeof seeded>;
-  readonly field = new BgpSimulation();
+  readonly bench = new BgpBench();
   uids = 0;
 
   constructor(seed: number) {
     this.draw = seeded(seed);
-    this.field.serve();
-    for (const letter of letters) this.field.addNode(`worker-${letter}`, letter);
-    for (const network of Object.keys(subnets)) this.field.namespace(`app-${network}`, network);
+    this.bench.serve();
+    for (const letter of letters) this.bench.addNode(`worker-${letter}`, letter);
+    for (const network of Object.keys(subnets)) this.bench.namespace(`app-${network}`, network);
   }
 
   async step(): Promise<void> {
-    const { draw, field: cluster } = this;
+    const { draw, bench: cluster } = this;
     const changes: readonly (() => unknown)[] = [
       () => this.putConfig(),
       () => this.putRouting(draw.one(names)),
@@ -51,7 +51,7 @@ class Life {
   }
 
   putConfig(): void {
-    const { draw, field: cluster } = this;
+    const { draw, bench: cluster } = this;
     const known = cluster.configs.get('cluster');
     if (known?.deleting === true) return;
     const zones = zones3
@@ -72,7 +72,7 @@ class Life {
   }
 
   putRouting(name: string): void {
-    const { field: cluster, draw } = this;
+    const { bench: cluster, draw } = this;
     if (cluster.routings.has(name)) return;
     const network = name === 'rival' ? draw.one(Object.keys(subnets)) : name;
     const subnet = subnets[network as 'prod'];
@@ -82,20 +82,20 @@ class Life {
   }
 
   deleteRouting(name: string): void {
-    if (this.field.routings.get(name)?.deleting === false) this.field.deleteRouting(name);
+    if (this.bench.routings.get(name)?.deleting === false) this.bench.deleteRouting(name);
   }
 
   deleteConfig(): void {
-    if (this.field.configs.get('cluster')?.deleting === false) this.field.deleteConfig();
+    if (this.bench.configs.get('cluster')?.deleting === false) this.bench.deleteConfig();
   }
 
   listen(address: string): void {
-    if (!this.field.silentPeers.delete(address)) this.field.silentPeers.add(address);
+    if (!this.bench.silentPeers.delete(address)) this.bench.silentPeers.add(address);
   }
 
   /** Somebody edits or deletes an object of Sluice. */
   vandalise(): void {
-    const { draw, field: cluster } = this;
+    const { draw, bench: cluster } = this;
     const kind = draw.one(kinds);
     const all = cluster.names(kind);
     if (all.length === 0) return;
@@ -106,7 +106,7 @@ class Life {
 
   /** What all of it must come to. */
   async end(): Promise<void> {
-    const { field: cluster } = this;
+    const { bench: cluster } = this;
     cluster.ovnStopped = false;
     cluster.silentPeers.clear();
     for (const letter of letters) cluster.pod(`worker-${letter}`, true);
@@ -122,7 +122,7 @@ class Life {
   }
 
   zonesAreServed(): void {
-    const { field: cluster } = this;
+    const { bench: cluster } = this;
     const config = cluster.configs.get('cluster');
     if (config === undefined || config.deleting) return;
     const expected = config.zones.map(({ neighbors }) => neighbors.map((n) => n.address).join());
@@ -137,7 +137,7 @@ class Life {
   }
 
   networksAreServed(): void {
-    const { field: cluster } = this;
+    const { bench: cluster } = this;
     const config = cluster.configs.get('cluster');
     const open = config !== undefined && !config.deleting;
     const live = [...cluster.routings.values()];

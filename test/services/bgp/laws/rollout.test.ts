@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { BgpConfig } from '../../../../core/events/bgp.ts';
 import { everyAsync } from '../../../../dev/every.ts';
-import { BgpSimulation } from '../field.ts';
+import { BgpBench } from '../bench.ts';
 import { givenConfig, givenRouting, neighbor, zones3 } from '../givens.ts';
 import { allSessions } from '../ovnk.ts';
 
@@ -32,8 +32,8 @@ const edited = ({ asn, neighbors, nodes, names }: Edit): BgpConfig =>
       ),
   });
 
-async function running(unserved: readonly string[] = []): Promise<BgpSimulation> {
-  const f = BgpSimulation.withNodes('abc', unserved);
+async function running(unserved: readonly string[] = []): Promise<BgpBench> {
+  const f = BgpBench.withNodes('abc', unserved);
   for (const letter of letters) {
     const spare = `spare-${letter}`;
     f.label(`worker-${letter}`, 'rack', letter).addNode(spare, letter);
@@ -45,7 +45,7 @@ async function running(unserved: readonly string[] = []): Promise<BgpSimulation>
 }
 
 /** The zones in which a node has a session that its neighbor answers. */
-function upIn(f: BgpSimulation): string {
+function upIn(f: BgpBench): string {
   const up = allSessions(f).filter(({ peer }) => !f.silentPeers.has(peer));
   return letters.filter((letter) => up.some(({ node }) => node.endsWith(`-${letter}`))).join('');
 }

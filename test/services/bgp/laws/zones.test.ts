@@ -1,7 +1,7 @@
 /** Zones in any number and order get the same FRRConfigurations, independent of each other. */
 import assert from 'node:assert/strict';
 import type { Zone } from '../../../../core/events/bgp.ts';
-import { BgpSimulation } from '../field.ts';
+import { BgpBench } from '../bench.ts';
 import { givenConfig, neighbor } from '../givens.ts';
 import { everyAsync, seeded } from '../../../../dev/every.ts';
 
@@ -27,20 +27,20 @@ function shuffled<T>(seed: number, list: readonly T[]): T[] {
 }
 
 /** Name → the whole decision, as text. */
-function decisions(cluster: BgpSimulation): Map<string, string> {
+function decisions(cluster: BgpBench): Map<string, string> {
   const found = [...cluster.state.objectsDecided.values()].filter(
     ({ object, desired }) => object === 'FRRConfiguration' && desired === 'present',
   );
   return new Map(found.map((one) => [one.name, JSON.stringify(one)]));
 }
 
-async function withZones(zones: readonly Zone[]): Promise<BgpSimulation> {
-  const cluster = BgpSimulation.withNodes('x');
+async function withZones(zones: readonly Zone[]): Promise<BgpBench> {
+  const cluster = BgpBench.withNodes('x');
   await cluster.config(givenConfig({ zones })).rest();
   return cluster;
 }
 
-async function edit(cluster: BgpSimulation, zones: readonly Zone[]): Promise<void> {
+async function edit(cluster: BgpBench, zones: readonly Zone[]): Promise<void> {
   const config = cluster.configs.get('cluster')!;
   await cluster.config({ ...config, zones, generation: config.generation + 1 }).rest();
 }
@@ -88,8 +88,8 @@ describe('the zones of a CUDNBgpConfig', function () {
 
 describe('the order of the events', () => {
   it('does not change the decisions of bgp', () => {
-    const make = (): BgpSimulation => {
-      const cluster = new BgpSimulation();
+    const make = (): BgpBench => {
+      const cluster = new BgpBench();
       cluster.nowMs = 1;
       return cluster;
     };

@@ -5,7 +5,7 @@ import { seeded } from '../../../../dev/every.ts';
 import { routingHarness } from '../harness.ts';
 import type { Json } from '../cluster-model.ts';
 import { answer } from '../harness.ts';
-import { condition, config, configDecided, decided, frrSpec, LABELS } from '../bgp-scene.ts';
+import { condition, config, configDecided, decided, frrSpec, LABELS } from '../bgp-decisions.ts';
 import { seeds } from '../../../seeds.ts';
 
 const SEEDS = seeds(60);

@@ -6,7 +6,7 @@ import type { Decision } from '../../../../core/events/decision.ts';
 import { seeded } from '../../../../dev/every.ts';
 import { ClusterModel } from '../cluster-model.ts';
 import { PublisherHarness } from '../harness.ts';
-import { nodeSeen } from '../scene.ts';
+import { nodeSeen } from '../egress-bench.ts';
 import { cloudStep, judge } from '../cloud-judge.ts';
 import { seeds } from '../../../seeds.ts';
 

@@ -39,22 +39,22 @@ export const layer3 = (cidr: string): object => ({
 });
 
 /** Each test has one RouteAdvertisements, which selects only the objects of that test. */
-export class RoutingScene extends Cluster {
+export class RoutingSite extends Cluster {
   readonly networks: Watched<Network>;
   readonly #advertisements: Watched<RouteAdvertisements>;
   readonly #configs: Watched<FrrConfiguration & KubeObject>;
   #manager: RoutingController | undefined;
   #test = 0;
 
-  static async open(): Promise<RoutingScene> {
-    const scene = new RoutingScene(await startControlPlane({ nats: false, platform: 'all' }));
+  static async open(): Promise<RoutingSite> {
+    const site = new RoutingSite(await startControlPlane({ nats: false, platform: 'all' }));
     try {
-      await scene.api.apply(frrNamespace);
-      await Promise.all([scene.watch(), ...scene.#own.map((one) => one.start())]);
-      scene.#manager = await openRoutingController(scene.plane);
-      return scene;
+      await site.api.apply(frrNamespace);
+      await Promise.all([site.watch(), ...site.#own.map((one) => one.start())]);
+      site.#manager = await openRoutingController(site.plane);
+      return site;
     } catch (error) {
-      await scene.stop();
+      await site.stop();
       throw error;
     }
   }
@@ -168,7 +168,7 @@ export class RoutingScene extends Cluster {
     return Object.fromEntries([...this.copies].map(([key, copy]) => [key, prefixesOf(copy)]));
   }
 
-  async untilAdvertised(wanted: RoutingScene['advertised']): Promise<void> {
+  async untilAdvertised(wanted: RoutingSite['advertised']): Promise<void> {
     await this.eventually(JSON.stringify(wanted), () => isDeepStrictEqual(this.advertised, wanted));
   }
 

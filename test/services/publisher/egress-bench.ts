@@ -18,7 +18,7 @@ interface Recorded {
   readonly note: string;
 }
 
-export class Scene extends PublisherHarness {
+export class EgressBench extends PublisherHarness {
   readonly #cloud: boolean;
 
   /** Nodes n1 to n3, and the EgressIPs of these names. */
@@ -100,10 +100,12 @@ export class Scene extends PublisherHarness {
   }
 }
 
-export async function openScene(...given: ConstructorParameters<typeof Scene>): Promise<Scene> {
-  const scene = new Scene(...given);
-  await scene.rest();
-  return scene;
+export async function openBench(
+  ...given: ConstructorParameters<typeof EgressBench>
+): Promise<EgressBench> {
+  const bench = new EgressBench(...given);
+  await bench.rest();
+  return bench;
 }
 
 export function decided(

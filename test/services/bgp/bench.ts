@@ -15,7 +15,7 @@ import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
 import { bgp } from '../../../services/bgp/service.ts';
 import type { ObjectDecided, State } from '../../../services/bgp/state.ts';
 import { Driver } from '../driver.ts';
-import { FieldPublisher } from './field-publisher.ts';
+import { BenchPublisher } from './bench-publisher.ts';
 import { givenConfig, givenNamespace, givenNode, NOW_MS, zones3 } from './givens.ts';
 import { allSessions, updateOvnk } from './ovnk.ts';
 import { checkReason } from './operator-reasons.ts';
@@ -26,7 +26,7 @@ const allKinds = [
   ...['bgpsessionstates', 'bgpcloudconfigurations', 'bgproutings'],
 ];
 
-export class BgpSimulation {
+export class BgpBench {
   readonly service = bgp();
   readonly #driver = new Driver(NOW_MS);
   readonly #bgp = this.#driver.start(this.service, {
@@ -35,7 +35,7 @@ export class BgpSimulation {
       if (event.kind === 'ObjectDecided') this.desired.set(`${event.object}/${event.name}`, event);
     },
   });
-  readonly #publisher = new FieldPublisher(this);
+  readonly #publisher = new BenchPublisher(this);
   /** All events, except those of the publisher. */
   readonly log: readonly StoredEvent[] = this.#driver.events;
   readonly objects = new Map<string, ManagedObject>();
@@ -74,16 +74,16 @@ export class BgpSimulation {
   }
 
   /** All kinds are served, the Network is there, and a node with FRR for each letter. */
-  static withNodes(letters: string, unserved: readonly string[] = []): BgpSimulation {
-    const simulation = new BgpSimulation();
+  static withNodes(letters: string, unserved: readonly string[] = []): BgpBench {
+    const simulation = new BgpBench();
     simulation.serve(unserved);
     for (const letter of letters) simulation.addNode(`worker-${letter}`, letter);
     return simulation;
   }
 
   /** As `withNodes`, with a CUDNBgpConfig that has the zones of these nodes and is Ready. */
-  static async ready(letters: string): Promise<BgpSimulation> {
-    const simulation = BgpSimulation.withNodes(letters);
+  static async ready(letters: string): Promise<BgpBench> {
+    const simulation = BgpBench.withNodes(letters);
     await simulation.config(givenConfig({ zones: zones3.slice(0, letters.length) })).rest();
     return simulation;
   }

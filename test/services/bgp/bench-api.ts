@@ -1,5 +1,5 @@
 /**
- * The API server of a `BgpSimulation`, whose objects are facts. It serves each request of the
+ * The API server of a `BgpBench`, whose objects are facts. It serves each request of the
  * publisher on the one object that it names, and reports the change as the watcher would.
  */
 import { must } from '../../../core/assert.ts';
@@ -23,7 +23,7 @@ import { managedOf, observedStatusOf } from '../../../core/kube-object.ts';
 import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
 import { failure, placeOf, type Review, serve } from '../../../simulation/api-server.ts';
 import { Store } from '../../../simulation/store.ts';
-import type { BgpSimulation } from './field.ts';
+import type { BgpBench } from './bench.ts';
 import { refusalOf } from './ovnk.ts';
 
 const managedKinds: readonly ManagedKind[] = [
@@ -43,7 +43,7 @@ interface Slot {
 }
 
 /** The answer to a request; undefined if the simulation has no such kind of objects. */
-export function answerOf(cluster: BgpSimulation, request: KubeRequest): KubeAnswer | undefined {
+export function answerOf(cluster: BgpBench, request: KubeRequest): KubeAnswer | undefined {
   const { collection, name: inPath } = must(placeOf(request.path), request.path);
   const name = inPath || textOf(property(request.body, 'metadata', 'name'));
   const slot = slotOf(cluster, collection, name);
@@ -57,7 +57,7 @@ export function answerOf(cluster: BgpSimulation, request: KubeRequest): KubeAnsw
 }
 
 /** A store with only this object, which keeps its uid and generation. */
-function storeOf(cluster: BgpSimulation, collection: string, name: string, slot: Slot): Store {
+function storeOf(cluster: BgpBench, collection: string, name: string, slot: Slot): Store {
   let fixed: object = { uid: slot.uid, ...(slot.object?.['metadata'] as object) };
   const complete = (_: string, object: JsonObject): JsonObject => ({
     ...object,
@@ -70,7 +70,7 @@ function storeOf(cluster: BgpSimulation, collection: string, name: string, slot:
 }
 
 /** The webhook of frr-k8s. */
-function webhookOf(cluster: BgpSimulation, name: string): Review {
+function webhookOf(cluster: BgpBench, name: string): Review {
   return (collection, object) => {
     if (collection !== kinds.FRRConfiguration.collection) return undefined;
     const denial = refusalOf(cluster, name, JSON.stringify(object['spec']));
@@ -80,7 +80,7 @@ function webhookOf(cluster: BgpSimulation, name: string): Review {
   };
 }
 
-function slotOf(cluster: BgpSimulation, collection: string, name: string): Slot | undefined {
+function slotOf(cluster: BgpBench, collection: string, name: string): Slot | undefined {
   const isBeta = collection === CLOUD_CONFIGURATIONS || collection === BGP_ROUTINGS;
   const id = idOf({ name, api: isBeta ? 'v1beta1' : undefined });
   if (collection === CONFIGS || collection === CLOUD_CONFIGURATIONS)

@@ -1,15 +1,15 @@
-/** The publisher of a `BgpSimulation`: it reads the simulation's log and writes to its objects. */
+/** The publisher of a `BgpBench`: it reads the simulation's log and writes to its objects. */
 import { PublisherHarness } from '../publisher/harness.ts';
-import type { BgpSimulation } from './field.ts';
-import { answerOf } from './field-api.ts';
+import type { BgpBench } from './bench.ts';
+import { answerOf } from './bench-api.ts';
 
-export class FieldPublisher {
-  readonly #cluster: BgpSimulation;
+export class BenchPublisher {
+  readonly #cluster: BgpBench;
   readonly #harness = new PublisherHarness();
   /** How many events of the simulation's log it has read. */
   #read = 0;
 
-  constructor(cluster: BgpSimulation) {
+  constructor(cluster: BgpBench) {
     this.#cluster = cluster;
     this.#harness.fault = (request) => {
       cluster.nowMs = this.#harness.nowMs;

@@ -18,15 +18,15 @@ export const labelled: Labels = { [EGRESS_ASSIGNABLE]: '' };
 /** Both controllers react within milliseconds. */
 const QUIET_MS = 1_500;
 
-export class EgressScene extends Cluster {
+export class EgressSite extends Cluster {
   manager!: EgressIPController;
 
-  static async open(settings: BuiltInSettings): Promise<EgressScene> {
+  static async open(settings: BuiltInSettings): Promise<EgressSite> {
     const { cloud = false } = settings;
     const audit = [BUILT_IN_USER];
     const plane = await startControlPlane({ nats: false, crd: 'none', cloud, audit });
-    const scene = new EgressScene(plane);
-    scene.manager = egressIPController(plane, plane.builtInKubeconfig, settings);
+    const site = new EgressSite(plane);
+    site.manager = egressIPController(plane, plane.builtInKubeconfig, settings);
     try {
       const { api } = plane;
       const metadata = { name: BUILT_IN_NAMESPACE };
@@ -35,10 +35,10 @@ export class EgressScene extends Cluster {
       await eventually('EgressIPs are served', { withinMs: 20_000 }, async () => {
         return (await api.call('GET', egressIPs)).status === 200;
       });
-      await scene.watch();
-      return scene;
+      await site.watch();
+      return site;
     } catch (error) {
-      await scene.stop();
+      await site.stop();
       throw error;
     }
   }

@@ -3,7 +3,7 @@ import type { Fact, Node } from '../../core/events/fact.ts';
 import { seeded } from '../../dev/every.ts';
 import { configObserved, egressIP, node, probe, seen, where } from '../facts.ts';
 import { Bench } from '../services/assigner/bench.ts';
-import { withCapacity } from '../services/assigner/capacity-bench.ts';
+import { withCapacity } from '../services/assigner/capacity.ts';
 import { Observed, selects } from '../services/assigner/ownership.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e', 'f'];
