@@ -40,6 +40,20 @@ export const claimViews = (snapshot: Snapshot): readonly ClaimView[] =>
     return { ...event.claim, status, ...readinessOf(snapshot, event, event.claim, status) };
   });
 
+/** Without an installation: the addresses that claims would get, but that no object has yet. */
+export function foreseenIn(snapshot: Snapshot): ReadonlySet<string> {
+  if (!snapshot.isDirect) return new Set();
+  const written = [...snapshot].flatMap(({ event }) =>
+    event.kind === 'ClaimObserved' ? (event.claim.status?.addresses ?? []) : [],
+  );
+  const { claims, requesters } = snapshot.assigner;
+  const decided = claims.entries
+    .values()
+    .flatMap((one) => one.decided?.allocation?.addresses ?? []);
+  const unused = decided.filter((address) => [...requesters.of(address)].length === 0);
+  return new Set(unused).difference(new Set(written));
+}
+
 export const rangeViews = (snapshot: Snapshot): readonly RangeView[] =>
   [...snapshot].flatMap(({ event }) => {
     if (event.kind !== 'RangeObserved') return [];

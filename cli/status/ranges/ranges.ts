@@ -4,13 +4,14 @@ import { type Settings, Snapshot } from '../../../analysis/snapshot.ts';
 import {
   claimedIn,
   claimViews,
+  foreseenIn,
   hasClaims,
   type RangeReport,
   rangeReport,
   rangeViews,
 } from '../../../analysis/why.ts';
 import { byName } from '../../../core/names.ts';
-import { count, NONE, printable } from '../../../core/sentences.ts';
+import { count, list, NONE, printable } from '../../../core/sentences.ts';
 import { exit } from '../../shared/failure.ts';
 import { type Readable, readLatest } from '../../shared/read.ts';
 import { table } from '../../shared/table.ts';
@@ -61,13 +62,18 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
     ),
   );
   const names = new Set(ask.names.length === 0 ? [...all.keys(), ...claimed] : ask.names);
+  const foreseen = foreseenIn(snapshot);
+  if (foreseen.size > 0 && !isList)
+    terminal.err(
+      `WARNING  counted as used, but not yet given to its claim: ${list([...foreseen])}\n`,
+    );
   const reports = [...names].map((name) => {
     const report =
       claimed.has(name) && !all.has(name)
         ? { name, ...DELETED }
         : rangeReport(snapshot, named(snapshot, 'EgressIPRange', name, all));
     const addresses = isList
-      ? claimedIn(snapshot, name)
+      ? claimedIn(snapshot, name).filter(({ address }) => !foreseen.has(address))
       : report.addresses.filter(({ state }) => ['', state].includes(ask.state));
     const doubt = { ready: false, reason: 'Unconfirmed', message: unconfirmed };
     return { ...report, addresses, ...(report.ready && unconfirmed !== '' && doubt) };

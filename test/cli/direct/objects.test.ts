@@ -92,5 +92,12 @@ describe('a range in a dump', () => {
     const why = await about('why claim/shop/web', objects);
     assert.match(why.out, /is not Ready[^]*It has no address of range dmz/);
     assert.equal(why.code, 1);
+    const firewall = await about('ranges --state claimed -o csv', objects);
+    assert.equal(firewall.out, 'range,group,address,state,owner,until\n');
+    const all = await about('ranges', objects);
+    assert.match(
+      all.err,
+      /^WARNING {2}counted as used, but not yet given to its claim: 10\.0\.1\.\d$/m,
+    );
   });
 });
