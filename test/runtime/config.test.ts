@@ -48,6 +48,7 @@ describe('the settings', () => {
       bgp: 'on',
       claims: 'off',
       restoreLabels: 'always',
+      standby: 'expected',
       requirePolicy: false,
       frrNamespace: 'openshift-frr-k8s',
       connectorNamespace: 'openshift-bgp-cloud-connector',
