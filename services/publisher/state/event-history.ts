@@ -15,7 +15,7 @@ interface Recorded {
 /** The same again within this time is one series; client-go ends a series after as long. */
 const SERIES_MS = 6 * 60_000;
 const MINUTE_MS = 60_000;
-/** How many Events a minute are created on one object at most. */
+/** How many Events a minute are created on one object before they are summed up. */
 const MOST = 10;
 /** An Event's note can never be changed, so what is summed up is only counted. */
 const SUMMARY =
@@ -54,7 +54,10 @@ export class EventHistory {
     const recent = new Map([...this.#recent].filter(([, { lastMs }]) => atMs - lastMs < SERIES_MS));
     const created = this.#created.filter((createdMs) => atMs - createdMs < MINUTE_MS);
     const own = keyOf(kubeEvent);
-    const full = created.length >= MOST && !recent.has(own);
+    // A flood must not hide the first Warning of a reason. There are only so many reasons.
+    const alike = keyOf({ ...kubeEvent, note: '' });
+    const isNews = kubeEvent.type === 'Warning' && !recent.keys().some((k) => k.startsWith(alike));
+    const full = created.length >= MOST && !recent.has(own) && !isNews;
     const shown = full ? { ...kubeEvent, note: SUMMARY } : kubeEvent;
     const key = full ? SUMMARY : own;
     const known = recent.get(key);
