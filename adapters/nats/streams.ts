@@ -40,8 +40,11 @@ const historyNs = 30 * 24 * 3_600 * 1e9;
  */
 const historyBytes = 2 * 1024 ** 3;
 const nameInUse = 10058;
+const noPeers = 10005;
 /** The server has less storage than the stream may use. */
-const lacksStorage: ReadonlySet<number> = new Set([10002, 10005, 10047]);
+const lacksStorage: ReadonlySet<number> = new Set([10002, noPeers, 10047]);
+/** Just after streams were deleted, a cluster may find no room for a moment. */
+const PLACEMENT = { attempts: 30, pauseMs: 500 };
 
 /** `SLUICE_WATCHER` for the watcher's. */
 export function streamName(prefix: string, stream: StreamName): string {
@@ -81,8 +84,16 @@ export function streamHealth(connection: Connection, prefix: string): Promise<St
 /** Creates the missing streams, or waits for them. Existing ones keep their limits. */
 export async function ensureStreams(connection: Connection, place: Place): Promise<void> {
   if (!place.makes) return;
-  for (const service of serviceNames) await ensure(connection, place, service);
-  await ensure(connection, place, 'history');
+  for (let attempt = 1; ; attempt++) {
+    try {
+      for (const service of serviceNames) await ensure(connection, place, service);
+      return await ensure(connection, place, 'history');
+    } catch (error) {
+      const mayPass = error instanceof ApiError && error.errCode === noPeers;
+      if (!mayPass || attempt === PLACEMENT.attempts) throw error;
+      await sleep(PLACEMENT.pauseMs, never);
+    }
+  }
 }
 
 async function ensure(
