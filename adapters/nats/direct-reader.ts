@@ -134,15 +134,16 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     const up_to_seq = listed.last;
     const found: Message[] = [];
     let last = 0;
+    const collect = async (query: Query): Promise<void> => {
+      const { messages } = await this.#get(query);
+      for (const message of messages) found.push(...this.#open(message));
+      last = Math.max(last, messages.at(-1)?.sequence ?? 0);
+    };
     const read = async (subjects: readonly string[]): Promise<void> => {
       let from = 0;
       const lane = async (): Promise<void> => {
-        while (from < subjects.length) {
-          const multi_last = subjects.slice(from, (from += BATCH));
-          const { messages } = await this.#get({ multi_last, up_to_seq });
-          for (const message of messages) found.push(...this.#open(message));
-          last = Math.max(last, messages.at(-1)?.sequence ?? 0);
-        }
+        while (from < subjects.length)
+          await collect({ multi_last: subjects.slice(from, (from += BATCH)), up_to_seq });
       };
       await Promise.all(Array.from({ length: LANES }, lane));
     };
@@ -157,11 +158,7 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     );
     await read(needed);
     // The last message tells how far the stream goes, and when it was written.
-    if (needed.length < egressIPs.length && last < up_to_seq) {
-      const { messages } = await this.#get({ seq: up_to_seq });
-      found.push(...messages.flatMap(this.#open));
-      last = messages.at(-1)?.sequence ?? last;
-    }
+    if (needed.length < egressIPs.length && last < up_to_seq) await collect({ seq: up_to_seq });
     found.sort((a, b) => a.sequence - b.sequence);
     this.#opened(found, last, 0);
   }

@@ -12,6 +12,7 @@ import {
 } from '../../../analysis/why.ts';
 import { byName } from '../../../core/names.ts';
 import { count, list, NONE, printable } from '../../../core/sentences.ts';
+import { warningLines } from '../../shared/components.ts';
 import { exit } from '../../shared/failure.ts';
 import { type Readable, readLatest } from '../../shared/read.ts';
 import { table } from '../../shared/table.ts';
@@ -63,10 +64,9 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
   );
   const names = new Set(ask.names.length === 0 ? [...all.keys(), ...claimed] : ask.names);
   const foreseen = foreseenIn(snapshot);
+  const warn = (sentence: string): void => terminal.err(warningLines([sentence]));
   if (foreseen.size > 0 && !isList)
-    terminal.err(
-      `WARNING  counted as used, but not yet given to its claim: ${list([...foreseen])}\n`,
-    );
+    warn(`counted as used, but not yet given to its claim: ${list([...foreseen])}`);
   const reports = [...names].map((name) => {
     const report =
       claimed.has(name) && !all.has(name)
@@ -82,11 +82,9 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
   else if (ask.output !== 'csv') terminal.out(textOf(reports, ask.all, terminal));
   else {
     if (ask.state === 'used')
-      terminal.err(
-        'WARNING  this also lists nodes and gateways; for a firewall use --state claimed\n',
-      );
+      warn('this also lists nodes and gateways; for a firewall use --state claimed');
     for (const one of reports.filter(({ ready }) => !ready))
-      terminal.err(`WARNING  range ${one.name} is not Ready: ${printable(one.message)}\n`);
+      warn(`range ${one.name} is not Ready: ${one.message}`);
     terminal.out([columns, ...rowsOf(reports, csvName)].map((row) => `${row.join()}\n`).join(''));
   }
   return unconfirmed === '' && reports.every(({ ready }) => ready) ? exit.fine : exit.notFine;
