@@ -21,7 +21,7 @@ interface Move {
   readonly lastMs: number;
   /** Of all replicas of the five services, and of NATS. */
   readonly cpuMs: number;
-  /** During the same move. CPU seconds vary by a third with the machine; their ratio does not. */
+  /** During the same move. CPU seconds vary with the machine more than their ratio does. */
   readonly apiServerCpuMs: number;
   /** Measured right after each move, because the speed of a shared machine drifts. */
   readonly apiServerMs: number;

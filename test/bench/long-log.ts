@@ -12,6 +12,7 @@ import { assigner } from '../../services/assigner/service.ts';
 import type { Decided } from '../../services/assigner/state/entities.ts';
 import { withFormer } from '../../services/watcher/objects/former.ts';
 import { forever } from '../adapters/nats-words.ts';
+import { itemsOf } from '../facts.ts';
 import { egressIPAt, nodeAt, nodeName, sees } from './cluster.ts';
 import { range } from './measure.ts';
 
@@ -59,7 +60,10 @@ export async function writeLongLog(
       return { ...one, event: { ...next, stays }, causes, atMs };
     });
     const observed = decided.map(({ event }, index): Fact => {
-      const egressIP = { ...egressIPAt(Number(event.name.split('-')[1])), items: itemsOf(event) };
+      const egressIP = {
+        ...egressIPAt(Number(event.name.split('-')[1])),
+        items: itemsOf(event.placements),
+      };
       return withFormer({ kind: 'EgressIPObserved', egressIP }, before?.observed[index], atMs);
     });
     before = { decided, observed };
@@ -110,9 +114,6 @@ function earlier(event: Decided, age: number): Decided {
   return { ...event, placements };
 }
 
-const itemsOf = ({ placements }: Decided): { egressIP: string; node: string }[] =>
-  placements.map(({ address, node }) => ({ egressIP: address, node }));
-
 const outcomeOf = ({ event }: NewDecision): NewEvent =>
   plain({
     ...noFailure,
@@ -120,7 +121,7 @@ const outcomeOf = ({ event }: NewDecision): NewEvent =>
     name: event.name,
     uid: event.uid,
     recordedDecision: 0,
-    items: itemsOf(event),
+    items: itemsOf(event.placements),
     wrote: 'status',
     shadow: false,
     conflictingWriter: '',

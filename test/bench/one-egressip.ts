@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { explain } from '../../analysis/why.ts';
 import { IP, onProduction } from '../cli/explained.ts';
 import * as cli from '../cli/scene.ts';
-import { egressIP, where as on } from '../facts.ts';
+import { egressIP, where } from '../facts.ts';
 import { Bench } from '../services/assigner/bench.ts';
 import { addresses, nodesOfTwoNetworks } from '../services/assigner/two-networks.ts';
 import { range } from './measure.ts';
@@ -20,7 +20,7 @@ function placing(): number {
   const bench = new Bench();
   bench.observe(nodesOfTwoNetworks(5_000));
   const ms = cpuMsOf(() =>
-    bench.observe([egressIP('big', addresses(500), { nodeSelector: on({}) })]),
+    bench.observe([egressIP('big', addresses(500), { nodeSelector: where({}) })]),
   );
   assert.equal(Object.keys(bench.placements('big')).length, 500);
   return ms;

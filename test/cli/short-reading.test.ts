@@ -11,7 +11,7 @@ import { why } from '../../cli/why/why.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { compile } from '../../core/selector.ts';
-import { where as on } from '../facts.ts';
+import { where } from '../facts.ts';
 import { seeds } from '../seeds.ts';
 import { Crowd } from './crowd.ts';
 import { copy, logOf, screenAt } from './stage.ts';
@@ -21,7 +21,7 @@ const SEEDS = seeds(12, 12);
 type Command = (log: Answering, to: Terminal) => Promise<number>;
 
 function commandsFor({ draw, names }: Crowd): Readonly<Record<string, Command>> {
-  const settings = { excluded: draw.next() < 0.1 ? compile(on({ tier: 'q' })) : undefined };
+  const settings = { excluded: draw.next() < 0.1 ? compile(where({ tier: 'q' })) : undefined };
   const name = draw.next() < 0.1 ? 'e-typo' : draw.one(names);
   const usual = { watch: false, headers: true, settings, place: '' };
   const output = draw.one(['table', 'wide', 'table', 'json'] as const);

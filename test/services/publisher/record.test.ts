@@ -29,6 +29,20 @@ describe('a Kubernetes Event', () => {
     assert.equal(first.after.plan(warning('a'), 'two', 6 * 60_000).entry.kind, 'New');
   });
 
+  it('is shown in a flood if it is the first Warning of its reason', () => {
+    let history = new EventHistory();
+    const record = (type: 'Normal' | 'Warning', reason: string, note: string) => {
+      const { entry, after } = history.plan({ type, reason, note }, note, 0);
+      history = after;
+      return entry.kind === 'New' ? entry.kubeEvent.note : 'counted';
+    };
+    for (let index = 0; index < 10; index++) record('Normal', 'Ready', `${index} sessions`);
+    assert.equal(record('Warning', 'ConflictingWriter', 'a'), 'a');
+    assert.match(record('Warning', 'ConflictingWriter', 'b'), /^more than 10 events/);
+    assert.equal(record('Normal', 'Applied', 'c'), 'counted');
+    assert.equal(record('Warning', 'ApplyFailed', 'd'), 'd');
+  });
+
   it('is summed up with others after the first ten within a minute', () => {
     let history = new EventHistory();
     const entries = Array.from({ length: 25 }, (_, index) => {
