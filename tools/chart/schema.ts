@@ -21,6 +21,7 @@ const owned = new Set([
   'SLUICE_PROBE_SETTINGS',
   'SLUICE_PROBE_CA_FILE',
   'SLUICE_RESTORE_LABELS',
+  'SLUICE_STANDBY',
 ]);
 
 const text: Schema = { type: 'string' };
