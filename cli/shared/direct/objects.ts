@@ -38,12 +38,17 @@ export async function liveObjects(options: Options, { signal, nowMs }: Terminal)
     if (status === 401) throw refusal(error.answer, '');
     return status === 404 ? 'absent' : { unknown: status === 403 ? 'forbidden' : message };
   };
+  const lists = new Map<Collection, Promise<Listing>>();
   return {
     place: config.context === '' ? config.server : `context ${config.context}`,
     atMs: nowMs(),
     isLive: true,
     notes: [],
-    list: (collection) => cluster.list(collection, signal).catch(failed),
+    list(collection) {
+      const listing = lists.get(collection) ?? cluster.list(collection, signal).catch(failed);
+      lists.set(collection, listing);
+      return listing;
+    },
     get: async (path) => {
       const { status, body } = await cluster.get(path, signal);
       return status === 200 ? body : undefined;
