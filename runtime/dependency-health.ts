@@ -11,6 +11,8 @@ const ASK_MS = 1_000;
 const ASK_ALONE_MS = 5_000;
 /** The API server has missed a question or two. */
 const SILENT_MS = 2_500;
+/** At rest no other request would fail, however long the silence lasts. */
+const UNREADY_MS = 15_000;
 
 export const NOT_CONNECTED = 'not connected';
 
@@ -19,7 +21,8 @@ interface DependencyHealth {
   trouble(sentence: string): void;
   /** The same, but of many problems only the first is logged. */
   suspect(sentence: string): void;
-  check(): Check;
+  /** `silentMs`: the result of `silenceOf`. */
+  check(silentMs: number): Check;
 }
 
 /**
@@ -46,7 +49,11 @@ export function watchDependency(
   return {
     trouble,
     suspect: (sentence) => last === '' && trouble(sentence),
-    check: () => ({ name: what, ok: last === '', state: last === '' ? 'answers' : last }),
+    check(silentMs) {
+      const silence = `${what} has not answered for ${Math.floor(silentMs / 1000)} s`;
+      const problem = last || (silentMs < UNREADY_MS ? '' : silence);
+      return { name: what, ok: problem === '', state: problem || 'answers' };
+    },
   };
 }
 

@@ -26,17 +26,13 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   // In shadow mode nothing is written, so no write can rest on an older copy of the log.
   const name = way.isShadow ? '' : config.logRecord;
   const record = new CheckpointWriter(name, cluster, logger);
-  const evidence = {
-    record: configMapPath(config.logRecord),
-    platform: config.platformType,
-    requiresPolicy: config.requirePolicy,
-  };
   const perform = publisherPerform(
     record.watching(trace?.watching(cluster) ?? cluster),
     clock,
     Math.random,
   );
   const failures = new FailureLog();
+  const apiSilentMs = silenceOf(answers, signal, config.standby);
   return {
     service: withWayLog(
       publisher({
@@ -47,7 +43,11 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         areClaimsOff: config.claims === 'off',
         areMachinesOff: config.machineApi === 'none',
         restoresAlways: config.restoreLabels === 'always',
-        evidence,
+        evidence: {
+          record: configMapPath(config.logRecord),
+          platform: config.platformType,
+          requiresPolicy: config.requirePolicy,
+        },
       }),
       logger,
     ),
@@ -67,8 +67,8 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
     },
     checkLog: (log, within) => record.check(log, within),
     last: () => record.close(),
-    checks: () => [kubernetesHealth.check()],
-    apiSilentMs: silenceOf(answers, signal, config.standby),
+    checks: () => [kubernetesHealth.check(apiSilentMs())],
+    apiSilentMs,
     close: async () => void (await Promise.all([cluster.close(), healthCluster.close()])),
   };
 });

@@ -34,6 +34,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
   const podCluster = await clusterOf(config, reportFailure);
   const tuned = path === '' ? undefined : tunings;
   const sources = watcherSources(cluster, clock, settings, tuned, podCluster);
+  const apiSilentMs = silenceOf(answers, signal, config.standby);
   return {
     service: watcher(settings),
     adapters: {
@@ -45,8 +46,8 @@ await serve('watcher', async ({ config, logger, signal }) => {
       perform: watcherPerform(prober, cluster),
     },
     dependencies: [theNodes],
-    checks: () => [kubernetesHealth.check()],
-    apiSilentMs: silenceOf(answers, signal, config.standby),
+    checks: () => [kubernetesHealth.check(apiSilentMs())],
+    apiSilentMs,
     close: async () => {
       prober.close();
       await Promise.all([cluster.close(), podCluster.close()]);

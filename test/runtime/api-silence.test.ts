@@ -1,8 +1,8 @@
-/** How often a component asks the API server whether it is there. */
+/** How often a component asks the API server whether it is there, and what silence means. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { silenceOf } from '../../runtime/dependency-health.ts';
+import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 
 describe('the check of the API server', () => {
   beforeEach(() => mock.timers.enable({ apis: ['setTimeout'] }));
@@ -24,4 +24,12 @@ describe('the check of the API server', () => {
       stop.abort();
       assert.equal(answers.mock.callCount(), times);
     });
+
+  it('fails after 15 s of silence, although no request has failed', () => {
+    const logger = { debug: mock.fn(), info: mock.fn(), warn: mock.fn(), error: mock.fn() };
+    const { check } = watchDependency('the API', async () => false, logger, AbortSignal.abort());
+    assert.deepEqual(check(14_999), { name: 'the API', ok: true, state: 'answers' });
+    const state = 'the API has not answered for 15 s';
+    assert.deepEqual(check(15_000), { name: 'the API', ok: false, state });
+  });
 });
