@@ -28,6 +28,15 @@ describe('the plans of the runner', () => {
       files.toReversed().map((file) => [file]),
     );
   });
+
+  it('keep what needs Helm out of the phase that runs beside its build', () => {
+    const { name, files } = phasesOf(globSync('test/**/*.test.ts'))[0] ?? assert.fail();
+    assert.equal(name, 'compute');
+    assert.deepEqual(
+      files.filter((file) => file.startsWith('test/chart/')),
+      [],
+    );
+  });
 });
 
 /** `a/{b,c}` is `a/b` and `a/c`. */

@@ -5,7 +5,7 @@ import { matchesGlob } from 'node:path';
 import { toolsOfUse } from '../../dev/controlplane/tools.ts';
 
 export interface Phase {
-  readonly name: 'compute' | 'real time' | 'alone';
+  readonly name: 'compute' | 'render' | 'real time' | 'alone';
   readonly lanes: number;
   readonly files: readonly string[];
 }
@@ -19,7 +19,7 @@ export interface Plan {
   readonly after?: readonly string[];
   /** By file, which titles of tests are a part of the plan; default all. */
   readonly titles?: Readonly<Record<string, RegExp>>;
-  /** What is built before the first test in real time; default all that is of use. */
+  /** What is built before the first test that does not only compute; default all that is of use. */
   readonly tools?: readonly string[];
   /** Whether a test may be skipped where the machine lacks something. */
   readonly maySkip: boolean;
@@ -32,6 +32,10 @@ const computing: readonly string[] = [
   'simulator/**',
   '{analysis,cli,core,services,simulation}/**',
   '*',
+];
+
+/** These compute too, but with Helm. A first run builds it while the others compute. */
+const rendering: readonly string[] = [
   'chart/{alerts,olm,post-render,rights-by-way,template,values}.test.ts',
 ];
 
@@ -154,11 +158,12 @@ export function filesOf({ patterns, without = [], after = [] }: Plan): string[] 
 export function phasesOf(files: readonly string[]): Phase[] {
   const nameOf = (file: string): Phase['name'] => {
     if (matches(file, alone)) return 'alone';
+    if (matches(file, rendering)) return 'render';
     return matches(file, computing) ? 'compute' : 'real time';
   };
   const cores = Math.min(availableParallelism(), 4);
-  const lanes = { compute: cores, 'real time': cores + 1, alone: 1 };
-  return (['compute', 'real time', 'alone'] as const)
+  const lanes = { compute: cores, render: cores, 'real time': cores + 1, alone: 1 };
+  return (['compute', 'render', 'real time', 'alone'] as const)
     .map((name) => ({ name, lanes: lanes[name], files: files.filter((f) => nameOf(f) === name) }))
     .filter((phase) => phase.files.length > 0);
 }
