@@ -6,6 +6,7 @@ import { serviceNames } from '../../core/events/event.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { kinds, withFrrIn } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
+import type { KubeAnswer } from '../../core/ports.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { ADMISSION, admissionKinds } from '../shared/direct/layout.ts';
 import { frrNamespaceOf } from '../shared/frr-namespace.ts';
@@ -148,11 +149,19 @@ function filesOf(pod: unknown): readonly Named[] {
   ];
 }
 
+/** After a node has restarted, each old connection of the API server to it fails one request. */
+const wasReset = ({ status, message }: KubeAnswer): boolean =>
+  status >= 500 && /connection reset|connection lost|broken pipe|\bEOF\b/.test(message);
+const REPEATS = 3;
+
 /**
  * The body, also if a component is not ready: then it contains the reason. @throws Error
  */
 async function answerOf(cluster: Reader, path: string, signal: AbortSignal): Promise<unknown> {
-  const { status, body, message } = await cluster.get(path, signal);
+  let answer = await cluster.get(path, signal);
+  for (let left = REPEATS; left > 0 && wasReset(answer); left--)
+    answer = await cluster.get(path, signal);
+  const { status, body, message } = answer;
   const isReason = status === 503 && path.endsWith('/readyz') && typeof body === 'string';
   if (status === 200 || isReason) return body;
   throw new Error(status === 404 ? 'it was deleted' : message);

@@ -112,6 +112,37 @@ describe('a support bundle', () => {
     );
   });
 
+  describe('asks for a log', () => {
+    const reset = 'read tcp 192.0.2.1:44192->192.0.2.11:10250: read: connection reset by peer';
+    let asked = 0;
+    const logAfter = async (failures: readonly string[]) => {
+      asked = 0;
+      const items = [{ metadata: { name: 'n' }, spec: { containers: [{ name: 'nats' }] } }];
+      const get = async (path: string) => {
+        const answer = { status: 200, body: { items }, message: '', retryAfterMs: 0 };
+        if (!path.includes('/log?')) return { ...answer, status: /pods/.test(path) ? 200 : 404 };
+        const message = failures[asked++];
+        return message ? { ...answer, status: 500, message } : { ...answer, body: 'started' };
+      };
+      const pieces = await clusterPieces({ get }, 'sluice', new AbortController().signal);
+      return pieces.find(({ name }) => name === 'pods/n.log')?.read();
+    };
+
+    it('again if the node has restarted since the last request', async () => {
+      assert.equal(await logAfter([reset]), 'started');
+    });
+
+    it('at most four times', async () => {
+      await assert.rejects(logAfter(Array(9).fill(reset)), /connection reset/);
+      assert.equal(asked, 4);
+    });
+
+    it('only once if the node is down', async () => {
+      await assert.rejects(logAfter(['connect: no route to host']), /no route/);
+      assert.equal(asked, 1);
+    });
+  });
+
   const texts: readonly (readonly [string, string])[] = [
     ['nats://bgp:hunter2@nats:4222', 'nats://[redacted]@nats:4222'],
     ['authorization: Bearer abcdefgh12', 'authorization: Bearer [redacted]'],

@@ -26,13 +26,17 @@ describeCluster('three real kubelets', { workers: 3, controlPlanes: 0, storage: 
 
   it('move the address of a node that loses power with the active watcher', async () => {
     lost = await scene.nodeOfActive('watcher');
+    // The API server keeps this connection to the kubelet, which the support bundle finds dead.
+    const pod = (await podsOf(scene.cluster)).find(({ node }) => node === lost);
+    await scene.cluster.shell(`kubectl -n sluice logs ${pod?.name}`);
     await scene.lose(lost);
   });
 
   it('move no address when the node returns', () => scene.restore(lost));
 
   it('give a support bundle with the logs from before the loss', async () => {
-    const said = await scene.cluster.shell(`sluice support-bundle --file ~/bundle.tgz >/dev/null
+    const said = await scene.cluster.shell(`sluice support-bundle --file ~/bundle.tgz 2>&1 |
+      sed '/ [kM]B$/d' >&2
       tar -tzf ~/bundle.tgz; sluice status --from ~/bundle.tgz || echo exit $?`);
     for (const file of [/nats-0\.log/, /\.previous\.log/, /check\.txt/, /sluice-events\.json/])
       assert.match(said, file);
