@@ -44,8 +44,9 @@ const mergePatch = 'application/merge-patch+json';
 const applyPatch = 'application/apply-patch+yaml';
 
 /** Opens a client that keeps its connections and checks the server's certificate. */
-export function openApi(address: ApiAddress): Api {
-  const agent = new Agent({ keepAlive: true, maxSockets: 16 });
+export function openApi(address: ApiAddress, idleMs = 30_000): Api {
+  // The server closes a connection after 90 idle seconds, also while a call is on its way.
+  const agent = new Agent({ keepAlive: true, maxSockets: 16, timeout: idleMs });
   const call: Api['call'] = (method, path, body, contentType = json) =>
     oneCall(address, agent, { method, path, body, contentType });
   const must = async (
