@@ -48,9 +48,14 @@ function watchOurEnd(): void {
     ['SIGTERM', 15],
     ['SIGHUP', 1],
   ] as const) {
-    // By default these end the process without an 'exit' event. SIGINT is the caller's affair.
+    // By default these end the process without an 'exit' event.
     process.once(signal, () => process.exit(128 + number));
   }
+  // Ctrl-C does not reach the servers, which have their own process groups. A caller that listens
+  // for it ends them in its own way.
+  process.prependListener('SIGINT', () => {
+    if (process.listenerCount('SIGINT') === 1) process.exit(130);
+  });
 }
 
 function killAll(): void {

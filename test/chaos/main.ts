@@ -7,9 +7,6 @@ import { playRound, type Result } from './round.ts';
 import { Site } from './site.ts';
 import { lineOf, tableOf } from './table.ts';
 
-// Ctrl-C does not reach the servers, which have their own process groups.
-process.once('SIGINT', () => process.exit(130));
-
 const { seed, plan } = scheduleOf(process.env);
 const results: Result[] = [];
 let site: Site | undefined;
