@@ -1,4 +1,5 @@
 /** The assigner at scale: 10,000 EgressIPs with 20,000 addresses on 5,000 nodes (goal P3). */
+import { execFileSync } from 'node:child_process';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { openClock } from '../../adapters/clock.ts';
 import type { Fact } from '../../core/events/fact.ts';
@@ -7,18 +8,38 @@ import { runService } from '../../runtime/service-run.ts';
 import { initialStats } from '../../runtime/stats.ts';
 import { assigner } from '../../services/assigner/service.ts';
 import { egressIPAt, nodeAt, sees, synced, ZONES } from './cluster.ts';
-import { timed } from './measure.ts';
+import { median, timed } from './measure.ts';
 import { MemoryLog } from './memory-log.ts';
 import type { Row } from './row.ts';
 
 const NODES = 5_000;
 const EGRESSIPS = 10_000;
-const EVENTS = 400;
+/** Each node is lost once. Of fewer, the first slow ones would decide the 99th percentile. */
+const EVENTS = NODES;
+const RUNS = 5;
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
-/** Runs the real service and runtime; only the log is in memory. */
+if (import.meta.main) console.log(JSON.stringify(await measureOnce()));
+
+/**
+ * Medians of fresh processes. One run lasts a second, so that a single pause of the machine would
+ * decide it, and this process also holds the modules of all other parts.
+ */
 export async function benchAssigner(): Promise<readonly Row[]> {
+  const args = [...process.execArgv, import.meta.filename];
+  const runs = range(RUNS).map((): readonly Row[] =>
+    JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 120_000 })),
+  );
+  return (runs[0] ?? []).map((row, index) => {
+    const values = runs.map((rows) => rows[index]?.value ?? Infinity);
+    console.error(`${row.name}: ${values.map((value) => value.toFixed(1)).join(', ')}`);
+    return { ...row, value: row.least === undefined ? median(values) : Math.min(...values) };
+  });
+}
+
+/** Runs the real service and runtime; only the log is in memory. */
+async function measureOnce(): Promise<readonly Row[]> {
   const log = new MemoryLog();
   const stop = new AbortController();
   const service = resting(assigner({ excluded: undefined }), () => log.rests());
