@@ -3,10 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import type { Beside } from '../../core/ways.ts';
 import { assignable, Site } from '../cluster/beside-site.ts';
+import { count } from '../e2e/settings.ts';
 import { median, range } from './measure.ts';
 import type { Row } from './row.ts';
 
-const ROUNDS = Number(process.env['ROUNDS'] || 10);
+const ROUNDS = count('ROUNDS', 10, 1, 99);
 const EGRESS_IPS = 12;
 const MANY = 500;
 const MANY_ROUNDS = Math.min(ROUNDS, 3);

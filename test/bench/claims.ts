@@ -9,6 +9,7 @@ import { assignable, egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { type KubeObject, untilChanged, Watched } from '../../dev/cluster/watched.ts';
 import { namespaceObject } from '../cluster/tenants.ts';
+import { count } from '../e2e/settings.ts';
 import { tenantAt } from './cluster.ts';
 import { costOf, each, median, range, timed } from './measure.ts';
 import type { Row } from './row.ts';
@@ -16,7 +17,9 @@ import type { Row } from './row.ts';
 const [FEW, MANY] = [1_000, 10_000];
 const SINGLES = 9;
 const NODES = 20;
-const ROUNDS = Number(process.env['ROUNDS'] || 5);
+const ROUNDS = count('ROUNDS', 5, 1, 99);
+/** Only ends a run that hangs. The limits are ratios, which also hold on a slow machine. */
+const DEADLINE_MS = 900_000;
 
 /** Each claim has the name of its namespace. */
 interface Scene {
@@ -105,7 +108,10 @@ async function timeClaims({ system, claims }: Scene, names: readonly string[]): 
   const ms = await timed(async () => {
     await each(names, (name) => createClaim(system, name));
     const snapshot = (): string => `${waiting.size} are not`;
-    await untilChanged([claims], 'all claims are Ready', areReady, { withinMs: 300_000, snapshot });
+    await untilChanged([claims], 'all claims are Ready', areReady, {
+      withinMs: DEADLINE_MS,
+      snapshot,
+    });
   });
   const used = processes.map(
     ({ name, pid }, at) => `${name} ${costOf(pid).cpuMs - (cpuMs[at] ?? 0)}`,

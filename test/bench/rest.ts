@@ -7,9 +7,10 @@ import { bundle, openInstalled } from '../chart/installed.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
 import { assignable } from '../../dev/cluster/objects.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { count } from '../e2e/settings.ts';
 import { costOf } from './measure.ts';
 
-const seconds = Number(process.env['SECONDS'] || 30);
+const seconds = count('SECONDS', 30, 1, 86_400);
 const MANY = 20;
 
 const programs = temporaryFolder();

@@ -23,7 +23,6 @@ import { benchUi } from './ui.ts';
 import { benchWatcher } from './watcher.ts';
 import { benchYear } from './year.ts';
 
-// The assigner is first, because its peak of memory is that of this process.
 const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   assigner: benchAssigner,
   'one-egressip': benchOneEgressIP,
