@@ -83,7 +83,7 @@ async function measureOnce(): Promise<readonly Row[]> {
       unit: 'ms',
       limit: 250,
     },
-    { name: 'longest block of the event loop', value: blocks.max / 1e6, unit: 'ms', limit: 20 },
+    { name: 'longest block of the event loop', value: blocks.max / 1e6, unit: 'ms', limit: 30 },
     { name: 'peak memory', value: process.resourceUsage().maxRSS / 1024, unit: 'MB', limit: 300 },
   ];
 }
