@@ -9,6 +9,8 @@ import { costOf, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 const ROUNDS = 3;
+/** Longer than any pause between the writes for one node. */
+const QUIET_MS = 6_000;
 
 type Site = CloudSite<{ fault: (request: Request) => Reply | undefined }>;
 
@@ -18,7 +20,12 @@ export async function benchCloud(name: EmulatedCloud): Promise<readonly Row[]> {
     await site.open({ nodes: 3 });
     await site.configure();
     const seconds: number[] = [];
-    for (const round of range(ROUNDS)) seconds.push(await replace(site, round + 1, round + 11));
+    for (const round of range(ROUNDS)) {
+      await untilNoWrites(site);
+      // Only the last node replaces one, because the old peers are deleted much later.
+      if (round === ROUNDS - 1) await site.api.delete(`${NODES}/worker-1`);
+      seconds.push(await add(site, round + 11));
+    }
     const { peakMb } = costOf(site.installed.components.get('aws-sync')?.child.pid ?? 0);
     const first = `${name}: new node to first call, worst of ${ROUNDS}`;
     return [
@@ -31,10 +38,8 @@ export async function benchCloud(name: EmulatedCloud): Promise<readonly Row[]> {
 }
 
 /** Until the first call that reads the instance of the new node, in seconds. */
-async function replace(site: Site, old: number, fresh: number): Promise<number> {
+async function add(site: Site, fresh: number): Promise<number> {
   const { emulator } = site.cloud;
-  await sleep(Math.random() * 5_000);
-  await site.api.delete(`${NODES}/worker-${old}`);
   let calledMs = 0;
   emulator.fault = ({ url }) => {
     if (url.includes(`worker-${fresh}`) || url.includes('/networkInterfaces?'))
@@ -45,4 +50,13 @@ async function replace(site: Site, old: number, fresh: number): Promise<number> 
   await site.addNode(fresh);
   await site.until('it has a peer', () => site.cloud.addresses().includes(`10.0.2.${fresh}`));
   return (calledMs - startMs) / 1_000;
+}
+
+/** A discovery waits for the writes in flight, so those of the last round must have ended. */
+async function untilNoWrites(site: Site): Promise<void> {
+  await site.until('the cloud gets no more writes', async () => {
+    const before = site.cloud.writes();
+    await sleep(QUIET_MS + Math.random() * 1_000);
+    return site.cloud.writes() === before;
+  });
 }
