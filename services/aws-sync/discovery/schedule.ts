@@ -9,7 +9,7 @@ import type { Region } from './region.ts';
 import { instancesToDiscover } from './routers.ts';
 
 /** New nodes come in groups: one discovery serves them all. */
-const GROUP_MS = 2_000;
+const GROUP_MS = 1_000;
 
 /** These failures usually need a person. */
 const persistent: ReadonlySet<string> = new Set([

@@ -135,6 +135,17 @@ describe('aws-sync', function () {
     s.bench.aws.check();
   });
 
+  it('looks at a new node within a second, even just after a discovery', async () => {
+    const s = scene();
+    await s.bench.run(30_000);
+    const before = calls(s, 'DescribeInstances');
+    await s.bench.until('a discovery', 10 * MINUTE, () => calls(s, 'DescribeInstances') > before);
+    const machine = s.bench.region.replace(must(s.made.nodes[0], 'a node').id);
+    s.bench.observe(node('worker-9', machine));
+    await s.bench.run(1_250);
+    assert.equal(calls(s, 'DescribeInstances'), before + 2);
+  });
+
   it('keeps the peers of a node that comes back with the same address', async () => {
     const s = scene();
     await s.bench.run(30_000);
