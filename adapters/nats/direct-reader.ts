@@ -66,8 +66,13 @@ export class DirectReader<Message extends { readonly sequence: number }> {
 
   /** False when nothing more is stored now. */
   async #read(): Promise<boolean> {
+    const { filter, isBrief } = this.#reading;
     if (this.#next === 0) await this.#begin();
-    else {
+    else if (isBrief === true && !/[*>]/.test(filter)) {
+      // A subject has few messages, and for a batch NATS would load every file to count them.
+      const { messages } = await this.#get({ seq: this.#next, next_by_subj: filter });
+      this.#took(messages, messages.length);
+    } else {
       const { messages, pending } = await this.#get({ seq: this.#next, ...this.#filter });
       this.#took(messages, pending);
       this.#batch = Math.min(BATCH, 2 * this.#batch);
@@ -82,8 +87,11 @@ export class DirectReader<Message extends { readonly sequence: number }> {
   }
 
   async #get(query: Query): Promise<Batch> {
-    const batch = await directGet(this.#reading.connection, this.#reading.stream, query);
-    if (batch.messages.length > 0) this.#reading.onProgress?.();
+    const { isSearch, onProgress } = this.#reading;
+    // At the end of the stream there is little left to search.
+    const searches = isSearch === true && 'next_by_subj' in query && this.#pending !== 0;
+    const batch = await directGet(this.#reading, query, searches);
+    if (batch.messages.length > 0) onProgress?.();
     return batch;
   }
 
@@ -219,11 +227,13 @@ export interface Batch {
 
 /** The server sends a batch without pauses. */
 const SILENCE_MS = 2_000;
+/** In a search, it loads the files between two matches. It also carries out every repetition. */
+const SEARCH_SILENCE_MS = 10_000;
 
 /** The query as JetStream expects it; without `batch`, there is one message at most. */
 type Query =
   | { readonly last_by_subj: string }
-  | { readonly seq: number }
+  | { readonly seq: number; readonly next_by_subj?: string }
   | { readonly multi_last: readonly string[]; readonly up_to_seq?: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly seq: number }
   | { readonly batch: number; readonly next_by_subj: string; readonly start_time: string };
@@ -232,7 +242,8 @@ type Query =
 const busy = new WeakMap<Connection, Delivery>();
 
 /** Rejects with Unanswered when the batch is incomplete, or there is no such stream. */
-function directGet(connection: Connection, stream: string, query: Query): Promise<Batch> {
+function directGet(reading: StreamReading, query: Query, searches: boolean): Promise<Batch> {
+  const { connection, stream, onProgress } = reading;
   return new Promise((resolve, reject) => {
     const messages: Delivered[] = [];
     const attempts: Subscription[] = [];
@@ -249,6 +260,7 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
       silence.refresh();
       const { status } = delivery;
       if (status === 0) messages.push(stored(delivery));
+      if (status === 0 && searches) onProgress?.();
       if (status === 0 && ('batch' in query || 'multi_last' in query)) return;
       // 204 = end of the batch, 404 = no messages, 413 = too many subjects.
       if (![0, 204, 404, 413].includes(status)) return fail(`status ${status}`);
@@ -270,10 +282,12 @@ function directGet(connection: Connection, stream: string, query: Query): Promis
       connection.publish(`$JS.API.DIRECT.GET.${stream}`, json(query), {}, attempt.inbox);
     };
     send();
-    const silence = setTimeout(() => fail('no answer'), SILENCE_MS);
+    const silence = setTimeout(() => fail('no answer'), searches ? SEARCH_SILENCE_MS : SILENCE_MS);
     let seen = busy.get(connection);
+    let ticks = 0;
     const repeat = setInterval(() => {
-      if (seen === busy.get(connection) && connection.connected()) send();
+      const isDue = !searches || Number.isInteger(Math.log2(++ticks));
+      if (isDue && seen === busy.get(connection) && connection.connected()) send();
       seen = busy.get(connection);
     }, REPEAT_MS);
   });

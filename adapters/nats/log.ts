@@ -180,6 +180,7 @@ function readingsFor(
     egressIPs: egressIPs && ((end) => egressIPs(stream, end)),
     sequences,
     isBrief,
+    isSearch: filter !== undefined,
     onProgress,
   }));
 }

@@ -239,6 +239,8 @@ export interface StreamReading {
   readonly sequences?: readonly number[] | undefined;
   readonly isBrief?: boolean | undefined;
   readonly onProgress?: (() => void) | undefined;
+  /** The filter may match only a few messages of a long stream. */
+  readonly isSearch?: boolean;
   /** Called at the end, with the end of the stream as it was last read. */
   readonly leave?: (memory: StreamIdentity) => void;
 }

@@ -10,6 +10,8 @@ export type Readable = Pick<NatsLog, 'read'>;
 
 /** Without an event for this long, the log does not exist. */
 const SILENCE_MS = 5_000;
+/** To find the past of one object, NATS may have to load gigabytes from its disk. */
+const SEARCH_SILENCE_MS = 30_000;
 
 /**
  * All events until the end of the log. Throws Failure 69 when nothing comes for `silenceMs`,
@@ -19,26 +21,30 @@ export async function* readToEnd(
   log: Readable,
   options: Omit<ReadOptions, 'follow'>,
   signal: AbortSignal,
-  silenceMs = SILENCE_MS,
+  silenceMs: number = options.from === 'all' && options.filter ? SEARCH_SILENCE_MS : SILENCE_MS,
 ): AsyncGenerator<Read> {
   const silence = new AbortController();
   const within = AbortSignal.any([signal, silence.signal]);
   let isWaiting = true;
+  let hasBegun = false;
   const timer = setTimeout(() => isWaiting && silence.abort(), silenceMs);
-  const onProgress = (): void => void timer.refresh();
+  const onProgress = (): void => {
+    hasBegun = true;
+    timer.refresh();
+  };
   try {
     for await (const read of log.read({ ...options, follow: false, onProgress }, within)) {
       isWaiting = false;
       yield read;
       isWaiting = true;
-      timer.refresh();
+      onProgress();
     }
   } finally {
     clearTimeout(timer);
   }
   // Part of the log must not be mistaken for all of it.
   if (signal.aborted) throw interrupted();
-  if (silence.signal.aborted) throw noLog(silenceMs);
+  if (silence.signal.aborted) throw (hasBegun ? brokenOff : noLog)(silenceMs);
 }
 
 /** The exit code of a program that Ctrl-C ended. */
@@ -96,6 +102,13 @@ export async function hasLog(log: Readable, signal: AbortSignal): Promise<boolea
     return signal.aborted;
   }
 }
+
+const brokenOff = (silenceMs: number): Failure =>
+  new Failure(
+    exit.unavailable,
+    `NATS sent a part of the event log, and then nothing for ${silenceMs / 1000} s. ` +
+      'Try again, or check its servers: sluice check',
+  );
 
 const noLog = (silenceMs: number): Failure =>
   new Failure(

@@ -8,7 +8,7 @@ import {
 } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { printable, tailLine } from '../../core/sentences.ts';
-import { hasLog, type Readable, readToEnd } from '../shared/read.ts';
+import { firstOf, hasLog, type Readable, readToEnd } from '../shared/read.ts';
 import { type Paint, paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
 import { AddressEvents } from './address.ts';
@@ -47,6 +47,8 @@ const colours: Readonly<Record<ServiceName, Paint>> = {
 export async function tail(log: Readable, ask: TailAsk, terminal: Terminal): Promise<number> {
   if (ask.follow) void reportMissingLog(log, terminal);
   const { filter, sinceMs, follow } = ask;
+  // Without a log, this fails sooner than a search.
+  if (sinceMs !== undefined || !follow) await firstOf(log, 'history', terminal.signal);
   const extent = { streams: streamsOf(filter), filter: subjectFilter(filter), sinceMs, follow };
   const addresses = await addressEventsOf(log, ask, terminal.signal);
   for await (const stored of eventsOf(log, extent, terminal.signal)) {
