@@ -23,7 +23,10 @@ const scroll = `new Promise((resolve) => {
 
 /** Nothing where there is no browser. */
 export async function benchUi(): Promise<readonly Row[]> {
-  if (!hasBrowser()) return [];
+  if (!hasBrowser()) {
+    console.log('ui is skipped: this machine has no Chromium');
+    return [];
+  }
   const stop = new AbortController();
   const url = await serveLargeCluster(stop.signal);
   const browser = await openBrowser();
