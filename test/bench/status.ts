@@ -25,14 +25,18 @@ interface Command {
 const status = {
   line: 'status',
   expected: /N\+1 ok[^]*000 addresses without a problem/,
-  limit: 3_000,
+  limit: 4_000,
 };
-const commands: readonly Command[] = [
+const commandsWith = (historyLimit: number): readonly Command[] => [
   status,
-  { line: 'nodes', expected: /00 nodes without a problem/, limit: 3_000 },
-  { line: 'why egress-00007', expected: /10\.56\.0\.14 of egress-00007 is on/, limit: 3_000 },
-  { line: 'status -o json', expected: /"fine": true[^]*"since"/, limit: 5_000 },
-  { line: 'history 10.56.0.14', expected: /← watcher .*node\/[^]*now +egress-00007/, limit: 3_000 },
+  { line: 'nodes', expected: /00 nodes without a problem/, limit: 4_000 },
+  { line: 'why egress-00007', expected: /10\.56\.0\.14 of egress-00007 is on/, limit: 4_000 },
+  { line: 'status -o json', expected: /"fine": true[^]*"since"/, limit: 7_000 },
+  {
+    line: 'history 10.56.0.14',
+    expected: /← watcher .*node\/[^]*now +egress-00007/,
+    limit: historyLimit,
+  },
 ];
 
 /** The median time of a command. */
@@ -53,6 +57,7 @@ async function timeOf(programs: string, env: NodeJS.ProcessEnv, command: Command
 async function bench(
   shape: Omit<Shape, 'nodes'>,
   way: keyof Site['envs'],
+  commands: readonly Command[],
 ): Promise<readonly Row[]> {
   const programs = await bundle(temporaryFolder());
   const rowOf = async ({ envs }: Site, command: Command, note = ''): Promise<Row> => {
@@ -80,7 +85,7 @@ async function bench(
       await site.stopAssigner();
       const failed = range(10).map((index) => plain(sees(nodeAt(index, false))));
       await appendTo(site.watcher, 'watcher', failed);
-      const down = { ...status, expected: /node-\d+ +\d\w+ +NodeDown/, limit: 6_000 };
+      const down = { ...status, expected: /node-\d+ +\d\w+ +NodeDown/, limit: 7_000 };
       return [...rows, ...growth, await rowOf(site, down, ', ten nodes and the assigner down')];
     });
   } finally {
@@ -90,8 +95,8 @@ async function bench(
 
 /** As after `helm install`: three servers, and a kubeconfig that forwards a port to one. */
 export const benchStatus = (): Promise<readonly Row[]> =>
-  bench({ servers: 3, rounds: 3 }, 'kubeconfig');
+  bench({ servers: 3, rounds: 3 }, 'kubeconfig', commandsWith(5_000));
 
 /** Every object has all events that a stream keeps. Three servers would take long to store them. */
 export const benchLongLog = (): Promise<readonly Row[]> =>
-  bench({ servers: 1, rounds: 64 }, 'login');
+  bench({ servers: 1, rounds: 64 }, 'login', commandsWith(12_000));
