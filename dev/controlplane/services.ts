@@ -18,8 +18,11 @@ export const sluiceAlias = `alias sluice='${process.execPath} ${sluiceProgram}'`
 export const serviceNames = ['watcher', 'assigner', 'aws-sync', 'bgp', 'publisher'] as const;
 export type ServiceName = (typeof serviceNames)[number];
 
-/** Heap for new objects (MB): less CPU and shorter pauses during many changes. */
-const heap = ['--min-semi-space-size=8', '--max-semi-space-size=8'];
+/** Heap for new objects (MB), as in the chart: more where many changes come at once. */
+const heapOf = (name: ServiceName): readonly string[] =>
+  name === 'bgp' || name === 'aws-sync'
+    ? ['--max-semi-space-size=1']
+    : ['--min-semi-space-size=8', '--max-semi-space-size=8'];
 
 export interface ServicesOptions {
   /** Gets the chart's roles and admission policies for `env`; each service has its own account. */
@@ -150,7 +153,7 @@ async function newService(
   const node = join(repository, 'node_modules', '.bin', 'node');
   const entered = (await options.enter?.(name, port)) ?? [];
   const main = join(options.checkout ?? repository, 'services', name, 'main.ts');
-  const [command, ...args] = [...entered, node, ...heap, main];
+  const [command, ...args] = [...entered, node, ...heapOf(name), main];
   const child = newChild({
     name,
     command,

@@ -70,7 +70,7 @@ spec:
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           command:
             - node
-            {{- if $isSmall }}
+            {{- if or $isSmall (has $component (list "bgp" "aws-sync")) }}
             - --max-semi-space-size=1
             {{- else }}
             # More memory for new objects: shorter pauses of the garbage collector under load.

@@ -424,8 +424,7 @@ spec:
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
-                      - --min-semi-space-size=8
-                      - --max-semi-space-size=8
+                      - --max-semi-space-size=1
                       - /sluice/bin/aws-sync.mjs
                     envFrom:
                       - configMapRef:
@@ -590,8 +589,7 @@ spec:
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
-                      - --min-semi-space-size=8
-                      - --max-semi-space-size=8
+                      - --max-semi-space-size=1
                       - /sluice/bin/bgp.mjs
                     envFrom:
                       - configMapRef:
