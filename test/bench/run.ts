@@ -94,5 +94,5 @@ function line(row: Row): string {
 }
 
 function cell(text: string, index: number): string {
-  return text.padEnd([64, 10, 10, 12][index] ?? 0);
+  return `${text} `.padEnd([72, 10, 10, 12][index] ?? 0);
 }
