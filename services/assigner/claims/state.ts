@@ -50,6 +50,9 @@ interface Turn {
   readonly rank: number;
 }
 
+/** For so many claims, the decisions on ranges are one second further apart. */
+const CLAIMS_PER_SECOND = 2_000;
+
 /** Later than any creation. */
 const LATE_MS = 2 ** 52;
 
@@ -130,9 +133,10 @@ export class Claims {
     this.reconsider('all');
   }
 
-  /** The counts of a range may have changed. Its status is written at most once a second. */
+  /** The counts of a range may have changed. Counting visits all claims, so many make it rarer. */
   recount(): void {
-    this.rangesDueMs = Math.min(this.rangesDueMs, this.rangesDecidedMs + 1_000);
+    const pauseMs = 1_000 * Math.max(1, Math.floor(this.entries.size / CLAIMS_PER_SECOND));
+    this.rangesDueMs = Math.min(this.rangesDueMs, this.rangesDecidedMs + pauseMs);
   }
 
   /** An address or a node may have become free. */

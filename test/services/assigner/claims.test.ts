@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { MOST_HOLDS } from '../../../core/events/claims.ts';
 import { addressesOfRange } from '../../../services/assigner/claims/report.ts';
+import { Claims } from '../../../services/assigner/claims/state.ts';
 import { node, seen, where } from '../../facts.ts';
 import { withCapacity } from './capacity.ts';
 import { ClaimBench, HOUR } from './claims-bench.ts';
@@ -290,6 +291,22 @@ describe('a claim that has its addresses', () => {
 });
 
 describe('a range', () => {
+  it('is counted less often among many claims, because each count visits all', () => {
+    const pauseAmong = (size: number): number => {
+      const claims = Object.assign(new Claims(), { rangesDueMs: Infinity, rangesDecidedMs: 0 });
+      for (let at = 0; at < size; at++)
+        claims.entries.set(`t${at}:web`, {
+          key: `t${at}:web`,
+          addresses: [],
+          asked: [],
+          nodes: [],
+        });
+      claims.recount();
+      return claims.rangesDueMs;
+    };
+    assert.deepEqual([0, 3_999, 4_000, 10_000].map(pauseAmong), [1_000, 1_000, 2_000, 5_000]);
+  });
+
   it('says what is wrong with it, and hurts no other', () => {
     const site = new ClaimBench().range(THREE);
     for (const [name, entry, expected] of [
