@@ -148,8 +148,11 @@ export class Probes {
         actions.push(this.#probe(node, 'agent'));
       if (node.agent.busy) this.#wakeBy(node.agent.startedMs + patienceMs(this.settings));
       const isFirst = node.host.result === undefined;
+      // In doubt, `#investigate` asks the host. The verdict would wait for a second probe.
+      const isDoubted =
+        node.reachable === true && node.doubtMs(this.#nowMs, this.settings) !== undefined;
       if (isFirst && firstHosts >= MOST_FIRST) this.#wakeBy(this.#nowMs + FIRST_MS);
-      else if (this.#isDue(node, 'host', schedule.hostDueMs(node))) {
+      else if (!isDoubted && this.#isDue(node, 'host', schedule.hostDueMs(node))) {
         actions.push(this.#probe(node, 'host'));
         if (isFirst) firstHosts++;
       }

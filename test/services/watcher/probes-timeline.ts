@@ -41,6 +41,8 @@ export class Timeline {
   nowMs = 0;
   /** The process is frozen until then. */
   frozenUntilMs = 0;
+  /** Timers are not exact: the deadline of an agent's probe ends so much later. */
+  agentLateMs = 0;
   /** How many probes there were. */
   probes = 0;
   readonly #names: readonly string[];
@@ -139,7 +141,8 @@ export class Timeline {
     this.#results.set(key, answer.result);
     const because = `${path} ${answer.result}`;
     const input = { kind: 'Probed', node, path, probeId, because, ...answer } as const;
-    this.#pending.push({ atMs: this.nowMs + afterMs, input });
+    const lateMs = path === 'agent' && answer.result === 'silent' ? this.agentLateMs : 0;
+    this.#pending.push({ atMs: this.nowMs + afterMs + lateMs, input });
   }
 
   #ask(node: string, path: ProbePath, deadlineMs: number, last?: ProbeResult) {

@@ -9,6 +9,17 @@ function* phases(stepMs: number): Generator<number> {
 }
 
 describe('a node that dies', () => {
+  it('is not asked again when the probe of its host ends before that of its agent', () => {
+    for (let from = 3_000; from < 4_000; from += 100) {
+      const [usual = 0, late = 0] = [0, 25].map((agentLateMs) => {
+        const timeline = Object.assign(new Timeline(3), { agentLateMs });
+        timeline.fail(['worker-1'], { from, to: Infinity });
+        return timeline.until(() => timeline.lost.length > 0) - from;
+      });
+      assert.ok(late <= usual + 25 && late <= 2_050, `${late} ms instead of ${usual}`);
+    }
+  });
+
   it('is unreachable after 1 to 2 s, whenever it dies', () => {
     const took = [...phases(25)].map((from) => {
       const timeline = new Timeline(3).fail(['worker-1'], { from, to: Infinity });
