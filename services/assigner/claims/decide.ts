@@ -34,7 +34,7 @@ export function decideClaims(state: State): Output<never> {
   });
   if (!claims.listed) return rest([], Infinity);
   // The holds must be known before an address is chosen.
-  if (claims.rangesDueMs <= nowMs) return unfinished(decideRanges(state));
+  if (claims.nextRangesMs(nowMs) <= nowMs) return unfinished(decideRanges(state));
   for (const key of claims.timers.due(nowMs)) {
     const entry = claims.entries.get(key);
     if (entry !== undefined) claims.enqueue(entry);
@@ -43,8 +43,8 @@ export function decideClaims(state: State): Output<never> {
   for (let done = 0; done < SLICE; done++) {
     const entry = claims.take();
     if (entry !== undefined) events.push(...decideClaim(state, entry));
-    else if (claims.rangesDueMs <= nowMs) break;
-    else return rest(events, Math.min(claims.rangesDueMs, claims.timers.nextMs));
+    else if (claims.nextRangesMs(nowMs) <= nowMs) break;
+    else return rest(events, Math.min(claims.nextRangesMs(nowMs), claims.timers.nextMs));
   }
   return unfinished(events);
 }

@@ -52,6 +52,8 @@ interface Turn {
 
 /** For so many claims, the decisions on ranges are one second further apart. */
 const CLAIMS_PER_SECOND = 2_000;
+/** How long the start of such a period lasts; a busy assigner is late. */
+const START_MS = 300;
 
 /** Later than any creation. */
 const LATE_MS = 2 ** 52;
@@ -133,10 +135,21 @@ export class Claims {
     this.reconsider('all');
   }
 
-  /** The counts of a range may have changed. Counting visits all claims, so many make it rarer. */
+  /** The counts of a range may have changed. Its status is written at most once a second. */
   recount(): void {
-    const pauseMs = 1_000 * Math.max(1, Math.floor(this.entries.size / CLAIMS_PER_SECOND));
-    this.rangesDueMs = Math.min(this.rangesDueMs, this.rangesDecidedMs + pauseMs);
+    this.rangesDueMs = Math.min(this.rangesDueMs, Math.max(1, this.rangesDecidedMs + 1_000));
+  }
+
+  /**
+   * When the ranges are decided next. That visits all claims, so among many it waits for the start
+   * of a period, unless a spec has changed. A replay knows the clock, but no decision without news.
+   */
+  nextRangesMs(nowMs: number): number {
+    const { rangesDueMs: dueMs } = this;
+    const periodMs = 1_000 * Math.floor(this.entries.size / CLAIMS_PER_SECOND);
+    if (periodMs <= 1_000 || dueMs === 0 || dueMs === Infinity) return dueMs;
+    const atMs = Math.max(dueMs, nowMs);
+    return atMs % periodMs < START_MS ? atMs : Math.ceil(atMs / periodMs) * periodMs;
   }
 
   /** An address or a node may have become free. */

@@ -291,9 +291,9 @@ describe('a claim that has its addresses', () => {
 });
 
 describe('a range', () => {
-  it('is counted less often among many claims, because each count visits all', () => {
-    const pauseAmong = (size: number): number => {
-      const claims = Object.assign(new Claims(), { rangesDueMs: Infinity, rangesDecidedMs: 0 });
+  it('is counted less often among many claims, but at once after a change of its spec', () => {
+    const among = (size: number): Claims => {
+      const claims = Object.assign(new Claims(), { rangesDueMs: Infinity });
       for (let at = 0; at < size; at++)
         claims.entries.set(`t${at}:web`, {
           key: `t${at}:web`,
@@ -301,10 +301,19 @@ describe('a range', () => {
           asked: [],
           nodes: [],
         });
+      assert.equal(claims.nextRangesMs(61_000), Infinity);
       claims.recount();
-      return claims.rangesDueMs;
+      return claims;
     };
-    assert.deepEqual([0, 3_999, 4_000, 10_000].map(pauseAmong), [1_000, 1_000, 2_000, 5_000]);
+    assert.ok(among(3_999).nextRangesMs(61_000) <= 61_000);
+    const many = among(10_000);
+    assert.deepEqual(
+      [60_000, 60_299, 60_300, 64_999].map((nowMs) => many.nextRangesMs(nowMs)),
+      [60_000, 60_299, 65_000, 65_000],
+    );
+    many.changeLayout();
+    many.recount();
+    assert.equal(many.nextRangesMs(61_000), 0);
   });
 
   it('says what is wrong with it, and hurts no other', () => {
