@@ -99,7 +99,7 @@ function isDisturbed(state: Simulation, sinceMs: number): boolean {
 const isRouter = (node: KubeObject | undefined): boolean =>
   metaOf(node).labels?.bgp_router === 'true';
 
-const isReady = (node: KubeObject): boolean =>
+export const isReady = (node: KubeObject): boolean =>
   statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
 
 /** It has no one to wait for. A router that is NotReady still counts. */
