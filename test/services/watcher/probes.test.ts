@@ -10,7 +10,7 @@ function* phases(stepMs: number): Generator<number> {
 
 describe('a node that dies', () => {
   it('is not asked again when the probe of its host ends before that of its agent', () => {
-    for (let from = 3_000; from < 4_000; from += 100) {
+    for (const from of phases(100)) {
       const [usual = 0, late = 0] = [0, 25].map((agentLateMs) => {
         const timeline = Object.assign(new Timeline(3), { agentLateMs });
         timeline.fail(['worker-1'], { from, to: Infinity });
