@@ -18,7 +18,7 @@ const [FEW, MANY] = [1_000, 10_000];
 const SINGLES = 9;
 const NODES = 20;
 const ROUNDS = count('ROUNDS', 5, 1, 99);
-/** Only ends a run that hangs. The limits are ratios, which also hold on a slow machine. */
+/** Only ends a run that hangs; the limits are in the rows. */
 const DEADLINE_MS = 900_000;
 
 /** Each claim has the name of its namespace. */

@@ -137,6 +137,7 @@ export class Claims {
 
   /** The counts of a range may have changed. Its status is written at most once a second. */
   recount(): void {
+    // Never 0, which is kept for a change of a spec.
     this.rangesDueMs = Math.min(this.rangesDueMs, Math.max(1, this.rangesDecidedMs + 1_000));
   }
 
