@@ -25,6 +25,7 @@ import { benchYear } from './year.ts';
 
 const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   assigner: benchAssigner,
+  claims: benchClaims,
   'one-egressip': benchOneEgressIP,
   probes: benchProbes,
   watcher: benchWatcher,
@@ -43,7 +44,6 @@ const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
   'move-2000': () => benchLargeMove(2_000),
   'namespaces-why': benchWhyPod,
   'namespaces-move': benchMoveWithNamespaces,
-  claims: benchClaims,
   'reaction-standby': benchStandby,
   'reaction-nats': benchNats,
   'reaction-drift': benchDrift,
