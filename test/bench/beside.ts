@@ -7,7 +7,8 @@ import { count } from '../e2e/settings.ts';
 import { median, range } from './measure.ts';
 import type { Row } from './row.ts';
 
-const ROUNDS = count('ROUNDS', 10, 1, 99);
+/** The phase of the probes adds up to a second to each round, so a median needs several. */
+const ROUNDS = Math.max(5, count('ROUNDS', 10, 1, 99));
 const EGRESS_IPS = 12;
 const MANY = 500;
 const MANY_ROUNDS = Math.min(ROUNDS, 3);
