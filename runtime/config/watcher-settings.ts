@@ -7,6 +7,7 @@ import { type ProbeSettings, tuningOf } from './probe-file.ts';
 
 /** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
 const SLOT_MS = 250;
+const MOST_IN_ONE_GROUP = 125;
 
 interface WatcherSettings extends ProbeSettings {
   readonly probing: Probing;
@@ -15,6 +16,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly excluded: Selector | undefined;
   readonly drainOn: readonly string[];
   readonly slotMs: number;
+  readonly mostInOneGroup: number;
   readonly platform: string | undefined;
   readonly beside: Beside | undefined;
   readonly bgp: BgpLimit | undefined;
@@ -33,6 +35,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   excluded: readSelector(config.noHostSubnetNodes),
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
+  mostInOneGroup: MOST_IN_ONE_GROUP,
   bgp: config.bgp === 'on' ? undefined : config.bgp,
   watchesMachines: config.machineApi === 'openshift',
   claims: config.claims === 'on',

@@ -31,6 +31,8 @@ export interface Settings extends Tuning {
   readonly excluded: Selector | undefined;
   /** Nodes are probed in groups, one after the other, this far apart; absent = all at once. */
   readonly slotMs?: number | undefined;
+  /** A cluster with at most so many probed nodes is one group. */
+  readonly mostInOneGroup?: number | undefined;
   /** What drains a node besides the annotation: `cordon`, or keys of taints. */
   readonly drainOn?: readonly string[] | undefined;
   /** The platform type, if it is configured and not read from the cluster. */

@@ -14,12 +14,14 @@ const HOST_INTERVALS = 60;
 export class Schedule {
   readonly #settings: Settings;
   readonly #intervalMs: number;
+  readonly #slotMs: number | undefined;
   readonly #isWitness: (name: string) => boolean;
 
   constructor(settings: Settings, nodes: number, isWitness: (name: string) => boolean) {
     this.#isWitness = isWitness;
     this.#settings = settings;
     this.#intervalMs = Math.max(settings.intervalMs, nodes * NODE_MS);
+    this.#slotMs = nodes <= (settings.mostInOneGroup ?? 0) ? this.#intervalMs : settings.slotMs;
   }
 
   /** When the next probe of the agent is due. In doubt, a large cluster does not wait as long. */
@@ -48,7 +50,7 @@ export class Schedule {
   /** The first moment of this node after `afterMs`. */
   #next(hash: number, intervals: number, afterMs: number): number {
     const periodMs = this.#intervalMs * intervals;
-    const slotMs = this.#settings.slotMs ?? periodMs;
+    const slotMs = this.#slotMs ?? periodMs;
     const slots = Math.max(1, Math.floor(periodMs / slotMs));
     const offsetMs = (hash % slots) * slotMs;
     return offsetMs + (Math.floor((afterMs - offsetMs) / periodMs) + 1) * periodMs;

@@ -58,6 +58,24 @@ describe('probes', () => {
     assert.deepEqual([asked.size, new Set(asked.values())], [5000, new Set([1])]);
   }).timeout(60_000);
 
+  for (const [count, groups] of [
+    [3, 1],
+    [125, 1],
+    [126, 4],
+  ])
+    it(`ask each of ${count} nodes once a second, in ${groups} group(s)`, () => {
+      const some = listed(NODES, nodes.slice(0, count));
+      const watched = new Watched(usualProbes).observe(egressIPs, some);
+      const asked: number[] = [];
+      for (let ticks = 0; ticks < 40; ticks++) {
+        asked.push(watched.actions.filter(isProbe).length);
+        answer(watched, watched.actions.splice(0));
+        watched.tick();
+      }
+      const lastSecond = asked.slice(-4).filter((probes) => probes > 0);
+      assert.deepEqual([lastSecond.length, lastSecond.reduce((a, b) => a + b)], [groups, count]);
+    });
+
   it('let EgressIPs be assigned evenly within 2 s to nodes never probed before', async () => {
     const world = new World();
     try {
