@@ -11,7 +11,7 @@ import type { Row } from './row.ts';
 const ROUNDS = Math.max(5, count('ROUNDS', 10, 1, 99));
 const EGRESS_IPS = 12;
 const MANY = 500;
-const MANY_ROUNDS = Math.min(ROUNDS, 3);
+const MANY_ROUNDS = 3;
 /** Longer than the built-in controller's period for retries, and for its Lease. */
 const REST_MS = 35_000;
 /** The built-in controller probes so often. */
