@@ -7,7 +7,8 @@ import { type ProbeSettings, tuningOf } from './probe-file.ts';
 
 /** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
 const SLOT_MS = 250;
-const MOST_IN_ONE_GROUP = 125;
+/** Each has two paths, and the prober repeats no question while more than 100 probes run. */
+const MOST_IN_ONE_GROUP = 50;
 
 interface WatcherSettings extends ProbeSettings {
   readonly probing: Probing;

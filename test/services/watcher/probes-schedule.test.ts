@@ -60,8 +60,8 @@ describe('probes', () => {
 
   for (const [count, groups] of [
     [3, 1],
-    [125, 1],
-    [126, 4],
+    [50, 1],
+    [51, 4],
   ])
     it(`ask each of ${count} nodes once a second, in ${groups} group(s)`, () => {
       const some = listed(NODES, nodes.slice(0, count));
