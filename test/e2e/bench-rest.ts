@@ -41,9 +41,9 @@ export async function measureRest({ cluster }: Site): Promise<Row[]> {
   return [
     { name: `${RELEASE}: CPU`, value: before.millicores, unit: 'm' },
     { name: `${RELEASE}: working set`, value: before.usedMib, unit: 'MiB' },
-    ...cpu('defaults', usual, 0.65),
+    ...cpu('defaults', usual, 0.6),
     { name: 'defaults: working set', value: usual.usedMib, unit: 'MiB', limit: 800 },
-    ...cpu('small', small, 0.17),
+    ...cpu('small', small, 0.15),
     { name: 'small: working set', value: small.usedMib, unit: 'MiB', limit: 250 },
     { name: 'small: memory requests', value: small.requestedMib, unit: 'MiB', limit: 384 },
   ];
