@@ -114,8 +114,6 @@ interface Loss {
 
 async function lose({ name, cluster, addresses }: Site, node: string, n: number): Promise<Loss> {
   const roles = await rolesOf(cluster);
-  // Rounds of equal length would meet the probes in the same phase again and again.
-  await sleep(Math.random() * 1_000);
   const cutMs = await powerOff(cluster, node);
   const [movedMs, status] = await Promise.all([addresses.untilGoneFrom(node), askStatus(cluster)]);
   const seconds = (movedMs - cutMs) / 1000;
