@@ -148,6 +148,9 @@ export interface ProbeAnswer {
   readonly repeatedMs?: number;
 }
 
+/** With more probes at a time, late answers are our own fault, and repeating makes it worse. */
+export const MOST_REPEATING = 100;
+
 /** Asks nodes whether they are alive (rule E19). */
 export interface Prober {
   /** One probe of one path; never throws. May keep the connection for the next probe. */

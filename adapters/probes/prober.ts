@@ -1,6 +1,12 @@
 /** Asks nodes whether they are alive. The watcher decides which ones, and what follows. */
 import { type Cidr, contains, parseAddress } from '../../core/address.ts';
-import type { ProbeAnswer, ProbePath, Prober, ProbeRequest } from '../../core/ports.ts';
+import {
+  MOST_REPEATING,
+  type ProbeAnswer,
+  type ProbePath,
+  type Prober,
+  type ProbeRequest,
+} from '../../core/ports.ts';
 import { Attempt, Callers } from './attempt.ts';
 import { endpointOf, type ProbeTls } from './connect.ts';
 import { Peer } from './health-server.ts';
@@ -21,9 +27,6 @@ const notAsked: ProbeAnswer = {
   result: 'silent',
   because: 'the host is outside of SLUICE_PROBE_HOST_CIDRS',
 };
-
-/** With more probes at a time, late answers are our own fault, and repeating makes it worse. */
-const MOST_REPEATING = 100;
 
 const paths: readonly ProbePath[] = ['agent', 'host'];
 const keyOf = (path: ProbePath, node: string): string => `${path}/${node}`;

@@ -1,5 +1,6 @@
 /** The settings of the watcher, the same for a cluster and for a rehearsal. */
 import type { BgpLimit, Probing } from '../../core/events/fact.ts';
+import { MOST_REPEATING } from '../../core/ports.ts';
 import { readSelector, type Selector } from '../../core/selector.ts';
 import { type Beside, wayOf } from '../../core/ways.ts';
 import type { Config } from './config.ts';
@@ -7,8 +8,8 @@ import { type ProbeSettings, tuningOf } from './probe-file.ts';
 
 /** The probes of 5,000 nodes go out 125 at a time: each wake-up costs CPU. */
 const SLOT_MS = 250;
-/** Each has two paths, and the prober repeats no question while more than 100 probes run. */
-const MOST_IN_ONE_GROUP = 50;
+/** Each node has two paths, and the prober must still repeat its questions if all are silent. */
+const MOST_IN_ONE_GROUP = MOST_REPEATING / 2;
 
 interface WatcherSettings extends ProbeSettings {
   readonly probing: Probing;
