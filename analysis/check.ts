@@ -33,7 +33,7 @@ export { builtInOf, evidencePaths } from '../services/publisher/report/objection
 export * from './why/evidence.ts';
 export { routingPaths } from './why/features.ts';
 
-export { type Owner, ownerOf, sharedAddresses } from './problems/shared-addresses.ts';
+export { type Owner, ownerOf, sharedAddresses } from './shared-addresses.ts';
 
 /** `unknown` = it could not be checked; `warning` = it works, but is at risk. Neither fails. */
 export interface Finding {

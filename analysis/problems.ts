@@ -14,7 +14,6 @@ import { routingProblems } from './problems/routing.ts';
 import type { Snapshot } from './snapshot.ts';
 import { compareNames } from './status.ts';
 
-export { abridge, warnedNames } from './problems/abridged.ts';
 export { type Health, type LastEvents, lastEventsOf, unprocessed } from './problems/components.ts';
 export type { Problem, Severity, Topic };
 

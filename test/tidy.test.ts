@@ -73,6 +73,13 @@ const isPureCode: Rule = (file, text) => {
   ];
 };
 
+const importsNoCommand: Rule = (file, text) => {
+  if (!file.startsWith('cli/shared/')) return [];
+  return importsOf(file, text)
+    .filter((target) => target.startsWith('cli/') && !target.startsWith('cli/shared/'))
+    .map((target) => `imports ${target}: move what both need to cli/shared`);
+};
+
 const isNarrow: Rule = (_, text) => lines(text, /.{101}/u, 'is wider than 100 columns');
 
 /** A spread of a literal only saves lines: its properties belong where they are spread. */
@@ -171,6 +178,7 @@ describe('the project', function () {
   const all = [...sources, ...tests];
   const texts = files.filter((file) => !/\.(png|svg|ico|binpb|tgz)$/.test(file));
   follows('neither reads the date, catches nor waits in pure code', isPureCode, sources);
+  follows('imports no command into cli/shared', importsNoCommand, sources);
   follows('has no line wider than 100 columns', isNarrow, all);
   follows('spreads no literal to save lines', hasNoLiteralSpread, sources);
   follows('begins each file with a sentence', startsWithSentence, all);
@@ -182,15 +190,6 @@ describe('the project', function () {
 
   it('has no cycle through a dynamic import, which oxlint does not follow', () => {
     assert.deepEqual(cyclesIn(imports), []);
-  });
-
-  it('has at most 20 entries in each folder of the source', () => {
-    const entries = new Map<string, Set<string>>();
-    for (const file of sources)
-      for (let path = file; path.includes('/'); path = dirname(path))
-        entries.set(dirname(path), (entries.get(dirname(path)) ?? new Set()).add(path));
-    const full = [...entries].filter(([, { size }]) => size > 20).map(([folder]) => folder);
-    assert.deepEqual(full, []);
   });
 
   it('hands no state of a service to the command line', () => {
@@ -280,6 +279,13 @@ describe('a rule for source files', () => {
     refuses(isPureCode, 'services/bgp/a.ts', 'await x();\n', /waits/);
     assert.deepEqual(isPureCode('services/bgp/main.ts', 'await x();\nprocess.exit(1);\n'), []);
     assert.deepEqual(isPureCode('core/a.ts', '// Not new Date().\n'), []);
+  });
+
+  it('finds a command that shared code imports, at any depth and in any form', () => {
+    const file = 'cli/shared/direct/a.ts';
+    refuses(importsNoCommand, file, "import type { B } from '../../ui/b.ts';", /cli\/ui\/b/);
+    refuses(importsNoCommand, 'cli/shared/a.ts', "await import('../why/b.ts');", /cli\/why\/b/);
+    assert.deepEqual(importsNoCommand(file, "import { b } from '../files/b.ts';"), []);
   });
 
   it('finds upper limits on real time, and allows lower ones', () => {

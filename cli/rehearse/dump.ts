@@ -1,13 +1,11 @@
 /** What a dump of a cluster says without stating it: its platform, and what the cloud confirmed. */
 import { parseAddress } from '../../core/address.ts';
-import { CLOUD_OWNER, EGRESS_IPCONFIG } from '../../core/annotations.ts';
+import { CLOUD_OWNER } from '../../core/annotations.ts';
 import { CLOUD_FINALIZER, cloudName, isCloud } from '../../core/cloud-private-ip.ts';
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
+import { platformOf } from '../shared/platform.ts';
 import { reference } from './names.ts';
 import type { Reference, Script, ScriptAction } from './script.ts';
-
-/** By the scheme of a node's `providerID`. */
-const providers = { aws: 'AWS', azure: 'Azure', gce: 'GCP', openstack: 'OpenStack' };
 
 export function withDump(script: Script): Script {
   const objects = (kind: Reference['kind']): readonly JsonObject[] =>
@@ -20,21 +18,6 @@ export function withDump(script: Script): Script {
     (one) => script.platform === '' || property(one, 'metadata', 'uid') !== undefined,
   );
   return { ...script, platform, found: [...script.found, ...dumped.flatMap(confirmations)] };
-}
-
-/** Without the annotation, nothing in the cluster asks a cloud for addresses. */
-export function platformOf(
-  infrastructures: readonly JsonObject[],
-  nodes: readonly JsonObject[],
-): string {
-  const own = infrastructures.findLast((one) => property(one, 'metadata', 'name') === 'cluster');
-  const status = property(own, 'status');
-  const named = property(status, 'platformStatus', 'type') || property(status, 'platform');
-  const implied = nodes
-    .filter((node) => property(node, 'metadata', 'annotations', EGRESS_IPCONFIG) !== undefined)
-    .map((node) => textOf(property(node, 'spec', 'providerID')).split(':')[0] ?? '')
-    .map((scheme) => property(providers, scheme));
-  return textOf(named || implied.find(Boolean));
 }
 
 /** On a cloud, an address enters a status only after the cloud has confirmed it. */

@@ -2,7 +2,7 @@
 import { sleep } from '../../adapters/clock.ts';
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import type { CopyStatus } from '../../adapters/nats/services.ts';
-import { abridge, warnedNames } from '../../analysis/problems.ts';
+import { abridge, warnedNames } from '../../analysis/abridged.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import type { ServiceName } from '../../core/events/event.ts';
 import { type Readable, readLatest, readToEnd } from './read.ts';

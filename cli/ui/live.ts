@@ -16,7 +16,7 @@ import {
 import { readToEnd } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
-import { LogCopy } from './log-copy.ts';
+import { LogCopy } from '../shared/log-copy.ts';
 import { View } from './view.ts';
 import type { ComponentsUpdate, Update } from './wire.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { withoutBuiltIn } from '../../cli/manifests/post-render/manifests.ts';
+import { withoutBuiltIn } from '../../cli/post-render/manifests.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { helms, objectsIn, Rendered } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';

@@ -10,7 +10,7 @@ import { checked } from '../../cli/shared/connection.ts';
 import { Failure } from '../../cli/shared/failure.ts';
 import { joinNames, withNamespace } from '../../cli/shared/object-name.ts';
 import type { Terminal } from '../../cli/shared/terminal.ts';
-import { ranges } from '../../cli/status/ranges/ranges.ts';
+import { ranges } from '../../cli/ranges/ranges.ts';
 import { parseFilter, passes } from '../../cli/tail/filter.ts';
 import { why } from '../../cli/why/why.ts';
 import type { JsonObject } from '../../core/json.ts';

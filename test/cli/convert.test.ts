@@ -1,7 +1,7 @@
 /** `sluice convert` prints twins: the watcher reads the same from both, or the command refuses. */
 import assert from 'node:assert/strict';
 import { parseYaml, parseYamlDocuments } from '../../adapters/yaml.ts';
-import { converted } from '../../cli/manifests/convert/convert.ts';
+import { converted } from '../../cli/convert/convert.ts';
 import { differingField } from '../../core/events/apis.ts';
 import { cloudConfigurationOf } from '../../services/watcher/objects/project-beta.ts';
 import { configOf } from '../../services/watcher/objects/project-bgp.ts';

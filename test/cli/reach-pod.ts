@@ -1,5 +1,5 @@
 /** The pod that `sluice reach` would start. */
-import { type JobPlan, jobOf } from '../../cli/check/reach/job.ts';
+import { type JobPlan, jobOf } from '../../cli/reach/job.ts';
 
 const plan: JobPlan = {
   ...{ name: 'a', namespace: 'shop', labels: {}, image: 'curl', urls: { 4: '', 6: '' } },

@@ -1,9 +1,9 @@
 /** `sluice reach` without a cluster: its manifest and its verdicts. */
 import assert from 'node:assert/strict';
-import { ownerOf } from '../../cli/check/reach/causes.ts';
-import { labelsFor } from '../../cli/check/reach/job.ts';
-import { reportOf, textOf } from '../../cli/check/reach/report.ts';
-import { Series, sampleIn } from '../../cli/check/reach/series.ts';
+import { ownerOf } from '../../cli/reach/causes.ts';
+import { labelsFor } from '../../cli/reach/job.ts';
+import { reportOf, textOf } from '../../cli/reach/report.ts';
+import { Series, sampleIn } from '../../cli/reach/series.ts';
 import { compile, parseSelector } from '../../core/selector.ts';
 import { nodeObject } from '../../dev/cluster/objects.ts';
 import { ask } from './direct/ask.ts';

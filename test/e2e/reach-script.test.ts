@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
-import { sampleIn } from '../../cli/check/reach/series.ts';
+import { sampleIn } from '../../cli/reach/series.ts';
 import { missingCommands } from '../../dev/labs/namespaces.ts';
 import { podOf } from '../cli/reach-pod.ts';
 import { lacks } from '../lacks.ts';

@@ -1,6 +1,6 @@
 /** The life of the pod of `sluice reach` on a real kubelet, for a tenant, and without Sluice. */
 import assert from 'node:assert/strict';
-import { IMAGE } from '../../cli/check/reach/command.ts';
+import { IMAGE } from '../../cli/reach/command.ts';
 import { hub, until } from './cluster/cluster.ts';
 import { loadCurl } from './cluster/images.ts';
 import { controlAddress, egressAddress } from './cluster/layout.ts';

@@ -11,7 +11,7 @@ import { wayOf } from '../../../core/ways.ts';
 import { noAnswer } from '../../../simulation/api-server.ts';
 import { observingServices, type Settings, usualSettings } from '../../../simulation/services.ts';
 import { Simulation } from '../../../simulation/simulation.ts';
-import { LogCopy, lastOfEach } from '../../ui/log-copy.ts';
+import { LogCopy, lastOfEach } from '../log-copy.ts';
 import type { Answering } from '../components.ts';
 import { settingsOf } from '../connection.ts';
 import { interrupted } from '../read.ts';

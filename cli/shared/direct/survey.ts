@@ -16,8 +16,8 @@ import { isCloud } from '../../../core/cloud-private-ip.ts';
 import { ownerOf } from '../../../core/events/claims.ts';
 import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
-import { platformOf } from '../../rehearse/dump.ts';
 import { exit, Failure } from '../failure.ts';
+import { platformOf } from '../platform.ts';
 import { FRR_NAMESPACES } from './layout.ts';
 import type { Listing, Objects } from './objects.ts';
 

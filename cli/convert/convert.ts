@@ -1,16 +1,16 @@
 /** `sluice convert`: the BGP objects of files, as manifests of one API. */
-import { stringifyYaml } from '../../../adapters/yaml.ts';
-import { resourceKinds, settings } from '../../../core/events/apis.ts';
-import { type JsonObject, property } from '../../../core/json.ts';
-import { kinds } from '../../../core/kinds.ts';
-import { textsOf } from '../../../core/kube-object.ts';
-import { printable } from '../../../core/sentences.ts';
-import { exit, Failure } from '../../shared/failure.ts';
-import { type Input, readInputs } from '../../shared/files/input.ts';
-import type { Manifest } from '../../shared/files/objects.ts';
-import { parseObjects } from '../../shared/files/parse.ts';
-import { problemsOf } from '../../shared/files/validate.ts';
-import type { Terminal } from '../../shared/terminal.ts';
+import { stringifyYaml } from '../../adapters/yaml.ts';
+import { resourceKinds, settings } from '../../core/events/apis.ts';
+import { type JsonObject, property } from '../../core/json.ts';
+import { kinds } from '../../core/kinds.ts';
+import { textsOf } from '../../core/kube-object.ts';
+import { printable } from '../../core/sentences.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { type Input, readInputs } from '../shared/files/input.ts';
+import type { Manifest } from '../shared/files/objects.ts';
+import { parseObjects } from '../shared/files/parse.ts';
+import { problemsOf } from '../shared/files/validate.ts';
+import type { Terminal } from '../shared/terminal.ts';
 import { alphaConfigOf, betaConfigOf, type Converted, lacking } from './specs.ts';
 
 type Kind = (typeof resourceKinds)[keyof typeof resourceKinds];

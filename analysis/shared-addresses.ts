@@ -1,12 +1,12 @@
 /** Which addresses of ranges also belong to other objects. */
-import { parseCidr } from '../../core/address.ts';
+import { parseCidr } from '../core/address.ts';
 import {
   type Block,
   merged,
   parseBlock,
   textOfBlock,
   within,
-} from '../../services/assigner/claims/blocks.ts';
+} from '../services/assigner/claims/blocks.ts';
 
 export interface Owner {
   readonly name: string;

@@ -1,11 +1,11 @@
 /** The Job whose pod asks the echo server. A Job keeps ReplicaSets from adopting the pod. */
-import { EGRESS_ASSIGNABLE, type Labels } from '../../../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, type Labels } from '../../core/annotations.ts';
 import {
   everything,
   type LabelSelector,
   requirementsOf,
-} from '../../../core/events/label-selector.ts';
-import { compile } from '../../../core/selector.ts';
+} from '../../core/events/label-selector.ts';
+import { compile } from '../../core/selector.ts';
 
 /**
  * A line for each request: its number, its family, the end of the answer, and curl's figures. The

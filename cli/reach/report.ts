@@ -1,7 +1,7 @@
 /** The verdict of `sluice reach`, as a record and as text. */
-import { familyOf } from '../../../core/address.ts';
-import { count, list, NONE, printable, timeOfDay } from '../../../core/sentences.ts';
-import { table } from '../../shared/table.ts';
+import { familyOf } from '../../core/address.ts';
+import { count, list, NONE, printable, timeOfDay } from '../../core/sentences.ts';
+import { table } from '../shared/table.ts';
 import { type Series, spanOf } from './series.ts';
 
 const MOST_SHOWN = 50;

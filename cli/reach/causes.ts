@@ -1,12 +1,12 @@
 /** Whose address a wrong source is, and what in the cluster may cause a failed test. */
-import { limitedSelectorOf } from '../../../analysis/plan.ts';
-import { matchesOf } from '../../../analysis/why.ts';
-import { canonicalAddress } from '../../../core/address.ts';
-import { HOST_CIDRS, type Labels } from '../../../core/annotations.ts';
-import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
-import type { KubeObject } from '../../../core/ports.ts';
-import { compile } from '../../../core/selector.ts';
-import { list } from '../../../core/sentences.ts';
+import { limitedSelectorOf } from '../../analysis/plan.ts';
+import { matchesOf } from '../../analysis/why.ts';
+import { canonicalAddress } from '../../core/address.ts';
+import { HOST_CIDRS, type Labels } from '../../core/annotations.ts';
+import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import { compile } from '../../core/selector.ts';
+import { list } from '../../core/sentences.ts';
 import type { Reader, Subject } from './subject.ts';
 
 const POLICIES = 'policy.networking.k8s.io/v1alpha1';

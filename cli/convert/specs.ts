@@ -1,6 +1,6 @@
 /** The spec of a config in the words of the other API. A text says why there is none. */
-import type { Labels } from '../../../core/annotations.ts';
-import { EVERY_NODE, settings } from '../../../core/events/apis.ts';
+import type { Labels } from '../../core/annotations.ts';
+import { EVERY_NODE, settings } from '../../core/events/apis.ts';
 import {
   canonicalJson,
   isObject,
@@ -8,8 +8,8 @@ import {
   listOf,
   property,
   textOf,
-} from '../../../core/json.ts';
-import { textsOf } from '../../../core/kube-object.ts';
+} from '../../core/json.ts';
+import { textsOf } from '../../core/kube-object.ts';
 
 export interface Converted {
   readonly spec: JsonObject;

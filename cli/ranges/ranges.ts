@@ -1,6 +1,6 @@
 /** `sluice ranges`: who has which address of each range. */
-import { unconfirmedOf } from '../../../analysis/account.ts';
-import { type Settings, Snapshot } from '../../../analysis/snapshot.ts';
+import { unconfirmedOf } from '../../analysis/account.ts';
+import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import {
   claimedIn,
   claimViews,
@@ -9,15 +9,15 @@ import {
   type RangeReport,
   rangeReport,
   rangeViews,
-} from '../../../analysis/why.ts';
-import { byName } from '../../../core/names.ts';
-import { count, list, NONE, printable } from '../../../core/sentences.ts';
-import { warningLines } from '../../shared/components.ts';
-import { exit } from '../../shared/failure.ts';
-import { type Readable, readLatest } from '../../shared/read.ts';
-import { table } from '../../shared/table.ts';
-import { type Terminal, writeJson } from '../../shared/terminal.ts';
-import { claimsAreOff, named } from '../../why/claims.ts';
+} from '../../analysis/why.ts';
+import { byName } from '../../core/names.ts';
+import { count, list, NONE, printable } from '../../core/sentences.ts';
+import { warningLines } from '../shared/components.ts';
+import { exit } from '../shared/failure.ts';
+import { type Readable, readLatest } from '../shared/read.ts';
+import { table } from '../shared/table.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { claimsAreOff, named } from '../why/claims.ts';
 
 interface RangesAsk {
   /** Empty = all, as the next. */

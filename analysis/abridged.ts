@@ -1,10 +1,10 @@
 /** When some EgressIPs and the assigner's overview give the same answers as all (ADR 73). */
-import type { StoredEvent } from '../../core/events/event.ts';
-import { isolationOf } from '../account.ts';
-import { type Answer, isCurrent } from '../headroom.ts';
-import { lastEventsOf } from './components.ts';
-import type { Snapshot } from '../snapshot.ts';
-import { expectsMarks } from '../why/built-in.ts';
+import type { StoredEvent } from '../core/events/event.ts';
+import { isolationOf } from './account.ts';
+import { type Answer, isCurrent } from './headroom.ts';
+import { lastEventsOf } from './problems/components.ts';
+import type { Snapshot } from './snapshot.ts';
+import { expectsMarks } from './why/built-in.ts';
 
 /** The EgressIPs with doubtful selectors. The assigner does not read these facts. */
 export const warnedNames = (latest: Iterable<StoredEvent>): readonly string[] =>

@@ -1,7 +1,7 @@
 /** The manifests of OVN-Kubernetes as a takeover needs them. Other objects keep their text. */
-import { parseYamlDocuments, stringifyYaml, YamlError } from '../../../adapters/yaml.ts';
-import { listOf, property } from '../../../core/json.ts';
-import { exit, Failure } from '../../shared/failure.ts';
+import { parseYamlDocuments, stringifyYaml, YamlError } from '../../adapters/yaml.ts';
+import { listOf, property } from '../../core/json.ts';
+import { exit, Failure } from '../shared/failure.ts';
 
 const MANAGER = 'ovnkube-control-plane';
 const VARIABLE = 'OVN_EGRESSIP_ENABLE';

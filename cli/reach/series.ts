@@ -1,6 +1,6 @@
 /** The requests of one family, from the pod's log, and what went wrong among them. */
-import { parseAddress } from '../../../core/address.ts';
-import { cut } from '../../../core/limits.ts';
+import { parseAddress } from '../../core/address.ts';
+import { cut } from '../../core/limits.ts';
 
 /** A new pod gets its rules late: requests count from the first right answer within this time. */
 export const WARM_UP_MS: number = 15_000;

@@ -1,16 +1,16 @@
 /** Which EgressIP is tested, and from which namespace, as far as the caller may read them. */
-import { KubeFailure, type OpenCluster } from '../../../adapters/kubernetes/cluster.ts';
-import { egressIPOf, namespaceLabelsOf } from '../../../analysis/plan.ts';
-import { matchesOf, podSelectionOf } from '../../../analysis/why.ts';
-import { egressIPNameOf } from '../../../core/events/claims.ts';
-import type { EgressIP } from '../../../core/events/fact.ts';
-import type { Namespace } from '../../../core/events/selection.ts';
-import { property } from '../../../core/json.ts';
-import { claimsIn, EGRESSIPS, NAMESPACES } from '../../../core/kinds.ts';
-import type { KubeAnswer, KubeObject } from '../../../core/ports.ts';
-import { list } from '../../../core/sentences.ts';
-import { exit, Failure } from '../../shared/failure.ts';
-import { claimNamed, parseObjectName } from '../../shared/object-name.ts';
+import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
+import { egressIPOf, namespaceLabelsOf } from '../../analysis/plan.ts';
+import { matchesOf, podSelectionOf } from '../../analysis/why.ts';
+import { egressIPNameOf } from '../../core/events/claims.ts';
+import type { EgressIP } from '../../core/events/fact.ts';
+import type { Namespace } from '../../core/events/selection.ts';
+import { property } from '../../core/json.ts';
+import { claimsIn, EGRESSIPS, NAMESPACES } from '../../core/kinds.ts';
+import type { KubeAnswer, KubeObject } from '../../core/ports.ts';
+import { list } from '../../core/sentences.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { claimNamed, parseObjectName } from '../shared/object-name.ts';
 
 export interface Subject {
   readonly egressIP: EgressIP;

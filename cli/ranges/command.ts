@@ -1,10 +1,10 @@
 /** The options and the help of `sluice ranges`. */
-import type { CommandSpec } from '../../../adapters/command-line.ts';
-import { textOf } from '../../../core/json.ts';
-import { connectionOptions, excludedOption, settingsOf } from '../../shared/connection.ts';
-import { checkCurrentAnswers, directOptions } from '../../shared/direct/choice.ts';
-import { nameOf } from '../../shared/object-name.ts';
-import { output, type Terminal } from '../../shared/terminal.ts';
+import type { CommandSpec } from '../../adapters/command-line.ts';
+import { textOf } from '../../core/json.ts';
+import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
+import { checkCurrentAnswers, directOptions } from '../shared/direct/choice.ts';
+import { nameOf } from '../shared/object-name.ts';
+import { output, type Terminal } from '../shared/terminal.ts';
 
 export const ranges = (terminal: Terminal): CommandSpec => ({
   name: 'ranges',

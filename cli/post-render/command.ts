@@ -1,8 +1,8 @@
 /** The options and the help of `sluice post-render`. */
-import type { CommandSpec } from '../../../adapters/command-line.ts';
-import { exit } from '../../shared/failure.ts';
-import { readInput } from '../../shared/files/input.ts';
-import type { Terminal } from '../../shared/terminal.ts';
+import type { CommandSpec } from '../../adapters/command-line.ts';
+import { exit } from '../shared/failure.ts';
+import { readInput } from '../shared/files/input.ts';
+import type { Terminal } from '../shared/terminal.ts';
 
 export const postRender = (terminal: Terminal): CommandSpec => ({
   name: 'post-render',

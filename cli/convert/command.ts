@@ -1,6 +1,6 @@
 /** The options and the help of `sluice convert`. */
-import type { CommandSpec } from '../../../adapters/command-line.ts';
-import type { Terminal } from '../../shared/terminal.ts';
+import type { CommandSpec } from '../../adapters/command-line.ts';
+import type { Terminal } from '../shared/terminal.ts';
 
 export const convert = (terminal: Terminal): CommandSpec => ({
   name: 'convert',

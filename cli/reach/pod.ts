@@ -1,14 +1,14 @@
 /** The life of the pod: its start, its log, and its removal. */
-import { sleep } from '../../../adapters/clock.ts';
-import type { OpenCluster } from '../../../adapters/kubernetes/cluster.ts';
-import { listOf, property, textOf } from '../../../core/json.ts';
-import { NAMESPACES } from '../../../core/kinds.ts';
-import { conditionsOf } from '../../../core/kube-object.ts';
-import type { KubeAnswer, KubeObject } from '../../../core/ports.ts';
-import { exit, Failure } from '../../shared/failure.ts';
-import { interrupted } from '../../shared/read.ts';
-import type { Terminal } from '../../shared/terminal.ts';
-import { age } from '../../shared/time.ts';
+import { sleep } from '../../adapters/clock.ts';
+import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import { NAMESPACES } from '../../core/kinds.ts';
+import { conditionsOf } from '../../core/kube-object.ts';
+import type { KubeAnswer, KubeObject } from '../../core/ports.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import { interrupted } from '../shared/read.ts';
+import type { Terminal } from '../shared/terminal.ts';
+import { age } from '../shared/time.ts';
 import { type JobPlan, jobOf } from './job.ts';
 import { type Series, sampleIn } from './series.ts';
 import { refused } from './subject.ts';

@@ -1,6 +1,6 @@
 /** The options and the help of `sluice reach`. */
-import type { CommandSpec } from '../../../adapters/command-line.ts';
-import { output, type Terminal } from '../../shared/terminal.ts';
+import type { CommandSpec } from '../../adapters/command-line.ts';
+import { output, type Terminal } from '../shared/terminal.ts';
 
 export const IMAGE: string = 'docker.io/curlimages/curl:8.16.0';
 

@@ -1,7 +1,7 @@
 /** A copy of the event log in memory, which can be read as it was at any time. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import { serviceNames } from '../../core/events/event.ts';
-import type { Readable } from '../shared/read.ts';
+import type { Readable } from './read.ts';
 
 /** An event takes one or two kilobytes. */
 const MOST_EVENTS = 200_000;
