@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.4.0
+  name: sluice.v0.5.0
   labels:
     operatorframework.io/os.linux: supported
   annotations:
@@ -92,8 +92,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.4.0
-    olm.skipRange: <0.4.0
+    containerImage: sluice:0.5.0
+    olm.skipRange: <0.5.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -112,7 +112,7 @@ spec:
 
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
-  version: 0.4.0
+  version: 0.5.0
   replaces: sluice.v0.3.0
   maturity: alpha
   minKubeVersion: 1.31.0
@@ -162,7 +162,7 @@ spec:
       kind: EgressIP
   relatedImages:
     - name: sluice
-      image: sluice:0.4.0
+      image: sluice:0.5.0
   install:
     strategy: deployment
     spec:
@@ -192,7 +192,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.4.0
+                  app.kubernetes.io/version: 0.5.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
@@ -254,7 +254,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.4.0
+                    image: sluice:0.5.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -358,7 +358,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.4.0
+                  app.kubernetes.io/version: 0.5.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
@@ -420,7 +420,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.4.0
+                    image: sluice:0.5.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -523,7 +523,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.4.0
+                  app.kubernetes.io/version: 0.5.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
@@ -585,7 +585,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.4.0
+                    image: sluice:0.5.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -688,7 +688,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.4.0
+                  app.kubernetes.io/version: 0.5.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
@@ -750,7 +750,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.4.0
+                    image: sluice:0.5.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -862,7 +862,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.4.0
+                  app.kubernetes.io/version: 0.5.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
@@ -924,7 +924,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.4.0
+                    image: sluice:0.5.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
