@@ -10,7 +10,7 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY OVNKUBE OVN_RELEASE
+	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
@@ -54,7 +54,7 @@ check: proto ## types, lint, format, protobuf lint and compatibility
 up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never PLAY=frr-k8s,ovn-kubernetes
 	@$(NODE) dev/up.ts
 
-tools: deps ## builds missing servers and prints the path of each
+tools: deps ## builds the pinned version of each server and prints its path
 	@$(NODE) dev/controlplane/make-tools.ts
 
 vectors: proto ## test vectors: FILE=test/vectors/egressip.json
@@ -86,7 +86,7 @@ attack: proto ## hostile objects and stolen logins, with the chart's permissions
 shapes: proto ## the calls to Azure and Google Cloud, compared with the clouds' own descriptions; needs pip
 	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/shapes/clouds.shapes.ts
 
-bench: proto ## measures the speed with many objects; writes .bench/latest.json; one part: PART=egress
+bench: proto ## the headline figures, in .bench/; PART=all, or some: PART=egress; AGAIN=1 also repeats what has passed
 	@$(NODE) --min-semi-space-size=8 --max-semi-space-size=8 test/bench/run.ts
 
 idle: proto ## memory and CPU of the idle components; SECONDS=30
@@ -123,12 +123,17 @@ $(PAGE): $(wildcard cli/ui/page/* cli/ui/page/data/* cli/ui/wire.ts) tools/page.
 
 deps: node ## installs the npm packages if the lock file has changed
 
+PINNED_GOALS := $(filter tools test-all test-shipped test-more,$(MAKECMDGOALS))
+SERVER_GOALS := $(PINNED_GOALS) $(filter demo test up contract clouds chaos attack bench idle,$(MAKECMDGOALS))
+PREFETCH := $(if $(strip $(SERVER_GOALS)),$(if $(PINNED_GOALS),PINNED=1) sh tools/prefetch.sh &)
+
 # On an older Node, npm would print a warning for each package. Meanwhile Go downloads the modules of
-# servers that are not built yet.
+# servers that must be built.
 $(INSTALLED): package-lock.json
-	$(if $(filter demo,$(MAKECMDGOALS)),@echo 'The demo starts in one to two minutes. With the first build of its servers it takes 10 to 15.')
+	@command -v npm >/dev/null || { echo 'There is no npm on PATH. Install Node 20 or later, with npm.' >&2; exit 1; }
+	$(if $(filter demo,$(MAKECMDGOALS)),@echo 'The first demo takes about four minutes with micromamba and 10 to 15 without it.')
 	@echo 'installing Node 24 and the npm packages' >&2
-	@sh tools/prefetch.sh & npm ci --no-progress --loglevel=error >&2 && touch $@
+	@$(PREFETCH) npm ci --no-progress --loglevel=error >&2 && touch $@
 
 node: $(INSTALLED)
 	@sh tools/node/link.sh

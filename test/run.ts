@@ -4,7 +4,9 @@
  */
 import { join } from 'node:path';
 import { repository } from '../dev/controlplane/go-module.ts';
-import { findTools } from '../dev/controlplane/tools.ts';
+import { machineObstacle } from '../dev/controlplane/machine.ts';
+import { findTools, toolsOfUse, usePinnedTools } from '../dev/controlplane/tools.ts';
+import { versionsLine } from '../dev/controlplane/versions.ts';
 import { runChecks } from './runner/checks.ts';
 import { runInLanes } from './runner/lanes.ts';
 import { filesOf, phasesOf, type Plan, plans } from './runner/plans.ts';
@@ -27,17 +29,23 @@ if (chosen === undefined) {
   console.error(`usage: node test/run.ts ${Object.keys(plans).join('|')} [FILE…]`);
   process.exit(2);
 }
-const times: string[] = [];
+const summary: string[] = [];
 const total = await runPlan(chosen, named);
-console.log([...failureLines(total), ...times, ...countLines(total)].join('\n'));
+console.log([...failureLines(total), ...summary, ...countLines(total)].join('\n'));
 process.exitCode = total.failures.length === 0 ? 0 : 1;
 
 async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
+  if (plan.isPinned) usePinnedTools();
+  const { tools = toolsOfUse() } = plan;
+  const obstacle = tools.length > 0 ? await machineObstacle(tools) : undefined;
+  if (obstacle !== undefined) return failed(`the servers of the tests\n${obstacle}`);
   // Missing servers are built beside the work that does not mind a busy machine.
-  const building = findTools(plan.tools).then(
-    () => undefined,
-    (error: unknown) => failed(`the servers of the tests\n${String(error)}`),
-  );
+  const building = findTools(tools)
+    .then(versionsLine)
+    .then(
+      (versions) => void summary.unshift(versions),
+      (error: unknown) => failed(`the servers of the tests\n${String(error)}`),
+    );
   const results: Result[] = [];
   if (plan.hasChecks && files.length === 0) results.push(...(await timed('checks', runChecks)));
   const env = { SEED_SHARE: String(plan.seedShare) };
@@ -56,6 +64,6 @@ async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
 async function timed<T>(phase: string, work: () => Promise<T>): Promise<T> {
   const begunMs = performance.now();
   const done = await work();
-  times.push(`${phase}: ${secondsSince(begunMs)} s`);
+  summary.push(`${phase}: ${secondsSince(begunMs)} s`);
   return done;
 }

@@ -8,6 +8,13 @@ const apiVersion = 'admissionregistration.k8s.io/v1';
 export const LOADING_POLICY = 'test-policies-are-loaded';
 const metadata = { name: LOADING_POLICY };
 
+/** The `apiVersion` of MutatingAdmissionPolicy on this server, which is beta before 1.36. */
+export async function mutatingPolicyVersion(api: Api): Promise<string> {
+  const resources = (await api.get(`/apis/${apiVersion}`)).resources as { kind: string }[];
+  const isStable = resources.some(({ kind }) => kind === 'MutatingAdmissionPolicy');
+  return isStable ? apiVersion : `${apiVersion}beta1`;
+}
+
 /**
  * Resolves when all earlier changes of validating policies are in force. It changes a policy of its
  * own last, and waits until that one answers.

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Api, type ApiObject, pathOf } from './api.ts';
 import type { ControlPlane } from './controlplane.ts';
 import { asArgs, chart, helm3, objectsIn, Rendered, type Values } from './helm.ts';
-import { untilPoliciesApply } from './policies.ts';
+import { mutatingPolicyVersion, untilPoliciesApply } from './policies.ts';
 import { RELEASE_NAMESPACE } from './refusals.ts';
 import { kubeconfigText } from './server.ts';
 
@@ -57,10 +57,17 @@ export async function installRights(
 }
 
 /** As at an installation, the chart looks at the cluster: beside another controller it differs. */
-async function render({ kubeconfig }: ControlPlane, args: readonly string[]): Promise<Rendered> {
+async function render(
+  { api, kubeconfig }: ControlPlane,
+  args: readonly string[],
+): Promise<Rendered> {
   const helm = await helm3();
   const command = ['template', 'sluice', chart, '-n', RELEASE_NAMESPACE, '--dry-run=server'];
-  const { status, out, err } = await helm.run([...command, ...args], { KUBECONFIG: kubeconfig });
+  // `helm template` does not ask the server for its kinds.
+  const served = `--api-versions=${await mutatingPolicyVersion(api)}/MutatingAdmissionPolicy`;
+  const { status, out, err } = await helm.run([...command, served, ...args], {
+    KUBECONFIG: kubeconfig,
+  });
   if (status !== 0) throw new Error(`the chart cannot be rendered: ${err}`);
   return new Rendered(objectsIn(out)).withoutHooks;
 }

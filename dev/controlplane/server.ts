@@ -9,6 +9,7 @@ import { type Child, newChild } from './child.ts';
 import { answers } from './http.ts';
 import { freePort } from './port.ts';
 import { Refusals } from './refusals.ts';
+import { reportedVersion } from './versions.ts';
 
 /** A user of the API server, known by a bearer token. */
 export interface User {
@@ -71,6 +72,7 @@ export async function kubeApiserver(
     `--secure-port=${port}`,
     ...apiserverArgs(folder, users),
     ...auditArgs(folder, audit),
+    ...featureArgs(await reportedVersion('kube-apiserver', command)),
   ];
   const refusals = new Refusals(auditLogIn(folder));
   const ready = async (): Promise<boolean> => {
@@ -80,6 +82,15 @@ export async function kubeApiserver(
     return answer?.status === 200;
   };
   return { url, ca, api, refusals, child: server('kube-apiserver', command, args, folder, ready) };
+}
+
+/** Pools need MutatingAdmissionPolicy, which is beta and off by default in these versions. */
+function featureArgs(version = ''): string[] {
+  if (!/^1\.3[45]\./.test(version)) return [];
+  return [
+    '--feature-gates=MutatingAdmissionPolicy=true',
+    '--runtime-config=admissionregistration.k8s.io/v1beta1=true',
+  ];
 }
 
 function apiserverArgs(folder: string, users: readonly User[]): string[] {

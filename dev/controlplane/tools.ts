@@ -1,18 +1,24 @@
-/** Finds the servers for tests and the demo, and builds missing ones. */
+/** Finds the servers for tests and the demo, and downloads or builds missing ones. */
 import { accessSync, constants, mkdirSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Progress } from './build.ts';
+import { toolCache } from './cache.ts';
+import { condaPackages, downloadedPath, tryDownload } from './conda.ts';
 import { isInstalled, type ToolSource, toolSources, versionOf } from './go-module.ts';
 import { withLock } from './lock.ts';
 
 /** Name to path, such as `etcd`. */
 export type Tools = ReadonlyMap<string, string>;
 
-/** Where built tools are kept: outside the work tree, so that every clone shares them. */
-export function toolCache(env: NodeJS.ProcessEnv = process.env): string {
-  return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'sluice', 'tools');
+/** What a control plane with the chart's rights needs. */
+export const serverTools: readonly string[] = ['kube-apiserver', 'etcd', 'nats-server', 'helm'];
+
+/** From now on, this process and its children take nothing from conda-forge. */
+export function usePinnedTools(): void {
+  process.env['PINNED'] = '1';
 }
+
+const isPinned = (): boolean => process.env['PINNED'] === '1';
 
 /** The tools that are useful with the programs that `exists` reports. */
 export function toolsOfUse(exists: (path: string) => boolean = isInstalled): string[] {
@@ -27,7 +33,8 @@ export function toolsOfUse(exists: (path: string) => boolean = isInstalled): str
  * module are built one after the other, since they share packages. Modules are built side by side,
  * but the first one has all processors to itself where it can use them: name the slowest first.
  * Looks at `TEST_ASSET_<NAME>`, `KUBEBUILDER_ASSETS/<name>` (the names that envtest knows), then
- * the cache. Throws an error that says what to do when a tool can be neither found nor built.
+ * the cache, then conda-forge.
+ * Throws an error that says what to do when a tool can be neither found nor built.
  */
 export async function findTools(
   names: readonly string[] = toolsOfUse(),
@@ -35,12 +42,27 @@ export async function findTools(
 ): Promise<Tools> {
   const found = new Map(names.map((name) => [name, toolAtHand(name) ?? '']));
   const missing = names.filter((name) => found.get(name) === '').map(sourceOf);
+  const download = missing.some(isDownloadable) ? tryDownload(progress) : undefined;
   const chains = [...Map.groupBy(missing, ({ module }) => module).values()];
   const makeAll = async (chain: readonly ToolSource[], yields: boolean): Promise<void> => {
-    for (const tool of chain) found.set(tool.name, await make(tool, progress, yields));
+    for (const tool of chain) {
+      if (isDownloadable(tool)) await download;
+      found.set(tool.name, toolAtHand(tool.name) ?? (await make(tool, progress, yields)));
+    }
   };
-  await Promise.all(chains.map((chain, index) => makeAll(chain, index > 0)));
+  const hasLongBuild = download === undefined;
+  await Promise.all(chains.map((chain, index) => makeAll(chain, hasLongBuild && index > 0)));
   return found;
+}
+
+export const missingTools = (names: readonly string[]): ToolSource[] =>
+  names.filter((name) => toolAtHand(name) === undefined).map(sourceOf);
+
+/** Whether `findTools` tries conda-forge before it builds the tool. */
+export function isDownloadable({ name }: ToolSource): boolean {
+  if (isPinned() || !condaPackages.has(name)) return false;
+  const folders = (process.env['PATH'] ?? '').split(delimiter);
+  return folders.some((folder) => isExecutable(join(folder, 'micromamba')));
 }
 
 function sourceOf(name: string): ToolSource {
@@ -49,10 +71,12 @@ function sourceOf(name: string): ToolSource {
   return tool;
 }
 
-/** The path of an existing tool; undefined if it is not built. */
+/** The path of an existing tool; a build of the pinned version goes before a download. */
 export function toolAtHand(name: string): string | undefined {
   const tool = sourceOf(name);
-  return [givenPath(tool, process.env), builtPath(tool)].find((path) => path && isExecutable(path));
+  const downloaded = isPinned() ? undefined : downloadedPath(name);
+  const paths = [givenPath(tool, process.env), builtPath(tool), downloaded];
+  return paths.find((path) => path && isExecutable(path));
 }
 
 const builtPath = (tool: ToolSource): string =>

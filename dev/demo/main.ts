@@ -6,6 +6,8 @@ import { repository } from '../controlplane/go-module.ts';
 import { freePort } from '../controlplane/port.ts';
 import { takeAllRefusals } from '../controlplane/refusals.ts';
 import { sluiceAlias, startServices } from '../controlplane/services.ts';
+import { serverTools } from '../controlplane/tools.ts';
+import { versionsLine } from '../controlplane/versions.ts';
 import { playAll } from './acts.ts';
 import { packetsPart } from './packets.ts';
 import { detail, heading, note, openTour, sluice, verbose } from './screen.ts';
@@ -26,8 +28,8 @@ try {
 }
 
 async function demo(): Promise<number> {
-  const needed = ['kube-apiserver', 'etcd', 'nats-server', 'helm'];
-  await prepareServers(keeps ? [...needed, 'kubectl'] : needed);
+  const tools = await prepareServers(keeps ? [...serverTools, 'kubectl'] : serverTools);
+  console.log(await versionsLine(tools));
   console.log('Sluice on a real API server. Each step says what happens, what Sluice does, and');
   console.log(`how long it takes.${verbose ? '' : ' VERBOSE=1 prints the whole event log.'}`);
   await packetsPart(started).finally(failIfForbidden);

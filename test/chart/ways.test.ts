@@ -7,6 +7,7 @@ import { egressIPObject, egressIPs, markKey, nodes } from '../../dev/cluster/obj
 import { type Api, openApi, pathOf } from '../../dev/controlplane/api.ts';
 import { asArgs, chart, objectsIn, run, type Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { mutatingPolicyVersion } from '../../dev/controlplane/policies.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { steps } from '../hooks.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
@@ -63,9 +64,10 @@ describe('the chart beside the built-in controller', function () {
 
   /** The policies that can deny or change a write of others than the publisher. */
   async function restrictions(): Promise<string[]> {
-    const lists = ['validating', 'mutating'].map((kind) => {
-      return api.get(`${admission}/${kind}admissionpolicies?labelSelector=helm.sh/chart`);
-    });
+    const lists = [
+      `${admission}/validatingadmissionpolicies`,
+      `/apis/${await mutatingPolicyVersion(api)}/mutatingadmissionpolicies`,
+    ].map((path) => api.get(`${path}?labelSelector=helm.sh/chart`));
     return (await Promise.all(lists))
       .flatMap(({ items }) => items as { metadata: { name: string } }[])
       .map(({ metadata }) => metadata.name)

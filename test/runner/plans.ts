@@ -2,7 +2,7 @@
 import { globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { matchesGlob } from 'node:path';
-import { toolsOfUse } from '../../dev/controlplane/tools.ts';
+import { serverTools, toolsOfUse } from '../../dev/controlplane/tools.ts';
 
 export interface Phase {
   readonly name: 'compute' | 'render' | 'real time' | 'alone';
@@ -21,6 +21,8 @@ export interface Plan {
   readonly titles?: Readonly<Record<string, RegExp>>;
   /** What is built before the first test that does not only compute; default all that is of use. */
   readonly tools?: readonly string[];
+  /** Whether it needs the versions of `tools/`, and not the older ones of conda-forge. */
+  readonly isPinned?: boolean;
   /** Whether a test may be skipped where the machine lacks something. */
   readonly maySkip: boolean;
   /** The share of their seeds that the laws run. */
@@ -79,8 +81,6 @@ const firstCases: Readonly<Record<string, RegExp>> = {
   'test/cluster/replicas.test.ts': /of the publisher takes over/,
 };
 
-const servers: readonly string[] = ['kube-apiserver', 'etcd', 'nats-server', 'helm'];
-
 export const plans: Readonly<Record<string, Plan>> = {
   check: { hasChecks: true, patterns: [], tools: [], maySkip: false, seedShare: 1 },
   quick: {
@@ -100,18 +100,19 @@ export const plans: Readonly<Record<string, Plan>> = {
       ...withoutServers,
     ],
     titles: firstCases,
-    tools: [...servers, 'kubectl'],
+    tools: [...serverTools, 'kubectl'],
     maySkip: false,
     seedShare: 0.1,
   },
   contract: {
     hasChecks: false,
     patterns: ['cluster/{beside-assist,beside-pools,direct,takeover}.test.ts', 'contract/**'],
-    tools: [...servers, 'kubectl'],
+    tools: [...serverTools, 'kubectl'],
     maySkip: false,
     seedShare: 1,
   },
   'test-shipped': {
+    isPinned: true,
     hasChecks: false,
     patterns: [
       'chart/upgrade.test.ts',
@@ -124,6 +125,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   },
   // What CI runs after those two, within its 40 minutes. docs/dev/testing.md names the rest.
   'test-more': {
+    isPinned: true,
     hasChecks: false,
     patterns: [
       'simulator/mutants/**',
@@ -135,6 +137,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     seedShare: 1,
   },
   'test-all': {
+    isPinned: true,
     hasChecks: true,
     patterns: ['{simulator,chaos,attack,chart,real}/**', '**'],
     maySkip: true,

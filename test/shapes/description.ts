@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ZodType } from 'zod';
-import { toolCache } from '../../dev/controlplane/tools.ts';
+import { toolCache } from '../../dev/controlplane/cache.ts';
 import type { Reply, Request } from '../../dev/emulators/https.ts';
 
 export interface Method {

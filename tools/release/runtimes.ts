@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { toolCache } from '../../dev/controlplane/tools.ts';
+import { toolCache } from '../../dev/controlplane/cache.ts';
 
 /** The newest version of Node that the registry has for all platforms. */
 export const nodeVersion = '26.7.0';

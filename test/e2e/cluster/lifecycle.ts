@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ApiObject } from '../../../dev/controlplane/api.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
-import { toolCache } from '../../../dev/controlplane/tools.ts';
+import { toolCache } from '../../../dev/controlplane/cache.ts';
 import { createCgroup, hierarchies, joining, removeCgroup } from './cgroups.ts';
 import { Cluster, type Description, hub, until } from './cluster.ts';
 import { startControlPlane } from './control-plane.ts';

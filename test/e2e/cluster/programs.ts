@@ -1,23 +1,22 @@
 /** Installs the programs of the cluster into the cache, and says what the machine lacks. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { withLock } from '../../../dev/controlplane/lock.ts';
-import { toolCache } from '../../../dev/controlplane/tools.ts';
+import { installOnce, toolCache } from '../../../dev/controlplane/cache.ts';
+import { CONDA_KUBERNETES, micromambaArgs } from '../../../dev/controlplane/conda.ts';
 import { obstacle as imageObstacle } from '../../release/base-image.ts';
 import { cgroupObstacle } from './cgroups.ts';
 import { output, succeeds } from './shell.ts';
 
-const kubernetes = '1.34.3';
 const fromConda: readonly string[] = [
-  ...['server', 'node', 'client'].map((part) => `kubernetes-${part}=${kubernetes}`),
+  ...['server', 'node', 'client'].map((part) => `kubernetes-${part}=${CONDA_KUBERNETES}`),
   'kubernetes-helm=3',
   'coredns=1',
 ];
 /** Only unpacked: an installed containerd would become a service of the machine. */
 const fromDebian = ['containerd', 'runc', 'containernetworking-plugins', 'busybox-static', 'tini'];
 
-const conda = join(toolCache(), `cluster-${kubernetes}`);
+const conda = join(toolCache(), `cluster-${CONDA_KUBERNETES}`);
 const debian = join(toolCache(), 'cluster-runtime');
 const system = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
@@ -53,10 +52,10 @@ export function obstacle(): string | undefined {
 }
 
 export async function installPrograms(): Promise<void> {
-  const create = ['micromamba', 'create', '--yes', '--quiet', '--channel=conda-forge'];
+  const kubernetes = { folder: conda, packages: fromConda };
   await Promise.all([
-    once(conda, fromConda, () => output([...create, `--prefix=${conda}`, ...fromConda])),
-    once(debian, fromDebian, unpackDebian),
+    installOnce(kubernetes, () => output(['micromamba', ...micromambaArgs(kubernetes)])),
+    installOnce({ folder: debian, packages: fromDebian }, unpackDebian),
   ]);
 }
 
@@ -69,21 +68,4 @@ async function unpackDebian(): Promise<void> {
     await output(['dpkg-deb', '--extract', archive, debian]);
     rmSync(archive);
   }
-}
-
-async function once(
-  folder: string,
-  packages: readonly string[],
-  install: () => Promise<unknown>,
-): Promise<void> {
-  const stamp = join(folder, packages.join());
-  mkdirSync(toolCache(), { recursive: true });
-  const silently = (): void => undefined;
-  await withLock(`${folder}.lock`, silently, async () => {
-    if (existsSync(stamp)) return;
-    console.error(`installing ${packages.join(' ')}, once`);
-    rmSync(folder, { recursive: true, force: true });
-    await install();
-    writeFileSync(stamp, '');
-  });
 }

@@ -6,23 +6,25 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Cluster } from '../../../dev/cluster/cluster.ts';
+import { CONDA_KUBERNETES, downloadedPath } from '../../../dev/controlplane/conda.ts';
 import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { toolSources, versionOf } from '../../../dev/controlplane/go-module.ts';
 import { isAlive } from '../../../dev/controlplane/lock.ts';
-import { findTools } from '../../../dev/controlplane/tools.ts';
+import { findTools, toolAtHand } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 
 describe('a control plane of the tests', function () {
   this.timeout(120_000);
 
-  it('has the version of go.mod, and a kubeconfig that kubectl accepts', async () => {
+  it('has the expected version, and a kubeconfig that kubectl accepts', async () => {
     const plane = await startControlPlane({ nats: false });
     try {
       const kubectl = (await findTools(['kubectl'])).get('kubectl') ?? '';
       const args = ['--kubeconfig', plane.kubeconfig, 'get', '--raw', '/version'];
       const { gitVersion } = JSON.parse(execFileSync(kubectl, args, { encoding: 'utf8' }));
       const source = toolSources.find(({ name }) => name === 'kube-apiserver');
-      assert.equal(gitVersion, source && versionOf(source));
+      const isDownloaded = toolAtHand('kube-apiserver') === downloadedPath('kube-apiserver');
+      assert.equal(gitVersion, isDownloaded ? `v${CONDA_KUBERNETES}` : source && versionOf(source));
       assert.throws(() => plane.natsUrl, /started without natsUrl/);
     } finally {
       await plane.stop();

@@ -22,7 +22,7 @@ import { type Child, newChild } from '../../../dev/controlplane/child.ts';
 import { answers } from '../../../dev/controlplane/http.ts';
 import { withLock } from '../../../dev/controlplane/lock.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
-import { toolCache } from '../../../dev/controlplane/tools.ts';
+import { toolCache } from '../../../dev/controlplane/cache.ts';
 import type { Machine } from '../../../dev/emulators/aws/model.ts';
 import { type Aws, openAws } from '../../../dev/emulators/aws/open.ts';
 import { lacks } from '../../lacks.ts';
