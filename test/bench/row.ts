@@ -10,6 +10,9 @@ export interface Row {
   readonly least?: number;
 }
 
+/** A part that this machine cannot run says why, and returns no row. */
+export type Part = () => Promise<readonly Row[]>;
+
 export function isMissed({ value, limit, least }: Row): boolean {
   return (limit !== undefined && value > limit) || (least !== undefined && value < least);
 }

@@ -1,87 +1,57 @@
 /**
  * `make bench`: measures, prints a table, leaves `.bench/latest.json`; exit 1 when a limit is
- * missed. PART= only the parts whose name begins so.
+ * missed. PART= chooses the parts, and AGAIN=1 also repeats those that have passed.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { clusterParts } from '../e2e/bench.ts';
-import { benchAssigner } from './assigner.ts';
-import { benchAws } from './aws.ts';
-import { benchBeside } from './beside.ts';
-import { benchClaims } from './claims.ts';
-import { benchCloud } from './clouds.ts';
-import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
-import { benchDirect } from './direct.ts';
-import { benchEgress } from './egress.ts';
-import { benchLargeMove } from './large-move.ts';
-import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
-import { benchOneEgressIP } from './one-egressip.ts';
-import { benchProbes } from './probes.ts';
-import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { findTools, serverTools } from '../../dev/controlplane/tools.ts';
+import { versionsLine } from '../../dev/controlplane/versions.ts';
+import { parts, partsFor, settingNames } from './parts.ts';
+import {
+  commitOf,
+  type Conditions,
+  measurePart,
+  type PartResult,
+  store,
+  storedPass,
+} from './results.ts';
 import { isMissed, type Row } from './row.ts';
-import { benchLongLog, benchStatus } from './status.ts';
-import { benchUi } from './ui.ts';
-import { benchWatcher } from './watcher.ts';
-import { benchYear } from './year.ts';
 
-const parts: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
-  assigner: benchAssigner,
-  claims: benchClaims,
-  'one-egressip': benchOneEgressIP,
-  probes: benchProbes,
-  watcher: benchWatcher,
-  aws: benchAws,
-  'clouds-azure': () => benchCloud('azure'),
-  'clouds-gcp': () => benchCloud('gcp'),
-  'writes-failing': benchBrokenWrites,
-  'writes-slow-few': () => benchSlowWrites(100, 2_000),
-  'writes-slow-many': () => benchSlowWrites(1_000, 5_000),
-  ui: benchUi,
-  'status-chart': benchStatus,
-  'status-long': benchLongLog,
-  direct: benchDirect,
-  year: benchYear,
-  'move-500': () => benchLargeMove(500),
-  'move-2000': () => benchLargeMove(2_000),
-  'namespaces-why': benchWhyPod,
-  'namespaces-move': benchMoveWithNamespaces,
-  'reaction-standby': benchStandby,
-  'reaction-nats': benchNats,
-  'reaction-drift': benchDrift,
-  'reaction-attack': benchAttack,
-  egress: benchEgress,
-  'beside-assist': () => benchBeside('assist'),
-  'beside-pools': () => benchBeside('pools'),
-  ...clusterParts,
-};
-
-const { PART = '' } = process.env;
-const chosen = Object.entries(parts).filter(([name]) => name.startsWith(PART));
+const { PART = '', AGAIN = '' } = process.env;
+const chosen = partsFor(PART);
 if (chosen.length === 0) {
-  console.error(`unknown PART "${PART}"; use one of ${Object.keys(parts).join(', ')}`);
+  console.error(`unknown PART "${PART}"; use all, or one of ${Object.keys(parts).join(', ')}`);
   process.exit(2);
 }
+const conditions: Conditions = {
+  commit: commitOf(repository),
+  versions: await versionsLine(await findTools(serverTools)),
+  settings: settingNames
+    .filter((name) => process.env[name])
+    .map((name) => `${name}=${process.env[name]}`),
+};
+console.error(`commit ${conditions.commit}; ${conditions.versions}`);
 console.log(['FIGURE', 'VALUE', 'UNIT', 'LIMIT'].map(cell).join(''));
 const rows: Row[] = [];
-for (const [name, measure] of chosen) {
-  const startMs = performance.now();
-  // One failure must not cost the figures of all later parts.
-  const measured = await measure().catch((error: unknown): readonly Row[] => {
-    console.error(error);
-    return [{ name: `${name}: failed`, value: 1, unit: 'times', limit: 0 }];
-  });
-  for (const row of measured) console.log(line(row));
-  console.error(`${name} took ${Math.round((performance.now() - startMs) / 1000)} s`);
-  rows.push(...measured);
+const outcomes: Record<PartResult['outcome'], string[]> = { passed: [], skipped: [], failed: [] };
+for (const [name, part] of chosen) {
+  const file = `.bench/parts/${name}.json`;
+  const stored = AGAIN === '1' ? undefined : storedPass(file, conditions);
+  const result = stored ?? (await measurePart(name, part, conditions));
+  if (stored === undefined) store(file, result);
+  rows.push(...result.rows);
+  store('.bench/latest.json', rows.map(withOneLimit));
+  outcomes[result.outcome].push(name);
+  for (const row of result.rows) console.log(line(row));
+  const when = stored === undefined ? '' : ' in an earlier run; AGAIN=1 repeats it';
+  console.error(`${name} took ${result.seconds} s${when}`);
 }
-mkdirSync('.bench', { recursive: true });
-const json = rows.map(({ name, value, unit, limit, least }) => ({
-  name,
-  value,
-  unit,
-  limit: limit ?? least,
-}));
-writeFileSync('.bench/latest.json', `${JSON.stringify(json, null, 2)}\n`);
-process.exit(rows.some(isMissed) ? 1 : 0);
+for (const [outcome, names] of Object.entries(outcomes))
+  if (names.length > 0) console.error(`${outcome}: ${names.join(', ')}`);
+process.exit(outcomes.failed.length > 0 ? 1 : 0);
+
+function withOneLimit({ name, value, unit, limit, least }: Row): object {
+  return { name, value, unit, limit: limit ?? least };
+}
 
 function line(row: Row): string {
   const { name, value, unit, limit, least } = row;

@@ -55,7 +55,7 @@ function part(name: string, setup: Setup, ...measures: Measure[]): [string, Part
   const run: Part = async () => {
     const why = obstacle();
     // A part that was asked for by name fails instead.
-    if (why !== undefined && !process.env['PART']) {
+    if (why !== undefined && ['', 'all'].includes(process.env['PART'] ?? '')) {
       console.log(`${name} is skipped: ${why}`);
       return [];
     }

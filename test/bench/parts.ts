@@ -1,0 +1,71 @@
+/** The parts of `make bench`. A new part needs only a line in `parts`. */
+import { clusterParts } from '../e2e/bench.ts';
+import { benchAssigner } from './assigner.ts';
+import { benchAws } from './aws.ts';
+import { benchBeside } from './beside.ts';
+import { benchClaims } from './claims.ts';
+import { benchCloud } from './clouds.ts';
+import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
+import { benchDirect } from './direct.ts';
+import { benchEgress } from './egress.ts';
+import { benchLargeMove } from './large-move.ts';
+import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
+import { benchOneEgressIP } from './one-egressip.ts';
+import { benchProbes } from './probes.ts';
+import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
+import type { Part } from './row.ts';
+import { benchLongLog, benchStatus } from './status.ts';
+import { benchUi } from './ui.ts';
+import { benchWatcher } from './watcher.ts';
+import { benchYear } from './year.ts';
+
+export const parts: Readonly<Record<string, Part>> = {
+  assigner: benchAssigner,
+  claims: benchClaims,
+  'one-egressip': benchOneEgressIP,
+  probes: benchProbes,
+  watcher: benchWatcher,
+  aws: benchAws,
+  'clouds-azure': () => benchCloud('azure'),
+  'clouds-gcp': () => benchCloud('gcp'),
+  'writes-failing': benchBrokenWrites,
+  'writes-slow-few': () => benchSlowWrites(100, 2_000),
+  'writes-slow-many': () => benchSlowWrites(1_000, 5_000),
+  ui: benchUi,
+  'status-chart': benchStatus,
+  'status-long': benchLongLog,
+  direct: benchDirect,
+  year: benchYear,
+  'move-500': () => benchLargeMove(500),
+  'move-2000': () => benchLargeMove(2_000),
+  'namespaces-why': benchWhyPod,
+  'namespaces-move': benchMoveWithNamespaces,
+  'reaction-standby': benchStandby,
+  'reaction-nats': benchNats,
+  'reaction-drift': benchDrift,
+  'reaction-attack': benchAttack,
+  egress: benchEgress,
+  'beside-assist': () => benchBeside('assist'),
+  'beside-pools': () => benchBeside('pools'),
+  ...clusterParts,
+};
+
+/** `make bench` without PART runs these, and should end in about ten minutes. */
+const headline: readonly string[] = [
+  'assigner',
+  'status-chart',
+  'beside-assist',
+  'e2e-control-planes',
+];
+
+/** The variables that change what a part measures. */
+export const settingNames: readonly string[] = ['ROUNDS', 'LOSSES', 'BUSY_SECONDS', 'SECONDS'];
+
+/** The parts for a value of PART: nothing, `all`, or the start of their names. */
+export function partsFor(choice: string): [string, Part][] {
+  const all = Object.entries(parts);
+  if (choice === 'all') return all;
+  return all.filter(([name]) =>
+    choice === '' ? headline.includes(name) : name.startsWith(choice),
+  );
+}
