@@ -75,6 +75,14 @@ export interface Node extends KubeObject {
   readonly metadata: Meta;
 }
 
+export interface EgressIP extends KubeObject {
+  readonly metadata: Meta;
+  readonly spec: { readonly namespaceSelector?: NodeSelector };
+  readonly status?: {
+    readonly items?: readonly { readonly egressIP: string; readonly node: string }[];
+  };
+}
+
 /** The address families of a cluster. */
 export type Families = readonly (4 | 6)[];
 

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ADVERTISEMENTS,
+  EGRESSIPS,
   FRR_CONFIGURATIONS,
   NAMESPACES,
   NODES,
@@ -12,7 +13,14 @@ import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE, type FrrConfiguration, within } from '../frrk8s/objects.ts';
 import { MissedLabels } from './missed-labels.ts';
-import type { Families, Namespace, Network, Node, RouteAdvertisements } from './objects.ts';
+import type {
+  EgressIP,
+  Families,
+  Namespace,
+  Network,
+  Node,
+  RouteAdvertisements,
+} from './objects.ts';
 import { reconcile } from './reconcile.ts';
 
 export interface OvnkDouble {
@@ -53,15 +61,17 @@ export function openOvnk(
     plane,
     within(frrNamespace, FRR_CONFIGURATIONS),
   );
-  const watches = [namespaces, nodes, networks, advertisements, configs];
+  const egressIPs = new Watched<EgressIP>(plane, EGRESSIPS);
+  const watches = [egressIPs, namespaces, nodes, networks, advertisements, configs];
   // Without them every network would seem to have no namespace.
   const listed = Promise.all([namespaces.start(), nodes.start()]);
-  for (const one of [networks, advertisements, configs]) void one.start();
+  for (const one of [networks, advertisements, configs, egressIPs]) void one.start();
 
   const update = async (): Promise<boolean> => {
     const cluster = {
       ...{ namespaces: all(namespaces), nodes: all(nodes), networks: all(networks) },
       ...{ advertisements: all(advertisements), configs: all(configs), frrNamespace, families },
+      egressIPs: all(egressIPs),
       release,
     };
     const requests = reconcile(missed?.seenIn(cluster) ?? cluster, Date.now());

@@ -19,6 +19,7 @@ import { allocate, annotatedSubnets } from './node-subnets.ts';
 import {
   ADVERTISED_BY,
   type Condition,
+  type EgressIP,
   type Families,
   GENERATED,
   type Namespace,
@@ -36,6 +37,7 @@ export interface Cluster {
   readonly nodes: readonly Node[];
   readonly advertisements: readonly RouteAdvertisements[];
   readonly configs: readonly FrrConfiguration[];
+  readonly egressIPs?: readonly EgressIP[];
   /** By default that of OpenShift. */
   readonly frrNamespace?: string;
   /** By default only IPv4. */

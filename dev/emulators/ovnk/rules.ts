@@ -16,6 +16,7 @@ import { selectorOf, selects } from '../frrk8s/rules.ts';
 import { allocate, keyOf, type NodeSubnets } from './node-subnets.ts';
 import {
   type Condition,
+  type EgressIP,
   type Families,
   GENERATED,
   isPrimary,
@@ -33,6 +34,9 @@ export interface AdvertisedWorld {
   readonly nodes: readonly Node[];
   /** All in the namespace of frr-k8s. */
   readonly configs: readonly FrrConfiguration[];
+  /** These two matter only where egress IPs are advertised. */
+  readonly egressIPs?: readonly EgressIP[];
+  readonly namespaces?: readonly Namespace[];
   readonly release?: ReleaseName;
 }
 
@@ -64,7 +68,12 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
     ({ metadata }) =>
       !metadata.name.startsWith(GENERATED) && selector.matches(metadata.labels ?? {}),
   );
-  if (networks.length === 0) return pending('no networks selected');
+  if (networks.length === 0 && !selectsDefault(ra)) return pending('no networks selected');
+  const hasEgressIPs = ra.spec.advertisements.includes('EgressIP');
+  const layer2 = networks.find(({ spec }) => spec.network.layer2 !== undefined);
+  if (hasEgressIPs && layer2 !== undefined)
+    return mistaken(`egress IPs of the Layer2 network ${keyOf(layer2)} cannot be advertised`);
+  const egressIPs = hasEgressIPs ? egressIPsOf(ra, state) : [];
   if (nodes.length === 0) return pending('no nodes selected');
   if (configs.length === 0) return pending('no FRRConfigurations selected');
   const { allowsOwnAsn, needsIfaddr, refusesDualStack } = releaseOf(state.release);
@@ -74,9 +83,11 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
   const subnets = allocate(state.nodes, state.networks);
   for (const node of nodes) {
     const { name, labels = {}, annotations = {} } = node.metadata;
-    const each = networks.map((network) => prefixesOf(network, subnets.get(name) ?? {}));
+    const each = podPrefixesOf(ra, networks, subnets.get(name) ?? {});
     if (each.some(({ length }) => length === 0)) return mistaken(`node "${name}" has no subnet`);
-    const prefixes = [...new Set(each.flat())].sort();
+    const hosted = egressIPs.flatMap((egressIP) => hostPrefixOf(egressIP, name) ?? []);
+    const prefixes = [...new Set([...each.flat(), ...hosted])].sort();
+    if (prefixes.length === 0) continue;
     for (const config of configs.filter((one) => selects(one, labels))) {
       const cidrs = needsIfaddr ? primaryIfaddr(annotations).value?.cidrs : [];
       const addresses = cidrs?.map(({ address }) => address.text);
@@ -103,6 +114,42 @@ export function selectedBy(ra: RouteAdvertisements, all: readonly Network[]): Ne
     selectors.some((selector) => selector.matches(metadata.labels ?? {})),
   );
   return selected.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+}
+
+const selectsDefault = ({ spec }: RouteAdvertisements): boolean =>
+  spec.networkSelectors.some((selector) => selector.networkSelectionType === 'DefaultNetwork');
+
+/** An EgressIP is advertised if it selects a namespace whose primary network is selected. */
+function egressIPsOf(ra: RouteAdvertisements, state: AdvertisedWorld): readonly EgressIP[] {
+  const selected = selectedBy(ra, state.networks);
+  const namespaces = (state.namespaces ?? []).filter((namespace) => {
+    const primary = state.networks
+      .filter(isPrimary)
+      .find((network) => matchingOf(network, [namespace]).length > 0);
+    return primary === undefined ? selectsDefault(ra) : selected.includes(primary);
+  });
+  return (state.egressIPs ?? []).filter(({ spec }) => {
+    const selector = selectorOf(spec.namespaceSelector);
+    return namespaces.some(({ metadata }) => selector.matches(metadata.labels ?? {}));
+  });
+}
+
+/** Of two addresses of an EgressIP on one node, only the last is advertised. */
+function hostPrefixOf({ status }: EgressIP, node: string): string | undefined {
+  const address = status?.items?.findLast((item) => item.node === node)?.egressIP;
+  if (!address) return undefined;
+  return `${address}/${familyOfText(address) === 4 ? 32 : 128}`;
+}
+
+/** The prefixes of a node for each selected network. */
+function podPrefixesOf(
+  ra: RouteAdvertisements,
+  networks: readonly Network[],
+  own: NodeSubnets,
+): readonly (readonly string[])[] {
+  if (!ra.spec.advertisements.includes('PodNetwork')) return [];
+  const each = networks.map((network) => prefixesOf(network, own));
+  return selectsDefault(ra) ? [...each, [own['default'] ?? []].flat()] : each;
 }
 
 const conditionOf = (status: Condition['status'], reason: string, message: string): Condition => ({
@@ -179,7 +226,10 @@ function generatedFor(
       vrf: one,
       imports: [{ vrf: vrf === '' ? 'default' : vrf }],
     }));
-    return [{ ...source, neighbors, prefixes, imports }, ...importing];
+    return [
+      { ...source, neighbors, prefixes, ...(imports.length > 0 && { imports }) },
+      ...importing,
+    ];
   });
   if (routers.length === 0) return undefined;
   return {

@@ -101,6 +101,65 @@ describe('OVN-Kubernetes with a RouteAdvertisements', () => {
     assert.deepEqual(router?.neighbors, [{ ...neighbor, toAdvertise: { allowed } }]);
   });
 
+  describe('of egress IPs', () => {
+    const spec = { ...ra.spec, advertisements: ['EgressIP'] };
+    const networkSelectors = [{ networkSelectionType: 'DefaultNetwork' }];
+    const ofDefault = { ...ra, spec: { ...spec, networkSelectors } };
+    const clusterWith = (egressIP: string): AdvertisedWorld => ({
+      networks: [],
+      namespaces: [app(primary)],
+      nodes: [...nodes, { metadata: meta('worker-2') }],
+      configs: configs(),
+      egressIPs: [
+        { metadata: meta('web'), spec: {}, status: { items: [{ egressIP, node: 'worker-1' }] } },
+      ],
+    });
+
+    it('makes a copy only for a node that has an address', () => {
+      const copies = [...(advertise(ofDefault, clusterWith('10.0.1.9')).generated ?? [])];
+      assert.deepEqual(
+        copies.map(([key, copy]) => [key, copy.bgp?.routers?.[0]?.prefixes]),
+        [['shared/zone-a/worker-1', ['10.0.1.9/32']]],
+      );
+    });
+
+    it('ignores the addresses of another network, and refuses to select a Layer2 network', () => {
+      const cluster = { ...clusterWith('10.0.1.9'), networks: [network('prod')] };
+      assert.equal(advertise(ofDefault, cluster).generated?.size, 0);
+      assert.equal(advertise({ ...ra, spec }, cluster).condition.reason, 'ConfigurationError');
+    });
+
+    it('refuses everything if a node has only an address of a family without a neighbor', () => {
+      const { condition } = advertise(ofDefault, clusterWith('2001:db8::9'));
+      assert.equal(condition.reason, 'ConfigurationError');
+    });
+  });
+
+  it('obeys NotIn for nodes, and DoesNotExist for sources', () => {
+    const key = 'kubernetes.io/hostname';
+    const bgp = { routers: [{ asn: 65001, neighbors: [neighbor] }] };
+    const nodeSelector = { matchExpressions: [{ key, operator: 'NotIn', values: ['b'] }] };
+    const annotations = routerAnnotations('10.0.1.5');
+    const frrConfigurationSelector = {
+      matchExpressions: [{ key: 'drained', operator: 'DoesNotExist' }],
+    };
+    const cluster = {
+      networks: [network('prod')],
+      nodes: ['a', 'b'].map((name) => ({
+        metadata: { ...meta(name, { [key]: name }), annotations },
+      })),
+      configs: [
+        frrConfiguration('zone', { bgp, nodeSelector }),
+        frrConfiguration('other', { bgp }, { labels: { drained: '' } }),
+      ],
+    };
+    const { generated } = advertise(
+      { ...ra, spec: { ...ra.spec, frrConfigurationSelector } },
+      cluster,
+    );
+    assert.deepEqual([...(generated?.keys() ?? [])], ['shared/zone/a']);
+  });
+
   it('withdraws everything while it waits for a network', () => {
     const { condition, generated } = advertise(ra, { networks: [], nodes, configs: configs() });
     assert.deepEqual([condition.reason, generated?.size], ['ConfigurationPending', 0]);
