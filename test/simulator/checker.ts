@@ -7,6 +7,7 @@ import type {
   WatchEvent,
 } from '../../core/ports.ts';
 import type { Answer } from '../../dev/emulators/aws/serve.ts';
+import type { Session } from '../../dev/emulators/frrk8s/rules.ts';
 import type { Change } from './api-server.ts';
 import type { Append } from './log-server.ts';
 import type { Process } from './processes.ts';
@@ -38,6 +39,8 @@ export interface Checker {
   ) => void;
   /** AWS answered a call. */
   readonly onAnswer?: (state: Simulation, by: Process, answer: Answer, sentMs: number) => void;
+  /** The true sessions, and so the router's table, may have changed from `before`. */
+  readonly onSessions?: (state: Simulation, before: readonly Session[]) => void;
   readonly onAppend?: (state: Simulation, append: Append) => void;
   readonly onRead?: (state: Simulation, by: Process, batch: EventBatch) => void;
   /** The problems that remain some time after the last fault. */

@@ -13,6 +13,7 @@ import {
   routingRates,
   type Share,
 } from './faults.ts';
+import { type RolloutStep, rolloutsOf } from './rollouts/steps.ts';
 import { conflictingWritesOf, type Sequence, sequenceOf } from './routing/sequences.ts';
 import { type RoutingStep, routingWorkload } from './routing/workload.ts';
 import { type WorkloadStep, workloadSteps } from './workload.ts';
@@ -37,12 +38,14 @@ export interface Shape {
   readonly drains?: 'obeyed' | 'ignored';
   /** Tenants claim addresses, and no other EgressIP exists. */
   readonly claims?: true;
+  /** These nodes route one network, while an administrator edits its config and drains them. */
+  readonly routers?: readonly string[];
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */
 export interface Step {
   readonly afterMs: number;
-  readonly kind: TimedFault | WorkloadStep | RoutingStep;
+  readonly kind: TimedFault | WorkloadStep | RoutingStep | RolloutStep;
   readonly seed: number;
 }
 
@@ -82,6 +85,9 @@ export const FIRST_EDIT_SEED = 3_000_000;
 /** From this seed on tenants claim addresses: alone, on a cloud, and in assist. */
 export const FIRST_CLAIM_SEED = 4_000_000;
 
+/** From this seed on a routed network is edited and maintained, and the router's table judges. */
+export const FIRST_ROLLOUT_SEED = 5_000_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
   (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
@@ -92,6 +98,7 @@ const besideOf = (seed: number): Partial<Shape> =>
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
+  if (seed >= FIRST_ROLLOUT_SEED) return only(keep, rolloutsOf(seed, shape, random));
   if (seed >= FIRST_CLAIM_SEED) return only(keep, claimsOf(seed, shape, random));
   if (hasReturns(seed)) Object.assign(shape, { looks: true });
   if (hasPartitions(seed)) Object.assign(shape, { nodes: 5, egressIPs: 5, probing: 'grpc' });

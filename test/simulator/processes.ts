@@ -15,6 +15,7 @@ import { LogPort, type LogReading } from './log-port.ts';
 import { markedLog } from './log-wire.ts';
 import { hasPartitions } from './plan.ts';
 import { proberOf, withCutOff } from './probe-port.ts';
+import { SoleLease } from './rollouts/sole-lease.ts';
 import { cloudOf } from './routing/aws-port.ts';
 import { jsonCloudOf } from './routing/json-port.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -100,7 +101,8 @@ export class Processes {
     const me = { holder: name, instance: isRival ? name : row.name };
     const nowMs = (): number => process.nowMs();
     const clocks = { monotonicMs: () => scheduler.nowMs, nowMs, sleep };
-    const lease = new Lease(log.leaseOf(row.name), me, clocks);
+    const LeaseClass = plan.shape.routers === undefined ? Lease : SoleLease;
+    const lease = new LeaseClass(log.leaseOf(row.name), me, clocks);
     process.lease = lease;
     const clock = openClock();
     const wire = this.#state.wireOf(process);

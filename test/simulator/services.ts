@@ -27,6 +27,7 @@ import { watcherPerform, watcherSources } from '../../services/watcher/adapter.t
 import { theNodes } from '../../services/watcher/probes/dependency.ts';
 import { watcher } from '../../services/watcher/service.ts';
 import type { Shape } from './plan.ts';
+import { DRAIN_TAINT } from './rollouts/steps.ts';
 import { busyPerform, dated } from './undated.ts';
 
 /** Everything that any service can reach; each row takes what its service may have. */
@@ -112,7 +113,7 @@ export const rowsOf = ({ routing }: Shape): readonly Row[] =>
 export const servicesOf = (shape: Shape): readonly ServiceName[] =>
   rowsOf(shape).map(({ name }) => name);
 
-function settingsOf({ probing, cloud, beside, claims }: Shape): Settings {
+function settingsOf({ probing, cloud, beside, claims, routers }: Shape): Settings {
   return {
     probing,
     port: 9107,
@@ -124,6 +125,7 @@ function settingsOf({ probing, cloud, beside, claims }: Shape): Settings {
     isolationShare: undefined,
     excluded: undefined,
     slotMs: 200,
+    ...(routers && { drainOn: ['cordon', DRAIN_TAINT] }),
     ...(claims && { claims }),
     ...(beside !== undefined && { beside }),
     ...(cloud ? {} : { platform: 'None' }),

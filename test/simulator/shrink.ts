@@ -1,6 +1,6 @@
 /** Makes a failing seed as small as it can be: which faults and steps does the failure need? */
 import type { Checker } from './checker.ts';
-import { allCheckers } from './checkers/all.ts';
+import { checkersOf } from './checkers/all.ts';
 import { type Plan, planOf } from './plan.ts';
 import { simulate } from './simulate.ts';
 
@@ -12,7 +12,7 @@ export function shrink(
   seed: number,
   checker: string,
   most = 300,
-  checkers: () => readonly Checker[] = allCheckers,
+  checkers: () => readonly Checker[] = () => checkersOf(planOf(seed).shape),
 ): Promise<readonly number[]> {
   return fewest(sizeOf(planOf(seed)), most, async (keep) => {
     const { failure } = await simulate(planOf(seed, keep), undefined, checkers());

@@ -1,6 +1,6 @@
 /** One seed from its beginning to its end. */
 import type { Checker } from './checker.ts';
-import { allCheckers, claimCheckers } from './checkers/all.ts';
+import { checkersOf } from './checkers/all.ts';
 import { playGlobals } from './globals.ts';
 import type { Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
@@ -21,11 +21,13 @@ const CONVERGENCE_MS = 180_000;
 /** Edits go zone after zone, and what AWS refused or lost is tried again after a while. */
 const ROUTING_MS = { named: 1_200_000, aws: 1_800_000, azure: 2_400_000, gcp: 2_400_000 } as const;
 const SILENCE_MS = 600_000;
+/** This is longer than a rollout waits for a report. */
+const QUIET_MS = 250_000;
 
 export async function simulate(
   plan: Plan,
   print: (line: string) => void = () => undefined,
-  checkers: readonly Checker[] = plan.shape.claims ? claimCheckers() : allCheckers(),
+  checkers: readonly Checker[] = checkersOf(plan.shape),
 ): Promise<Outcome> {
   playGlobals();
   const state = new Simulation(plan, checkers, print);
@@ -46,17 +48,35 @@ async function converge(state: Simulation): Promise<void> {
   state.heal();
   await state.run(state.processes.pausedMs());
   const { routing } = state.shape;
-  await state.run(routing === 'none' ? CONVERGENCE_MS : ROUTING_MS[routing]);
+  const limitMs = routing === 'none' ? CONVERGENCE_MS : ROUTING_MS[routing];
+  const endsEarly = state.administrator !== undefined;
+  await (endsEarly ? untilQuiet(state, limitMs) : state.run(limitMs));
   if (state.shape.claims) await state.run(HOLD_MS + CONVERGENCE_MS);
   await state.run(restMs(state));
   state.judge('eventually');
-  await silence(state, 'finally-silent', SILENCE_MS);
-  if (state.failure === undefined) state.judge('finally');
+  if (!endsEarly) {
+    await silence(state, 'finally-silent', SILENCE_MS);
+    if (state.failure === undefined) state.judge('finally');
+  }
   if (state.failure !== undefined) return;
   for (const name of servicesOf(state.shape)) state.processes.kill(name);
   state.note('STEP', 'all components are started again');
   await silence(state, 'finally-restart-writes-nothing', 60_000);
   if (state.failure === undefined) state.judge('finally');
+}
+
+/** Runs until the cluster is as it should be, and nothing has been written for some time. */
+async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
+  const { scheduler, writes } = state;
+  const endMs = scheduler.nowMs + limitMs;
+  const isQuiet = (): boolean => scheduler.nowMs - (writes.at(-1)?.atMs ?? 0) >= QUIET_MS;
+  await state.run(QUIET_MS);
+  while (state.failure === undefined && scheduler.nowMs < endMs) {
+    if (isQuiet() && state.hasConverged()) return;
+    await state.run(10_000);
+  }
+  state.judge('eventually');
+  await silence(state, 'finally-silent', SILENCE_MS);
 }
 
 async function silence(state: Simulation, checker: string, ms: number): Promise<void> {

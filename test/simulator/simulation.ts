@@ -12,6 +12,7 @@ import type {
 import { CloudController } from '../../simulation/cloud-controller.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import type { Answer } from '../../dev/emulators/aws/serve.ts';
+import type { Session } from '../../dev/emulators/frrk8s/rules.ts';
 import { clusterOf } from './api-port.ts';
 import { ApiServer, type Change } from './api-server.ts';
 import { BuiltIn } from './built-in.ts';
@@ -24,9 +25,11 @@ import { Network } from './network.ts';
 import { Maintenance } from './maintenance.ts';
 import { nodeNames } from './objects.ts';
 import { endPausedTakeover, hasFewNodes } from './partitions.ts';
-import { hasPartitions, type Plan } from './plan.ts';
+import { hasPartitions, type Plan, type Step } from './plan.ts';
 import { Ports } from './probe-port.ts';
 import { Process, Processes } from './processes.ts';
+import { Administrator } from './rollouts/administrator.ts';
+import { isRolloutStep } from './rollouts/steps.ts';
 import { type Wire, wireOf } from './routing/aws-port.ts';
 import { ExternalSystems } from './routing/systems.ts';
 import { actRouting, isRoutingDeed, settleRouting } from './routing/workload.ts';
@@ -69,6 +72,7 @@ export class Simulation {
   readonly external: ExternalSystems | undefined;
   readonly processes: Processes;
   readonly tenants: Tenants | undefined;
+  readonly administrator: Administrator | undefined;
   /** Names and addresses that another writer changed, and when. */
   readonly meddled = new Map<string, number>();
   /** Writes of the services, to the cluster and to the log. */
@@ -98,6 +102,7 @@ export class Simulation {
     if (plan.shape.routing !== 'none') {
       const random = draw(plan.seed, 'field');
       this.external = new ExternalSystems(server, this.scheduler, random, plan.seed, plan.shape);
+      this.external.onSessions = (before) => this.#sessionsChanged(before);
     }
     this.processes = new Processes(this, {
       server,
@@ -112,6 +117,7 @@ export class Simulation {
       },
     });
     if (plan.shape.claims) this.tenants = new Tenants(this);
+    if (plan.shape.routers) this.administrator = new Administrator(this, plan.shape.routers);
     server.onChange = (change) => this.#changed(change);
     this.log.onAppend = (append) => this.#appended(append);
     this.log.onNews = (service) => this.processes.news(service);
@@ -139,6 +145,7 @@ export class Simulation {
   begin(): void {
     this.open(() => {
       if (this.tenants !== undefined) return this.tenants.fill();
+      if (this.administrator !== undefined) return this.administrator.fill();
       settle(this, draw(this.plan.seed, 'beginning'));
       settleRouting(this, draw(this.plan.seed, 'routing beginning'));
     });
@@ -165,15 +172,17 @@ export class Simulation {
     if (step === undefined) return;
     const { kind, seed } = step;
     const random = draw(seed, kind);
-    const isBlow = !isDeed(kind) && !isRoutingDeed(kind);
-    const what = isDeed(kind)
-      ? act(kind, this, random)
-      : isRoutingDeed(kind)
-        ? actRouting(kind, this, random)
-        : strike(kind, this, random);
-    if (what === '') return;
-    if (isBlow) this.faults.count(kind);
-    this.note('STEP', `${index} ${kind}: ${what}`);
+    const what = this.#act(kind, random);
+    if (what !== '') this.note('STEP', `${index} ${kind}: ${what}`);
+  }
+
+  #act(kind: Step['kind'], random: Draw): string {
+    if (isDeed(kind)) return act(kind, this, random);
+    if (isRoutingDeed(kind)) return actRouting(kind, this, random);
+    if (isRolloutStep(kind)) return this.administrator?.act(kind, random) ?? '';
+    const what = strike(kind, this, random);
+    if (what !== '') this.faults.count(kind);
+    return what;
   }
 
   get shape(): Plan['shape'] {
@@ -217,6 +226,15 @@ export class Simulation {
     this.processes.changed(collection);
     this.external?.changed(collection);
     for (const { onChange } of this.#checkers) onChange?.(this, change);
+  }
+
+  #sessionsChanged(before: readonly Session[]): void {
+    const now = this.external?.frr.established ?? [];
+    if (now.length !== before.length || now.some((session, index) => session !== before[index])) {
+      const rows = now.map(({ node, peer, prefixes }) => `${node}-${peer} [${prefixes.join()}]`);
+      this.note('ROUTER', rows.join(' ') || 'has no session');
+    }
+    for (const { onSessions } of this.#checkers) onSessions?.(this, before);
   }
 
   #served(by: Process, request: KubeRequest, answer: KubeAnswer, sentMs: number): void {
@@ -278,6 +296,10 @@ export class Simulation {
   judge(time: 'eventually' | 'finally'): void {
     for (const checker of this.#checkers)
       for (const sentence of checker[time]?.(this) ?? []) this.fail(checker.name, sentence);
+  }
+
+  hasConverged(): boolean {
+    return this.#checkers.every(({ eventually }) => (eventually?.(this) ?? []).length === 0);
   }
 
   async run(ms: number): Promise<void> {

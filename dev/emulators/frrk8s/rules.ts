@@ -95,6 +95,13 @@ export interface Session {
   /** '' = the default one. */
   readonly vrf: string;
   readonly bfd: boolean;
+  readonly localAsn: number;
+  /** A number, `internal` or `external`. */
+  readonly remoteAsn: string;
+  readonly multihop: boolean;
+  readonly connectSeconds: number;
+  /** What the node advertises to this neighbor. */
+  readonly prefixes: readonly string[];
 }
 
 /** Undefined where the objects do not go together: the node keeps the configuration it has. */
@@ -106,13 +113,40 @@ export function sessionsOf(
   const own = configs.filter((config) => selects(config, labels));
   try {
     const routers = convert(own.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1)));
-    return routers.flatMap(({ vrf, neighbors }) =>
-      neighbors.map(({ peer, bfdProfile }) => ({ node, peer, vrf, bfd: bfdProfile !== '' })),
+    return routers.flatMap(({ vrf, asn, neighbors }) =>
+      neighbors.map((neighbor) => ({
+        node,
+        vrf,
+        peer: neighbor.peer,
+        bfd: neighbor.bfdProfile !== '',
+        localAsn: asn,
+        remoteAsn: neighbor.asn,
+        multihop: neighbor.multihop,
+        connectSeconds: neighbor.connect,
+        prefixes: advertisedTo(neighbor.peer, vrf, own),
+      })),
     );
   } catch (error) {
     if (error instanceof Unacceptable) return undefined;
     throw error;
   }
+}
+
+function advertisedTo(
+  peer: string,
+  vrf: string,
+  configs: readonly FrrConfiguration[],
+): readonly string[] {
+  const routers = configs
+    .flatMap(({ spec }) => spec?.bgp?.routers ?? [])
+    .filter((router) => (router.vrf ?? '') === vrf);
+  const prefixes = routers.flatMap((router) =>
+    (router.neighbors ?? [])
+      .filter((neighbor) => (neighbor.address || neighbor.interface) === peer)
+      .map(({ toAdvertise }) => toAdvertise?.allowed ?? {})
+      .flatMap((allowed) => (allowed.mode === 'all' ? router : allowed).prefixes ?? []),
+  );
+  return [...new Set(prefixes)].sort();
 }
 
 export const keyOf = ({ node, peer, vrf }: Session): string => `${node} ${peer} ${vrf}`;

@@ -1,5 +1,6 @@
 /** All checks, created anew for each simulation. */
 import type { Checker } from '../checker.ts';
+import type { Shape } from '../plan.ts';
 import { labelsAsIntended, lastLabelStays, leavesBuiltIn } from './beside.ts';
 import { cloudFirst, cloudManners, withinCapacity } from './cloud.ts';
 import { drainsCostNothing, lostAddressesReturn } from './drains.ts';
@@ -13,6 +14,7 @@ import {
   validStays,
 } from './egressips.ts';
 import { asDecided, assigned, factsTrue, ready } from './end.ts';
+import { lastPath } from './last-path.ts';
 import { lastSession } from './last-session.ts';
 import {
   accepted,
@@ -24,6 +26,7 @@ import {
   replayed,
 } from './log.ts';
 import { otherClouds } from './other-clouds.ts';
+import { rolloutEnds, transientsEnd } from './rollouts.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
 import { tenantsKeepAddresses } from './tenants.ts';
@@ -73,7 +76,7 @@ export const allCheckers = (): readonly Checker[] => [
 ];
 
 /** The other checks take each EgressIP for that of a user. */
-export const claimCheckers = (): readonly Checker[] => [
+const claimCheckers = (): readonly Checker[] => [
   accepted(),
   moderate(),
   causesKnown(),
@@ -82,3 +85,17 @@ export const claimCheckers = (): readonly Checker[] => [
   replayed(),
   tenantsKeepAddresses(),
 ];
+
+const rolloutCheckers = (): readonly Checker[] => [
+  accepted(),
+  replayed(),
+  routingOnlyOurs(),
+  lastPath(),
+  ...transientsEnd(),
+  rolloutEnds(),
+];
+
+export function checkersOf(shape: Shape): readonly Checker[] {
+  if (shape.routers !== undefined) return rolloutCheckers();
+  return shape.claims ? claimCheckers() : allCheckers();
+}

@@ -1,8 +1,9 @@
 /** At any time in a cloud: Sluice's changes take the last session only if `plan` exited with 2. */
 import { bgpPlanOf } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
-import { FRR_PODS, NODES, SESSIONS } from '../../../core/kinds.ts';
+import { FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { keyOf, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
 import type { Append } from '../log-server.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
@@ -25,7 +26,11 @@ const cuts: ReadonlySet<Step['kind']> = new Set<Step['kind']>([
   'AWS peer deleted late',
 ]);
 
+/** The sessions that were truly established at each time. */
+type History = { readonly atMs: number; readonly sessions: readonly Session[] }[];
+
 export const lastSession = (): Checker => {
+  const history: History = [];
   let generation = '';
   /** The last edit, or one whose replacements it interrupted. */
   let editedMs = 0;
@@ -42,24 +47,23 @@ export const lastSession = (): Checker => {
       if (!isOverlapping) editedMs = append.atMs;
       isAnnounced = (isAnnounced && isOverlapping) || isCutOffIn(state, append);
     },
-    onChange: (state, { collection, before, object, type }) => {
-      if (collection !== SESSIONS || !hasCloudPeers(state.shape)) return;
-      if (!isUp(before ?? object) || (type !== 'DELETED' && isUp(object))) return;
-      if (!isLive(configOf(state))) return;
+    onSessions: (state, before) => {
+      const now = state.external?.frr.established ?? [];
+      history.push({ atMs: state.scheduler.nowMs, sessions: now });
+      const ended = before.find((session) => !now.map(keyOf).includes(keyOf(session)));
+      if (ended === undefined || !hasCloudPeers(state.shape) || !isLive(configOf(state))) return;
       const sinceMs = state.scheduler.nowMs - REPLACEMENT_MS - windowMs(state.plan);
-      const isCalm = !isDisturbed(state, sinceMs);
-      if (state.server.list(SESSIONS).some(isUp)) {
+      const isCalm = !isDisturbed(state, history, sinceMs);
+      if (now.length > 0) {
         if (isCalm && changedSince(state, NODES, editedMs, ({ object: node }) => !isReady(node)))
           state.sometimes('a session was replaced after a router was NotReady');
         if (isCalm) state.sometimes(`${state.shape.routing} replaced a session beside another`);
       } else if (isAnnounced) state.sometimes('plan announced the loss of the last session');
-      else if (isCalm && !isOnlyRouter(state, object) && hadSessionAt(state, editedMs))
-        state.fail(NAME, `${object.metadata.name} was the last session, and plan did not say so`);
+      else if (isCalm && !isOnlyRouter(state, ended) && hadSessionAt(state, history, editedMs))
+        state.fail(NAME, `${ended.node} had the last session, and plan did not say so`);
     },
   };
 };
-
-const isUp = (session: KubeObject): boolean => statusOf(session).bgpStatus === 'Established';
 
 /** What `sluice plan` would have said of this edit, a moment before it. */
 function isCutOffIn({ log }: Simulation, { stored, atMs }: Append): boolean {
@@ -70,29 +74,24 @@ function isCutOffIn({ log }: Simulation, { stored, atMs }: Append): boolean {
 }
 
 /** An edit before the first session has none to announce. The creation of the config is no edit. */
-const hadSessionAt = (state: Simulation, atMs: number): boolean =>
-  metaOf(configOf(state)).generation === 1 || sessionsAt(state, atMs).length > 0;
+const hadSessionAt = (state: Simulation, history: History, atMs: number): boolean =>
+  metaOf(configOf(state)).generation === 1 || sessionsAt(history, atMs).length > 0;
 
-function sessionsAt(state: Simulation, atMs: number): readonly KubeObject[] {
-  const last = new Map<string, KubeObject[]>();
-  for (const { collection, object, type, atMs: changedMs } of state.server.history)
-    if (collection === SESSIONS && changedMs <= atMs)
-      last.set(object.metadata.name, type === 'DELETED' ? [] : [object]);
-  return [...last.values()].flat().filter(isUp);
-}
+const sessionsAt = (history: History, atMs: number): readonly Session[] =>
+  history.findLast((entry) => entry.atMs <= atMs)?.sessions ?? [];
 
-const hasSession = (state: Simulation, node: string, atMs: number): boolean =>
-  sessionsAt(state, atMs).some((one) => statusOf(one).node === node);
+const hasSession = (history: History, node: string, atMs: number): boolean =>
+  sessionsAt(history, atMs).some((session) => session.node === node);
 
-function isDisturbed(state: Simulation, sinceMs: number): boolean {
+function isDisturbed(state: Simulation, history: History, sinceMs: number): boolean {
   const isRecent = ({ afterMs }: Step): boolean =>
     BEGINNING_MS + afterMs >= sinceMs && BEGINNING_MS + afterMs <= state.scheduler.nowMs;
   return (
     state.plan.steps.some((step) => cuts.has(step.kind) && isRecent(step)) ||
     changedSince(state, FRR_PODS, sinceMs, ({ object, atMs }) =>
-      hasSession(state, specOf(object).nodeName, atMs - 1),
+      hasSession(history, specOf(object).nodeName, atMs - 1),
     ) ||
-    hasServingRouterLeft(state, sinceMs)
+    hasServingRouterLeft(state, history, sinceMs)
   );
 }
 
@@ -103,17 +102,15 @@ export const isReady = (node: KubeObject): boolean =>
   statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
 
 /** It has no one to wait for. A router that is NotReady still counts. */
-const isOnlyRouter = ({ server }: Simulation, session: KubeObject): boolean =>
-  server
-    .list(NODES)
-    .every((node) => !isRouter(node) || node.metadata.name === statusOf(session).node);
+const isOnlyRouter = ({ server }: Simulation, session: Session): boolean =>
+  server.list(NODES).every((node) => !isRouter(node) || node.metadata.name === session.node);
 
 /** The removal of a router ends its sessions. */
-const hasServingRouterLeft = (state: Simulation, sinceMs: number): boolean =>
+const hasServingRouterLeft = (state: Simulation, history: History, sinceMs: number): boolean =>
   changedSince(state, NODES, sinceMs, ({ type, before, object, atMs }) => {
     const hasLeft =
       type === 'DELETED' ||
       (isRouter(before) &&
         (!isRouter(object) || specOf(before).providerID !== specOf(object).providerID));
-    return hasLeft && hasSession(state, object.metadata.name, atMs - 1);
+    return hasLeft && hasSession(history, object.metadata.name, atMs - 1);
   });

@@ -1,45 +1,90 @@
-/** FRR on the simulated nodes: it applies the FRRConfigurations and reports its sessions. */
-import type { JsonObject } from '../../../core/json.ts';
+/** frr-k8s on the simulated nodes: it applies the FRRConfigurations and reports its sessions. */
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES, SESSIONS } from '../../../core/kinds.ts';
-import type { FrrConfiguration, Labels } from '../../../dev/emulators/frrk8s/objects.ts';
-import { selects, type Session, sessionsOf } from '../../../dev/emulators/frrk8s/rules.ts';
+import type { FrrConfiguration } from '../../../dev/emulators/frrk8s/objects.ts';
+import { type Session, sessionsOf } from '../../../dev/emulators/frrk8s/rules.ts';
+import {
+  type Delays,
+  POLL_MS,
+  RELOAD_MS,
+  type Report,
+  Speaker,
+  statesOf,
+} from '../../../dev/emulators/frrk8s/speaker.ts';
 import type { ApiServer } from '../api-server.ts';
+import type { Draw } from '../draw.ts';
+import type { Job, Scheduler } from '../scheduler.ts';
 import { frrPod, podName } from './objects.ts';
+import { metaOf, specOf, statusOf } from './truth.ts';
 
 const BY = 'frr-k8s';
 
-/** What a node's FRR runs: the last configuration that it took. */
-export interface Running {
-  readonly asn: number;
-  readonly sessions: readonly Session[];
+/** A cluster has one poll interval. The other delays differ each time. */
+function delaysOf(draw: Draw): Delays {
+  const pollMs = draw.one([10_000, 30_000, POLL_MS, POLL_MS]);
+  return {
+    reloadMs: () => draw.between(RELOAD_MS, 12_000),
+    connectMs: () => draw.between(200, 10_000),
+    pollMs: () => pollMs,
+    pollAfterReloadMs: () => (draw.chance(0.5) ? draw.between(0, 30_000) : Infinity),
+  };
 }
 
 export class Frr {
+  /** The FRR of each node that has a Ready pod. */
+  readonly speakers = new Map<string, Speaker>();
+  /** The truth: the neighbors have the prefixes of these sessions, whatever is reported. */
+  established: readonly Session[] = [];
+  /** It is called when FRR may have reloaded, or a session may have changed. */
+  onAdvance: (before: readonly Session[]) => void = () => undefined;
   readonly #server: ApiServer;
-  /** Whether the neighbor answers a node with this ASN. */
-  readonly #answers: (node: string, peer: string, asn: number) => boolean;
-  readonly running = new Map<string, Running>();
+  readonly #scheduler: Scheduler;
+  readonly #delays: Delays;
+  readonly #answers: (session: Session) => boolean;
+  #wake: Job | undefined;
 
-  constructor(server: ApiServer, answers: (node: string, peer: string, asn: number) => boolean) {
+  constructor(
+    server: ApiServer,
+    scheduler: Scheduler,
+    draw: Draw,
+    answers: (session: Session) => boolean,
+  ) {
     this.#server = server;
+    this.#scheduler = scheduler;
+    this.#delays = delaysOf(draw);
     this.#answers = answers;
   }
 
-  /** Each running FRR applies its configuration and reports its sessions. */
+  /** Each running frr-k8s reads its configuration. The last reports of a dead one stay. */
   turn(): void {
     this.#deploy();
     const all = this.#server.list(FRR_CONFIGURATIONS) as unknown as readonly FrrConfiguration[];
-    const wanted = new Map<string, JsonObject>();
-    const silent = new Set<string>();
-    for (const { metadata } of this.#server.list(NODES)) {
-      const labels = (metadata as { labels?: Labels }).labels ?? {};
-      if (!this.isReady(metadata.name)) silent.add(metadata.name);
-      else {
-        this.#take(metadata.name, labels, all);
-        for (const [name, state] of this.#states(metadata.name)) wanted.set(name, state);
+    for (const node of this.#server.list(NODES)) {
+      const { name, labels = {} } = metaOf(node);
+      if (!this.#isReady(name)) {
+        this.speakers.delete(name);
+        continue;
       }
+      const speaker = this.speakers.get(name) ?? new Speaker(this.#delays, this.#answers);
+      this.speakers.set(name, speaker);
+      speaker.configure(sessionsOf(name, labels, all), this.#scheduler.nowMs);
     }
-    this.#notify(wanted, silent);
+    this.#advance();
+  }
+
+  #advance(): void {
+    const { nowMs } = this.#scheduler;
+    for (const [node, speaker] of this.speakers) {
+      const { reports } = speaker;
+      speaker.advance(nowMs);
+      if (speaker.reports !== reports) this.#report(node, speaker.reports);
+    }
+    const speakers = [...this.speakers.values()];
+    const before = this.established;
+    this.established = speakers.flatMap(({ established }) => established);
+    this.onAdvance(before);
+    if (this.#wake !== undefined) this.#wake.cancelled = true;
+    const waitMs = Math.min(POLL_MS, ...speakers.map(({ wakeAtMs }) => wakeAtMs - nowMs));
+    this.#wake = this.#scheduler.after(waitMs, undefined, BY, () => this.#advance());
   }
 
   /** As the DaemonSet has it: a pod for each node. */
@@ -48,52 +93,42 @@ export class Frr {
     for (const node of nodes)
       if (this.#server.get(FRR_PODS, podName(node)) === undefined)
         this.#server.set(FRR_PODS, podName(node), frrPod(node, true), BY);
-    for (const { metadata, spec } of this.#server.list(FRR_PODS)) {
-      const { nodeName } = spec as { nodeName: string };
-      const path = `${FRR_PODS}/${metadata.name}`;
+    for (const pod of this.#server.list(FRR_PODS)) {
+      const { nodeName } = specOf(pod);
       if (nodes.has(nodeName)) continue;
-      this.#server.serve({ method: 'DELETE', path, contentType: '', body: undefined }, BY);
-      this.running.delete(nodeName);
+      this.#delete(`${FRR_PODS}/${pod.metadata.name}`);
+      this.speakers.delete(nodeName);
+      this.#report(nodeName, []);
     }
   }
 
-  isReady(node: string): boolean {
+  #isReady(node: string): boolean {
     const status = this.#server.get(FRR_PODS, podName(node))?.['status'];
     return JSON.stringify(status ?? {}).includes('"True"');
   }
 
-  #take(node: string, labels: Labels, all: readonly FrrConfiguration[]): void {
-    const sessions = sessionsOf(node, labels, all);
-    if (sessions === undefined) return;
-    const own = all.find((one) => selects(one, labels));
-    const asn = own?.spec?.bgp?.routers?.[0]?.asn ?? 0;
-    this.running.set(node, { asn, sessions });
-  }
-
-  #states(node: string): readonly (readonly [string, JsonObject])[] {
-    const { asn = 0, sessions = [] } = this.running.get(node) ?? {};
-    return sessions.map(({ peer, bfd }) => {
-      const up = this.#answers(node, peer, asn);
+  /** Only differences are written. */
+  #report(node: string, reports: readonly Report[]): void {
+    const names = new Set<string>();
+    for (const report of reports) {
+      const { peer } = report.session;
       const name = `${node}-${peer.replaceAll('.', '-')}`;
+      names.add(name);
+      const known = this.#server.get(SESSIONS, name);
+      const status = { node, peer, ...statesOf(report) };
+      const { bgpStatus, bfdStatus } = statusOf(known);
+      if (bgpStatus === status.bgpStatus && bfdStatus === status.bfdStatus) continue;
       const labels = { 'frrk8s.metallb.io/node': node, 'frrk8s.metallb.io/peer': peer };
-      const bgpStatus = up ? 'Established' : 'Active';
-      const bfdStatus = bfd ? (up ? 'Up' : 'Down') : 'N/A';
-      return [name, { metadata: { name, labels }, status: { node, peer, bgpStatus, bfdStatus } }];
-    });
+      const metadata = { ...known?.metadata, name, labels };
+      this.#server.set(SESSIONS, name, { ...known, metadata, status }, BY);
+    }
+    for (const state of this.#server.list(SESSIONS)) {
+      const { name } = state.metadata;
+      if (statusOf(state).node === node && !names.has(name)) this.#delete(`${SESSIONS}/${name}`);
+    }
   }
 
-  /** The last reports of a dead FRR stay. */
-  #notify(wanted: ReadonlyMap<string, JsonObject>, silent: ReadonlySet<string>): void {
-    for (const [name, state] of wanted) {
-      const known = this.#server.get(SESSIONS, name);
-      const metadata = { ...known?.metadata, ...(state['metadata'] as object) };
-      this.#server.set(SESSIONS, name, { ...known, ...state, metadata }, BY);
-    }
-    for (const { metadata, ...rest } of this.#server.list(SESSIONS)) {
-      const node = String((rest['status'] as { node?: string } | undefined)?.node);
-      if (wanted.has(metadata.name) || silent.has(node)) continue;
-      const path = `${SESSIONS}/${metadata.name}`;
-      this.#server.serve({ method: 'DELETE', path, contentType: '', body: undefined }, BY);
-    }
+  #delete(path: string): void {
+    this.#server.serve({ method: 'DELETE', path, contentType: '', body: undefined }, BY);
   }
 }

@@ -30,6 +30,10 @@ export const neighborsOf = (letter: string): readonly string[] => {
   return [`10.9.${zone}.1`, `10.9.${zone}.2`];
 };
 
+/** The ASN of the named neighbors, and those that they accept of a node. */
+export const ROUTER_ASN = 64_512;
+export const acceptedAsns: readonly number[] = [65_001, 65_010, 65_020];
+
 export interface ConfigTraits {
   readonly localASN: number;
   readonly bfd: boolean;
@@ -57,7 +61,7 @@ export function configSpec(
     };
   const availabilityZones = zones.map((letter) => ({
     nodeSelector: { 'topology.kubernetes.io/zone': `${REGION}${letter}` },
-    neighbors: neighborsOf(letter).map((address) => ({ address, remoteASN: 64_512 })),
+    neighbors: neighborsOf(letter).map((address) => ({ address, remoteASN: ROUTER_ASN })),
   }));
   return { bgp: { localASN, livenessDetection, availabilityZones }, routerNodeSelector };
 }

@@ -34,6 +34,7 @@ export interface OtherCloud {
   /** Its part of the spec of a BGPCloudConfiguration. */
   readonly spec: JsonObject;
   readonly neighbors: readonly string[];
+  readonly asn: number;
   open(wiring: Wiring): CloudProvider;
   /** Also the members of spokes, which have no neighbors. */
   peers(): readonly Peer[];
@@ -53,6 +54,7 @@ function azure(nowMs: () => number): OtherCloud {
   return {
     emulator,
     neighbors,
+    asn: 65_515,
     spec: { platform: 'Azure', azure: { subscriptionID, resourceGroup, routeServerName } },
     open: (wiring) => openAzureCloud({ ...wiring, env }),
     peers: () =>
@@ -92,6 +94,7 @@ function google(nowMs: () => number): OtherCloud {
     emulator,
     peers,
     neighbors: ['10.0.0.5', '10.0.0.6'],
+    asn: 64_512,
     spec: { platform: 'GCP', gcp: { ...gcp, enableNestedVirtualization: false } },
     open: (wiring) => openGcpCloud({ ...wiring, env, random: Math.random }),
     addForeign: (name, peerIpAddress) => {

@@ -20,7 +20,7 @@ import type { Key, Machine } from '../../../dev/emulators/aws/model.ts';
 import { type RegionControl, type Topology, topology } from '../../../dev/emulators/aws/region.ts';
 import type { FrrConfiguration, Labels } from '../../../dev/emulators/frrk8s/objects.ts';
 import type { Machine as OtherMachine } from '../../../dev/emulators/https.ts';
-import { judge } from '../../../dev/emulators/frrk8s/rules.ts';
+import { judge, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type {
   Namespace,
   Network,
@@ -34,13 +34,24 @@ import { nodeNames } from '../objects.ts';
 import type { Shape } from '../plan.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { Frr } from './frr.ts';
-import { frrPod, namespaceObject, networkNames, REGION } from './objects.ts';
+import {
+  acceptedAsns,
+  frrPod,
+  namespaceObject,
+  neighborsOf,
+  networkNames,
+  REGION,
+  ROUTER_ASN,
+  zoneLetters,
+} from './objects.ts';
 import { type OtherCloud, otherCloudOf } from './other-clouds.ts';
 
 /** OVN-Kubernetes and FRR react to changes of these. */
 const stirring = new Set([
   ...[NODES, FRR_CONFIGURATIONS, FRR_PODS, NAMESPACES, CUDNS, ADVERTISEMENTS],
 ]);
+
+const namedNeighbors: ReadonlySet<string> = new Set(zoneLetters.flatMap(neighborsOf));
 
 export class ExternalSystems {
   readonly ovnk: Ovnk;
@@ -60,10 +71,11 @@ export class ExternalSystems {
   webhookDownUntilMs = 0;
   asleepUntilMs = 0;
   key: Key;
+  onSessions: Frr['onAdvance'] = () => undefined;
   readonly #server: ApiServer;
   readonly #scheduler: Scheduler;
   readonly #draw: Draw;
-  #due = false;
+  readonly #due = new Set<string>();
   #peers = '';
   #serial = 0;
 
@@ -85,9 +97,22 @@ export class ExternalSystems {
     this.other = otherCloudOf(shape.routing, now);
     for (const name of this.other ? nodeNames : []) this.replaceOtherMachine(name, false);
     this.ovnk = new Ovnk(server, now);
-    const answers = (node: string, peer: string, asn: number): boolean =>
-      shape.routing === 'named' ? !this.silentPeers.has(peer) : this.#isUp(node, peer, asn);
-    this.frr = new Frr(server, answers);
+    const remoteAsn = String(
+      this.other?.asn ?? (shape.routing === 'aws' ? this.made.server.asn : ROUTER_ASN),
+    );
+    const answers = (session: Session): boolean => {
+      const { node, peer, localAsn } = session;
+      if (session.remoteAsn !== remoteAsn) return false;
+      if (shape.routing !== 'named') return this.#isUp(node, peer, localAsn);
+      return (
+        namedNeighbors.has(peer) && acceptedAsns.includes(localAsn) && !this.silentPeers.has(peer)
+      );
+    };
+    this.frr = new Frr(server, scheduler, draw, answers);
+    this.frr.onAdvance = (before) => {
+      if (shape.routing === 'aws') this.#speakToAws();
+      this.onSessions(before);
+    };
   }
 
   /** Serves the kinds and creates the objects that exist without BGP routing. */
@@ -148,24 +173,28 @@ export class ExternalSystems {
     if (stirring.has(collection)) this.stir();
   }
 
+  /** frr-k8s also works while OVN-Kubernetes sleeps. */
   stir(): void {
-    if (this.#due) return;
-    this.#due = true;
     const restMs = Math.max(0, this.asleepUntilMs - this.#scheduler.nowMs);
-    this.#scheduler.after(restMs + this.#draw.between(20, 1_500), undefined, 'players', () => {
-      this.#due = false;
-      this.#turn();
+    this.#react('ovnk', restMs + this.#draw.between(20, 1_500), () => this.ovnk.update());
+    this.#react('frr-k8s', this.#draw.between(20, 500), () => this.frr.turn());
+  }
+
+  #react(who: string, afterMs: number, turn: () => void): void {
+    if (this.#due.has(who)) return;
+    this.#due.add(who);
+    this.#scheduler.after(afterMs, undefined, who, () => {
+      this.#due.delete(who);
+      turn();
     });
   }
 
-  #turn(): void {
-    this.ovnk.update();
-    this.frr.turn();
+  #speakToAws(): void {
     for (const name of nodeNames) {
       const address = this.machines.get(name)?.address ?? '';
-      const { asn, sessions } = this.frr.running.get(name) ?? { asn: 0, sessions: [] };
-      const alive = this.#server.get(NODES, name) !== undefined && this.frr.isReady(name);
-      const speaks = alive && sessions.length > 0 && !this.silentPeers.has(name);
+      const sessions = this.frr.speakers.get(name)?.running ?? [];
+      const asn = sessions[0]?.localAsn ?? 0;
+      const speaks = sessions.length > 0 && !this.silentPeers.has(name);
       const neighbors = sessions
         .map(({ peer }) => peer)
         .filter((peer) => !this.silentPeers.has(peer));

@@ -1,0 +1,135 @@
+/** Edits end, undos restore, drained routers leave and return, and no withdrawal is endless. */
+import type { Checker } from '../checker.ts';
+import { FOREIGN_ADVERTISEMENTS } from '../rollouts/administrator.ts';
+import {
+  administratorOf,
+  establishedIn,
+  isCurrent,
+  nextHopsOf,
+  outageEndMs,
+  stepsSoFar,
+} from '../rollouts/truth.ts';
+import { configOf, statusOf } from '../routing/truth.ts';
+import type { Simulation } from '../simulation.ts';
+
+/** A state of a living router that must end within a limit, once nothing else happens. */
+interface Transient {
+  readonly name: string;
+  readonly sentence: string;
+  /** It is counted when the state ends. */
+  readonly ended: string;
+  readonly limitMs: number;
+  isSo(state: Simulation, node: string): boolean;
+}
+
+const hasSession = (state: Simulation, node: string): boolean =>
+  establishedIn(state).some((session) => session.node === node);
+
+const transients: readonly Transient[] = [
+  {
+    name: 'anytime-undo-restores',
+    sentence: 'has no session with a correct config',
+    ended: 'a zone got its session back',
+    // Two reloads and a connection take 34 s at most.
+    limitMs: 45_000,
+    isSo: (state, node) => {
+      const { isMistyped, isBlocking } = administratorOf(state);
+      return (
+        state.shape.routing === 'named' && !isMistyped && !isBlocking && !hasSession(state, node)
+      );
+    },
+  },
+  {
+    name: 'anytime-withdrawal-ends',
+    sentence: 'has a session and is not drained, but advertises nothing',
+    ended: 'a withdrawal ended',
+    limitMs: 60_000,
+    isSo: (state, node) =>
+      hasSession(state, node) &&
+      !administratorOf(state).drained.has(node) &&
+      !nextHopsOf(state).has(node),
+  },
+  {
+    name: 'anytime-drain-withdraws',
+    sentence: 'is drained and still a next hop, beside one that could take over',
+    ended: 'a drained router left',
+    // Only a report shows that the other one works.
+    limitMs: 240_000,
+    isSo: (state, node) => {
+      const { drained } = administratorOf(state);
+      const hops = nextHopsOf(state);
+      if (!drained.has(node) || !hops.has(node)) return false;
+      return [...hops].some((other) => !drained.has(other) && isCurrent(state, other));
+    },
+  },
+  {
+    name: 'anytime-last-router-returns',
+    sentence: 'has a session, but the network has no route',
+    ended: 'the network got a route',
+    limitMs: 240_000,
+    isSo: (state, node) => hasSession(state, node) && nextHopsOf(state).size === 0,
+  },
+];
+
+function endsInTime(transient: Transient): Checker {
+  const { name, sentence, ended, limitMs } = transient;
+  const begunMs = new Map<string, number>();
+  let wasRouted = false;
+  return {
+    name,
+    onSessions: (state) => {
+      wasRouted ||= nextHopsOf(state).size === administratorOf(state).routers.length;
+      if (!wasRouted) return;
+      const { nowMs } = state.scheduler;
+      const { routers, dead } = administratorOf(state);
+      for (const node of routers) {
+        const sinceMs = begunMs.get(node);
+        const isSo = !dead.has(node) && transient.isSo(state, node);
+        if (sinceMs === undefined) {
+          if (isSo) begunMs.set(node, nowMs);
+          continue;
+        }
+        const steps = stepsSoFar(state);
+        const lastedMs = nowMs - Math.max(sinceMs, outageEndMs(state), steps.at(-1)?.atMs ?? 0);
+        if (lastedMs > limitMs)
+          state.fail(name, `for ${Math.round(lastedMs / 1_000)} s, ${node} ${sentence}`);
+        if (isSo) continue;
+        begunMs.delete(node);
+        if (steps.length > 0) state.sometimes(ended);
+      }
+    },
+  };
+}
+
+export const transientsEnd = (): readonly Checker[] => transients.map(endsInTime);
+
+export const rolloutEnds = (): Checker => ({
+  name: 'eventually-rolled-out',
+  eventually: judge,
+  finally: judge,
+});
+
+/** Each router runs the config, or the config's condition says why not. */
+function judge(state: Simulation): readonly string[] {
+  const { routers, dead, isMistyped, isBlocking } = administratorOf(state);
+  // Only a shrunk plan ends so.
+  if (dead.size > 0) return [];
+  const { conditions = [], phase } = statusOf(configOf(state));
+  const applied = conditions.find(
+    ({ type }: { type: string }) => type === 'FRRConfigurationApplied',
+  );
+  const says = `the config is ${phase}, ${applied?.reason}: ${applied?.message}`;
+  const behind = routers.filter((node) => !isCurrent(state, node));
+  if (behind.length === 0) {
+    if (isMistyped) return [];
+    state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
+    const isWorking = routers.every((node) => hasSession(state, node));
+    if (!isWorking) return [`a router has no session, and ${says}`];
+    return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
+  }
+  const isStopped = isMistyped && ['RolloutStopped', 'RolloutHeld'].includes(applied?.reason);
+  const isBlocked = isBlocking && says.includes(FOREIGN_ADVERTISEMENTS);
+  if (isStopped) state.sometimes('a mistake stopped a rollout');
+  if (isBlocked) state.sometimes('another RouteAdvertisements blocked a rollout');
+  return isStopped || isBlocked ? [] : [`${behind.join()} did not change, and ${says}`];
+}

@@ -1,0 +1,90 @@
+/** The plan of a seed in which a routed network is edited and maintained. */
+import type { Draw } from '../draw.ts';
+import { constantShares } from '../faults.ts';
+import { nodeNames } from '../objects.ts';
+import type { Plan, Shape, Step } from '../plan.ts';
+import { zoneLetters, zoneOf } from '../routing/objects.ts';
+
+export const DRAIN_TAINT = 'example.com/maintenance';
+
+const rolloutSteps = [
+  'correct edit',
+  'mistyped edit',
+  'edit undone',
+  'router drained',
+  'drain ended',
+  'router dies',
+  'routers return',
+  'foreign advertisements applied',
+  'foreign advertisements mended',
+  'watcher silent',
+] as const;
+
+export type RolloutStep = (typeof rolloutSteps)[number];
+
+export const isRolloutStep = (kind: string): kind is RolloutStep =>
+  rolloutSteps.some((step) => step === kind);
+
+/** The faults of these seeds, and for how long each may keep Sluice from its work. */
+export const outagesMs: ReadonlyMap<Step['kind'], number> = new Map([
+  ['process killed', 15_000],
+  ['process terminated', 20_000],
+  ['all streams lost', 30_000],
+  ['stream lost', 30_000],
+  ['process paused', 135_000],
+  ['watcher silent', 315_000],
+  ['OVN-Kubernetes asleep', 120_000],
+]);
+
+/** The network has all its routes by then, and frr-k8s has reported the sessions. */
+const START_MS = { named: 200_000, aws: 420_000, azure: 600_000, gcp: 420_000 } as const;
+
+/** One seed in eight is in a cloud, where it takes several times as long. */
+function routingOf(seed: number): keyof typeof START_MS {
+  return (['aws', 'azure', 'gcp'] as const)[seed % 24] ?? 'named';
+}
+
+/** There are one to three zones, with one or two routers each. */
+function routersOf(draw: Draw): readonly string[] {
+  const letters: readonly string[] = zoneLetters.slice(0, draw.one([1, 2, 2, 2, 3]));
+  return nodeNames
+    .filter((name) => letters.includes(zoneOf(name).slice(-1)))
+    .filter((_, index) => index < letters.length || draw.chance(0.4));
+}
+
+/** Steps come in the same moment, within a reload, within a poll, and after everything. */
+const pauseMs = (draw: Draw): number =>
+  draw.between(0, draw.one([2_000, 20_000, 120_000, 400_000]));
+
+export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
+  const routing = routingOf(seed);
+  const steps: Step[] = [];
+  const add = (kind: Step['kind'], fromMs: number): number => {
+    const afterMs = fromMs + pauseMs(draw);
+    steps.push({ kind, afterMs, seed: draw.between(1, 2 ** 31 - 1) });
+    return afterMs;
+  };
+  let atMs: number = START_MS[routing];
+  const anyMs = (): number => draw.one([START_MS[routing], ...steps.map(({ afterMs }) => afterMs)]);
+  for (let edits = draw.one([0, 1, 1, 2, 3]); edits > 0; edits--) {
+    const isMistyped = routing === 'named' && draw.chance(0.5);
+    atMs = add(isMistyped ? 'mistyped edit' : 'correct edit', atMs);
+    if (draw.chance(isMistyped ? 0.7 : 0.2)) atMs = add('edit undone', atMs);
+  }
+  for (let drains = steps.length === 0 ? 3 : draw.one([0, 0, 1, 3]); drains > 0; drains--) {
+    const drainedMs = add('router drained', anyMs());
+    if (draw.chance(0.7)) add('drain ended', drainedMs);
+  }
+  if (draw.chance(0.25)) {
+    const appliedMs = add('foreign advertisements applied', draw.one([0, anyMs()]));
+    if (draw.chance(0.5)) add('foreign advertisements mended', Math.max(atMs, appliedMs));
+  }
+  if (draw.chance(0.15)) add('routers return', Math.max(atMs, add('router dies', anyMs())));
+  for (let faults = draw.one([0, 0, 1, 3]); faults > 0; faults--)
+    add(draw.one([...outagesMs.keys()]), anyMs());
+  steps.sort((a, b) => a.afterMs - b.afterMs);
+  const routers = routersOf(draw);
+  const shape: Shape = { ...usual, routing, routers, cloud: false, probing: 'off', pageSize: 500 };
+  const chaosMs = (steps.at(-1)?.afterMs ?? 0) + 1;
+  return { seed, shape, steps, chaosMs, shares: constantShares };
+}
