@@ -84,6 +84,10 @@ export const ADVERTISED = 'sluice.dev/advertised';
 export const ONLY_FAMILY = 'sluice.dev/only-family';
 /** On an FRRConfiguration: when Sluice last asked OVN-Kubernetes for another pass, in seconds. */
 export const RESYNC = 'sluice.dev/resync';
+/** On an FRRConfiguration during its turn in a rollout: what it had before. */
+export const ROLLOUT: string = 'sluice.dev/rollout';
+/** On the FRRConfiguration that has the drained routers of a zone, with value true. */
+export const DRAINED: string = 'sluice.dev/drained';
 /** The label on networks that the original operator sets. */
 export const ADVERTISE = 'advertise';
 
@@ -97,6 +101,9 @@ export const ROUTE_ADVERTISEMENTS = 'k8s.ovn.org/route-advertisements';
 
 /** On a CUDNBgpConfig that is being deleted: `true` leaves in AWS what cannot be deleted. */
 export const ORPHAN_AWS = 'networking.openshift.io/orphan-aws-resources';
+
+/** On a config: lets one rollout go on. The condition gives the value. */
+export const CONTINUE_ROLLOUT: string = 'sluice.dev/continue-rollout';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 

@@ -8,6 +8,7 @@ import type {
   ObservedCondition,
   ObservedStatus,
 } from './events/bgp.ts';
+import type { LabelSelector } from './events/label-selector.ts';
 import type { Item } from './events/fact.ts';
 import type { Machine } from './events/machine.ts';
 import { canonicalJson, isObject, listOf, property, textOf } from './json.ts';
@@ -103,6 +104,15 @@ export function managedOf(kind: ManagedKind, object: KubeObject): ManagedObject 
       }),
   };
 }
+
+export const labelSelectorOf = (selector: unknown): LabelSelector => ({
+  matchLabels: textsOf(property(selector, 'matchLabels')),
+  matchExpressions: listOf(property(selector, 'matchExpressions')).map((term) => ({
+    key: textOf(property(term, 'key')),
+    operator: textOf(property(term, 'operator')),
+    values: listOf(property(term, 'values')).map(textOf),
+  })),
+});
 
 /** Twice the 4,096 networks that OVN-Kubernetes allows, for both address families. */
 const MOST_PREFIXES = 8_192;

@@ -19,6 +19,7 @@ import { bgp } from '../../services/bgp/service.ts';
 import type { ObjectDecided, State } from '../../services/bgp/state.ts';
 import { differs } from '../../services/publisher/targets/bgp-object/differences.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
+import { type Reset, rolloutCostOf } from './rollout.ts';
 
 export interface ObjectChange {
   /** `frrconfiguration/cudn-bgp-az-1`. */
@@ -58,13 +59,6 @@ export interface BgpPlan {
   readonly reset?: Reset;
 }
 
-/** Sessions end, and begin again with other settings. */
-interface Reset {
-  readonly because: string;
-  /** For some time no session is up. */
-  readonly isCutOff: boolean;
-}
-
 const service = bgp();
 
 /** What the watcher has not listed yet, though a plan needs it; '' = nothing. */
@@ -75,7 +69,11 @@ export function bgpPlanOf(snapshot: Snapshot, changes: readonly Fact[], nowMs: n
 }
 
 export function bgpPlanBetween(before: State, after: State): BgpPlan {
-  const reset = resetOf(before, after);
+  const cost = rolloutCostOf(before, after);
+  const resets = [resetOf(before, after), cost].filter((found) => found !== undefined);
+  // What blocks the edit has a remedy, and comes before what the edit would cost.
+  const reset =
+    resets.find(({ remedy }) => remedy) ?? resets.find(({ isCutOff }) => isCutOff) ?? resets[0];
   const nested = new Set(nestedNodes(before));
   const restarts = nestedNodes(after).filter((node) => !nested.has(node));
   const keys = new Set([...before.objectsDecided.keys(), ...after.objectsDecided.keys()]);
@@ -163,7 +161,9 @@ function resetOf(before: State, after: State): Reset | undefined {
   if (cloud === undefined)
     return { because: `${ends}, until their neighbors expect it`, isCutOff: true };
   const staying = new Set(nodesOf(after, { matchLabels: now.routerNodeSelector, hosts: [] }));
-  if (new Set(open.map(({ node }) => node)).intersection(staying).size > 1)
+  if (
+    new Set(open.map(({ node }) => node)).intersection(staying).difference(after.drained).size > 1
+  )
     return { because: `${ends}, one node at a time`, isCutOff: false };
   const until = `until their peers in ${cloud.name} are replaced`;
   return { because: `${ends}, ${until}: no second node has a session`, isCutOff: true };

@@ -122,7 +122,7 @@ function sessionLosses(snapshot: Snapshot, { cutOff, reset }: BgpPlan): readonly
       kind: reset.isCutOff ? kind : { ...kind, severity: 'warning' },
       object,
       cause: reset.because,
-      remedy: 'apply it at a time when traffic may be interrupted',
+      remedy: reset.remedy ?? 'apply it at a time when traffic may be interrupted',
     },
   ];
 }

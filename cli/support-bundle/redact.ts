@@ -5,6 +5,7 @@ import {
   egressIPAnnotations,
   nodeAnnotations,
   ORPHAN_AWS,
+  CONTINUE_ROLLOUT,
   ROUTE_ADVERTISEMENTS,
   SECONDARY_EGRESS_IPS,
 } from '../../core/annotations.ts';
@@ -27,6 +28,7 @@ const keptAnnotations: ReadonlySet<string> = new Set([
   ...Object.values(settings),
   CLOUD_OWNER,
   ORPHAN_AWS,
+  CONTINUE_ROLLOUT,
   ROUTE_ADVERTISEMENTS,
 ]);
 

@@ -1,8 +1,9 @@
 /** How events of the log change the state: facts about the cluster, and our own events. */
 import { isManaged } from '../../core/annotations.ts';
+import { isCopy } from '../../core/copies.ts';
 import { idOf, leadingConfig } from '../../core/events/apis.ts';
 import type { InterfaceChange, PeerChange } from '../../core/events/aws.ts';
-import type { BgpFact } from '../../core/events/bgp.ts';
+import type { BgpFact, ManagedObject } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
@@ -82,14 +83,11 @@ function applyBgp(state: State, event: BgpFact, atMs: number): boolean {
       return true;
     case 'BgpRoutingDeleted':
       return state.routings.delete(idOf(event));
-    case 'ObjectObserved': {
-      const { object, name } = event.observed;
-      const isOurs = object === 'FRRConfiguration' && isManaged(event.observed) && isFrrName(name);
-      if (!isOurs) return state.frrConfigurations.delete(name);
-      state.frrConfigurations.add(name);
-      return true;
-    }
+    case 'ObjectObserved':
+      return observeObject(state, event.observed, atMs);
     case 'ObjectDeleted':
+      if (isCopy(event)) return state.copies.delete(event.name);
+      if (event.object === 'RouteAdvertisements') return state.advertisements.delete(event.name);
       return event.object === 'FRRConfiguration' && state.frrConfigurations.delete(event.name);
     case 'SessionObserved':
       state.sessions.set(event.session.name, event.session);
@@ -106,6 +104,19 @@ function applyBgp(state: State, event: BgpFact, atMs: number): boolean {
     default:
       return false;
   }
+}
+
+function observeObject(state: State, observed: ManagedObject, atMs: number): boolean {
+  const { object, name } = observed;
+  if (isCopy(observed)) return state.copies.upsert(observed, atMs);
+  if (object === 'RouteAdvertisements') {
+    state.advertisements.set(name, observed);
+    return true;
+  }
+  if (object !== 'FRRConfiguration') return false;
+  if (!isManaged(observed) || !isFrrName(name)) return state.frrConfigurations.delete(name);
+  state.frrConfigurations.set(name, observed);
+  return true;
 }
 
 /** When the config of the other API takes over, the cloud is read again, as after an edit. */

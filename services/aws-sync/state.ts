@@ -1,7 +1,8 @@
 /** What aws-sync knows: the cluster, each AWS region, and the changes that it has made. */
 import type { Answer, FailureClass } from '../../core/cloud-port.ts';
+import { Copies } from '../../core/copies.ts';
 import type { AwsDecision, InterfaceChange, PeerChange, Streak } from '../../core/events/aws.ts';
-import type { BgpConfig, Session } from '../../core/events/bgp.ts';
+import type { BgpConfig, ManagedObject, Session } from '../../core/events/bgp.ts';
 import type { Event, NewEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { peerOwnerOf } from '../../core/events/clouds.ts';
@@ -50,7 +51,10 @@ export class State {
   nodesKnown = false;
   readonly routings = new Set<string>();
   /** Our existing FRRConfigurations. */
-  readonly frrConfigurations = new Set<string>();
+  readonly frrConfigurations = new Map<string, ManagedObject>();
+  readonly copies = new Copies();
+  /** All RouteAdvertisements, by name. */
+  readonly advertisements = new Map<string, ManagedObject>();
   /** Kinds that the watcher has reported completely, or as not served. */
   readonly kindsKnown = new Set<string>();
   readonly sessions = new Map<string, Session>();

@@ -1,5 +1,6 @@
 /** How each event of the log changes the state of bgp. */
 import { isManaged, type Labels } from '../../core/annotations.ts';
+import { isCopy } from '../../core/copies.ts';
 import { apiOfTopic, idOf, isRoutingTopic } from '../../core/events/apis.ts';
 import type { BgpConfig, BgpRouting, ManagedObject } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
@@ -8,7 +9,8 @@ import { topicOf } from '../../core/events/subject.ts';
 import { canonicalJson } from '../../core/json.ts';
 import { selectionTopics, type TopicKind } from '../../core/kinds.ts';
 import { nodeSubnets, primaryIfaddr } from '../../core/node-annotations.ts';
-import { isCopy } from './copies.ts';
+import { settingsByNeighbor } from './desired/frr-spec.ts';
+import type { Moment } from './rollout/reports.ts';
 import { keyOf, type State } from './state.ts';
 import { nodeNetworksOf } from './taken-subnets.ts';
 
@@ -19,7 +21,7 @@ export function apply(state: State, { stream, sequence, atMs, event }: StoredEve
   if (ignores.includes(topicOf(event).kind)) return;
   state.advanceTime(atMs);
   if (stream === 'bgp') applyOwn(state, event);
-  else if (applyFact(state, event)) state.enqueue({ stream, sequence });
+  else if (applyFact(state, event, { sequence, atMs })) state.enqueue({ stream, sequence });
 }
 
 /** Its own decisions: after a restart, and in every cycle. */
@@ -33,6 +35,8 @@ function applyOwn(state: State, event: Event): void {
       break;
     case 'ObjectDecided':
       state.objectsDecided.set(keyOf(event.object, event.name), event);
+      // Rollouts and drains take account of what is decided for the other zones.
+      if (event.object === 'FRRConfiguration') state.dirty = true;
       break;
     case 'ResourceForgotten': {
       const decided = isRoutingTopic(event.resource) ? state.routingsDecided : state.configsDecided;
@@ -44,10 +48,10 @@ function applyOwn(state: State, event: Event): void {
 }
 
 /** Returns whether the event can change a decision. */
-function applyFact(state: State, event: Event): boolean {
+function applyFact(state: State, event: Event, moment: Moment): boolean {
   switch (event.kind) {
     case 'NodeObserved':
-      return [observePodSubnets, observeNetworks, observeIfaddr, observeNode]
+      return [observePodSubnets, observeNetworks, observeIfaddr, observeService, observeNode]
         .map((observe) => observe(state, event.node))
         .includes(true);
     case 'NodeDeleted':
@@ -56,7 +60,14 @@ function applyFact(state: State, event: Event): boolean {
       state.podSubnets.delete(event.name);
       state.nodeNetworks.delete(event.name);
       state.withoutIfaddr.delete(event.name);
+      state.drained.delete(event.name);
+      state.notReady.delete(event.name);
+      state.unreachable.delete(event.name);
       return state.nodes.delete(event.name);
+    case 'ReachabilityObserved':
+      return setMember(state.unreachable, event.name, !event.reachable);
+    case 'ReachabilityForgotten':
+      return state.unreachable.delete(event.name);
     case 'FrrPodObserved':
       state.pods.set(event.pod.name, event.pod);
       return true;
@@ -69,8 +80,10 @@ function applyFact(state: State, event: Event): boolean {
       return state.namespaces.delete(event.name);
     case 'SessionObserved':
       state.sessions.set(event.session.name, event.session);
+      state.reports.observeSession(event.session, moment);
       return true;
     case 'SessionDeleted':
+      state.reports.forgetSession(event.name);
       return state.sessions.delete(event.name);
     case 'KindObserved':
       state.kinds.set(event.plural, event.served);
@@ -79,11 +92,11 @@ function applyFact(state: State, event: Event): boolean {
       state.synced = true;
       return true;
     default:
-      return applyRouting(state, event);
+      return applyRouting(state, event, moment);
   }
 }
 
-function applyRouting(state: State, event: Event): boolean {
+function applyRouting(state: State, event: Event, moment: Moment): boolean {
   switch (event.kind) {
     case 'ClusterNetworksObserved':
       state.clusterNetworks = event;
@@ -98,10 +111,11 @@ function applyRouting(state: State, event: Event): boolean {
       return state.routings.delete(idOf(event));
     case 'ObjectObserved':
       if (event.wasManaged === true) state.owned.add(event.observed.uid);
-      return observeObject(state, event.observed);
+      return observeObject(state, event.observed, moment);
     case 'ObjectDeleted':
       if (isCopy(event)) return state.copies.delete(event.name);
       state.owned.delete(event.uid);
+      if (event.object === 'FRRConfiguration') state.reports.forgetSettings(event.name);
       return state.objects.delete(keyOf(event.object, event.name));
     case 'NeighborsObserved':
       state.neighbors = { uid: event.uid, groups: event.groups };
@@ -127,8 +141,12 @@ function observeResource<T extends BgpConfig | BgpRouting>(
 const withoutStatus = (resource: BgpConfig | BgpRouting): string =>
   canonicalJson({ ...resource, status: undefined });
 
-function observeObject(state: State, observed: ManagedObject): boolean {
-  if (isCopy(observed)) return state.copies.upsert(observed);
+function observeObject(state: State, observed: ManagedObject, moment: Moment): boolean {
+  if (isCopy(observed)) return state.copies.upsert(observed, moment.atMs);
+  if (observed.object === 'FRRConfiguration') {
+    const isFirstList = !state.isServed('frrconfigurations');
+    state.reports.observeSettings(observed, settingsByNeighbor(observed.spec), moment, isFirstList);
+  }
   if (isManaged(observed)) state.owned.add(observed.uid);
   state.objects.set(keyOf(observed.object, observed.name), observed);
   return true;
@@ -150,9 +168,20 @@ function observeNetworks({ nodeNetworks }: State, { name, annotations }: Node): 
 }
 
 function observeIfaddr({ withoutIfaddr }: State, { name, annotations }: Node): boolean {
-  if (primaryIfaddr(annotations).value !== undefined) return withoutIfaddr.delete(name);
-  const isNew = !withoutIfaddr.has(name);
-  withoutIfaddr.add(name);
+  return setMember(withoutIfaddr, name, primaryIfaddr(annotations).value === undefined);
+}
+
+/** Notes whether the node is in service: Ready, and not drained. */
+function observeService(state: State, { name, ready, drainReason = '' }: Node): boolean {
+  const hasDrainChanged = setMember(state.drained, name, drainReason !== '');
+  return setMember(state.notReady, name, !ready) || hasDrainChanged;
+}
+
+/** Returns whether the set has changed. */
+function setMember(names: Set<string>, name: string, isMember: boolean): boolean {
+  if (!isMember) return names.delete(name);
+  const isNew = !names.has(name);
+  names.add(name);
   return isNew;
 }
 

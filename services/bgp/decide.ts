@@ -11,6 +11,7 @@ import { followerConclusion } from './conditions/follower.ts';
 import { referenceConclusion } from './conditions/reference.ts';
 import { deletionConclusion, routingConclusion } from './conditions/routing.ts';
 import { orphans } from './desired/cudn.ts';
+import { withDrains } from './desired/drained-routers.ts';
 import { withFamilyLabel } from './desired/families.ts';
 import type { DesiredObject } from './desired/object.ts';
 import { withPass } from './desired/passes.ts';
@@ -95,7 +96,8 @@ function decideConfigs(state: State, snapshot: Snapshot): readonly NewEvent[] {
       return decided(wrongNameConclusion(state, config));
     if (config !== leader) return decided(followerConclusion(state, config, leader, led));
     const labelled = led.desired.map((one) => withFamilyLabel(state, snapshot, one));
-    const desired = ownedBy(`${configTopic(config)}/${config.name}`, withPass(state, labelled));
+    const objects = withDrains(state, withPass(state, labelled));
+    const desired = ownedBy(`${configTopic(config)}/${config.name}`, objects);
     return [...decideObjects(state, snapshot, desired), ...decided(led)];
   });
 }

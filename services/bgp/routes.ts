@@ -1,12 +1,18 @@
 /** Compares what OVN-Kubernetes has generated with what it should have generated (rule B17). */
 import { type Cidr, contains, familyOf, parseCidr } from '../../core/address.ts';
 import { ADVERTISED, HOSTNAME, type Labels } from '../../core/annotations.ts';
+import type { Copy } from '../../core/copies.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { parseJson, property } from '../../core/json.ts';
-import type { Copy } from './copies.ts';
+import { excludedHosts, hostOf } from './desired/exclusion.ts';
 import { neighborsOf } from './desired/frr-spec.ts';
 import { selectorOf } from './desired/kept-zones.ts';
-import { decidedOn, ownershipOf, ownFrrConfigurations } from './desired/object.ts';
+import {
+  decidedOn,
+  drainedObjectNames,
+  ownershipOf,
+  ownFrrConfigurations,
+} from './desired/object.ts';
 import { nodesOf } from './desired/zones.ts';
 import type { Coverage, Router, Routes, State } from './state.ts';
 import { networkSelectorsOf, networkSubnetsOf } from './taken-subnets.ts';
@@ -22,11 +28,13 @@ export class ObservedRoutes implements Routes {
   #knownRouters: readonly Router[] | undefined;
   readonly #networks: readonly ManagedObject[];
   readonly sources: readonly ManagedObject[];
+  readonly hasDrained: boolean;
 
   constructor(state: State) {
     this.#state = state;
     this.#networks = state.objectsOf('ClusterUserDefinedNetwork');
     this.sources = ownFrrConfigurations(state);
+    this.hasDrained = drainedObjectNames(state).length > 0;
     const all = state.isServed('frrconfigurations') ? state.copies.all() : [];
     for (const [name, own] of Map.groupBy(all, ({ advertisements }) => advertisements))
       if (isOrWasOurs(state, name)) this.#copies.set(name, Map.groupBy(own, placeOf));
@@ -41,7 +49,11 @@ export class ObservedRoutes implements Routes {
       .filter(({ labels, deleting }) => labels[ADVERTISED] === 'true' && !deleting)
       .flatMap(({ name: source, spec }) => {
         const families = new Set(neighborsOf(spec).map(([address]) => familyOf(address)));
-        return nodesOf(this.#state, selectorOf(spec)).map((node) => ({ node, source, families }));
+        const drained = excludedHosts(this.#state, source);
+        return nodesOf(this.#state, selectorOf(spec)).map((node) => {
+          const isDrained = drained.has(hostOf(this.#state, node));
+          return { node, source, families, isDrained };
+        });
       });
     return this.#knownRouters;
   }
@@ -57,7 +69,7 @@ export class ObservedRoutes implements Routes {
     const [expected, missing] = [new Set<string>(), new Set<string>()];
     for (const router of this.routers) {
       const own = cidrs.filter(({ address }) => router.families.has(address.family));
-      if (own.length === 0) continue;
+      if (own.length === 0 || (router.isDrained && !isLayer3)) continue;
       expected.add(router.node);
       const hasAll = ({ prefixes }: Copy): boolean => {
         if (prefixes === undefined) return wasReady;
@@ -149,7 +161,7 @@ export const hasOtherHostname = ({ nodes }: State, node: string): boolean =>
 
 const placeOf = ({ source, node }: Pick<Copy, 'source' | 'node'>): string => `${source}/${node}`;
 
-function isOrWasOurs(state: State, name: string): boolean {
+export function isOrWasOurs(state: State, name: string): boolean {
   const { ours, foreign } = ownershipOf(state, object, name);
   const decided = decidedOn(state, object, name)?.desired ?? 'unmanaged';
   if (foreign !== undefined) return false;

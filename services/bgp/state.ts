@@ -1,5 +1,6 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
 import type { Labels } from '../../core/annotations.ts';
+import { Copies } from '../../core/copies.ts';
 import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
 import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
 import type {
@@ -17,9 +18,9 @@ import type {
 import type { Cause } from '../../core/events/event.ts';
 import { FRR_NAMESPACE, kinds } from '../../core/kinds.ts';
 import { byName } from '../../core/names.ts';
-import { Copies } from './copies.ts';
 import type { Plural } from './kinds.ts';
 import type { Range } from './overlap.ts';
+import { Reports } from './rollout/reports.ts';
 
 type Decision<K extends BgpDecision['kind']> = Extract<BgpDecision, { kind: K }>;
 export type ConfigDecided = Decision<'BgpConfigDecided'>;
@@ -50,6 +51,12 @@ export class State {
   readonly pods = new Map<string, FrrPod>();
   readonly namespaces = new Map<string, UdnNamespace>();
   readonly sessions = new Map<string, Session>();
+  readonly reports = new Reports();
+  /** The nodes that a command, a cordon or a taint drains. */
+  readonly drained = new Set<string>();
+  readonly notReady = new Set<string>();
+  /** The nodes that fail their probes. Only egress nodes are probed. */
+  readonly unreachable = new Set<string>();
   /** Node → its labels. */
   readonly nodes = new Map<string, Labels>();
   /** Node → its internal addresses. */
@@ -135,6 +142,12 @@ export class State {
     this.wakeAtMs = Math.min(this.wakeAtMs, atMs);
   }
 
+  /** Whether that time has come; if not, bgp decides again when it has. */
+  hasReached(atMs: number): boolean {
+    if (atMs > this.nowMs) this.remind(atMs);
+    return atMs <= this.nowMs;
+  }
+
   /** Each cycle sets its own reminders. */
   forgetReminders(): void {
     this.wakeAtMs = Infinity;
@@ -153,7 +166,7 @@ export interface Snapshot {
   readonly config: BgpConfig | undefined;
   /** The config has been Ready and is not being deleted: new routings may start. */
   acceptsRoutings: boolean;
-  /** No neighbor has had a session for a minute. */
+  /** No neighbor has a session. */
   isIsolated: boolean;
   /** The subnets that a network may have. */
   readonly limits: Limits;
@@ -187,6 +200,8 @@ export interface Router {
   readonly node: string;
   readonly source: string;
   readonly families: ReadonlySet<number>;
+  /** A drain has taken it out of the path of Layer2 networks. */
+  readonly isDrained: boolean;
 }
 
 /** Which router nodes should advertise a network, and which of them do not. Both are sorted. */
@@ -202,6 +217,8 @@ export interface Routes {
   /** Our FRRConfigurations. */
   readonly sources: readonly ManagedObject[];
   readonly routers: readonly Router[];
+  /** Some zone has a second FRRConfiguration for its drained routers. */
+  readonly hasDrained: boolean;
   /** Our RouteAdvertisements that have copies, whether or not they still exist. */
   readonly advertisements: readonly string[];
   networksWith(labels: Labels): readonly ManagedObject[];

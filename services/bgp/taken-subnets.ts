@@ -9,7 +9,7 @@ import {
 import { cloudConfig } from '../../core/cloud-private-ip.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
-import { textsOf } from '../../core/kube-object.ts';
+import { labelSelectorOf } from '../../core/kube-object.ts';
 import { hostCidrs, parseAnnotation, primaryIfaddr } from '../../core/node-annotations.ts';
 import { compile, type Selector } from '../../core/selector.ts';
 import { CUDN_PREFIX, decidedOn, isOurs } from './desired/object.ts';
@@ -117,14 +117,5 @@ export function networkSelectorsOf(advertisements: ManagedObject): readonly Sele
   return listOf(property(spec, 'networkSelectors'))
     .map((one) => property(one, 'clusterUserDefinedNetworkSelector', 'networkSelector'))
     .filter((selector) => selector !== undefined)
-    .map((selector) =>
-      compile({
-        matchLabels: textsOf(property(selector, 'matchLabels')),
-        matchExpressions: listOf(property(selector, 'matchExpressions')).map((one) => ({
-          key: textOf(property(one, 'key')),
-          operator: textOf(property(one, 'operator')),
-          values: listOf(property(one, 'values')).map(textOf),
-        })),
-      }),
-    );
+    .map((selector) => compile(labelSelectorOf(selector)));
 }

@@ -159,7 +159,7 @@ describe('a typo in routerNodeSelector', () => {
     const made = await typo();
     await made.pass(600_000);
     const { text } = await show(made);
-    assert.match(text, /0 of 4 sessions established, /);
+    assert.match(text, /0 of 4 sessions established; 1 of 1 network not Ready/);
     assert.match(text, /^us-east-1a +– +10\.0\.1\.47 +64512 +no router node +–$/m);
   });
 });

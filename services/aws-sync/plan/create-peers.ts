@@ -171,6 +171,7 @@ export class DesiredPeerPlan {
     this.#draft.waitForReplacement(
       titleOf(desired),
       `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}${when}`,
+      stage?.needsPerson,
     );
     if (stage?.replaceable === peer.id) this.#delete(desired, peer);
   }

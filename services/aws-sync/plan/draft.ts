@@ -76,8 +76,8 @@ export class Draft {
     this.at(untilMs);
   }
 
-  waitForReplacement(what: string, because: string): void {
-    this.items.push({ what, state: 'pending', because, interrupts: true });
+  waitForReplacement(what: string, because: string, needsPerson = false): void {
+    this.items.push({ what, state: needsPerson ? 'failed' : 'pending', because, interrupts: true });
     this.pending = true;
   }
 
@@ -121,4 +121,6 @@ export interface Stage {
   readonly replaceable: string | undefined;
   /** When its peers are replaced, as the end of a sentence; '' = now. */
   readonly waitsFor: string;
+  /** The rollout is stopped, held or blocked. */
+  readonly needsPerson?: true;
 }

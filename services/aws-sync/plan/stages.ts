@@ -13,33 +13,7 @@ import type { DesiredPeer, Group } from './desired-peers.ts';
 import { type Attributes, attributesOf, differs, type Stage } from './draft.ts';
 import { reportedFailure } from './retries.ts';
 import { SessionReports } from './session-reports.ts';
-import { mayAttract } from './source-dest-checks.ts';
-
-/** A router node in the course of a change. */
-interface Member {
-  readonly name: string;
-  readonly router: RouterStatus;
-  readonly group: string;
-  /** The settings that FRR on the node was last given. */
-  readonly reported: Attributes | undefined;
-  /** Ours, except those that are being deleted. */
-  readonly peers: readonly CloudPeer[];
-  /** Those of them that need replacing, and can be replaced. */
-  readonly outdated: readonly CloudPeer[];
-  /** Those with the new settings that are available. */
-  readonly replaced: readonly CloudPeer[];
-  /** A peer with the new settings is not there yet, or the node's last deletion has not ended. */
-  readonly isBetween: boolean;
-  readonly hasBegun: boolean;
-  /** When a peer of it was last created or deleted; 0 = never, as far as the log shows. */
-  readonly changedMs: number;
-  /** Its sessions still have time to come up. */
-  readonly isRecent: boolean;
-  /** It has a session, or may have one. */
-  readonly mayServe: boolean;
-  /** The peers with which it certainly has one. */
-  readonly serving: readonly CloudPeer[];
-}
+import { hasNewSession, type Member, waitsOf } from './turns.ts';
 
 /** The stage of each router node, by its name. At most one has its turn. */
 export function stagesOf(
@@ -58,21 +32,20 @@ export function stagesOf(
       .filter((router) => isIn(group, router))
       .map((router) => memberOf(scene, group, router, needs.get(router.node.name) ?? [])),
   );
-  // A node that works goes before one that does not: only its session proves the new settings.
-  const queue = members
-    .filter(({ outdated }) => outdated.length > 0)
-    .toSorted((a, b) => +b.hasBegun - +a.hasBegun || +works(b) - +works(a));
-  const isAlone = queue.length > 0 && isSingleRouter(state, region, routers);
-  const obstacles = new Map(queue.map((one) => [one, obstacleOf(region, one, members, isAlone)]));
-  const active = queue.find((one) => obstacles.get(one) === '');
+  const waits = members.some(({ outdated }) => outdated.length > 0)
+    ? waitsOf(state, config, region, members, isSingleRouter(state, region, routers))
+    : undefined;
   return new Map(
     members.map((one) => {
-      const isActive = one === active;
-      const waitsFor = obstacles.get(one) || (isActive ? '' : `after those of ${active?.name}`);
+      const wait = waits?.get(one.name);
+      const isActive = wait?.waitsFor === '';
       const effective = effectiveOf(one, target, isActive);
       const replaceable = isActive ? nextPeerOf(one, target)?.id : undefined;
       const { group, router } = one;
-      return [one.name, { group, host: router.host, effective, replaceable, waitsFor }];
+      return [
+        one.name,
+        { group, host: router.host, effective, replaceable, waitsFor: '', ...wait },
+      ];
     }),
   );
 }
@@ -80,8 +53,6 @@ export function stagesOf(
 const isIn = ({ hosts, zone }: Group, router: RouterStatus): boolean =>
   router.state !== 'gone' &&
   (hosts.length > 0 ? hosts.includes(router.host) : zone === '' || zone === router.zone);
-
-const works = ({ mayServe, router }: Member): boolean => mayServe && router.node.ready;
 
 /** A router that is NotReady may come back, and one that has just left may be replaced. */
 function isSingleRouter(state: State, region: Region, routers: readonly RouterStatus[]): boolean {
@@ -94,34 +65,6 @@ function isSingleRouter(state: State, region: Region, routers: readonly RouterSt
     state.peerChanges.values().every(({ change, atMs }) => isOwn(change) || atMs <= sinceMs)
   );
 }
-
-/** Why the node cannot have its turn, as the end of a sentence; '' = it can. */
-function obstacleOf(
-  region: Region,
-  member: Member,
-  members: readonly Member[],
-  isAlone: boolean,
-): string {
-  if (!mayAttract(region, member.router.instance)) return 'when the node forwards';
-  const others = members.filter((one) => one !== member);
-  const changed = others.filter(
-    ({ outdated, replaced, changedMs, router }) =>
-      outdated.length === 0 && (replaced.length > 0 || (changedMs > 0 && router.node.ready)),
-  );
-  const after = ({ name }: Member): string => `when ${name} has a session with the new settings`;
-  const busy = changed.find(
-    (one) => one.isRecent && (one.isBetween || one.serving.length < one.replaced.length),
-  );
-  if (busy !== undefined && !member.hasBegun) return after(busy);
-  if (!member.mayServe || hasNewSession(member)) return '';
-  const serves = (one: Member): boolean => works(one) && one.serving.length > 0;
-  const [first] = changed;
-  if (first !== undefined && !member.hasBegun && !changed.some(serves)) return after(first);
-  return isAlone || others.some(serves) ? '' : 'when another node has a session';
-}
-
-const hasNewSession = ({ serving, replaced }: Member): boolean =>
-  replaced.some((peer) => serving.includes(peer));
 
 /** FRR changes in the node's turn, as soon as a peer expects that or none expects anything else. */
 function effectiveOf(member: Member, target: Attributes, isActive: boolean): Attributes {
@@ -197,6 +140,7 @@ function memberOf(
       changes.some(({ change }) => change.change === 'delete'),
     changedMs,
     isRecent,
+    isUnreported: state.sessions.size === 0 && peers.every(({ bgp }) => bgp === ''),
     mayServe: peers.some((peer) => reports.mayCarry(node, peer)),
     serving: usable.filter((peer) =>
       isRecent ? reports.hasComeUp(node, peer) : reports.mayBeUp(node, peer),

@@ -108,11 +108,17 @@ export class PendingTimes {
     return isOver;
   }
 
-  /** Whether a wait has begun earlier, and is not over. */
-  lasts(on: string, ms: number): boolean {
-    return (
-      this.#previous.has(on) && this.#state.nowMs - this.sinceMs(on) < ms && !this.isOver(on, ms)
-    );
+  /** Begins or continues a wait without an end of its own. */
+  note(on: string): void {
+    this.#pending.push({ on, sinceMs: this.sinceMs(on) });
+  }
+
+  /** The rest of the name of an earlier wait that begins so. */
+  find(prefix: string): string | undefined {
+    return this.#previous
+      .keys()
+      .find((on) => on.startsWith(prefix))
+      ?.slice(prefix.length);
   }
 
   sinceMs(on: string): number {

@@ -25,10 +25,9 @@ import {
 import { unwantedRoutes } from './routes.ts';
 import { type Blocked, blockedBy } from './routing.ts';
 import {
-  changedZones,
   downZones,
   establishedIn,
-  noteChanged,
+  isDown,
   readinessCondition,
   readyNodes,
   routerNodes,
@@ -43,7 +42,7 @@ const FIRST_SESSION_MS = 300_000;
 
 interface ConfigConclusion extends Conclusion {
   readonly desired: readonly DesiredObject[];
-  /** No neighbor has had a session for a minute: pod networks cannot be reached. */
+  /** No neighbor has a session: pod networks cannot be reached. */
   readonly isIsolated: boolean;
 }
 
@@ -78,23 +77,21 @@ export function configConclusion(
   const isReported = state.isServed('bgpsessionstates');
   // Without reports, only a zone without nodes is known to have no session.
   const checked = isReported ? zones : zones.filter(({ nodes }) => nodes.length === 0);
-  const { down, long } = downZones(checked, pendingTimes);
-  const changed = isReported ? [] : changedZones(zones, pendingTimes);
+  const long = downZones(checked, pendingTimes);
   const routers = routerNodes(state, config, groups);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
   const frr = planFrrConfigurations(state, config, groups, {
     mayCreate: readiness.condition.status === 'True' || wasReady,
-    busy: [...down.filter((title) => !long.includes(title)), ...changed],
-    hasSession: establishedIn(zones) > 0,
+    pendingTimes,
     problem,
     isEdited: previous !== undefined && previous.generation !== config.generation,
     kept,
   });
-  if (!isReported && frr.changing !== undefined && !changed.includes(frr.changing))
-    noteChanged(frr.changing, pendingTimes);
   const network = planNetwork(state);
   const applied = [networkCondition(state), readiness, frr.result].map((result) =>
-    debounce(state, 'cudnbgpconfig/cluster', config.generation, previous, result),
+    result === frr.result && frr.isRollingOut
+      ? result
+      : debounce(state, 'cudnbgpconfig/cluster', config.generation, previous, result),
   );
   const aws = awsPhase(config, awsDecisionOn(state, config));
   const appliedPhase = worstPhase([...applied.map(({ phase }) => phase), aws]);
@@ -111,14 +108,17 @@ export function configConclusion(
     appliedPhase !== 'Ready' || everReady ? 'Ready' : firstSessionPhase(pendingTimes);
   const unwanted = unwantedRoutes(state, snapshot.routes, pendingTimes);
   const phases = [sessions, ...unwanted].map(({ phase }) => phase);
+  const mayCarry = (zone: ZoneSessions): boolean =>
+    zone.sessions.length > 0 && !(checked.includes(zone) && isDown(zone));
+  const isIsolated = everReady && checked.some(isDown) && !zones.some(mayCarry);
   const conclusion = {
     results: [...applied, sessions, ...unwanted, ...idleZoneWarnings(snapshot, groups ?? [])],
-    phase: worstPhase([appliedPhase, firstSession, ...phases]),
+    phase: isIsolated ? 'Degraded' : worstPhase([appliedPhase, firstSession, ...phases]),
     finalizer: true,
     wasReady: everReady,
     pendingTimes,
     desired: [...(network === undefined ? [] : [network]), ...frr.desired],
-    isIsolated: everReady && isIsolated(zones, long),
+    isIsolated,
   };
   return config.deleting ? deletionOf(state, config, conclusion) : conclusion;
 }
@@ -128,10 +128,6 @@ const sessionsNotChecked = unknown(
   'InvalidSpec',
   'the sessions cannot be checked while the spec is invalid',
 );
-
-const isIsolated = (zones: readonly ZoneSessions[], long: readonly string[]): boolean =>
-  long.length > 0 &&
-  zones.every(({ title, sessions }) => sessions.length === 0 || long.includes(title));
 
 const firstSessionPhase = (pendingTimes: PendingTimes): Phase =>
   pendingTimes.isOver('Ready', FIRST_SESSION_MS) ? 'Degraded' : 'Configuring';

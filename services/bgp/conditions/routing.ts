@@ -23,6 +23,7 @@ import {
   decidedOn,
   notOursText,
   ownershipOf,
+  drainedObjectNames,
   ownFrrConfigurations,
   routingOwner,
   sharedName,
@@ -320,7 +321,10 @@ export function blockedBy(
     const message = texts.toSorted().join('; ');
     return { reason: 'RoutingCRsExist', message };
   }
-  const remaining = ownFrrConfigurations(state).map(({ name }) => name);
+  const remaining = [
+    ...ownFrrConfigurations(state).map(({ name }) => name),
+    ...drainedObjectNames(state),
+  ];
   if (remaining.length > 0) {
     const message = `waiting for ${remaining.join(', ')} to be deleted`;
     return { reason: 'FRRConfigurationsExist', message };

@@ -3,7 +3,7 @@ import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig, Neighbor, Session } from '../../../core/events/bgp.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { type KeptZone, keptOf } from '../desired/kept-zones.ts';
-import { runningByGroup } from '../desired/rollout.ts';
+import { runningByGroup } from '../desired/running.ts';
 import { type Group, missingLabels, nodesOf } from '../desired/zones.ts';
 import type { State } from '../state.ts';
 import {
@@ -27,7 +27,7 @@ export interface SessionState {
   readonly node: string;
   readonly address: string;
   readonly remoteASN: number;
-  /** `stale`: last reported as established, but FRR on the node is not ready. */
+  /** `stale`: last reported as established, but the node is down or its FRR is not ready. */
   readonly state: 'established' | 'down' | 'missing' | 'stale' | 'no-node';
   /** As FRR reports it, or ''. */
   readonly bgp: string;
@@ -131,25 +131,15 @@ const isUp = ({ state }: SessionState): boolean => state === 'established';
 export const isDown = ({ sessions }: ZoneSessions): boolean =>
   sessions.length > 0 && !sessions.some(isUp);
 
-/** The zones that are down, and those that have been down for too long. */
-export function downZones(
+/** The zones that have been down for too long. */
+export const downZones = (
   zones: readonly ZoneSessions[],
   pendingTimes: PendingTimes,
-): { readonly down: readonly string[]; readonly long: readonly string[] } {
-  const down = zones.filter(isDown).map(({ title }) => title);
-  return { down, long: down.filter((title) => pendingTimes.isOver(`zone/${title}`, ZONE_DOWN_MS)) };
-}
-
-/** Where frr-k8s reports no session, each changed zone gets the whole minute to come up. */
-export const changedZones = (
-  zones: readonly ZoneSessions[],
-  times: PendingTimes,
 ): readonly string[] =>
-  zones.map(({ title }) => title).filter((title) => times.lasts(`changed/${title}`, ZONE_DOWN_MS));
-
-export function noteChanged(title: string, times: PendingTimes): void {
-  times.isOver(`changed/${title}`, ZONE_DOWN_MS);
-}
+  zones
+    .filter(isDown)
+    .map(({ title }) => title)
+    .filter((title) => pendingTimes.isOver(`zone/${title}`, ZONE_DOWN_MS));
 
 export interface Routers {
   /** How many nodes are selected in all zones. */
@@ -239,9 +229,13 @@ export const establishedIn = (zones: readonly ZoneSessions[]): number =>
 const READINESS = 'FRRNamespaceReady';
 const MAX_NODES = 10;
 
-/** The nodes with a ready pod of frr-k8s. */
+/**
+ * The nodes with a ready pod of frr-k8s. That of a node which is down still looks ready a while.
+ */
 export function readyNodes(state: State): ReadonlySet<string> {
-  const ready = [...state.pods.values()].filter((pod) => pod.ready);
+  const isAlive = (node: string): boolean =>
+    !state.notReady.has(node) && !state.unreachable.has(node);
+  const ready = [...state.pods.values()].filter((pod) => pod.ready && isAlive(pod.node));
   return new Set(ready.map(({ node }) => node));
 }
 

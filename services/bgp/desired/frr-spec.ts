@@ -1,4 +1,5 @@
 /** The spec of an FRRConfiguration, and which specs frr-k8s refuses side by side. */
+import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import {
   canonicalJson,
@@ -108,6 +109,17 @@ const sessionFields: readonly (readonly [name: string, unset: unknown])[] = [
 
 const sessionOf = (neighbor: JsonObject): string =>
   canonicalJson(sessionFields.map(([name, unset]) => neighbor[name] ?? unset ?? null));
+
+/** What each session depends on, as text, by the canonical address of the neighbor. */
+export function settingsByNeighbor(spec: string): ReadonlyMap<string, string> {
+  const localASN = Number(property(routersOf(spec)[0], 'asn'));
+  return new Map(
+    neighborsOf(spec).map(([address, neighbor]) => [
+      canonicalAddress(address),
+      `${localASN} ${sessionOf(neighbor)}`,
+    ]),
+  );
+}
 
 /**
  * Whether frr-k8s refuses both specs on one node: they differ in the ASN of the router, in a

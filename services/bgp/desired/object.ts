@@ -10,10 +10,12 @@ import {
   MANAGED_BY,
 } from '../../../core/annotations.ts';
 import { differencesOf } from '../../../core/collections/difference.ts';
+import { isDrainedName } from '../../../core/copies.ts';
 import type { ManagedKind, ManagedObject } from '../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../core/json.ts';
 import { isFrrName } from '../../../core/kube-object.ts';
 import { keyOf, type ObjectDecided, type State } from '../state.ts';
+import { withoutExclusion } from './exclusion.ts';
 
 export type DesiredObject = Omit<ObjectDecided, 'kind'>;
 
@@ -137,11 +139,29 @@ export function isOurs(state: State, observed: ManagedObject): boolean {
   return decided !== undefined && decided.desired !== 'unmanaged' && decided.uid === observed.uid;
 }
 
-/** An object with another name is not ours, even with our label (rule B2). */
+/**
+ * The objects of the zones, each for all its nodes, drained or not. An object with another name is
+ * not ours, even with our label (rule B2).
+ */
 export function ownFrrConfigurations(state: State): readonly ManagedObject[] {
   return state
     .objectsOf('FRRConfiguration')
-    .filter((observed) => isFrrName(observed.name) && isOurs(state, observed));
+    .filter((observed) => isFrrName(observed.name) && isOurs(state, observed))
+    .filter(({ name }) => !isDrainedName(name))
+    .map(forWholeZone);
+}
+
+export const forWholeZone = <T extends { readonly spec: string }>(object: T): T => ({
+  ...object,
+  spec: withoutExclusion(object.spec),
+});
+
+/** The FRRConfigurations of drained routers: existing ones, and those to be created. */
+export function drainedObjectNames(state: State): readonly string[] {
+  const existing = state.objectsOf('FRRConfiguration').filter((found) => isOurs(state, found));
+  const decided = state.objectsDecided.values().filter(({ desired }) => desired === 'present');
+  const names = [...existing, ...decided].map(({ name }) => name).filter(isDrainedName);
+  return [...new Set(names)].toSorted();
 }
 
 /** The RouteAdvertisements of referenced networks: existing ones, and those to be created. */

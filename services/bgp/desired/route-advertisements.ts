@@ -1,5 +1,11 @@
 /** The RouteAdvertisements object that all networks share (rule B10). */
-import { ADVERTISE, ADVERTISED, type Labels, ONLY_FAMILY } from '../../../core/annotations.ts';
+import {
+  ADVERTISE,
+  ADVERTISED,
+  DRAINED,
+  type Labels,
+  ONLY_FAMILY,
+} from '../../../core/annotations.ts';
 import { failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import {
@@ -12,6 +18,7 @@ import {
 } from '../conditions/condition.ts';
 import { missingRoutes } from '../conditions/routes.ts';
 import { notServed } from '../kinds.ts';
+import { shapeOf } from '../routes.ts';
 import type { Coverage, Routes, Snapshot, State } from '../state.ts';
 import { excludedFamilies } from './families.ts';
 import {
@@ -40,10 +47,20 @@ const selected = { matchLabels: { [ADVERTISED]: 'true' } };
 /** It selects by our label, so that sessions and networks of others are not affected. */
 export function specSelecting(routes: Routes, name: string, networks: Labels): string {
   const values = excludedFamilies(routes, name, () => routes.networksWith(networks));
-  const matchExpressions = [{ key: ONLY_FAMILY, operator: 'NotIn', values }];
+  // In a Layer3 network no other node can advertise the pods of a drained router.
+  const omitsDrained =
+    routes.hasDrained &&
+    !routes.networksWith(networks).some((network) => shapeOf(network).isLayer3);
+  const matchExpressions = [
+    ...(values.length > 0 ? [{ key: ONLY_FAMILY, operator: 'NotIn', values }] : []),
+    ...(omitsDrained ? [{ key: DRAINED, operator: 'NotIn', values: ['true'] }] : []),
+  ];
   return canonicalJson({
     nodeSelector: {},
-    frrConfigurationSelector: { ...selected, ...(values.length > 0 && { matchExpressions }) },
+    frrConfigurationSelector: {
+      ...selected,
+      ...(matchExpressions.length > 0 && { matchExpressions }),
+    },
     networkSelectors: [
       {
         networkSelectionType: 'ClusterUserDefinedNetworks',

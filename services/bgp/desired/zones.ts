@@ -46,6 +46,13 @@ export function groupsOf(state: State, config: BgpConfig): readonly Group[] | un
   return groups.map((group) => ({ ...cloudGroup(config, group), title: titleFor(group) }));
 }
 
+/** Whether aws-sync has yet to replace the peers of this group's nodes. */
+export function awaitsNewPeers(config: BgpConfig, group: Group): boolean {
+  if (config.aws === undefined) return false;
+  if (group.localASN !== config.localASN) return true;
+  return traitsOf(config.aws.region).hasBfd && group.livenessDetection !== config.livenessDetection;
+}
+
 /** The selector of a zone extends `routerNodeSelector`, and wins where both have a key. */
 function explicitGroups(config: BgpConfig): readonly Group[] {
   const { zones, routerNodeSelector, localASN, livenessDetection } = config;
@@ -234,7 +241,7 @@ const isSuperseded = (group: Group, object: Named, free: readonly Named[]): bool
     (one) => !isTakenOver(group, one) && hasNeighbors(group, one) && hasSettings(group, one),
   );
 
-const hasSettings: Fits = ({ localASN, livenessDetection, traits }, { spec }) => {
+export const hasSettings: Fits = ({ localASN, livenessDetection, traits }, { spec }) => {
   const bgp = property(parseJson(spec), 'bgp');
   const hasBfd = listOf(property(bgp, 'bfdProfiles')).length > 0;
   const isSameLiveness = traits?.hasBfd === false || hasBfd === (livenessDetection === 'bfd');

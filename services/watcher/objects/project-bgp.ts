@@ -1,6 +1,11 @@
 /** Turns the objects of BGP routing into facts (rule B3). */
 import { parseAddress } from '../../../core/address.ts';
-import { CLUSTER_UDN, ORPHAN_AWS, PRIMARY_UDN } from '../../../core/annotations.ts';
+import {
+  CLUSTER_UDN,
+  CONTINUE_ROLLOUT,
+  ORPHAN_AWS,
+  PRIMARY_UDN,
+} from '../../../core/annotations.ts';
 import type {
   AwsScope,
   BgpConfig,
@@ -28,7 +33,7 @@ export function configOf(object: KubeObject): BgpConfig {
   const bgp = property(spec, 'bgp');
   return {
     ...metadataOf(object),
-    annotations: pick(property(object.metadata, 'annotations'), [ORPHAN_AWS]),
+    annotations: pick(property(object.metadata, 'annotations'), [ORPHAN_AWS, CONTINUE_ROLLOUT]),
     localASN: integerOf(property(bgp, 'localASN')),
     livenessDetection: textOf(property(bgp, 'livenessDetection')) || 'bgp-keepalive',
     connectTime: textOf(property(bgp, 'connectTime')),

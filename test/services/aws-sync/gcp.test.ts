@@ -5,6 +5,7 @@ import { PLACE, refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { gone, message } from './cluster.ts';
 import { foreignPeer, GcpBench, ours } from './gcp-bench.ts';
 import { MINUTE } from './json-bench.ts';
+import { googleAnswers, Sessions } from './sessions.ts';
 
 const DISCOVERED = 'AWSEndpointsDiscovered';
 
@@ -65,7 +66,8 @@ describe('aws-sync on Google Cloud', () => {
     await untilReady(bench, 10);
     assert.equal(bench.spokes.at(-1), 'prod-2: worker-1 worker-2');
     bench.edit({ localASN: 65_111 });
-    await bench.run(30 * MINUTE);
+    const speakers = [1, 2].map((at) => ({ name: `worker-${at}`, address: `10.0.2.${at}` }));
+    await new Sessions(bench, speakers, googleAnswers(bench)).runUntil(10 * MINUTE);
     assert.equal(bench.gcp.peers.filter(({ peerAsn }) => peerAsn === 65_111).length, 4);
     bench.edit({ deleting: true });
     await bench.until('released', 10 * MINUTE, () => bench.isReleased);

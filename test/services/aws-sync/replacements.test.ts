@@ -109,6 +109,39 @@ for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google:
       assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [2, new Set([65_001])]);
     });
 
+    it('stops at a later node too, until the administrator lets it go on', async () => {
+      const site = await settled(open(3));
+      const [first = '', second = ''] = site.sessions.up;
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(20 * MINUTE, () => {
+        if (!site.sessions.up.includes(second) || nodesWith(site, NEW).includes(second))
+          site.sessions.silent.add(second);
+        return site.sessions.silent.size > 0;
+      });
+      await site.sessions.runUntil(20 * MINUTE);
+      assert.deepEqual(nodesWith(site, NEW), [first, second]);
+      const [, key = '', value = ''] = /cluster (\S+)=([\w-]+)/.exec(message(site.bench)) ?? [];
+      const config = {
+        ...(site.bench.state.config ?? assert.fail()),
+        annotations: { [key]: value },
+      };
+      site.bench.observe({ kind: 'BgpConfigObserved', config });
+      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => !site.asns().includes(65_001)));
+    });
+
+    it('replaces no peer for a drain, and does not rely on the drained node', async () => {
+      const site = await settled(open(2));
+      const [first = '', second = ''] = site.sessions.up;
+      const node = site.bench.state.nodes.get(second) ?? assert.fail(second);
+      site.bench.observe({ kind: 'NodeObserved', node: { ...node, drainReason: 'annotation' } });
+      await site.sessions.runUntil(2 * MINUTE);
+      assert.equal(site.sessions.fewest, 2);
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(15 * MINUTE);
+      assert.deepEqual(nodesWith(site, 65_001), [first]);
+      assert.match(message(site.bench), /the rollout is held/);
+    });
+
     it('leaves the node with the last session alone until another has one', async () => {
       const site = await settled(open(2));
       const [first = '', second = ''] = site.sessions.up;

@@ -169,6 +169,7 @@ describe('changing the ASN', function () {
     await s.bench.run(20_000);
     const machine = s.bench.region.instance({ subnet: s.made.subnets[2]?.id ?? '' });
     s.bench.observe(node('worker-9', machine));
+    s.bench.region.setSpeaker(machine.address, { asn: 65_111, bfd: false });
     await s.bench.until('all is new', 40 * MINUTE, () => {
       const all = s.bench.region.livePeers();
       return all.length === 8 && all.every((p) => p.asn === 65_111 && p.state === 'available');

@@ -135,7 +135,7 @@ describe('a referenced network', () => {
     await cluster
       .config(givenConfig({ zones: zones3.slice(0, 2), generation: 2, localASN: 65_099 }))
       .rest();
-    await cluster.pass(20_000);
+    await cluster.pass(420_000);
     assert.deepEqual([cluster.denied, advertised(cluster)], [[], ['tenant']]);
     assert.equal(cluster.condition('FRRConfigurationApplied'), 'True Applied');
   });

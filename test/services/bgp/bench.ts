@@ -55,6 +55,8 @@ export class BgpBench {
   publisherStopped = false;
   /** OVN-Kubernetes neither copies nor reports. */
   ovnStopped = false;
+  /** frr-k8s has not read the sessions again yet. */
+  reportsDelayed = false;
   /** With this, OVN-Kubernetes misses the labels that networks lose. */
   missedLabels: MissedLabels | undefined;
   /** Nodes that `ovnkube-node` has not annotated. */
@@ -273,7 +275,7 @@ export class BgpBench {
     const before = this.log.length;
     if (!this.publisherStopped) await this.#publisher.react();
     if (!this.ovnStopped) updateOvnk(this);
-    this.#frr();
+    if (!this.reportsDelayed) this.#frr();
     return this.log.length > before;
   }
 

@@ -22,6 +22,7 @@ export const seedReasons: Readonly<Record<string, Reasons>> = {
     failed: ['ApplyFailed'],
     underWay: [
       ...['Applying', 'Deleting', 'ReplacingSessions', 'KeepingSessions'],
+      ...['RolloutStopped', 'RolloutHeld', 'RolloutBlocked'],
       ...['WaitingForNeighbors', 'WaitingForFRR'],
     ],
   },

@@ -105,9 +105,7 @@ describe('a CUDNBgpRouting', () => {
     assert.equal(f.routingState().phase, 'Ready');
     const [{ conditions }, cudn] = [f.routingState(), f.object(CUDN, 'cluster-udn-prod')];
     await f.pod('worker-a', false).rest();
-    await f.pass(59_000);
-    assert.equal(f.routingState().phase, 'Ready', 'one restart of FRR is no outage');
-    await f.pass(60_000);
+    assert.equal(f.routingState().phase, 'Degraded', 'no session at all is a problem at once');
     assert.equal(f.configState().phase, 'Degraded');
     assert.equal(f.condition('SessionsEstablished', 'prod'), 'False NoSession');
     assert.deepEqual(f.routingState().conditions.slice(0, 3), conditions, 'all others stay');

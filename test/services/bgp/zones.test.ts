@@ -35,6 +35,7 @@ async function running(
   await cluster.routing(givenRouting()).rest();
   assert.equal(cluster.configState().phase, 'Ready');
   assert.deepEqual(advertised(cluster), ['cluster-udn-prod']);
+  await cluster.pass(15_000);
   return cluster;
 }
 
@@ -46,6 +47,8 @@ describe('zones', () => {
     const wants = ['b', 'a'].map((one) => (decisions(cluster, one) as { desired: string }).desired);
     assert.deepEqual(wants, ['present', 'present']);
     await cluster.rest();
+    assert.equal(cluster.names('FRRConfiguration').length, 2, 'the new routes need their time');
+    await cluster.pass(15_000);
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1b']);
   });
 
@@ -91,10 +94,11 @@ describe('a changed session parameter', () => {
     const cluster = await running();
     const seen: number[] = [];
     edit(cluster, zones3, { localASN: 65002 });
-    for (let round = 0; round < 40; round++) {
+    for (let round = 0; round < 80; round++) {
       cluster.decide();
       await cluster.react();
       seen.push(unlabelled(cluster).length);
+      cluster.nowMs += 10_000;
     }
     assert.ok(Math.max(...seen) === 1, `one at a time: ${seen.join(' ')}`);
     assert.deepEqual(cluster.denied, []);
@@ -112,21 +116,7 @@ describe('a changed session parameter', () => {
       .names('FRRConfiguration')
       .filter((name) => cluster.object('FRRConfiguration', name)?.labels[ADVERTISED] !== 'true');
 
-  it('waits up to a minute until the previous zone has a session again', async () => {
-    const cluster = await running('ab');
-    for (const { address } of zones3[0]!.neighbors) cluster.silentPeers.add(address);
-    edit(cluster, zones3.slice(0, 2), { localASN: 65002 });
-    await cluster.rest();
-    const asn = (letter: string): unknown =>
-      (cluster.spec('FRRConfiguration', `cudn-bgp-us-east-1${letter}`) as FrrSpec).bgp?.routers?.[0]
-        ?.asn;
-    assert.deepEqual([asn('a'), asn('b')], [65002, 65001], 'b waits for a');
-    await cluster.pass(60_000);
-    assert.deepEqual([asn('a'), asn('b')], [65002, 65002]);
-    assert.deepEqual(cluster.denied, []);
-  });
-
-  it('is not reverted when a session goes down before the first step is observed', async () => {
+  it('is taken back when the other zone goes down before the first step is observed', async () => {
     const cluster = await running('ab');
     const removed = (): unknown => (decisions(cluster, 'a') as Present).removedLabels;
     cluster.publisherStopped = true;
@@ -135,15 +125,16 @@ describe('a changed session parameter', () => {
     assert.deepEqual(removed(), [ADVERTISED]);
     for (const { address } of zones3[1]!.neighbors) cluster.silentPeers.add(address);
     await cluster.rest();
-    assert.deepEqual(removed(), [ADVERTISED]);
+    assert.deepEqual(removed(), []);
   });
 
   it('is applied completely despite restarts', async () => {
     const cluster = await running();
     edit(cluster, zones3, { livenessDetection: 'bfd' });
-    for (let round = 0; round < 40; round++) {
+    for (let round = 0; round < 80; round++) {
       cluster.decide();
       await cluster.react();
+      cluster.nowMs += 10_000;
       cluster.restart();
     }
     assert.deepEqual(cluster.denied, []);

@@ -4,10 +4,12 @@ import {
   ADVERTISE,
   ADVERTISED,
   BGP_MANAGER,
+  DRAINED,
   isOptedIn,
   MANAGED_BY,
   ONLY_FAMILY,
   RESYNC,
+  ROLLOUT,
 } from '../../../../core/annotations.ts';
 import type { ManagedKind } from '../../../../core/events/bgp.ts';
 import {
@@ -29,7 +31,15 @@ const ownNames: Readonly<Record<ManagedKind, RegExp>> = {
   RouteAdvertisements: /^cudn-bgp-|^bgp-cc-(route-advertisements|ref-[\da-f]{32})$/,
 };
 
-const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE, ONLY_FAMILY, RESYNC]);
+const ownLabels = new Set([
+  MANAGED_BY,
+  ADVERTISED,
+  ADVERTISE,
+  ONLY_FAMILY,
+  RESYNC,
+  ROLLOUT,
+  DRAINED,
+]);
 
 /** Why this may not be done to an object of BGP routing; '' = it may. */
 export function objectionToStep(

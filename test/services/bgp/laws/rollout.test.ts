@@ -40,6 +40,7 @@ async function running(unserved: readonly string[] = []): Promise<BgpBench> {
     f.label(spare, 'bgp_router').label(spare, 'spare', 'true').label(spare, 'rack', '1');
   }
   await f.config(givenConfig()).namespace('app', 'prod').routing(givenRouting()).rest();
+  await f.pass(60_000);
   for (const peer of newPeers) f.silentPeers.add(peer);
   return f;
 }
@@ -58,19 +59,16 @@ const edits = (check: (edit: Edit) => Promise<void>): Promise<unknown> =>
 
 describe('an edit with new neighbors', () => {
   for (const unserved of [[], ['bgpsessionstates']])
-    it(`that are silent takes a minute a zone, without ${unserved[0] ?? 'answers'}`, async () => {
+    it(`that are silent stops at the first zone, without ${unserved[0] ?? 'answers'}`, async () => {
       await edits(async (edit) => {
         const f = await running(unserved);
         await f.config(edited(edit)).rest();
-        for (const left of ['bc', 'c']) {
-          assert.equal(upIn(f).length, left.length, JSON.stringify(edit));
-          await f.restart().rest();
-          await f.pass(59_000);
-          assert.equal(upIn(f).length, left.length, JSON.stringify(edit));
-          assert.equal(f.routingState().phase, 'Ready', 'the old sessions carry it');
-          await f.pass(1_000);
-        }
-        assert.equal(upIn(f), '');
+        assert.equal(upIn(f).length, 2, JSON.stringify(edit));
+        await f.restart().rest();
+        await f.pass(600_000);
+        assert.equal(upIn(f).length, 2, JSON.stringify(edit));
+        assert.equal(f.routingState().phase, 'Ready', 'the old sessions carry it');
+        assert.equal(f.condition('FRRConfigurationApplied'), 'False RolloutStopped');
         assert.deepEqual(f.denied, []);
       });
     });
@@ -84,6 +82,7 @@ describe('an edit with new neighbors', () => {
         assert.equal(down.length, 1, JSON.stringify(edit));
         f.silentPeers.delete(newPeers[letters.indexOf(down[0] ?? '')] ?? '');
         await f.rest();
+        await f.pass(15_000);
       }
       assert.deepEqual(
         allSessions(f)

@@ -1,4 +1,4 @@
-/** The sessions of the existing FRRConfigurations, and whose turn it is to close them (rule B6). */
+/** The sessions of the existing FRRConfigurations. */
 import { canonicalAddress } from '../../../core/address.ts';
 import { ZONE } from '../../../core/annotations.ts';
 import type { Neighbor } from '../../../core/events/bgp.ts';
@@ -10,6 +10,8 @@ import { type Group, matches, type Named, namesOf, nodesOf } from './zones.ts';
 
 export interface Peering extends Neighbor {
   readonly node: string;
+  /** The name of its BGPSessionState, or ''. */
+  readonly session: string;
 }
 
 /** The sessions of a spec that are established; all of them where frr-k8s does not report. */
@@ -20,26 +22,18 @@ export function runningOf(state: State, spec: string): readonly Peering[] {
     remoteASN: Number(asn) || 0,
   }));
   if (!state.isServed('bgpsessionstates'))
-    return nodesOf(state, selector).flatMap((node) => neighbors.map((one) => ({ node, ...one })));
+    return nodesOf(state, selector).flatMap((node) =>
+      neighbors.map((one) => ({ node, session: '', ...one })),
+    );
   const running: Peering[] = [];
-  for (const { node, peer, vrf, bgpStatus } of state.sessions.values()) {
+  for (const { name: session, node, peer, vrf, bgpStatus } of state.sessions.values()) {
     if (vrf !== '' || bgpStatus !== 'Established') continue;
     const neighbor = neighbors.find(({ address }) => address === peer);
     const labels = state.nodes.get(node);
-    if (neighbor && labels && matches(selector, node, labels)) running.push({ node, ...neighbor });
+    if (neighbor && labels && matches(selector, node, labels))
+      running.push({ node, session, ...neighbor });
   }
   return running.sort((a, b) => (`${a.node} ${a.address}` < `${b.node} ${b.address}` ? -1 : 1));
-}
-
-/** Whether the spec has established sessions, and the group keeps none of them. */
-export function closesSessions(state: State, spec: string, group: Group): boolean {
-  const nodes = new Set(nodesOf(state, group));
-  const peers = new Set(group.neighbors.map(({ address }) => canonicalAddress(address)));
-  const running = nodes.size === 0 ? [] : runningOf(state, spec);
-  return (
-    running.length > 0 &&
-    !running.some(({ node, address }) => nodes.has(node) && peers.has(address))
-  );
 }
 
 export function sharesNode(state: State, { spec }: Named, group: Group): boolean {
@@ -72,15 +66,3 @@ export function runningByGroup(
   }
   return running;
 }
-
-/** A change or deletion of an object that interrupts a zone. */
-export interface Step {
-  readonly name: string;
-  readonly zone: string;
-  readonly isStarted: boolean;
-}
-
-/** The step that is under way, or else the first for which no other zone is still coming up. */
-export const nextOf = (steps: readonly Step[], busy: readonly string[]): Step | undefined =>
-  steps.find(({ isStarted }) => isStarted) ??
-  steps.find(({ zone }) => busy.every((other) => other === zone));

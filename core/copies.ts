@@ -1,0 +1,88 @@
+/**
+ * OVN-Kubernetes copies each FRRConfiguration for every node, and adds the prefixes to advertise.
+ * While a copy exists, frr-k8s refuses another setting of its sessions in the source (rule B6).
+ */
+import { ADVERTISED, ROUTE_ADVERTISEMENTS } from './annotations.ts';
+import { MultiMap } from './collections/multimap.ts';
+import type { ManagedObject } from './events/bgp.ts';
+import { parseJson, property } from './json.ts';
+import { GENERATED, labelSelectorOf } from './kube-object.ts';
+import { omittedCount } from './limits.ts';
+import { compile } from './selector.ts';
+
+/** No name of a zone's FRRConfiguration has a dot. */
+const DRAINED_PREFIX = 'cudn-bgp-drained.';
+
+/** The FRRConfiguration that has the drained routers of this one. */
+export const drainedNameOf = (source: string): string => `${DRAINED_PREFIX}${source}`;
+export const isDrainedName = (name: string): boolean => name.startsWith(DRAINED_PREFIX);
+
+export interface Copy {
+  /** The name of the RouteAdvertisements. */
+  readonly advertisements: string;
+  /** The FRRConfiguration of the zone, also for a drained router. */
+  readonly source: string;
+  readonly node: string;
+  /** When it was first observed. */
+  readonly createdMs: number;
+  /** Undefined = unknown: an earlier release observed it, or there are too many. */
+  readonly prefixes: ReadonlySet<string> | undefined;
+}
+
+export const isCopy = ({ object, name }: Pick<ManagedObject, 'object' | 'name'>): boolean =>
+  object === 'FRRConfiguration' && name.startsWith(GENERATED);
+
+const textOf = ({ advertisements, source, node, prefixes }: Copy): string =>
+  JSON.stringify([advertisements, source, node, prefixes && [...prefixes]]);
+
+export class Copies {
+  readonly #copies = new Map<string, Copy>();
+  readonly #bySource = new MultiMap<Copy>();
+
+  /** Returns whether the copy is new or has changed. */
+  upsert({ name, annotations, advertised }: ManagedObject, atMs: number): boolean {
+    // None of the three contains a slash.
+    const key = annotations[ROUTE_ADVERTISEMENTS] ?? '';
+    const [advertisements = '', origin = '', node = ''] = key.split('/');
+    const source = isDrainedName(origin) ? origin.slice(DRAINED_PREFIX.length) : origin;
+    const isKnown = advertised && omittedCount(advertised.prefixes.at(-1) ?? '') === undefined;
+    const prefixes = isKnown ? new Set(advertised.prefixes) : undefined;
+    const before = this.#copies.get(name);
+    const copy = { advertisements, source, node, prefixes, createdMs: before?.createdMs ?? atMs };
+    if (before !== undefined && textOf(before) === textOf(copy)) return false;
+    this.delete(name);
+    this.#copies.set(name, copy);
+    this.#bySource.add(source, copy);
+    return true;
+  }
+
+  delete(name: string): boolean {
+    const copy = this.#copies.get(name);
+    if (copy === undefined) return false;
+    this.#copies.delete(name);
+    this.#bySource.delete(copy.source, copy);
+    return true;
+  }
+
+  has(source: string): boolean {
+    return this.#bySource.has(source);
+  }
+
+  /** The names of those RouteAdvertisements that would keep their copies without our label. */
+  keptBy(advertisements: readonly ManagedObject[], source: ManagedObject): readonly string[] {
+    const { [ADVERTISED]: _, ...labels } = source.labels;
+    const copies = this.#copies.values().filter((copy) => copy.source === source.name);
+    const owners = new Set(copies.map((copy) => copy.advertisements));
+    const selects = ({ spec }: ManagedObject): boolean =>
+      compile(labelSelectorOf(property(parseJson(spec), 'frrConfigurationSelector'))).matches(
+        labels,
+      );
+    return advertisements
+      .filter((other) => owners.has(other.name) && selects(other))
+      .map(({ name }) => name);
+  }
+
+  all(): Iterable<Copy> {
+    return this.#copies.values();
+  }
+}

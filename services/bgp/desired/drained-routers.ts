@@ -1,0 +1,121 @@
+/**
+ * A drained router keeps its sessions in a second FRRConfiguration of its zone, which the
+ * RouteAdvertisements of Layer2 networks do not select. It joins one object before it leaves the
+ * other, so no session ends (ADR 28).
+ */
+import { DRAINED, RESYNC, ROLLOUT } from '../../../core/annotations.ts';
+import { drainedNameOf } from '../../../core/copies.ts';
+import { list } from '../../../core/sentences.ts';
+import { leavingRouters } from '../router-drain.ts';
+import type { State } from '../state.ts';
+import {
+  excludedHosts,
+  excluding,
+  exclusionOf,
+  hostOf,
+  onlyFor,
+  withoutExclusion,
+} from './exclusion.ts';
+import { areIncompatible } from './frr-spec.ts';
+import { selectorOf } from './kept-zones.ts';
+import {
+  absent,
+  configOwner,
+  decidedOn,
+  type DesiredObject,
+  drainedObjectNames,
+  ownershipOf,
+  ownFrrConfigurations,
+} from './object.ts';
+import { nodesOf } from './zones.ts';
+
+const object = 'FRRConfiguration';
+
+export function withDrains(
+  state: State,
+  planned: readonly DesiredObject[],
+): readonly DesiredObject[] {
+  const existing = drainedObjectNames(state);
+  if (state.drained.size === 0 && existing.length === 0) return planned;
+  const leaving = leavingRouters(state, planned);
+  const desired = [...planned, ...standingDecisions(state, planned)].flatMap((zone) =>
+    zone.object === object && zone.desired === 'present' ? split(state, zone, leaving) : [zone],
+  );
+  // After the loss of the log, a zone has no decision until its neighbors are known.
+  const undecided = ownFrrConfigurations(state).filter(({ name }) => !includes(desired, name));
+  const kept = new Set(undecided.map(({ name }) => drainedNameOf(name)));
+  const unused = existing.filter((name) => !includes(desired, name) && !kept.has(name));
+  return [...desired, ...unused.map((name) => deletion(state, name))];
+}
+
+const includes = (desired: readonly DesiredObject[], name: string): boolean =>
+  desired.some((other) => other.name === name);
+
+/** A drain also works while the zones are left as they are, as with an invalid spec. */
+const standingDecisions = (
+  state: State,
+  planned: readonly DesiredObject[],
+): readonly DesiredObject[] =>
+  ownFrrConfigurations(state)
+    .filter(({ name }) => !includes(planned, name))
+    .flatMap(({ name }) => decidedOn(state, object, name) ?? []);
+
+/** The object of the zone, and that of its drained routers if it has any. */
+function split(
+  state: State,
+  zone: DesiredObject,
+  leaving: ReadonlySet<string>,
+): readonly DesiredObject[] {
+  const name = drainedNameOf(zone.name);
+  const spec = withoutExclusion(zone.spec);
+  const { ours, foreign } = ownershipOf(state, object, name);
+  if (foreign !== undefined) return [{ ...zone, spec }];
+  const { excluded, hosts } = membersOf(state, { ...zone, spec }, leaving);
+  const rest = { ...zone, spec: excluding(spec, excluded) };
+  if (hosts.size === 0) return [rest];
+  const { [ROLLOUT]: _mark, [RESYNC]: _pass, ...labels } = zone.labels;
+  const drained = {
+    ...zone,
+    name,
+    uid: ours?.uid ?? '',
+    labels: { ...labels, [DRAINED]: 'true' },
+    spec: onlyFor(spec, hosts),
+    because: `it keeps the sessions of drained routers: ${list([...hosts].toSorted())}`,
+  };
+  return [rest, drained];
+}
+
+interface Members {
+  /** The hosts that the object of the zone leaves out. */
+  readonly excluded: ReadonlySet<string>;
+  /** The hosts that the second object selects. */
+  readonly hosts: ReadonlySet<string>;
+}
+
+function membersOf(state: State, zone: DesiredObject, leaving: ReadonlySet<string>): Members {
+  const nodes = nodesOf(state, selectorOf(zone.spec));
+  const hostsOf = (names: readonly string[]): ReadonlySet<string> =>
+    new Set(names.map((node) => hostOf(state, node)));
+  const all = hostsOf(nodes);
+  const wanted = hostsOf(nodes.filter((node) => leaving.has(node)));
+  const first = state.object(object, zone.name);
+  const second = state.object(object, drainedNameOf(zone.name));
+  if (first === undefined) return { excluded: wanted, hosts: wanted };
+  // frr-k8s refuses two settings for one node, so no node moves while the settings change.
+  if ([first, second].some((observed) => observed && areIncompatible(observed.spec, zone.spec))) {
+    const hosts = exclusionOf(first.spec).intersection(all);
+    return { excluded: hosts, hosts };
+  }
+  const joined = new Set(second?.deleting === false ? selectorOf(second.spec).hosts : []);
+  const left = excludedHosts(state, zone.name).intersection(all);
+  return { excluded: wanted.intersection(joined.union(left)), hosts: wanted.union(left) };
+}
+
+const deletion = (state: State, name: string): DesiredObject =>
+  absent({
+    object,
+    name,
+    uid: state.object(object, name)?.uid ?? '',
+    ...configOwner('FRRConfigurationApplied'),
+    because: 'its zone has no drained router',
+  });

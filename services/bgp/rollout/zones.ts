@@ -1,0 +1,138 @@
+/**
+ * What an edit means for each zone: the objects that change, and the paths that this interrupts.
+ */
+import { canonicalAddress, familyOf } from '../../../core/address.ts';
+import { ROLLOUT } from '../../../core/annotations.ts';
+import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
+import type { PendingTimes } from '../conditions/condition.ts';
+import { areIncompatible } from '../desired/frr-spec.ts';
+import { successorOf } from '../desired/running.ts';
+import type { ZoneObject } from '../desired/zone-objects.ts';
+import { awaitsNewPeers, type Group, hasSettings, nodesOf } from '../desired/zones.ts';
+import { covers, type Path, pathsOf, reportedPaths } from '../paths.ts';
+import type { State } from '../state.ts';
+import { type Marker, parseMarker } from './marker.ts';
+
+export interface ZoneEdit {
+  readonly name: string;
+  /** Its object in the end; undefined = the edit removes the zone. */
+  readonly target: ZoneObject | undefined;
+  /** The objects whose update or deletion needs the zone's turn. */
+  readonly outdated: readonly ManagedObject[];
+  /** The reported paths of these objects. */
+  readonly interrupted: readonly Path[];
+  /** The working paths that its objects keep until the turn, or have got in it. */
+  readonly paths: readonly Path[];
+  /** The address families in which it can have sessions in the end. */
+  readonly families: ReadonlySet<number>;
+  /** Undefined = it is not in its turn. */
+  readonly marker: Marker | undefined;
+}
+
+export interface Objects {
+  readonly targets: readonly ZoneObject[];
+  /** The existing objects that no zone uses in the end. */
+  readonly former: readonly ManagedObject[];
+  /** The names of those that nothing but the rollout keeps from being deleted. */
+  readonly due: ReadonlySet<string>;
+}
+
+/**
+ * The marker is also a pending time, because a zone that gets another name has no object a while.
+ */
+export const turnPrefix = ({ name }: ZoneObject): string => `turn/${name}/`;
+
+export function zoneEditsOf(
+  state: State,
+  config: BgpConfig,
+  { targets, former, due }: Objects,
+  times: PendingTimes,
+): readonly ZoneEdit[] {
+  const working = Map.groupBy(pathsOf(state), ({ source }) => source);
+  const reported = Map.groupBy(reportedPaths(state), ({ source }) => source);
+  const groups = targets.map(({ group }) => group);
+  const predecessors = Map.groupBy(former, (old) => successorOf(state, old, groups));
+  const isDue = ({ name, deleting }: ManagedObject): boolean => due.has(name) && !deleting;
+  const pathsIn = (bySource: typeof working, objects: readonly ManagedObject[]): readonly Path[] =>
+    objects.flatMap(({ name }) => bySource.get(name) ?? []);
+
+  const edited = targets.map((target): ZoneEdit => {
+    const { group, observed } = target;
+    const old = predecessors.get(group) ?? [];
+    const own = observed === undefined || target.state === 'foreign' ? [] : [observed];
+    const isDifferent = target.state === 'incompatible' || target.state === 'pending';
+    const isKept = keeperOf(state, group);
+    const interrupts = (object: ManagedObject): boolean =>
+      areIncompatible(object.spec, target.spec) ||
+      closesPaths(state, group, pathsIn(reported, [object]), pathsIn(working, [object]));
+    const changing = [...(isDifferent ? own : []), ...old.filter(isDue)];
+    const outdated = changing.filter(
+      (object) => !followsCloud(config, groups, group, object) && interrupts(object),
+    );
+    const atOnce = new Set(changing.filter((object) => !outdated.includes(object)));
+    const objects = [...own, ...old];
+    const neighbors = nodesOf(state, group).length === 0 ? [] : group.neighbors;
+    const label = objects.map(({ labels }) => labels[ROLLOUT]).find((text) => text !== undefined);
+    return {
+      name: group.title,
+      target,
+      outdated,
+      interrupted: pathsIn(reported, outdated),
+      paths: objects.flatMap((object) =>
+        pathsIn(working, [object]).filter((path) => !atOnce.has(object) || isKept(path)),
+      ),
+      families: new Set(neighbors.map(({ address }) => familyOf(address))),
+      marker: parseMarker(times.find(turnPrefix(target)) ?? label),
+    };
+  });
+  const removed = (predecessors.get(undefined) ?? []).map((old): ZoneEdit => {
+    const outdated = isDue(old) ? [old] : [];
+    return {
+      name: old.name,
+      target: undefined,
+      outdated,
+      interrupted: pathsIn(reported, outdated),
+      paths: pathsIn(working, [old]),
+      families: new Set(),
+      marker: parseMarker(old.labels[ROLLOUT]),
+    };
+  });
+  return [...edited, ...removed];
+}
+
+/**
+ * aws-sync has given a node its turn and replaced a peer, so FRR must follow without another wait.
+ */
+const followsCloud = (
+  config: BgpConfig,
+  groups: readonly Group[],
+  group: Group,
+  object: ManagedObject,
+): boolean =>
+  config.aws !== undefined &&
+  (!hasSettings(group, object) || groups.some((other) => awaitsNewPeers(config, other)));
+
+/** Tells whether the group still has the node and the neighbor of a path. */
+function keeperOf(state: State, group: Group): (path: Path) => boolean {
+  const nodes = new Set(nodesOf(state, group));
+  const peers = new Set(group.neighbors.map(({ address }) => canonicalAddress(address)));
+  return ({ node, peer }) => nodes.has(node) && peers.has(peer);
+}
+
+/** Whether the group closes paths that the ones which it keeps do not make up for. */
+function closesPaths(
+  state: State,
+  group: Group,
+  reported: readonly Path[],
+  working: readonly Path[],
+): boolean {
+  // `kept-zones.ts` has delayed the end of a zone without nodes.
+  if (nodesOf(state, group).length === 0) return false;
+  const isKept = keeperOf(state, group);
+  const closed = reported.filter((path) => !isKept(path));
+  if (closed.length === 0) return false;
+  const kept = working.filter(
+    (path) => isKept(path) && !path.isDrained && state.hasReached(path.confirmedMs),
+  );
+  return !covers(kept, closed);
+}

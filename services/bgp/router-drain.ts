@@ -1,0 +1,99 @@
+/** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
+import { ROLLOUT } from '../../core/annotations.ts';
+import { excludedHosts, hostOf } from './desired/exclusion.ts';
+import { selectorOf } from './desired/kept-zones.ts';
+import { decidedOn, type DesiredObject, ownFrrConfigurations } from './desired/object.ts';
+import { awaitsNewPeers, groupsOf, matches, nodesOf } from './desired/zones.ts';
+import { covers, ownCopies, type Path, pathsOf, reportedPaths } from './paths.ts';
+import { shapeOf } from './routes.ts';
+import type { State } from './state.ts';
+import { networkSelectorsOf } from './taken-subnets.ts';
+
+/**
+ * The drained nodes whose routes are withdrawn. A router leaves only beside a confirmed path, and
+ * comes back when no other is reported. `desired` are the decisions of this cycle.
+ */
+export function leavingRouters(
+  state: State,
+  desired: readonly DesiredObject[],
+): ReadonlySet<string> {
+  if (state.drained.size === 0) return new Set();
+  const isInTurn = ({ source }: Path): boolean => {
+    const next = desired.find(({ name }) => name === source);
+    const decided = next ?? decidedOn(state, 'FRRConfiguration', source);
+    return decided?.desired === 'absent' || decided?.labels[ROLLOUT] !== undefined;
+  };
+  const outdated = nodesBeforeNewPeers(state);
+  const isReliable = (path: Path): boolean =>
+    !isInTurn(path) &&
+    !outdated.has(path.node) &&
+    !isExcluded(state, path) &&
+    state.hasReached(path.carriesMs);
+  return spareRouters(state, isReliable);
+}
+
+/** The drained nodes that the networks can do without, if only reliable paths replace a router. */
+function spareRouters(state: State, isReliable: (path: Path) => boolean): ReadonlySet<string> {
+  const working = pathsOf(state).filter(({ isWithdrawn }) => !isWithdrawn);
+  const reported = Map.groupBy(reportedPaths(state), ({ node }) => node);
+  const hasLeft = (node: string): boolean =>
+    reported.get(node)?.some((path) => isExcluded(state, path)) === true;
+  const spare = new Set<string>();
+  // Those that have left go first, so that the router which stays is one that has routes.
+  const drained = [...state.drained].toSorted();
+  for (const node of [...drained.filter(hasLeft), ...drained.filter((name) => !hasLeft(name))]) {
+    const others = working.filter((path) => path.node !== node && !spare.has(path.node));
+    const staying = hasLeft(node) ? others : others.filter(isReliable);
+    // A node without a reported session may have one, because reports are late.
+    if (staying.length > 0 && covers(staying, reported.get(node) ?? [])) spare.add(node);
+  }
+  return spare;
+}
+
+const isExcluded = (state: State, { source, node }: Path): boolean =>
+  excludedHosts(state, source).has(hostOf(state, node));
+
+/** aws-sync may end the sessions of these nodes at any moment. */
+function nodesBeforeNewPeers(state: State): ReadonlySet<string> {
+  const { config } = state;
+  if (config === undefined) return new Set();
+  const groups = (groupsOf(state, config) ?? []).filter((group) => awaitsNewPeers(config, group));
+  return new Set(groups.flatMap((group) => nodesOf(state, group)));
+}
+
+export interface RouterDrain {
+  /** `Withdrawn`: no copy has its Layer2 networks; FRR follows within `ROUTES_DELAY_MS`. */
+  readonly state: 'Routing' | 'LastRouter' | 'Withdrawing' | 'Withdrawn';
+  /** The networks in which it keeps the route to its own pods. */
+  readonly layer3Networks: readonly string[];
+}
+
+/** Undefined = the node is no router. */
+export function routerDrainOf(state: State, node: string): RouterDrain | undefined {
+  const labels = state.nodes.get(node);
+  const sources = ownFrrConfigurations(state).filter(
+    ({ spec }) => labels !== undefined && matches(selectorOf(spec), node, labels),
+  );
+  if (sources.length === 0) return undefined;
+  const copies = ownCopies(state).filter((copy) => copy.node === node);
+  const kept = copies.map(({ advertisements }) => layer3NetworksOf(state, advertisements));
+  const layer3Networks = [...new Set(kept.flat())].toSorted();
+  if (!state.drained.has(node)) return { state: 'Routing', layer3Networks };
+  if (!spareRouters(state, () => true).has(node)) return { state: 'LastRouter', layer3Networks };
+  const isLeftOut = sources.every(({ name }) =>
+    excludedHosts(state, name).has(hostOf(state, node)),
+  );
+  const isDone = isLeftOut && kept.every((networks) => networks.length > 0);
+  return { state: isDone ? 'Withdrawn' : 'Withdrawing', layer3Networks };
+}
+
+/** The names of the Layer3 networks that a RouteAdvertisements selects. */
+export function layer3NetworksOf(state: State, advertisements: string): readonly string[] {
+  const observed = state.object('RouteAdvertisements', advertisements);
+  const selectors = observed === undefined ? [] : networkSelectorsOf(observed);
+  return state
+    .objectsOf('ClusterUserDefinedNetwork')
+    .filter((network) => shapeOf(network).isLayer3)
+    .filter(({ labels }) => selectors.some((selector) => selector.matches(labels)))
+    .map(({ name }) => name);
+}
