@@ -98,8 +98,8 @@ function turnByBackup({ backup }: Participant, consent: Consent): Turn {
  * Names one edit, so that a consent which stays in Git or in a backup applies to no later one. The
  * timers are annotations in v1beta1, which do not raise the generation.
  */
-export const editOf = ({ uid, generation, connectTime }: BgpConfig): string =>
-  hashOf(canonicalJson([uid, generation, connectTime])).toString(16);
+export const editOf = ({ uid, generation, connectTime, holdTime = '' }: BgpConfig): string =>
+  hashOf(canonicalJson([uid, generation, connectTime, holdTime])).toString(16);
 
 export function consentOf(config: BgpConfig): Consent {
   const value = config.annotations[CONTINUE_ROLLOUT];

@@ -15,6 +15,7 @@ spec:
   routerNodeSelector: { bgp_router: "true" }
   bgp:
     localASN: 65001
+    livenessDetection: bfd
   aws:
     region: us-east-1
     routeServerIDs: [rs-09d3fb64afebede10]

@@ -40,6 +40,7 @@ export function betaConfigOf(alpha: JsonObject, others: Labels): Converted | str
   });
   const moved = defined({
     [settings.connectTime]: property(bgp, 'connectTime'),
+    [settings.holdTime]: property(bgp, 'holdTime'),
     [settings.allowedSubnets]: unlessEmpty(listOf(alpha['allowedSubnets']))?.join(','),
     [settings.adoptionPolicy]: property(aws, 'adoptionPolicy'),
     [settings.restore]: property(aws, 'restoreSourceDestCheck') === true ? 'true' : undefined,
@@ -71,6 +72,7 @@ export function alphaConfigOf(beta: JsonObject, annotations: Labels): JsonObject
     bgp: defined({
       ...sessionOf(bgp),
       connectTime: annotations[settings.connectTime],
+      holdTime: annotations[settings.holdTime],
       availabilityZones: unlessEmpty(zonesOf(groups)),
     }),
     aws: isObject(aws) ? defined({ ...placeOf(aws), ...policies }) : undefined,

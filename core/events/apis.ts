@@ -109,6 +109,7 @@ function meaningOf(config: BgpConfig): readonly (readonly [string, string, unkno
       forwarding && selected(forwarding),
     ],
     annotated('spec.bgp.connectTime', settings.connectTime, config.connectTime),
+    annotated('spec.bgp.holdTime', settings.holdTime, config.holdTime),
     annotated('spec.allowedSubnets', settings.allowedSubnets, config.allowedSubnets.toSorted()),
     annotated('spec.aws.adoptionPolicy', settings.adoptionPolicy, aws?.adoptionPolicy),
     annotated('spec.aws.restoreSourceDestCheck', settings.restore, aws?.restoreSourceDestCheck),
@@ -118,6 +119,7 @@ function meaningOf(config: BgpConfig): readonly (readonly [string, string, unkno
 /** The annotations of a BGPCloudConfiguration for what only Sluice has. */
 export const settings = {
   connectTime: 'sluice.dev/connect-time',
+  holdTime: 'sluice.dev/hold-time',
   allowedSubnets: 'sluice.dev/allowed-subnets',
   adoptionPolicy: 'sluice.dev/adoption-policy',
   restore: 'sluice.dev/restore-source-dest-check',

@@ -69,6 +69,8 @@ export interface BgpConfig {
   readonly livenessDetection: string;
   /** `spec.bgp.connectTime` such as `10s`; '' = not set. */
   readonly connectTime: string;
+  /** `spec.bgp.holdTime` such as `9s`. */
+  readonly holdTime?: string;
   readonly zones: readonly Zone[];
   readonly routerNodeSelector: Labels;
   /** CIDRs that networks may be in; none = the private ranges. */

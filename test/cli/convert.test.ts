@@ -69,7 +69,7 @@ describe('sluice convert', () => {
     '16 zones': zoned(...Array<number>(16).fill(1)),
     AWS: alpha({ aws }),
     'every setting': alpha({
-      bgp: { ...bgp, livenessDetection: 'bfd', connectTime: '10s' },
+      bgp: { ...bgp, livenessDetection: 'bfd', connectTime: '10s', holdTime: '9s' },
       allowedSubnets: ['10.100.0.0/14', 'fd00::/32'],
       aws: { ...aws, ...policies },
     }),

@@ -73,6 +73,7 @@ const acceptedConfigs: Accepted = [
     },
   ],
   ['the shortest connect time', bgp({ connectTime: '1s' })],
+  ['the shortest hold time', bgp({ holdTime: '3s' })],
   ['the longest connect time', bgp({ connectTime: '65535s' })],
   [
     'every setting of AWS',
@@ -145,6 +146,7 @@ const refusedConfigs: Refused = [
     /allowedSubnets.*at most 64/,
   ],
   ['unknown liveness detection', bgp({ livenessDetection: 'ping' }), /"bfd", "bgp-keepalive"/],
+  ['a hold time of 2 s', bgp({ holdTime: '2s' }), /from 3s to 65535s/],
   ['a connect time of 0 s', bgp({ connectTime: '0s' }), /from 1s to 65535s/],
   ['a connect time of 65536 s', bgp({ connectTime: '65536s' }), /from 1s to 65535s/],
   ['a connect time of 500 ms', bgp({ connectTime: '500ms' }), /connectTime.*such as 10s/],

@@ -149,6 +149,22 @@ spec:
                         - rule: >-
                             duration(self) >= duration('1s') && duration(self) <= duration('65535s')
                           message: connectTime must be whole seconds, from 1s to 65535s
+                    holdTime:
+                      type: string
+                      minLength: 2
+                      maxLength: 12
+                      description: >-
+                        Without BFD, a neighbor keeps the routes of a dead node for this long. In
+                        whole seconds from 3s to 65535s, such as 9s. FRR offers 180s if it is not
+                        set. A change restarts the sessions.
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.matches(r'^([0-9]+h)?([0-9]+m)?([0-9]+s)?$')
+                          message: >-
+                            must be a duration in h, m and s without spaces, such as 9s or 1m30s
+                        - rule: >-
+                            duration(self) >= duration('3s') && duration(self) <= duration('65535s')
+                          message: holdTime must be whole seconds, from 3s to 65535s
                     availabilityZones:
                       type: array
                       maxItems: 64

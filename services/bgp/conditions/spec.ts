@@ -11,6 +11,7 @@ import {
   type Neighbor,
   type Zone,
 } from '../../../core/events/bgp.ts';
+import { HOLD_TIME_RULE, holdSecondsOf } from '../../../core/hold-time.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { compile } from '../../../core/selector.ts';
 import { rangesOf } from '../overlap.ts';
@@ -44,6 +45,8 @@ export function configSpecProblem(config: BgpConfig): string | undefined {
     return `spec.bgp.livenessDetection: "${livenessDetection}" must be bfd or bgp-keepalive`;
   if (!/^(\d+h)?(\d+m)?(\d+s)?$/.test(connectTime))
     return `spec.bgp.connectTime: "${connectTime}" is not a duration of whole seconds, such as 10s`;
+  if (config.holdTime !== undefined && holdSecondsOf(config.holdTime) === undefined)
+    return `spec.bgp.holdTime: "${config.holdTime}" is not ${HOLD_TIME_RULE}`;
   const label = wrongLabel(routerNodeSelector);
   if (label !== undefined) return `spec.routerNodeSelector: ${label}`;
   if (range !== undefined) return `spec.allowedSubnets: "${range}" is not a subnet`;

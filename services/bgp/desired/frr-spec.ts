@@ -1,6 +1,7 @@
 /** The spec of an FRRConfiguration, and which specs frr-k8s refuses side by side. */
 import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
+import { DEFAULT_HOLD_SECONDS, holdSecondsOf, timersOf } from '../../../core/hold-time.ts';
 import {
   canonicalJson,
   isObject,
@@ -22,8 +23,8 @@ const bfdTimes = { receiveInterval: 300, transmitInterval: 300, detectMultiplier
 /** The default of FRR is 120 s, too long to wait for a neighbor that is back. */
 const CONNECT_TIME = '10s';
 
-/** Azure has no BFD, and offers 180 s. The lower hold time of both sides counts (RFC 4271). */
-const shortTimes = { holdTime: '30s', keepaliveTime: '10s' };
+/** Azure has no BFD, and offers 180 s. */
+const AZURE_HOLD_SECONDS = 30;
 
 /** Settings that an object of the original operator keeps, so that its sessions stay up. */
 interface KeptSettings {
@@ -41,6 +42,8 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
   const keepsBfd = group.traits?.hasBfd === false && kept.bfdProfile !== undefined;
   const bfd = (keepsBfd ? config : group).livenessDetection === 'bfd';
   const reach = group.traits?.neighbor;
+  const usualHold =
+    reach === 'multi-hop' && takenOver === '' ? AZURE_HOLD_SECONDS : DEFAULT_HOLD_SECONDS;
   const profile = kept.bfdProfile ?? { name: BFD_PROFILE, ...bfdTimes };
   const neighbors = inOrderOf(takenOver, group).map(({ address, remoteASN, ebgpMultiHop }) => ({
     address,
@@ -49,7 +52,7 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
     disableMP: true,
     ...(connectTime !== '' && { connectTime }),
     ...(ebgpMultiHop && { ebgpMultiHop }),
-    ...(reach === 'multi-hop' && takenOver === '' && shortTimes),
+    ...timersOf(holdSecondsOf(config.holdTime ?? '') ?? usualHold),
     ...(bfd && { bfdProfile: property(profile, 'name') }),
     toReceive: { allowed: { mode: 'all' } },
   }));

@@ -8,6 +8,7 @@ import { settings } from '../../../core/events/apis.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { type Cloud, traitsOf } from '../../../core/events/clouds.ts';
 import { isToken } from '../../../core/events/subject.ts';
+import { HOLD_TIME_RULE, holdSecondsOf } from '../../../core/hold-time.ts';
 import { property, textOf } from '../../../core/json.ts';
 import { compile } from '../../../core/selector.ts';
 
@@ -66,6 +67,9 @@ const isNot = (text: string, expected: string): string =>
   `"${text.slice(0, 100)}" is not ${expected}`;
 
 function wrongAnnotation({ allowedSubnets }: BgpConfig, annotations: Labels): string | undefined {
+  const holdTime = annotations[settings.holdTime] ?? '';
+  if (holdTime !== '' && holdSecondsOf(holdTime) === undefined)
+    return `${settings.holdTime}: ${isNot(holdTime, HOLD_TIME_RULE)}`;
   for (const [key, form, expected] of annotated) {
     const text = annotations[key];
     if (text !== undefined && !form.test(text)) return `${key}: ${isNot(text, expected)}`;

@@ -15,10 +15,12 @@ export function cloudConfigurationOf(object: KubeObject): BgpConfig {
   const annotations = textsOf(property(object.metadata, 'annotations'));
   const place = placeOf(spec);
   const forwarding = property(spec, 'forwardingNodeSelector');
+  const holdTime = annotations[settings.holdTime] ?? '';
   const config: BgpConfig = {
     ...configOf(object),
     api,
     connectTime: annotations[settings.connectTime] ?? '',
+    ...(holdTime !== '' && { holdTime }),
     zones: listOf(property(spec, 'bgp', 'peerGroups')).map(zoneOf),
     allowedSubnets: annotations[settings.allowedSubnets]?.match(/[^\s,]+/g) ?? [],
     aws: place && {

@@ -31,12 +31,14 @@ import { isReady } from './project.ts';
 export function configOf(object: KubeObject): BgpConfig {
   const spec = object['spec'];
   const bgp = property(spec, 'bgp');
+  const holdTime = textOf(property(bgp, 'holdTime'));
   return {
     ...metadataOf(object),
     annotations: pick(property(object.metadata, 'annotations'), [ORPHAN_AWS, CONTINUE_ROLLOUT]),
     localASN: integerOf(property(bgp, 'localASN')),
     livenessDetection: textOf(property(bgp, 'livenessDetection')) || 'bgp-keepalive',
     connectTime: textOf(property(bgp, 'connectTime')),
+    ...(holdTime !== '' && { holdTime }),
     zones: listOf(property(bgp, 'availabilityZones')).map(zoneOf),
     routerNodeSelector: textsOf(property(spec, 'routerNodeSelector')),
     allowedSubnets: listOf(property(spec, 'allowedSubnets')).map(String),
