@@ -9,6 +9,7 @@ import type { Target } from '../services/assigner/headroom/targets.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import { podsOf, type Stop, stopsOf } from './installation.ts';
 import type { LastEvents } from './problems/components.ts';
+import { routerLosses } from './routers.ts';
 import { decideAll, type Snapshot } from './snapshot.ts';
 
 /** A node or zone that cannot be lost without leaving addresses unassigned. */
@@ -23,6 +24,8 @@ export interface HeadroomReport {
   readonly losses: readonly Loss[];
   /** Losses that would stop Sluice itself. */
   readonly stops: readonly Stop[];
+  /** Losses that would leave a routed network without a router. */
+  readonly routers: readonly Target[];
   /** Whether nodes have zones at all. */
   readonly zones: boolean;
   /** Nodes and zones that were not computed in time. */
@@ -60,7 +63,13 @@ export function outlookOf(
   if (isAssured) {
     const { assigner } = snapshot;
     const zones = assigner.nodes.values().some((one) => one.exists && ZONE in one.labels);
-    const headroom = { losses: [], stops: stopsOf(assigner, podsOf(snapshot)), zones, pending: 0 };
+    const headroom = {
+      losses: [],
+      stops: stopsOf(assigner, podsOf(snapshot)),
+      routers: routerLosses(snapshot),
+      zones,
+      pending: 0,
+    };
     return { pendingDecisions: 0, headroom: isLate && headroom };
   }
   const state = snapshot.takeAssigner();
@@ -81,5 +90,11 @@ function headroomOf(
   const losses = [...headroom.losses].map(([lost, unassigned]) => ({ lost, unassigned }));
   losses.sort((a, b) => b.unassigned.length - a.unassigned.length || (a.lost < b.lost ? -1 : 1));
   const stops = stopsOf(state, podsOf(snapshot));
-  return { losses, stops, zones: headroom.zones > 0, pending: headroom.pending };
+  return {
+    losses,
+    stops,
+    routers: routerLosses(snapshot),
+    zones: headroom.zones > 0,
+    pending: headroom.pending,
+  };
 }

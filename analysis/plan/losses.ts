@@ -6,6 +6,7 @@ import { strandedBy } from '../account.ts';
 import { stoppedText } from '../installation.ts';
 import { selectorKind } from '../problems/objects.ts';
 import type { Kind, Problem, Topic } from '../problems/problem.ts';
+import { lastRoutersIn } from '../routers.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { failoverIn } from '../status.ts';
 import { type Plan, stoppedBy } from './addresses.ts';
@@ -32,6 +33,7 @@ export const lossesOf = (
 ): readonly Problem[] => [
   ...addressLosses(snapshot, facts, plan),
   ...tenantLosses(tenants),
+  ...routerLosses(snapshot, facts),
   ...(bgp === undefined ? [] : sessionLosses(snapshot, bgp)),
 ];
 
@@ -101,6 +103,20 @@ function tenantLosses({
     ...warnings.map(({ egressIP, reason, message }) =>
       about(selectorKind(reason), egressIP, `after this change, ${egressIP} ${message}`),
     ),
+  ];
+}
+
+function routerLosses(snapshot: Snapshot, facts: readonly Fact[]): readonly Problem[] {
+  const nodes = lastRoutersIn(snapshot, facts);
+  if (nodes.length === 0) return [];
+  return [
+    {
+      kind: loss('LastRouterLost', 'BGP'),
+      object: `node/${nodes[0]}`,
+      nodes,
+      cause: `without ${list(nodes)}, a routed network would have no working router`,
+      remedy: 'add, repair or undrain another router node first',
+    },
   ];
 }
 

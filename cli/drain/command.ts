@@ -14,11 +14,12 @@ export const drain = (terminal: Terminal): CommandSpec => ({
     'then move to other nodes; an address that no other node can host stays. With --wait, exit ' +
     'code 0 means that every address has another node, and that the old and the new node confirm ' +
     'it, unless a line says that one cannot; 1 means that the time was over before. ' +
+    'A BGP router also withdraws its routes, unless it is the last one; --wait waits for that. ' +
     'In assist it says why a node keeps its label, and fails at once ' +
     'if an address cannot be moved. Only drain, reach and run change the cluster.',
   operands: [['<node...>', 'names of up to 50 nodes']],
   options: [
-    { flags: '--wait', description: 'wait until every address has left the node' },
+    { flags: '--wait', description: 'wait until addresses and BGP routes have left the node' },
     { flags: '--timeout <time>', description: 'how long to wait: 90s, 10m', initial: '5m' },
     { flags: '--undo', description: 'allow addresses on the node again; none moves back' },
     { flags: '--kubeconfig <file>', description: 'the cluster; default: as for kubectl' },

@@ -12,6 +12,7 @@ import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { listedBy } from './ends.ts';
 import { type DrainedAddress, DrainProgress } from './progress.ts';
+import { RouterDrains } from './routers.ts';
 import { Verdicts } from './verdicts.ts';
 import { addressCount, type Drain, subjectOf, tellDelays, waitFor } from './wait.ts';
 
@@ -41,7 +42,8 @@ export async function drain(
     return exit.fine;
   }
   const progress = new DrainProgress(nodes);
-  const run: Drain = { ...ask, cluster, progress, verdicts: [], wasListed: new Set() };
+  const routers = new RouterDrains(cluster, nodes, terminal.env['SLUICE_FRR_NAMESPACE']);
+  const run: Drain = { ...ask, cluster, progress, routers, verdicts: [], wasListed: new Set() };
   const { left } = progress.update((await cluster.list(EGRESSIPS, signal)).map(egressIPOf));
   const results = await Promise.allSettled(
     nodes.map((node, at) => begin(run, node, objects[at], left, signal)),
@@ -55,9 +57,11 @@ export async function drain(
     out(`${line}\n`);
     await waitFor(run, terminal);
   } else {
+    await routers.update(terminal.nowMs(), signal);
     if (left.length > 0) await tellDelays(run, terminal);
     out(`${line} To wait: sluice drain ${printable(nodes.join(' '))} --wait\n`);
   }
+  for (const warning of routers.warnings) terminal.err(`WARNING  ${printable(warning)}\n`);
   return exit.fine;
 }
 

@@ -14,6 +14,7 @@ import type { Terminal } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { cannotConfirm, type End, newEnd, oldEnd } from './ends.ts';
 import type { DrainedAddress, DrainProgress, DrainState } from './progress.ts';
+import type { RouterDrains } from './routers.ts';
 import type { Verdicts } from './verdicts.ts';
 
 /** The assigner may still have given the node an address before it saw the annotation. */
@@ -29,6 +30,7 @@ export interface Drain {
   readonly timeoutMs: number;
   readonly cluster: OpenCluster;
   readonly progress: DrainProgress;
+  readonly routers: RouterDrains;
   readonly verdicts: Verdicts[];
   /** The addresses that their nodes listed at the beginning. */
   readonly wasListed: Set<string>;
@@ -111,7 +113,7 @@ export async function waitFor(run: Drain, terminal: Terminal): Promise<void> {
   if (!isDone)
     throw new Failure(
       exit.notFine,
-      `${subject} not drained after ${age(run.timeoutMs)}; ${printable(obstacleIn(seen))}`,
+      `${subject} not drained after ${age(run.timeoutMs)}; ${printable(obstacleIn(run, seen))}`,
     );
   const moved = seen.state?.moved ?? [];
   say(`${subject} drained: ${addressCount(moved)} moved in ${age(nowMs() - startMs)}.`);
@@ -130,6 +132,9 @@ async function awaitEnds(
 ): Promise<boolean> {
   let changedMs = nowMs();
   for (let ms = POLL_MS; await sleep(POLL_MS, true, { signal }).catch(() => false); ms += POLL_MS) {
+    await run.routers.update(nowMs(), signal);
+    const { obstacle } = run.routers;
+    if (obstacle !== '') out(`Waiting: ${obstacle}.`);
     const { state } = seen;
     if (state === undefined || unmoved(seen).length > 0) continue;
     const ends = await readEnds(run, state, signal);
@@ -138,7 +143,8 @@ async function awaitEnds(
     seen.ends = ends;
     const isOver = nowMs() - changedMs >= MISMATCH_MS;
     const awaited = ends.filter(({ open, excuse }) => open.length > 0 && !(isOver && excuse));
-    if (awaited.length === 0 && (state.moved.length > 0 || ms >= SETTLE_MS)) return true;
+    const isConfirmed = awaited.length === 0 && obstacle === '';
+    if (isConfirmed && (state.moved.length > 0 || ms >= SETTLE_MS)) return true;
     for (const { node, verb, open } of awaited)
       out(`Waiting until ${node} has ${verb} ${list(open)}.`);
   }
@@ -165,12 +171,13 @@ async function readEnds(
   return ends;
 }
 
-function obstacleIn(seen: Seen): string {
+function obstacleIn({ routers }: Drain, seen: Seen): string {
   const [one] = unmoved(seen);
   if (one !== undefined)
     return `not moved: ${namesOf(unmoved(seen))}. See: sluice why ${one.egressIP} ${one.address}`;
   const end = seen.ends?.find(({ open }) => open.length > 0);
-  if (end === undefined) return 'the cluster did not answer. See: sluice status';
+  if (end === undefined)
+    return `${routers.obstacle || 'the cluster did not answer'}. See: sluice status`;
   const verb = end.verb === 'released' ? 'still holds' : 'has not taken up';
   return `${end.node} ${verb} ${list(end.open)}. See: sluice why node/${end.node}`;
 }

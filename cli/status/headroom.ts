@@ -6,21 +6,23 @@ import type { SummaryLine } from './report.ts';
 
 /** A line for nodes and one for zones. Neither says "ok" while something is already wrong. */
 export function headroomLines(
-  { losses, stops, zones, pending }: HeadroomReport,
+  { losses, stops, routers, zones, pending }: HeadroomReport,
   unassigned: number,
   obstacle: string,
 ): readonly SummaryLine[] {
   const lines = (zones ? (['node', 'zone'] as const) : (['node'] as const)).flatMap((kind) => {
     const own = losses.filter(({ lost }) => lost.startsWith(`${kind}/`));
     const stopping = stops.filter(({ lost }) => lost.startsWith(`${kind}/`));
+    const routing = routers.filter((lost) => lost.startsWith(`${kind}/`));
     const reasons = [
       ...(own.length > 0 ? [lossText(own)] : []),
       ...(stopping.length > 0 ? [stopsText(stopping)] : []),
+      ...routing.map((lost) => `losing ${lost.slice(kind.length + 1)} takes the last BGP router`),
     ];
     if (reasons.length > 0) return reasons.map((reason) => `${words[kind].bad}: ${reason}`);
     return unassigned === 0 && pending === 0 && obstacle === '' ? words[kind].good : [];
   });
-  const isMet = losses.length + stops.length + unassigned === 0 && obstacle === '';
+  const isMet = losses.length + stops.length + routers.length + unassigned === 0 && obstacle === '';
   if (obstacle !== '') lines.unshift(`${words.node.bad}: ${obstacle}`);
   if (unassigned > 0 && losses.length === 0)
     lines.push(`N+1 not met: ${count(unassigned, 'address has', 'addresses have')} no node now`);

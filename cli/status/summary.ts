@@ -51,7 +51,7 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
     report.isDirect && line.state === 'fine'
       ? { ...line, text: `unknown; if all ready nodes answer, ${line.text}`, state: 'warning' }
       : line;
-  if (headroom !== undefined && addresses.length + report.unread > 0)
+  if (headroom !== undefined && addresses.length + report.unread + headroom.routers.length > 0)
     lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)).map(doubted));
   if (bgp !== undefined) lines.push(summary('BGP', summaryOf(bgp, nowMs)));
   return lines;

@@ -146,6 +146,7 @@ export function recordOf(report: Report): object {
     })),
     ...(headroom !== undefined && { headroom: headroom.losses }),
     ...(headroom !== undefined && headroom.stops.length > 0 && { stopsSluice: headroom.stops }),
+    ...(headroom !== undefined && headroom.routers.length > 0 && { lastRouters: headroom.routers }),
     ...(bgp !== undefined && { bgp }),
   };
 }

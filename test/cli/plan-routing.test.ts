@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bgpPlanOf, missingForBgpPlan } from '../../analysis/plan.ts';
+import { routerLosses } from '../../analysis/routers.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { Draft } from '../../cli/plan/draft.ts';
 import { applyObjects } from '../../cli/plan/apply.ts';
@@ -12,6 +13,7 @@ import { bgpText } from '../../cli/plan/text.ts';
 import { Failure } from '../../cli/shared/failure.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
+import { changeNode, routed } from '../services/bgp/routed.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -248,5 +250,17 @@ describe('sluice plan where sessions are not reported', () => {
     const { code, text } = await run({ log, nowMs: made.nowMs }, { lose: ['worker-b'] });
     assert.match(text, /2 BGP sessions of 1 node would be closed; no session is left in /);
     assert.equal(code, 2);
+  });
+});
+
+describe('the last router', () => {
+  it('cannot be lost while the other one is drained', async () => {
+    const cluster = await routed('ab');
+    assert.deepEqual(routerLosses(snapshotOf(cluster)), []);
+    await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
+    assert.deepEqual(routerLosses(snapshotOf(cluster)), ['node/worker-b', 'zone/us-east-1b']);
+    const { code, text } = await run(cluster, { lose: ['node/worker-b'] });
+    assert.equal(code, 2);
+    assert.match(text, /without worker-b, a routed network would have no working router/);
   });
 });

@@ -1,0 +1,95 @@
+/** What the drain or the loss of a router node means for the routed networks. */
+import { ADVERTISED, ROLLOUT, ZONE } from '../core/annotations.ts';
+import type { Fact } from '../core/events/fact.ts';
+import { NODES } from '../core/kinds.ts';
+import type { Collection, KubeObject } from '../core/ports.ts';
+import type { Target } from '../services/assigner/headroom/targets.ts';
+import { readyNodes } from '../services/bgp/conditions/sessions.ts';
+import { excludedHosts, hostOf } from '../services/bgp/desired/exclusion.ts';
+import { ownFrrConfigurations } from '../services/bgp/desired/object.ts';
+import { covers, type Path, pathsOf } from '../services/bgp/paths.ts';
+import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts';
+import type { State } from '../services/bgp/state.ts';
+import {
+  type ObservedObject,
+  routingKindsWith,
+  type WatchedKind,
+} from '../services/watcher/objects/kinds.ts';
+import { nodeOf } from '../services/watcher/objects/project.ts';
+import { Snapshot, supposed } from './snapshot.ts';
+
+/** Whether a network has no path left without these nodes. A drained router is none. */
+function cutsOff(paths: readonly Path[], isLost: (node: string) => boolean): boolean {
+  const lost = paths.filter(({ node, prefixes }) => isLost(node) && prefixes.size > 0);
+  const staying = paths.filter(({ node }) => !isLost(node));
+  return !covers(staying, lost) || (paths.length > 0 && staying.length === 0);
+}
+
+/** The deleted nodes of a plan, if they are the last routers of a network. */
+export function lastRoutersIn({ bgp }: Snapshot, facts: readonly Fact[]): readonly string[] {
+  const lost = new Set(facts.flatMap((fact) => (fact.kind === 'NodeDeleted' ? fact.name : [])));
+  const paths = pathsOf(bgp);
+  if (!cutsOff(paths, (node) => lost.has(node))) return [];
+  return [...lost.intersection(new Set(paths.map(({ node }) => node)))].toSorted();
+}
+
+/** The nodes and zones whose loss leaves a network without a router. */
+export function routerLosses({ bgp }: Snapshot): readonly Target[] {
+  const paths = pathsOf(bgp);
+  const zoneOf = (node: string): string | undefined => bgp.nodes.get(node)?.[ZONE];
+  const nodes = [...new Set(paths.map(({ node }) => node))].toSorted();
+  const zones = [...new Set(nodes.flatMap((node) => zoneOf(node) ?? []))].toSorted();
+  return [
+    ...nodes
+      .filter((name) => cutsOff(paths, (node) => node === name))
+      .map((name): Target => `node/${name}`),
+    ...zones
+      .filter((zone) => cutsOff(paths, (node) => zoneOf(node) === zone))
+      .map((zone): Target => `zone/${zone}`),
+  ];
+}
+
+export interface DrainedRouter extends RouterDrain {
+  readonly node: string;
+  /** Without a ready frr-k8s, nothing loads the withdrawal. */
+  readonly isFrrReady: boolean;
+}
+
+/** Lists a collection; undefined = the cluster does not serve it. */
+export type List = (collection: Collection) => Promise<readonly KubeObject[] | undefined>;
+
+/** Those of the nodes that are routers of Sluice, as the objects of the cluster show them. */
+export async function drainedRouters(
+  list: List,
+  frrNamespace: string,
+  nodes: readonly string[],
+): Promise<readonly DrainedRouter[]> {
+  const state = await observedState(list, frrNamespace);
+  const sources = ownFrrConfigurations(state);
+  // The objects of another operator have neither label, and it does not act on a drain.
+  if (!sources.some(({ labels }) => ADVERTISED in labels || ROLLOUT in labels)) return [];
+  // Only the installation knows which cordons and taints drain a node, but their effect shows.
+  const excluded = new Set(sources.flatMap(({ name }) => [...excludedHosts(state, name)]));
+  for (const node of state.nodes.keys())
+    if (excluded.has(hostOf(state, node))) state.drained.add(node);
+  const ready = readyNodes(state);
+  return nodes.flatMap((node) => {
+    const drain = routerDrainOf(state, node);
+    return drain === undefined ? [] : [{ ...drain, node, isFrrReady: ready.has(node) }];
+  });
+}
+
+async function observedState(list: List, frrNamespace: string): Promise<State> {
+  const nodes = (await list(NODES)) ?? [];
+  const facts = nodes.map((node): Fact => ({ kind: 'NodeObserved', node: nodeOf(node) }));
+  const kinds: readonly WatchedKind<ObservedObject>[] = routingKindsWith(frrNamespace);
+  for (const kind of kinds) {
+    if (kind.plural === 'namespaces' || kind.plural === 'networks') continue;
+    const objects = await list(kind.collection);
+    for (const observed of objects?.flatMap((object) => kind.project(object) ?? []) ?? [])
+      facts.push(kind.toFact(observed));
+    facts.push({ kind: 'KindObserved', plural: kind.plural, served: objects !== undefined });
+  }
+  const events = facts.map((fact) => supposed(fact));
+  return new Snapshot({ excluded: undefined }, events).bgp;
+}

@@ -1,0 +1,103 @@
+/**
+ * Follows the drained nodes that are BGP routers, with the rights of the person who drains them.
+ */
+import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
+import { type DrainedRouter, drainedRouters, type List } from '../../analysis/routers.ts';
+import { CLOUD_CONFIGURATIONS, CONFIGS, kinds, withFrrIn } from '../../core/kinds.ts';
+import { isFrrName } from '../../core/kube-object.ts';
+import { ROUTES_DELAY_MS } from '../../core/rollout.ts';
+import { list } from '../../core/sentences.ts';
+import { FRR_NAMESPACES } from '../shared/direct/layout.ts';
+
+/** Each reading lists all nodes. */
+const READ_EVERY_MS = 2_000;
+
+const UNCONFIRMED = 'cannot confirm that BGP routes are withdrawn';
+
+export class RouterDrains {
+  /** Sentences about what the drain leaves in place, or cannot confirm. */
+  warnings: readonly string[] = [];
+  /** What `--wait` waits for, as a sentence; '' = nothing. */
+  obstacle: string = '';
+  readonly #cluster: OpenCluster;
+  readonly #nodes: readonly string[];
+  readonly #namespaces: readonly string[];
+  #nextMs: number = -Infinity;
+  /** Since when no copy has the routes. */
+  #withdrawnMs: number | undefined;
+
+  constructor(cluster: OpenCluster, nodes: readonly string[], frrNamespace: string | undefined) {
+    this.#cluster = cluster;
+    this.#nodes = nodes;
+    this.#namespaces = frrNamespace ? [frrNamespace] : FRR_NAMESPACES;
+  }
+
+  async update(nowMs: number, signal: AbortSignal): Promise<void> {
+    if (nowMs < this.#nextMs) return;
+    this.#nextMs = nowMs + READ_EVERY_MS;
+    try {
+      await this.#read(nowMs, signal);
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!(error instanceof KubeFailure)) throw error;
+      const { status, message } = error.answer;
+      if (status === 403) this.#end([`${UNCONFIRMED}: ${message}`]);
+      else this.obstacle = `the BGP routes cannot be read: ${message}`;
+    }
+  }
+
+  async #read(nowMs: number, signal: AbortSignal): Promise<void> {
+    const read: List = (collection) => this.#cluster.list(collection, signal).catch(unlessMissing);
+    // Everybody may read this, so a cluster without frr-k8s needs no further right.
+    const group = await this.#cluster.get(`/apis/${kinds.FRRConfiguration.apiVersion}`, signal);
+    if (group.status === 404) return this.#end([]);
+    const configs = await Promise.all([CONFIGS, CLOUD_CONFIGURATIONS].map(read));
+    if (!configs.some((found) => found?.length)) return this.#end([]);
+    for (const namespace of this.#namespaces) {
+      const sources = await read(withFrrIn(namespace, kinds.FRRConfiguration).collection);
+      if (sources?.some(({ metadata }) => isFrrName(metadata.name)))
+        return this.#judge(await drainedRouters(read, namespace, this.#nodes), nowMs);
+    }
+    const places = list(this.#namespaces);
+    this.#end([`${UNCONFIRMED}: no FRRConfiguration is in ${places}; set SLUICE_FRR_NAMESPACE`]);
+  }
+
+  #judge(routers: readonly DrainedRouter[], nowMs: number): void {
+    if (routers.length === 0) return this.#end([]);
+    this.warnings = routers.flatMap(warningsOf);
+    const leaving = routers.filter(({ state }) => state !== 'LastRouter');
+    const pending = leaving.filter(({ state }) => state !== 'Withdrawn');
+    const isWithdrawn = leaving.length > 0 && pending.length === 0;
+    this.#withdrawnMs = isWithdrawn ? (this.#withdrawnMs ?? nowMs) : undefined;
+    if (pending.length > 0) this.obstacle = `BGP routes still lead to ${namesOf(pending)}`;
+    else if (nowMs < (this.#withdrawnMs ?? -Infinity) + ROUTES_DELAY_MS)
+      this.obstacle = `FRR is withdrawing the BGP routes of ${namesOf(leaving)}`;
+    else this.obstacle = '';
+  }
+
+  #end(warnings: readonly string[]): void {
+    this.warnings = warnings;
+    this.obstacle = '';
+    this.#nextMs = Infinity;
+  }
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (error instanceof KubeFailure && error.answer.status === 404) return undefined;
+  throw error;
+}
+
+const namesOf = (routers: readonly DrainedRouter[]): string =>
+  list(routers.map(({ node }) => node));
+
+function warningsOf({ node, state, layer3Networks, isFrrReady }: DrainedRouter): readonly string[] {
+  const warnings: string[] = [];
+  if (state === 'LastRouter')
+    warnings.push(`${node} keeps its BGP routes: it is the last working router of a network`);
+  else if (!isFrrReady) warnings.push(`${node} ${UNCONFIRMED}: its pod of frr-k8s is not ready`);
+  if (layer3Networks.length > 0)
+    warnings.push(
+      `${node} keeps the route to its own pods in Layer3 network ${list(layer3Networks)}`,
+    );
+  return warnings;
+}
