@@ -5,6 +5,7 @@ import { type Answer, isCurrent } from './headroom.ts';
 import { lastEventsOf } from './problems/components.ts';
 import type { Snapshot } from './snapshot.ts';
 import { expectsMarks } from './why/built-in.ts';
+import { egressAdvertisementsOf } from './why/egress-advertisements.ts';
 
 /** The EgressIPs with doubtful selectors. The assigner does not read these facts. */
 export const warnedNames = (latest: Iterable<StoredEvent>): readonly string[] =>
@@ -23,6 +24,8 @@ export function abridge(
   if (overview === undefined || !isCurrent(answer, lastEventsOf(snapshot))) return false;
   if (isolationOf(snapshot) !== '' || warnedNames(snapshot).some((one) => !read.has(one)))
     return false;
+  // The assigner does not know which addresses lack their route.
+  if (egressAdvertisementsOf(snapshot).length > 0) return false;
   snapshot.limitTo(read, overview.loads);
   if (overview.isPartlyMarked && expectsMarks(snapshot)) return false;
   return asked.every((name) => snapshot.assigner.egressIPs.get(name)?.observed !== undefined);

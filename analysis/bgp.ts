@@ -263,7 +263,9 @@ function pausedStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
 // What a person can do about a condition: one sentence for each reason.
 
 const sessionAdvice =
-  'Check address and ASN of the neighbors, then run on the node: kubectl -n NAMESPACE ' +
+  'Allow two minutes for frr-k8s to report a change (frrk8s.frrStatus.pollInterval). ' +
+  'If it lasts, check the node, and address and ASN of the neighbors; ' +
+  'then run on the node: kubectl -n NAMESPACE ' +
   "exec POD -c frr -- vtysh -c 'show bgp summary'.";
 
 const routerAdvice =
@@ -305,7 +307,7 @@ const advice: Readonly<Record<string, string>> = {
   AWSReconcileFailed:
     'Correct what the message names; if an action is not allowed, add it to the policy of ' +
     'the IAM role of aws-sync. Sluice retries by itself.',
-  NoSession: 'See sluice why cudnbgpconfig/cluster.',
+  NoSession: 'See sluice why cudnbgpconfig/cluster; a report can be two minutes old.',
   NodesIncomplete: 'Check address, zone and providerID of the nodes that the message names.',
   ZonesUncovered:
     'Add Route Server endpoints in the subnets of these nodes, or remove their router label.',
@@ -325,7 +327,7 @@ const advice: Readonly<Record<string, string>> = {
   NotRouterNodes: 'Make these nodes router nodes, or keep the pods of the network off them.',
   StillAdvertised: 'Correct what the message names. OVN-Kubernetes then withdraws the routes.',
   Terminating: 'Delete the pods that still use the network.',
-  Deleting: 'Delete the pods that still use the network, if the message names any.',
+  Deleting: 'Wait; if it lasts, delete the pods in the namespaces of the network.',
 };
 
 /** Where it differs without a Network.operator. */
@@ -347,7 +349,7 @@ const betaAdvice: Readonly<Record<string, string>> = {
   AWSReconcileFailed:
     'Correct what the message names; if an action is not allowed, grant it to aws-sync. ' +
     'Sluice retries by itself.',
-  NoSession: 'See sluice why bgpcloudconfiguration/cluster.',
+  NoSession: 'See sluice why bgpcloudconfiguration/cluster; a report can be two minutes old.',
   SubnetOverlap: 'Move its pods to a new BGPRouting with a free subnet, or move the other network.',
   WaitingForConfig: 'See kubectl get bgpcloudconfiguration cluster.',
   RAFailed: 'Check the status of the RouteAdvertisements.',

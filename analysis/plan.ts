@@ -9,8 +9,10 @@ export {
 } from './plan/addresses.ts';
 export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from './plan/bgp.ts';
 export type { ClaimChange } from './plan/claims.ts';
+export { drainRisks } from './plan/egress-routes.ts';
 export { type Forecast, forecastOf } from './plan/forecast.ts';
 export type { NamespacePlan } from './plan/namespaces.ts';
+export { asksForEgressIPs } from './why/egress-advertisements.ts';
 
 // Changes can come as Kubernetes objects: these make facts of them as the watcher would.
 export { betaRoutingOf, cloudConfigurationOf } from '../services/watcher/objects/project-beta.ts';

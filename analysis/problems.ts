@@ -6,9 +6,11 @@ import { addressProblems } from './problems/addresses.ts';
 import { budgetProblems } from './problems/budget.ts';
 import { claimProblems } from './problems/claims.ts';
 import { componentProblems, type Health } from './problems/components.ts';
+import { egressRouteProblems } from './problems/egress-routes.ts';
 import { mismatchProblems } from './problems/mismatches.ts';
 import { nodeProblems } from './problems/nodes.ts';
 import { managerProblems, selectorProblems } from './problems/objects.ts';
+import { outgoingProblems } from './problems/outgoing.ts';
 import type { Problem, Severity, Source, Topic } from './problems/problem.ts';
 import { routingProblems } from './problems/routing.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -20,6 +22,8 @@ export type { Problem, Severity, Topic };
 const sources: readonly Source[] = [
   addressProblems,
   routingProblems,
+  outgoingProblems,
+  egressRouteProblems,
   managerProblems,
   nodeProblems,
   mismatchProblems,

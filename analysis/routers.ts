@@ -1,7 +1,7 @@
 /** What the drain or the loss of a router node means for the routed networks. */
 import { ADVERTISED, ROLLOUT, ZONE } from '../core/annotations.ts';
 import type { Fact } from '../core/events/fact.ts';
-import { NODES } from '../core/kinds.ts';
+import { EGRESSIPS, NAMESPACES, NODES } from '../core/kinds.ts';
 import type { Collection, KubeObject } from '../core/ports.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
 import { readyNodes } from '../services/bgp/conditions/sessions.ts';
@@ -9,13 +9,12 @@ import { excludedHosts, hostOf } from '../services/bgp/desired/exclusion.ts';
 import { ownFrrConfigurations } from '../services/bgp/desired/object.ts';
 import { covers, type Path, pathsOf } from '../services/bgp/paths.ts';
 import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts';
-import type { State } from '../services/bgp/state.ts';
 import {
   type ObservedObject,
   routingKindsWith,
   type WatchedKind,
 } from '../services/watcher/objects/kinds.ts';
-import { nodeOf } from '../services/watcher/objects/project.ts';
+import { egressIPOf, namespaceLabelsOf, nodeOf } from '../services/watcher/objects/project.ts';
 import { Snapshot, supposed } from './snapshot.ts';
 
 /** Whether a network has no path left without these nodes. A drained router is none. */
@@ -55,16 +54,14 @@ export interface DrainedRouter extends RouterDrain {
   readonly isFrrReady: boolean;
 }
 
-/** Lists a collection; undefined = the cluster does not serve it. */
-export type List = (collection: Collection) => Promise<readonly KubeObject[] | undefined>;
+/** A collection that the cluster does not serve is undefined. */
+export type Lists = ReadonlyMap<Collection, readonly KubeObject[] | undefined>;
 
 /** Those of the nodes that are routers of Sluice, as the objects of the cluster show them. */
-export async function drainedRouters(
-  list: List,
-  frrNamespace: string,
+export function drainedRouters(
+  { bgp: state }: Snapshot,
   nodes: readonly string[],
-): Promise<readonly DrainedRouter[]> {
-  const state = await observedState(list, frrNamespace);
+): readonly DrainedRouter[] {
   const sources = ownFrrConfigurations(state);
   // The objects of another operator have neither label, and it does not act on a drain.
   if (!sources.some(({ labels }) => ADVERTISED in labels || ROLLOUT in labels)) return [];
@@ -79,17 +76,30 @@ export async function drainedRouters(
   });
 }
 
-async function observedState(list: List, frrNamespace: string): Promise<State> {
-  const nodes = (await list(NODES)) ?? [];
+const routerKinds = (frrNamespace: string): readonly WatchedKind<ObservedObject>[] =>
+  routingKindsWith(frrNamespace).filter(
+    ({ plural }) => plural !== 'namespaces' && plural !== 'networks',
+  );
+
+export const routerCollections = (frrNamespace: string): readonly Collection[] => [
+  NODES,
+  ...routerKinds(frrNamespace).map(({ collection }) => collection),
+];
+
+/** What the watcher would report of `routerCollections`, and of any EgressIPs and namespaces. */
+export function listedSnapshot(lists: Lists, frrNamespace: string): Snapshot {
+  const nodes = lists.get(NODES) ?? [];
   const facts = nodes.map((node): Fact => ({ kind: 'NodeObserved', node: nodeOf(node) }));
-  const kinds: readonly WatchedKind<ObservedObject>[] = routingKindsWith(frrNamespace);
-  for (const kind of kinds) {
-    if (kind.plural === 'namespaces' || kind.plural === 'networks') continue;
-    const objects = await list(kind.collection);
+  for (const kind of routerKinds(frrNamespace)) {
+    const objects = lists.get(kind.collection);
     for (const observed of objects?.flatMap((object) => kind.project(object) ?? []) ?? [])
       facts.push(kind.toFact(observed));
     facts.push({ kind: 'KindObserved', plural: kind.plural, served: objects !== undefined });
   }
+  for (const object of lists.get(EGRESSIPS) ?? [])
+    facts.push({ kind: 'EgressIPObserved', egressIP: egressIPOf(object) });
+  for (const object of lists.get(NAMESPACES) ?? [])
+    facts.push({ kind: 'NamespaceLabelsObserved', namespace: namespaceLabelsOf(object) });
   const events = facts.map((fact) => supposed(fact));
-  return new Snapshot({ excluded: undefined }, events).bgp;
+  return new Snapshot({ excluded: undefined }, events);
 }

@@ -16,6 +16,7 @@ import type { EgressIPState, NodeState } from '../services/assigner/state/entiti
 import { type Chooser, chooserOf, hindranceOf, labelOf, type LabelReport } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
 import { type AddressStatus, addressStatuses } from './account.ts';
+import { type EgressRoute, egressRoutesOf } from './egress-routes.ts';
 import { compareNames, failoverIn } from './status.ts';
 import {
   addressesOf,
@@ -98,6 +99,8 @@ export interface Explanation {
   readonly soon: string | undefined;
   /** The nodes whose own lists say something else about the address. */
   readonly nodeWarnings: readonly NodeWarning[];
+  /** This is undefined unless a RouteAdvertisements asks for a route to the address. */
+  readonly route: EgressRoute | undefined;
 }
 
 /** The addresses of each existing EgressIP, in the order of its spec. */
@@ -140,6 +143,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
     soon,
     nodeWarnings: nodeWarnings(snapshot, address),
+    route: egressRoutesOf(snapshot, [name]).find((route) => route.address === address),
   };
 }
 

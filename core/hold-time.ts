@@ -6,7 +6,7 @@ export const DEFAULT_HOLD_SECONDS: number = 180;
 const MIN_HOLD_SECONDS = 3;
 const MAX_HOLD_SECONDS = 65_535;
 
-export const HOLD_TIME_RULE: string = `whole seconds from ${MIN_HOLD_SECONDS}s to ${MAX_HOLD_SECONDS}s, such as 9s`;
+export const HOLD_TIME_RULE: string = 'whole seconds from 3s to 65535s, such as 9s';
 
 /** The result is undefined if the text is no valid hold time. */
 export function holdSecondsOf(text: string): number | undefined {

@@ -9,6 +9,18 @@ export function isSilence(error: unknown): boolean {
   return error instanceof Silent || silence.has(whatFailed(error));
 }
 
+/** A healthy agent in dual stack refuses one family, too, so the other's silence comes first. */
+export function silenceText(
+  endpoints: readonly string[],
+  deadlineMs: number,
+  refusal: string,
+): string {
+  const silent = endpoints.filter((endpoint) => !refusal.includes(endpoint));
+  const text = `${silent.join(' and ')} did not answer within ${deadlineMs} ms`;
+  if (refusal === '') return text;
+  return silent.length > 0 && silent.length < endpoints.length ? `${text}; ${refusal}` : refusal;
+}
+
 /**
  * The first good answer counts. If every question was refused, that is the answer; otherwise the
  * inquiry lasts until `end`.
@@ -20,11 +32,13 @@ export class Inquiry {
   #refused: ProbeAnswer | undefined;
   #resolve: (answer: ProbeAnswer) => void = () => undefined;
 
-  /** `silence` says what did not answer. */
-  constructor(end: End, silence: () => string) {
+  /** `silence` says what did not answer, given the reason of a refusal or ''. */
+  constructor(end: End, silence: (refusal: string) => string) {
     this.answer = new Promise((resolve) => (this.#resolve = resolve));
-    const finish = (): void =>
-      this.#resolve(this.#refused ?? { result: 'silent', because: silence() });
+    const finish = (): void => {
+      const because = silence(this.#refused?.because ?? '');
+      this.#resolve({ result: this.#refused === undefined ? 'silent' : 'refused', because });
+    };
     if (end.aborted) finish();
     else end.addEventListener('abort', finish);
   }

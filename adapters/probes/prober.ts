@@ -10,7 +10,7 @@ import {
 import { Attempt, Callers } from './attempt.ts';
 import { endpointOf, type ProbeTls } from './connect.ts';
 import { Peer } from './health-server.ts';
-import { Inquiry } from './inquiry.ts';
+import { Inquiry, silenceText } from './inquiry.ts';
 import { ProbeSchedule } from './schedule.ts';
 import { askHost } from './tcp.ts';
 
@@ -121,9 +121,9 @@ class NodeProber implements Prober {
   async #probe(request: ProbeRequest, attempt: Attempt): Promise<ProbeAnswer> {
     if (this.#closed || attempt.cancelled) return cancelled;
     const { path, node, addresses, port, deadlineMs } = request;
-    const inquiry = new Inquiry(attempt.end, () => {
+    const inquiry = new Inquiry(attempt.end, (refusal) => {
       const endpoints = addresses.map((address) => endpointOf(address, port));
-      return `${endpoints.join(' and ')} did not answer within ${deadlineMs} ms`;
+      return silenceText(endpoints, deadlineMs, refusal);
     });
     const repeat = this.#ask(request, attempt, inquiry);
     const key = keyOf(path, node);

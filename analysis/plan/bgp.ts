@@ -17,7 +17,7 @@ import { groupsOf, nodesOf } from '../../services/bgp/desired/zones.ts';
 import { mainProblemOf } from '../../services/bgp/emit/kube-events.ts';
 import { bgp } from '../../services/bgp/service.ts';
 import type { ObjectDecided, State } from '../../services/bgp/state.ts';
-import { differs } from '../../services/publisher/targets/bgp-object/differences.ts';
+import { differs, isDefault } from '../../services/publisher/targets/bgp-object/differences.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
 import { type Reset, rolloutCostOf } from './rollout.ts';
 
@@ -219,7 +219,13 @@ function objectChange(
   }
   if (desired !== 'present') return [];
   const { labels, removedLabels, spec } = after;
-  const differing = differs(before, { labels, removedLabels, spec, accepted: '' });
+  // A zone that waits keeps its observed spec, to which the API server has added its defaults.
+  const differing = differs(before, { labels, removedLabels, spec, accepted: '' }).filter(
+    (field) =>
+      field.observed !== undefined ||
+      !field.path.startsWith('spec.bgp') ||
+      !isDefault(field.path, field.desired),
+  );
   return differing.length === 0 ? [] : [{ object, what: 'changed', differing, because }];
 }
 

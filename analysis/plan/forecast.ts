@@ -5,6 +5,7 @@ import type { Fact } from '../../core/events/fact.ts';
 import { finish, settle } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { State as BgpState } from '../../services/bgp/state.ts';
+import { egressRoutesOf } from '../egress-routes.ts';
 import { type Problem, problemsOf } from '../problems.ts';
 import { NO_NODE } from '../problems/addresses.ts';
 import { claimProblems } from '../problems/claims.ts';
@@ -12,6 +13,7 @@ import { Snapshot, supposed } from '../snapshot.ts';
 import { type Plan, planSteps, publish } from './addresses.ts';
 import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
 import { type ClaimChange, claimPlanOf } from './claims.ts';
+import { interruptedRoutes, lostRoutes } from './egress-routes.ts';
 import { lossesOf } from './losses.ts';
 import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
 
@@ -38,10 +40,13 @@ export function forecastOf(
   const state = snapshot.assignerFrom(snapshot);
   state.advanceTime(nowMs);
   const { events: undecided } = finish(settle(state));
-  const before = problemsOf(new Predicted(snapshot, [], state, bgpBefore), nowMs);
+  const present = new Predicted(snapshot, [], state, bgpBefore);
+  const before = problemsOf(present, nowMs);
+  const routes = egressRoutesOf(present);
   const plan = { ...finish(planSteps(state, facts)), undecided };
   publish(state);
-  const after = problemsOf(new Predicted(snapshot, facts, state, bgpAfter), nowMs);
+  const future = new Predicted(snapshot, facts, state, bgpAfter);
+  const after = problemsOf(future, nowMs);
   const bgp = bgpBefore && bgpAfter && bgpPlanBetween(bgpBefore, bgpAfter);
   const tenants = namespacePlanOf(snapshot, facts, plan.addresses);
   const known = new Set(before.flatMap(keysOf));
@@ -53,7 +58,11 @@ export function forecastOf(
   const caused = after
     .filter((one) => !one.kind.passes && keysOf(one).some((key) => !known.has(key)))
     .map((one) => judged(one, hadTraffic(snapshot, lost, one)));
-  const losses = lossesOf(snapshot, facts, { plan, bgp, tenants });
+  const losses = [
+    ...lossesOf(snapshot, facts, { plan, bgp, tenants }),
+    ...lostRoutes(routes, egressRoutesOf(future)),
+    ...interruptedRoutes(routes, present.bgp, future.bgp),
+  ];
   const lasting = claimProblems(snapshot, nowMs)
     .filter(({ kind }) => kind.misleadsPlan)
     .map((one) => judged(one, false));
@@ -87,7 +96,9 @@ class Predicted extends Snapshot {
 }
 
 /** A problem of several EgressIPs is new if it is new for one of them. */
-function keysOf({ kind, object, address = '', egressIPs = [] }: Problem): readonly string[] {
+function keysOf(problem: Problem): readonly string[] {
+  const { kind, object, address = '', egressIPs = [], nodes = [] } = problem;
+  if (kind.isPerNode) return nodes.map((node) => `${kind.reason} ${object} ${node}`);
   const objects = object.startsWith('egressip/') ? egressIPs : [object];
   return objects.map((one) => `${kind.reason} ${one} ${address}`);
 }

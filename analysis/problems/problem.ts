@@ -31,6 +31,8 @@ export interface Kind {
   readonly concernsAll?: true;
   /** A plan that causes it is not safe, even if it is a warning or its object is new. */
   readonly isUnsafe?: true;
+  /** A plan causes it also where it only adds a node to it. */
+  readonly isPerNode?: true;
   /** A plan takes it for mended, so each plan warns of it. */
   readonly misleadsPlan?: true;
 }

@@ -2,7 +2,7 @@
 import { isProblemWhenTrue, isWarning } from '../../core/conditions.ts';
 import { configTopic, routingTopic } from '../../core/events/apis.ts';
 import type { Condition } from '../../core/events/bgp.ts';
-import { count } from '../../core/sentences.ts';
+import { count, list } from '../../core/sentences.ts';
 import {
   adviceOn,
   type ConfigView,
@@ -13,6 +13,7 @@ import {
   routingViews,
   wrongRouters,
 } from '../bgp.ts';
+import type { State } from '../../services/bgp/state.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
 
@@ -27,21 +28,30 @@ const SESSION_DOWN: Kind = {
 /** A new session is reported only after FRR has got its configuration. */
 const SESSION_MISSING: Kind = { ...SESSION_DOWN, reason: 'SessionNotReported', passes: true };
 
+const ROUTER_UNREACHABLE: Kind = {
+  reason: 'RouterUnreachable',
+  severity: 'warning',
+  topic: 'BGP',
+  headline: (number) => `${count(number, 'warning')} about BGP routing`,
+};
+
 export function routingProblems(snapshot: Snapshot): readonly Problem[] {
   const config = configView(snapshot);
   const configs = [config, config?.other].filter((one) => one !== undefined);
   const labels = config?.missingLabels ?? '';
   const routers = wrongRouters(snapshot);
+  const routings = routingViews(snapshot);
   const on = (routing?: RoutingView) => (problem: Problem) =>
     problem.kind.severity === 'problem' ? { ...problem, nodes: routers(routing) } : problem;
   return [
     ...configs.flatMap((one) =>
       statusProblems(snapshot, `${configTopic(one)}/cluster`, one, labels).map(on()),
     ),
-    ...routingViews(snapshot).flatMap((one) =>
+    ...routings.flatMap((one) =>
       statusProblems(snapshot, `${routingTopic(one)}/${one.name}`, one, labels).map(on(one)),
     ),
-    ...(config === undefined ? [] : sessionProblems(config)),
+    ...(config === undefined ? [] : sessionProblems(snapshot.bgp, config)),
+    ...(config === undefined ? [] : unreachableRouters(snapshot.bgp, config, routings)),
   ];
 }
 
@@ -54,7 +64,9 @@ function statusProblems(
   status: ResourceStatus,
   missingLabels: string,
 ): readonly Problem[] {
-  const { phase, conditions, api, sinceMs } = status;
+  const { phase, api, sinceMs } = status;
+  // `outgoing.ts` reports these nodes.
+  const conditions = status.conditions.filter(({ type }) => type !== 'AllNodesAdvertised');
   const isConfig = object.startsWith(`${configTopic(status)}/`);
   const problemOf = (kind: Kind, state: string, condition: Condition | undefined): Problem => {
     const advice = condition ? adviceOn(condition, missingLabels, snapshot.bgp, api) : '';
@@ -94,7 +106,35 @@ function statusProblems(
 const halfSentence = (sentence: string): string =>
   sentence.charAt(0).toLowerCase() + sentence.slice(1).replace(/\.$/, '');
 
-function sessionProblems(config: ConfigView): readonly Problem[] {
+/** FRR goes on where only `ovnkube` hangs, and attracts traffic that the node may not deliver. */
+function unreachableRouters(
+  { unreachable, notReady }: State,
+  config: ConfigView,
+  routings: readonly RoutingView[],
+): readonly Problem[] {
+  const nodes = config.zones
+    .flatMap(({ sessions }) => sessions)
+    .filter(({ node, state }) => state === 'stale' && unreachable.has(node) && !notReady.has(node))
+    .map(({ node }) => node);
+  if (nodes.length === 0) return [];
+  const names = list([...new Set(nodes)]);
+  return routings
+    .filter(({ phase }) => phase === 'Ready')
+    .map((routing) => `${routingTopic(routing)}/${routing.name}`)
+    .map((object) => ({
+      kind: ROUTER_UNREACHABLE,
+      object,
+      cause: `${object} may lose the traffic that enters at an unreachable router: ${names}`,
+      remedy: 'repair ovnkube-node on that router, or drain it',
+    }));
+}
+
+function whyStale({ notReady, unreachable }: State, node: string): string {
+  if (notReady.has(node)) return 'the node is not ready';
+  return unreachable.has(node) ? 'the node is unreachable' : 'FRR on the node is not ready';
+}
+
+function sessionProblems(cluster: State, config: ConfigView): readonly Problem[] {
   const own = `${configTopic(config)}/cluster`;
   return config.zones
     .flatMap(({ sessions }) => sessions)
@@ -102,7 +142,8 @@ function sessionProblems(config: ConfigView): readonly Problem[] {
       config.sessionsReported ? state !== 'established' : state === 'no-node',
     )
     .map(({ node, address, state, bgp }): Problem => {
-      const how = state === 'down' ? bgp : state.replace('missing', 'not reported');
+      const reported = state === 'down' ? bgp : 'not reported';
+      const how = state === 'stale' ? `unknown: ${whyStale(cluster, node)}` : reported;
       return {
         kind: state === 'missing' ? SESSION_MISSING : SESSION_DOWN,
         object: node === '' ? own : `node/${node}`,

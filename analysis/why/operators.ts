@@ -1,7 +1,9 @@
 /** BGP routing by its objects alone: what an operator reports, and what it has configured. */
+import { canonicalAddress } from '../../core/address.ts';
 import { phases } from '../../core/conditions.ts';
 import type { BgpConfig, BgpRouting, Condition, Phase } from '../../core/events/bgp.ts';
 import { integerOf } from '../../core/kube-object.ts';
+import { readyNodes } from '../../services/bgp/conditions/sessions.ts';
 import { neighborsOf } from '../../services/bgp/desired/frr-spec.ts';
 import { selectorOf } from '../../services/bgp/desired/kept-zones.ts';
 import { ownFrrConfigurations } from '../../services/bgp/desired/object.ts';
@@ -41,7 +43,22 @@ export function observedStatusOf(state: State, object: BgpConfig | BgpRouting): 
     return refuted('Outdated', 'of an earlier spec; check that it runs');
   if (phase === 'Ready' && 'subnets' in object && isUnadvertised(state, object))
     return refuted('RAFailed', 'no generated FRRConfiguration has a prefix of the network');
+  if (phase === 'Ready' && hasNoSession(state))
+    return refuted('subnets' in object ? 'NoSession' : 'ZoneDown', 'no BGP session is established');
   return { phase, conditions, sinceMs: 0 };
+}
+
+function hasNoSession(state: State): boolean {
+  const neighbors = ownFrrConfigurations(state).flatMap(({ spec }) => neighborsOf(spec));
+  if (!state.isServed('bgpsessionstates') || neighbors.length === 0) return false;
+  const peers = new Set(neighbors.map(([address]) => canonicalAddress(address)));
+  const ready = readyNodes(state);
+  return !state.sessions
+    .values()
+    .some(
+      ({ node, peer, bgpStatus }) =>
+        bgpStatus === 'Established' && ready.has(node) && peers.has(peer),
+    );
 }
 
 function isUnadvertised(state: State, routing: BgpRouting): boolean {

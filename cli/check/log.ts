@@ -5,6 +5,7 @@ import {
   placementFinding,
   probeFinding,
 } from '../../analysis/check.ts';
+import { livenessFindings } from '../../analysis/liveness.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { version } from '../../adapters/version.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
@@ -47,6 +48,7 @@ export async function logFindings(
     clockFinding(Math.max(...renewals), nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
     ...(isCurrent ? [placementFinding(snapshot), ...markFindings(snapshot, nowMs())] : []),
+    ...livenessFindings(snapshot),
   ];
 }
 

@@ -10,6 +10,7 @@ import type { KubeAnswer } from '../../core/ports.ts';
 import { printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
+import { warnOfLostRoutes } from './egress-routes.ts';
 import { listedBy } from './ends.ts';
 import { type DrainedAddress, DrainProgress } from './progress.ts';
 import { RouterDrains } from './routers.ts';
@@ -45,6 +46,7 @@ export async function drain(
   const routers = new RouterDrains(cluster, nodes, terminal.env['SLUICE_FRR_NAMESPACE']);
   const run: Drain = { ...ask, cluster, progress, routers, verdicts: [], wasListed: new Set() };
   const { left } = progress.update((await cluster.list(EGRESSIPS, signal)).map(egressIPOf));
+  if (left.length > 0) await warnOfLostRoutes(cluster, nodes, terminal);
   const results = await Promise.allSettled(
     nodes.map((node, at) => begin(run, node, objects[at], left, signal)),
   );

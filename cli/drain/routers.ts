@@ -2,9 +2,16 @@
  * Follows the drained nodes that are BGP routers, with the rights of the person who drains them.
  */
 import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
-import { type DrainedRouter, drainedRouters, type List } from '../../analysis/routers.ts';
+import {
+  type DrainedRouter,
+  drainedRouters,
+  listedSnapshot,
+  routerCollections,
+} from '../../analysis/routers.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
 import { CLOUD_CONFIGURATIONS, CONFIGS, kinds, withFrrIn } from '../../core/kinds.ts';
 import { isFrrName } from '../../core/kube-object.ts';
+import type { Collection, KubeObject } from '../../core/ports.ts';
 import { ROUTES_DELAY_MS } from '../../core/rollout.ts';
 import { list } from '../../core/sentences.ts';
 import { FRR_NAMESPACES } from '../shared/direct/layout.ts';
@@ -56,7 +63,7 @@ export class RouterDrains {
     for (const namespace of this.#namespaces) {
       const sources = await read(withFrrIn(namespace, kinds.FRRConfiguration).collection);
       if (sources?.some(({ metadata }) => isFrrName(metadata.name)))
-        return this.#judge(await drainedRouters(read, namespace, this.#nodes), nowMs);
+        return this.#judge(drainedRouters(await readRouting(read, namespace), this.#nodes), nowMs);
     }
     const places = list(this.#namespaces);
     this.#end([`${UNCONFIRMED}: no FRRConfiguration is in ${places}; set SLUICE_FRR_NAMESPACE`]);
@@ -82,7 +89,21 @@ export class RouterDrains {
   }
 }
 
-function unlessMissing(error: unknown): undefined {
+/** Lists a collection; undefined = the cluster does not serve it. */
+export type List = (collection: Collection) => Promise<readonly KubeObject[] | undefined>;
+
+export async function readRouting(
+  read: List,
+  frrNamespace: string,
+  more: readonly Collection[] = [],
+): Promise<Snapshot> {
+  const lists = new Map<Collection, readonly KubeObject[] | undefined>();
+  for (const collection of [...routerCollections(frrNamespace), ...more])
+    lists.set(collection, await read(collection));
+  return listedSnapshot(lists, frrNamespace);
+}
+
+export function unlessMissing(error: unknown): undefined {
   if (error instanceof KubeFailure && error.answer.status === 404) return undefined;
   throw error;
 }

@@ -104,7 +104,7 @@ function sessionTable(config: ConfigView, rows: Rows, screen: Screen): string {
         String(remoteASN),
         sessionsReported || state === 'no-node' ? sessionText(state, bgp) : NONE,
         ...peerState(node, address),
-        bfd === '' || bfd === 'N/A' ? NONE : bfd,
+        bfd === '' || bfd === 'N/A' || state === 'stale' ? NONE : bfd,
       ],
     }));
   });
@@ -114,7 +114,7 @@ function sessionTable(config: ConfigView, rows: Rows, screen: Screen): string {
 }
 
 function sessionText(state: string, bgp: string): string {
-  if (state === 'stale') return `${bgp} (stale)`;
+  if (state === 'stale') return 'unknown (stale)';
   if (state === 'no-node') return 'no router node';
   return state === 'missing' ? 'not reported' : bgp;
 }

@@ -58,8 +58,10 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
 }
 
 /** Components, addresses and sessions have tables of their own. */
-const isInTable = ({ kind: { topic }, address }: Problem): boolean =>
-  topic === 'CLUSTER' || (address !== undefined && (topic === 'ADDRESSES' || topic === 'BGP'));
+const isInTable = ({ kind: { topic }, address, egressIPs }: Problem): boolean =>
+  topic === 'CLUSTER' ||
+  (address !== undefined &&
+    (topic === 'ADDRESSES' || (topic === 'BGP' && egressIPs === undefined)));
 
 /** Of each reason; the rest is counted. */
 const MOST_LINES = 3;

@@ -44,7 +44,7 @@ export class View {
   add(stored: StoredEvent): void {
     this.#map.add(stored);
     this.#snapshot.add(stored);
-    this.#isRoutingOld ||= !/^(EgressIP|Reachability|CloudPrivateIP|NamespaceL|Selection)/.test(
+    this.#isRoutingOld ||= !/^(EgressIP|CloudPrivateIP|NamespaceL|Selection)/.test(
       stored.event.kind,
     );
   }

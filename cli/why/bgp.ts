@@ -7,7 +7,7 @@ import {
   type RoutingView,
   routingViews,
 } from '../../analysis/bgp.ts';
-import { aboutObject, isWell, problemsOf } from '../../analysis/problems.ts';
+import { aboutObject, isWell, type Problem, problemsOf } from '../../analysis/problems.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import {
   apiOfTopic,
@@ -60,11 +60,26 @@ export async function whyBgp(
   const decided = snapshot.latest('bgp', kind, name);
   const causes =
     decided && (await causesOf(log, decided, snapshot, MAX_CAUSES + 1, terminal.signal));
-  const advice = adviceFor(view, snapshot);
+  const problems = aboutObject(problemsOf(snapshot, terminal.nowMs(), terminal), `${kind}/${name}`);
+  const advice = [...adviceFor(view, snapshot), ...furtherAdvice(view, problems)];
   if (output === 'json') writeJson(terminal, { kind, ...view, advice }, 2);
   else terminal.out(textOf(target, view, advice, causes ?? [], terminal));
-  const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
-  return isWell(aboutObject(problems, `${kind}/${name}`)) ? exit.fine : exit.notFine;
+  return isWell(problems) ? exit.fine : exit.notFine;
+}
+
+/** The warnings about a routing that none of its conditions has, each with its remedy. */
+function furtherAdvice(
+  view: ConfigView | RoutingView,
+  problems: readonly Problem[],
+): readonly string[] {
+  if (!('network' in view)) return [];
+  const shown = new Set(view.conditions.map(({ reason }) => reason));
+  return problems
+    .filter(({ kind }) => kind.topic === 'BGP' && kind.severity === 'warning')
+    .filter(({ kind }) => !shown.has(kind.reason))
+    .map(({ cause, remedy = '' }) =>
+      printable(`${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}, because ${cause}.`),
+    );
 }
 
 function configNamed(snapshot: Snapshot, { kind, name }: BgpTarget): ConfigView {

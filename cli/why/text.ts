@@ -32,7 +32,7 @@ export function textOf(answer: Answer, all: boolean, nowMs: number): string {
   const { nodes, causes } = answer;
   const isGrouped = nodes.length > MAX_ROWS && !all;
   const parts = [
-    `${printable(headOf(answer, nowMs))}\n${warningsText(answer.nodeWarnings)}`,
+    `${printable(headOf(answer, nowMs))}\n${routeText(answer)}${warningsText(answer.nodeWarnings)}`,
     nodes.length === 0 ? '' : isGrouped ? groupTable(nodes) : nodeTable(answer, nowMs),
     [nextText(answer), adviceText(answer)].filter((line) => line !== '').join(''),
     causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,
@@ -74,6 +74,17 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   const choice = answer.choice === undefined ? '' : ` ${choiceText(answer.choice)}`;
   const chooser = answer.chosenBy === BUILT_IN ? ` ${BUILT_IN} chose this node.` : '';
   return `${where}${before}${event}.${choice}${chooser}${label}`;
+}
+
+function routeText({ route }: Answer): string {
+  if (route === undefined) return '';
+  const { node, prefix, neighbors, advertisements, missing } = route;
+  const receivers = neighbors.map((address) => address || 'an unnumbered neighbor').join(', ');
+  const line = missing
+    ? `It has no BGP route: ${missing.because}. What to do: ${missing.remedy}.`
+    : `${node} advertises ${prefix} to ${receivers} ` +
+      `(RouteAdvertisements ${advertisements.join(', ')}).`;
+  return `${printable(line)}\n`;
 }
 
 export const warningLine = ({ message, advice }: NodeWarning): string =>
@@ -200,6 +211,7 @@ export function recordOf(answer: Answer, nowMs: number): object {
     ...(answer.choice !== undefined && { choice: answer.choice }),
     ...(soon !== undefined && { soon }),
     ...(answer.nodeWarnings.length > 0 && { nodeWarnings: answer.nodeWarnings }),
+    ...(answer.route !== undefined && { route: answer.route }),
     nodes: answer.nodes,
     ...(answer.correction !== undefined && { didYouMean: answer.correction.text }),
     neededTogether: answer.together.map(({ name, change }) => `${name} ${change}`),

@@ -136,6 +136,15 @@ describe('health probes', () => {
       await frozen.empty();
     });
 
+    it('names the silence of a frozen agent before the refusal at its other address', async () => {
+      const frozen = new HealthAgent();
+      frozen.frozen = true;
+      agents.push(await frozen.start());
+      const addresses = ['127.0.0.1', '127.0.0.2'];
+      const { because } = await probe({ port: frozen.port, addresses, deadlineMs: 500 });
+      assert.match(because, /^127.0.0.1:\d+ did not answer within 500 ms; 127.0.0.2:\d+ failed/);
+    });
+
     it('closes the connection to an address that the node no longer has', async () => {
       const agent = await agentOf({ host: '0.0.0.0' });
       await probe({ port: agent.port, addresses: ['127.0.0.1'] });

@@ -124,7 +124,7 @@ prod     prod     10.100.0.0/16  app1        90s    Ready
     assert.equal(code, 1);
     assert.match(text, /^twin .* Degraded \(DuplicateNetwork\)$/m);
     assert.match(text, /worker-b +10\.0\.2\.91 +64512 +Active/);
-    assert.match(text, /worker-a +10\.0\.1\.47 +64512 +Established \(stale\)/);
+    assert.match(text, /worker-a +10\.0\.1\.47 +64512 +unknown \(stale\)/);
     assert.match(text, /1 of 4 sessions established/);
   });
 

@@ -63,6 +63,35 @@ describe('a runbook, in assist and with v1beta1,', function () {
     });
 });
 
+describe('the egress IP of the example with BGP', function () {
+  this.timeout(300_000);
+  let up: UpSession;
+
+  before(async () => {
+    up = await UpSession.open('SAMPLE=1', 'WAY=assist', PLAY);
+    await up.sh('kubectl delete egressip --all');
+    await up.sh('kubectl label node --all k8s.ovn.org/egress-assignable-');
+    await up.sh(scriptOf('bgp-egress-ip.yaml'));
+  });
+
+  after(() => up?.end());
+
+  const untilSaid = (command: string, words: string): Promise<string> =>
+    up.sh(
+      `${SHELL}; for _ in $(seq 20); do ${command} | grep '${words}' && exit; sleep 1; done; ` +
+        `${command} >&2; false`,
+    );
+
+  it('has a route until a drain, which warns, moves it to a node that is no router', async () => {
+    await untilSaid('sluice why billing', 'advertises 203.0.113.220/32 to 203.0.113.1 ');
+    await up.sh('kubectl label node worker-3 k8s.ovn.org/egress-assignable=');
+    const drained = await up.sh(`${SHELL}; sluice drain worker-1 worker-2 2>&1`);
+    assert.match(drained, /^WARNING +203.0.113.220 of billing loses its BGP route .*: worker-3$/m);
+    await untilSaid('sluice status', 'has no BGP route: worker-3 is no IPv4 router');
+    await up.sh(`${SHELL}; ! sluice why billing`);
+  });
+});
+
 function tryOut(files: readonly string[], settings: readonly string[]): void {
   let up: UpSession;
 
@@ -79,6 +108,8 @@ function tryOut(files: readonly string[], settings: readonly string[]): void {
   afterEach(async () => {
     const kinds = 'cudnbgprouting,bgprouting,cudnbgpconfig,bgpcc,egressip';
     await up.sh(`kubectl delete ${kinds} --all --timeout=180s`);
+    await up.sh('kubectl delete routeadvertisements --all');
+    await up.sh('kubectl label node --all k8s.ovn.org/egress-assignable-');
   });
 
   for (const file of files)

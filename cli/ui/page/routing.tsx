@@ -89,7 +89,7 @@ function SessionRow({ session, closes, isReported, go }: SessionProps) {
   const isUp = state === 'established' && !closes;
   const isFine = isUp || (!isReported && state === 'missing' && !closes);
   const fine = isUp ? 'established' : 'not reported';
-  const trouble = state === 'down' ? bgp : state;
+  const trouble = state === 'down' ? bgp : state.replace('stale', 'unknown: node or FRR is down');
   return (
     <li class={isFine ? '' : 'bad'}>
       {node === '' ? (

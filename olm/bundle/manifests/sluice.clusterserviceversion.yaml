@@ -64,7 +64,8 @@ metadata:
               "bgp_router": "true"
             },
             "bgp": {
-              "localASN": 65001
+              "localASN": 65001,
+              "livenessDetection": "bfd"
             },
             "aws": {
               "region": "us-east-1",

@@ -119,7 +119,7 @@ export function layer3Warnings(
   const others = [...state.nodes.keys()].filter((node) => !routers.has(node)).toSorted();
   if (others.length === 0) return [];
   const message =
-    `the subnets of ${list(others, MAX_NAMED)} are not advertised: ` +
-    'in a Layer3 network each router node advertises only its own';
+    `the subnets of ${list(others, MAX_NAMED)} are not advertised, so their pods lose ` +
+    'their outgoing traffic, too: in a Layer3 network each router node advertises only its own';
   return [{ ...failed('AllNodesAdvertised', 'NotRouterNodes', message), phase: 'Ready' }];
 }

@@ -215,7 +215,7 @@ function problemOf({ node, address, state }: SessionState): readonly string[] {
   const texts = {
     down: 'is down',
     missing: 'has not been reported by frr-k8s yet',
-    stale: 'is unknown: FRR on the node is not ready',
+    stale: 'is unknown: the node is down, or its FRR is not ready',
     established: 'is established',
   };
   return state === 'no-node' ? [] : [`${node} to ${address} ${texts[state]}`];

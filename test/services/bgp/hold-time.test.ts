@@ -1,3 +1,4 @@
+/** The hold time of a config reaches its FRRConfigurations. */
 import assert from 'node:assert/strict';
 import { differingField } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
@@ -23,7 +24,7 @@ describe('the hold time', () => {
     '1h': ['1h0m0s', '20m0s'],
   };
   for (const [holdTime, expected] of Object.entries(timers))
-    it(`of ${holdTime} is written as Go writes it, with a third as the keepalive time`, async () => {
+    it(`of ${holdTime} is written as in Go, with a third as the keepalive time`, async () => {
       const neighbor = neighborsOf(specOf(await clusterWith({ holdTime })))[0]?.[1];
       assert.deepEqual([neighbor?.['holdTime'], neighbor?.['keepaliveTime']], expected);
     });

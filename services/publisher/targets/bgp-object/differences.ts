@@ -80,7 +80,7 @@ const defaults: readonly (readonly [end: string, value: unknown])[] = [
 ];
 
 /** Whether a field that the decision does not have has the value that it would have anyway. */
-function isDefault(path: string, value: unknown): boolean {
+export function isDefault(path: string, value: unknown): boolean {
   const place = path.replace(/\[\d+\]/g, '[]');
   if (value === false || value === 0 || value === '' || value === null) return true;
   if (Array.isArray(value) && value.length === 0) return true;

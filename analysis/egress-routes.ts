@@ -1,0 +1,116 @@
+/** The BGP routes of egress IPs: each is a host route from the node that has the address. */
+import { canonicalAddress, familyOf } from '../core/address.ts';
+import { list } from '../core/sentences.ts';
+import type { State } from '../services/bgp/state.ts';
+import type { Snapshot } from './snapshot.ts';
+import {
+  type EgressAdvertisements,
+  egressAdvertisementsOf,
+  neighborsFor,
+} from './why/egress-advertisements.ts';
+import { selectedBy } from './why/selections.ts';
+
+/** The route that an assigned address should have. */
+export interface EgressRoute {
+  readonly egressIP: string;
+  readonly address: string;
+  readonly prefix: string;
+  readonly node: string;
+  /** The names of the RouteAdvertisements that ask for it. */
+  readonly advertisements: readonly string[];
+  /** This is empty if the node is no router for the address. */
+  readonly neighbors: readonly string[];
+  /** This is absent if a copy has the prefix, and the node has a session. */
+  readonly missing?: Missing;
+}
+
+interface Missing {
+  readonly because: string;
+  readonly remedy: string;
+}
+
+export const ROUTER_REMEDY: string =
+  'make each egress node a router, with a neighbor of each address family';
+
+export const noRouterText = ({ node, address, advertisements }: EgressRoute): string =>
+  `${node} is no IPv${familyOf(address)} router of RouteAdvertisements ${list(advertisements)}`;
+
+export function egressRoutesOf(
+  snapshot: Snapshot,
+  names: Iterable<string> = snapshot.assigner.egressIPs.keys(),
+): readonly EgressRoute[] {
+  const all = egressAdvertisementsOf(snapshot);
+  if (all.length === 0) return [];
+  const { assigner, bgp } = snapshot;
+  const evidence = new Evidence(bgp);
+  return [...names].flatMap((egressIP) => {
+    const observed = assigner.egressIPs.get(egressIP)?.observed;
+    if (observed === undefined) return [];
+    const asking = all.filter(({ namespaces }) => selectedBy(observed, namespaces)?.length);
+    if (asking.length === 0) return [];
+    const advertisements = asking.map(({ name }) => name);
+    const assigned = observed.items.filter(({ node }) => node !== '');
+    return assigned.map(({ egressIP: text, node }) => {
+      const address = canonicalAddress(text);
+      const prefix = `${address}/${familyOf(address) === 4 ? 32 : 128}`;
+      const labels = assigner.nodes.get(node)?.labels ?? {};
+      const neighbors = [...new Set(neighborsFor(asking, labels, address))];
+      const route = { egressIP, address, prefix, node, advertisements, neighbors };
+      const missing = evidence.isCopied(route)
+        ? evidence.withoutSession(route)
+        : whyNotCopied(route, asking);
+      return { ...route, ...(missing && { missing }) };
+    });
+  });
+}
+
+function whyNotCopied(route: EgressRoute, asking: readonly EgressAdvertisements[]): Missing {
+  if (route.neighbors.length === 0) return { because: noRouterText(route), remedy: ROUTER_REMEDY };
+  const refused = asking.find(({ refusal }) => refusal !== '');
+  if (refused !== undefined)
+    return {
+      because: `RouteAdvertisements ${refused.name} is not accepted: ${refused.refusal}`,
+      remedy: 'correct that; one address without a neighbor of its family stops all others',
+    };
+  return {
+    because: `no FRRConfiguration that OVN-Kubernetes has generated for ${route.node} has it`,
+    remedy: 'wait for a move or an edit of the sessions to end; then check ovnkube-control-plane',
+  };
+}
+
+/** What the copies and the reports of frr-k8s show. */
+class Evidence {
+  /** The keys are `NODE ADDRESS`, or `NODE` where the prefixes are unknown. */
+  readonly #copied = new Set<string>();
+  readonly #established = new Set<string>();
+  readonly #areSessionsReported: boolean;
+
+  constructor(state: State) {
+    this.#areSessionsReported = state.isServed('bgpsessionstates');
+    for (const { node, prefixes } of state.copies.all()) {
+      if (prefixes === undefined) this.#copied.add(node);
+      for (const prefix of prefixes ?? []) {
+        const host = /^(.+)\/(32|128)$/.exec(prefix)?.[1];
+        if (host !== undefined) this.#copied.add(`${node} ${canonicalAddress(host)}`);
+      }
+    }
+    for (const { node, peer, bgpStatus } of state.sessions.values())
+      if (bgpStatus === 'Established') this.#established.add(`${node} ${peer}`);
+  }
+
+  isCopied({ node, address }: EgressRoute): boolean {
+    return this.#copied.has(`${node} ${address}`) || this.#copied.has(node);
+  }
+
+  withoutSession(route: EgressRoute): Missing | undefined {
+    const { node, neighbors } = route;
+    if (neighbors.length === 0) return { because: noRouterText(route), remedy: ROUTER_REMEDY };
+    const isUp = (neighbor: string): boolean =>
+      neighbor === '' || this.#established.has(`${node} ${canonicalAddress(neighbor)}`);
+    if (!this.#areSessionsReported || neighbors.some(isUp)) return undefined;
+    return {
+      because: `frr-k8s reports no session of ${node} with ${list(neighbors)}`,
+      remedy: `allow two minutes for a report; then repair the session, or drain ${node}`,
+    };
+  }
+}

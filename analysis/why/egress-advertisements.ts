@@ -1,0 +1,107 @@
+/** Which egress IPs OVN-Kubernetes is asked to advertise, and from which nodes it can. */
+import { familyOf } from '../../core/address.ts';
+import { ADVERTISED, type Labels, PRIMARY_UDN, ROLLOUT } from '../../core/annotations.ts';
+import type { ManagedObject } from '../../core/events/bgp.ts';
+import { listOf, parseJson, property } from '../../core/json.ts';
+import { labelSelectorOf } from '../../core/kube-object.ts';
+import { compile, type Selector } from '../../core/selector.ts';
+import { neighborsOf } from '../../services/bgp/desired/frr-spec.ts';
+import type { State } from '../../services/bgp/state.ts';
+import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { namespacesIn } from './selections.ts';
+
+/** A RouteAdvertisements with `EgressIP` among its advertisements. */
+export interface EgressAdvertisements {
+  readonly name: string;
+  /** The namespaces whose primary network it selects. */
+  readonly namespaces: LabelIndex;
+  readonly nodes: Selector;
+  /** The FRRConfigurations that it selects. A neighbor on an interface has the address ''. */
+  readonly sources: readonly { readonly nodes: Selector; readonly neighbors: readonly string[] }[];
+  /** Why OVN-Kubernetes does not accept it, or ''. */
+  readonly refusal: string;
+}
+
+type Source = Pick<ManagedObject, 'labels' | 'spec'>;
+
+export const asksForEgressIPs = (spec: unknown): boolean =>
+  listOf(property(spec, 'advertisements')).includes('EgressIP');
+
+const selectorAt = (json: unknown, ...path: string[]): Selector =>
+  compile(labelSelectorOf(property(json, ...path)));
+
+export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdvertisements[] {
+  const { bgp: state } = snapshot;
+  const asking = state
+    .objectsOf('RouteAdvertisements')
+    .filter(({ spec, deleting }) => !deleting && asksForEgressIPs(parseJson(spec)));
+  if (asking.length === 0 || !state.isServed('frrconfigurations')) return [];
+  // Then frr-k8s may run in a namespace that Sluice does not watch.
+  if (state.config === undefined && state.objectsOf('FRRConfiguration').length === 0) return [];
+  const sources = sourcesOf(state);
+  const namespaces = namespacesIn(snapshot);
+  return asking.map(({ name, spec: text, conditions }) => {
+    const spec = parseJson(text);
+    const isServed = namespaceTest(state, listOf(property(spec, 'networkSelectors')));
+    const sourceSelector = selectorAt(spec, 'frrConfigurationSelector');
+    const refused = conditions.find(
+      ({ type, status }) => type === 'Accepted' && status === 'False',
+    );
+    return {
+      name,
+      namespaces: new LabelIndex(namespaces.filter(({ labels }) => isServed(labels))),
+      nodes: selectorAt(spec, 'nodeSelector'),
+      sources: sources
+        .filter(({ labels }) => sourceSelector.matches(labels))
+        .map((source) => ({
+          nodes: selectorAt(parseJson(source.spec), 'nodeSelector'),
+          neighbors: neighborsOf(source.spec).map(([address]) => address),
+        })),
+      refusal: refused === undefined ? '' : refused.message || refused.reason,
+    };
+  });
+}
+
+/** The FRRConfigurations once bgp's decisions are written, and a rollout has put its label back. */
+function sourcesOf(state: State): readonly Source[] {
+  const sources = new Map<string, Source>(
+    state.objectsOf('FRRConfiguration').map((source) => [source.name, source]),
+  );
+  for (const { object, name, desired, labels, spec } of state.objectsDecided.values()) {
+    if (object !== 'FRRConfiguration') continue;
+    if (desired === 'absent') sources.delete(name);
+    if (desired === 'present')
+      sources.set(name, { labels: { ...sources.get(name)?.labels, ...labels }, spec });
+  }
+  return [...sources.values()].map(({ labels, spec }) => ({
+    labels: ROLLOUT in labels ? { ...labels, [ADVERTISED]: 'true' } : labels,
+    spec,
+  }));
+}
+
+function namespaceTest(state: State, entries: readonly unknown[]): (labels: Labels) => boolean {
+  const byType = Map.groupBy(entries, (entry) => property(entry, 'networkSelectionType'));
+  const networkSelectors = (byType.get('ClusterUserDefinedNetworks') ?? []).map((entry) =>
+    selectorAt(entry, 'clusterUserDefinedNetworkSelector', 'networkSelector'),
+  );
+  const namespaceSelectors = state
+    .objectsOf('ClusterUserDefinedNetwork')
+    .filter(({ labels }) => networkSelectors.some((selector) => selector.matches(labels)))
+    .map(({ spec }) => selectorAt(parseJson(spec), 'namespaceSelector'));
+  return (labels) =>
+    PRIMARY_UDN in labels
+      ? namespaceSelectors.some((selector) => selector.matches(labels))
+      : byType.has('DefaultNetwork');
+}
+
+/** The neighbors to which a node with these labels would advertise the address. */
+export const neighborsFor = (
+  advertisements: readonly EgressAdvertisements[],
+  nodeLabels: Labels,
+  address: string,
+): readonly string[] =>
+  advertisements
+    .flatMap(({ nodes, sources }) => (nodes.matches(nodeLabels) ? sources : []))
+    .flatMap(({ nodes, neighbors }) => (nodes.matches(nodeLabels) ? neighbors : []))
+    .filter((neighbor) => neighbor === '' || familyOf(neighbor) === familyOf(address));
