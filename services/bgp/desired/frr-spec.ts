@@ -114,12 +114,14 @@ const sessionOf = (neighbor: JsonObject): string =>
   canonicalJson(sessionFields.map(([name, unset]) => neighbor[name] ?? unset ?? null));
 
 /** What each session depends on, as text, by the canonical address of the neighbor. */
-export function settingsByNeighbor(spec: string): ReadonlyMap<string, string> {
+export function settingsByNeighbor(
+  spec: string,
+): ReadonlyMap<string, { readonly settings: string; readonly hasBfd: boolean }> {
   const localASN = Number(property(routersOf(spec)[0], 'asn'));
   return new Map(
     neighborsOf(spec).map(([address, neighbor]) => [
       canonicalAddress(address),
-      `${localASN} ${sessionOf(neighbor)}`,
+      { settings: `${localASN} ${sessionOf(neighbor)}`, hasBfd: Boolean(neighbor['bfdProfile']) },
     ]),
   );
 }

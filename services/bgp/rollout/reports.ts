@@ -18,6 +18,16 @@ interface Change extends Moment {
   readonly isAddition: boolean;
   /** FRR may not have loaded the change before this one, so a flap may be due to that. */
   readonly overlaps: boolean;
+  readonly bfd: BfdSetting;
+}
+
+/** FRR switches BFD without a flap, but each report shows whether the session has it. */
+interface BfdSetting {
+  readonly isOn: boolean;
+  /** When it was last switched, and the time before; the latest comes first. */
+  readonly switchedMs: readonly number[];
+  /** A report that changes to this setting can only be due to this change. */
+  readonly provesReload: boolean;
 }
 
 interface History {
@@ -26,6 +36,19 @@ interface History {
   lostSequence: number;
   /** Since when it is established; undefined = it is not. */
   up: Moment | undefined;
+  /** Whether it is reported with BFD, and the report that last changed this. */
+  hasBfd?: boolean;
+  bfdSwitch?: Moment;
+}
+
+function bfdAfter(last: BfdSetting, isOn: boolean, { atMs }: Moment): BfdSetting {
+  if (last.isOn === isOn) return { ...last, provesReload: false };
+  const [oppositeMs = -Infinity, sameMs = -Infinity] = last.switchedMs;
+  return {
+    isOn,
+    switchedMs: [atMs, oppositeMs],
+    provesReload: atMs - sameMs >= MAX_REPORT_DELAY_MS,
+  };
 }
 
 export class Reports {
@@ -35,19 +58,23 @@ export class Reports {
 
   /** Nothing is known about the past of an object in the first list, so it counts as changed. */
   observeSettings(
-    { name, generation }: ManagedObject,
-    byNeighbor: ReadonlyMap<string, string>,
+    { name, generation }: Pick<ManagedObject, 'name' | 'generation'>,
+    byNeighbor: ReadonlyMap<string, { readonly settings: string; readonly hasBfd: boolean }>,
     moment: Moment,
     isFirstList: boolean,
   ): void {
     const known = this.#changes.get(name);
     const knowsPast = known !== undefined || (generation <= 1 && !isFirstList);
     const changes = new Map<string, Change>();
-    for (const [peer, settings] of byNeighbor) {
+    const switchedMs = knowsPast ? [] : [moment.atMs, moment.atMs];
+    for (const [peer, { settings, hasBfd: isOn }] of byNeighbor) {
       const last = known?.get(peer);
       const isAddition = last === undefined && knowsPast;
       const overlaps = last?.isAddition === false && moment.atMs - last.atMs < MAX_RELOAD_MS;
-      const change = { ...moment, settings, isAddition, overlaps };
+      const bfd = last
+        ? bfdAfter(last.bfd, isOn, moment)
+        : { isOn, switchedMs, provesReload: false };
+      const change = { ...moment, settings, isAddition, overlaps, bfd };
       changes.set(peer, last?.settings === settings ? last : change);
     }
     this.#changes.set(name, changes);
@@ -57,10 +84,15 @@ export class Reports {
     this.#changes.delete(name);
   }
 
-  observeSession({ name, bgpStatus }: Session, moment: Moment): void {
+  observeSession({ name, bgpStatus, bfdStatus }: Session, moment: Moment): void {
     const fresh = { firstSequence: moment.sequence, lostSequence: 0, up: undefined };
     const history: History = this.#histories.get(name) ?? fresh;
     this.#histories.set(name, history);
+    if (bfdStatus !== '') {
+      const hasBfd = bfdStatus !== 'N/A';
+      if (history.hasBfd === !hasBfd) history.bfdSwitch = moment;
+      history.hasBfd = hasBfd;
+    }
     if (bgpStatus === 'Established') history.up ??= moment;
     else if (history.up !== undefined) {
       history.lostSequence = moment.sequence;
@@ -95,6 +127,10 @@ export class Reports {
     if (change === undefined) return Infinity;
     const reloadedMs = change.atMs + MAX_RELOAD_MS;
     if (history?.up === undefined) return reloadedMs;
+    const { hasBfd, bfdSwitch } = history;
+    const showsBfd = change.bfd.provesReload && hasBfd === change.bfd.isOn;
+    if (showsBfd && bfdSwitch !== undefined && bfdSwitch.sequence > change.sequence)
+      return Math.max(bfdSwitch.atMs, history.up.atMs);
     const isNew = change.isAddition && history.firstSequence > change.sequence;
     const hasFlapped = !change.overlaps && history.lostSequence > change.sequence;
     const isNewer = isNew || hasFlapped || history.up.atMs >= reloadedMs;
