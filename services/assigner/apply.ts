@@ -166,7 +166,10 @@ function observeMark(state: State, egressIP: EgressIPState, seen: EgressIP): voi
   if (text === undefined) return;
   const mark = readMark(text);
   if (state.marks.markOf(egressIP.name) !== mark) state.marks.release(egressIP.name);
-  if (mark !== undefined) state.marks.reserve(egressIP.name, mark);
+  if (mark === undefined || state.marks.reserve(egressIP.name, mark)) return;
+  // Only the first owner can have been given the mark, and it may not be written yet.
+  const first = state.egressIPs.get(state.marks.sharerOf(egressIP.name) ?? '');
+  if (first !== undefined) state.enqueue(first, undefined);
 }
 
 function deleteEgressIP(state: State, name: string, cause: Cause): void {

@@ -17,6 +17,8 @@ import { Crowd } from './crowd.ts';
 import { copy, logOf, screenAt } from './stage.ts';
 
 const SEEDS = seeds(12, 12);
+/** In these, two EgressIPs ask for one mark. */
+const SHARED_MARK_SEEDS = [149, 356, 394, 583];
 
 type Command = (log: Answering, to: Terminal) => Promise<number>;
 
@@ -95,7 +97,8 @@ function logWith(crowd: Crowd, fault: (typeof faults)[number] | undefined): Answ
 describe('a command on a large log', () => {
   it(`answers the same without the EgressIPs that are fine (${SEEDS} clusters)`, async () => {
     const short = new Map<string, number>();
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    const usual = Array.from({ length: SEEDS }, (_, at) => at + 1);
+    for (const seed of new Set([...usual, ...SHARED_MARK_SEEDS])) {
       const crowd = new Crowd(seed);
       for (let step = 0; step < 6; step++) {
         crowd.change();
@@ -114,5 +117,5 @@ describe('a command on a large log', () => {
     for (const line of ['status', 'status NAME', 'nodes', 'why'])
       assert.ok(short.has(`${line}, fine`), `${line} has never read less`);
     assert.ok(short.has('status, not fine') && short.has('nodes, not fine'));
-  }).timeout(3_000 * SEEDS);
+  }).timeout(3_000 * (SEEDS + SHARED_MARK_SEEDS.length));
 });

@@ -166,11 +166,12 @@ function markFor(
   // The cluster manager gives the marks: a decision only repeats the one on the object.
   if (state.roles.marks === 'built-in')
     return { mark: readMark(observed?.annotations[EGRESSIP_MARK] ?? '') ?? 0, serial: 0 };
+  const isWritten = observed?.annotations[EGRESSIP_MARK] !== undefined;
+  if (!isWritten && state.marks.sharerOf(name) !== undefined) state.marks.release(name);
   const known = state.marks.markOf(name);
   if (known !== undefined)
     return { mark: known, serial: decided?.mark === known ? decided.markSerial : 0 };
-  const isInvalid = observed?.annotations[EGRESSIP_MARK] !== undefined;
-  return (isInvalid ? undefined : state.marks.give(name)) ?? { mark: 0, serial: 0 };
+  return (isWritten ? undefined : state.marks.give(name)) ?? { mark: 0, serial: 0 };
 }
 
 // Emitted before the other decisions of a cycle: if the process stops after any of the events, no

@@ -5,7 +5,8 @@ import { FIRST_MARK } from '../../../core/annotations.ts';
 export const LAST_GIVEN = 54_999;
 
 export class Marks {
-  readonly #owners = new Map<number, string>();
+  /** Several EgressIPs can come with the same mark. It is free when the last of them is gone. */
+  readonly #owners = new Map<number, Set<string>>();
   readonly #marks = new Map<string, number>();
   /** How many of the marks that can be given are in use. */
   #taken = 0;
@@ -17,16 +18,20 @@ export class Marks {
     return this.#marks.get(name);
   }
 
-  /** False when another EgressIP has the mark, or this one has another mark. */
+  /** The first other EgressIP that has the mark of this one. */
+  sharerOf(name: string): string | undefined {
+    const owners = this.#owners.get(this.#marks.get(name) ?? 0);
+    return owners?.values().find((owner) => owner !== name);
+  }
+
+  /** False when this EgressIP keeps another mark, or has to share this one. */
   reserve(name: string, mark: number): boolean {
-    const owner = this.#owners.get(mark);
-    const own = this.#marks.get(name);
-    if ((owner !== undefined && owner !== name) || (own !== undefined && own !== mark))
-      return false;
-    if (owner === undefined && mark <= LAST_GIVEN) this.#taken++;
-    this.#owners.set(mark, name);
+    if ((this.#marks.get(name) ?? mark) !== mark) return false;
+    const owners = this.#owners.get(mark) ?? new Set();
+    if (owners.size === 0 && mark <= LAST_GIVEN) this.#taken++;
+    this.#owners.set(mark, owners.add(name));
     this.#marks.set(name, mark);
-    return true;
+    return owners.size === 1;
   }
 
   /** `mark` was the `serial`-th to be given. */
@@ -54,6 +59,9 @@ export class Marks {
     const mark = this.#marks.get(name);
     if (mark === undefined) return;
     this.#marks.delete(name);
+    const owners = this.#owners.get(mark);
+    owners?.delete(name);
+    if (owners?.size !== 0) return;
     this.#owners.delete(mark);
     if (mark <= LAST_GIVEN) this.#taken--;
   }
