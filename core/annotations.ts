@@ -26,6 +26,9 @@ export const DRAIN_START = 'sluice.dev/drain-start';
 /** On a Node whose `egress-assignable` Sluice has removed: the value that the label had. */
 export const REMOVED_LABEL = 'sluice.dev/removed-egress-assignable';
 
+/** On a drained Node in assist: its label came back because an address found no other node. */
+export const DRAIN_FAILED: string = 'sluice.dev/drain-failed';
+
 /** On a Node: `true` takes the hook from its Machine, whatever the cloud still has of it. */
 export const RELEASE_MACHINE: string = 'sluice.dev/release-machine';
 
@@ -37,6 +40,7 @@ export const nodeAnnotations: readonly string[] = [
   EGRESS_IPCONFIG,
   DRAIN,
   REMOVED_LABEL,
+  DRAIN_FAILED,
   RELEASE_MACHINE,
   GATEWAY_CONFIG,
   JOIN_IFADDRS,

@@ -226,7 +226,7 @@ spec:
       message: The publisher may only remove the label egress-assignable with a record, and restore it from that.
     - expression: variables.labels.all(key, key == variables.labelKey || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key])) && variables.oldLabels.all(key, key == variables.labelKey || key in variables.labels)
       message: The publisher may not change other labels of a Node.
-    - expression: variables.annotations.all(key, key == variables.recordKey || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key])) && variables.oldAnnotations.all(key, key == variables.recordKey || key in variables.annotations)
+    - expression: variables.annotations.all(key, key in variables.ownKeys || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key])) && variables.oldAnnotations.all(key, key in variables.ownKeys || key in variables.annotations)
       message: The publisher may not change other annotations of a Node.
     - expression: object.?spec == oldObject.?spec && object.metadata.?finalizers == oldObject.metadata.?finalizers && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences && object.metadata.?generateName == oldObject.metadata.?generateName
       message: The publisher may not change the spec, the finalizers or the owners of a Node.
@@ -235,6 +235,8 @@ spec:
       name: labelKey
     - expression: "'sluice.dev/removed-egress-assignable'"
       name: recordKey
+    - expression: "[variables.recordKey, 'sluice.dev/drain-failed']"
+      name: ownKeys
     - expression: "has(object.metadata.labels) ? object.metadata.labels : {}"
       name: labels
     - expression: "has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}"

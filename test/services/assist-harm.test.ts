@@ -137,8 +137,9 @@ describe('assist beside a controller that assigns less than Sluice would', funct
     await world.advance(300_000);
     assert.deepEqual(
       [...now(), ...world.writes],
-      ['a b', 'a', 'nodes/a', 'egressips/web', 'nodes/a'],
+      ['a b', 'a', 'nodes/a', 'egressips/web', 'nodes/a', 'nodes/a'],
     );
+    assert.deepEqual(await world.writesOf(() => world.log.lose()), [], 'also with a new log');
     for (const isDrained of [false, true]) {
       world.drain('a', isDrained);
       await world.advance(500);

@@ -1,5 +1,5 @@
 # For SLUICE_TAKE_OVER=assist. The publisher may move the value of the label egress-assignable into its own
-# annotation and back, and change nothing else of a Node. So it cannot label a node that had no label.
+# annotation and back, and note a failed drain. So it cannot label a node that had no label.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -20,6 +20,8 @@ spec:
       expression: "'k8s.ovn.org/egress-assignable'"
     - name: recordKey
       expression: "'sluice.dev/removed-egress-assignable'"
+    - name: ownKeys
+      expression: "[variables.recordKey, 'sluice.dev/drain-failed']"
     - name: labels
       expression: "has(object.metadata.labels) ? object.metadata.labels : {}"
     - name: oldLabels
@@ -59,9 +61,9 @@ spec:
         && variables.oldLabels.all(key, key == variables.labelKey || key in variables.labels)
       message: "The publisher may not change other labels of a Node."
     - expression: >-
-        variables.annotations.all(key, key == variables.recordKey
+        variables.annotations.all(key, key in variables.ownKeys
         || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key]))
-        && variables.oldAnnotations.all(key, key == variables.recordKey || key in variables.annotations)
+        && variables.oldAnnotations.all(key, key in variables.ownKeys || key in variables.annotations)
       message: "The publisher may not change other annotations of a Node."
     - expression: >-
         object.?spec == oldObject.?spec

@@ -19,6 +19,13 @@ const REQUEST_MS = 15_000;
 export const cloudDeadlineMs = ({ observedMs }: EgressIPState, isRequested: boolean): number =>
   observedMs + (isRequested ? PATIENCE_MS : REQUEST_MS);
 
+/** The cause is unknown, so another attempt would cost the address its node again. */
+export function failedDrain(drained: string, address: string): LabelDecision {
+  const remedy = 'read the log of its cluster manager, then end the drain and begin it again';
+  const because = `${drained}, but ${BUILT_IN} gave ${address} no other node in time; ${remedy}`;
+  return { action: 'keep', because, awaits: 'end of drain' };
+}
+
 /** For one pass over the nodes. */
 export class Arrivals {
   /** When a verdict may change without any event. */
@@ -35,10 +42,10 @@ export class Arrivals {
   missed(node: NodeState, drained: string): LabelDecision | undefined {
     const { decided } = node.label;
     const missing = this.#others.unassignedFor(node).filter((one) => this.#counts(node, one));
-    const keep = (need: string, awaits: 'assignment' | 'end of drain'): LabelDecision => ({
+    const keep = (need: string): LabelDecision => ({
       action: 'keep',
       because: `${drained}, but ${need}`,
-      awaits,
+      awaits: 'assignment',
     });
     const incomplete = describeIncomplete(this.#state);
     const isReturned = decided?.awaits !== undefined;
@@ -48,10 +55,8 @@ export class Arrivals {
     if (first === undefined) return undefined;
     const { text } = first.address;
     if (isReturned || lost === undefined || incomplete !== '')
-      return keep(incomplete || `${BUILT_IN} has not assigned ${text}`, 'assignment');
-    // The cause is unknown, so another attempt would cost the address its node again.
-    const remedy = 'read the log of its cluster manager, then end the drain and begin it again';
-    return keep(`${BUILT_IN} gave ${text} no other node in time; ${remedy}`, 'end of drain');
+      return keep(incomplete || `${BUILT_IN} has not assigned ${text}`);
+    return failedDrain(drained, text);
   }
 
   /** An address that only one reading allows on the node may have no node for a good reason. */

@@ -1,5 +1,5 @@
 /** Assist: what is known of the label `egress-assignable` of a node. */
-import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/annotations.ts';
+import { DRAIN_FAILED, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/annotations.ts';
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { Node } from '../../../core/events/fact.ts';
@@ -48,3 +48,6 @@ export const hasLabel = ({ observed }: Observed): boolean =>
 
 export const hasRecord = ({ observed }: Observed): boolean =>
   observed?.annotations[REMOVED_LABEL] !== undefined;
+
+export const hasFailedDrain = ({ observed }: Observed): boolean =>
+  observed?.annotations[DRAIN_FAILED] !== undefined;

@@ -9,8 +9,8 @@ import { describeDrain } from '../../../core/node-annotations.ts';
 import { conditionTexts } from '../placement/node-condition.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
-import { Arrivals } from './arrivals.ts';
-import { hasLabel, hasRecord, type LabelState } from './label-state.ts';
+import { Arrivals, failedDrain } from './arrivals.ts';
+import { hasFailedDrain, hasLabel, hasRecord, type LabelState } from './label-state.ts';
 import { OtherNodes } from './other-nodes.ts';
 import { describeUnsteerable } from './selectors.ts';
 
@@ -42,7 +42,8 @@ const isDown = (trouble: LabelState['trouble']): boolean => trouble !== '' && tr
 function isSteered(state: State, node: NodeState, decision: LabelDecision | undefined): boolean {
   const { trouble } = node.label;
   const isTroubled = trouble === 'drained' || (trouble !== '' && hasLabel(node));
-  return (isTroubled && state.roles.chooses === 'built-in') || hasRecord(node) || isOpen(decision);
+  const isNoted = hasRecord(node) || hasFailedDrain(node);
+  return (isTroubled && state.roles.chooses === 'built-in') || isNoted || isOpen(decision);
 }
 
 const isOpen = (decision: LabelDecision | undefined): boolean =>
@@ -129,6 +130,9 @@ function decisionOn(
 ): LabelDecision | undefined {
   if (!hasLabel(node) && !hasRecord(node)) return undefined;
   if (state.roles.chooses === 'sluice') return restoration(node, 'is no longer steered by Sluice');
+  // A failed drain is not forgotten while a new log lacks the first probe of the node.
+  const isUnprobed = node.draining && node.ready && node.reachable === undefined && !node.usable;
+  if (isUnprobed && hasFailedDrain(node)) return node.label.decided;
   return isDrainable(node) ? onDrained(node, others, arrivals) : onOther(node, others);
 }
 
@@ -136,6 +140,8 @@ function onDrained(node: NodeState, others: OtherNodes, arrivals: Arrivals): Lab
   const { decided, decidedUid } = node.label;
   if (decided?.awaits === 'end of drain' && decidedUid === node.uid) return decided;
   const because = `is drained: ${describeDrain(node.drainReason)}`;
+  // After the loss of the log, only the node knows of the failure.
+  if (decided === undefined && hasFailedDrain(node)) return failedDrain(because, 'an address');
   const need = others.needOfDrained(node);
   return (need === '' ? arrivals.missed(node, because) : undefined) ?? removal(because, need);
 }
@@ -162,4 +168,6 @@ const removal = (because: string, need: string): LabelDecision =>
     : { action: 'keep', because: `${because}, but ${need}` };
 
 const restoration = (node: NodeState, because: string): LabelDecision | undefined =>
-  hasRecord(node) || node.label.decided !== undefined ? { action: 'restore', because } : undefined;
+  hasRecord(node) || hasFailedDrain(node) || node.label.decided !== undefined
+    ? { action: 'restore', because }
+    : undefined;

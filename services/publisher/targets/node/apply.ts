@@ -52,8 +52,11 @@ function decideNode(
 ): void {
   const node = state.nodes.of(name);
   const before = node.desired;
-  if (before?.action !== label?.action || before?.uid !== uid) {
-    node.desired = label && { sequence, uid, action: label.action };
+  const hasFailedDrain = label?.awaits === 'end of drain';
+  const isSame =
+    before?.action === label?.action && hasFailedDrain === (before?.hasFailedDrain ?? false);
+  if (!isSame || before?.uid !== uid) {
+    node.desired = label && { sequence, uid, action: label.action, hasFailedDrain };
     // What an earlier decision announced will no longer happen.
     node.pendingEvents = node.pendingEvents.filter(({ events }) =>
       events.every((one) => node.isTrue(one)),

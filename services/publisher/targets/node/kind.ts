@@ -9,7 +9,7 @@ import { counter, gauge } from '../../state/counters.ts';
 import { applyToNodes } from './apply.ts';
 import { compareNode, reportAccepted, reportFailed, reportUpToDate } from './outcome.ts';
 import { Nodes, type NodeState, type OwnNodeState } from './state.ts';
-import { labelStep, labelWrite, objectionTo } from './step.ts';
+import { annotationStep, labelStep, labelWrite, objectionTo } from './step.ts';
 import type { LabelStep, NodeTarget } from './target.ts';
 
 export const nodeKind: TargetKind<OwnNodeState, NodeState, NodeTarget, LabelStep> = {
@@ -19,7 +19,8 @@ export const nodeKind: TargetKind<OwnNodeState, NodeState, NodeTarget, LabelStep
   metrics: nodeMetrics,
   targets: ({ nodes }) => nodes.values(),
   next(state, node) {
-    const step = labelStep(node);
+    const mayAnnotate = state.mayWrite('labels') && node.isObserved;
+    const step = labelStep(node) ?? (mayAnnotate ? annotationStep(node) : undefined);
     if (step === undefined) reportUpToDate(state, node);
     return step && { ...step, objection: objectionTo(state, node, step) };
   },

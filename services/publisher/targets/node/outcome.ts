@@ -1,5 +1,5 @@
 /** What the publisher reports about the label of a Node: on the log, and on the Node. */
-import { EGRESS_ASSIGNABLE } from '../../../../core/annotations.ts';
+import { DRAIN_FAILED, EGRESS_ASSIGNABLE } from '../../../../core/annotations.ts';
 import { recordWarning } from '../../events/recorder.ts';
 import type { Accepted, Comparison, Failed } from '../../reconcile/kind.ts';
 import { AGAIN } from '../../reconcile/outcome.ts';
@@ -15,6 +15,8 @@ export function reportAccepted(
   { verb, decision }: LabelStep,
   { done, restores }: Accepted,
 ): void {
+  if (verb === 'annotate')
+    return void state.events.push(node.published('', decision, `updated ${DRAIN_FAILED}`));
   if (!restores)
     return void state.events.push(node.published(verb, decision, `${verb}d ${THE_LABEL}`));
   node.otherWriter = done.otherWriter || node.otherWriter || 'somebody';
@@ -30,7 +32,8 @@ export function reportFailed(
   { verb, decision }: LabelStep,
   { retry: { failing, failure } }: Failed,
 ): void {
-  const summary = `could not ${verb} ${THE_LABEL}: ${failure}; ${AGAIN}`;
+  const what = verb === 'annotate' ? `update ${DRAIN_FAILED}` : `${verb} ${THE_LABEL}`;
+  const summary = `could not ${what}: ${failure}; ${AGAIN}`;
   state.events.push(node.published('', decision, summary));
   if (failing === 'denied' || failing === 'invalid')
     recordWarning(state, node, 'WriteRefused', summary, state.nowMs);

@@ -1,5 +1,5 @@
 /** The write that removes or restores the label `egress-assignable` of a node (ADR 51). */
-import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../../core/annotations.ts';
+import { DRAIN_FAILED, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../../core/annotations.ts';
 import { property } from '../../../../core/json.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
@@ -20,13 +20,20 @@ export function labelStep(target: NodeTarget): LabelStep | undefined {
   return { uid, content, verb, value, decision };
 }
 
+/** This is a write of its own, so that a policy of an earlier release cannot refuse the label. */
+export function annotationStep({ uid, desired, known }: NodeTarget): LabelStep | undefined {
+  if (desired?.uid !== uid || desired.hasFailedDrain === known.hasFailedDrain) return undefined;
+  const value = desired.hasFailedDrain ? 'true' : '';
+  return { uid, content: '', verb: 'annotate', value, decision: desired.sequence };
+}
+
 const NO_RIGHT =
   'outside of assist it has no right on nodes; ' +
   `set the label yourself, and remove the annotation ${REMOVED_LABEL}`;
 
 /** The publisher's own rules. */
 export function objectionTo(state: NodeState, target: NodeTarget, { verb }: LabelStep): string {
-  if (verb === 'restore') return state.mayWrite('labels') || state.restoresAlways ? '' : NO_RIGHT;
+  if (verb !== 'remove') return state.mayWrite('labels') || state.restoresAlways ? '' : NO_RIGHT;
   if (!state.mayWrite('labels')) return 'labels are removed only with SLUICE_TAKE_OVER=assist';
   const keepsLabel = (other: NodeTarget): boolean =>
     other !== target && other.known.label !== undefined && other.writes.inFlight?.verb !== 'remove';
@@ -46,6 +53,8 @@ export const labelWrite = (target: NodeTarget, step: LabelStep): WriteRequests =
 /** Label and record change in one patch, and only if they are still as known. */
 function patchOf(target: NodeTarget, { verb, uid, value }: LabelStep): KubeRequest {
   const { path, known, hasLabels } = target;
+  if (verb === 'annotate')
+    return mergePatch(path, { metadata: { uid, annotations: { [DRAIN_FAILED]: value || null } } });
   const test = (at: string, is: string | null): Operation => ({ op: 'test', path: at, value: is });
   const take = (from: string): Operation[] => [test(from, value), { op: 'remove', path: from }];
   const put = (to: string): Operation => ({ op: 'add', path: to, value });

@@ -1,5 +1,10 @@
 /** A Node as the publisher knows it: its label `egress-assignable`, and its Kubernetes Events. */
-import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../../../core/annotations.ts';
+import {
+  DRAIN_FAILED,
+  EGRESS_ASSIGNABLE,
+  type Labels,
+  REMOVED_LABEL,
+} from '../../../../core/annotations.ts';
 import type { LabelDecision } from '../../../../core/events/decision.ts';
 import type { NewEvent } from '../../../../core/events/event.ts';
 import type { LabelOutcome, Outcome } from '../../../../core/events/outcome.ts';
@@ -14,11 +19,13 @@ import { type Step, type Target, Writes } from '../../state/target.ts';
 export interface LabelAndRecord {
   readonly label: string | undefined;
   readonly record: string | undefined;
+  /** It has the annotation `DRAIN_FAILED`. */
+  readonly hasFailedDrain: boolean;
 }
 
 export interface LabelStep extends Step {
-  readonly verb: 'remove' | 'restore';
-  /** Of the label that is removed, or in the record. */
+  readonly verb: 'remove' | 'restore' | 'annotate';
+  /** Of the label that is removed, in the record, or of `DRAIN_FAILED`, which '' removes. */
   readonly value: string;
   /** The sequence of the decision that is carried out. */
   readonly decision: number;
@@ -28,10 +35,11 @@ interface DesiredLabel {
   readonly sequence: number;
   readonly uid: string;
   readonly action: LabelDecision['action'];
+  readonly hasFailedDrain: boolean;
 }
 
 const regarding = { apiVersion: kinds.Node.apiVersion, kind: 'Node', action: 'ReadNode' };
-const neither: LabelAndRecord = { label: undefined, record: undefined };
+const neither: LabelAndRecord = { label: undefined, record: undefined, hasFailedDrain: false };
 
 /** Each time that a dead node has its label, it may get addresses: so it is not fought for long. */
 const CONFLICT_LIMITS = { most: 5, windowMs: 60_000 };
@@ -65,7 +73,11 @@ export class NodeTarget extends EventSubject implements Target {
   }
 
   read(labels: Labels, annotations: Labels): void {
-    this.known = { label: labels[EGRESS_ASSIGNABLE], record: annotations[REMOVED_LABEL] };
+    this.known = {
+      label: labels[EGRESS_ASSIGNABLE],
+      record: annotations[REMOVED_LABEL],
+      hasFailedDrain: DRAIN_FAILED in annotations,
+    };
     this.hasLabels = Object.keys(labels).length > 0;
   }
 
