@@ -258,3 +258,6 @@ export type ClaimDecision =
 export type ClaimOutcome =
   | { readonly kind: 'ClaimPublished'; readonly name: string; readonly failure: string }
   | { readonly kind: 'RangePublished'; readonly name: string; readonly failure: string };
+
+/** `ClaimListObserved` names this many namespaces whose claims wait for their budget. */
+export const MAX_DELAYED_NAMES: number = 100;

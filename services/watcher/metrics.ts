@@ -38,11 +38,20 @@ export function* watcherMetrics(state: State): Generator<Metric> {
       ? 0
       : egressIPs.filter(isSelectorHidden).length,
   );
-  const budgets = [state.claims.budget, state.selections.budget, state.routedBudget];
+  const budgets = {
+    claims: state.claims.budget.edits,
+    'claim-labels': state.claims.budget.labels,
+    'namespace-labels': state.selections.budget,
+    'routed-namespaces': state.routedBudget,
+  };
+  for (const [budget, { usedRatio }] of Object.entries(budgets)) {
+    const help = 'The used part of a budget on the log that all namespaces share.';
+    yield { ...gauge('log_budget_used_ratio', help, usedRatio), labels: { budget } };
+  }
   yield gauge(
     'delayed_namespaces',
     'Namespaces whose claims or labels wait, because the budget on the log is used up.',
-    new Set(budgets.flatMap(({ delayed }) => [...delayed])).size,
+    new Set(Object.values(budgets).flatMap(({ delayed }) => [...delayed])).size,
   );
   for (const reason of mismatchReasons) {
     const help = "Addresses for which a node's own list has differed from the status for 30 s.";

@@ -100,6 +100,9 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   SluiceRangeAlmostFull: [of('assigner', 'sluice_range_free_ratio', '0.1x120', 'range="dmz"')],
   SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
   SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
+  SluiceLogBudgetExhausted: [
+    of('watcher', 'sluice_log_budget_used_ratio', '1x120', 'budget="claims"'),
+  ],
   SluiceDuplicateMarks: [of('watcher', 'sluice_egressip_duplicate_marks', '1x120')],
   SluiceNodeDiffers: [
     of('watcher', 'sluice_node_address_mismatches', '1x120', 'reason="StillHeld"'),

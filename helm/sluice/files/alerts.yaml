@@ -127,6 +127,14 @@
   severity: warning
   summary: "Another tool keeps labelling dead or drained nodes ({{ $value }})"
   description: Addresses may return to these nodes. Make that tool ignore the label egress-assignable.
+- alert: SluiceLogBudgetExhausted
+  expr: max by (namespace, budget) (sluice_log_budget_used_ratio{SCOPE}) > 0.9
+  for: 5m
+  severity: warning
+  summary: "The budget {{ $labels.budget }} of all namespaces is nearly or wholly used up"
+  description: >-
+    Beyond it, changes of every tenant wait. Stop what keeps changing claims or namespaces, then restart
+    the watcher.
 - alert: SluiceDuplicateMarks
   expr: max by (namespace) (sluice_egressip_duplicate_marks{SCOPE}) > 0
   for: 1m

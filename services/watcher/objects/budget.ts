@@ -26,8 +26,7 @@ interface Account {
 const encoder = new TextEncoder();
 
 /** More than a stored fact needs, with its headers and its sentence, which is there thrice. */
-export const bytesOf = ({ event, summary }: Change): number =>
-  sizeOf(event) + 3 * sizeOf(summary) + KIB;
+const bytesOf = ({ event, summary }: Change): number => sizeOf(event) + 3 * sizeOf(summary) + KIB;
 
 export const sizeOf = (value: unknown): number => encoder.encode(JSON.stringify(value)).length;
 
@@ -55,9 +54,19 @@ export class Budget {
 
   /** The last change may overdraw it, so a large one does not wait for ever. */
   isOpen(namespace: string): boolean {
+    const isModest = (this.#accounts.get(namespace)?.spent ?? 0) < MODEST_BYTES;
+    return this.isOwnOpen(namespace) && this.usedRatio < (isModest ? 1 : 0.5);
+  }
+
+  /** The same, whatever other namespaces have spent. */
+  isOwnOpen(namespace: string): boolean {
     const { spent = 0, standing = 0 } = this.#accounts.get(namespace) ?? {};
-    const shared = this.#sharedBytes / (spent < MODEST_BYTES ? 1 : 2);
-    return Math.max(spent, standing) < OWN_BYTES && this.#spent < shared;
+    return Math.max(spent, standing) < OWN_BYTES;
+  }
+
+  /** How much of what all namespaces share is spent. */
+  get usedRatio(): number {
+    return this.#spent / this.#sharedBytes;
   }
 
   spend(namespace: string, bytes: number): void {

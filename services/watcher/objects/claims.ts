@@ -2,7 +2,12 @@
  * Reports ranges and claims. Tenants can make many, so they come after all other facts, and one
  * slice in each cycle.
  */
-import { claimKey, claimOfKey, type Range } from '../../../core/events/claims.ts';
+import {
+  claimKey,
+  claimOfKey,
+  MAX_DELAYED_NAMES,
+  type Range,
+} from '../../../core/events/claims.ts';
 import type { Fact } from '../../../core/events/fact.ts';
 import type { Namespace } from '../../../core/events/selection.ts';
 import { CLAIMS, NAMESPACES, RANGES } from '../../../core/kinds.ts';
@@ -16,7 +21,6 @@ import type { ObservedObject } from './kinds.ts';
 
 const SLICE = 200;
 const PAUSE_MS = 5;
-const MOST_NAMED = 100;
 
 type List = ObjectCache<ObservedObject>;
 
@@ -53,8 +57,6 @@ export class Claims {
   observe(event: WatchEvent): void {
     if (event.collection === RANGES)
       for (const name of this.#ranges.observe(event)) this.#dirtyRanges.add(name);
-    if (event.collection === CLAIMS && event.kind === 'Upserted')
-      this.budget.noteAnswer(event.object);
     if (event.collection === CLAIMS) for (const key of this.#claims.observe(event)) this.#note(key);
     if (event.collection !== NAMESPACES) return;
     if (event.kind === 'Replaced') this.#markDirty(this.#claims.objects.keys());
@@ -87,7 +89,8 @@ export class Claims {
       return wasListed ? [listChange(false, `${why}: claims keep what they have`)] : [];
     }
     if (!this.#lists.every(({ listed }) => listed)) return [];
-    this.#markDirty(this.budget.refill(nowMs));
+    const { edits, labels } = this.budget;
+    this.#markDirty([...edits.refill(nowMs), ...labels.refill(nowMs)]);
     const changes = [
       ...sliceOf(this.#dirtyRanges, SLICE, (name) =>
         this.#ranges.change(name, reported.get(`egressiprange/${name}`)),
@@ -97,7 +100,7 @@ export class Claims {
       ),
     ];
     const isDirty = this.#dirtyRanges.size + this.#dirtyClaims.size > 0;
-    this.wakeAtMs = isDirty ? nowMs + PAUSE_MS : this.budget.wakeAtMs;
+    this.wakeAtMs = isDirty ? nowMs + PAUSE_MS : Math.min(edits.wakeAtMs, labels.wakeAtMs);
     if (wasListed) return [...changes, ...this.#delayChange(fact.delayed ?? '', nowMs)];
     if (isDirty) return changes;
     const [ranges, claims] = [this.#ranges.objects.size, this.#claims.objects.size];
@@ -107,7 +110,7 @@ export class Claims {
 
   /** Rarely, because the other components look at all claims after this fact. */
   #delayChange(reported: string, nowMs: number): readonly Change[] {
-    const names = this.budget.delayed.values().take(MOST_NAMED).toArray().sort();
+    const names = this.budget.edits.delayed.values().take(MAX_DELAYED_NAMES).toArray().sort();
     const delayed = names.join();
     if (delayed === reported) return [];
     if (nowMs >= this.#namedMs && nowMs < this.#namedMs + RETRY_MS) {

@@ -109,6 +109,37 @@ describe('the budget of a namespace on the log', function () {
     assert.equal(claimsOn(one).length, length);
   });
 
+  it('delays no claim however often all namespaces are relabelled', () => {
+    const names = Array.from({ length: 200 }, (_, at) => `team-${at}`);
+    const watched = listAll([]).observe(...names.map((name) => put(NAMESPACES, namespaceOf(name))));
+    watched.observe(...names.map((name) => put(CLAIMS, claimOf('web', 0, granted, name))));
+    for (let round = 0; round < 14; round++) {
+      const labels = { round: `${round}` };
+      watched.observe(...names.map((name) => put(NAMESPACES, namespaceOf(name, { labels }))));
+    }
+    watched.observe(put(CLAIMS, claimOf('new', 0, {}, 'team-0')));
+    assert.ok(claimsOn(watched).some(({ name }) => name === 'new'));
+    assert.deepEqual(warned(watched), []);
+  });
+
+  it('lets no claim beyond it block a release by coming back at once', async () => {
+    const world = claimsWorld();
+    addClaim(world, 'evil');
+    world.start();
+    await world.advance(3_000);
+    for (let round = 0; round < 40; round++) {
+      const spec = { range: 'none', podSelector: large(round) };
+      world.create(claimsIn('evil'), claimObject('evil', `c${round}`, spec));
+    }
+    await world.advance(3_000);
+    world.delete(`${claimsIn('evil')}/web`);
+    assert.ok(world.cluster.get(EGRESSIPS, 'claim.evil.web'), 'the release has not ended');
+    addClaim(world, 'evil');
+    await world.advance(50_000);
+    assert.equal(world.cluster.get(EGRESSIPS, 'claim.evil.web'), undefined);
+    await world.end();
+  });
+
   it('covers the labels of a namespace', () => {
     const one = listAll([]);
     const labels = Object.fromEntries(

@@ -94,6 +94,9 @@ function stepOf(state: ClaimState, target: AnyTarget): ClaimStep | undefined {
   }
   if (target !== egressIP) return undefined;
   const own = egressIP.stepTo(decided, status.known?.uid, needsPlaceholders(state));
+  // A release does not wait for a successor that is beyond its budget. The address is held for it.
+  if (own !== undefined && decided.write === 'delete' && claims.mayWait(target.name))
+    return { ...own, write: { ...own.write, preconditions: [] } };
   const step = own?.uid === '' || own?.changesOwner ? verified(own, decided) : own;
   const taken = step?.addresses?.find((one) => claims.isTaken(one, egressIP.objectName));
   return step && taken !== undefined

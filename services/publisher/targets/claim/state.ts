@@ -11,7 +11,9 @@ import {
 import {
   type ClaimDecided,
   claimKey,
+  claimOfKey,
   type ClaimStatus,
+  MAX_DELAYED_NAMES,
   type RangeDecided,
   type RangeStatus,
   textOfClaimKey,
@@ -47,6 +49,8 @@ export const targetsOf = (entry: ClaimEntry | RangeEntry): readonly AnyTarget[] 
 export class Claims {
   /** While it is false, nothing is written. */
   listed = false;
+  /** The namespaces whose new claims wait for their budget, as far as the watcher names them. */
+  delayed: readonly string[] = [];
   readonly claims = new Map<string, ClaimEntry>();
   readonly ranges = new Map<string, RangeEntry>();
   /** `spec.egressIPs` of each EgressIP, also of one that is being created. */
@@ -82,6 +86,13 @@ export class Claims {
     const entry = { sequence: 0, status };
     this.ranges.set(name, entry);
     return entry;
+  }
+
+  /** Whether a new claim of this key might not be reported for a long time. */
+  mayWait(key: string): boolean {
+    return (
+      this.delayed.length >= MAX_DELAYED_NAMES || this.delayed.includes(claimOfKey(key).namespace)
+    );
   }
 
   targets(): readonly AnyTarget[] {
@@ -133,6 +144,7 @@ function changedEntry(
   switch (event.kind) {
     case 'ClaimListObserved':
       claims.listed = event.listed;
+      claims.delayed = event.delayed?.split(',') ?? [];
       for (const target of claims.targets()) state.enqueue(target);
       return undefined;
     case 'EgressIPObserved':
