@@ -4,6 +4,7 @@ import { followSpeakers } from '../emulators/aws/speakers.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import type { Services } from '../controlplane/services.ts';
 import { openFrr } from '../emulators/frrk8s/daemon.ts';
+import { openOvnk } from '../emulators/ovnk/ovnk.ts';
 import { findGround } from '../labs/bgp/ground.ts';
 import { region, replaceNode } from './aws.ts';
 import { advertise } from './bgp.ts';
@@ -21,16 +22,16 @@ export interface Stage {
   readonly step: Step;
 }
 
-/** Runs the parts 2 to 4. Throws if an expected change does not happen. */
+/** Runs the parts. Throws if an expected change does not happen. */
 export async function playAll(stage: Stage): Promise<void> {
-  await runNodeSteps(stage.cluster, stage.services, stage.step);
+  await runNodeSteps(stage.cluster, stage.services, stage.step, stage.env);
   await bgpPart(stage);
   await awsPart(stage);
 }
 
 async function bgpPart({ plane, env, step }: Stage): Promise<void> {
-  heading('Part 3: a pod network, advertised over BGP');
-  // This may build frr-k8s. Beside a compiler, OVN would lose the packets of part 1.
+  heading('A pod network, advertised over BGP');
+  // This may build frr-k8s. Beside a compiler, OVN would lose packets.
   const routers = await openRouters(plane, await findGround());
   note(`The routers: ${routers.what}.`);
   try {
@@ -41,13 +42,15 @@ async function bgpPart({ plane, env, step }: Stage): Promise<void> {
 }
 
 async function awsPart({ plane, aws, env, step }: Stage): Promise<void> {
-  heading('Part 4: BGP with a Route Server in an emulated AWS');
+  heading('A pod network, advertised to a Route Server in an emulated AWS');
   const frr = await openFrr(plane, { reloadMs: 500, connectMs: 1_000 });
+  const ovnk = openOvnk(plane);
   const stop = await followSpeakers(plane, aws, region);
   try {
     await replaceNode(plane.api, aws, frr, step, (theirs) => show(theirs, env));
   } finally {
     stop();
+    await ovnk.stop();
     await frr.stop();
   }
 }

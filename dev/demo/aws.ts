@@ -1,15 +1,16 @@
-/** Part 4 of the demo: neighbors discovered in AWS, their peers, and a node that is replaced. */
+/** A part of the demo: a network is advertised to a Route Server, and a node is replaced. */
 import type { Machine } from '../emulators/aws/model.ts';
 import type { Aws } from '../emulators/aws/open.ts';
 import { topology } from '../emulators/aws/region.ts';
 import type { Api } from '../controlplane/api.ts';
 import type { FrrDouble } from '../emulators/frrk8s/daemon.ts';
 import { routerAnnotations } from '../emulators/ovnk/objects.ts';
-import { configOf, configs, hasPhase, remove } from './bgp-objects.ts';
+import { configOf, configs, hasPhase, remove, routeNetwork, routings } from './bgp-objects.ts';
 import { type Step, until } from './screen.ts';
 
 export const region = 'us-east-1';
 const asn = 65_001;
+const pods: string = '10.101.0.0/16';
 
 /** Runs all steps. Throws if an expected change does not happen within 45 s. */
 export async function replaceNode(
@@ -24,17 +25,23 @@ export async function replaceNode(
   await nameCluster(api, 'demo');
   for (const [index, machine] of nodes.entries()) await join(api, frr, nameOf(index), machine);
   await step(
-    `a CUDNBgpConfig names Route Server ${server.id}; all else is found there`,
+    `a BGPCloudConfiguration names Route Server ${server.id}; all else is found there`,
     async () => {
       await api.apply(
-        configOf({ bgp: { localASN: asn }, aws: { region, routeServerIDs: [server.id] } }),
+        configOf({
+          platform: 'AWS',
+          bgp: { localASN: asn },
+          aws: { region, routeServerIDs: [server.id] },
+        }),
       );
       await arePeered(aws, nodes);
       await hasPhase(api, `${configs}/cluster`, 'Ready');
       await until('the source/dest check of each node is off', async () => areOpen(aws, nodes));
     },
   );
-  await show(snapshot(aws));
+  await step(`a BGPRouting advertises ${pods} to the Route Server`, () =>
+    routeNetwork(api, 'shop', pods),
+  );
   const [first] = nodes as [Machine, ...Machine[]];
   await step(`instance ${first.id} of ${nameOf(0)} is replaced by another one`, async () => {
     const fresh = state.replace(first.id);
@@ -49,8 +56,9 @@ export async function replaceNode(
   });
   await show(snapshot(aws));
   await step(
-    'the config is deleted: first the sessions in FRR, then the peers in AWS',
+    'routing and config are deleted: first the routes, then the sessions, then the peers',
     async () => {
+      await remove(api, `${routings}/shop`);
       await remove(api, `${configs}/cluster`);
       await arePeered(aws, []);
     },

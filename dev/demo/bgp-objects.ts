@@ -1,18 +1,31 @@
 /** The objects that the BGP parts of the demo read and write. */
+import { namespace } from '../cluster/bgp-objects.ts';
 import type { Api, ApiObject } from '../controlplane/api.ts';
 import { until } from './screen.ts';
 
-const ours = '/apis/networking.openshift.io/v1alpha1';
-export const configs = `${ours}/cudnbgpconfigs`;
-export const routings = `${ours}/cudnbgproutings`;
+const ours = '/apis/networking.openshift.io/v1beta1';
+export const configs = `${ours}/bgpcloudconfigurations`;
+export const routings = `${ours}/bgproutings`;
 
-/** The only CUDNBgpConfig, for nodes with the label `bgp_router: "true"`. */
+/** The only BGPCloudConfiguration, for nodes with the label `bgp_router: "true"`. */
 export const configOf = (spec: object): ApiObject => ({
-  apiVersion: 'networking.openshift.io/v1alpha1',
-  kind: 'CUDNBgpConfig',
-  metadata: { name: 'cluster' },
+  apiVersion: 'networking.openshift.io/v1beta1',
+  kind: 'BGPCloudConfiguration',
+  metadata: { name: 'cluster', annotations: { 'sluice.dev/connect-time': '1s' } },
   spec: { routerNodeSelector: { bgp_router: 'true' }, ...spec },
 });
+
+/** Creates a namespace and a BGPRouting, and waits until the network is advertised. */
+export async function routeNetwork(api: Api, name: string, subnet: string): Promise<void> {
+  await api.apply(namespace(`app-${name}`, name));
+  await api.apply({
+    apiVersion: 'networking.openshift.io/v1beta1',
+    kind: 'BGPRouting',
+    metadata: { name },
+    spec: { network: { name, subnets: [subnet] } },
+  });
+  await hasPhase(api, `${routings}/${name}`, 'Ready');
+}
 
 interface Condition {
   readonly type: string;

@@ -1,9 +1,16 @@
-/** Part 3 of the demo: a pod network is advertised over BGP, damaged by hand, and withdrawn. */
-import { namespace, routing } from '../cluster/bgp-objects.ts';
+/** A part of the demo: a pod network is advertised over BGP, damaged by hand, and withdrawn. */
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { frrConfigurations } from '../emulators/frrk8s/objects.ts';
 import { localAsn, remoteAsn, twoZones } from '../labs/bgp/rig.ts';
-import { configOf, configs, events, hasPhase, remove, routings } from './bgp-objects.ts';
+import {
+  configOf,
+  configs,
+  events,
+  hasPhase,
+  remove,
+  routeNetwork,
+  routings,
+} from './bgp-objects.ts';
 import type { Routers } from './routers.ts';
 import { type Step, until } from './screen.ts';
 
@@ -20,36 +27,33 @@ export async function advertise(
   show: Show,
 ): Promise<void> {
   const { api } = plane;
-  await step(
-    'a CUDNBgpConfig with two zones and two neighbors each is created; FRR is still starting',
-    () => configured(plane),
+  await step('a BGPCloudConfiguration with two peer groups is created; FRR is still starting', () =>
+    configured(plane),
   );
   await step('frr-k8s becomes ready on both nodes', async () => {
     await routers.setReady(true);
     await hasPhase(api, `${configs}/cluster`, 'Ready');
     await events(api, 'SessionsEstablished', 'Established');
   });
-  await step(`a team creates a namespace and a CUDNBgpRouting for ${pods}`, async () => {
-    await api.apply(namespace('app-prod', 'prod'));
-    await api.apply(routing('prod', 'prod', pods));
-    await hasPhase(api, `${routings}/prod`, 'Ready');
+  await step(`a team creates a namespace and a BGPRouting for ${pods}`, async () => {
+    await routeNetwork(api, 'prod', pods);
     await until(`${pods} is a route at each upstream`, () => routers.areRouting(pods));
   });
   await show(await routers.summary());
   await step('someone deletes the FRRConfiguration of zone-a', () => restored(plane));
-  await step('the CUDNBgpRouting is deleted, then the CUDNBgpConfig', async () => {
+  await step('the BGPRouting is deleted, then the BGPCloudConfiguration', async () => {
     await remove(api, `${routings}/prod`);
     await remove(api, `${configs}/cluster`);
   });
 }
 
 async function configured({ api }: ControlPlane): Promise<void> {
-  const availabilityZones = twoZones.map(({ labels, upstreams }) => ({
+  const peerGroups = twoZones.map(({ labels, upstreams }) => ({
     nodeSelector: { 'topology.kubernetes.io/zone': labels['topology.kubernetes.io/zone'] },
     neighbors: upstreams.map(({ address }) => ({ address, remoteASN: remoteAsn })),
   }));
-  const bgp = { localASN: localAsn, connectTime: '1s', availabilityZones };
-  await api.apply(configOf({ bgp }));
+  const bgp = { localASN: localAsn, peerGroups };
+  await api.apply(configOf({ platform: 'Manual', bgp }));
   await events(api, 'FRRNamespaceReady', 'WaitingForFRR');
 }
 

@@ -8,9 +8,10 @@ import { takeAllRefusals } from '../controlplane/refusals.ts';
 import { sluiceAlias, startServices } from '../controlplane/services.ts';
 import { serverTools } from '../controlplane/tools.ts';
 import { versionsLine } from '../controlplane/versions.ts';
+import { findEgressGround } from '../labs/egress/ground.ts';
 import { playAll } from './acts.ts';
 import { packetsPart } from './packets.ts';
-import { detail, heading, note, openTour, sluice, verbose } from './screen.ts';
+import { detail, heading, note, openTour, sluice } from './screen.ts';
 import { prepareServers } from './servers.ts';
 import { makeCluster } from './steps.ts';
 
@@ -30,10 +31,11 @@ try {
 async function demo(): Promise<number> {
   const tools = await prepareServers(keeps ? [...serverTools, 'kubectl'] : serverTools);
   console.log(await versionsLine(tools));
-  console.log('Sluice on a real API server. Each step says what happens, what Sluice does, and');
-  console.log(`how long it takes.${verbose ? '' : ' VERBOSE=1 prints the whole event log.'}`);
-  await packetsPart(started).finally(failIfForbidden);
-  heading('Part 2: two tenants with their own egress nodes');
+  console.log('Sluice on a real API server. Its components talk through events on NATS, with the');
+  console.log('subjects sluice.COMPONENT.KIND.NAME. VERBOSE=1 prints all events of each step.');
+  const ovn = await findEgressGround();
+  if (typeof ovn !== 'string') await packetsPart(ovn, started).finally(failIfForbidden);
+  heading('Two tenants with their own egress nodes');
   note('Three nodes have the label tier=staging, three tier=production.');
   const plane = await startControlPlane({ platform: 'all', progress: detail });
   started.push(plane);
@@ -41,6 +43,7 @@ async function demo(): Promise<number> {
   await play(plane, env).finally(failIfForbidden);
   heading('At the end: sluice status');
   const status = await sluice(['status'], env);
+  if (typeof ovn === 'string') console.log(`\nLeft out: ${ovn}. That part sends real packets.`);
   interrupted = status;
   if (keeps) await keep(plane);
   return status;

@@ -1,16 +1,17 @@
-/** Part 1 of the demo: a pod talks to the outside, and the node of its egress IP dies. */
-import { findEgressGround } from '../labs/egress/ground.ts';
+/** A part of the demo: a pod talks to the outside, and the node of its egress IP dies. */
+import type { Entrance } from '../labs/namespaces.ts';
 import { type LabSystem, openLabSystem } from '../labs/egress/lab-system.ts';
 import { heading, note, seconds } from './screen.ts';
 
 const egressIP = '172.18.0.200';
 const selector = { pool: 'dmz' };
 
-/** Plays the part on a cluster of its own, or says why it is left out. */
-export async function packetsPart(started: { stop(): Promise<void> }[]): Promise<void> {
-  heading('Part 1: a pod talks to the outside, and its node dies');
-  const ground = await findEgressGround();
-  if (typeof ground === 'string') return note(`Left out: ${ground}.`);
+/** Plays the part on a cluster of its own. */
+export async function packetsPart(
+  ground: Entrance,
+  started: { stop(): Promise<void> }[],
+): Promise<void> {
+  heading('A pod talks to the outside, and its node dies');
   note('Five nodes with real OVN and Open vSwitch, in namespaces of this machine.');
   const sluice = await openLabSystem(ground);
   started.push(sluice);

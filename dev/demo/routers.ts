@@ -1,4 +1,4 @@
-/** The routers of part 3: real FRR if it is installed, otherwise simulated. */
+/** The routers of the part about BGP: real FRR if it is installed, otherwise simulated. */
 import { networkOperator } from '../cluster/bgp-objects.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { openFrr } from '../emulators/frrk8s/daemon.ts';

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { subjectOf } from '../../core/events/subject.ts';
 import { projectPath } from '../controlplane/services.ts';
 import { eventually } from '../controlplane/wait.ts';
 import { type LogLine, storyOf } from './story.ts';
@@ -56,8 +57,15 @@ function started(
   return child;
 }
 
-/** Takes a step of the tour: `title` is what happens, `act` resolves when Sluice has reacted. */
-export type Step = (title: string, act: () => Promise<void>) => Promise<void>;
+/**
+ * Takes a step of the tour: `title` is what happens, `act` resolves when Sluice has reacted, and
+ * `tell` chooses the events to print.
+ */
+export type Step = (
+  title: string,
+  act: () => Promise<void>,
+  tell?: typeof storyOf,
+) => Promise<void>;
 
 /** Time to read, in milliseconds, and for the last events to arrive. */
 const readMs = 800;
@@ -75,9 +83,10 @@ export function openTour(env: NodeJS.ProcessEnv): Tour {
   createInterface({ input: tail.stdout as NodeJS.ReadableStream }).on('line', (line) => {
     isFollowing = true;
     if (verbose) return console.log(line);
-    events.push(JSON.parse(line) as LogLine);
+    const { time, stream, object, summary, event } = JSON.parse(line);
+    events.push({ time, subject: subjectOf('sluice', stream, event), object, summary, event });
   });
-  const step: Step = async (title, act) => {
+  const step: Step = async (title, act, tell = storyOf) => {
     // The log already has the nodes; a slow tail would show a step's events with the next one.
     await until('sluice tail follows the log', async () => isFollowing);
     events = [];
@@ -86,7 +95,7 @@ export function openTour(env: NodeJS.ProcessEnv): Tour {
     await act();
     const tookMs = performance.now() - startedMs;
     await sleep(readMs);
-    for (const line of storyOf(events)) note(`Sluice: ${line}`);
+    for (const line of tell(events)) note(line);
     console.log(`  Done in ${seconds(tookMs)}.`);
   };
   return { step, stop: () => void tail.kill('SIGTERM') };

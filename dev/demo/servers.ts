@@ -20,7 +20,8 @@ export async function prepareServers(names: readonly string[]): Promise<Tools> {
     console.log(`That takes ${durationOf(toBuild)} on two cores.`);
   }
   console.log('The tour on the real servers takes about two minutes.');
-  if (routers.length > 0) console.log(`Part 3 builds frr-k8s, once: ${durationOf(routers)} more.`);
+  if (routers.length > 0)
+    console.log(`The BGP part builds frr-k8s, once: ${durationOf(routers)} more.`);
   if (missing.length === 0) return findTools(names);
   // The lines of the builds would interrupt the simulated part.
   const held: string[] = [];

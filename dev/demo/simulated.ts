@@ -1,4 +1,5 @@
 /** What the demo shows while its servers are built: a node dies in the simulated cluster. */
+import { subjectOf } from '../../core/events/subject.ts';
 import { listOf, type JsonObject, property, textOf } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import { egressServices, usualSettings } from '../../simulation/services.ts';
@@ -17,8 +18,8 @@ export async function simulatedPart(): Promise<void> {
   note('The watcher, the assigner and the publisher are the real ones, in this process.');
   note('The API server, the nodes and the clock are simulated, as in `sluice rehearse`.');
   const simulation = new Simulation({ services: egressServices(usualSettings) });
-  simulation.log.onStored = ({ event, summary }) => {
-    if (event.kind === 'EgressIPDecided') note(`Sluice: egressip/${event.name} ${summary}`);
+  simulation.log.onStored = ({ stream, event, summary }) => {
+    if (event.kind === 'EgressIPDecided') note(`${subjectOf('sluice', stream, event)}  ${summary}`);
   };
   try {
     await play(simulation);
@@ -34,7 +35,7 @@ async function play(simulation: Simulation): Promise<void> {
     cluster.set(NODES, node.metadata.name, node as JsonObject);
   }
   simulation.start();
-  console.log('\n▸ a tenant creates an EgressIP for the two nodes with tier=production');
+  console.log('\n▸ a tenant creates an EgressIP with the egressNodeSelector tier=production');
   cluster.set(EGRESSIPS, name, egressIPObject(name, ['10.0.1.10'], pool) as JsonObject);
   const first = await nextHost(simulation, '');
   console.log(`\n▸ ${first} loses power, and no longer answers probes`);

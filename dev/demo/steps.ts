@@ -1,15 +1,17 @@
-/** Part 2 of the demo: nodes of two tenants lose labels and fail (OKEP-6800, story 2). */
+/** A part of the demo: nodes of two tenants lose labels and fail (OKEP-6800, story 2). */
 import { HealthAgent } from '../emulators/health-agent.ts';
 import { claimObject, openTenant, rangeObject, untilClaim } from '../cluster/claim-objects.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import type { Services } from '../controlplane/services.ts';
 import { eventually } from '../controlplane/wait.ts';
-import type { Step } from './screen.ts';
+import { sluice, type Step } from './screen.ts';
+import { traceOf } from './story.ts';
 
-const staging = '10.0.1.10';
-const production = '10.0.2.10';
-const secondProduction = '10.0.2.11';
+// The router nodes of the later parts have their own addresses in 10.0.1.0 to 10.0.3.255.
+const staging = '10.0.7.10';
+const production = '10.0.8.10';
+const secondProduction = '10.0.8.11';
 
 export class DemoCluster extends Cluster {
   /** The health servers of the nodes. */
@@ -46,18 +48,26 @@ export async function runNodeSteps(
   cluster: DemoCluster,
   services: Services,
   step: Step,
+  env: NodeJS.ProcessEnv,
 ): Promise<void> {
-  await step('two tenants create EgressIPs', async () => {
-    await cluster.egressIP('staging', [staging], { tier: 'staging' });
-    await cluster.egressIP('production', [production, secondProduction], { tier: 'production' });
-    await cluster.untilAssigned('staging', / on staging-/);
-    await cluster.untilAssigned('production', / on production-.* on production-/);
-  });
+  await step(
+    'each tenant creates an EgressIP whose egressNodeSelector names its tier',
+    async () => {
+      await cluster.egressIP('staging', [staging], { tier: 'staging' });
+      await cluster.egressIP('production', [production, secondProduction], { tier: 'production' });
+      await cluster.untilAssigned('staging', / on staging-/);
+      await cluster.untilAssigned('production', / on production-.* on production-/);
+    },
+  );
   const unlabelled = cluster.nodeOf('production', production);
-  await step(`${unlabelled} loses its label tier=production`, async () => {
-    await cluster.label(unlabelled, { tier: null });
-    await cluster.untilMoved('production', production, unlabelled);
-  });
+  await step(
+    `${unlabelled} loses its label tier=production`,
+    async () => {
+      await cluster.label(unlabelled, { tier: null });
+      await cluster.untilMoved('production', production, unlabelled);
+    },
+    traceOf,
+  );
   await step(`${unlabelled} gets its label back; no address moves back`, () =>
     cluster.label(unlabelled, { tier: 'production' }),
   );
@@ -74,7 +84,10 @@ export async function runNodeSteps(
       await cluster.agents.get(silent)?.stop();
       await cluster.untilMoved('production', secondProduction, silent);
     },
+    traceOf,
   );
+  console.log(`\n$ sluice why production ${secondProduction}`);
+  await sluice(['why', 'production', secondProduction], env);
   await step(`the agent of ${silent} is back`, async () => {
     await cluster.agents.get(silent)?.start();
   });
@@ -92,7 +105,7 @@ export async function runNodeSteps(
 
 async function claimAddress({ api, plane }: Cluster, step: Step): Promise<void> {
   const egressNodeSelector = { matchLabels: { tier: 'staging' } };
-  await api.apply(rangeObject('dmz', ['10.0.3.10-10.0.3.19'], { egressNodeSelector }));
+  await api.apply(rangeObject('dmz', ['10.0.9.10-10.0.9.19'], { egressNodeSelector }));
   const tenant = await openTenant(plane, 'reports');
   // The EgressIPs above select other pods by this label, in all namespaces.
   const podSelector = { matchLabels: { egress: 'web' } };

@@ -1,8 +1,10 @@
 /** Which events of a step the demo prints: what Sluice changed, and the result. */
 import type { Event } from '../../core/events/event.ts';
 
-/** An event of `sluice tail -o json`. */
+/** An event of `sluice tail -o json`, with its subject in NATS. */
 export interface LogLine {
+  readonly time: string;
+  readonly subject: string;
   readonly object: string;
   readonly summary: string;
   readonly event: Event;
@@ -26,7 +28,13 @@ export function storyOf(lines: readonly LogLine[]): readonly string[] {
   return [...told, ...[...results.values()].map(textOf)];
 }
 
-const textOf = ({ object, summary }: LogLine): string => `${object} ${summary}`;
+/** All events, from the observation to the write. The streams deliver them in any order. */
+export function traceOf(lines: readonly LogLine[]): readonly string[] {
+  const sorted = lines.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time));
+  return [...new Set(sorted.map(textOf))];
+}
+
+const textOf = ({ subject, summary }: LogLine): string => `${subject}  ${summary}`;
 
 /** What such changes are called; undefined = the event changes nothing. */
 function sortOf(event: Event): string | undefined {

@@ -4,7 +4,6 @@ import { topology } from '../../dev/emulators/aws/region.ts';
 import { finish, start } from '../cli/process.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { configOf } from '../../dev/demo/bgp-objects.ts';
 import { nameCluster, startSample } from '../../dev/sample.ts';
 import { allowWrites, blockWrites, changeFreeze, deadWebhook } from './admission.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
@@ -198,13 +197,16 @@ describe('on AWS, one command names the cause when', function () {
   let serverID = '';
 
   const configure = (region: string, id: string, label = 'bgp_router'): Promise<unknown> =>
-    system.create(
-      configOf({
+    system.create({
+      apiVersion: 'networking.openshift.io/v1alpha1',
+      kind: 'CUDNBgpConfig',
+      metadata: { name: 'cluster' },
+      spec: {
         routerNodeSelector: { [label]: 'true' },
         bgp: { localASN: 65_001 },
         aws: { region, routeServerIDs: [id] },
-      }),
-    );
+      },
+    });
   const whyNames = (cause: RegExp): Promise<void> =>
     untilNamed(system.plane, 'why cudnbgpconfig/cluster', cause);
 

@@ -14,16 +14,20 @@ function assertIsShort(out: string): void {
 function assertTellsResults(out: string): void {
   const steps = out.split('▸');
   const expected: Readonly<Record<string, RegExp>> = {
-    'claims an address': /egressipclaim\/\S+ .*10\.0\.3\.1\d/,
-    'frr-k8s becomes ready': /cudn-bgp-zone-a created[^]*cudnbgpconfig\/cluster Ready/,
-    'a team creates': /cluster-udn-prod created[^]*cudnbgprouting\/prod Ready/,
-    'names Route Server': /and 5 more peers created[^]*cudnbgpconfig\/cluster Ready/,
-    'the config is deleted': /and 5 more peers deleted[^]*cudnbgpconfig\/cluster gone/,
+    egressNodeSelector: /sluice\.assigner\.egressip\.staging .* staging-\d/,
+    'loses its label': /sluice\.watcher\.node\.[^]*sluice\.assigner\.[^]*sluice\.publisher\./,
+    'its host is alive': /\$ sluice why .*\n10\.0\.8\.11 of production is on production-/,
+    'claims an address': /egressipclaim\.\S+ .*10\.0\.9\.1\d/,
+    'frr-k8s becomes ready': /cudn-bgp-zone-a +created[^]*bgpcloudconfiguration\.cluster +Ready/,
+    'a team creates': /cluster-udn-prod +created[^]*bgprouting\.prod +Ready/,
+    'names Route Server': /and 5 more peers created[^]*bgpcloudconfiguration\.cluster +Ready/,
+    'a BGPRouting advertises': /cluster-udn-shop +created[^]*bgprouting\.shop +Ready/,
+    'config are deleted': /and 5 more peers deleted[^]*bgpcloudconfiguration\.cluster +gone/,
   };
   for (const [title, story] of Object.entries(expected))
     assert.match(steps.find((step) => step.includes(title)) ?? '', story);
   for (const step of steps) {
-    const told = step.match(/^ {2}Sluice: .*/gm) ?? [];
+    const told = step.match(/^ {2}sluice\..*/gm) ?? [];
     assert.deepEqual(told, [...new Set(told)], 'no line is repeated');
   }
 }
@@ -35,7 +39,7 @@ describe('the demo without OVN and FRR', function () {
     const out = await play({ FRR: 'off', OVN: 'off', KEEP: '1' });
     assert.match(out, /Left out: OVN=off\./);
     assert.match(out, /The routers: simulated frr-k8s and FRR \(FRR=off\)/);
-    assert.match(out, /the config is deleted: first the sessions in FRR, then the peers in AWS/);
+    assert.doesNotMatch(out, /conflict|own address|cudnbgp/i);
     assert.match(out, /It runs until Ctrl-C/);
     assert.match(out, /^alias sluice='\S+node \S+sluice\.ts'$/m);
     assertIsShort(out);
