@@ -19,6 +19,8 @@ export type Options = Readonly<Record<string, string | boolean | readonly string
 export interface CommandSpec {
   readonly name: string;
   readonly summary: string;
+  /** The heading under which the program's help lists it. */
+  readonly group?: string;
   /** More about it, for its own help. */
   readonly description?: string;
   /** `[filter...]` and what it is; at most one may be variadic, the last. */
@@ -68,6 +70,7 @@ export async function runProgram(
     program.addCommand(command);
   }
   program.addHelpText('after', examplesOf(spec));
+  program.commandsGroup('Help:');
   program.helpCommand('help [command]', 'print the help of a command');
   if (argv.length === 0) {
     program.outputHelp();
@@ -85,6 +88,7 @@ export async function runProgram(
 function commandOf(spec: CommandSpec, writers: Writers): Command {
   const command = new Command(spec.name).summary(spec.summary);
   command.description(spec.description ?? spec.summary);
+  if (spec.group !== undefined) command.helpGroup(`${spec.group}:`);
   dress(command, writers);
   for (const [name, description] of spec.operands) command.argument(name, description);
   for (const option of spec.options) command.addOption(optionOf(option));

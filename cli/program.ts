@@ -25,37 +25,41 @@ import { ui } from './ui/command.ts';
 import { verify } from './verify/command.ts';
 
 export function programOf(terminal: Terminal): ProgramSpec {
-  const commands = [
-    tail(terminal),
-    status(terminal),
-    nodes(terminal),
-    ranges(terminal),
-    why(terminal),
-    history(terminal),
-    ui(terminal),
-    diff(terminal),
-    plan(terminal),
-    drain(terminal),
-    verify(terminal),
-    rehearse(terminal),
-    check(terminal),
-    reach(terminal),
-    convert(terminal),
-    postRender(terminal),
-    runCommand(terminal),
-    versionCommand(terminal, version),
-    supportBundleOf(terminal, version),
-  ];
+  const groups: Readonly<Record<string, readonly CommandSpec[]>> = {
+    'See the current state': [
+      status(terminal),
+      why(terminal),
+      nodes(terminal),
+      ranges(terminal),
+      reach(terminal),
+      ui(terminal),
+    ],
+    'Read the event log': [tail(terminal), history(terminal), verify(terminal)],
+    'Prepare a change': [plan(terminal), rehearse(terminal), drain(terminal)],
+    'Install and migrate': [
+      check(terminal),
+      diff(terminal),
+      convert(terminal),
+      postRender(terminal),
+      runCommand(terminal),
+    ],
+    Help: [supportBundleOf(terminal, version), versionCommand(terminal, version)],
+  };
+  const commands = Object.entries(groups).flatMap(([group, members]) =>
+    members.map((command) => ({ ...command, group })),
+  );
   return {
     name: 'sluice',
     summary: 'See which node hosts which egress IP, what is routed over BGP, and why.',
     version,
     examples: [
+      ['sluice status --direct', 'ask a cluster that has no Sluice'],
+      ['sluice why web --from dump.yaml', 'ask a dump or a must-gather'],
       ['sluice status', 'all components and all addresses'],
       ['sluice why prod-web', 'why its addresses are where they are'],
       ['sluice tail', 'follow events as they happen'],
     ],
-    commands: [...commands, completion(terminal, commands)],
+    commands: [...commands, { ...completion(terminal, commands), group: 'Help' }],
   };
 }
 
@@ -91,7 +95,7 @@ const why = (terminal: Terminal): CommandSpec => ({
     ['sluice why namespace/shop', 'the EgressIPs that select a namespace'],
     ['sluice why claim/shop/web', 'whether a claim is Ready; also eipc web -n shop'],
     ['sluice why node/worker-1', 'what a node hosts, and whether it can'],
-    ['sluice why cudnbgprouting/prod', 'a network that is routed, or not'],
+    ['sluice why bgprouting/prod', 'a network that is routed, or not'],
   ],
   run: async ([operand = '', address], typed) => {
     const [target, given] = withNamespace(operand, typed);

@@ -10,12 +10,12 @@ export const diff = (terminal: Terminal): CommandSpec => ({
     'Compares the statuses, marks and CloudPrivateIPConfigs of the cluster, and all objects of ' +
     'BGP routing, with what Sluice would write. In shadow mode this is what enforce mode would ' +
     'change. Exit code 1 when they differ, 3 when they do not but a component is down.',
-  operands: [['[what]', 'an EgressIP, cudnbgpconfig/NAME or cudnbgprouting/NAME; default: all']],
+  operands: [['[what]', 'an EgressIP, bgpcc/NAME or bgprouting/NAME; default: all']],
   options: [output('table', 'json'), ...connectionOptions],
   examples: [
     ['sluice diff', 'everything that differs'],
     ['sluice diff prod-web', 'one EgressIP'],
-    ['sluice diff cudnbgprouting/prod', 'one network and the objects created for it'],
+    ['sluice diff bgprouting/prod', 'one network and the objects created for it'],
     ['sluice diff -o json', 'for scripts'],
   ],
   run: async ([name], options) => {

@@ -11,7 +11,7 @@ import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 
 interface DiffAsk {
-  /** An EgressIP, `cudnbgpconfig/NAME` or `cudnbgprouting/NAME`; undefined = all. */
+  /** An EgressIP, `bgpcc/NAME` or `bgprouting/NAME`; undefined = all. */
   readonly name: string | undefined;
   readonly output: 'table' | 'json';
 }
@@ -47,14 +47,14 @@ function textOf(differences: readonly Difference[], title: string | undefined): 
 interface Target {
   readonly kind: DiffKind;
   readonly name: string;
-  /** `EgressIP web`, `cudnbgprouting/prod`. */
+  /** `EgressIP web`, `bgprouting/prod`. */
   readonly title: string;
 }
 
 function targetOf(cluster: ClusterDiff, text: string): Target {
   const { kind, name } = parseObjectName(text);
   if (kind !== 'egressip' && !isResource(kind)) {
-    const form = 'the NAME of an EgressIP, cudnbgpconfig/NAME or cudnbgprouting/NAME';
+    const form = 'the NAME of an EgressIP, bgpcc/NAME or bgprouting/NAME';
     throw new Failure(exit.usage, `invalid object "${text}": use ${form}`);
   }
   if (kind !== 'egressip' && cluster.isBgpOff) throw bgpIsOff(exit.usage);

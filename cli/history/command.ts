@@ -22,7 +22,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
     [
       '<target>',
       'egressip/NAME, an address, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
-        'cudnbgprouting/NAME or node/NAME',
+        'bgprouting/NAME or node/NAME',
     ],
   ],
   options: [

@@ -11,7 +11,7 @@ export const tail = (terminal: Terminal): CommandSpec => ({
   description:
     'Prints one line per event: what Sluice observes, decides and does. Times are UTC. A FILTER ' +
     'is a component (watcher, assigner, bgp, aws-sync, publisher), a kind (egressip, node, ' +
-    'cudnbgpconfig, cudnbgprouting, frrconfiguration, cudn, bgpsession, peer, …), an address, or ' +
+    'bgpcc, bgprouting, frrconfiguration, cudn, bgpsession, peer, …), an address, or ' +
     'KIND/NAME with * and ?. ' +
     'Several filters of the same type are combined with OR, components and kinds with AND.',
   operands: [['[filter...]', 'what to show; default: everything']],

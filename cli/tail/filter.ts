@@ -46,7 +46,7 @@ function parseTopic(word: string): Topic {
   throw new Failure(
     exit.usage,
     `unknown filter "${word}".${hint} Use a component (${serviceNames.join(', ')}), a kind ` +
-      '(egressip, node, cudnbgprouting, peer, …), an address or KIND/NAME such as egressip/prod-*',
+      '(egressip, node, bgprouting, peer, …), an address or KIND/NAME such as egressip/prod-*',
   );
 }
 

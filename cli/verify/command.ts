@@ -17,7 +17,7 @@ export const verify = (terminal: Terminal): CommandSpec => ({
   description:
     'Replays the event log with the rules of this version and compares every decision, and ' +
     'every write with its decision. Then compares the objects that Sluice writes with the ' +
-    'latest decisions: EgressIPs, CloudPrivateIPConfigs, CUDNBgpConfigs, CUDNBgpRoutings and ' +
+    'latest decisions: EgressIPs, CloudPrivateIPConfigs, BGP configs, routings and ' +
     'the objects created for them. AWS is not called: its resources are checked as aws-sync ' +
     'last saw them. Exit code 1 when problems are found, 3 ' +
     'when none are found but a component is down.',

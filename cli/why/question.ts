@@ -70,5 +70,5 @@ const unsupported = (target: string): Failure =>
     exit.usage,
     `"why" does not support "${target}"; use egressip/NAME [ADDRESS], node/NAME, ` +
       'pod/NAMESPACE/NAME, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
-      'cudnbgprouting/NAME or cudnbgpconfig/cluster',
+      'bgprouting/NAME, bgpcc/cluster, cudnbgprouting/NAME or cudnbgpconfig/cluster',
   );

@@ -108,7 +108,7 @@ describe('sluice diff', () => {
     await assert.rejects(of('cudnbgprouting/prad'), /there is no cudnbgprouting\/prad.*"prod"\?$/);
     await assert.rejects(
       of('pod/prod'),
-      /use the NAME of an EgressIP, cudnbgpconfig\/NAME or cudnbgprouting\/NAME/,
+      /use the NAME of an EgressIP, bgpcc\/NAME or bgprouting\/NAME/,
     );
   });
 });

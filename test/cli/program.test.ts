@@ -54,6 +54,8 @@ describe('sluice without a server', () => {
     assert.equal(code, 0);
     assert.match(out, /^Usage: sluice/);
     assert.match(out, /^Examples:$/m);
+    assert.match(out, /^Read the event log:\n {2}tail /m);
+    assert.doesNotMatch(out, /^Commands:$/m);
   });
 
   for (const command of ['tail', 'status', 'why', 'rehearse']) {
