@@ -156,7 +156,7 @@ nats:
   # -- Number of NATS servers: 3, or 1 for a trial.
   replicas: 3
   # -- `separate`: an account for each login. `shared`: one for all. `auto`: what the installation has, or
-  # `separate` if Helm sees none. A change loses the history (`docs/install/upgrade.md`).
+  # `separate` if Helm sees none. A change loses the history (`docs/install/earlier-releases.md`).
   accounts: auto
   image:
     # -- Image of the NATS servers.
@@ -257,7 +257,7 @@ prometheusRule:
   labels: {}
   # -- Names of alerts to leave out.
   disabled: []
-  # -- Gives four alerts the names of the first release (`docs/install/upgrade.md`).
+  # -- Gives four alerts the names of the first release (`docs/reference/compatibility.md`).
   oldNames: false
 
 dashboard:

@@ -95,9 +95,11 @@ describe('a rehearsal on a cloud', () => {
     );
   });
 
-  it('passes the example in docs/guide/cloud.md', async () => {
-    const document = readFileSync(new URL('../../docs/guide/cloud.md', import.meta.url), 'utf8');
-    const [, text = ''] = /```yaml\n(.+?)```/s.exec(document) ?? [];
+  it('passes the example that docs/guide/cloud.md links to', async () => {
+    const text = readFileSync(
+      new URL('../stories/cloud-refuses-a-node.yaml', import.meta.url),
+      'utf8',
+    );
     const lines: string[] = [];
     const tally = await rehearse(text, { print: (line) => lines.push(line) });
     assert.deepEqual(tally, { passed: 4, failed: 0 }, lines.join('\n'));

@@ -183,11 +183,11 @@ expect: { status: { web: { 10.0.1.100: worker-1 } }, writes: 0 }
       const { lines, tally } = await play(text);
       assert.equal(tally.failed, 0, lines.join('\n'));
       assert.ok(tally.passed >= 5);
-      if (text === examples[0]) assert.ok(document.includes(`It ends with \`${lines.at(-1)}\``));
+      assert.ok(document.includes(`It ends with \`${lines.at(-1)}\``));
     });
   }
 
-  it('has two examples in docs/guide/rehearsal.md', () => assert.equal(examples.length, 2));
+  it('has an example in docs/guide/rehearsal.md', () => assert.equal(examples.length, 1));
 });
 
 describe('a line of sluice tail', () => {

@@ -192,7 +192,7 @@ spec:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: atomic
-                  description: The egress IPs of the claim. They never change.
+                  description: The egress IPs of the claim. Only a hand-over or a cloud's refusal replaces one.
                   items:
                     type: string
                     maxLength: 45
