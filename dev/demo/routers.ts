@@ -69,7 +69,9 @@ async function played(plane: ControlPlane, why: string): Promise<Routers> {
   for (const { name, labels, address } of twoZones) {
     const own = { ...labels, 'kubernetes.io/hostname': name };
     const metadata = { name, labels: own, annotations: routerAnnotations(address) };
+    const status = { conditions: [{ type: 'Ready', status: 'True' }] };
     await api.apply({ apiVersion: 'v1', kind: 'Node', metadata });
+    await api.patch(`/api/v1/nodes/${name}/status`, { status });
     await frr.pod(name, 'NotReady');
   }
   return {
