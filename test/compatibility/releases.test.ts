@@ -14,6 +14,7 @@ import { must } from '../../core/assert.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { subjectOf } from '../../core/events/subject.ts';
 import { stateOf } from '../../dev/controlplane/nats-by-hand.ts';
+import { parseRecord } from '../../services/assigner/claims/record.ts';
 import { type NatsServer, startNatsServer } from '../adapters/nats-server.ts';
 import { forever } from '../adapters/nats-words.ts';
 import type { Ran } from '../cli/process.ts';
@@ -109,11 +110,32 @@ for (const release of names)
       const { out, err } = await sluice('tail --since 2020-01-01T00:00:00Z --no-follow -o json');
       assert.equal(err, '');
       assert.equal(out.trim().split('\n').length, messages.length);
-      // That recording has no decision on an object of others, but one on a refused claim.
-      const own = release === '758a263' ? 'AddressUnavailable' : 'unmanaged';
+      // A recording with claims has no decision on an object of others, but one on a refused claim.
+      const hasClaims = linesOf(`${release}.txt`).includes('command ranges');
+      const own = hasClaims ? 'AddressUnavailable' : 'unmanaged';
       for (const value of [own, 'AddressInUse', 'NeedsAnotherNode', 'DuplicateAddress'])
         assert.ok(out.includes(`"${value}"`), value);
     });
+
+    if (release === '291cde7')
+      it('has a record of a range that is read whole, and fits the receipt of its claim', () => {
+        const events = messages.map((message) => contentOf(message).event);
+        const range = events.findLast((event) => event.kind === 'RangeObserved')?.range;
+        const receipt = events
+          .filter((event) => event.kind === 'ClaimObserved')
+          .findLast(({ claim }) => claim.namespace === 'shop')?.claim.receipt;
+        assert.ok(range?.record);
+        assert.ok(receipt?.hasKey);
+        const { uid, isComplete, tenancies } = parseRecord(range.name, range.record);
+        assert.equal(uid, range.uid);
+        assert.ok(isComplete);
+        assert.deepEqual(
+          tenancies.map(({ address, state, claim }) => `${address} ${state} ${claim}`).sort(),
+          ['10.0.8.1 used shop:pay', '10.0.8.2 held brief:pay'],
+        );
+        assert.deepEqual(receipt.addresses, ['10.0.8.1']);
+        assert.equal(tenancies.find(({ state }) => state === 'used')?.keyDigest, receipt.keyDigest);
+      });
 
     it('has subjects and headers that are still written', () => {
       const today = messages.flatMap((one) => {

@@ -14,6 +14,7 @@ const upgrades = [
   ['7d24fca', '--reset-then-reuse-values'],
   ['2639ebb', '--reset-then-reuse-values'],
   ['758a263', '--reset-then-reuse-values'],
+  ['291cde7', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>

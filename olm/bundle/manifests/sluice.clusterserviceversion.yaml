@@ -114,7 +114,7 @@ spec:
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
   version: 0.5.0
-  replaces: sluice.v0.3.0
+  replaces: sluice.v0.4.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
