@@ -47,7 +47,7 @@ async function awsPart({ plane, aws, env, step }: Stage): Promise<void> {
   const ovnk = openOvnk(plane);
   const stop = await followSpeakers(plane, aws, region);
   try {
-    await replaceNode(plane.api, aws, frr, step, (theirs) => show(theirs, env));
+    await replaceNode(plane.api, aws, frr, step, () => show('', env));
   } finally {
     stop();
     await ovnk.stop();
@@ -58,5 +58,5 @@ async function awsPart({ plane, aws, env, step }: Stage): Promise<void> {
 /** Prints the state of the neighbors, and `sluice status` below. */
 async function show(theirs: string, env: NodeJS.ProcessEnv): Promise<void> {
   const tables = [theirs, await bgpStatus(env)].filter((table) => table !== '');
-  console.log(`\n${tables.join('\n\n')}\n`);
+  console.log(`\n${tables.join('\n\n')}`);
 }

@@ -6,7 +6,7 @@ import type { Api } from '../controlplane/api.ts';
 import type { FrrDouble } from '../emulators/frrk8s/daemon.ts';
 import { routerAnnotations } from '../emulators/ovnk/objects.ts';
 import { configOf, configs, hasPhase, remove, routeNetwork, routings } from './bgp-objects.ts';
-import { type Step, until } from './screen.ts';
+import { note, type Step, until } from './screen.ts';
 
 export const region = 'us-east-1';
 const asn = 65_001;
@@ -18,7 +18,7 @@ export async function replaceNode(
   aws: Aws,
   frr: FrrDouble,
   step: Step,
-  show: (theirs: string) => Promise<void>,
+  show: () => Promise<void>,
 ): Promise<void> {
   const state = aws.cloud.region(region);
   const { server, nodes } = topology(state, { nodes: 3 });
@@ -54,7 +54,8 @@ export async function replaceNode(
     await api.delete(`/api/v1/nodes/${nameOf(0)}`);
     await hasPhase(api, `${configs}/cluster`, 'Ready');
   });
-  await show(snapshot(aws));
+  await show();
+  note('The warning names the nodes of the two tenants, which are no instances of this AWS.');
   await step(
     'routing and config are deleted: first the routes, then the sessions, then the peers',
     async () => {
@@ -119,20 +120,3 @@ const areOpen = (aws: Aws, machines: readonly Machine[]): boolean => {
     interfaces.some(({ id, sourceDestCheck }) => id === eni && sourceDestCheck === false),
   );
 };
-
-/** The peers of the Route Server. */
-function snapshot(aws: Aws): string {
-  const { endpoints } = aws.cloud.region(region);
-  const lines = aws.cloud
-    .region(region)
-    .livePeers()
-    .map(({ endpointId, address, state, session }) => {
-      const endpoint = endpoints.find(({ id }) => id === endpointId);
-      const words = [endpoint?.address ?? '', address, state, `session ${session}`];
-      return words
-        .map((word) => word.padEnd(14))
-        .join('')
-        .trim();
-    });
-  return ['ENDPOINT      PEER          STATE         SESSION', ...lines.sort()].join('\n');
-}

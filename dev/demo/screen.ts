@@ -37,11 +37,23 @@ export async function bgpStatus(env: NodeJS.ProcessEnv): Promise<string> {
   const child = started(['status'], env, 'pipe');
   const all = child.stdout === null ? '' : await text(child.stdout);
   const lines = all.trimEnd().split('\n');
-  const summary = lines.find((line) => line.startsWith('BGP'));
+  const summary = lines.filter((line) => line.startsWith('BGP'));
   const from = lines.findIndex((line) => line.startsWith('ZONE'));
-  if (summary === undefined || from < 0)
+  if (summary.length === 0 || from < 0)
     throw new Error(`sluice status has no part about BGP:\n${all}`);
-  return ['$ sluice status', summary, '…', ...lines.slice(from)].join('\n');
+  return ['$ sluice status', ...summary, '…', ...lines.slice(from)].join('\n');
+}
+
+/** The answer of `sluice why` and its table of nodes, without the events below them. */
+export async function whyAnswer(
+  target: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<string> {
+  const child = started(['why', ...target], env, 'pipe');
+  const all = child.stdout === null ? '' : await text(child.stdout);
+  const end = all.indexOf('\nBecause of:');
+  if (end < 0) throw new Error(`sluice why names no cause:\n${all}`);
+  return `$ sluice why ${target.join(' ')}\n${all.slice(0, end)}…`;
 }
 
 function started(

@@ -5,7 +5,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import type { Services } from '../controlplane/services.ts';
 import { eventually } from '../controlplane/wait.ts';
-import { sluice, type Step } from './screen.ts';
+import { type Step, whyAnswer } from './screen.ts';
 import { traceOf } from './story.ts';
 
 // The router nodes of the later parts have their own addresses in 10.0.1.0 to 10.0.3.255.
@@ -76,7 +76,6 @@ export async function runNodeSteps(
     await cluster.setReady(notReady, false);
     await cluster.untilMoved('staging', staging, notReady);
   });
-  await step(`${notReady} is Ready again`, () => cluster.setReady(notReady, true));
   const silent = cluster.nodeOf('production', secondProduction);
   await step(
     `the agent of ${silent} stops; its host is alive, so Sluice waits for 10 s`,
@@ -86,9 +85,9 @@ export async function runNodeSteps(
     },
     traceOf,
   );
-  console.log(`\n$ sluice why production ${secondProduction}`);
-  await sluice(['why', 'production', secondProduction], env);
-  await step(`the agent of ${silent} is back`, async () => {
+  console.log(`\n${await whyAnswer(['production', secondProduction], env)}`);
+  await step('both failed nodes recover; no address moves back', async () => {
+    await cluster.setReady(notReady, true);
     await cluster.agents.get(silent)?.start();
   });
   await step('staging selects tier=canary, which no node has', async () => {

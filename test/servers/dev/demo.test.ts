@@ -39,7 +39,7 @@ describe('the demo without OVN and FRR', function () {
     const out = await play({ FRR: 'off', OVN: 'off', KEEP: '1' });
     assert.match(out, /Left out: OVN=off\./);
     assert.match(out, /The routers: simulated frr-k8s and FRR \(FRR=off\)/);
-    assert.doesNotMatch(out, /conflict|own address|cudnbgp/i);
+    assert.doesNotMatch(out, /conflict|own address|\.cudnbgp/i);
     assert.match(out, /It runs until Ctrl-C/);
     assert.match(out, /^alias sluice='\S+node \S+sluice\.ts'$/m);
     assertIsShort(out);
