@@ -13,6 +13,7 @@ import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
 import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
 import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
+import { benchRouting } from './routing.ts';
 import type { Part } from './row.ts';
 import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
@@ -45,6 +46,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'reaction-drift': benchDrift,
   'reaction-attack': benchAttack,
   egress: benchEgress,
+  routing: benchRouting,
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),
   ...clusterParts,

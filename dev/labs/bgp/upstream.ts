@@ -10,6 +10,8 @@ export interface UpstreamSpec {
   readonly name: string;
   /** In the /24 of its node. */
   readonly address: string;
+  /** The hold time that it offers; default 9. */
+  readonly holdSeconds?: number;
 }
 
 export interface Upstream extends UpstreamSpec {
@@ -23,6 +25,8 @@ export interface Upstream extends UpstreamSpec {
   summary(): Promise<string>;
   /** The prefixes learned from the node that are in the kernel's table, sorted. */
   routes(): Promise<string[]>;
+  /** Whether its kernel has the prefix. This is cheap enough to be asked many times a second. */
+  hasRoute(prefix: string): Promise<boolean>;
   /** Ends it and all its state, as when the service replaces it: its connections are closed. */
   kill(): Promise<void>;
   /** Starts it anew, with the same address. */
@@ -74,6 +78,7 @@ export function newUpstream(
     },
     summary: () => show('show bgp summary'),
     routes: async () => installed(JSON.parse(await show('show ip route bgp json'))),
+    hasRoute: async (prefix) => Boolean(await box?.run('wire', 'ip', 'route', 'show', prefix)),
     kill: off,
     stop: off,
     async start() {
@@ -98,6 +103,7 @@ const installed = (routes: Routes): string[] =>
 
 function configuration(spec: UpstreamSpec, options: UpstreamOptions): string {
   const { nodeAddress, asn, nodeAsn, network } = options;
+  const { holdSeconds = 9 } = spec;
   const lines = [
     `router bgp ${asn}`,
     ` bgp router-id ${spec.address}`,
@@ -105,7 +111,7 @@ function configuration(spec: UpstreamSpec, options: UpstreamOptions): string {
     ' no bgp network import-check',
     ` neighbor ${nodeAddress} remote-as ${nodeAsn}`,
     ` neighbor ${nodeAddress} passive`,
-    ` neighbor ${nodeAddress} timers 3 9`,
+    ` neighbor ${nodeAddress} timers ${holdSeconds / 3} ${holdSeconds}`,
     ` neighbor ${nodeAddress} bfd`,
     ' address-family ipv4 unicast',
     `  network ${network}`,

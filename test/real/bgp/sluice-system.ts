@@ -12,7 +12,14 @@ import {
 } from '../../../dev/emulators/frrk8s/objects.ts';
 import { openOvnk } from '../../../dev/emulators/ovnk/ovnk.ts';
 import type { Ground } from '../../../dev/labs/bgp/ground.ts';
-import { localAsn, remoteAsn, type Rig, startRig, twoZones } from '../../../dev/labs/bgp/rig.ts';
+import {
+  localAsn,
+  remoteAsn,
+  type Rig,
+  type RigOptions,
+  startRig,
+  twoZones,
+} from '../../../dev/labs/bgp/rig.ts';
 import { startWebhook, type Webhook } from '../../../dev/labs/bgp/webhook.ts';
 
 export interface SluiceOnFrr {
@@ -66,6 +73,7 @@ interface WithoutOpenShift {
 export async function openSluiceOnFrr(
   ground: Ground,
   upstream?: WithoutOpenShift,
+  { checkout, ...options }: RigOptions & { readonly checkout?: string } = {},
 ): Promise<SluiceOnFrr> {
   const namespace = upstream?.frrNamespace ?? FRR_NAMESPACE;
   const openShift = upstream ? [] : (['infrastructures', 'networks'] as const);
@@ -81,7 +89,7 @@ export async function openSluiceOnFrr(
   };
   try {
     const nodes = upstream ? twoZones.slice(0, 1) : twoZones;
-    const rig = await startRig(ground, { plane, nodes, namespace });
+    const rig = await startRig(ground, { plane, nodes, namespace, ...options });
     started.push(rig);
     if (!upstream) await plane.api.apply(networkOperator);
     const webhook = await startWebhook(ground, plane, namespace);
@@ -94,7 +102,7 @@ export async function openSluiceOnFrr(
       SLUICE_FRR_NAMESPACE: namespace,
       SLUICE_CLUSTER_CIDRS: upstream.clusterCidrs,
     };
-    await system.startServices(env && { env });
+    await system.startServices({ ...(env && { env }), ...(checkout && { checkout }) });
     return { system, rig, webhook, stop };
   } catch (error) {
     await stop();

@@ -1,0 +1,132 @@
+/** With real frr-k8s and FRR, a network keeps a route through edits, drains and an upgrade. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
+import { openOvnk } from '../../../dev/emulators/ovnk/ovnk.ts';
+import { afterEachTest, steps } from '../../hooks.ts';
+import { lacks } from '../../lacks.ts';
+import { hasRelease, unpackRelease } from '../../released.ts';
+import { describeRealBgp } from './describe.ts';
+import { openRoutedSite, type RoutedSite } from './routed-site.ts';
+
+const RELEASE = '291cde7';
+/** This is slower than a reload. FRR_POLL_SECONDS=120 is the default of frr-k8s. */
+const pollMs = Number(process.env['FRR_POLL_SECONDS'] ?? 10) * 1_000;
+/** Within this time a write would have reached the routers. */
+const RELOAD_MS = 8_000;
+
+const selectsEverything = {
+  apiVersion: 'k8s.ovn.org/v1',
+  kind: 'RouteAdvertisements',
+  metadata: { name: 'theirs' },
+  spec: {
+    nodeSelector: {},
+    frrConfigurationSelector: {},
+    networkSelectors: [{ networkSelectionType: 'DefaultNetwork' }],
+    advertisements: ['PodNetwork'],
+  },
+};
+
+describeRealBgp('a routed network with real FRR', function (ground) {
+  this.timeout(900_000);
+  steps();
+  let folder = '';
+  let checkout = '';
+  let site: RoutedSite;
+  before(async function () {
+    if (!(await hasRelease(RELEASE))) lacks(this, 'this clone lacks the released commits');
+    folder = temporaryFolder();
+    checkout = await unpackRelease(RELEASE, folder);
+    site = await openRoutedSite(ground(), { pollMs, bgp: {}, checkout });
+  });
+  after(async () => {
+    await site?.stop();
+    if (folder !== '') removeFolder(folder);
+  });
+  afterEachTest(() => assert.equal(site.takeOutageMs(), 0, 'time without any route'));
+
+  const replaceServices = async (options: { checkout?: string } = {}) => {
+    await site.system.services.stop();
+    await site.system.startServices(options);
+  };
+  const frrObject = (zone: string) => site.system.get('frrconfigurations', `cudn-bgp-zone-${zone}`);
+
+  it(`keeps each session through an upgrade from ${RELEASE}`, async () => {
+    const before = [frrObject('a').spec, await site.connections()];
+    await replaceServices();
+    await sleep(RELOAD_MS);
+    assert.deepEqual([frrObject('a').spec, await site.connections()], before);
+  });
+
+  it('loses a drained router before the command returns, but not the last one', async () => {
+    const before = await site.connections();
+    const first = await site.sluice('drain', 'worker-1', '--wait');
+    assert.deepEqual([first.status, site.routes], [0, 'b'], first.err);
+    assert.equal((await site.sluice('plan', '--lose', 'node/worker-2')).status, 2);
+    const last = await site.sluice('drain', 'worker-2', '--wait');
+    assert.equal(last.status, 0, last.err);
+    assert.match(last.err, /worker-2 keeps its BGP routes: it is the last working router/);
+    await sleep(RELOAD_MS);
+    await site.sluice('drain', 'worker-2', 'worker-1', '--undo');
+    await site.untilRoutes('ab');
+    assert.deepEqual(await site.connections(), before);
+  });
+
+  it('is not drained while bgp is down', async () => {
+    await site.system.services.stop();
+    const { status, err } = await site.sluice('drain', 'worker-1', '--wait', '--timeout', '3s');
+    assert.equal(status, 1);
+    assert.match(err, /BGP routes still lead to worker-1/);
+    await site.sluice('drain', 'worker-1', '--undo');
+    await site.system.startServices();
+  });
+
+  it('keeps both routes when another RouteAdvertisements blocks an edit', async () => {
+    const { system } = site;
+    for (const number of [1, 2]) {
+      const annotations = { 'k8s.ovn.org/node-subnets': `{"default":["10.128.${number}.0/24"]}` };
+      await system.api.patch(`/api/v1/nodes/worker-${number}`, { metadata: { annotations } });
+    }
+    await system.create(selectsEverything);
+    const isAccepted = () =>
+      system.condition('routeadvertisements', 'theirs', 'Accepted')?.status === 'True';
+    await system.until('their copies exist', isAccepted);
+    await site.edit({ livenessDetection: 'bfd' });
+    assert.match(await site.untilCondition('RolloutBlocked'), /RouteAdvertisements theirs/);
+    await sleep(RELOAD_MS);
+    assert.equal(site.routes, 'ab');
+    await site.edit();
+    await site.untilSettled();
+    await system.delete('routeadvertisements', 'theirs');
+  });
+
+  it('loses one zone to a mistyped ASN, until the undo', async () => {
+    await site.edit({ remoteASN: 64_521 });
+    assert.match(await site.untilCondition('RolloutStopped'), /to undo the edit/);
+    assert.equal(site.routes.length, 1);
+    assert.equal((await site.sluice('status')).status, 1);
+    await site.edit();
+    await site.untilRoutes('ab');
+    await site.untilSettled();
+  });
+
+  it(`keeps a route when ${RELEASE} is upgraded in the middle of a wrong edit`, async () => {
+    const { system } = site;
+    const isAtRest = (zone: string) => !('sluice.dev/rollout' in frrObject(zone).metadata.labels);
+    await system.until('no zone is in its turn', () => ['a', 'b'].every(isAtRest));
+    await replaceServices({ checkout });
+    // Without OVN-Kubernetes the copies stay, so the release waits after its first step.
+    await system.ovnk.stop();
+    await site.edit({ remoteASN: 64_521 });
+    const isWithdrawn = () => !('sluice.dev/advertised' in frrObject('a').metadata.labels);
+    await system.until('the first zone is withdrawn', isWithdrawn);
+    await system.services.stop();
+    system.ovnk = openOvnk(system.plane);
+    await system.startServices();
+    await site.untilCondition('SessionsDown', 'SessionsEstablished');
+    await sleep(RELOAD_MS);
+    assert.equal(site.routes.length, 1);
+    await site.edit();
+    await site.untilRoutes('ab');
+  });
+});
