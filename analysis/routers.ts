@@ -52,6 +52,8 @@ export interface DrainedRouter extends RouterDrain {
   readonly node: string;
   /** Without a ready frr-k8s, nothing loads the withdrawal. */
   readonly isFrrReady: boolean;
+  /** The subnets that it leaves to the other routers. */
+  readonly prefixes: ReadonlySet<string>;
 }
 
 /** A collection that the cluster does not serve is undefined. */
@@ -70,9 +72,14 @@ export function drainedRouters(
   for (const node of state.nodes.keys())
     if (excluded.has(hostOf(state, node))) state.drained.add(node);
   const ready = readyNodes(state);
+  const paths = pathsOf(state);
+  const prefixesOf = (some: readonly Path[]): ReadonlySet<string> =>
+    new Set(some.flatMap(({ prefixes }) => [...prefixes]));
   return nodes.flatMap((node) => {
     const drain = routerDrainOf(state, node);
-    return drain === undefined ? [] : [{ ...drain, node, isFrrReady: ready.has(node) }];
+    const kept = prefixesOf(paths.filter((path) => path.node === node));
+    const prefixes = prefixesOf(paths).difference(kept);
+    return drain === undefined ? [] : [{ ...drain, node, prefixes, isFrrReady: ready.has(node) }];
   });
 }
 

@@ -117,7 +117,11 @@ export class Snapshot {
       const state = new BgpState();
       const streams = this.isBgpOff ? [] : (['watcher', 'aws-sync', 'bgp'] as const);
       // Nodes take long to read, and matter only to a configuration or a routing.
-      const isUsed = this.#events.some(({ event }) => event.kind.startsWith('Bgp'));
+      const isUsed = this.#events.some(
+        ({ event }) =>
+          event.kind.startsWith('Bgp') ||
+          (event.kind === 'ObjectObserved' && event.observed.object === 'FRRConfiguration'),
+      );
       for (const stored of inOrder(this, streams))
         if (isUsed || stored.event.kind !== 'NodeObserved') applyToBgp(state, stored);
       this.#bgp = state;

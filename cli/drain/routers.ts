@@ -9,6 +9,7 @@ import {
   routerCollections,
 } from '../../analysis/routers.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
+import { property, textOf } from '../../core/json.ts';
 import { CLOUD_CONFIGURATIONS, CONFIGS, kinds, withFrrIn } from '../../core/kinds.ts';
 import { isFrrName } from '../../core/kube-object.ts';
 import type { Collection, KubeObject } from '../../core/ports.ts';
@@ -18,6 +19,8 @@ import { FRR_NAMESPACES } from '../shared/direct/layout.ts';
 
 /** Each reading lists all nodes. */
 const READ_EVERY_MS = 2_000;
+
+const NODE_STATES = `/apis/${kinds.FRRConfiguration.apiVersion}/frrnodestates`;
 
 const UNCONFIRMED = 'cannot confirm that BGP routes are withdrawn';
 
@@ -62,8 +65,11 @@ export class RouterDrains {
     if (!configs.some((found) => found?.length)) return this.#end([]);
     for (const namespace of this.#namespaces) {
       const sources = await read(withFrrIn(namespace, kinds.FRRConfiguration).collection);
-      if (sources?.some(({ metadata }) => isFrrName(metadata.name)))
-        return this.#judge(drainedRouters(await readRouting(read, namespace), this.#nodes), nowMs);
+      if (!sources?.some(({ metadata }) => isFrrName(metadata.name))) continue;
+      const routers = drainedRouters(await readRouting(read, namespace), this.#nodes);
+      this.#judge(routers, nowMs);
+      if (this.obstacle === '') await this.#confirm(routers, signal);
+      return;
     }
     const places = list(this.#namespaces);
     this.#end([`${UNCONFIRMED}: no FRRConfiguration is in ${places}; set SLUICE_FRR_NAMESPACE`]);
@@ -80,6 +86,26 @@ export class RouterDrains {
     else if (nowMs < (this.#withdrawnMs ?? -Infinity) + ROUTES_DELAY_MS)
       this.obstacle = `FRR is withdrawing the BGP routes of ${namesOf(leaving)}`;
     else this.obstacle = '';
+  }
+
+  /**
+   * frr-k8s publishes what FRR runs up to 30 s after a reload, and a reload can be slow or fail.
+   */
+  async #confirm(routers: readonly DrainedRouter[], signal: AbortSignal): Promise<void> {
+    for (const { node, state, isFrrReady, prefixes } of routers) {
+      if (state !== 'Withdrawn' || !isFrrReady) continue;
+      const { status, body, message } = await this.#cluster.get(`${NODE_STATES}/${node}`, signal);
+      const running = textOf(property(body, 'status', 'runningConfig'));
+      const networks = running.matchAll(/^\s*network (\S+)/gm);
+      if (status === 403 || status === 404)
+        this.warnings = [
+          ...this.warnings,
+          `${node} ${UNCONFIRMED}: its FRRNodeState cannot be read`,
+        ];
+      else if (status !== 200) this.obstacle = `the BGP routes cannot be read: ${message}`;
+      else if (running === '' || networks.some(([, prefix = '']) => prefixes.has(prefix)))
+        this.obstacle = `frr-k8s has not reported that ${node} has withdrawn its BGP routes`;
+    }
   }
 
   #end(warnings: readonly string[]): void {

@@ -36,6 +36,8 @@ export interface Node {
   readonly drainReason?: DrainReason;
   /** `spec.unschedulable`, whether or not a cordon drains the node. */
   readonly cordoned?: true;
+  /** Its status has no conditions, so it is not ready, but not known to be down either. */
+  readonly lacksConditions?: true;
 }
 
 /** One entry of `status.items`, verbatim. */

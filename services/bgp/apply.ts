@@ -172,9 +172,12 @@ function observeIfaddr({ withoutIfaddr }: State, { name, annotations }: Node): b
 }
 
 /** Notes whether the node is in service: Ready, and not drained. */
-function observeService(state: State, { name, ready, drainReason = '' }: Node): boolean {
+function observeService(
+  state: State,
+  { name, ready, lacksConditions, drainReason = '' }: Node,
+): boolean {
   const hasDrainChanged = setMember(state.drained, name, drainReason !== '');
-  return setMember(state.notReady, name, !ready) || hasDrainChanged;
+  return setMember(state.notReady, name, !ready && !lacksConditions) || hasDrainChanged;
 }
 
 /** Returns whether the set has changed. */

@@ -244,7 +244,7 @@ function deletion(state: State, name: string, because: string): DesiredObject {
 export function deleteFrrConfigurations(state: State): readonly DesiredObject[] {
   const zones = [...ownFrrConfigurations(state), ...notCreatedYet(state)].map(({ name }) => name);
   return [...zones, ...drainedObjectNames(state)].map((name) =>
-    deletion(state, name, 'the CUDNBgpConfig is deleted'),
+    deletion(state, name, 'the config is deleted'),
   );
 }
 

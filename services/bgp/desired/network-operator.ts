@@ -59,6 +59,6 @@ const upstreamCondition = (state: State): ConditionResult =>
 export function releaseNetworkOperator(state: State): DesiredObject | undefined {
   const before = decidedOn(state, 'Network', NAME);
   if (before?.desired !== 'present') return undefined;
-  const because = 'the CUDNBgpConfig is deleted; FRR stays switched on, as others may use it';
+  const because = 'the config is deleted; FRR stays switched on, as others may use it';
   return unmanaged({ object: 'Network', name: NAME, uid: before.uid, ...owner, because });
 }

@@ -12,7 +12,7 @@ const answerCost = (claim: Claim): number => 4 * (sizeOf({ ...claim, status: und
 /** An edit pays for all that follows it, up to the release: those events repeat its selector. */
 export const costOf = (claim: Claim): number => 4 * answerCost(claim);
 
-/** Who has changed a claim: Sluice, whoever labels its namespace, or the tenant. */
+/** What has changed a claim: a write of Sluice, the labels of its namespace, or an edit. */
 function kindOfChange(before: Claim | undefined, now: Claim): 'echo' | 'labels' | 'edit' {
   if (before === undefined) return 'edit';
   // Sluice writes the status, and the key once.

@@ -66,6 +66,7 @@ export function nodeOf(object: KubeObject, drainOn: readonly string[] = []): Nod
     externalIPs: addressesOf(object['status'], 'ExternalIP'),
     drainReason: drainReasonOf(annotations, object['spec'], drainOn),
     ...(property(object['spec'], 'unschedulable') === true && { cordoned: true }),
+    ...(property(object['status'], 'conditions') === undefined && { lacksConditions: true }),
   };
 }
 

@@ -61,7 +61,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
   it('loses a drained router before the command returns, but not the last one', async () => {
     const before = await site.connections();
     const first = await site.sluice('drain', 'worker-1', '--wait');
-    assert.deepEqual([first.status, site.routes], [0, 'b'], first.err);
+    assert.deepEqual([first.status, site.routes], [0, 'b'], first.out + first.err);
     assert.equal((await site.sluice('plan', '--lose', 'node/worker-2')).status, 2);
     const last = await site.sluice('drain', 'worker-2', '--wait');
     assert.equal(last.status, 0, last.err);

@@ -120,6 +120,12 @@ describe('a rollout', () => {
     assert.match(cluster.message('SessionsEstablished'), /2 of 4 sessions established/);
   });
 
+  it('does not take a node without conditions for one that is down', async () => {
+    const cluster = await routed('a');
+    await changeNode(cluster, 'worker-a', { ready: false, lacksConditions: true }).rest();
+    assert.equal(cluster.condition('SessionsEstablished'), 'True Established');
+  });
+
   it('keeps the last path of each address family', async () => {
     const cluster = await routed('ab');
     const zonesOf = (last: number) => [

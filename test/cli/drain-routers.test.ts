@@ -1,0 +1,80 @@
+/** What `sluice drain` waits for on a BGP router. */
+import assert from 'node:assert/strict';
+import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster.ts';
+import { RouterDrains } from '../../cli/drain/routers.ts';
+import { DRAIN } from '../../core/annotations.ts';
+import { CONFIGS, FRR_PODS, kinds, NODES, SESSIONS } from '../../core/kinds.ts';
+import type { BgpBench } from '../services/bgp/bench.ts';
+import { changeNode, routed } from '../services/bgp/routed.ts';
+
+const ready = { conditions: [{ type: 'Ready', status: 'True' }] };
+const { signal } = new AbortController();
+
+/** The objects of the bench, as the API server would list them. */
+function listOf(bench: BgpBench, collection: string) {
+  const nodes = [...bench.nodes.values()];
+  if (collection === CONFIGS) return [{ metadata: { name: 'cluster' } }];
+  if (collection === NODES) return nodes.map((metadata) => ({ metadata, status: ready }));
+  if (collection.startsWith(FRR_PODS))
+    return nodes.map(({ name }) => ({
+      metadata: { name },
+      spec: { nodeName: name },
+      status: ready,
+    }));
+  if (collection === SESSIONS)
+    return [...bench.state.sessions.values()].map((status) => ({ metadata: status, status }));
+  return [...bench.objects.values()]
+    .filter(({ object }) => kinds[object].collection === collection)
+    .map(({ spec, advertised, ...metadata }) => {
+      const routers = [{ neighbors: [{ toAdvertise: { allowed: advertised } }] }];
+      return { metadata, spec: advertised ? { bgp: { routers } } : JSON.parse(spec) };
+    });
+}
+
+async function draining(letters: string) {
+  const bench = await routed(letters);
+  changeNode(bench, 'worker-a', { drainReason: 'annotation', annotations: { [DRAIN]: 'true' } });
+  const server = { status: 200, runningConfig: 'router bgp 65001\n  network 10.100.0.0/16' };
+  const cluster = {
+    get: async () => ({ status: 200, body: { status: server } }),
+    list: async (collection: string) => {
+      if (server.status === 200) return listOf(bench, collection);
+      throw new KubeFailure(collection, {
+        status: server.status,
+        body: {},
+        message: 'no',
+        retryAfterMs: 0,
+      });
+    },
+  };
+  const drains = new RouterDrains(cluster as unknown as OpenCluster, ['worker-a'], undefined);
+  const obstacleAt = (ms: number) => drains.update(ms, signal).then(() => drains.obstacle);
+  return { bench, server, drains, obstacleAt };
+}
+
+describe('the drain of a router', () => {
+  it('waits for the copy to go, and then for FRR', async () => {
+    const { bench, server, drains, obstacleAt } = await draining('ab');
+    assert.match(await obstacleAt(0), /BGP routes still lead to worker-a/);
+    await bench.rest();
+    assert.match(await obstacleAt(10_000), /FRR is withdrawing/);
+    assert.match(await obstacleAt(600_000), /frr-k8s has not reported/);
+    server.runningConfig = 'router bgp 65001';
+    assert.deepEqual([await obstacleAt(610_000), drains.warnings], ['', []]);
+  });
+
+  it('only warns of the last router', async () => {
+    const { drains, obstacleAt } = await draining('a');
+    assert.equal(await obstacleAt(0), '');
+    assert.match(drains.warnings.join(), /it is the last working router/);
+  });
+
+  it('waits for an API server that fails, and warns without the rights', async () => {
+    const { server, drains, obstacleAt } = await draining('ab');
+    server.status = 500;
+    assert.match(await obstacleAt(0), /cannot be read/);
+    server.status = 403;
+    assert.equal(await obstacleAt(10_000), '');
+    assert.match(drains.warnings.join(), /cannot confirm/);
+  });
+});
