@@ -28,7 +28,7 @@ export const egressServices = (
   })),
   simulated(assigning, () => ({})),
   simulated(publisher(), ({ cluster, clock }) => ({
-    sources: publisherSources(cluster, clock),
+    sources: publisherSources(cluster, clock, () => String(clock.nowMs())),
     perform: publisherPerform(cluster, clock),
   })),
 ];

@@ -1,6 +1,7 @@
 /** What ranges and claims would become after some changes, and what Sluice would write for them. */
 import { assert } from '../../core/assert.ts';
 import type { Condition } from '../../core/events/bgp.ts';
+import { sealOf } from '../../core/events/claim-status.ts';
 import {
   type ClaimDecided,
   claimOfKey,
@@ -14,7 +15,7 @@ import { same } from '../../core/json.ts';
 import { compile } from '../../core/selector.ts';
 import { apply } from '../../services/assigner/apply.ts';
 import { endMs, isSameTenant } from '../../services/assigner/claims/holds.ts';
-import type { Tenancy } from '../../services/assigner/claims/record.ts';
+import type { Tenancy } from '../../services/assigner/claims/state.ts';
 import { finish, settle, supposed } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { Problem } from '../problems.ts';
@@ -49,6 +50,10 @@ export function claimPlanOf(snapshot: Snapshot, facts: readonly Fact[], nowMs: n
   const before = statusesIn(state);
   const holds = [...state.claims.ledger.values()].filter((one) => one.state === 'held');
   const ends = new Map(holds.map((one) => [one, protectedUntil(state, one)]));
+  const closed = [...state.claims.ranges.keys()].map((range) => ({
+    range,
+    untilMs: allHeldUntil(state, range),
+  }));
   for (const fact of facts) apply(state, supposed(fact));
   const writes = writesUntilRest(state).map((fact) => withoutMoves(snapshot, fact));
   const after = statusesIn(state);
@@ -61,13 +66,15 @@ export function claimPlanOf(snapshot: Snapshot, facts: readonly Fact[], nowMs: n
   const losses = holds
     .filter((one) => protectedUntil(state, one) < (ends.get(one) ?? 0))
     .map(lossOf);
+  for (const { range, untilMs } of closed)
+    if (allHeldUntil(state, range) < untilMs) losses.push(openingOf(range));
   return { facts: [...last.values()], claims, losses };
 }
 
 /** Until when no other tenant can get a held address. */
 function protectedUntil({ claims }: State, hold: Tenancy): number {
   const now = claims.ledger.get(hold.address);
-  if (now?.claim !== hold.claim) return 0;
+  if (now === undefined || (now.claim !== hold.claim && sealOf(now) !== sealOf(hold))) return 0;
   const claim = claims.entries.get(hold.claim)?.observed;
   // An administrator's EgressIP may take back what one of them had.
   if (now.state !== 'held') return claim === undefined || isSameTenant(hold, claim) ? Infinity : 0;
@@ -75,8 +82,27 @@ function protectedUntil({ claims }: State, hold: Tenancy): number {
   return isHanded ? 0 : endMs(claims, now.range, now.sinceMs);
 }
 
+function allHeldUntil({ claims }: State, range: string): number {
+  const sinceMs = claims.ranges.get(range)?.decided?.status.allHeldSinceMs ?? 0;
+  return sinceMs && endMs(claims, range, sinceMs);
+}
+
+const HOLD_ENDS: Problem['kind'] = {
+  reason: 'HoldEnds',
+  severity: 'problem',
+  topic: 'CLAIMS',
+  headline: () => 'a hold ends',
+};
+
+const openingOf = (range: string): Problem => ({
+  kind: HOLD_ENDS,
+  object: `egressiprange/${range}`,
+  cause: `the hold of all unused addresses of range ${range} would end early`,
+  remedy: 'make sure first that no firewall trusts one of them',
+});
+
 const lossOf = ({ address, claim, range }: Tenancy): Problem => ({
-  kind: { reason: 'HoldEnds', severity: 'problem', topic: 'CLAIMS', headline: () => 'a hold ends' },
+  kind: HOLD_ENDS,
   object: `egressiprange/${range}`,
   address,
   cause:

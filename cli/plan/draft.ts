@@ -84,7 +84,14 @@ export class Draft {
   putRange(given: Range, nowMs: number): void {
     const known = this.#ranges.get(given.name);
     const record = given.record || known?.record;
-    const range = { ...given, ...this.#kept(known, nowMs), record, status: known?.status };
+    const endAllHeldMs = given.endAllHeldMs ?? known?.endAllHeldMs;
+    const range = {
+      ...given,
+      ...this.#kept(known, nowMs),
+      record,
+      endAllHeldMs,
+      status: known?.status,
+    };
     this.#ranges.set(range.name, range);
     this.#facts.set(`range/${range.name}`, { kind: 'RangeObserved', range });
   }

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import type { Condition } from './bgp.ts';
 import {
+  type Claim,
   type ClaimStatus,
   LONGEST_RECORD,
   MOST_GROUPS,
@@ -9,6 +10,7 @@ import {
   type RangeStatus,
   type Receipt,
   restoreAnnotations,
+  type Tenant,
   textOfClaimKey,
 } from './claims.ts';
 import { isObject, type JsonObject, listOf, property, textOf } from '../json.ts';
@@ -78,14 +80,24 @@ export function rangeStatusOf(status: unknown): RangeStatus | undefined {
 }
 
 const DIGEST_DIGITS = 20;
+const SEAL_LENGTH = 12;
 
-/** A claim without a key will get its uid as one, which only those know who can read the claim. */
+export const digestOf = (key: string): string => hash('sha256', key).slice(0, DIGEST_DIGITS);
+
+export const digestIn = ({ receipt }: Claim): string | undefined =>
+  receipt?.hasKey ? receipt.keyDigest : undefined;
+
+/** '' = the tenant is no claim. */
+export const sealOf = ({ seal, claim, keyDigest = '' }: Omit<Tenant, 'namespaceUid'>): string =>
+  seal ?? (claim && hash('sha256', `${claim} ${keyDigest}`, 'base64url').slice(0, SEAL_LENGTH));
+
+/** Without a key, the digest proves nothing. It is that of the uid, as version 0.4.0 expects. */
 export function receiptOf({ metadata }: KubeObject): Receipt {
   const text = (name: string): string => textOf(property(metadata, 'annotations', name));
   const key = text(restoreAnnotations.key);
   const addresses = text(restoreAnnotations.addresses).match(/[^\s,]+/g) ?? [];
   return {
-    keyDigest: hash('sha256', key || textOf(metadata.uid)).slice(0, DIGEST_DIGITS),
+    keyDigest: digestOf(key || textOf(metadata.uid)),
     hasKey: key !== '',
     addresses: atMost(addresses, MOST_GROUPS, LONGEST.word),
   };

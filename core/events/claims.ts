@@ -33,8 +33,11 @@ export const restoreAnnotations = {
   record: 'sluice.dev/record',
 } as const;
 
-/** In characters. `kubectl apply` of a backup stores it twice, and 256 KiB are allowed. */
-export const LONGEST_RECORD = 100_000;
+/** On a range. It names the `status.allHeldSince` that it ends, so it ends no later one. */
+export const END_ALL_HELD: string = 'sluice.dev/end-all-held';
+
+/** In characters. All annotations of an object together may have 256 KiB. */
+export const LONGEST_RECORD = 250_000;
 
 type Named = Pick<Owner, 'namespace' | 'name'>;
 
@@ -84,9 +87,18 @@ export interface Hold {
   readonly address: string;
   /** It ends `holdFor` after this time. Whole seconds, in milliseconds since 1970. */
   readonly sinceMs: number;
-  /** `shop:web`, which gets it back in the same namespace; '' = an EgressIP of others had it. */
+  /** `shop:web`, which gets it back in the same namespace; '' = none, or its name is unknown. */
   readonly claim: string;
   readonly namespaceUid: string;
+}
+
+/** By what a claim is known to be that of the same tenant. */
+export interface Tenant extends Pick<Hold, 'claim' | 'namespaceUid'> {
+  readonly keyDigest?: string | undefined;
+  /** When its EgressIP was created, if that has no digest. */
+  readonly createdMs?: number | undefined;
+  /** A digest of `claim` and `keyDigest`, where a record had no room for these. */
+  readonly seal?: string | undefined;
 }
 
 export interface GroupCount {
@@ -106,7 +118,7 @@ export interface RangeStatus {
   readonly holds: readonly Hold[];
   /** Addresses of the range that EgressIPs of others list. One that they drop is held. */
   readonly others: readonly string[];
-  /** There were too many holds to record, so all free addresses are held since then; 0 = no. */
+  /** After a restore or too many holds, all free addresses are held since then; 0 = no. */
   readonly allHeldSinceMs: number;
   /** Without times; the publisher keeps `lastTransitionTime`. */
   readonly conditions: readonly Condition[];
@@ -135,6 +147,8 @@ export interface Range {
   readonly handOver?: readonly HandOver[] | undefined;
   /** Its annotation, verbatim: who has or had which address. */
   readonly record?: string | undefined;
+  /** The time in the annotation `END_ALL_HELD`. */
+  readonly endAllHeldMs?: number | undefined;
   readonly nodeSelector?: LabelSelector | undefined;
   /** Absent = none is written yet. */
   readonly status?: RangeStatus | undefined;
@@ -246,6 +260,8 @@ export interface RangeDecided {
   /** The text of its annotation. Absent in decisions of version 0.3.0, as the next. */
   readonly record?: string | undefined;
   readonly holdForMs?: number | undefined;
+  /** The blocks to which `status.allHeldSinceMs` applies, with commas between them. */
+  readonly heldBlocks?: string | undefined;
 }
 
 export type ClaimDecision =

@@ -21,20 +21,22 @@ import type { RecordChanges } from './state/standing.ts';
 export function publisherSources(
   cluster: Cluster,
   clock: Pick<Clock, 'nowMs'>,
+  drawSecret: () => string = () => crypto.randomUUID(),
 ): (signal: AbortSignal) => readonly AsyncIterable<readonly Input[]>[] {
-  return (signal) => [readCrd(cluster, clock, signal)];
+  return (signal) => [readCrd(cluster, clock, drawSecret(), signal)];
 }
 
 async function* readCrd(
   cluster: Cluster,
   clock: Pick<Clock, 'nowMs'>,
+  secret: string,
   signal: AbortSignal,
 ): AsyncGenerator<readonly Input[]> {
   const statusSubresource = await cluster.hasStatusSubresource(EGRESSIPS, signal);
   const keepsConditions = crdKeepsConditions(
     await cluster.request(getRequest(evidence.crd), signal),
   );
-  yield [{ kind: 'CrdRead', statusSubresource, keepsConditions, atMs: clock.nowMs() }];
+  yield [{ kind: 'CrdRead', statusSubresource, keepsConditions, secret, atMs: clock.nowMs() }];
   await new Promise((done) => signal.addEventListener('abort', done));
 }
 

@@ -14,6 +14,8 @@ export function observe(state: State, input: Input): void {
   state.advanceTime(input.atMs);
   if (input.kind === 'CrdRead') {
     state.keepsConditions = input.keepsConditions === true;
+    state.claims.secret = input.secret;
+    for (const target of state.claims.targets()) state.enqueue(target);
     observeCrd(state, input.statusSubresource);
   } else if (input.kind === 'ReadDone') observeRead(state, input);
   else if (input.kind === 'Looked') finishLook(state, input);

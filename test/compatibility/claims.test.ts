@@ -98,9 +98,9 @@ for (const { commit, version, hasRecords } of releases)
         { withinMs: 30_000 },
         async () => {
           const range = await today.api.get(`${ranges}/dmz`);
-          const record = parseRecord('dmz', range.metadata.annotations?.['sluice.dev/record']);
+          const record = range.metadata.annotations?.['sluice.dev/record'] ?? '';
           const countOf = (wanted: string): number =>
-            record.tenancies.filter(({ state }) => state === wanted).length;
+            [...parseRecord('dmz', record, true)].filter(({ state }) => state === wanted).length;
           if (countOf('used') !== granted.size || countOf('held') !== granted.size) return false;
           const keys: string[] = [];
           for (const [claim, addresses] of granted) {
@@ -109,7 +109,7 @@ for (const { commit, version, hasRecords } of releases)
             if (!key || annotations['sluice.dev/addresses'] !== addresses.join()) return false;
             keys.push(key);
           }
-          return record.isComplete && { record, keys };
+          return record.startsWith('complete ') && { record, keys };
         },
       );
     }

@@ -2,13 +2,21 @@
 import assert from 'node:assert/strict';
 import { KEY_DIGEST, restoreAnnotations } from '../../core/events/claims.ts';
 import { listOf, property } from '../../core/json.ts';
-import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, RANGES } from '../../core/kinds.ts';
+import { CLAIMS, claimsIn, EGRESSIPS, EVENTS, NAMESPACES, RANGES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
 import { backupOf } from '../../dev/cluster/backup.ts';
 import { rangeObject } from '../../dev/cluster/claim-objects.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { mergePatch } from '../../simulation/patch.ts';
-import { addClaim, claimsWorld, egressIPOf, reasonOf, statusOf } from '../worlds/claims.ts';
+import {
+  addClaim,
+  claimsWorld,
+  egressIPOf,
+  endAllHeld,
+  keyOf,
+  reasonOf,
+  statusOf,
+} from '../worlds/claims.ts';
 import type { World } from '../worlds/world.ts';
 
 const RANGE = `${RANGES}/dmz`;
@@ -39,6 +47,16 @@ describe('the addresses of claims', function () {
       .join(' ');
   const range = (name: string) => world.create(RANGES, rangeObject(name, ['10.0.1.10-10.0.1.19']));
 
+  function save(): void {
+    backup = new Map(KINDS.map((kind) => [kind, world.cluster.list(kind).map(backupOf)]));
+  }
+
+  async function restoreAll(): Promise<void> {
+    await newCluster();
+    for (const kind of [NAMESPACES, RANGES, CLAIMS]) restore(kind);
+    await does(() => world.start());
+  }
+
   function restore(kind: string, changes = {}, only = /./): void {
     for (const one of backup.get(kind) ?? []) {
       const path =
@@ -67,7 +85,7 @@ describe('the addresses of claims', function () {
     for (const name of ['old', 'shop', 'lab']) await does(() => addClaim(world, name));
     await does(() => world.delete(`${NAMESPACES}/old`));
     assert.equal(has('shop', 'lab'), '11 12');
-    backup = new Map(KINDS.map((kind) => [kind, world.cluster.list(kind).map(backupOf)]));
+    save();
   });
 
   for (const isRunning of [true, false])
@@ -80,6 +98,8 @@ describe('the addresses of claims', function () {
         addClaim(world, 'thief', { addresses: ['10.0.1.11'] });
         for (const kind of order) await does(() => restore(kind));
         await does(() => world.start());
+        assert.equal(has('shop', 'lab', 'early'), '11 12 RangeFull', order.join());
+        await does(() => endAllHeld(world));
         assert.equal(
           has('shop', 'lab', 'early', 'thief'),
           '11 12 13 AddressUnavailable',
@@ -88,6 +108,91 @@ describe('the addresses of claims', function () {
         assert.deepEqual(await does(() => world.restart()), []);
       }
     });
+
+  it('that were given after the backup go to nobody until a hold has passed', async () => {
+    await does(() => addClaim(world, 'bank'));
+    assert.equal(has('bank'), '13');
+    await restoreAll();
+    await does(() => world.log.lose());
+    addClaim(world, 'next');
+    await does(() => addClaim(world, 'asks', { addresses: ['10.0.1.13'] }));
+    assert.equal(has('shop', 'next', 'asks'), '11 RangeFull AddressUnavailable');
+    await world.writesOf(() => world.patch(RANGE, { spec: { holdFor: '1m' } }), 120_000);
+    assert.equal(has('next', 'asks'), '10 13');
+  });
+
+  it('are all held after the restore of an empty range, also under its next name', async () => {
+    await newCluster();
+    range('empty');
+    await does(() => world.start());
+    save();
+    await restoreAll();
+    await does(() => world.delete(`${RANGES}/empty`));
+    await does(() => world.restart());
+    range('dmz');
+    await does(() => addClaim(world, 'next'));
+    assert.equal(has('next'), 'RangeFull');
+    await does(() => endAllHeld(world));
+    assert.equal(has('next'), '10');
+  });
+
+  it('are not all held after a lost log', async () => {
+    await does(() => world.log.lose());
+    await does(() => addClaim(world, 'next'));
+    assert.equal(has('next'), '13');
+  });
+
+  for (const pauseMs of [0, 5_000])
+    for (const [word, spec, expected] of [
+      ['a lost right', { namespaceSelector: { matchLabels: { pci: 'yes' } } }, 'NotAllowed'],
+      ['a hand-over', { handOver: [{ address: '10.0.1.11', claim: 'bank/web' }] }, '13'],
+    ] as const)
+      it(`do not return after ${word} to a claim that is recreated in ${pauseMs} ms`, async () => {
+        await does(() => world.patch(RANGE, { spec }));
+        await world.writesOf(() => world.delete(`${claimsIn('shop')}/web`), pauseMs);
+        await does(() => addClaim(world, 'shop'));
+        assert.equal(has('shop'), expected);
+      });
+
+  it('do not return by a receipt through another range', async () => {
+    world.create(RANGES, rangeObject('open', ['10.0.2.10-10.0.2.19']));
+    await does(() => world.delete(`${claimsIn('shop')}/web`));
+    await does(() => restore(CLAIMS, { spec: { range: 'open' } }, /shop/));
+    assert.equal(has('shop'), 'InvalidAddresses');
+  });
+
+  it('have a key that no event, other object or other cluster shows', async () => {
+    const key = keyOf(world, 'shop');
+    const shown = [
+      world.events,
+      ...[EVENTS, RANGES, EGRESSIPS].map((kind) => world.cluster.list(kind)),
+    ];
+    assert.ok(!JSON.stringify(shown).includes(key));
+    await world.end();
+    world = claimsWorld();
+    world.start();
+    for (const name of ['old', 'shop']) await does(() => addClaim(world, name));
+    assert.notEqual(keyOf(world, 'shop'), key);
+  });
+
+  it('return by a key of 0.4.0, until that is replaced', async () => {
+    const withKey = (key: unknown) => ({
+      metadata: { annotations: { [restoreAnnotations.key]: key } },
+    });
+    const uid = world.cluster.get(CLAIMS, 'shop/web')?.metadata.uid;
+    const comeBack = async (key: unknown): Promise<string> => {
+      await does(() => world.delete(`${NAMESPACES}/shop`));
+      world.namespace('shop');
+      await does(() => restore(CLAIMS, withKey(key), /shop/));
+      return has('shop');
+    };
+    await does(() => world.patch(`${claimsIn('shop')}/web`, withKey(uid)));
+    assert.equal(await comeBack(uid), '11');
+    await does(() => world.patch(`${claimsIn('shop')}/web`, withKey(null)));
+    const key = keyOf(world, 'shop');
+    assert.equal(await comeBack(uid), 'AddressUnavailable');
+    assert.equal(await comeBack(key), '11');
+  });
 
   it('return where the range comes from its manifest', async () => {
     await newCluster();

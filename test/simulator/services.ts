@@ -78,7 +78,7 @@ const rows: readonly Row[] = [
     return {
       service: dated(publisher({ way, quietMs: 500, ...(shape.looks && { evidence }) })),
       paceMs: 50,
-      sources: publisherSources(cluster, clock),
+      sources: publisherSources(cluster, clock, () => String(clock.nowMs())),
       perform: busyPerform(record.watching(cluster), clock),
       checkLog: (log, within) => record.check(log, within),
       last: () => record.close(),

@@ -1,6 +1,7 @@
 /** A world with claims, two nodes and one range. */
 import { EGRESS_IPCONFIG } from '../../core/annotations.ts';
-import { property } from '../../core/json.ts';
+import { END_ALL_HELD, restoreAnnotations } from '../../core/events/claims.ts';
+import { property, textOf } from '../../core/json.ts';
 import { CLAIMS, claimsIn, EGRESSIPS, NAMESPACES, RANGES } from '../../core/kinds.ts';
 import { conditionsOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
@@ -35,3 +36,19 @@ export const readyOf = (world: World, namespace: string) =>
 
 export const reasonOf = (world: World, namespace: string): string | undefined =>
   readyOf(world, namespace)?.reason;
+
+export const keyOf = ({ cluster }: World, namespace: string): string =>
+  textOf(
+    property(
+      cluster.get(CLAIMS, `${namespace}/web`),
+      'metadata',
+      'annotations',
+      restoreAnnotations.key,
+    ),
+  );
+
+/** The administrator's last step of a restore. */
+export function endAllHeld(world: World, range = 'dmz'): void {
+  const since = property(world.cluster.get(RANGES, range), 'status', 'allHeldSince');
+  world.patch(`${RANGES}/${range}`, { metadata: { annotations: { [END_ALL_HELD]: since } } });
+}

@@ -9,7 +9,7 @@ import { topicOf } from '../../../core/events/subject.ts';
 import { same } from '../../../core/json.ts';
 import type { State } from '../state/state.ts';
 import { askedBy } from './holds.ts';
-import { isRestored } from './ledger.ts';
+import { isRestored } from './record.ts';
 import type { Claims, Entry, RangeEntry } from './state.ts';
 
 /** It is called before the event is applied to the rest of the state. */
@@ -77,7 +77,7 @@ function observeRange(claims: Claims, name: string, news: RangeEntry): void {
     status: undefined,
     record: undefined,
   });
-  if (!same(specOf(before), specOf(after)) || isRestored(news)) {
+  if (!same(specOf(before), specOf(after)) || isRestored(news.observed)) {
     // While there was no range, changes of nodes were not followed.
     claims.hosts.clear();
     claims.changeLayout();

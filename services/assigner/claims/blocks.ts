@@ -20,6 +20,9 @@ export const numberOf = ({ family, value }: Address): bigint =>
 
 export const familyAt = (number: bigint): 4 | 6 => (number < IPV6 ? 4 : 6);
 
+export const isAddress = (number: bigint): boolean =>
+  number >> 32n === 0n || (number - IPV6) >> 128n === 0n;
+
 export function addressOf(number: bigint): Address {
   const family = familyAt(number);
   const all: Cidr = { address: { family, value: 0n, text: '' }, bits: 0, network: '' };

@@ -1,15 +1,9 @@
 /** Why a claim is refused. A tenant reads these sentences, so they name no other tenant. */
-import {
-  type Claim,
-  claimKey,
-  egressIPNameOf,
-  restoreAnnotations,
-} from '../../../core/events/claims.ts';
+import { type Claim, egressIPNameOf } from '../../../core/events/claims.ts';
 import { everything } from '../../../core/events/label-selector.ts';
 import { compile } from '../../../core/selector.ts';
 import { count, printable } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
-import { askedBy, ownHolds } from './holds.ts';
 import type { RangeLayout } from './layout.ts';
 import { canSharePods, Rivals } from './rivals.ts';
 import type { Entry } from './state.ts';
@@ -71,48 +65,6 @@ export function limitRefusal(
     reason: 'TooManyHolds',
     message: `addresses are still held for deleted claims of this namespace; ${remedy}`,
   };
-}
-
-/** A copy of a claim asks for the addresses of the original, although its spec has none. */
-export const orRemoveReceipt = (claim: Claim): string =>
-  askedBy(claim).length > claim.addresses.length
-    ? `; to take other addresses, remove the annotation ${restoreAnnotations.addresses}`
-    : '';
-
-/** Whether it may ask for these addresses. A restored claim may ask for all that it had. */
-export function askRefusal({ claims }: State, claim: Claim): Refusal | undefined {
-  const { layout } = claims;
-  const [asked, own] = [askedBy(claim), ownHolds(claims, claim)];
-  const refusal = (reason: string, text: string): Refusal => ({
-    reason,
-    message: printable(text) + orRemoveReceipt(claim),
-  });
-  const hadIt = (one: string): boolean =>
-    own.includes(one) && claim.receipt?.addresses.includes(one) === true;
-  const isOutside = (one: string): boolean => layout.groupOf(one)?.range !== claim.range;
-  const [outside] = asked.every(hadIt) ? [] : asked.filter(isOutside);
-  if (outside !== undefined)
-    return refusal(
-      'InvalidAddresses',
-      `${outside} is not in range ${claim.range}; ${ASK} which addresses it has`,
-    );
-  const groups = asked.map((one) => layout.groupOf(one) ?? one);
-  if (new Set(groups).size < asked.length)
-    return refusal(
-      'InvalidAddresses',
-      `ask for at most one address of each group of range ${claim.range}`,
-    );
-  // A claim that asks for new addresses each time would leave a hold each time.
-  const { handOver } = layout.ranges.get(claim.range) ?? {};
-  const fresh = asked.filter((one) => !own.includes(one) && handOver?.get(one) !== claimKey(claim));
-  const left = own.find((one) =>
-    fresh.some((other) => layout.groupOf(other) === layout.groupOf(one)),
-  );
-  if (left === undefined) return undefined;
-  return refusal(
-    'TooManyHolds',
-    `${left} is still held for this claim; ask for it, or ${ASK} to end the hold`,
-  );
 }
 
 /** A tenant must not escape the address that an administrator has given its pods. */

@@ -43,6 +43,11 @@ export const UNAVAILABLE: Refusal = {
   message: `an address of this claim is used or held by others; ${ASK}, or claim another`,
 };
 
+export const ALL_HELD: Refusal = {
+  reason: 'AddressUnavailable',
+  message: `the range holds all its unused addresses, as after a restore; wait, or ${ASK}`,
+};
+
 export const NAME_TAKEN: Refusal = {
   reason: 'AddressUnavailable',
   message: `an EgressIP that Sluice does not manage has the name for this claim; ${ASK}`,

@@ -1,16 +1,17 @@
 /** Who has an address, and which released addresses nobody else may get yet. */
 import { canonicalAddress } from '../../../core/address.ts';
+import { digestIn, sealOf } from '../../../core/events/claim-status.ts';
 import {
   type Claim,
   claimKey,
   claimOfKey,
   egressIPNameOf,
   type RangeStatus,
+  type Tenant,
   textOfClaimKey,
 } from '../../../core/events/claims.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
 import type { State } from '../state/state.ts';
-import type { Tenant } from './record.ts';
 import { addressesIn, type Claims, type Entry, type Release } from './state.ts';
 
 /** The default of `holdFor`, for a range that was never seen. */
@@ -39,20 +40,25 @@ export function tenantOf(key: string, { claim, createdMs }: EgressIP): Tenant {
   return { claim: key, namespaceUid, ...(keyDigest ? { keyDigest } : { createdMs }) };
 }
 
+const sealFor = (claim: Claim): string =>
+  sealOf({ claim: claimKey(claim), keyDigest: digestIn(claim) ?? 'no key' });
+
 /**
  * The claim has the same name, and the same namespace or key. An EgressIP of version 0.3.0 knows no
  * key: it was restored for a namespace that is no younger, and left over from before any other.
  */
 export function isSameTenant(tenant: Tenant, claim: Claim): boolean {
+  if (tenant.seal !== undefined && tenant.seal === sealFor(claim)) return true;
   if (tenant.claim !== claimKey(claim)) return false;
   if (tenant.namespaceUid === claim.namespaceUid) return true;
-  if (tenant.keyDigest !== undefined) return tenant.keyDigest === claim.receipt?.keyDigest;
+  if (tenant.keyDigest !== undefined) return tenant.keyDigest === digestIn(claim);
   return (tenant.createdMs ?? 0) >= (claim.namespaceCreatedMs ?? Infinity);
 }
 
 /** The addresses that are held for this claim, the latest first. */
 export const ownHolds = ({ heldFor }: Claims, claim: Claim): readonly string[] =>
-  (heldFor.get(claimKey(claim)) ?? [])
+  [claimKey(claim), sealFor(claim)]
+    .flatMap((key) => heldFor.get(key) ?? [])
     .filter((one) => isSameTenant(one, claim))
     .sort((a, b) => b.sinceMs - a.sinceMs || (a.address < b.address ? -1 : 1))
     .map(({ address }) => address);
@@ -77,8 +83,13 @@ export function holdForMs({ ranges }: Claims, range: string): number {
 export const endMs = (claims: Claims, range: string, sinceMs: number): number =>
   holdForMs(claims, range) < 0 ? Infinity : sinceMs + holdForMs(claims, range);
 
+export const areAllHeld = ({ ranges }: Claims, range: string): boolean =>
+  Boolean(ranges.get(range)?.decided?.status.allHeldSinceMs);
+
 export const mayHold = (claims: Claims, range: string, address: string): boolean =>
   holdForMs(claims, range) !== 0 && !claims.layout.ranges.get(range)?.endHolds.has(address);
+
+export const wholeSecond = ({ nowMs }: State): number => Math.ceil(nowMs / 1_000) * 1_000;
 
 /** Traffic flows until the EgressIP is gone. If that takes a minute, the hold begins anew. */
 export const isRecent = ({ nowMs }: State, sinceMs: number): boolean =>

@@ -3,73 +3,140 @@
  * address: it is kept by the range that has the address now, or else where it was.
  */
 import { parseAddress } from '../../../core/address.ts';
-import { MOST_HOLDS, type Range } from '../../../core/events/claims.ts';
+import { sealOf } from '../../../core/events/claim-status.ts';
+import type { Range, Tenant } from '../../../core/events/claims.ts';
 import type { State } from '../state/state.ts';
-import { endMs, homeOf, isRecent, mayHold, tenantOf, userOf } from './holds.ts';
-import { parseRecord, type Tenancy, type Tenant } from './record.ts';
-import { addressesIn, type Entry, type RangeEntry } from './state.ts';
+import { endMs, homeOf, isRecent, mayHold, tenantOf, userOf, wholeSecond } from './holds.ts';
+import { isRestored, parseRecord } from './record.ts';
+import { addressesIn, type Entry, NOBODY, type Tenancy } from './state.ts';
 
-type Ledger = Map<string, Tenancy>;
+type Ledger = ReadonlyMap<string, Tenancy>;
+type Stored = Pick<Range, 'record' | 'status'>;
+type Source = (state: State, before: Ledger) => Iterable<Tenancy>;
 
-/** The tenant of an EgressIP that an administrator has made. */
-const OTHERS: Tenant = { claim: '', namespaceUid: '' };
+/** The precedence: each source overrides those above it. A tenant can write none of them. */
+const sources: Readonly<Record<'past' | 'present', readonly Source[]>> = {
+  past: [
+    inCluster, // The records of the ranges, and over them their statuses.
+    onLog, // The last decisions on the ranges, which may not be written yet.
+    inMemory, // The last uses and refusals, with the names for which a record has no room.
+  ],
+  present: [
+    ended, // What was in use is held from now on, unless a later source has it.
+    inUse, // The EgressIPs, and what claims were granted.
+    lasting, // The holds and refusals of the past whose address nobody else has taken.
+    released, // What claims are giving up.
+  ],
+};
 
-const wholeSecond = ({ nowMs }: State): number => Math.ceil(nowMs / 1_000) * 1_000;
-
-export interface Account {
-  readonly ledger: ReadonlyMap<string, Tenancy>;
-  /** By range: since when all its free addresses are held, because some holds are not known. */
-  readonly allHeld: ReadonlyMap<string, number>;
+export function recalled(state: State): Ledger {
+  const ledger = new Map<string, Tenancy>();
+  for (const source of sources.past) override(ledger, source(state, ledger));
+  return ledger;
 }
 
-export function accountOf(state: State): Account {
-  const { claims, nowMs } = state;
+export function ledgerOf(state: State): Ledger {
   const before = recalled(state);
-  const ledger = uses(state, before);
-  const sinceMs = wholeSecond(state);
-  const put = (one: Tenancy): void => {
-    const range = homeOf(claims, one.address, one.range);
-    if (mayHold(claims, range, one.address) && endMs(claims, range, one.sinceMs) > nowMs)
-      ledger.set(one.address, { ...one, range });
-  };
-  for (const one of before.values()) {
-    if (one.state === 'refused') skip(state, ledger, one);
-    else if (one.state === 'held' && !isTaken(state, one)) put(one);
-    else if (one.state === 'used' && !ledger.has(one.address))
-      put({ ...one, state: 'held', sinceMs });
+  const ledger = new Map<string, Tenancy>();
+  for (const source of sources.present)
+    for (const tenancy of source(state, before)) ledger.set(tenancy.address, tenancy);
+  return ledger;
+}
+
+/** A status has no proof of a tenant, so it keeps that of the same tenancy in a record. */
+function override(ledger: Map<string, Tenancy>, tenancies: Iterable<Tenancy>): Ledger {
+  for (const next of tenancies) {
+    const known =
+      (next.keyDigest ?? next.createdMs ?? next.seal) ? undefined : ledger.get(next.address);
+    const isSame = known?.claim
+      ? known.claim === next.claim && known.namespaceUid === next.namespaceUid
+      : next.state === 'held' && known?.sinceMs === next.sinceMs;
+    const { keyDigest, createdMs, seal } = known ?? next;
+    ledger.set(next.address, isSame ? { ...next, keyDigest, createdMs, seal } : next);
   }
-  for (const [entry, { addresses, range }] of claims.releasing)
+  return ledger;
+}
+
+/** The status is written first, and also by version 0.3.0. */
+function* storedIn(
+  range: string,
+  withUses: boolean,
+  { record = '', status }: Stored = {},
+): Generator<Tenancy> {
+  yield* parseRecord(range, record, withUses);
+  for (const address of (withUses && status?.others) || [])
+    yield { address, range, state: 'used', sinceMs: 0, ...NOBODY };
+  for (const held of status?.holds ?? []) yield { ...held, range, state: 'held' };
+}
+
+/** Among ranges, the latest hold counts. Uses are news only after a restore or a lost log. */
+function inCluster({ claims }: State): readonly Tenancy[] {
+  const all = [...claims.ranges].flatMap(([name, { observed, decided }]) => {
+    const isNews = decided?.record === undefined || isRestored(observed);
+    return [...override(new Map(), storedIn(name, isNews, observed)).values()];
+  });
+  return all.sort((a, b) => a.sinceMs - b.sinceMs);
+}
+
+function* onLog({ claims }: State): Generator<Tenancy> {
+  for (const [name, { decided }] of claims.ranges)
+    yield* storedIn(name, claims.ledger.size === 0, decided);
+}
+
+function inMemory({ claims }: State): Iterable<Tenancy> {
+  return claims.ledger.values().filter(({ state }) => state !== 'held');
+}
+
+function* lasting(state: State, before: Ledger): Generator<Tenancy> {
+  for (const last of before.values())
+    if (last.state === 'refused') yield* refusal(state, last);
+    else if (last.state === 'held' && !isTaken(state, last)) yield* hold(state, last, last.sinceMs);
+}
+
+function* ended(state: State, before: Ledger): Generator<Tenancy> {
+  for (const last of before.values())
+    if (last.state === 'used' && !state.requesters.has(last.address))
+      yield* hold(state, last, wholeSecond(state));
+}
+
+function* released(state: State, before: Ledger): Generator<Tenancy> {
+  for (const [entry, { addresses, range }] of state.claims.releasing)
     for (const address of addresses) {
       if (userOf(state, address, entry) !== '') continue;
       const known = before.get(address);
-      const own = known?.claim === entry.key ? known : undefined;
-      const one = { address, range, ...tenantIn(entry, own) };
-      if (entry.decided?.trial?.refused.includes(address))
-        skip(state, ledger, { ...one, state: 'refused', sinceMs: 0 });
-      else
-        put({
-          ...one,
-          state: 'held',
-          sinceMs: own && isRecent(state, own.sinceMs) ? own.sinceMs : sinceMs,
-        });
+      const own: Tenancy = {
+        address,
+        range,
+        state: 'refused',
+        sinceMs: 0,
+        ...tenantIn(entry, known),
+      };
+      const sinceMs = known?.claim === entry.key || known?.seal === sealOf(own) ? known.sinceMs : 0;
+      if (entry.decided?.trial?.refused.includes(address)) yield* refusal(state, own);
+      else yield* hold(state, own, isRecent(state, sinceMs) ? sinceMs : wholeSecond(state));
     }
-  return { ledger, allHeld: allHeldOf(state, before, ledger) };
+}
+
+function* hold({ claims, nowMs }: State, last: Tenancy, sinceMs: number): Generator<Tenancy> {
+  const range = homeOf(claims, last.address, last.range);
+  if (mayHold(claims, range, last.address) && endMs(claims, range, sinceMs) > nowMs)
+    yield { ...last, range, state: 'held', sinceMs };
 }
 
 /** The publisher has verified the labels of an EgressIP, but not what was only decided. */
 function tenantIn({ key, egressIP, decided, observed }: Entry, known: Tenant | undefined): Tenant {
   if (egressIP !== undefined) return tenantOf(key, egressIP);
   const tenant: Partial<Tenant> | undefined = known?.claim === key ? known : decided?.allocation;
-  const { namespaceUid = observed?.namespaceUid ?? '', keyDigest, createdMs } = tenant ?? {};
-  return { claim: key, namespaceUid, keyDigest, createdMs };
+  const { namespaceUid = observed?.namespaceUid ?? '', keyDigest, createdMs, seal } = tenant ?? {};
+  return { claim: key, namespaceUid, keyDigest, createdMs, seal };
 }
 
-function uses({ claims, egressIPs }: State, before: Ledger): Ledger {
-  const ledger: Ledger = new Map();
+function inUse({ claims, egressIPs }: State, before: Ledger): readonly Tenancy[] {
+  const uses: Tenancy[] = [];
   const use = (address: string, tenant: Tenant, last = before.get(address)?.range ?? ''): void => {
     const range = homeOf(claims, address, last);
     if (range !== '' && parseAddress(address) !== undefined)
-      ledger.set(address, { address, range, state: 'used', sinceMs: 0, ...tenant });
+      uses.push({ address, range, state: 'used', sinceMs: 0, ...tenant });
   };
   for (const entry of claims.entries.values()) {
     const { egressIP, decided, observed } = entry;
@@ -78,16 +145,16 @@ function uses({ claims, egressIPs }: State, before: Ledger): Ledger {
       use(address, tenantIn(entry, before.get(address)), egressIP?.claim?.range ?? observed?.range);
   }
   for (const { observed, requested } of claims.ranges.size === 0 ? [] : egressIPs.values())
-    if (observed?.claim === undefined) for (const address of requested.keys()) use(address, OTHERS);
-  return ledger;
+    if (observed?.claim === undefined) for (const address of requested.keys()) use(address, NOBODY);
+  return uses;
 }
 
 /** A refusal counts until an administrator ends it, or the address gets another user. */
-function skip(state: State, ledger: Ledger, one: Tenancy): void {
+function* refusal(state: State, last: Tenancy): Generator<Tenancy> {
   const { layout } = state.claims;
-  const range = layout.groupOf(one.address)?.range;
-  if (range === undefined || layout.ranges.get(range)?.endHolds.has(one.address)) return;
-  if (!isTaken(state, one)) ledger.set(one.address, { ...one, range });
+  const range = layout.groupOf(last.address)?.range;
+  if (range === undefined || layout.ranges.get(range)?.endHolds.has(last.address)) return;
+  if (!isTaken(state, last)) yield { ...last, range };
 }
 
 /** Until its own claim is granted the address again, that claim may still be releasing it. */
@@ -99,70 +166,4 @@ function isTaken({ claims, requesters }: State, { address, claim }: Tenancy): bo
       ({ decided }) => decided?.isGranted && decided.allocation?.addresses.includes(address),
     )
   );
-}
-
-/** The status is written first, and also by version 0.3.0. The record knows more of each tenant. */
-function tenanciesIn(range: string, of: Pick<Range, 'record' | 'status'> = {}): Ledger {
-  const all = new Map(parseRecord(range, of.record).tenancies.map((one) => [one.address, one]));
-  for (const address of of.status?.others ?? [])
-    all.set(address, { address, range, state: 'used', sinceMs: 0, ...OTHERS });
-  for (const hold of of.status?.holds ?? []) {
-    const known = all.get(hold.address);
-    const isSame = known?.claim === hold.claim && known.namespaceUid === hold.namespaceUid;
-    all.set(hold.address, { ...(isSame && known), ...hold, range, state: 'held' });
-  }
-  return all;
-}
-
-export const isRestored = ({ observed }: RangeEntry): boolean =>
-  Boolean(observed?.record) &&
-  parseRecord('', observed?.record?.split('\n', 1)[0]).uid !== observed?.uid;
-
-/** What the cluster has recorded, and over that, what was decided since. */
-export function recalled({ claims }: State): Ledger {
-  const ledger: Ledger = new Map();
-  for (const [name, range] of claims.ranges) {
-    const isNews = range.decided?.record === undefined || isRestored(range);
-    for (const one of tenanciesIn(name, range.observed).values())
-      if (
-        one.state === 'held'
-          ? one.sinceMs > (ledger.get(one.address)?.sinceMs ?? 0)
-          : isNews && !ledger.has(one.address)
-      )
-        ledger.set(one.address, one);
-  }
-  for (const [name, { decided }] of claims.ranges)
-    for (const one of tenanciesIn(name, decided).values()) {
-      const known = ledger.get(one.address);
-      const isSame = known?.claim === one.claim && known.namespaceUid === one.namespaceUid;
-      ledger.set(
-        one.address,
-        isSame ? { ...one, keyDigest: one.keyDigest ?? known.keyDigest } : one,
-      );
-    }
-  // A record may have had no room for these.
-  for (const one of claims.ledger.values()) if (one.state !== 'held') ledger.set(one.address, one);
-  return ledger;
-}
-
-function allHeldOf(state: State, before: Ledger, ledger: Ledger): ReadonlyMap<string, number> {
-  const { claims, nowMs } = state;
-  const times = new Map<string, number>();
-  const raise = (name: string, sinceMs = 0): void => {
-    const lasts = endMs(claims, name, sinceMs) > Math.max(nowMs, sinceMs);
-    if (lasts && sinceMs > (times.get(name) ?? 0)) times.set(name, sinceMs);
-  };
-  for (const [name, range] of claims.ranges) {
-    const { observed, decided } = range;
-    for (const one of [observed, decided]) raise(name, one?.status?.allHeldSinceMs);
-    const isLacking = isRestored(range) && !parseRecord(name, observed?.record).isComplete;
-    if (isLacking && !times.has(name)) raise(name, wholeSecond(state));
-  }
-  const holds = [...ledger.values()].filter((one) => one.state === 'held');
-  for (const { address, range } of holds) raise(range, times.get(before.get(address)?.range ?? ''));
-  // A time that changed with each decision would never be seen as written.
-  for (const [name, own] of Map.groupBy(holds, ({ range }) => range))
-    if (own.length > MOST_HOLDS && !isRecent(state, times.get(name) ?? 0))
-      raise(name, wholeSecond(state));
-  return times;
 }

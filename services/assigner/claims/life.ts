@@ -11,10 +11,9 @@ import {
 import type { LabelSelector } from '../../../core/events/fact.ts';
 import { compile } from '../../../core/selector.ts';
 import { describeIncomplete } from '../assist/obstacles.ts';
-import { ownerOf } from '../placement/ownership.ts';
 import type { State } from '../state/state.ts';
-import { askRefusal, limitRefusal, podRefusal, rangeRefusal, type Refusal } from './checks.ts';
-import { chooseAddresses, type Choice, replaceAddresses } from './choose.ts';
+import { limitRefusal, podRefusal, rangeRefusal, type Refusal } from './checks.ts';
+import { askRefusal, chooseAddresses, type Choice, replaceAddresses } from './choose.ts';
 import {
   ASSIGNING,
   JOINING,
@@ -24,7 +23,8 @@ import {
   UNAVAILABLE,
   unready,
 } from './conditions.ts';
-import { areRecorded, isSameTenant, tenantOf, userOf } from './holds.ts';
+import { grantRefusal } from './grant.ts';
+import { areRecorded, tenantOf, userOf } from './holds.ts';
 import { hostsOf, nodesFor } from './hosts.ts';
 import { addressesIn, type Entry, type Release } from './state.ts';
 
@@ -91,23 +91,14 @@ function grantOf(
 /** Whether a claim may take over what was meant for it, or for an earlier one of its tenant. */
 function fits(state: State, entry: Entry, claim: Claim, { range, addresses }: Release): boolean {
   const { key, egressIP, decided } = entry;
-  const own = egressIP && state.egressIPs.get(egressIP.name);
-  // A creation that was under way when the log was lost may have given an address twice.
-  const isLost = (address: string): boolean =>
-    own === undefined
-      ? userOf(state, address, entry) !== ''
-      : (ownerOf(state, address) ?? own) !== own;
-  const isMeant = egressIP
-    ? isSameTenant(tenantOf(key, egressIP), claim)
-    : decided?.uid === claim.uid &&
-      decided.stage !== 'Releasing' &&
-      decided.allocation?.namespaceUid === claim.namespaceUid;
+  if (!egressIP && (decided?.uid !== claim.uid || decided.stage === 'Releasing')) return false;
+  const namespaceUid = decided?.allocation?.namespaceUid ?? '';
+  const tenant = egressIP ? tenantOf(key, egressIP) : { claim: key, namespaceUid };
   return (
-    isMeant &&
     range === claim.range &&
     addresses.length > 0 &&
-    claim.addresses.every((one) => addresses.includes(canonicalAddress(one))) &&
-    !addresses.some(isLost)
+    claim.addresses.every((address) => addresses.includes(canonicalAddress(address))) &&
+    !addresses.some((address) => grantRefusal(state, claim, address, { ...tenant, range }))
   );
 }
 
@@ -116,8 +107,7 @@ function admit(state: State, entry: Entry, claim: Claim): Verdict {
   const range = state.claims.layout.ranges.get(claim.range);
   const refusal =
     rangeRefusal(claim, range) ??
-    (range && limitRefusal(state, entry, claim, range)) ??
-    askRefusal(state, claim);
+    (range && (limitRefusal(state, entry, claim, range) ?? askRefusal(state, claim, range)));
   if (refusal !== undefined || range === undefined) return without('Refused', refusal ?? ASSIGNING);
   const pods = podRefusal(state, entry, claim);
   // In a migration, the claim waits for the address of the EgressIP that has its pods.
@@ -142,9 +132,7 @@ function creating(
   const pods = podRefusal(state, entry, claim);
   const allocation = allocationOf(state, entry, claim, addresses, pods);
   const kept = { stage: 'Creating', allocation, isGranted, trial, write: 'update' } as const;
-  const range = state.claims.layout.ranges.get(claim.range);
-  const refusal = (isGranted ? undefined : rangeRefusal(claim, range)) ?? pods;
-  if (refusal !== undefined) return { ...kept, refusal };
+  if (pods !== undefined) return { ...kept, refusal: pods };
   if (addresses.some((one) => userOf(state, one, entry) !== ''))
     return { ...kept, refusal: UNAVAILABLE };
   if (state.egressIPs.get(egressIPNameOf(claim))?.observed !== undefined)
@@ -207,7 +195,7 @@ function allocationOf(
     range: claim.range,
     namespaceUid: claim.namespaceUid,
     addresses,
-    ...(claim.receipt && { keyDigest: claim.receipt.keyDigest }),
+    ...(claim.receipt?.hasKey && { keyDigest: claim.receipt.keyDigest }),
     ...(podSelector && { podSelector }),
     ...(nodeSelector && { nodeSelector }),
   };

@@ -1,6 +1,9 @@
 /** Decides the status of each range: its holds, its counts and its condition. */
 import type { Condition } from '../../../core/events/bgp.ts';
+import { timeText } from '../../../core/events/claim-status.ts';
 import {
+  END_ALL_HELD,
+  LONGEST_RECORD,
   MOST_COUNTED,
   MOST_HOLDS,
   type RangeDecided,
@@ -12,13 +15,14 @@ import { same } from '../../../core/json.ts';
 import { compile } from '../../../core/selector.ts';
 import { count, list, printable } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
+import { allHeldOf } from './all-held.ts';
 import { sizeOf, textOfBlock, without } from './blocks.ts';
 import { endMs, holdForMs, recordedIn } from './holds.ts';
 import { hostsOf } from './hosts.ts';
 import type { GroupLayout, RangeLayout } from './layout.ts';
-import { accountOf } from './ledger.ts';
-import { isPartial, recordText, type Tenancy } from './record.ts';
-import type { Claims } from './state.ts';
+import { ledgerOf } from './ledger.ts';
+import { recordText } from './record.ts';
+import type { Claims, Tenancy } from './state.ts';
 
 /** By group: the addresses that claims, EgressIPs, nodes and networks have. */
 export function usedAddresses(
@@ -40,7 +44,7 @@ export function usedAddresses(
 
 export function decideRanges(state: State): readonly NewEvent[] {
   const { claims, nowMs } = state;
-  const { ledger, allHeld } = accountOf(state);
+  const ledger = ledgerOf(state);
   adopt(claims, ledger);
   const used =
     claims.ranges.size === 0 ? new Map<GroupLayout, string[]>() : usedAddresses(state, ledger);
@@ -49,42 +53,34 @@ export function decideRanges(state: State): readonly NewEvent[] {
   return [...new Set([...claims.ranges.keys(), ...byRange.keys()])].sort().flatMap((name) => {
     const range = claims.layout.ranges.get(name);
     const own = (byRange.get(name) ?? []).concat(leaving(claims, name)).sort(byAddress);
-    if (range === undefined && own.length === 0) return forget(claims, name);
-    const allHeldSinceMs = allHeld.get(name) ?? 0;
-    for (const { sinceMs } of [...own, { sinceMs: allHeldSinceMs }])
+    const { held = [], refused = [], used: uses = [] } = Object.groupBy(own, (last) => last.state);
+    const byAge = held.toSorted((a, b) => a.sinceMs - b.sinceMs);
+    const { allHeldSinceMs, heldBlocks } = allHeldOf(state, name, byAge.slice(MOST_HOLDS).at(-1));
+    if (!range && own.length === 0 && allHeldSinceMs === 0) return forget(claims, name);
+    for (const { sinceMs } of [...held, { sinceMs: allHeldSinceMs }])
       if (sinceMs > 0 && endMs(claims, name, sinceMs) > nowMs)
         claims.rangesDueMs = Math.min(claims.rangesDueMs, endMs(claims, name, sinceMs));
-    const held = own
-      .filter((one) => one.state === 'held')
-      .sort((a, b) => a.sinceMs - b.sinceMs)
-      .slice(0, MOST_HOLDS)
-      .sort(byAddress);
-    const tenancies = [...held, ...own.filter((one) => one.state !== 'held')];
     const uid = range?.spec.uid ?? '';
-    const record = recordText({ uid, isComplete: allHeldSinceMs === 0, tenancies });
-    const holds = held.map(({ address, sinceMs, claim, namespaceUid }) => ({
-      address,
-      sinceMs,
-      claim,
-      namespaceUid,
-    }));
-    const others = own
-      .flatMap((one) => (one.state === 'used' && one.claim === '' ? one.address : []))
+    const record = recordText(uid, allHeldSinceMs === 0, [...held, ...refused, ...uses]);
+    const holds = byAge
+      .slice(0, MOST_HOLDS)
+      .sort(byAddress)
+      .map(({ address, sinceMs, claim, namespaceUid }) => ({
+        address,
+        sinceMs,
+        claim,
+        namespaceUid,
+      }));
+    const others = uses
+      .flatMap(({ claim, address }) => (claim ? [] : address))
       .slice(0, MOST_HOLDS);
     const counts = range ? countsOf(state, range, held, allHeldSinceMs, used) : NO_COUNTS;
-    const conditions = [
-      ...counts.conditions,
-      ...(range ? warningsOf(claims, range, own, record) : []),
-    ];
+    const conditions = counts.conditions.concat(
+      range ? warningsOf(claims, range, own, record) : [],
+    );
     const status = { ...counts, conditions, holds, others, allHeldSinceMs };
-    return emit(state, {
-      kind: 'RangeDecided',
-      name,
-      uid,
-      status,
-      record,
-      holdForMs: holdForMs(claims, name),
-    });
+    const kept = { record, holdForMs: holdForMs(claims, name), ...(heldBlocks && { heldBlocks }) };
+    return emit(state, { kind: 'RangeDecided', name, uid, status, ...kept });
   });
 }
 
@@ -95,7 +91,7 @@ function adopt(claims: Claims, ledger: ReadonlyMap<string, Tenancy>): void {
   const left = [...ledger.values()].filter(({ state }) => state !== 'used');
   const heldFor = Map.groupBy(
     left.filter(({ state }) => state === 'held'),
-    ({ claim }) => claim,
+    ({ claim, seal = '' }) => claim || seal,
   );
   if (
     ledger.size !== claims.ledger.size ||
@@ -193,7 +189,7 @@ function countsOf(
       total: counted(total),
       free: counted(free),
     })),
-    conditions: [conditionOf(state, range, allHeldSinceMs > 0, full)],
+    conditions: [conditionOf(state, range, holds.length, allHeldSinceMs, full)],
     observedGeneration: range.spec.generation,
   };
 }
@@ -201,7 +197,8 @@ function countsOf(
 function conditionOf(
   state: State,
   range: RangeLayout,
-  areAllHeld: boolean,
+  holds: number,
+  allHeldSinceMs: number,
   full?: string,
 ): Condition {
   const { invalid, overlap, groups, spec } = range;
@@ -215,9 +212,12 @@ function conditionOf(
       `no node that matches ${compile(spec.nodeSelector).description} has a network with ` +
         `${textOfBlock(outside)}; correct the addresses, or label a node of that network`,
     TooManyHolds:
-      areAllHeld &&
-      `more than ${MOST_HOLDS} holds exist, or a partial record was restored, ` +
-        'so all addresses are held; wait, or shorten holdFor',
+      holds > MOST_HOLDS &&
+      `more than ${MOST_HOLDS} holds exist, so all addresses are held; wait, or shorten holdFor`,
+    AllHeld:
+      allHeldSinceMs > 0 &&
+      'after a restore or too many holds, firewalls may trust any unused address; wait, or ' +
+        `check them and set the annotation ${END_ALL_HELD}=${timeText(allHeldSinceMs)}`,
     Full: full !== undefined && `group ${full} has no free address; add addresses, or end holds`,
   }).find(([, text]) => text) ?? ['Available', ''];
   if (message) return { type: 'Ready', status: 'False', reason, message };
@@ -249,8 +249,8 @@ function warningsOf(
     [
       'Recorded',
       'TooManyAddresses',
-      isPartial(record) &&
-        'its record lacks addresses, so a restore would hold all free ones; split the range',
+      record.length === LONGEST_RECORD &&
+        'its record is full, so some claims would wait after a restore; put new ones on another range',
     ],
   ] as const;
   return all.flatMap(([type, reason, message]) =>

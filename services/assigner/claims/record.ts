@@ -1,71 +1,61 @@
-/** The text of the annotation `sluice.dev/record`: a head, then one line for each address. */
+/**
+ * The annotation `sluice.dev/record`: a head, and a line for each address while there is room.
+ * Version 0.4.0 reads only these. Where they do not say everything, packed lines follow.
+ */
 import { parseAddress } from '../../../core/address.ts';
 import { timeText } from '../../../core/events/claim-status.ts';
-import { type Hold, LONGEST_RECORD, textOfClaimKey } from '../../../core/events/claims.ts';
+import { LONGEST_RECORD, type Range, textOfClaimKey } from '../../../core/events/claims.ts';
 import { parseTimeMs } from '../../../core/kube-object.ts';
+import { pack, unpack } from './packed.ts';
+import { type Tenancy, tenancyStates } from './state.ts';
 
-/** By what a claim is known to be that of the same tenant. */
-export interface Tenant extends Pick<Hold, 'claim' | 'namespaceUid'> {
-  readonly keyDigest?: string | undefined;
-  /** When its EgressIP was created, if that has no digest. */
-  readonly createdMs?: number | undefined;
-}
-
-/** Who has or had an address. `sinceMs` is 0 unless it is held. */
-export interface Tenancy extends Hold, Tenant {
-  readonly state: (typeof states)[number];
-  readonly range: string;
-}
-
-/** `refused` = by the cloud, so it is skipped. */
-const states = ['held', 'used', 'refused'] as const;
-
-export interface RangeRecord {
-  /** Of the range for which it was written. Another one shows a restore. */
-  readonly uid: string;
-  /** Without that, no address is known to be free. */
-  readonly isComplete: boolean;
-  readonly tenancies: readonly Tenancy[];
-}
-
-const HEAD_LENGTH = 100;
+/** Version 0.4.0 reads 100,000 characters, and must see that more follows. */
+const MAX_PLAIN = 99_900;
+/** Plain lines fill a record only up to this length, which leaves room for other annotations. */
+const MAX_FILLED = 200_000;
 const NONE = '-';
 
-/** What does not fit is left out. */
-export function recordText({ uid, isComplete, tenancies }: RangeRecord): string {
-  if (tenancies.length === 0 && isComplete) return '';
-  const lines: string[] = [];
-  let length = HEAD_LENGTH;
-  for (const one of tenancies) {
-    const times = [one.sinceMs, one.createdMs].map((ms) => (ms ? timeText(ms) : ''));
-    const words = [textOfClaimKey(one.claim), one.namespaceUid, one.keyDigest, ...times];
-    const line = [one.address, one.state, ...words.map((word) => word || NONE)].join(' ');
-    length += line.length + 1;
-    if (length > LONGEST_RECORD) break;
-    lines.push(line);
-  }
-  const extent = isComplete && lines.length === tenancies.length ? 'complete' : 'partial';
-  return [`${extent} ${uid || NONE}`, ...lines].join('\n');
+/** A record of `LONGEST_RECORD` characters has lost its end. */
+export function recordText(uid: string, isComplete: boolean, all: readonly Tenancy[]): string {
+  const head = `${isComplete ? 'complete' : 'partial'} ${uid || NONE}`;
+  const named = all.filter(({ seal }) => seal === undefined);
+  const lines = plainLines(named, MAX_PLAIN);
+  if (lines.length === all.length) return head + lines.join('');
+  const packed = pack(all);
+  const plain = plainLines(named, Math.min(MAX_PLAIN, MAX_FILLED - packed.length));
+  return (head + plain.join('') + packed).slice(0, LONGEST_RECORD);
 }
 
-export const isPartial = (text: string): boolean => text !== '' && !text.startsWith('complete ');
+function plainLines(tenancies: readonly Tenancy[], room: number): readonly string[] {
+  const lines: string[] = [];
+  let length = 0;
+  for (const { address, state, claim, namespaceUid, keyDigest, sinceMs, createdMs } of tenancies) {
+    const times = [sinceMs, createdMs].map((ms) => (ms ? timeText(ms) : ''));
+    const words = [address, state, textOfClaimKey(claim), namespaceUid, keyDigest, ...times];
+    const line = `\n${words.map((word) => word || NONE).join(' ')}`;
+    length += line.length;
+    if (length > room) break;
+    lines.push(line);
+  }
+  return lines;
+}
 
-/** A line that cannot be read makes the record incomplete. */
-export function parseRecord(range: string, text = ''): RangeRecord {
-  const wordsOf = (line: string): readonly string[] =>
-    line.split(/\s+/).map((word) => (word === NONE ? '' : word));
-  const [head = [], ...lines] = text.trim().split('\n').map(wordsOf);
-  const tenancies = lines.flatMap((words): readonly Tenancy[] => {
+/** The head names the range for which the record was written. A lost log does not change that. */
+export const isRestored = (range: Range | undefined): boolean =>
+  Boolean(range?.record) && range?.record?.split(/\s+/, 2)[1] !== range?.uid;
+
+/** Plain lines come last, because they know more of a tenant. Unreadable lines are skipped. */
+export function* parseRecord(range: string, text: string, withUses: boolean): Generator<Tenancy> {
+  for (const line of text.split('\n').reverse()) {
+    const words = line.split(/\s+/).map((word) => (word === NONE ? '' : word));
     const [first = '', second, name = '', namespaceUid = '', digest, since, created] = words;
-    const [address, state] = [parseAddress(first)?.text, states.find((one) => one === second)];
+    const state = tenancyStates.find((known) => known === second);
+    if (state === undefined || (state !== 'held' && !withUses)) continue;
+    if (first === 'packed') yield* unpack(range, state, words);
+    const address = parseAddress(first)?.text;
     const sinceMs = parseTimeMs(since);
-    if (address === undefined || state === undefined || (state === 'held') !== sinceMs > 0)
-      return [];
+    if (address === undefined || (state === 'held') !== sinceMs > 0) continue;
     const proof = { keyDigest: digest || undefined, createdMs: parseTimeMs(created) || undefined };
-    return [
-      { address, state, range, sinceMs, claim: name.replace('/', ':'), namespaceUid, ...proof },
-    ];
-  });
-  const isComplete = !isPartial(text) && tenancies.length === lines.length;
-  return { uid: head[1] ?? '', isComplete, tenancies };
+    yield { address, state, range, sinceMs, claim: name.replace('/', ':'), namespaceUid, ...proof };
+  }
 }

@@ -7,15 +7,28 @@ import type {
   Allocation,
   Claim,
   ClaimDecided,
+  Hold,
   Range,
   RangeDecided,
+  Tenant,
 } from '../../../core/events/claims.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
 import type { Block } from './blocks.ts';
 import { type GroupLayout, Layout } from './layout.ts';
-import type { Tenancy } from './record.ts';
 import type { Rivals } from './rivals.ts';
+
+/** The tenant of an EgressIP that an administrator has made. */
+export const NOBODY: Tenant = { claim: '', namespaceUid: '' };
+
+/** `refused` = by the cloud, so it is skipped. */
+export const tenancyStates = ['held', 'used', 'refused'] as const;
+
+/** Who has or had an address. `sinceMs` is 0 unless it is held. */
+export interface Tenancy extends Hold, Tenant {
+  readonly state: (typeof tenancyStates)[number];
+  readonly range: string;
+}
 
 /** A claim, or what is left of one. */
 export interface Entry {
@@ -94,7 +107,7 @@ export class Claims {
   readonly releasing = new Map<Entry, Release>();
   /** Those that were releasing at the last decision on the ranges. */
   counted: ReadonlySet<Entry> = new Set();
-  /** As of that decision: by address, the holds by claim, and all but uses by `namespaceUid`. */
+  /** As of that decision: by address, holds by claim or seal, all but uses by `namespaceUid`. */
   ledger: ReadonlyMap<string, Tenancy> = new Map();
   heldFor: ReadonlyMap<string, readonly Tenancy[]> = new Map();
   leftBy: ReadonlyMap<string, readonly Tenancy[]> = new Map();

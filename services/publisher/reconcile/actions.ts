@@ -142,6 +142,8 @@ export type Input =
       readonly statusSubresource: boolean;
       /** Whether it keeps conditions in the status; absent = no. */
       readonly keepsConditions?: boolean;
+      /** Random and new at each start, for the restore keys of claims. */
+      readonly secret: string;
       readonly atMs: number;
     }
   | RequestsDone

@@ -1,5 +1,5 @@
 /** Ranges and claims as watched kinds, with the sentences about their changes. */
-import { type Claim, claimKey, type Range } from '../../../core/events/claims.ts';
+import { type Claim, claimKey, END_ALL_HELD, type Range } from '../../../core/events/claims.ts';
 import type { Namespace } from '../../../core/events/selection.ts';
 import { property, same, textOf } from '../../../core/json.ts';
 import { kinds } from '../../../core/kinds.ts';
@@ -82,6 +82,7 @@ function rangeChange(before: Range | undefined, now: Range): string {
       field === 'groups' ? `has ${groups}` : `${field} changed`,
     ),
     ...(before.record === now.record ? [] : ['its record changed']),
+    ...(before.endAllHeldMs === now.endAllHeldMs ? [] : [`${END_ALL_HELD} changed`]),
     ...(counts(before) === counts(now) ? [] : [`status is ${counts(now)}`]),
     ...conditionChanges(before.status?.conditions ?? [], now.status?.conditions ?? []),
   ];

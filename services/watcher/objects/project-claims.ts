@@ -9,6 +9,7 @@ import {
 } from '../../../core/events/claim-status.ts';
 import {
   type Claim,
+  END_ALL_HELD,
   type Group,
   type HandOver,
   MOST_ENTRIES,
@@ -48,6 +49,7 @@ export function rangeOf({ metadata, spec, status }: KubeObject): Range {
     endHolds: atMost(listOf(property(spec, 'endHolds')), MOST_HOLDS, LONGEST.word),
     handOver: listOf(property(spec, 'handOver')).slice(0, MOST_HOLDS).map(handOverOf),
     record: recordIn(metadata),
+    endAllHeldMs: parseTimeMs(property(metadata, 'annotations', END_ALL_HELD)) || undefined,
     nodeSelector: isObject(nodes) ? limitedSelectorOf(nodes) : undefined,
     status: rangeStatusOf(status),
   };

@@ -8,7 +8,14 @@ import { conditionsOf } from '../../../core/kube-object.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
 import { type Way, wayOf } from '../../../core/ways.ts';
 import { failure } from '../../../simulation/api-server.ts';
-import { addClaim, claimsWorld, egressIPOf, reasonOf, statusOf } from '../../worlds/claims.ts';
+import {
+  addClaim,
+  claimsWorld,
+  egressIPOf,
+  keyOf,
+  reasonOf,
+  statusOf,
+} from '../../worlds/claims.ts';
 import type { World } from '../../worlds/world.ts';
 
 const CLAIM = `${claimsIn('shop')}/web`;
@@ -45,7 +52,7 @@ describe('the publisher and claims', () => {
 
   it('creates the EgressIP, and writes nothing at rest or after a restart', async () => {
     await beginWithClaim({ podSelector: { matchLabels: { app: 'cart' } } });
-    const key = world.cluster.get(CLAIMS, 'shop/web')?.metadata.uid ?? '';
+    const key = keyOf(world, 'shop');
     assert.deepEqual(property(egressIPOf(world, 'shop'), 'metadata', 'labels'), {
       'sluice.dev/claim-key-digest': hash('sha256', key).slice(0, 20),
       'sluice.dev/claim': 'web',

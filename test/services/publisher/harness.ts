@@ -81,7 +81,13 @@ export class PublisherHarness {
   #readCrd(): void {
     const { statusSubresource, keepsConditions } = this.model;
     const atMs = this.nowMs;
-    this.#running.observe({ kind: 'CrdRead', statusSubresource, keepsConditions, atMs });
+    this.#running.observe({
+      kind: 'CrdRead',
+      statusSubresource,
+      keepsConditions,
+      secret: 'secret',
+      atMs,
+    });
   }
 
   /** An event on the log; returns its sequence. */

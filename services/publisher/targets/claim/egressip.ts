@@ -1,6 +1,7 @@
 /** The EgressIP of a claim: it is created, kept as decided, and deleted. */
 import { canonicalAddress } from '../../../../core/address.ts';
 import { EGRESS_NODE_SELECTOR, type Labels } from '../../../../core/annotations.ts';
+import { digestOf } from '../../../../core/events/claim-status.ts';
 import {
   type Allocation,
   type ClaimDecided,
@@ -109,6 +110,7 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
     decided: ClaimDecided,
     claimUid: string | undefined,
     hasPlaceholders: boolean,
+    newKey: string | undefined,
   ): ClaimStep | undefined {
     const { known } = this;
     const { write, allocation, egressIPUid: uid } = decided;
@@ -117,7 +119,8 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
     if (write === 'delete') return known && this.#deletion(decided);
     if (write === 'nothing' || allocation === undefined) return undefined;
     if (claimUid !== decided.uid || (known === undefined && write !== 'create')) return undefined;
-    const spec = specOf(this.name, uid, { keyDigest: known?.owner?.keyDigest, ...allocation });
+    const keyDigest = known ? known.owner?.keyDigest : newKey && digestOf(newKey);
+    const spec = specOf(this.name, uid, { keyDigest, ...allocation });
     const shape = shapeOf(spec);
     if (same(known, shape)) return undefined;
     const content = JSON.stringify(shape);

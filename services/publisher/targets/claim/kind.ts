@@ -36,7 +36,7 @@ export const claimKind: TargetKind<OwnClaimState, ClaimState, AnyTarget, ClaimSt
   apply: applyToClaims,
   targets: ({ claims }) => (claims.listed ? claims.targets() : []),
   next(state, target) {
-    if (!state.claims.listed) return undefined;
+    if (!state.claims.listed || state.claims.secret === '') return undefined;
     const step = stepOf(state, target);
     const obstacle =
       step && target instanceof ClaimEgressIP ? obstacleTo(state, step.uid === '') : '';
@@ -83,17 +83,16 @@ function stepOf(state: ClaimState, target: AnyTarget): ClaimStep | undefined {
   const claim = claims.claims.get(target.name);
   if (claim?.decided === undefined) return undefined;
   const { decided, status, egressIP } = claim;
+  const key = claims.newKey(claim);
   if (target === status) {
-    const step = status.stepTo(
-      { uid: decided.uid, status: statusOf(claim, decided) },
-      receiptOf(claim),
-      nowMs,
-    );
+    const receipt = receiptOf(claim, key);
+    const step = status.stepTo({ ...decided, status: statusOf(claim, decided) }, receipt, nowMs);
+    if (step === undefined || egressIP.createdFor === decided.uid) return step;
     const isFirst = decided.isGranted && (status.known?.status?.addresses ?? []).length === 0;
-    return step && isFirst && egressIP.createdFor !== decided.uid ? verified(step, decided) : step;
+    return isFirst || restoreAnnotations.key in receipt ? verified(step, decided, key) : step;
   }
   if (target !== egressIP) return undefined;
-  const own = egressIP.stepTo(decided, status.known?.uid, needsPlaceholders(state));
+  const own = egressIP.stepTo(decided, status.known?.uid, needsPlaceholders(state), key);
   // A release does not wait for a successor that is beyond its budget. The address is held for it.
   if (own !== undefined && decided.write === 'delete' && claims.mayWait(target.name))
     return { ...own, write: { ...own.write, preconditions: [] } };
@@ -112,11 +111,11 @@ function recordOf({ status: { known }, decided }: RangeEntry): Labels {
     : { [restoreAnnotations.record]: record };
 }
 
-function receiptOf({ status: { known }, decided }: ClaimEntry): Labels {
+function receiptOf({ status: { known }, decided }: ClaimEntry, key?: string): Labels {
   const addresses = decided?.status?.addresses ?? [];
   if (known?.receipt === undefined || addresses.length === 0) return {};
   return {
-    ...(!known.receipt.hasKey && { [restoreAnnotations.key]: known.uid }),
+    ...(key && { [restoreAnnotations.key]: key }),
     ...(!same(known.receipt.addresses, addresses) && {
       [restoreAnnotations.addresses]: addresses.join(),
     }),
@@ -127,13 +126,21 @@ function receiptOf({ status: { known }, decided }: ClaimEntry): Labels {
  * Claims and namespaces are watched apart, so a claim may be seen in an earlier namespace of that
  * name, or in a later one. It must not get the addresses of that other tenant.
  */
-function verified(step: ClaimStep, { name, uid, allocation }: ClaimDecided): ClaimStep {
+function verified(
+  step: ClaimStep,
+  { name, uid, allocation }: ClaimDecided,
+  newKey?: string,
+): ClaimStep {
   const has = (path: string, wanted: string | undefined) => ({
     path,
     isMet: (object: unknown): boolean => property(object, 'metadata', 'uid') === wanted,
   });
   const namespace = objectPath(NAMESPACES, claimOfKey(name).namespace);
   const preconditions = [has(namespace, allocation?.namespaceUid), has(claimPath(name), uid)];
+  // An earlier process may have written a key that no fact shows yet, and a backup may have it.
+  const isMet = (claim: unknown): boolean =>
+    (property(claim, 'metadata', 'annotations', restoreAnnotations.key) || newKey) === newKey;
+  if (newKey !== undefined) preconditions.push({ path: claimPath(name), isMet });
   return { ...step, write: { ...step.write, preconditions } };
 }
 

@@ -3,6 +3,7 @@ import { canonicalAddress } from '../../../../core/address.ts';
 import {
   claimStatusFields,
   claimStatusOf,
+  digestOf,
   rangeStatusFields,
   rangeStatusOf,
   receiptOf,
@@ -39,6 +40,8 @@ interface Entry<Decided, Status extends ClaimStatus | RangeStatus> {
 
 export interface ClaimEntry extends Entry<ClaimDecided, ClaimStatus> {
   readonly egressIP: ClaimEgressIP;
+  /** The restore key for the claim with this uid, until it is written. */
+  drawn?: { readonly uid: string; readonly key: string } | undefined;
 }
 
 export type RangeEntry = Entry<RangeDecided, RangeStatus>;
@@ -51,6 +54,9 @@ export class Claims {
   listed = false;
   /** The namespaces whose new claims wait for their budget, as far as the watcher names them. */
   delayed: readonly string[] = [];
+  /** Random, from the adapter. The keys of this process are derived from it. */
+  secret = '';
+  #keys = 0;
   readonly claims = new Map<string, ClaimEntry>();
   readonly ranges = new Map<string, RangeEntry>();
   /** `spec.egressIPs` of each EgressIP, also of one that is being created. */
@@ -86,6 +92,15 @@ export class Claims {
     const entry = { sequence: 0, status };
     this.ranges.set(name, entry);
     return entry;
+  }
+
+  /** The key for a claim that has none. Its EgressIP gets the digest first, which saves a write. */
+  newKey(entry: ClaimEntry): string | undefined {
+    const { uid = '', receipt } = entry.status.known ?? {};
+    if (receipt?.hasKey !== false) entry.drawn = undefined;
+    else if (entry.drawn?.uid !== uid)
+      entry.drawn = { uid, key: digestOf(`${this.secret} ${uid} ${this.#keys++}`) };
+    return entry.drawn?.key;
   }
 
   /** Whether a new claim of this key might not be reported for a long time. */
