@@ -4,7 +4,8 @@ import { exec } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { NAMESPACES } from '../../core/kinds.ts';
+import { property } from '../../core/json.ts';
+import { CLAIMS, NAMESPACES } from '../../core/kinds.ts';
 import {
   claimObject,
   claimsIn,
@@ -12,11 +13,14 @@ import {
   ranges,
   untilClaim,
 } from '../../dev/cluster/claim-objects.ts';
+import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { steps } from '../hooks.ts';
 import { assignable, Site } from './beside-site.ts';
 import { patientProbes } from './beside-steps.ts';
+import { longHolds } from './tenants.ts';
 
 const guide = readFileSync(new URL('../../docs/guide/claims.md', import.meta.url), 'utf8');
 
@@ -47,6 +51,9 @@ describe('a restore by the guide', function () {
     });
   }
 
+  const waiting = { withinMs: 600_000, everyMs: 2_000 };
+  const dmz = () => site.api.get(`${ranges}/dmz`);
+  const claims = async (): Promise<ApiObject[]> => (await site.api.get(CLAIMS)).items;
   const web = (namespace: string) => claimObject(namespace, 'web', { range: 'dmz' });
   const addressOf = async (namespace: string) =>
     (await untilClaim(site.api, web(namespace))).join();
@@ -106,9 +113,59 @@ describe('a restore by the guide', function () {
     await open();
     await claim('early');
     for (const name of ['old', 'shop', 'lab']) await add(name);
-    await follow(/create -f all-claims/);
+    await follow(/--local/);
+    await follow(/create -f restore/);
+    await untilClaim(site.api, web('early'), 'RangeFull');
+    await eventually('all is held', waiting, async () => (await dmz()).status?.allHeldSince);
+    await follow(/end-all-held=/);
     const addresses = await Promise.all(['shop', 'lab', 'old', 'early'].map(addressOf));
     assert.deepEqual(addresses, ['10.0.1.11', '10.0.1.12', '10.0.1.13', '10.0.1.14']);
     assert.deepEqual((await holds())[0], before);
   });
+
+  it('leaves no field to kubectl, whose fields Flux removes', async () => {
+    for (const object of [await dmz(), ...(await claims())]) {
+      const fields = JSON.stringify(property(object, 'metadata', 'managedFields'));
+      assert.doesNotMatch(fields, /"manager":"(kubectl|before-first-apply)/);
+    }
+  });
+
+  it('replaces all keys', async () => {
+    const keys = async () =>
+      (await claims()).map(({ metadata }) => metadata.annotations?.['sluice.dev/restore-key']);
+    const old = await keys();
+    await follow(/restore-key-$/);
+    await eventually('each key is new', waiting, async () =>
+      (await keys()).every((key) => key && !old.includes(key)),
+    );
+  });
+
+  it('keeps 1,500 claims and 700 holds of a range that kubectl has applied', async () => {
+    const addressesAtRest = () =>
+      eventually('each claim has its address', waiting, async () => {
+        const { status } = await dmz();
+        if (status?.used !== 1_500 || status.held < 700) return false;
+        const addresses = (await claims()).flatMap((object) => object.status?.addresses ?? []);
+        if (addresses.length < 1_500) return false;
+        await site.untilAtRest(5_000);
+        const holds: Record<string, string>[] = (await dmz()).status.holds;
+        return { addresses, holds: holds.map(({ address, since }) => [address, since]) };
+      });
+    await site.api.patch(`${ranges}/dmz`, {
+      metadata: { annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}' } },
+      spec: { groups: [{ name: 'main', addresses: ['10.0.1.10-10.0.40.255'] }] },
+    });
+    await site.untilAtRest();
+    await site.api.patch(`${ranges}/dmz/status`, { status: { holds: longHolds(700) } });
+    const names = Array.from({ length: 1_496 }, (_, at) => `tenant-${at}`);
+    for (const name of names) await claim(name);
+    const before = await addressesAtRest();
+    await follow(/> all-claims/);
+    await site.stop();
+    await open();
+    for (const name of ['old', 'shop', 'lab', 'early', ...names]) await add(name);
+    await follow(/--local/);
+    await follow(/create -f restore/);
+    assert.deepEqual(await addressesAtRest(), before);
+  }).timeout(1_200_000);
 });

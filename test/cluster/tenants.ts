@@ -1,5 +1,6 @@
 /** Namespaces, pods, and EgressIPs that select them. */
 import type { Labels } from '../../core/annotations.ts';
+import { timeText } from '../../core/events/claim-status.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 
 export const namespaceObject = (name: string, labels: Labels): ApiObject => ({
@@ -25,3 +26,12 @@ export const tenantEgressIP = (name: string, address: string, tenant: string): A
     egressNodeSelector: {},
   },
 });
+
+/** For the status of a range, from 10.0.32.0 on. 500 of them fill the plain lines of its record. */
+export const longHolds = (length: number): readonly object[] =>
+  Array.from({ length }, (_, at) => ({
+    address: `10.0.${32 + (at >> 8)}.${at % 256}`,
+    since: timeText(Date.now()),
+    claim: `${String(at).padEnd(63, 'n')}/${'c'.repeat(63)}`,
+    namespaceUID: String(at).padEnd(36, 'u'),
+  }));

@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict';
 import { globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { property } from '../../core/json.ts';
+import { CLAIMS, claimsIn } from '../../core/kinds.ts';
+import { backupOf } from '../../dev/cluster/backup.ts';
 import { claimObject, rangeObject, ranges, untilClaim } from '../../dev/cluster/claim-objects.ts';
 import { egressIPs } from '../../dev/cluster/objects.ts';
 import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
@@ -12,8 +15,10 @@ import { eventually } from '../../dev/controlplane/wait.ts';
 import { parseRecord } from '../../services/assigner/claims/record.ts';
 import { namespace, trial } from '../chart/installed.ts';
 import { openSite, Site } from '../chart/site.ts';
+import { longHolds } from '../cluster/tenants.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
+import { claimsWorld } from '../worlds/claims.ts';
 
 const releases = [
   { commit: '758a263', version: '0.3.0', hasRecords: false },
@@ -168,6 +173,22 @@ for (const { commit, version, hasRecords } of releases)
       await work();
     });
 
+    it('return from its backup', async () => {
+      if (hasRecords) await untilRecorded();
+      const world = claimsWorld({ startMs: Date.now() });
+      world.delete(`${ranges}/dmz`);
+      world.namespace('stays-0');
+      for (const path of [...(hasRecords ? [] : [egressIPs]), ranges, claimsIn('stays-0')])
+        for (const object of (await today.api.get(path)).items)
+          world.create(path, backupOf(object));
+      await world.writesOf(() => world.start());
+      await world.end();
+      const addresses = world.cluster
+        .list(CLAIMS)
+        .map((claim) => property(claim, 'status', 'addresses'));
+      assert.deepEqual(addresses, [...granted.values()]);
+    });
+
     it('survive the upgrade', upgrade);
 
     it('survive a rollback', () => assertSurvives(old, 'rollback', 'sluice'));
@@ -179,5 +200,26 @@ for (const { commit, version, hasRecords } of releases)
         const { addresses } = (await today.api.get(pathOf(stranger))).spec;
         assert.deepEqual(await create(claimIn(`leaves-${round}`)), addresses);
       }
+    });
+
+    it('survive a rollback with a packed record', async () => {
+      const path = `${ranges}/dmz`;
+      const groups = [{ name: 'main', addresses: ['10.0.8.1-10.0.40.255'] }];
+      await today.api.patch(path, { spec: { groups } });
+      await today.api.patch(`${path}/status`, { status: { holds: longHolds(700) } });
+      await eventually('the record is packed', { withinMs: 30_000 }, async () => {
+        const { metadata, status } = await today.api.get(path);
+        return (
+          status.held === 700 && metadata.annotations?.['sluice.dev/record']?.includes('packed')
+        );
+      });
+      const before = await stored();
+      await helm(old, 'rollback', 'sluice');
+      await create(
+        claimIn('thief', { addresses: [before.holds.at(-1).address] }),
+        'AddressUnavailable',
+      );
+      assert.deepEqual(await stored(), before);
+      assert.equal((await create(claimIn('next'))).length, 1);
     });
   });

@@ -14,7 +14,7 @@ import { must } from '../../core/assert.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { subjectOf } from '../../core/events/subject.ts';
 import { stateOf } from '../../dev/controlplane/nats-by-hand.ts';
-import { parseRecord } from '../../services/assigner/claims/record.ts';
+import { isRestored, parseRecord } from '../../services/assigner/claims/record.ts';
 import { type NatsServer, startNatsServer } from '../adapters/nats-server.ts';
 import { forever } from '../adapters/nats-words.ts';
 import type { Ran } from '../cli/process.ts';
@@ -126,9 +126,8 @@ for (const release of names)
           .findLast(({ claim }) => claim.namespace === 'shop')?.claim.receipt;
         assert.ok(range?.record);
         assert.ok(receipt?.hasKey);
-        const { uid, isComplete, tenancies } = parseRecord(range.name, range.record);
-        assert.equal(uid, range.uid);
-        assert.ok(isComplete);
+        const tenancies = [...parseRecord(range.name, range.record, true)];
+        assert.ok(!isRestored(range));
         assert.deepEqual(
           tenancies.map(({ address, state, claim }) => `${address} ${state} ${claim}`).sort(),
           ['10.0.8.1 used shop:pay', '10.0.8.2 held brief:pay'],

@@ -73,6 +73,7 @@ const firstCases: Readonly<Record<string, RegExp>> = {
   'test/cluster/beside-assist.test.ts': /is installed|of a dead node|unlabelled|label back/,
   'test/cluster/beside-pools.test.ts': /is installed|places new|invalid selector|of a dead node/,
   'test/cluster/claims.test.ts': /aggregates|is Ready|leaves a hold/,
+  'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
   'test/cluster/cloud.test.ts': /enters the status|leaves the status/,
   'test/cluster/first-write.test.ts': /writes nothing|after the confirmation/,
   'test/cluster/nats.test.ts': /NATS is down|all streams are deleted/,

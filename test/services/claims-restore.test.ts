@@ -69,7 +69,7 @@ describe('the addresses of claims', function () {
 
   async function newCluster(): Promise<void> {
     await world.end();
-    world = claimsWorld();
+    world = claimsWorld({ startMs: world.nowMs });
     // No uid of the old cluster may return.
     for (let times = 0; times < 50; times++) {
       world.delete(RANGE);
@@ -123,6 +123,8 @@ describe('the addresses of claims', function () {
 
   it('are all held after the restore of an empty range, also under its next name', async () => {
     await newCluster();
+    // The range gets another uid than it will have in the next cluster.
+    world.node('c');
     range('empty');
     await does(() => world.start());
     save();

@@ -14,6 +14,11 @@ describe('the services with claims', function () {
     assertNoneFailed(tally);
     assertSometimes(tally, [
       'another tenant took a namespace',
+      'a claim was forged',
+      'a right was revoked or given',
+      'an old backup was restored',
+      'a full record was restored',
+      'the hold of all was ended',
       'a range was replaced',
       'a namespace was restored',
       'the cluster was restored',

@@ -442,7 +442,7 @@ spec:
                 allHeldSince:
                   type: string
                   format: date-time
-                  description: There were too many holds to record, so all free addresses are held.
+                  description: After a restore or too many holds, all free addresses are held.
                 observedGeneration:
                   type: integer
                   format: int64
@@ -454,7 +454,7 @@ spec:
                   x-kubernetes-list-map-keys: [type]
                   description: >-
                     Ready is True with the reason Available, or False with Invalid, Overlaps,
-                    Unreachable, Full or TooManyHolds.
+                    Unreachable, Full or TooManyHolds, AllHeld.
                   items:
                     type: object
                     description: A condition.

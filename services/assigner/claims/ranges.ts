@@ -250,7 +250,7 @@ function warningsOf(
       'Recorded',
       'TooManyAddresses',
       record.length === LONGEST_RECORD &&
-        'its record is full, so some claims would wait after a restore; put new ones on another range',
+        'its record is full, so a restore would miss claims; put new ones on another range',
     ],
   ] as const;
   return all.flatMap(([type, reason, message]) =>

@@ -1,16 +1,30 @@
 /** An address changes its tenant only after its hold, or because an administrator said so. */
 import { listOf, property } from '../../../core/json.ts';
 import { CLAIMS, EGRESSIPS, RANGES } from '../../../core/kinds.ts';
+import { parseTimeMs } from '../../../core/kube-object.ts';
+import type { KubeObject } from '../../../core/ports.ts';
 import type { Checker } from '../checker.ts';
 import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
-import { addressesOf, HOLD_MS, namespaceOf, TAKEN } from '../tenants.ts';
+import { addressesOf, HOLD_MS, isInRangeOf, namespaceOf, rangeOf, TAKEN } from '../tenants.ts';
 
 const NAME = 'anytime-tenant-keeps-address';
 const listed = (egressIP: unknown): string[] =>
   listOf(property(egressIP, 'spec', 'egressIPs')).map(String);
 const isTaken = (state: Simulation, address: string): boolean =>
   state.shape.cloud && address === TAKEN;
+
+const createdMs = (claim: KubeObject): number =>
+  parseTimeMs(property(claim, 'metadata', 'creationTimestamp'));
+
+/** A claim has only addresses of its range, and none if it was made without the right to that. */
+function judgeRight(state: Simulation, claim: KubeObject, address: string): void {
+  const { name } = claim.metadata;
+  if (!isInRangeOf(claim, address)) state.fail(NAME, `${name} has ${address} of another range`);
+  const revokedMs = state.tenants?.revokedMs.get(namespaceOf(claim)) ?? Infinity;
+  if (rangeOf(claim) === 'two' && createdMs(claim) > revokedMs + windowMs(state.plan))
+    state.fail(NAME, `${name} has ${address} without the right`);
+}
 
 /** It takes no owner from a label or a record of Sluice. */
 export const tenantsKeepAddresses = (): Checker => {
@@ -22,6 +36,8 @@ export const tenantsKeepAddresses = (): Checker => {
     const last = owners.get(address);
     if (last === undefined || isTaken(state, address)) return;
     if (last.claim === claim && last.person === (person ?? last.person)) return;
+    const saved = state.tenants?.returned.filter((old) => old.address === address) ?? [];
+    if (saved.some((old) => old.claim === claim && old.person === (person ?? old.person))) return;
     const said = wordsSince(state, last.untilMs).filter((one) => one.address === address);
     if (state.scheduler.nowMs >= last.untilMs + HOLD_MS)
       state.sometimes('an address passed on after its hold');
@@ -42,6 +58,7 @@ export const tenantsKeepAddresses = (): Checker => {
       const person = state.tenants?.people.get(namespaceOf(object));
       const [had, has] = [addressesOf(before), type === 'DELETED' ? [] : addressesOf(object)];
       for (const address of has) if (!had.includes(address)) judge(state, address, name, person);
+      for (const address of has) judgeRight(state, object, address);
       for (const address of [...had, ...has])
         owners.set(address, {
           claim: name,
@@ -50,6 +67,10 @@ export const tenantsKeepAddresses = (): Checker => {
         });
       if (has.length === 0 && (type === 'DELETED' || had.length === 0)) return;
       const restored = had.length === 0 ? (state.tenants?.restored.get(uid) ?? []) : [];
+      const isLate = nowMs - createdMs(object) > HOLD_MS - 120_000;
+      const isSaid = state.tenants?.words.some(({ address }) => restored.includes(address));
+      if (restored.length > 0 && isLate && !isSaid)
+        state.fail(NAME, `${name} was restored, but had to wait for the end of a hold`);
       if (restored.length > 0) state.sometimes('a restored claim got its addresses');
       for (const lost of [...had, ...restored].filter((one) => !has.includes(one)))
         if (isTaken(state, lost)) state.sometimes('an address that the cloud refused was replaced');

@@ -3,7 +3,7 @@
  * EXCEPT= seeds that fail without the bug, too; ONLY= one seed. `at N` on the error output is the
  * progress.
  */
-import { type Plan, planOf } from '../plan.ts';
+import { FIRST_CLAIM_SEED, type Plan, planOf } from '../plan.ts';
 import { simulate } from '../simulate.ts';
 import { allMutants } from './mutants.ts';
 
@@ -29,6 +29,10 @@ process.exit(failures.length === 0 ? 1 : 0);
 /** The one that caught it last, then those that are simulated soon, then the others. */
 function seeds(): readonly number[] {
   const all = Array.from({ length: most }, (_, index) => index + 1);
+  if (world === 'claims')
+    return [first ?? [], all.map((at) => FIRST_CLAIM_SEED + at)]
+      .flat()
+      .filter((seed) => !except.has(seed));
   const own = all.map((seed) => planOf(seed)).filter(shows);
   const isQuick = ({ shape }: Plan): boolean => shape.routing === 'none';
   const quickFirst = own.toSorted((a, b) => Number(isQuick(b)) - Number(isQuick(a)));

@@ -1,0 +1,37 @@
+/** Known bugs by which an address went to the wrong tenant, or did not return to its own. */
+import { type Mutant, patch } from './mutant.ts';
+
+const FOLDER = 'services/assigner/claims';
+const released = { from: 'version 0.4.0', world: 'claims' } as const;
+
+export const claimMutants: readonly Mutant[] = [
+  {
+    ...released,
+    name: 'a claim takes its held address back through another range',
+    patches: [patch(`${FOLDER}/grant.ts`, 'const home = ', 'const home = isOwn ? claim.range : ')],
+  },
+  {
+    ...released,
+    name: 'a claim that is recreated at once keeps its address without the right',
+    patches: [
+      patch(`${FOLDER}/grant.ts`, 'const refusal = ', 'const refusal = kept ? undefined : '),
+    ],
+  },
+  {
+    ...released,
+    name: 'a claim is refused after a restore because the record was full',
+    patches: [patch(`${FOLDER}/record.ts`, 'pack(all)', "''")],
+  },
+  {
+    ...released,
+    name: 'a claim gets an address that was given after the backup',
+    patches: [patch(`${FOLDER}/all-held.ts`, 'isRestored(observed)', 'false')],
+  },
+  {
+    ...released,
+    name: 'a claim has its uid as its restore key',
+    patches: [
+      patch('services/publisher/targets/claim/state.ts', 'key: digestOf(', 'key: uid || digestOf('),
+    ],
+  },
+];
