@@ -21,7 +21,7 @@ import type { RecordChanges } from './state/standing.ts';
 export function publisherSources(
   cluster: Cluster,
   clock: Pick<Clock, 'nowMs'>,
-  drawSecret: () => string = () => crypto.randomUUID(),
+  drawSecret: () => string,
 ): (signal: AbortSignal) => readonly AsyncIterable<readonly Input[]>[] {
   return (signal) => [readCrd(cluster, clock, drawSecret(), signal)];
 }

@@ -1,4 +1,5 @@
 /** The publisher as a process: the only one that may write to the cluster. */
+import { randomUUID } from 'node:crypto';
 import { openClock } from '../../adapters/clock.ts';
 import { CheckpointWriter, configMapPath } from './adapters/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
@@ -53,7 +54,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
     ),
     adapters: {
       paceMs: 50,
-      sources: publisherSources(cluster, clock),
+      sources: publisherSources(cluster, clock, randomUUID),
       perform: async (action: Action, within: AbortSignal) => {
         const done = await perform(action, within);
         if (done.kind !== 'RequestsDone') return done;

@@ -145,7 +145,9 @@ describe('a restore by the guide', function () {
       eventually('each claim has its address', waiting, async () => {
         const { status } = await dmz();
         if (status?.used !== 1_500 || status.held < 700) return false;
-        const addresses = (await claims()).flatMap((object) => object.status?.addresses ?? []);
+        const addresses = (await claims()).flatMap(
+          (object) => property(object, 'status', 'addresses') ?? [],
+        );
         if (addresses.length < 1_500) return false;
         await site.untilAtRest(5_000);
         const holds: Record<string, string>[] = (await dmz()).status.holds;

@@ -1,5 +1,6 @@
 /** Sluice as it ships in a simulated cluster, and what a test does and reads there. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import {
   DRAIN,
   EGRESS_ASSIGNABLE,
@@ -59,7 +60,7 @@ function componentsOf(settings: Settings, process: Process): readonly SimulatedS
     const service = withWayLog(publisher({ ...process, areClaimsOff: !settings.claims }), logger);
     const initialState = (): State => (process.state = service.initialState());
     return simulated({ ...service, initialState }, ({ cluster, clock }) => ({
-      sources: publisherSources(cluster, clock),
+      sources: publisherSources(cluster, clock, randomUUID),
       perform: (process.perform ??= publisherPerform(cluster, clock)),
     })).run(parts, signal);
   };
