@@ -107,7 +107,7 @@ const lossOf = ({ address, claim, range }: Tenancy): Problem => ({
   address,
   cause:
     `the hold of ${address} would end early, and firewalls may still trust ` +
-    `it for ${claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(claim))}`,
+    `it for ${claim === '' ? 'its last user' : claimTitle(claimOfKey(claim))}`,
   remedy: 'remove the address from those firewalls first',
 });
 

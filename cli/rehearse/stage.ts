@@ -23,7 +23,7 @@ export class Stage {
   readonly cloud: SimulatedCloud | undefined;
   #events: StoredEvent[] = [];
   #requestsBefore = 0;
-  /** Of the namespaces in a dump: the simulated cluster gives them others. */
+  /** Of the namespaces and ranges in a dump: the simulated cluster gives them others. */
   readonly #uids = new Map<unknown, unknown>();
 
   constructor(script: Script, stored: (stored: StoredEvent) => void) {
@@ -83,17 +83,23 @@ export class Stage {
     }
   }
 
-  /** Holds and the EgressIPs of claims name their namespace by its uid. */
+  /** Holds, records and the EgressIPs of claims name their namespace or range by its uid. */
   #applyDumped(on: Reference, object: JsonObject): void {
+    const uid = property(object, 'metadata', 'uid');
+    if (uid && (on.kind === 'namespace' || on.kind === 'egressiprange')) {
+      // A record that names another uid would count as restored.
+      this.#apply(on, {
+        ...object,
+        metadata: { ...objectOf(object['metadata']), annotations: {} },
+      });
+      this.#uids.set(uid, this.simulation.cluster.get(on.collection, on.name)?.metadata.uid);
+    }
     const isOwned = this.#uids.size > 0 && on.kind.startsWith('egressip');
     const renamed = (_: string, value: unknown): unknown =>
       typeof value === 'string'
         ? value.replace(/\S+/g, (word) => textOf(this.#uids.get(word) ?? word))
         : value;
     this.#apply(on, isOwned ? JSON.parse(JSON.stringify(object, renamed)) : object);
-    const uid = property(object, 'metadata', 'uid');
-    if (on.kind === 'namespace' && uid)
-      this.#uids.set(uid, this.simulation.cluster.get(on.collection, on.name)?.metadata.uid);
   }
 
   /** Like `kubectl apply`: spec and labels are replaced, status and annotations stay. */

@@ -141,7 +141,7 @@ export function refuseHeld(
   const hold = holdOn(snapshot, address);
   if (hold === undefined) return;
   const earlier = hold.isEarlier ? ' of an earlier namespace' : '';
-  const owner = hold.claim === '' ? 'an EgressIP' : claimTitle(claimOfKey(hold.claim)) + earlier;
+  const owner = hold.claim === '' ? 'its last user' : claimTitle(claimOfKey(hold.claim)) + earlier;
   const until = hold.untilMs === Infinity ? '' : ` until ${moment(hold.untilMs, nowMs)}`;
   const problem = `range ${hold.range} holds ${address}${until}, because ${owner} released it`;
   const advice = 'To give it to one claim, use spec.handOver; to end the hold, spec.endHolds';

@@ -270,6 +270,18 @@ describe('commands on ranges and claims', () => {
     );
   });
 
+  it('calls a plan unsafe that ends the hold of all addresses after a restore', async () => {
+    const annotated = (annotations: object) => ({
+      ...range('dmz', DMZ),
+      metadata: { name: 'dmz', annotations },
+    });
+    world.patch(`${RANGES}/dmz`, annotated({ 'sluice.dev/record': 'complete another-uid' }));
+    await world.advance(5_000);
+    const [, since] = /end-all-held=(\S+Z)/.exec((await explain('range/dmz')).text) ?? [];
+    const { code, reasons } = await planApplying(annotated({ 'sluice.dev/end-all-held': since }));
+    assert.deepEqual([code, reasons[0]], [2, 'problem HoldEnds']);
+  });
+
   it('gives no all-clear while an EgressIP outlives its claim', async () => {
     world.cluster.fault = ({ method }) =>
       method === 'DELETE' ? failure(403, 'a webhook says no') : undefined;
@@ -309,12 +321,12 @@ describe('commands on ranges and claims', () => {
         step: 'it returns',
         apply: claim('old'),
         advance: '2s',
-        expect: { egressipclaims: claims },
+        expect: { egressipclaims: claims, egressipranges: { dmz: { held: 0 } } },
       },
       { step: 'a wrong expectation fails', expect: { egressipranges: { dmz: { held: 1 } } } },
     ];
     const text = documents.map((one) => JSON.stringify(one)).join('\n---\n');
-    assert.deepEqual(await rehearse(text, { print: () => {} }), { passed: 2, failed: 1 });
+    assert.deepEqual(await rehearse(text, { print: () => {} }), { passed: 3, failed: 1 });
   });
 
   it('says so where claims are off', async () => {

@@ -454,7 +454,7 @@ spec:
                   x-kubernetes-list-map-keys: [type]
                   description: >-
                     Ready is True with the reason Available, or False with Invalid, Overlaps,
-                    Unreachable, Full or TooManyHolds, AllHeld.
+                    Unreachable, Full, TooManyHolds or AllHeld.
                   items:
                     type: object
                     description: A condition.
