@@ -74,7 +74,7 @@ export class BgpSystem {
     ovnk?: BgpSystemOptions['ovnk'],
   ): Promise<void> {
     if (complete) await this.api.apply(networkOperator);
-    this.frr = await openFrr(this.plane, frr);
+    this.frr = await openFrr(this.plane, { connectMs: 400, pollMs: 500, ...frr });
     this.ovnk = (await ovnk?.(this.plane)) ?? openOvnk(this.plane);
     this.webhook = await openWebhook(this.api);
     for (const zone of nodes ? zones : []) {

@@ -43,7 +43,7 @@ async function bgpPart({ plane, env, step }: Stage): Promise<void> {
 
 async function awsPart({ plane, aws, env, step }: Stage): Promise<void> {
   heading('A pod network, advertised to a Route Server in an emulated AWS');
-  const frr = await openFrr(plane, { reloadMs: 500, connectMs: 1_000 });
+  const frr = await openFrr(plane, { reloadMs: 500, pollMs: 200 });
   const ovnk = openOvnk(plane);
   const stop = await followSpeakers(plane, aws, region);
   try {

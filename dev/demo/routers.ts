@@ -64,7 +64,7 @@ async function real(plane: ControlPlane, ground: Ground): Promise<Routers> {
 
 async function played(plane: ControlPlane, why: string): Promise<Routers> {
   const { api } = plane;
-  const frr = await openFrr(plane, { reloadMs: 500, connectMs: 1_000 });
+  const frr = await openFrr(plane, { reloadMs: 500, pollMs: 200 });
   const webhook = await openWebhook(api);
   for (const { name, labels, address } of twoZones) {
     const own = { ...labels, 'kubernetes.io/hostname': name };

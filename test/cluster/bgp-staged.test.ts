@@ -1,24 +1,45 @@
 /** Edits of a running config, beside the webhook of frr-k8s and the copies of OVN-Kubernetes. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { steps } from '../hooks.ts';
 
 const LABEL = 'sluice.dev/advertised';
+const MISTYPED_ASN = 56_002;
 
 describe('BGP routing', function () {
   this.timeout(240_000);
   steps();
   let system: BgpSystem;
+  let sampler: NodeJS.Timeout | undefined;
+  let fewestHops = Infinity;
   before(async () => {
-    system = await openBgpSystem();
+    system = await openBgpSystem({ frr: { answers: ({ localAsn }) => localAsn !== MISTYPED_ASN } });
     await system.create(config());
     await system.create(namespace('app-prod', 'prod'));
     await system.create(routing('prod', 'prod', '10.100.0.0/16'));
     await system.untilPhase('cudnbgproutings', 'prod', 'Ready');
     await system.until('each zone has its copies', () => copies().length === zones.length);
+    await untilAllRoute();
+    sampler = setInterval(() => (fewestHops = Math.min(fewestHops, nextHops())), 20);
   });
-  after(() => system?.stop());
+  after(() => {
+    clearInterval(sampler);
+    return system?.stop();
+  });
+
+  /** How many nodes the router has for the network, whatever frr-k8s reports. */
+  function nextHops(): number {
+    const paths = system.frr.established().filter(({ prefixes }) => prefixes.length > 0);
+    return new Set(paths.map(({ node }) => node)).size;
+  }
+
+  async function untilAllRoute(): Promise<void> {
+    const endMs = Date.now() + 60_000;
+    while (nextHops() < zones.length && Date.now() < endMs) await sleep(100);
+    assert.equal(nextHops(), zones.length, system.snapshot());
+  }
 
   const objects = (): readonly string[] => system.names('frrconfigurations');
   const copies = (): readonly string[] =>
@@ -60,6 +81,7 @@ describe('BGP routing', function () {
     await system.until('the copies are back', () => copies().length === zones.length);
     assert.deepEqual(objects(), names, 'the same objects');
     assert.equal(most, 1, 'one zone at a time');
+    assert.equal(fewestHops, zones.length - 1, 'the router misses one zone at most');
     assert.ok(reasons().includes('ReplacingSessions'));
     assert.ok(!reasons().includes('ApplyFailed'), 'nothing was denied');
     assert.equal(system.phase('cudnbgproutings', 'prod'), 'Ready');
@@ -86,5 +108,18 @@ describe('BGP routing', function () {
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
     const after = system.get('frrconfigurations', objects()[0] ?? '').metadata.resourceVersion;
     assert.equal(after, before);
+  });
+
+  it('gives a mistyped ASN to one zone only, and an undo restores it', async () => {
+    await untilAllRoute();
+    fewestHops = Infinity;
+    const mistyped = (): number => routers().filter(({ asn }) => asn === MISTYPED_ASN).length;
+    await system.create(config(zones, { localASN: MISTYPED_ASN }));
+    await system.until('a zone has the wrong ASN', () => mistyped() > 0);
+    await system.untilIdle(5_000);
+    assert.deepEqual([mistyped(), nextHops()], [1, zones.length - 1]);
+    await system.create(config(zones, { localASN: 65_002 }));
+    await untilAllRoute();
+    assert.equal(fewestHops, zones.length - 1);
   });
 });

@@ -24,7 +24,7 @@ export async function openFrrDaemonSet(
     const own = all.find((one) => property(one, 'type') === 'InternalIP');
     return accepts(peer, textOf(property(own, 'address')));
   };
-  const frr = await openFrr(plane, { answers });
+  const frr = await openFrr(plane, { answers, pollMs: 1_000 });
   const webhook = await openWebhook(plane.api);
   const withPod = new Set<string>();
   const update = async (): Promise<void> => {

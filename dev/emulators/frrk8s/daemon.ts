@@ -12,13 +12,16 @@ import {
   sessionStates,
 } from './objects.ts';
 import { keyOf, peerLabel, type Session, sessionsOf } from './rules.ts';
+import { type Delays, POLL_MS, RELOAD_MS, type Report, Speaker, statesOf } from './speaker.ts';
 
-/** In milliseconds. The defaults are short; what the real one takes is in brackets. */
+/** The defaults are the times of the real one, in milliseconds. */
 export interface FrrOptions {
-  /** From a new configuration to the first BGPSessionState; default 50 (3,500). */
+  /** From a new configuration to FRR's reload. */
   readonly reloadMs?: number;
-  /** From then to Established; default 100 (5,000 to 8,000). */
+  /** From then until the session is established. */
   readonly connectMs?: number;
+  /** How often the sessions are reported. They are also reported at each reload. */
+  readonly pollMs?: number;
   /** Whether the neighbor accepts the session now; default: always. */
   readonly answers?: (session: Session) => boolean;
 }
@@ -30,13 +33,14 @@ export interface FrrDouble {
   pod(node: string, state?: PodState): Promise<void>;
   /** Deletes the pod and, like garbage collection, its BGPSessionStates. */
   removePod(node: string): Promise<void>;
+  /** The neighbors have the prefixes of these sessions, whatever is reported. */
+  established(): readonly Session[];
   /** Ends; pods and objects stay. */
   stop(): Promise<void>;
 }
 
-const POLL_MS = 20;
-/** How long a new BGPSessionState has no status. */
-const EMPTY_MS = 50;
+const PASS_MS = 20;
+const CONNECT_MS = 1_000;
 
 /** Creates the namespace of frr-k8s and runs until `stop`; kinds may be served later. */
 export async function openFrr(plane: ControlPlane, options: FrrOptions = {}): Promise<FrrDouble> {
@@ -44,28 +48,34 @@ export async function openFrr(plane: ControlPlane, options: FrrOptions = {}): Pr
   return new Frr(plane, options);
 }
 
+/** A BGPSessionState. */
 interface Reported {
-  readonly session: Session;
-  readonly sinceMs: number;
-  /** '' = not created yet. */
-  name: string;
+  readonly name: string;
+  /** As JSON; '' = it has none yet. */
   status: string;
 }
 
 class Frr implements FrrDouble {
   readonly #plane: ControlPlane;
-  readonly #options: Required<FrrOptions>;
+  readonly #delays: Delays;
+  readonly #answers: (session: Session) => boolean;
   readonly #configs: Watched<FrrConfiguration & KubeObject>;
   readonly #nodes: Watched<KubeObject & { readonly metadata: { readonly labels?: Labels } }>;
-  /** Node → the uid of its pod. */
-  readonly #pods = new Map<string, string>();
+  /** Node → its pod. */
+  readonly #pods = new Map<string, { readonly uid: string; readonly speaker: Speaker }>();
   readonly #reported = new Map<string, Reported>();
   readonly #stop = new AbortController();
   readonly #ended: Promise<void>;
 
   constructor(plane: ControlPlane, options: FrrOptions) {
     this.#plane = plane;
-    this.#options = { reloadMs: 50, connectMs: 100, answers: () => true, ...options };
+    this.#delays = {
+      reloadMs: () => options.reloadMs ?? RELOAD_MS,
+      connectMs: () => options.connectMs ?? CONNECT_MS,
+      pollMs: () => options.pollMs ?? POLL_MS,
+      pollAfterReloadMs: () => 0,
+    };
+    this.#answers = options.answers ?? (() => true);
     this.#configs = new Watched(plane, frrConfigurations);
     this.#nodes = new Watched(plane, '/api/v1/nodes');
     void this.#configs.start();
@@ -89,7 +99,12 @@ class Frr implements FrrDouble {
     });
     const path = `${frrPods}/${metadata.name}/status`;
     await this.#plane.api.patch(path, { status: { phase: 'Running', conditions } });
-    this.#pods.set(node, metadata.uid);
+    const speaker = this.#pods.get(node)?.speaker ?? new Speaker(this.#delays, this.#answers);
+    this.#pods.set(node, { uid: metadata.uid, speaker });
+  }
+
+  established(): readonly Session[] {
+    return [...this.#pods.values()].flatMap(({ speaker }) => speaker.established);
   }
 
   async removePod(node: string): Promise<void> {
@@ -103,56 +118,43 @@ class Frr implements FrrDouble {
     while (!signal.aborted) {
       // The API server may be down: the next pass tries again.
       await this.#update().catch(() => {});
-      await sleep(POLL_MS, undefined, { signal }).catch(() => {});
+      await sleep(PASS_MS, undefined, { signal }).catch(() => {});
     }
   }
 
   async #update(): Promise<void> {
-    const wanted = this.#sessions();
+    const reports = this.#reports();
     for (const [key, { name }] of this.#reported) {
-      if (wanted.has(key)) continue;
-      if (name !== '') await this.#plane.api.call('DELETE', `${sessionStates}/${name}`);
+      if (reports.has(key)) continue;
+      await this.#plane.api.call('DELETE', `${sessionStates}/${name}`);
       this.#reported.delete(key);
     }
-    for (const [key, session] of wanted) {
+    for (const [key, report] of reports) {
       const known = this.#reported.get(key);
-      const reported = known ?? { session, sinceMs: Date.now(), name: '', status: '' };
-      this.#reported.set(key, reported);
-      await this.#write(reported);
+      // A new object gets its status in the next pass.
+      if (known !== undefined) await this.#write(known, report);
+      else this.#reported.set(key, { name: await this.#create(report.session), status: '' });
     }
   }
 
-  /** A node whose configurations conflict keeps the sessions that it has. */
-  #sessions(): ReadonlyMap<string, Session> {
+  #reports(): ReadonlyMap<string, Report> {
     const configs = [...this.#configs.objects.values()];
-    const sessions = [...this.#pods.keys()].flatMap((node) => {
+    const reports = new Map<string, Report>();
+    for (const [node, { speaker }] of this.#pods) {
       const labels = this.#nodes.objects.get(node)?.metadata.labels ?? {};
-      const present = [...this.#reported.values()].map(({ session }) => session);
-      return sessionsOf(node, labels, configs) ?? present.filter((one) => one.node === node);
-    });
-    return new Map(sessions.map((session) => [`${keyOf(session)} ${session.bfd}`, session]));
+      speaker.configure(sessionsOf(node, labels, configs), Date.now());
+      speaker.advance(Date.now());
+      for (const report of speaker.reports) reports.set(keyOf(report.session), report);
+    }
+    return reports;
   }
 
-  async #write(reported: Reported): Promise<void> {
-    const { session, sinceMs } = reported;
-    const ageMs = Date.now() - sinceMs - this.#options.reloadMs;
-    if (ageMs < 0) return;
-    if (reported.name === '') reported.name = await this.#create(session);
-    if (ageMs < EMPTY_MS) return;
-    const isUp = ageMs >= this.#options.connectMs && this.#options.answers(session);
-    const bgpStatus = isUp ? 'Established' : 'Idle';
-    if (bgpStatus === reported.status) return;
-    const { node, peer, vrf, bfd } = session;
-    const bfdStatus = bfd ? (bgpStatus === 'Idle' ? 'Down' : 'Up') : 'N/A';
-    const status = {
-      node,
-      peer: peerLabel(peer),
-      ...(vrf !== '' && { vrf }),
-      bgpStatus,
-      bfdStatus,
-    };
+  async #write(reported: Reported, report: Report): Promise<void> {
+    const { node, peer, vrf } = report.session;
+    const status = { node, peer: peerLabel(peer), ...(vrf !== '' && { vrf }), ...statesOf(report) };
+    if (JSON.stringify(status) === reported.status) return;
     await this.#plane.api.patch(`${sessionStates}/${reported.name}/status`, { status });
-    reported.status = bgpStatus;
+    reported.status = JSON.stringify(status);
   }
 
   async #create({ node, peer, vrf }: Session): Promise<string> {
@@ -161,7 +163,7 @@ class Frr implements FrrDouble {
       apiVersion: 'v1',
       kind: 'Pod',
       name: podNameOf(node),
-      uid: this.#pods.get(node),
+      uid: this.#pods.get(node)?.uid,
     };
     const metadata = {
       generateName: `${node}-`,
