@@ -19,8 +19,11 @@ const termsOf = (spec: string): readonly unknown[] =>
 const isExclusion = (term: unknown): boolean =>
   property(term, 'key') === HOSTNAME && property(term, 'operator') === 'NotIn';
 
-export const exclusionOf = (spec: string): ReadonlySet<string> =>
-  new Set(listOf(property(termsOf(spec).find(isExclusion), 'values')).map(textOf));
+export function exclusionOf(spec: string): ReadonlySet<string> {
+  // Each cycle asks this many times, and few specs need to be parsed for it.
+  if (!spec.includes('NotIn')) return new Set();
+  return new Set(listOf(property(termsOf(spec).find(isExclusion), 'values')).map(textOf));
+}
 
 /** The hosts that the FRRConfiguration leaves out, or will leave out after a pending write. */
 export function excludedHosts(state: State, name: string): ReadonlySet<string> {
