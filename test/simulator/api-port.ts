@@ -27,8 +27,8 @@ export interface ApiContext {
   readonly faults: Faults;
   readonly network: Network;
   readonly pageSize: number;
-  /** Whether watches end as soon as in production. That doubles the steps of a simulation. */
-  readonly renewsWatches?: boolean;
+  /** By default `long`. The `real` life of watches doubles the steps of a simulation. */
+  readonly watchLife?: keyof typeof watchTimings;
   readonly watches: Set<ApiWatch>;
   /** Called for each write once it was served: by whom, and when it had been sent. */
   onServed(by: Process, request: KubeRequest, answer: KubeAnswer, sentMs: number): void;
@@ -45,14 +45,19 @@ function watchedOf(path: string): Collection {
   return selector === null ? pathname : `${pathname}?labelSelector=${selector}`;
 }
 
-const longWatches = { watchSeconds: 300, silenceMs: 90_000 };
+const watchTimings = {
+  real: {},
+  long: { watchSeconds: 300, silenceMs: 90_000 },
+  /** These need no bookmarks. */
+  endless: { watchSeconds: 86_400, silenceMs: 86_400_000 },
+} as const;
 
 /** `spared` = without faults, for the cloud controller. */
 export function clusterOf(system: ApiContext, process: Process, spared = false): Cluster {
   const api = new ApiPort(system, process, spared);
   const patience = timingOf({
     pageSize: system.pageSize,
-    ...(!system.renewsWatches && longWatches),
+    ...watchTimings[system.watchLife ?? 'long'],
   });
   const onTrouble = (): void => undefined;
   return {
@@ -213,7 +218,9 @@ class ApiPort implements Api {
     const place = new URL(path, 'http://api');
     const version = Number(place.searchParams.get('resourceVersion'));
     const timeoutMs = Number(place.searchParams.get('timeoutSeconds')) * 1_000;
-    const bookmarks = place.searchParams.get('allowWatchBookmarks') === 'true';
+    const bookmarks =
+      place.searchParams.get('allowWatchBookmarks') === 'true' &&
+      this.#processes.watchLife !== 'endless';
     await network.back(this.#process, 'WATCH', lost ? 500 : 0);
     if (lost) return { open: false, answer: noAnswer('connection refused') };
     const collection = place.pathname;

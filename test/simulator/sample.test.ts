@@ -1,6 +1,12 @@
 /** A few seeds of the simulation for `make test`: each way, and each cloud. */
 import assert from 'node:assert/strict';
-import { FIRST_BESIDE_SEED, FIRST_CLAIM_SEED, FIRST_CLOUD_SEED, planOf } from './plan.ts';
+import {
+  FIRST_BESIDE_SEED,
+  FIRST_CLAIM_SEED,
+  FIRST_CLOUD_SEED,
+  FIRST_ROLLOUT_SEED,
+  planOf,
+} from './plan.ts';
 import { simulate } from './simulate.ts';
 
 const samples = {
@@ -10,6 +16,10 @@ const samples = {
   'on Azure': [FIRST_CLOUD_SEED],
   'on Google Cloud': [FIRST_CLOUD_SEED + 1],
   'with claims': [FIRST_CLAIM_SEED],
+  'with edits and drains of routers': Array.from(
+    { length: 20 },
+    (_, index) => FIRST_ROLLOUT_SEED + index,
+  ),
 };
 
 describe('the services under simulated faults pass all checks', function () {

@@ -109,7 +109,7 @@ export class Simulation {
       faults,
       network,
       pageSize,
-      renewsWatches: plan.seed % 8 === 5,
+      watchLife: watchLifeOf(plan),
       onServed: (by, request, answer, sentMs) => this.#served(by, request, answer, sentMs),
       onSeen: (by, collection, events) => this.#seen(by, collection, events),
       onWatch: (by, collection, version) => {
@@ -306,6 +306,11 @@ export class Simulation {
     const over = (): boolean => this.failure !== undefined;
     await this.scheduler.runUntil(this.scheduler.nowMs + ms, over);
   }
+}
+
+function watchLifeOf({ seed, shape }: Plan): 'real' | 'long' | 'endless' {
+  if (shape.routers !== undefined) return seed % 8 === 5 ? 'long' : 'endless';
+  return seed % 8 === 5 ? 'real' : 'long';
 }
 
 const never = (): Promise<never> => new Promise(() => undefined);

@@ -13,6 +13,7 @@ import type { KubeObject } from '../../../core/ports.ts';
 import {
   configOf,
   cudnOf,
+  isDrained,
   isLive,
   networkOf,
   routersOf,
@@ -126,6 +127,7 @@ function harmsOfRouting(
   if (!isHeard) return [{ kind: 'no session', object, node: '', about }];
   const zones = JSON.stringify(specOf(configOf(state)).bgp?.availabilityZones ?? []);
   return routersOf(state)
+    .filter((node) => !isDrained(node))
     .filter((node) => state.shape.routing !== 'named' || zones.includes(zoneIn(node)))
     .map(({ metadata }) => metadata.name)
     .filter((node) => !from.includes(node))

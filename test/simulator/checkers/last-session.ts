@@ -7,7 +7,16 @@ import { keyOf, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
 import type { Append } from '../log-server.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
-import { changedSince, configOf, isLive, metaOf, specOf, statusOf } from '../routing/truth.ts';
+import {
+  changedSince,
+  configOf,
+  isDrained,
+  isLive,
+  metaOf,
+  routersOf,
+  specOf,
+  statusOf,
+} from '../routing/truth.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 
 const NAME = 'anytime-last-session';
@@ -100,6 +109,16 @@ const isRouter = (node: KubeObject | undefined): boolean =>
 
 export const isReady = (node: KubeObject): boolean =>
   statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
+
+/** The routers that keep their old peers, because no other one is Ready and undrained (ADR 75). */
+export function heldRouters(state: Simulation): readonly string[] {
+  const routers = routersOf(state);
+  if (routers.length === 1) return [];
+  const inService = routers.filter((node) => isReady(node) && !isDrained(node));
+  return routers
+    .filter((node) => isReady(node) && inService.every((other) => other === node))
+    .map(({ metadata }) => metadata.name);
+}
 
 /** It has no one to wait for. A router that is NotReady still counts. */
 const isOnlyRouter = ({ server }: Simulation, session: Session): boolean =>

@@ -3,6 +3,7 @@ import type { Checker } from '../checker.ts';
 import { FOREIGN, isOurPeer } from '../routing/other-clouds.ts';
 import { configOf, isLive, routersOf, specOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
+import { heldRouters } from './last-session.ts';
 
 export const otherClouds = (): Checker => ({
   name: 'eventually-cloud-peers',
@@ -27,8 +28,11 @@ function judge(state: Simulation): readonly string[] {
     other.neighbors.map((one) => `${address} ${one} ${asn}`),
   );
   const ours = peers.filter(isOurPeer);
+  const held = heldRouters(state).map((name) => otherMachines?.get(name)?.address);
   const has = ours.flatMap((peer) =>
-    peer.neighbors.map((one) => `${peer.address} ${one} ${peer.asn}`),
+    peer.neighbors.map(
+      (one) => `${peer.address} ${one} ${held.includes(peer.address) ? asn : peer.asn}`,
+    ),
   );
   if (wanted.length > 0) state.sometimes(`${state.shape.routing} had peers`);
   return [

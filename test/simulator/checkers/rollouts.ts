@@ -1,4 +1,5 @@
 /** Edits end, undos restore, drained routers leave and return, and no withdrawal is endless. */
+import type { Condition } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
 import { FOREIGN_ADVERTISEMENTS } from '../rollouts/administrator.ts';
 import {
@@ -9,6 +10,7 @@ import {
   outageEndMs,
   stepsSoFar,
 } from '../rollouts/truth.ts';
+import { zoneOf } from '../routing/objects.ts';
 import { configOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 
@@ -115,10 +117,11 @@ function judge(state: Simulation): readonly string[] {
   // Only a shrunk plan ends so.
   if (dead.size > 0) return [];
   const { conditions = [], phase } = statusOf(configOf(state));
-  const applied = conditions.find(
-    ({ type }: { type: string }) => type === 'FRRConfigurationApplied',
-  );
-  const says = `the config is ${phase}, ${applied?.reason}: ${applied?.message}`;
+  const unmet: string = conditions
+    .filter(({ status }: Condition) => status !== 'True')
+    .map(({ reason, message }: Condition) => `${reason}: ${message}`)
+    .join('; ');
+  const says = `the config is ${phase} with ${unmet}`;
   const behind = routers.filter((node) => !isCurrent(state, node));
   if (behind.length === 0) {
     if (isMistyped) return [];
@@ -127,9 +130,23 @@ function judge(state: Simulation): readonly string[] {
     if (!isWorking) return [`a router has no session, and ${says}`];
     return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
   }
-  const isStopped = isMistyped && ['RolloutStopped', 'RolloutHeld'].includes(applied?.reason);
-  const isBlocked = isBlocking && says.includes(FOREIGN_ADVERTISEMENTS);
-  if (isStopped) state.sometimes('a mistake stopped a rollout');
-  if (isBlocked) state.sometimes('another RouteAdvertisements blocked a rollout');
-  return isStopped || isBlocked ? [] : [`${behind.join()} did not change, and ${says}`];
+  const excuses = {
+    'a mistake stopped a rollout': isMistyped && /rollout( is )?(stopped|held)/i.test(unmet),
+    'a drain held a rollout': isRestDrained(state, behind) && /rollout( is )?held/i.test(unmet),
+    'another RouteAdvertisements blocked a rollout':
+      isBlocking && unmet.includes(FOREIGN_ADVERTISEMENTS),
+  };
+  const [excuse] = Object.entries(excuses).find(([, applies]) => applies) ?? [];
+  if (excuse === undefined) return [`${behind.join()} did not change, and ${says}`];
+  state.sometimes(excuse);
+  return [];
+}
+
+/** Whether these routers change together, and each of the others is drained. */
+function isRestDrained(state: Simulation, behind: readonly string[]): boolean {
+  const { routers, drained } = administratorOf(state);
+  const units = new Set(state.shape.routing === 'named' ? behind.map(zoneOf) : behind);
+  const others = routers.filter((node) => !behind.includes(node));
+  const isAllDrained = routers.every((node) => drained.has(node));
+  return isAllDrained || (units.size === 1 && others.every((node) => drained.has(node)));
 }

@@ -33,7 +33,7 @@ import {
 } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 import { isService, recently } from './egressips.ts';
-import { isReady } from './last-session.ts';
+import { heldRouters } from './last-session.ts';
 
 export const routed = (): Checker => ({
   name: 'eventually-routed',
@@ -121,14 +121,6 @@ function isTaken(state: Simulation, node: KubeObject, peer: string): boolean {
   );
 }
 
-/** The only Ready one of several routers keeps its peers until another one is Ready (ADR 75). */
-function waitingAddress(state: Simulation): string | undefined {
-  const routers = routersOf(state);
-  const [only, second] = routers.filter(isReady);
-  if (only === undefined || second !== undefined || routers.length === 1) return undefined;
-  return state.external?.machines.get(only.metadata.name)?.address;
-}
-
 function peers(state: Simulation, config: KubeObject): readonly string[] {
   const wanted = new Set(
     routersOf(state).flatMap((node) =>
@@ -139,10 +131,10 @@ function peers(state: Simulation, config: KubeObject): readonly string[] {
   );
   const { localASN, livenessDetection } = specOf(config).bgp;
   const has = livePeers(state).filter(({ tags }) => isOurPeer(tags));
-  const waiting = waitingAddress(state);
+  const waiting = heldRouters(state).map((name) => state.external?.machines.get(name)?.address);
   const wrong = has
     .filter((one) => one.asn !== localASN || one.liveness !== livenessDetection)
-    .filter(({ address }) => address !== waiting);
+    .filter(({ address }) => !waiting.includes(address));
   const keys = has.map(({ address, endpointId }) => {
     const endpoint = state.external?.region.endpoints.find(({ id }) => id === endpointId);
     return `${address} at ${endpoint?.address}`;

@@ -78,13 +78,7 @@ export const mutants: readonly Mutant[] = [
     name: 'fwmarks found in the cluster are allocated again',
     from: 'rule E17',
     seed: 7,
-    patches: [
-      patch(
-        'services/assigner/apply.ts',
-        'if (mark !== undefined) state.marks.reserve(egressIP.name, mark);',
-        '',
-      ),
-    ],
+    patches: [patch('services/assigner/apply.ts', '  observeMark(state, egressIP, seen);', '')],
   },
   {
     name: 'the capacity of a node is not counted',

@@ -3,7 +3,7 @@
  * EXCEPT= seeds that fail without the bug, too; ONLY= one seed. `at N` on the error output is the
  * progress.
  */
-import { FIRST_CLAIM_SEED, type Plan, planOf } from '../plan.ts';
+import { FIRST_CLAIM_SEED, FIRST_ROLLOUT_SEED, type Plan, planOf } from '../plan.ts';
 import { simulate } from '../simulate.ts';
 import { allMutants } from './mutants.ts';
 
@@ -28,7 +28,8 @@ process.exit(failures.length === 0 ? 1 : 0);
 
 /** The one that caught it last, then those that are simulated soon, then the others. */
 function seeds(): readonly number[] {
-  const all = Array.from({ length: most }, (_, index) => index + 1);
+  const from = world === 'rollouts' ? FIRST_ROLLOUT_SEED : 1;
+  const all = Array.from({ length: most }, (_, index) => from + index);
   if (world === 'claims')
     return [first ?? [], all.map((at) => FIRST_CLAIM_SEED + at)]
       .flat()
@@ -37,13 +38,13 @@ function seeds(): readonly number[] {
   const isQuick = ({ shape }: Plan): boolean => shape.routing === 'none';
   const quickFirst = own.toSorted((a, b) => Number(isQuick(b)) - Number(isQuick(a)));
   const order = [...(first === undefined ? [] : [first]), ...quickFirst.map(({ seed }) => seed)];
-  return order.filter((seed) => seed <= most && !except.has(seed));
+  return order.filter((seed) => seed < from + most && !except.has(seed));
 }
 
 function shows({ shape: { cloud, routing }, shares, steps }: Plan): boolean {
   const kinds = [...shares.map(({ rate }) => rate), ...steps.map(({ kind }) => kind)];
   if (needs !== undefined && !kinds.some((kind) => kind === needs)) return false;
   if (world === 'cloud') return cloud;
-  if (world === 'routed') return routing !== 'none';
+  if (world === 'routed' || world === 'rollouts') return routing !== 'none';
   return world === undefined || routing === world;
 }

@@ -10,6 +10,45 @@ const heedless = patch(
 
 export const routingMutants: readonly Mutant[] = [
   {
+    name: 'a rollout takes the report of an old session for a new one',
+    from: 'Sluice: beside the real frr-k8s',
+    world: 'rollouts',
+    seed: 5_000_019,
+    needs: 'mistyped edit',
+    patches: [patch('services/bgp/rollout/reports.ts', 'history.up.atMs >= reloadedMs', 'true')],
+  },
+  {
+    name: 'a rollout lets an undo wait for the reports on the mistake',
+    from: 'Sluice: beside the real frr-k8s',
+    world: 'rollouts',
+    seed: 5_000_013,
+    needs: 'edit undone',
+    patches: [
+      patch(
+        'services/bgp/rollout/turns.ts',
+        'progress: progressOf(zone)',
+        "progress: isUndo(zone) && isRecent(state, zone.target) ? 'Verifying' : progressOf(zone)",
+      ),
+    ],
+  },
+  {
+    name: 'a rollout waits without a limit for the copies of another RouteAdvertisements',
+    from: 'Sluice: beside the real OVN-Kubernetes',
+    world: 'rollouts',
+    seed: 5_000_003,
+    needs: 'foreign advertisements applied',
+    patches: [patch('services/bgp/rollout/withdrawal.ts', "stage !== 'incompatible'", 'true')],
+  },
+  {
+    name: 'a drain withdraws the last router',
+    from: 'rule B6',
+    world: 'rollouts',
+    needs: 'router drained',
+    patches: [
+      patch('services/bgp/router-drain.ts', 'staying.length > 0 && ', 'staying.length === 0 || '),
+    ],
+  },
+  {
     name: 'a CUDNBgpRouting writes the network that belongs to another',
     from: 'rule B7',
     world: 'routed',

@@ -94,7 +94,7 @@ export class Administrator {
       case 'correct edit':
         return this.#edit(draw);
       case 'mistyped edit':
-        return this.#apply(mistyped(this.settings, draw));
+        return this.#apply(mistyped(this.settings, this.#state.shape.routing !== 'named', draw));
       case 'edit undone':
         return this.#undo();
       case 'router drained':
@@ -187,8 +187,8 @@ export class Administrator {
 }
 
 /** An ASN or the addresses are wrong, mostly in all zones. */
-function mistyped(settings: Settings, draw: Draw): Settings {
-  if (draw.chance(0.3)) return { ...settings, localASN: draw.one([65_100, 56_001]) };
+function mistyped(settings: Settings, isCloud: boolean, draw: Draw): Settings {
+  if (isCloud || draw.chance(0.3)) return { ...settings, localASN: draw.one([65_100, 65_101]) };
   const wrong = draw.chance(0.7) ? settings.zones : draw.some(settings.zones, 1);
   const remoteASN = draw.one([64_521, 65_412, undefined]);
   const zones = settings.zones.map((zone) => {

@@ -67,7 +67,7 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
   let atMs: number = START_MS[routing];
   const anyMs = (): number => draw.one([START_MS[routing], ...steps.map(({ afterMs }) => afterMs)]);
   for (let edits = draw.one([0, 1, 1, 2, 3]); edits > 0; edits--) {
-    const isMistyped = routing === 'named' && draw.chance(0.5);
+    const isMistyped = draw.chance(0.5);
     atMs = add(isMistyped ? 'mistyped edit' : 'correct edit', atMs);
     if (draw.chance(isMistyped ? 0.7 : 0.2)) atMs = add('edit undone', atMs);
   }

@@ -30,7 +30,7 @@ export const neighborsOf = (letter: string): readonly string[] => {
   return [`10.9.${zone}.1`, `10.9.${zone}.2`];
 };
 
-/** The ASN of the named neighbors, and those that they accept of a node. */
+/** The ASN of the named neighbors, and those that all neighbors accept of a node. */
 export const ROUTER_ASN = 64_512;
 export const acceptedAsns: readonly number[] = [65_001, 65_010, 65_020];
 

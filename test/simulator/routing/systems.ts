@@ -102,11 +102,9 @@ export class ExternalSystems {
     );
     const answers = (session: Session): boolean => {
       const { node, peer, localAsn } = session;
-      if (session.remoteAsn !== remoteAsn) return false;
+      if (session.remoteAsn !== remoteAsn || !acceptedAsns.includes(localAsn)) return false;
       if (shape.routing !== 'named') return this.#isUp(node, peer, localAsn);
-      return (
-        namedNeighbors.has(peer) && acceptedAsns.includes(localAsn) && !this.silentPeers.has(peer)
-      );
+      return namedNeighbors.has(peer) && !this.silentPeers.has(peer);
     };
     this.frr = new Frr(server, scheduler, draw, answers);
     this.frr.onAdvance = (before) => {
@@ -194,7 +192,7 @@ export class ExternalSystems {
       const address = this.machines.get(name)?.address ?? '';
       const sessions = this.frr.speakers.get(name)?.running ?? [];
       const asn = sessions[0]?.localAsn ?? 0;
-      const speaks = sessions.length > 0 && !this.silentPeers.has(name);
+      const speaks = acceptedAsns.includes(asn) && !this.silentPeers.has(name);
       const neighbors = sessions
         .map(({ peer }) => peer)
         .filter((peer) => !this.silentPeers.has(peer));

@@ -50,6 +50,9 @@ export const ownKinds = [FRR_CONFIGURATIONS, CUDNS, ADVERTISEMENTS];
 export const routersOf = ({ server }: Simulation): readonly KubeObject[] =>
   server.list(NODES).filter((node) => metaOf(node).labels?.bgp_router === 'true');
 
+export const isDrained = (node: KubeObject): boolean =>
+  metaOf(node).annotations?.['sluice.dev/drain'] === 'true';
+
 export const zoneIn = (node: KubeObject): string =>
   String(metaOf(node).labels?.['topology.kubernetes.io/zone']);
 

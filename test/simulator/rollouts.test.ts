@@ -1,0 +1,28 @@
+/** Edits, undos and drains beside a slow frr-k8s, judged by the router's table. */
+import { assertNoneFailed, assertSometimes } from './passing.ts';
+import { FIRST_ROLLOUT_SEED } from './plan.ts';
+import { simulateMany } from './threads.ts';
+
+/** `make simulate FROM=5000000` runs more of them. */
+const SEEDS = 200;
+
+describe('edits and drains of a routed network, in simulations', function () {
+  this.timeout(900_000);
+
+  it('take the last path only where nothing else is possible, and come to an end', async () => {
+    const tally = await simulateMany(FIRST_ROLLOUT_SEED, SEEDS);
+    assertNoneFailed(tally);
+    assertSometimes(tally, [
+      ...['named', 'aws', 'azure', 'gcp'].map(
+        (kind) => `all routers were current with ${kind} neighbors`,
+      ),
+      'plan announced the loss of the only path',
+      'a mistake stopped a rollout',
+      'a drain held a rollout',
+      'another RouteAdvertisements blocked a rollout',
+      'a zone got its session back',
+      'a drained router left',
+      'a withdrawal ended',
+    ]);
+  });
+});
