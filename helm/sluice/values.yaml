@@ -199,6 +199,10 @@ crds:
   # networking.openshift.io and sluice.dev. `all`: EgressIP too (ADR 53).
   managed: none
 
+uninstallHooks:
+  # -- Runs the Jobs that guard an uninstall and clean up after it. Turn it off with Argo CD.
+  enabled: true
+
 markPolicy:
   # -- Once Sluice assigns, installs an admission policy: only the publisher and OVN-Kubernetes may set marks.
   enabled: true

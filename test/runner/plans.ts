@@ -38,7 +38,7 @@ const computing: readonly string[] = [
 
 /** These compute too, but with Helm. A first run builds it while the others compute. */
 const rendering: readonly string[] = [
-  'chart/{alerts,olm,post-render,rights-by-way,template,values}.test.ts',
+  'chart/{alerts,olm,post-render,rights-by-way,sources,template,values}.test.ts',
 ];
 
 /**
@@ -95,7 +95,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   test: {
     hasChecks: true,
     patterns: [
-      'chart/{olm,post-render,rights-by-way,template,values}.test.ts',
+      'chart/{olm,post-render,rights-by-way,sources,template,values}.test.ts',
       'simulator/sample.test.ts',
       ...onceOnServers,
       ...withoutServers,

@@ -157,6 +157,7 @@ export function valuesSchema(): Schema {
       ui: closed({ enabled: flag, past: matching(String.raw`^(\d+[smhd])+$`), resources: free }),
       nats,
       crds: closed({ managed: oneOf('none', 'own', 'all') }),
+      uninstallHooks: closed({ enabled: flag }),
       markPolicy: closed({ enabled: flag }),
       statusPolicy: closed({ enabled: flag }),
       specPolicy: closed({ enabled: flag }),

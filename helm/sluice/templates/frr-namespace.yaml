@@ -13,6 +13,7 @@ metadata:
   name: {{ include "sluice.frrNamespace" . | quote }}
   annotations:
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
   labels:
     # frr-k8s uses the host network.
     pod-security.kubernetes.io/enforce: privileged

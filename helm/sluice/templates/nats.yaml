@@ -97,7 +97,7 @@ spec:
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         kubectl.kubernetes.io/default-container: nats
-        sluice.dev/config: {{ include "sluice.nats.conf" . | sha256sum | trunc 16 | quote }}
+        sluice.dev/config: {{ include "sluice.nats.conf" . | replace "\r" "" | sha256sum | trunc 16 | quote }}
         # The command line looks for the event log under this prefix.
         sluice.dev/prefix: {{ include "sluice.prefix" . | quote }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}

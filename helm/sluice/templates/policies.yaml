@@ -21,7 +21,7 @@
 {{- if dig "enabled" true ($values | default dict) }}
 {{- $text := $root.Files.Get (printf "policies/%s.yaml" $file) | replace "egressip-mark-annotation-validation" "sluice-egressip-mark" }}
 {{- $text = regexReplaceAllLiteral "'[a-z:-]+:ovnkube-cluster-manager',\\s+'[a-z:-]+'" $text (include "sluice.builtInUsers" $root) }}
-{{- range $document := regexSplit "(?m)^---$" $text -1 }}
+{{- range $document := regexSplit "(?m)^---\\r?$" $text -1 }}
 {{- $object := $document | replace "system:serviceaccount:sluice:sluice-publisher" $user | fromYaml }}
 {{- $_ := set $object.metadata "labels" $labels }}
 {{- if eq $file "keeps-status" }}
@@ -57,7 +57,7 @@
 {{- $text = $text | replace "isIP(one) ? string(ip(one)) :" "" }}
 {{- $text = $text | replace "item.egressIP in variables.addresses" "item.egressIP.contains(':') || item.egressIP in variables.addresses" }}
 {{- end }}
-{{- range $document := regexSplit "(?m)^---$" $text -1 }}
+{{- range $document := regexSplit "(?m)^---\\r?$" $text -1 }}
 {{- $object := $document | fromYaml }}
 {{- $name := $object.metadata.name | replace "sluice-publisher" (printf "%s-publisher" $full) }}
 {{- $_ := set $object "metadata" (dict "name" $name "labels" $labels) }}

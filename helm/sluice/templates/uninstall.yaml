@@ -9,10 +9,12 @@ By then the publisher has lost its rights, so it cannot undo that (ADR 53).
 {{- $labels := or (eq $way "assist") $leaves }}
 {{- $leavesMachines := include "sluice.leavesMachines" . }}
 {{- $hooks := or (include "sluice.watchesMachines" .) $leavesMachines }}
+{{- if dig "enabled" true (.Values.uninstallHooks | default dict) }}
 {{- include "sluice.cleanup" (dict "root" . "component" "uninstall" "hook" "post-delete" "pod" true "finalizers" $finalizers "labels" $labels "hooks" $hooks) }}
 {{- /* Helm prints only the name of a Job that fails. */}}
 {{- if has $way (list "pools" "confirmed") }}
 {{- include "sluice.cleanup" (dict "root" . "component" "hand-back-first" "hook" "pre-delete" "way" $way) }}
+{{- end }}
 {{- end }}
 {{- if $leaves }}
 {{- include "sluice.cleanup" (dict "root" . "component" "restore-labels" "hook" "post-upgrade" "labels" true) }}
