@@ -3,7 +3,7 @@ import { limitedSelectorOf } from '../../analysis/plan.ts';
 import { matchesOf } from '../../analysis/why.ts';
 import { canonicalAddress } from '../../core/address.ts';
 import { HOST_CIDRS, type Labels } from '../../core/annotations.ts';
-import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { compile } from '../../core/selector.ts';
 import { list } from '../../core/sentences.ts';
@@ -22,6 +22,15 @@ export const nodeWith = (nodes: readonly KubeObject[], address: string): string 
     ].includes(address),
   )?.metadata.name;
 
+/** `podIPs` lacks the addresses in user-defined networks. */
+function networkAddressesOf({ metadata }: KubeObject): readonly string[] {
+  const networks = parseJson(textOf(property(metadata, 'annotations', 'k8s.ovn.org/pod-networks')));
+  if (!isObject(networks)) return [];
+  return Object.values(networks).flatMap((network) =>
+    addressesIn(property(network, 'ip_addresses')),
+  );
+}
+
 export function ownerOf(
   source: string,
   { all }: Subject,
@@ -34,7 +43,7 @@ export function ownerOf(
   const other = all.find(({ addresses }) => addressesIn(addresses).includes(source));
   if (other !== undefined) return `EgressIP ${other.name}`;
   if (node !== undefined) return `node ${node}`;
-  return has('podIPs') ? 'the pod itself' : 'unknown';
+  return has('podIPs') || networkAddressesOf(pod).includes(source) ? 'the pod itself' : 'unknown';
 }
 
 /** What the owner of a wrong source suggests, by its first word. */

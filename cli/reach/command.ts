@@ -23,6 +23,7 @@ export const reach = (terminal: Terminal): CommandSpec => ({
     { flags: '-n, --namespace <name>', description: 'namespace of the pod' },
     { flags: '--kubeconfig <file>', description: 'the cluster; default: as for kubectl' },
     { flags: '--context <name>', description: 'context of the kubeconfig' },
+    { flags: '--as <user>', description: 'user to impersonate' },
   ],
   examples: [
     ['sluice reach namespace/shop --echo http://198.51.100.10/', 'does the address work?'],

@@ -6,6 +6,7 @@ import {
   requirementsOf,
 } from '../../core/events/label-selector.ts';
 import { compile } from '../../core/selector.ts';
+import { resourcesWithin } from './resources.ts';
 
 /**
  * A line for each request: its number, its family, the end of the answer, and curl's figures. The
@@ -18,7 +19,7 @@ ask() {
     curl -q -sg "-$2" -m 2 --noproxy '*' --url "$3" \\
       -w ' %{http_code} %{time_namelookup} %{time_connect} %{time_total}'
     printf ' %s' "$?"
-  } | tail -c 200 | tr -c ' -~' ' ')"
+  } | tail -c 900 | tr -c ' -~' ' ')"
 }
 end=$(($(date +%s) + $1)) number=0
 while [ "$(date +%s)" -lt "$end" ]; do
@@ -42,6 +43,7 @@ export interface JobPlan {
   /** '' = any but the `avoided` ones, if possible. */
   readonly node: string;
   readonly avoided: readonly string[];
+  readonly limitRanges: readonly unknown[];
   /** There the SCC chooses the user. */
   readonly isOpenShift: boolean;
 }
@@ -95,10 +97,7 @@ export function jobOf(plan: JobPlan): object {
     command: ['sh', '-c', SCRIPT, 'reach'],
     args,
     terminationMessagePolicy: 'FallbackToLogsOnError',
-    resources: {
-      requests: { cpu: '100m', memory: '64Mi' },
-      limits: { cpu: '500m', memory: '128Mi' },
-    },
+    resources: resourcesWithin(plan.limitRanges),
     securityContext: {
       allowPrivilegeEscalation: false,
       readOnlyRootFilesystem: true,
@@ -114,6 +113,7 @@ export function jobOf(plan: JobPlan): object {
     readinessGates: [{ conditionType: 'sluice.dev/never-ready' }],
     nodeSelector: { 'kubernetes.io/os': 'linux' },
     affinity: { nodeAffinity: affinityOf(plan) },
+    ...(plan.node !== '' && { tolerations: [{ operator: 'Exists' }] }),
     securityContext: {
       runAsNonRoot: true,
       seccompProfile: { type: 'RuntimeDefault' },

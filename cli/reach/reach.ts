@@ -20,7 +20,7 @@ import { causesOf, nodeWith, ownerOf } from './causes.ts';
 import { type JobPlan, jobOf, labelsFor } from './job.ts';
 import { follow, withPod } from './pod.ts';
 import { type Report, reportOf, textOf as reportText } from './report.ts';
-import { FOR_EACH_ADDRESS, Series, WARM_UP_MS } from './series.ts';
+import { FOR_EACH_ADDRESS, isBadAnswer, Series, WARM_UP_MS } from './series.ts';
 import { Reader, refused, type Subject, subjectOf } from './subject.ts';
 
 const MOST_ADDRESSES = 100;
@@ -144,6 +144,7 @@ async function planOf(
     runMs: 2 * WARM_UP_MS + Math.max(ask.durationMs, 300 * FOR_EACH_ADDRESS * addresses.length),
     node: ask.node,
     avoided: [...new Set(egressIP.items.map(({ node }) => node))],
+    limitRanges: await reader.list(`${NAMESPACES}/${namespace.name}/limitranges`),
     isOpenShift: security.status !== 404,
   };
 }
@@ -209,6 +210,7 @@ async function test(
     ownerOf: (source) => ownerOf(source, subject, nodes, pod),
   });
   if (report.fine || signal.aborted) return report;
-  const causes = await causesOf(reader, subject, plan.labels, report.incidents);
+  const onTheWay = report.incidents.filter((incident) => !isBadAnswer(incident));
+  const causes = await causesOf(reader, subject, plan.labels, onTheWay);
   return { ...report, causes: [...report.causes, ...causes] };
 }

@@ -2,7 +2,7 @@
 import { familyOf } from '../../core/address.ts';
 import { count, list, NONE, printable, timeOfDay } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
-import { type Series, spanOf } from './series.ts';
+import { isBadAnswer, type Series, spanOf } from './series.ts';
 
 const MOST_SHOWN = 50;
 
@@ -71,21 +71,25 @@ export function reportOf(observed: Observed): Report {
   const good = `saw each address of ${egressIP}, and no other`;
   const finding = `The server at ${server} ${saw || good}.`;
   const verdict = incomplete === '' ? finding : `The test is incomplete: ${incomplete}.`;
-  const notes = all.flatMap(({ warmUp, counted }) => {
-    const before = list([...new Set(warmUp.map(({ source, error }) => source || error))]);
+  const notes = all.flatMap(({ warmUp, counted, addresses: own }) => {
+    const early = warmUp.filter(({ source, error }) => error !== '' || !own.includes(source));
+    const what = early.length < warmUp.length ? 'steady answers' : 'its first right answer';
+    const before = list([...new Set(early.map(({ source, error }) => source || error))]);
     const delay = seconds(spanOf([...warmUp, ...counted.slice(0, 1)]));
-    return warmUp.length === 0
-      ? []
-      : `The new pod got its first right answer after ${delay}. Before: ${before}.`;
+    return warmUp.length === 0 ? [] : `The new pod got ${what} after ${delay}. Before: ${before}.`;
   });
   const causes = addresses.flatMap(({ address, nodes, seen }) => {
     if (urls[familyOf(address)] === '') return `no --echo has the family of ${address}`;
     if (nodes.includes('')) return `${address} has no node: see sluice why ${egressIP} --direct`;
     const host = nodes.at(-1) ?? 'its node';
-    return seen === 0 && gaps > 0
+    const counted = series.get(familyOf(address))?.counted ?? [];
+    const hasLosses = counted.some((sample) => sample.error !== '' && !isBadAnswer(sample));
+    return seen === 0 && hasLosses
       ? `${host}, or a firewall behind it, may drop the packets of ${address}`
       : [];
   });
+  if (all.some(({ counted }) => counted.some(isBadAnswer)))
+    causes.push('the server answers, but not with the source address: check the URL of --echo');
   const fine = incomplete === '' && faults.length === 0;
   return {
     fine,

@@ -2,7 +2,7 @@
 import { parseAddress } from '../../core/address.ts';
 import { cut } from '../../core/limits.ts';
 
-/** A new pod gets its rules late: requests count from the first right answer within this time. */
+/** A new pod gets its rules late: each address has this long for its first right answer. */
 export const WARM_UP_MS: number = 15_000;
 /** OVN chooses an address for each connection. Of a billion runs, two miss a given one. */
 export const FOR_EACH_ADDRESS: number = 20;
@@ -39,20 +39,30 @@ const curlErrors: Readonly<Record<string, string>> = {
 
 const LINE = /^(\S+) (\d{1,6}) ([46]) (.*) (\d{3}) ([\d.]+) ([\d.]+) ([\d.]+) (\d+)$/;
 
+/** Where httpbin and whoami name the source. */
+const FIELD = /"origin": *"([^"]*)"|(?:^| )RemoteAddr: (\S+)/;
+
+const BAD_STATUS = 'the server answered with status';
+const NO_ADDRESS = 'the answer is no address';
+
+/** The server was reached, so no packet was lost. */
+export const isBadAnswer = ({ error }: Pick<Sample, 'error'>): boolean =>
+  error.startsWith(BAD_STATUS) || error.startsWith(NO_ADDRESS);
+
 /** A line of the log with the kubelet's timestamp; undefined = it is not about a request. */
 export function sampleIn(line: string): (Sample & { family: number; number: number }) | undefined {
   const [, time = '', number, family, text = '', status, ...figures] = LINE.exec(line) ?? [];
   const [resolved = 0, connected = 0, total = 0, code = 0] = figures.map(Number);
   const atMs = Math.round(Date.parse(time) - 1_000 * total);
   if (Number.isNaN(atMs)) return undefined;
-  const answer = text.trim();
-  // agnhost's /clientip adds the port.
+  const answer = FIELD.exec(text)?.slice(1).join('') ?? text.trim();
+  // agnhost's /clientip and whoami add the port.
   const bare = /^(?:\[(.+)\]|([\d.]+)):\d+$/.exec(answer)?.slice(1).join('') ?? answer;
   const source = (code === 0 && status === '200' && parseAddress(bare)?.text) || '';
   let error = '';
   if (code !== 0) error = curlErrors[code] ?? `curl ended with ${code}`;
-  else if (status !== '200') error = `the server answered with status ${status}`;
-  else if (source === '') error = `the answer is no address: "${cut(answer, 60)}"`;
+  else if (status !== '200') error = `${BAD_STATUS} ${status}`;
+  else if (source === '') error = `${NO_ADDRESS}: "${cut(answer, 60)}"`;
   else if (connected - resolved > REPEATED_S) error = 'the first packet was lost';
   return { atMs, source, error, family: Number(family), number: Number(number) };
 }
@@ -81,11 +91,20 @@ export class Series {
   readonly #isRight = ({ source, error }: Sample): boolean =>
     error === '' && this.addresses.includes(source);
 
-  /** The requests before the first right answer, if that came in time. */
+  /** For each address, the index of its first right answer, or -1. */
+  get #firsts(): readonly number[] {
+    return this.addresses.map((address) =>
+      this.#samples.findIndex(({ source, error }) => source === address && error === ''),
+    );
+  }
+
+  /** The requests up to the last fault before an address first answered, if it did so in time. */
   get warmUp(): readonly Sample[] {
-    const first = this.#samples.findIndex(this.#isRight);
-    const isInTime = first > 0 && spanOf(this.#samples.slice(0, first + 1)) <= WARM_UP_MS;
-    return isInTime ? this.#samples.slice(0, first) : [];
+    const inTime = this.#firsts.filter(
+      (first) => spanOf(this.#samples.slice(0, first + 1)) <= WARM_UP_MS,
+    );
+    const early = this.#samples.slice(0, Math.max(0, ...inTime));
+    return early.slice(0, early.findLastIndex((sample) => !this.#isRight(sample)) + 1);
   }
 
   get counted(): readonly Sample[] {
@@ -94,7 +113,7 @@ export class Series {
 
   isComplete(durationMs: number): boolean {
     const { counted } = this;
-    const leastMs = Math.max(durationMs, counted.some(this.#isRight) ? 0 : WARM_UP_MS);
+    const leastMs = Math.max(durationMs, this.#firsts.includes(-1) ? WARM_UP_MS : 0);
     return counted.length >= FOR_EACH_ADDRESS * this.addresses.length && spanOf(counted) >= leastMs;
   }
 

@@ -21,8 +21,14 @@ export interface Subject {
   readonly hasStatus: boolean;
 }
 
+const isSilence = (status: number, message: string): boolean =>
+  status === 0 && !/certificate/i.test(message);
+
 export const refused = (what: string, { status, message }: KubeAnswer): Failure =>
-  new Failure(exit.unavailable, `cannot ${what}: ${status === 0 ? 'no answer: ' : ''}${message}`);
+  new Failure(
+    exit.unavailable,
+    `cannot ${what}: ${isSilence(status, message) ? 'no answer: ' : ''}${message}`,
+  );
 
 /** Lists collections for a caller who may lack rights. */
 export class Reader {

@@ -20,6 +20,23 @@ describe('the pod of sluice reach', () => {
     assert.deepEqual(users, [65_534, undefined]);
   });
 
+  it('tolerates taints only on a node that was named', () => {
+    assert.equal(podOf({}).tolerations, undefined);
+    assert.deepEqual(podOf({ node: 'n1' }).tolerations, [{ operator: 'Exists' }]);
+  });
+
+  for (const [rule, expected] of [
+    [{ type: 'PersistentVolumeClaim', min: { cpu: '2' } }, '100m 500m 64Mi 128Mi'],
+    [{ type: 'Pod', min: { cpu: '200m', memory: '1Gi' } }, '200m 500m 1024Mi 1024Mi'],
+    [{ type: 'Container', max: { cpu: '50m', memory: '100M' } }, '50m 50m 64Mi 100000000'],
+    [{ type: 'Pod', maxLimitRequestRatio: { cpu: '3', memory: '1' } }, '167m 500m 128Mi 128Mi'],
+  ] as const)
+    it(`fits the LimitRange ${JSON.stringify(rule)}`, () => {
+      const { containers } = podOf({ limitRanges: [{ spec: { limits: [rule] } }] });
+      const { requests, limits } = containers[0].resources;
+      assert.equal([requests.cpu, limits.cpu, requests.memory, limits.memory].join(' '), expected);
+    });
+
   for (const text of [
     'a=b',
     'a',
@@ -72,6 +89,38 @@ describe('the verdict of sluice reach', () => {
     assert.match(textOf(report(late)), /first right answer after 1\.2s\. Before: 10\.0\.0\.1\./);
     assert.equal(seriesOf([A], [NODE, 12], [A, 19]).isComplete(0), false);
     assert.equal(report(seriesOf([A], [NODE, 160], [A, 20])).fine, false);
+  });
+
+  it('waits for each address, but not for ever', () => {
+    const late = seriesOf([A, B], [A, 5], [NODE, 10], [B, 20], [A, 20]);
+    assert.deepEqual([late.isComplete(0), report(late).fine], [true, true]);
+    assert.match(textOf(report(late)), /steady answers after 1\.5s\. Before: 10\.0\.0\.1\./);
+    assert.equal(seriesOf([A, B], [A, 100]).isComplete(0), false);
+    assert.equal(seriesOf([A, B], [A, 160]).isComplete(0), true);
+    assert.equal(report(seriesOf([A, B], [A, 5], [NODE, 160], [B, 40])).fine, false);
+    assert.equal(report(seriesOf([A, B], [A, 1], [B, 1], ['', 1], [A, 40])).fine, false);
+  });
+
+  it('reads the answers of httpbin and whoami', () => {
+    for (const answer of [
+      `{   "origin": "${A}" } `,
+      `Hostname: a IP: ${B} RemoteAddr: ${A}:4711 GET / HTTP/1.1  Host: ${B}`,
+    ])
+      assert.equal(sampleIn(`${TIME} 0 4 ${answer} 200 0 0 0 0`)?.source, A);
+  });
+
+  it('blames the server for an answer without an address, and the node for silence', () => {
+    const series = new Series([A]);
+    series.add(0, sampleIn(`${TIME} 0 4 <html> 200 0 0 0 0`) ?? assert.fail());
+    assert.match(report(series).causes.join(), /^the server answers.*--echo$/);
+    assert.match(report(seriesOf([A], ['', 5])).causes.join(), /^n2, or a firewall/);
+  });
+
+  it('knows the address of the pod in a user-defined network', () => {
+    const networks = JSON.stringify({ 'shop/blue': { ip_addresses: ['10.9.0.4/24'] } });
+    const metadata = { annotations: { 'k8s.ovn.org/pod-networks': networks } };
+    const pod = JSON.parse(JSON.stringify({ metadata }));
+    assert.equal(ownerOf('10.9.0.4', JSON.parse('{"all": []}'), [], pod), 'the pod itself');
   });
 
   it('is never fine after one fault, an unseen address, silence or an early end', () => {
