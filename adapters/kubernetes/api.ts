@@ -4,6 +4,7 @@ import { type KubeAnswer, StaleWriter } from '../../core/ports.ts';
 import { orAborted, TimeoutError, within } from '../deadline.ts';
 import { type Http, type HttpAnswer, type HttpRequest, openHttp } from './http.ts';
 import { type Authorization, type ClusterOptions, type Timing, timingOf } from './options.ts';
+import { whileReceiving, whileThrottled } from './patience.ts';
 import { SlowCalls } from './slow-calls.ts';
 
 export interface Call {
@@ -19,8 +20,8 @@ export type Stream =
 
 export interface Api {
   /**
-   * One attempt. A token that the server refuses is read again once. @throws StaleWriter when it
-   * would change something and this replica may not write (`runtime/lease.ts`).
+   * One attempt, unless `isPatient`. A refused token is read again once. @throws StaleWriter
+   * when it would change something and this replica may not write (`runtime/lease.ts`).
    */
   call(call: Call, signal: AbortSignal): Promise<KubeAnswer>;
   /** Opens a watch; its body throws when the connection breaks. */
@@ -34,8 +35,10 @@ export interface Api {
 export function openApi(options: ClusterOptions): Api {
   const http = openHttp(options);
   const who = options.authorization ?? (async () => undefined);
+  const { isPatient = false } = options;
+  const once = callsOver(http, who, timingOf(options), isPatient);
   return {
-    call: callsOver(http, who, timingOf(options)),
+    call: isPatient ? (call, signal) => whileThrottled(() => once(call, signal), signal) : once,
     reconnect: http.reconnect,
     stream: async (path, signal) => {
       try {
@@ -51,7 +54,12 @@ export function openApi(options: ClusterOptions): Api {
 }
 
 /** Gives up on a pooled connection early, and waits for a slow answer on a new one (ADR 17). */
-function callsOver(http: Http, who: Authorization, { answerMs, deadlineMs }: Timing): Api['call'] {
+function callsOver(
+  http: Http,
+  who: Authorization,
+  { answerMs, deadlineMs }: Timing,
+  isPatient: boolean,
+): Api['call'] {
   const slow = new SlowCalls();
   // A short deadline leaves no time for a second attempt.
   const pooledMs = deadlineMs > 2 * answerMs ? answerMs : deadlineMs;
@@ -61,9 +69,11 @@ function callsOver(http: Http, who: Authorization, { answerMs, deadlineMs }: Tim
     const isSlow = slow.has(call);
     const [send, limitMs] = isSlow ? [http.callAlone, leftMs] : [http.call, pooledMs];
     try {
-      const answer = await within(limitMs, signal, (bounded) =>
-        authorized(send, call, who, bounded),
-      );
+      const answer = isPatient
+        ? await whileReceiving(limitMs, signal, (bounded, onData) =>
+            authorized(compressed(send, onData), call, who, bounded),
+          )
+        : await within(limitMs, signal, (bounded) => authorized(send, call, who, bounded));
       if (performance.now() - startMs > pooledMs) slow.add(call);
       return read(answer);
     } catch (error) {
@@ -80,6 +90,13 @@ function callsOver(http: Http, who: Authorization, { answerMs, deadlineMs }: Tim
     }
   };
   return (call, signal) => attempt(call, deadlineMs, signal);
+}
+
+function compressed(send: Http['call'], onData: () => void): Http['call'] {
+  return (request, signal) => {
+    const headers = { ...request.headers, 'accept-encoding': 'gzip' };
+    return send({ ...request, headers, onData }, signal);
+  };
 }
 
 /** A request that was refused with 401 was not carried out: repeating it is still one attempt. */

@@ -1,15 +1,19 @@
 /** HTTP to the Kubernetes API: connections for calls are shared, a watch has one to itself. */
 import { createSecureContext } from 'node:tls';
+import { gunzipSync } from 'node:zlib';
 import { Agent, buildConnector, type Dispatcher, ProxyAgent, WebSocket } from 'undici';
 import { textOf } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import { type ClusterOptions, timingOf } from './options.ts';
+import { authoritiesOf, serverNameOf } from './trust.ts';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | null;
+  /** Called for each part of the answer to a call. */
+  readonly onData?: () => void;
 }
 
 export interface HttpAnswer {
@@ -50,6 +54,8 @@ export const WATCH_BUFFER_BYTES = 1024 * 1024;
 /** More than the publisher has requests in flight: none waits here behind slow ones (ADR 67). */
 const CONNECTIONS = 1_100;
 
+const MAX_UNPACKED_BYTES = 256 * 1024 * 1024;
+
 /** HTTP/1.1 throughout: over one HTTP/2 connection the server was half as fast, and can stall. */
 function agentOf(options: ClusterOptions, more: Agent.Options = {}): Dispatcher {
   const usual = { allowH2: false, keepAliveTimeout: 30_000, ...more };
@@ -78,7 +84,8 @@ export function openHttp(options: ClusterOptions): Http {
   let isClosed = false;
   const retired = new Set<Dispatcher>();
   return {
-    callAlone: (request, signal) => call(alone, addressed(request), mayWrite, signal),
+    callAlone: (request, signal) =>
+      call(alone, addressed(request), mayWrite, signal, request.onData),
     reconnect: () => {
       if (isClosed) return;
       const old = calls;
@@ -87,7 +94,7 @@ export function openHttp(options: ClusterOptions): Http {
       void watches.destroy(new Reconnecting('another connection to the server was silent'));
       [calls, watches] = [openCalls(), openWatches()];
     },
-    call: (request, signal) => call(calls, addressed(request), mayWrite, signal),
+    call: (request, signal) => call(calls, addressed(request), mayWrite, signal, request.onData),
     watch: async (request, signal) => {
       const watch = { ...addressed(request), highWaterMark: WATCH_BUFFER_BYTES, signal };
       const { statusCode: status, headers, body } = await watches.request(watch);
@@ -107,11 +114,13 @@ function call(
   request: Dispatcher.DispatchOptions,
   mayWrite: () => boolean,
   signal: AbortSignal,
+  onData: HttpRequest['onData'],
 ): Promise<HttpAnswer> {
   const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
   const chunks: Buffer[] = [];
   let status = 0;
   let retryAfter = '';
+  let isPacked = false;
   let sent: Dispatcher.DispatchController | undefined;
   const abort = (): void => {
     reject(signal.reason);
@@ -130,10 +139,22 @@ function call(
     },
     onResponseStart(_, statusCode, headers) {
       status = statusCode;
+      isPacked = headers['content-encoding'] === 'gzip';
       retryAfter = textOf(headers['retry-after']);
     },
-    onResponseData: (_, chunk) => void chunks.push(chunk),
-    onResponseEnd: () => resolve({ status, retryAfter, text: Buffer.concat(chunks).toString() }),
+    onResponseData(_, chunk) {
+      chunks.push(chunk);
+      onData?.();
+    },
+    onResponseEnd() {
+      try {
+        const bytes = Buffer.concat(chunks);
+        const body = isPacked ? gunzipSync(bytes, { maxOutputLength: MAX_UNPACKED_BYTES }) : bytes;
+        resolve({ status, retryAfter, text: body.toString() });
+      } catch (error) {
+        reject(error);
+      }
+    },
     onResponseError: (_, error) => reject(error),
   });
   return promise.finally(() => signal.removeEventListener('abort', abort));
@@ -148,7 +169,8 @@ function connectorOf(options: ClusterOptions): buildConnector.connector {
     const current = currentCa(options) || ca;
     if (connect === undefined || current !== ca) {
       // Otherwise the certificates are parsed again for each connection.
-      const secureContext = createSecureContext({ ca: current, cert, key });
+      const authorities = authoritiesOf({ ...options, ca: current });
+      const secureContext = createSecureContext({ ...authorities, cert, key });
       connect = buildConnector({ ...connectOf({ ...options, ca: current }), secureContext });
     }
     ca = current;
@@ -165,15 +187,15 @@ function currentCa({ readCa }: ClusterOptions): string | undefined {
 }
 
 function connectOf(options: ClusterOptions): buildConnector.BuildOptions {
-  const { ca, cert, key, serverName } = options;
+  const { cert, key } = options;
   return {
     allowH2: false,
     timeout: timingOf(options).answerMs,
     rejectUnauthorized: options.insecure !== true,
-    ...(ca === undefined ? {} : { ca }),
+    ...authoritiesOf(options),
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
-    ...(serverName === undefined ? {} : { servername: serverName }),
+    ...serverNameOf(options),
   };
 }
 

@@ -8,6 +8,10 @@ import type { Collection } from '../../core/ports.ts';
  */
 export type Authorization = (fresh: boolean) => Promise<string | undefined>;
 
+export class ExpiredLogin extends Error {
+  override readonly name = 'ExpiredLogin';
+}
+
 export interface Timing {
   /** The limit for a request, or for one page of a list. */
   readonly deadlineMs: number;
@@ -52,6 +56,8 @@ export interface ClusterOptions extends Partial<Timing> {
   readonly headers?: Readonly<Record<string, string[]>> | undefined;
   /** `http://`, `https://` or `socks5://`. */
   readonly proxy?: string | undefined;
+  /** Calls accept gzip, follow `Retry-After`, and outlast `deadlineMs` while data arrives. */
+  readonly isPatient?: boolean | undefined;
   /** How many calls are sent at once; further ones wait. */
   readonly connections?: number | undefined;
   /** Called right before a request that changes something; default: always true. */

@@ -101,8 +101,7 @@ async function inCluster(
   ];
   const answers = new Map(await Promise.all(paths.map(read)));
   const silent = [...answers.values()].find(({ status }) => status === 0);
-  if (silent !== undefined)
-    throw new Failure(exit.unavailable, `the Kubernetes API does not answer: ${silent.message}`);
+  if (silent !== undefined) throw refusal(silent, '');
   const refused = [...answers.values()].find(({ status }) => status === 401);
   if (refused !== undefined) throw refusal(refused, '');
   // Without the right to act as another user, nothing can be read.

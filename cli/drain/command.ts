@@ -24,6 +24,7 @@ export const drain = (terminal: Terminal): CommandSpec => ({
     { flags: '--undo', description: 'allow addresses on the node again; none moves back' },
     { flags: '--kubeconfig <file>', description: 'the cluster; default: as for kubectl' },
     { flags: '--context <name>', description: 'context of the kubeconfig' },
+    { flags: '--as <user>', description: 'user to impersonate' },
   ],
   examples: [
     [

@@ -6,13 +6,21 @@ import {
   kubeconfig,
   kubeconfigFiles,
 } from '../../adapters/kubernetes/kubeconfig.ts';
+import { ExpiredLogin } from '../../adapters/kubernetes/options.ts';
 import { exit, Failure } from './failure.ts';
 
 /** A person waits for the answer. */
 const DEADLINE_MS = 5_000;
 
-/** Throws Failure 64 when there is no kubeconfig, or it cannot be used. */
+/** Throws Failure 64 when there is no kubeconfig, or it cannot be used; 69 for an expired login. */
 export async function clusterOf(options: Options): Promise<Kubeconfig> {
+  const config = { ...(await configOf(options)), isPatient: true };
+  const user = String(options['as'] ?? '');
+  if (user === '') return config;
+  return { ...config, headers: { ...config.headers, 'impersonate-user': [user] } };
+}
+
+async function configOf(options: Options): Promise<Kubeconfig> {
   const given = String(options['kubeconfig'] ?? '') || undefined;
   const context = String(options['context'] ?? '') || undefined;
   const deadlineMs = DEADLINE_MS;
@@ -27,6 +35,7 @@ export async function clusterOf(options: Options): Promise<Kubeconfig> {
   try {
     return { ...(await kubeconfig(given, context)), deadlineMs };
   } catch (error) {
+    if (error instanceof ExpiredLogin) throw new Failure(exit.unavailable, error.message);
     const why = error instanceof Error ? error.message : String(error);
     throw new Failure(exit.usage, `${given ?? kubeconfigFiles().join(':')}: ${why}`);
   }

@@ -25,6 +25,7 @@ export const clusterOptions: readonly OptionSpec[] = [
     description: 'find Sluice in this cluster; default: $KUBECONFIG or ~/.kube/config',
   },
   { flags: '--context <name>', description: 'context of the kubeconfig' },
+  { flags: '--as <user>', description: 'user to impersonate' },
   {
     flags: '-n, --namespace <name>',
     description: 'namespace of Sluice; default: looks for it',
@@ -98,7 +99,9 @@ interface Way {
 /** In this order: `--server`, the options that name a cluster, NATS_URL, the default kubeconfig. */
 async function wayOf(options: Options, terminal: Terminal): Promise<Way> {
   const { env } = terminal;
-  const isNamed = ['kubeconfig', 'context', 'namespace', 'release'].some((name) => options[name]);
+  const isNamed = ['kubeconfig', 'context', 'as', 'namespace', 'release'].some(
+    (name) => options[name],
+  );
   const server = options['server'] || (isNamed ? '' : env['NATS_URL']);
   if (server) return serverWay({ ...options, server }, terminal);
   const { releaseOf } = await import('./release-log.ts');
@@ -125,14 +128,14 @@ function withDirect(failure: Failure): Failure {
 
 /**
  * Where the first release read the log with these options, for when no Helm release can be used.
- * It had neither `--context` nor `--release`.
+ * It had no `--context`, `--as` or `--release`.
  */
 export async function fallbackOf(
   options: Options,
   env: Terminal['env'],
   local: string = OLD_DEFAULT_SERVER,
 ): Promise<string | undefined> {
-  if (options['context'] || options['release']) return undefined;
+  if (options['context'] || options['as'] || options['release']) return undefined;
   const namesCluster = options['kubeconfig'] || options['namespace'];
   if (namesCluster && options['readsCluster'] !== true) return undefined;
   return env['NATS_URL'] || ((await connects(local, TIMEOUT_MS)) === undefined ? local : undefined);

@@ -90,10 +90,20 @@ function notFound(
 
 /** Why the API server did not do it, and who can help. */
 export function refusal({ status, message }: KubeAnswer, namespace: string): Failure {
+  if (status === 0 && /certificate/i.test(message))
+    return new Failure(
+      exit.unavailable,
+      `a certificate was refused on the way to the Kubernetes API: ${message}`,
+      'Check the certificates and tls-server-name in your kubeconfig',
+    );
   if (status === 0)
     return new Failure(exit.unavailable, `the Kubernetes API does not answer: ${message}`);
   if (status === 401)
-    return new Failure(exit.unavailable, `the Kubernetes API refused your login (${message})`);
+    return new Failure(
+      exit.unavailable,
+      `the Kubernetes API refused your login (${message})`,
+      'It may have expired: log in again',
+    );
   if (status !== 403) return new Failure(exit.unavailable, `the Kubernetes API: ${message}`);
   const [, user = 'YOU'] = /User "([^"]+)"/.exec(message) ?? [];
   const binding = `create rolebinding sluice-readers --role=sluice-reader --user=${user}`;

@@ -4,6 +4,7 @@ import type { AddressReport } from '../../analysis/status.ts';
 import { isMismatch } from '../../core/events/mismatch.ts';
 import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
+import { UNKNOWN_WAY } from '../shared/components.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal } from '../shared/terminal.ts';
 import { summaryOf } from './bgp.ts';
@@ -39,12 +40,13 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   };
   const placed = summary('ADDRESSES', addressText(report, addresses, unassigned));
   const isDoubted = report.unconfirmed !== '' && addresses.length > 0;
+  const isWayUnknown = report.warnings.some((warning) => warning.endsWith(UNKNOWN_WAY));
   const lines = [
     summary('CLUSTER', clusterText(report, place)),
     isDoubted ? { ...placed, state: 'problem' as const } : placed,
     ...leftOutCauses(addresses).map((text) => summary('ADDRESSES', `not assigned: ${text}`)),
     ...problemLines(problems.filter((one) => !isInTable(one))),
-    ...wayLines[failover],
+    ...(isWayUnknown ? [] : wayLines[failover]),
   ];
   if (isFiltered) return lines;
   const doubted = (line: SummaryLine): SummaryLine =>

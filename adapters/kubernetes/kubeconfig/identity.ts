@@ -3,7 +3,7 @@ import { resolve, sep } from 'node:path';
 import { isObject, type JsonObject, listOf, property, textOf } from '../../../core/json.ts';
 import { orAborted } from '../../deadline.ts';
 import { remembered, tokenFile } from '../in-cluster.ts';
-import type { ClusterOptions } from '../options.ts';
+import { type ClusterOptions, ExpiredLogin } from '../options.ts';
 import { providerLogin, type User } from './client-node.ts';
 import { type Entry, pemOf } from './files.ts';
 import { loginDeadlineMs, pluginLogin } from './plugin.ts';
@@ -31,7 +31,12 @@ export async function identityOf(entry: Entry<User>, cluster: JsonObject): Promi
     const login = await providerLogin(user);
     const header = async (): Promise<string | undefined> =>
       (await orAborted(login(), AbortSignal.timeout(loginDeadlineMs()))).headers['Authorization'];
-    return { ...own, authorization: remembered(header) };
+    const authorization = remembered(header);
+    await authorization(false).catch((cause: unknown) => {
+      const problem = `the login of user ${user.name} has expired, or cannot be renewed`;
+      throw new ExpiredLogin(`${problem}. Run kubectl once, or log in again`, { cause });
+    });
+    return { ...own, authorization };
   }
   if (!isObject(user.exec) || own.cert !== undefined) return own;
   const command = textOf(user.exec['command']);

@@ -17,7 +17,7 @@ export const directOptions: readonly OptionSpec[] = [
 export function isDirect(options: Options): boolean {
   const [own] = ['from', 'direct'].filter((name) => options[name] !== undefined);
   if (own === undefined) return false;
-  const others = own === 'from' ? ['direct', 'server', 'kubeconfig', 'context'] : ['server'];
+  const others = own === 'from' ? ['direct', 'server', 'kubeconfig', 'context', 'as'] : ['server'];
   const other = [...others, 'release', 'watch'].find((name) => options[name] !== undefined);
   if (other === undefined) return true;
   throw new Failure(exit.usage, `--${own} cannot be used with --${other}`);

@@ -20,6 +20,8 @@ export interface Objects {
   list(collection: Collection): Promise<Listing>;
   /** Undefined = it does not exist, or is unknown. */
   get(path: string): Promise<unknown>;
+  /** The paths for which `get` could not tell whether they exist, each with the reason. */
+  readonly unread?: ReadonlyMap<string, string>;
   close(): Promise<void>;
 }
 
@@ -39,7 +41,9 @@ export async function liveObjects(options: Options, { signal, nowMs }: Terminal)
     return status === 404 ? 'absent' : { unknown: status === 403 ? 'forbidden' : message };
   };
   const lists = new Map<Collection, Promise<Listing>>();
+  const unread = new Map<string, string>();
   return {
+    unread,
     place: config.context === '' ? config.server : `context ${config.context}`,
     atMs: nowMs(),
     isLive: true,
@@ -50,7 +54,9 @@ export async function liveObjects(options: Options, { signal, nowMs }: Terminal)
       return listing;
     },
     get: async (path) => {
-      const { status, body } = await cluster.get(path, signal);
+      const { status, body, message } = await cluster.get(path, signal);
+      if (status !== 200 && status !== 404)
+        unread.set(path, status === 403 ? 'forbidden' : message);
       return status === 200 ? body : undefined;
     },
     close: () => cluster.close(),

@@ -16,6 +16,7 @@ import { isCloud } from '../../../core/cloud-private-ip.ts';
 import { ownerOf } from '../../../core/events/claims.ts';
 import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
+import { UNKNOWN_WAY } from '../components.ts';
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
 import { FRR_NAMESPACES } from './layout.ts';
@@ -80,8 +81,10 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
   const sentences = [...byReason].map(
     ([because, all]) => `unknown (${because}): ${all.map(([what]) => what).join(', ')}`,
   );
+  const wayNotes = way.way === 'never' ? unreadPolicies(objects) : [];
   const notes = [
     ...sentences,
+    ...wayNotes,
     ...objects.notes,
     ...(objects.isLive ? [] : missingNodes(nodes, egressIPs ?? [])),
   ];
@@ -155,6 +158,13 @@ async function wayIn(
   };
   const answers = new Map(await Promise.all(wayPaths.map(answerTo)));
   return wayShownBy(answers, egressIPs, platform, objects.isLive ? objects.atMs : 0);
+}
+
+/** Only the admission policies show assist and pools. */
+function unreadPolicies({ unread = new Map<string, string>() }: Objects): readonly string[] {
+  const [, because] = [...unread].find(([path]) => path.includes('/admissionregistration.')) ?? [];
+  if (because === undefined) return [];
+  return [`unknown (${because}): ${UNKNOWN_WAY}`];
 }
 
 function missingNodes(
