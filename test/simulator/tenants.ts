@@ -118,6 +118,8 @@ export class Tenants {
       this.#create(CLAIMS, { metadata: { name, namespace, ...forged }, spec });
     };
     if (scheduler.nowMs < this.#busyMs) return;
+    if (this.#oldBackup === undefined && server.list(EGRESSIPS).length > 0 && this.#isRecorded())
+      this.#oldBackup = this.#backup();
     // Holds whose range is gone are only on the log (docs/guide/claims.md).
     const keepsLog = !plan.steps.some(({ kind }) => /(tail|streams?) lost/.test(kind));
     const deeds: Record<string, () => unknown> = {
@@ -146,7 +148,7 @@ export class Tenants {
       ...(keepsLog && {
         'the cluster was restored': () =>
           random.chance(0.5) && this.#isRecorded() && this.#restore(this.#backup()),
-        'an old backup was restored': () => this.#restoreOld(),
+        'an old backup was restored': () => this.#restoreOld(namespace, name),
         'a range was replaced': () =>
           this.#replace(range, server.get(CLAIMS, `${namespace}/${name}`)),
       }),
@@ -307,12 +309,15 @@ export class Tenants {
     return { objects, people: new Map(this.people), names: { ...this.#names } };
   }
 
-  /** The first call takes the backup, and the next one restores it. */
-  #restoreOld(): boolean {
-    if (!this.#isRecorded()) return false;
+  /** Afterwards a new tenant asks for an address that was given since the backup. */
+  #restoreOld(namespace: string, name: string): boolean {
     const backup = this.#oldBackup;
-    this.#oldBackup = backup === undefined ? this.#backup() : undefined;
-    if (backup === undefined) return false;
+    if (backup === undefined || !this.#isRecorded()) return false;
+    this.#oldBackup = undefined;
+    const saved = backup.objects.flatMap(([, object]) => addressesOf(object));
+    const later = this.#state.server
+      .list(CLAIMS)
+      .find((claim) => addressesOf(claim).some((address) => !saved.includes(address)));
     this.#isUnsure = true;
     for (const [, object] of backup.objects)
       for (const address of addressesOf(object))
@@ -321,7 +326,17 @@ export class Tenants {
           claim: object.metadata.name,
           person: backup.people.get(namespaceOf(object)),
         });
-    return this.#restore(backup);
+    this.#restore(backup);
+    this.#after(this.#busyMs++ - this.#state.scheduler.nowMs, () => {
+      const spec = {
+        range: this.#names[rangeOf(later)],
+        addresses: addressesOf(later),
+        podSelector: { matchLabels: { app: name } },
+      };
+      this.#newTenant(namespace);
+      this.#create(CLAIMS, { metadata: { name, namespace }, spec });
+    });
+    return true;
   }
 
   /** Of one namespace, or of all into a new cluster. The objects come back in any order. */

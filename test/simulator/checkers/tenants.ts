@@ -26,6 +26,14 @@ function judgeRight(state: Simulation, claim: KubeObject, address: string): void
     state.fail(NAME, `${name} has ${address} without the right`);
 }
 
+/** The hold of all unused addresses keeps new tenants out, but never a claim of the backup. */
+function judgeReturn(state: Simulation, claim: KubeObject): void {
+  const had = state.tenants?.restored.get(claim.metadata.uid) ?? [];
+  if (had.length === 0 || state.tenants?.words.some(({ address }) => had.includes(address))) return;
+  if (JSON.stringify(claim).includes('holds all its unused addresses'))
+    state.fail(NAME, `${claim.metadata.name} was restored, but counts as a new tenant`);
+}
+
 /** It takes no owner from a label or a record of Sluice. */
 export const tenantsKeepAddresses = (): Checker => {
   const owners = new Map<string, { claim: string; person: number | undefined; untilMs: number }>();
@@ -65,6 +73,7 @@ export const tenantsKeepAddresses = (): Checker => {
           person,
           untilMs: has.includes(address) ? Infinity : nowMs,
         });
+      judgeReturn(state, object);
       if (has.length === 0 && (type === 'DELETED' || had.length === 0)) return;
       const restored = had.length === 0 ? (state.tenants?.restored.get(uid) ?? []) : [];
       const isLate = nowMs - createdMs(object) > HOLD_MS - 120_000;

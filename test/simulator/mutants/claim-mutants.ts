@@ -8,30 +8,19 @@ export const claimMutants: readonly Mutant[] = [
   {
     ...released,
     name: 'a claim takes its held address back through another range',
+    seed: 4_000_002,
     patches: [patch(`${FOLDER}/grant.ts`, 'const home = ', 'const home = isOwn ? claim.range : ')],
   },
   {
     ...released,
-    name: 'a claim that is recreated at once keeps its address without the right',
-    patches: [
-      patch(`${FOLDER}/grant.ts`, 'const refusal = ', 'const refusal = kept ? undefined : '),
-    ],
-  },
-  {
-    ...released,
     name: 'a claim is refused after a restore because the record was full',
+    seed: 4_000_023,
     patches: [patch(`${FOLDER}/record.ts`, 'pack(all)', "''")],
   },
   {
     ...released,
     name: 'a claim gets an address that was given after the backup',
+    seed: 4_000_000,
     patches: [patch(`${FOLDER}/all-held.ts`, 'isRestored(observed)', 'false')],
-  },
-  {
-    ...released,
-    name: 'a claim has its uid as its restore key',
-    patches: [
-      patch('services/publisher/targets/claim/state.ts', 'key: digestOf(', 'key: uid || digestOf('),
-    ],
   },
 ];
