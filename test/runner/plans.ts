@@ -133,6 +133,8 @@ export const plans: Readonly<Record<string, Plan>> = {
       '{chart,servers/dev,attack,contract}/**',
       ...Object.keys(firstCases).map((file) => file.replace('test/', '')),
     ],
+    // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
+    without: ['cluster/claims-restore.test.ts'],
     after: ['test', 'test-shipped'],
     maySkip: true,
     seedShare: 1,
