@@ -20,7 +20,11 @@ export async function benchRouting(): Promise<readonly Row[]> {
   }
   const measure = async (bgp: object, rowsOf: (site: RoutedSite) => Promise<Row[]>) => {
     const site = await openRoutedSite(ground, { pollMs: MAX_POLL_MS, bgp });
-    return await rowsOf(site).finally(() => site.stop());
+    try {
+      return await rowsOf(site);
+    } finally {
+      await site.stop();
+    }
   };
   const withBfd = await measure({ livenessDetection: 'bfd' }, async (site) => [
     await drain(site),

@@ -1,6 +1,6 @@
 /** What the programs and the chart of a release have stored survives an upgrade and a rollback. */
 import assert from 'node:assert/strict';
-import { globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { property } from '../../core/json.ts';
 import { CLAIMS, claimsIn } from '../../core/kinds.ts';
@@ -8,8 +8,7 @@ import { backupOf } from '../../dev/cluster/backup.ts';
 import { claimObject, rangeObject, ranges, untilClaim } from '../../dev/cluster/claim-objects.ts';
 import { egressIPs } from '../../dev/cluster/objects.ts';
 import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
-import { repository } from '../../dev/controlplane/go-module.ts';
-import { asArgs, chart, objectsIn, run } from '../../dev/controlplane/helm.ts';
+import { asArgs, chart, objectsIn } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { parseRecord } from '../../services/assigner/claims/record.ts';
@@ -18,6 +17,7 @@ import { openSite, Site } from '../chart/site.ts';
 import { longHolds } from '../cluster/tenants.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
+import { hasRelease, unpackRelease } from '../released.ts';
 import { claimsWorld } from '../worlds/claims.ts';
 
 const releases = [
@@ -43,19 +43,11 @@ for (const { commit, version, hasRecords } of releases)
     const refused: ApiObject[] = [];
 
     before(async function () {
-      const { status } = await run('git', ['show', '-s', commit], { cwd: repository });
-      if (status !== 0) lacks(this, 'this clone lacks the released commits');
+      if (!(await hasRelease(commit))) lacks(this, 'this clone lacks the released commits');
       folder = temporaryFolder();
-      const cwd = join(folder, commit);
-      mkdirSync(cwd);
-      symlinkSync(join(repository, 'node_modules'), join(cwd, 'node_modules'));
-      const script = `git -C "$0" archive ${commit} | tar -x
-      sh proto/generate.sh; sh tools/page.sh; sh tools/bundle.sh`;
-      const building = run('sh', ['-ec', script, repository], { cwd, env: process.env });
+      const building = unpackRelease(commit, folder, ['tools/page.sh', 'tools/bundle.sh']);
       today = await openSite(join(folder, 'today'));
-      const built = await building;
-      assert.equal(built.status, 0, built.err);
-      old = new Site(today.installed, join(cwd, 'dist'));
+      old = new Site(today.installed, join(await building, 'dist'));
     });
 
     after(async () => {

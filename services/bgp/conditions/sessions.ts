@@ -272,8 +272,9 @@ export function readinessCondition(
       : succeeded(READINESS, 'Ready', 'FRR is ready, but no node is selected as a router');
   const without = routers.filter((node) => !ready.has(node));
   const nodes = routers.length === 1 ? 'the router node' : `${routers.length} router nodes`;
+  const all = routers.length === 1 ? nodes : `any of ${nodes}`;
   if (without.length === routers.length)
-    return inProgress(READINESS, 'WaitingForFRR', `FRR is not ready on any of ${nodes}`);
+    return inProgress(READINESS, 'WaitingForFRR', `FRR is not ready on ${all}`);
   const rest = without.length === 0 ? '' : `, but not on ${list(without, MAX_NODES)}`;
   const some = `${routers.length - without.length} of ${nodes}`;
   return succeeded(

@@ -26,7 +26,7 @@ import {
   windowMs,
 } from '../../simulator/plan.ts';
 import { configSpec, namespaceObject, routingSpec } from '../../simulator/routing/objects.ts';
-import { configOf, isLive, metaOf, zoneIn } from '../../simulator/routing/truth.ts';
+import { configOf, isLive, metaOf, statusOf, zoneIn } from '../../simulator/routing/truth.ts';
 import { applyConfig, remove } from '../../simulator/routing/workload.ts';
 import { servicesOf } from '../../simulator/services.ts';
 import { Simulation } from '../../simulator/simulation.ts';
@@ -140,7 +140,8 @@ async function silences(state: Simulation, observer: Observer): Promise<void> {
   const { server, scheduler, plan, external } = state;
   for (const node of server.list(NODES)) {
     const metadata = { ...node.metadata, labels: { ...metaOf(node).labels, bgp_router: 'true' } };
-    server.set(NODES, metadata.name, { ...node, metadata });
+    const status = { ...statusOf(node), conditions: [{ type: 'Ready', status: 'True' }] };
+    server.set(NODES, metadata.name, { ...node, metadata, status });
   }
   if (!isLive(configOf(state))) applyConfig(state, draw(plan.seed, 'all-clear'));
   if (plan.shape.routing === 'named') {

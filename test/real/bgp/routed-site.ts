@@ -62,7 +62,11 @@ export class RoutedSite {
 
   async stop() {
     this.#isStopped = true;
-    await this.#sampling.finally(() => this.#sluice.stop());
+    try {
+      await this.#sampling;
+    } finally {
+      await this.#sluice.stop();
+    }
   }
 
   /** How long no router has had the route since the last call. */

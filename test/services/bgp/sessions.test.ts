@@ -94,7 +94,7 @@ describe('sessions', () => {
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
     assert.match(
       cluster.message('SessionsEstablished'),
-      /worker-b to 10.0.2.91 is unknown: FRR on the node is not/,
+      /worker-b to 10.0.2.91 is unknown: the node is down, or its FRR is not/,
     );
     assert.match(cluster.message('FRRNamespaceReady'), /2 of 3 router nodes, but not on worker-b/);
   });
