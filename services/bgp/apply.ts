@@ -51,6 +51,8 @@ function applyOwn(state: State, event: Event): void {
 function applyFact(state: State, event: Event, moment: Moment): boolean {
   switch (event.kind) {
     case 'NodeObserved':
+      if (event.node.ready && state.notReady.has(event.node.name))
+        state.reports.observeReturn(event.node.name, moment);
       return [observePodSubnets, observeNetworks, observeIfaddr, observeService, observeNode]
         .map((observe) => observe(state, event.node))
         .includes(true);
@@ -65,10 +67,14 @@ function applyFact(state: State, event: Event, moment: Moment): boolean {
       state.unreachable.delete(event.name);
       return state.nodes.delete(event.name);
     case 'ReachabilityObserved':
+      if (event.reachable && state.unreachable.has(event.name))
+        state.reports.observeReturn(event.name, moment);
       return setMember(state.unreachable, event.name, !event.reachable);
     case 'ReachabilityForgotten':
       return state.unreachable.delete(event.name);
     case 'FrrPodObserved':
+      if (event.pod.ready && state.pods.get(event.pod.name)?.ready === false)
+        state.reports.observeReturn(event.pod.node, moment);
       state.pods.set(event.pod.name, event.pod);
       return true;
     case 'FrrPodDeleted':

@@ -54,7 +54,7 @@ describe('bgp with both APIs', () => {
     await cluster.config(givenConfig({ ...beta, connectTime: '5s' })).rest();
     assert.deepEqual([reasonOf(cluster, BETA), changes(cluster)], ['Conflict', before]);
     await cluster.deleteConfig().rest();
-    await cluster.pass(300_000);
+    await cluster.pass(600_000);
     assert.equal(reasonOf(cluster, BETA), 'Ready');
     const [name = ''] = cluster.names('FRRConfiguration');
     assert.match(cluster.object('FRRConfiguration', name)?.spec ?? '', /"connectTime":"5s"/);

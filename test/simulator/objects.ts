@@ -57,7 +57,8 @@ export function nodeObject(
   router?: RouterParts,
 ): JsonObject {
   const host = 1 + nodeNames.indexOf(name);
-  const primary = `10.0.0.${host}/24`;
+  // 10.0.0.5 is the Cloud Router, and OVN-Kubernetes advertises nothing to a node's own address.
+  const primary = `10.0.0.${router && host === 5 ? 15 : host}/24`;
   const hosts = [primary, ...(traits.secondary ? [`10.1.0.${host}/24`] : [])];
   const network = { ifaddr: { ipv4: '10.0.0.0/24' }, capacity: { ip: traits.capacity } };
   return {

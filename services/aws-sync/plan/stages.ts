@@ -4,6 +4,7 @@
  */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
+import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { placeOf, type State } from '../state.ts';
@@ -25,7 +26,13 @@ export function stagesOf(
   desired: readonly DesiredPeer[],
 ): ReadonlyMap<string, Stage> {
   const target = attributesOf(config, region.traits);
-  const scene = { state, region, target, reports: new SessionReports(state, region) };
+  const scene = {
+    state,
+    region,
+    target,
+    reports: new SessionReports(state, region),
+    reloaded: justReloaded(state),
+  };
   const needs = Map.groupBy(desired, ({ node }) => node);
   const members = groups.flatMap((group) =>
     routers
@@ -90,15 +97,24 @@ function nextPeerOf(member: Member, target: Attributes): CloudPeer | undefined {
   return hasSwitched && (hasNewSession(member) || !isRecent) ? next : undefined;
 }
 
+/** The nodes whose FRR has got a configuration that frr-k8s may not have reported on yet. */
+function justReloaded({ copies, nowMs }: State): ReadonlySet<string> {
+  const recent = [...copies.all()].filter(
+    ({ createdMs }) => nowMs < createdMs + MAX_REPORT_DELAY_MS,
+  );
+  return new Set(recent.map(({ node }) => node));
+}
+
 interface Scene {
   readonly state: State;
   readonly region: Region;
   readonly target: Attributes;
   readonly reports: SessionReports;
+  readonly reloaded: ReadonlySet<string>;
 }
 
 function memberOf(
-  { state, region, target, reports }: Scene,
+  { state, region, target, reports, reloaded }: Scene,
   group: Group,
   router: RouterStatus,
   desired: readonly DesiredPeer[],
@@ -125,6 +141,11 @@ function memberOf(
   );
   const reported = reportedAttributes(state, group.key, router.host);
   const usable = peers.filter((peer) => reported === undefined || has(peer, reported));
+  // After an undo, the session with a peer that was never replaced is back before its report.
+  const isUntouched = (peer: CloudPeer): boolean =>
+    (state.peerChanges.get(placeOf(peer))?.atMs ?? 0) + state.settings.times.sessionMs <
+    state.nowMs;
+  const mayBeBack = node.ready && reloaded.has(node.name) && usable.some(isUntouched);
   return {
     name: node.name,
     router,
@@ -141,7 +162,7 @@ function memberOf(
     changedMs,
     isRecent,
     isUnreported: state.sessions.size === 0 && peers.every(({ bgp }) => bgp === ''),
-    mayServe: peers.some((peer) => reports.mayCarry(node, peer)),
+    mayServe: mayBeBack || peers.some((peer) => reports.mayCarry(node, peer)),
     serving: usable.filter((peer) =>
       isRecent ? reports.hasComeUp(node, peer) : reports.mayBeUp(node, peer),
     ),

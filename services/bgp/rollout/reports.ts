@@ -31,6 +31,9 @@ interface BfdSetting {
 }
 
 interface History {
+  readonly node: string;
+  /** When its node or FRR came back, if no report has followed. */
+  returnedMs?: number | undefined;
   readonly firstSequence: number;
   /** When it last ceased to be established; 0 = never. */
   lostSequence: number;
@@ -84,10 +87,11 @@ export class Reports {
     this.#changes.delete(name);
   }
 
-  observeSession({ name, bgpStatus, bfdStatus }: Session, moment: Moment): void {
-    const fresh = { firstSequence: moment.sequence, lostSequence: 0, up: undefined };
+  observeSession({ name, node, bgpStatus, bfdStatus }: Session, moment: Moment): void {
+    const fresh = { node, firstSequence: moment.sequence, lostSequence: 0, up: undefined };
     const history: History = this.#histories.get(name) ?? fresh;
     this.#histories.set(name, history);
+    history.returnedMs = undefined;
     if (bfdStatus !== '') {
       const hasBfd = bfdStatus !== 'N/A';
       if (history.hasBfd === !hasBfd) history.bfdSwitch = moment;
@@ -98,6 +102,12 @@ export class Reports {
       history.lostSequence = moment.sequence;
       history.up = undefined;
     }
+  }
+
+  /** The reports of a node that was down are from before that. */
+  observeReturn(node: string, { atMs }: Moment): void {
+    for (const history of this.#histories.values())
+      if (history.node === node) history.returnedMs = atMs;
   }
 
   forgetSession(name: string): void {
@@ -127,6 +137,8 @@ export class Reports {
     if (change === undefined) return Infinity;
     const reloadedMs = change.atMs + MAX_RELOAD_MS;
     if (history?.up === undefined) return reloadedMs;
+    if (history.returnedMs !== undefined)
+      return Math.max(history.returnedMs, change.atMs) + MAX_REPORT_DELAY_MS;
     const { hasBfd, bfdSwitch } = history;
     const showsBfd = change.bfd.provesReload && hasBfd === change.bfd.isOn;
     if (showsBfd && bfdSwitch !== undefined && bfdSwitch.sequence > change.sequence)

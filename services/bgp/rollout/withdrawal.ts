@@ -35,7 +35,9 @@ export function obstacleOf(
   const foreignSpecs = foreignAdvertisements(state).map(({ spec }) => spec);
   const circumstances = [editOf(config), config.annotations, foreignSpecs];
   const wait = `withdrawal/${name}/${hashOf(canonicalJson(circumstances)).toString(16)}`;
-  if (observed.labels[ADVERTISED] === 'true' && times.find(wait) === undefined) return '';
+  // A withdrawal that was taken back in time has not failed.
+  const hasFailed = state.nowMs >= times.sinceMs(wait) + MAX_WITHDRAWAL_MS;
+  if (observed.labels[ADVERTISED] === 'true' && !hasFailed) return '';
   times.note(wait);
   const hasLasted = (ms: number): boolean => state.hasReached(times.sinceMs(wait) + ms);
   if (ATTEMPTS_MS.some((ms) => hasLasted(ms) && !hasLasted(ms + MAX_WITHDRAWAL_MS))) return '';

@@ -120,6 +120,18 @@ describe('a rollout', () => {
     assert.match(cluster.message('SessionsEstablished'), /2 of 4 sessions established/);
   });
 
+  it('does not rely on the old report of a node that has just come back', async () => {
+    const cluster = await routed('ab');
+    changeNode(cluster, 'worker-b', { ready: false });
+    await edit(cluster, { localASN: 65_010 });
+    await cluster.pass(10 * MINUTE);
+    await changeNode(cluster, 'worker-b', { ready: true }).rest();
+    await cluster.pass(2 * MINUTE);
+    assert.equal(zonesWith(cluster, '65001'), 'a');
+    await cluster.pass(MINUTE);
+    assert.equal(zonesWith(cluster, '65010'), 'ab');
+  });
+
   it('does not take a node without conditions for one that is down', async () => {
     const cluster = await routed('a');
     await changeNode(cluster, 'worker-a', { ready: false, lacksConditions: true }).rest();
