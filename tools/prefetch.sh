@@ -15,9 +15,16 @@ needs_build() {
   esac
 }
 
+builds=
 for tool in kube-apiserver etcd nats-server helm; do
   needs_build "$tool" || continue
   echo "fetching the Go modules of $tool" >&2
   (cd "$(dirname "$0")/$tool" && go list -deps tool >/dev/null 2>&1) &
+  builds=$tool
 done
+# Builds that run side by side would each compile the standard library. The flags are those of build.ts.
+if [ -n "$builds" ]; then
+  cd "$(dirname "$0")/$builds" && CGO_ENABLED=0 GOGC=${GOGC:-400} nice go build -gcflags=all=-dwarf=false -trimpath \
+    net/http/pprof encoding/json regexp >/dev/null 2>&1
+fi
 wait

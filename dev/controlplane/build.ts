@@ -60,7 +60,8 @@ function compile(tool: ToolSource, options: BuildOptions, output: string): Promi
   const [command, first] = options.yields ? ['nice', ['-n', '19', 'go']] : ['go', []];
   const child = spawn(command, [...first, ...args], {
     cwd: moduleFolder(tool),
-    env: { ...process.env, CGO_ENABLED: '0' },
+    // With rarer garbage collection, the compiler trades memory for time.
+    env: { GOGC: '400', ...process.env, CGO_ENABLED: '0' },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
