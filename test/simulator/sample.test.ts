@@ -20,7 +20,7 @@ const samples = {
     { length: 20 },
     (_, index) => FIRST_ROLLOUT_SEED + index,
   ),
-  'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755],
+  'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
 };
 
 describe('the services under simulated faults pass all checks', function () {

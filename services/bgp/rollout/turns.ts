@@ -49,7 +49,10 @@ export function zoneTurnsOf(
   const participants = zones.map((zone) => ({
     ...zone,
     progress: progressOf(zone),
-    needsTurn: zone.interrupted.length > 0 && !isUndo(zone) && !isBeingWritten(state, zone),
+    needsTurn:
+      (zone.interrupted.length > 0 || mayBeBack(state, zone)) &&
+      !isUndo(zone) &&
+      !isBeingWritten(state, zone),
     backup: backupOf(state, zone, zones),
     blockedBy: zone.target === undefined ? '' : obstacleOf(state, config, zone.target, times),
   }));
@@ -67,6 +70,13 @@ const hadSession = ({ marker }: ZoneEdit): boolean => (marker?.families.length ?
 
 export const isUndo = (zone: ZoneEdit): boolean =>
   hadSession(zone) && zone.marker?.revision === revisionOf(zone.target?.spec ?? '');
+
+/** An undo has just restored settings that worked, so the zone may have an unreported session. */
+function mayBeBack(state: State, zone: ZoneEdit): boolean {
+  const { target, marker, interrupted } = zone;
+  if (target?.observed === undefined || interrupted.length > 0 || !hadSession(zone)) return false;
+  return marker?.revision === revisionOf(target.observed.spec) && isRecent(state, target);
+}
 
 const lacksRoutes = ({ outdated }: ZoneEdit): boolean =>
   outdated.some(({ labels }) => labels[ADVERTISED] !== 'true');
@@ -139,11 +149,14 @@ const pathsBeside = (zone: ZoneEdit, other: ZoneEdit): readonly Path[] =>
 
 function backupOf(state: State, zone: Judged, zones: readonly Judged[]): Participant['backup'] {
   const needed = replaceablePaths(zone, zones);
-  if (needed.length === 0) return 'confirmed';
+  const hasOthers = zones.some((other) => other !== zone && other.families.size > 0);
+  const isUnreported = hasOthers && mayBeBack(state, zone);
+  if (needed.length === 0 && !isUnreported) return 'confirmed';
   const confirmed = zones
     .filter((other) => other === zone || isAtRest(state, zone, other))
     .flatMap((other) => pathsBeside(zone, other))
     .filter(({ carriesMs }) => state.hasReached(carriesMs));
+  if (isUnreported) return confirmed.length > 0 ? 'confirmed' : 'expected';
   if (covers(confirmed, needed)) return 'confirmed';
   const reported = zones.flatMap((other) => pathsBeside(zone, other));
   const isComingUp = (other: Judged): boolean =>

@@ -5,13 +5,13 @@ import { canonicalAddress, familyOf } from '../../../core/address.ts';
 import { ROLLOUT } from '../../../core/annotations.ts';
 import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
-import { areIncompatible } from '../desired/frr-spec.ts';
+import { areIncompatible, settingsByNeighbor } from '../desired/frr-spec.ts';
 import { successorOf } from '../desired/running.ts';
 import type { ZoneObject } from '../desired/zone-objects.ts';
 import { awaitsNewPeers, type Group, hasSettings, nodesOf } from '../desired/zones.ts';
 import { covers, type Path, pathsOf, reportedPaths } from '../paths.ts';
 import type { State } from '../state.ts';
-import { type Marker, parseMarker } from './marker.ts';
+import { type Marker, parseMarker, revisionOf } from './marker.ts';
 
 export interface ZoneEdit {
   readonly name: string;
@@ -60,19 +60,22 @@ export function zoneEditsOf(
     const { group, observed } = target;
     const old = predecessors.get(group) ?? [];
     const own = observed === undefined || target.state === 'foreign' ? [] : [observed];
+    const objects = [...own, ...old];
+    const label = objects.map(({ labels }) => labels[ROLLOUT]).find((text) => text !== undefined);
+    const marker = parseMarker(times.find(turnPrefix(target)) ?? label);
     const isDifferent = target.state === 'incompatible' || target.state === 'pending';
     const isKept = keeperOf(state, group);
     const interrupts = (object: ManagedObject): boolean =>
       areIncompatible(object.spec, target.spec) ||
+      // After an undo, a session may be back before it is reported.
+      (marker?.revision === revisionOf(object.spec) && dropsNeighbor(object.spec, target.spec)) ||
       closesPaths(state, group, pathsIn(reported, [object]), pathsIn(working, [object]));
     const changing = [...(isDifferent ? own : []), ...old.filter(isDue)];
     const outdated = changing.filter(
       (object) => !followsCloud(config, groups, group, object) && interrupts(object),
     );
     const atOnce = new Set(changing.filter((object) => !outdated.includes(object)));
-    const objects = [...own, ...old];
     const neighbors = nodesOf(state, group).length === 0 ? [] : group.neighbors;
-    const label = objects.map(({ labels }) => labels[ROLLOUT]).find((text) => text !== undefined);
     return {
       name: group.title,
       target,
@@ -82,7 +85,7 @@ export function zoneEditsOf(
         pathsIn(working, [object]).filter((path) => !atOnce.has(object) || isKept(path)),
       ),
       families: new Set(neighbors.map(({ address }) => familyOf(address))),
-      marker: parseMarker(times.find(turnPrefix(target)) ?? label),
+      marker,
     };
   });
   const removed = (predecessors.get(undefined) ?? []).map((old): ZoneEdit => {
@@ -111,6 +114,9 @@ const followsCloud = (
 ): boolean =>
   config.aws !== undefined &&
   (!hasSettings(group, object) || groups.some((other) => awaitsNewPeers(config, other)));
+
+const dropsNeighbor = (before: string, after: string): boolean =>
+  !new Set(settingsByNeighbor(before).keys()).isSubsetOf(settingsByNeighbor(after));
 
 /** Tells whether the group still has the node and the neighbor of a path. */
 function keeperOf(state: State, group: Group): (path: Path) => boolean {
