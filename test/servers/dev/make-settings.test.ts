@@ -18,6 +18,7 @@ const commands: readonly (readonly [readonly string[], RegExp])[] = [
   [['sieve', 'SCENARIO=addresses of', 'PLAN=none'], /wrote status/],
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
   [['bench', 'PART=aws'], /^FIGURE.*\nAWS calls/m],
+  [['bench', 'PART=aws', 'AGAIN=1'], /^aws took/m],
   [['fuzz', 'SEQUENCES=1'], /^1 sequences/m],
   [['model', 'STATES=20'], /^20 distinct states/m],
   [['idle', 'SECONDS=1'], /, 1 s at rest\nCOMPONENT/],
@@ -48,6 +49,9 @@ const real = 'RUN BEFORE PROBES PROBE_PORT CRD MODE PLATFORM_TYPE AWS FRR OVN VE
   ' ',
 );
 
+/** Tested in `test/dev/controlplane/conda.test.ts`. */
+const ofTools = ['PINNED'];
+
 describe('a setting on the command line of make', function () {
   this.timeout(600_000);
 
@@ -63,6 +67,12 @@ describe('a setting on the command line of make', function () {
       assert.notDeepEqual(resultOf({}), expected);
     });
 
+  it('is checked before a benchmark begins: BUSY_SECONDS=0', async () => {
+    const args = ['bench', 'PART=aws', 'BUSY_SECONDS=0'];
+    const { err } = await finish(spawn('make', args, { cwd: repository }));
+    assert.match(err, /BUSY_SECONDS.*840/);
+  });
+
   it('has a test if the Makefile, the README or the docs name it', () => {
     const files = ['Makefile', 'README.md', 'CONTRIBUTING.md', ...globSync('docs/**/*.md')];
     const named = files.flatMap((file) =>
@@ -72,7 +82,7 @@ describe('a setting on the command line of make', function () {
         .flatMap((line) => line.match(/(?<![\w$({])(?!SLUICE_)[A-Z_]{3,}(?==)/g) ?? []),
     );
     const typed = commands.flatMap(([args]) => args.map((arg) => arg.split('=')[0] ?? ''));
-    const tested = new Set([...typed, ...Object.keys(parsed), ...real]);
+    const tested = new Set([...typed, ...Object.keys(parsed), ...real, ...ofTools, 'BUSY_SECONDS']);
     assert.ok(named.length > 10);
     assert.deepEqual(
       [...new Set(named)].filter((name) => !tested.has(name)),
