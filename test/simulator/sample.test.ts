@@ -21,6 +21,7 @@ const samples = {
     (_, index) => FIRST_ROLLOUT_SEED + index,
   ),
   'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
+  'with a second edit beside a drained zone': [5_001_575],
 };
 
 describe('the services under simulated faults pass all checks', function () {

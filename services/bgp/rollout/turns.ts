@@ -168,6 +168,8 @@ function backupOf(state: State, zone: Judged, zones: readonly Judged[]): Partici
 function isAtRest(state: State, zone: Judged, other: Judged): boolean {
   if (other.outdated.length === 0) return ['Current', 'Stopped'].includes(other.outcome);
   if (isUndo(other) || isBeingWritten(state, other)) return false;
+  // No other zone relies on a drained one, so that need not wait.
+  if (zone.paths.every(({ isDrained }) => isDrained)) return true;
   return !hadSession(other) || !hadSession(zone) || zone.name < other.name;
 }
 
