@@ -10,12 +10,12 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN
+	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN REGISTRY TAG
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-all test-shipped test-more quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist image proto deps node rest bundle
+.PHONY: help demo test test-all test-shipped test-more quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
 
 help: ## this list
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /  make \1\t/' | expand -t 21
@@ -105,6 +105,9 @@ chart: proto ## generates the chart's values.schema.json and README.md, and the 
 
 dist: proto ## builds a release in dist/: command line, image, chart, checksums; PLATFORMS=linux-x64 IMAGE=off
 	@$(NODE) tools/release/main.ts
+
+publish: deps ## pushes the images and the chart of `make dist` with podman and helm: REGISTRY=HOST/OWNER
+	@$(NODE) tools/release/publish.ts
 
 bundle: proto ## the programs of the image, in dist/
 	@sh tools/bundle.sh dist

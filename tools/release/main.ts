@@ -24,16 +24,16 @@ import { buildProgram, bundleCommandLine } from './programs.ts';
 import type { Platform } from './runtimes.ts';
 import { settingsOf } from './settings.ts';
 
-const { wanted, withImage, images } = settingsOf(process.env);
 const target = join(repository, 'dist');
 const scratch = mkdtempSync(join(tmpdir(), 'sluice-dist-'));
 
 try {
+  const { wanted, withImage, images, registry } = settingsOf(process.env);
   // Fails before the long part.
   const engine = withImage ? containerEngine() : undefined;
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target);
-  step('the chart', packChart);
+  step('the chart', () => packChart(registry));
   step('the bill of materials', () => {
     writeFileSync(join(target, `sluice-${version}.cdx.json`), billOfMaterials());
   });
@@ -68,9 +68,14 @@ function pack(folder: string, archive: string): void {
   execFileSync('tar', [...args, ...readdirSync(folder).sort()]);
 }
 
-function packChart(): void {
+function packChart(registry: string | undefined): void {
   const folder = join(scratch, 'chart');
   cpSync(join(repository, 'helm'), folder, { recursive: true });
+  if (registry !== undefined) {
+    const file = join(folder, 'sluice', 'values.yaml');
+    const values = readFileSync(file, 'utf8');
+    writeFileSync(file, values.replace('repository: ""', `repository: "${registry}/sluice"`));
+  }
   pack(folder, `sluice-${version}.tgz`);
 }
 

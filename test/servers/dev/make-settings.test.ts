@@ -18,7 +18,6 @@ const commands: readonly (readonly [readonly string[], RegExp])[] = [
   [['sieve', 'SCENARIO=addresses of', 'PLAN=none'], /wrote status/],
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
   [['bench', 'PART=aws'], /^FIGURE.*\nAWS calls/m],
-  [['bench', 'PART=aws', 'AGAIN=1'], /^aws took/m],
   [['fuzz', 'SEQUENCES=1'], /^1 sequences/m],
   [['model', 'STATES=20'], /^20 distinct states/m],
   [['idle', 'SECONDS=1'], /, 1 s at rest\nCOMPONENT/],
@@ -41,6 +40,7 @@ const parsed: Readonly<
   OVN_RELEASE: ['1.2', testedRelease, '1.2'],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
+  REGISTRY: ['x.example/Me', (env) => settingsOf(env).registry, 'x.example/me'],
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],
 };
 
@@ -67,6 +67,12 @@ describe('a setting on the command line of make', function () {
       assert.notDeepEqual(resultOf({}), expected);
     });
 
+  it('takes effect: make bench AGAIN=1', async () => {
+    const args = ['bench', 'PART=aws', 'AGAIN=1'];
+    const { err } = await finish(spawn('make', args, { cwd: repository }));
+    assert.match(err, /^aws took \d+ s$/m);
+  });
+
   it('is checked before a benchmark begins: BUSY_SECONDS=0', async () => {
     const args = ['bench', 'PART=aws', 'BUSY_SECONDS=0'];
     const { err } = await finish(spawn('make', args, { cwd: repository }));
@@ -82,7 +88,8 @@ describe('a setting on the command line of make', function () {
         .flatMap((line) => line.match(/(?<![\w$({])(?!SLUICE_)[A-Z_]{3,}(?==)/g) ?? []),
     );
     const typed = commands.flatMap(([args]) => args.map((arg) => arg.split('=')[0] ?? ''));
-    const tested = new Set([...typed, ...Object.keys(parsed), ...real, ...ofTools, 'BUSY_SECONDS']);
+    const ofBench = ['AGAIN', 'BUSY_SECONDS'];
+    const tested = new Set([...typed, ...Object.keys(parsed), ...real, ...ofTools, ...ofBench]);
     assert.ok(named.length > 10);
     assert.deepEqual(
       [...new Set(named)].filter((name) => !tested.has(name)),
