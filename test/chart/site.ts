@@ -99,8 +99,7 @@ export class Site {
    */
   async assertHealthyAndQuiet(): Promise<void> {
     const { components, plane } = this.installed;
-    const logs = (): string => [...components.values()].map((one) => one.child.logTail(5)).join();
-    await untilCountsRest(async () => this.#writes(), REST_MS, logs);
+    await this.untilAtRest();
     const [writes, events] = [this.#writes(), await this.#eventsOfFineStatus()];
     for (let sample = 0; sample < SAMPLES; sample++) {
       for (const [name, { url }] of components)
@@ -112,6 +111,12 @@ export class Site {
     assert.deepEqual(this.#complaints(), []);
     assert.equal(await this.#eventsOfFineStatus(), events, 'the event log grows at rest');
     assert.deepEqual(this.#writes(), writes);
+  }
+
+  async untilAtRest(): Promise<void> {
+    const { components } = this.installed;
+    const logs = (): string => [...components.values()].map((one) => one.child.logTail(5)).join();
+    await untilCountsRest(async () => this.#writes(), REST_MS, logs);
   }
 
   async #eventsOfFineStatus(): Promise<number> {

@@ -198,6 +198,8 @@ for (const { commit, version, hasRecords } of releases)
       const path = `${ranges}/dmz`;
       const groups = [{ name: 'main', addresses: ['10.0.8.1-10.0.40.255'] }];
       await today.api.patch(path, { spec: { groups } });
+      // The status for the new size would overwrite the holds.
+      await today.untilAtRest();
       await today.api.patch(`${path}/status`, { status: { holds: longHolds(700) } });
       await eventually('the record is packed', { withinMs: 30_000 }, async () => {
         const { metadata, status } = await today.api.get(path);
