@@ -10,7 +10,7 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN REGISTRY TAG
+	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN PUBLISH_TO TAG
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
@@ -106,7 +106,7 @@ chart: proto ## generates the chart's values.schema.json and README.md, and the 
 dist: proto ## builds a release in dist/: command line, image, chart, checksums; PLATFORMS=linux-x64 IMAGE=off
 	@$(NODE) tools/release/main.ts
 
-publish: deps ## pushes the images and the chart of `make dist` with podman and helm: REGISTRY=HOST/OWNER
+publish: deps ## pushes the images and the chart of `make dist` with podman and helm: PUBLISH_TO=HOST/OWNER
 	@$(NODE) tools/release/publish.ts
 
 bundle: proto ## the programs of the image, in dist/

@@ -20,7 +20,7 @@ jobs:
       packages: write
     env:
       BUILDER: podman
-      REGISTRY: ghcr.io/${{ github.repository_owner }}
+      PUBLISH_TO: ghcr.io/${{ github.repository_owner }}
       TAG: ${{ github.ref_name }}
     steps:
       - uses: actions/checkout@v4
@@ -39,8 +39,8 @@ jobs:
         env:
           TOKEN: ${{ github.token }}
         run: |
-          echo "$TOKEN" | "$BUILDER" login "${REGISTRY%%/*}" --username "$GITHUB_ACTOR" --password-stdin
-          echo "$TOKEN" | helm registry login "${REGISTRY%%/*}" --username "$GITHUB_ACTOR" --password-stdin
+          echo "$TOKEN" | "$BUILDER" login "${PUBLISH_TO%%/*}" --username "$GITHUB_ACTOR" --password-stdin
+          echo "$TOKEN" | helm registry login "${PUBLISH_TO%%/*}" --username "$GITHUB_ACTOR" --password-stdin
       - name: Publish the image and the chart
         run: make publish
       - name: Publish the programs

@@ -65,7 +65,7 @@ describe('the release workflow', function () {
       BUILDER: podman,
       NODE_IMAGE: baseImageOfBoth(),
       PLATFORMS: 'linux-x64 linux-arm64',
-      REGISTRY: `${host}/Some-Owner`,
+      PUBLISH_TO: `${host}/Some-Owner`,
       TAG: `v${version}`,
       TOKEN: 'token',
       GITHUB_ACTOR: 'maintainer',
@@ -118,7 +118,7 @@ describe('the release workflow', function () {
   });
 
   it('publishes no chart that was built for another registry', async () => {
-    const { status, err } = await shell(`make publish REGISTRY=${host}/other`);
+    const { status, err } = await shell(`make publish PUBLISH_TO=${host}/other`);
     assert.notEqual(status, 0);
     assert.match(err, /does not name the image in this registry/);
   });

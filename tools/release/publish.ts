@@ -12,7 +12,7 @@ const podman = process.env['BUILDER'] || 'podman';
 
 try {
   const { registry } = settingsOf(process.env);
-  if (registry === undefined) throw new Error('name the target: REGISTRY=HOST/OWNER');
+  if (registry === undefined) throw new Error('name the target: PUBLISH_TO=HOST/OWNER');
   checkFiles(registry);
   // The image goes first, so that no published chart names a missing one.
   pushImages(`${registry}/sluice:${version}`);
@@ -28,7 +28,7 @@ function run(program: string, ...args: readonly string[]): string {
 }
 
 function checkFiles(registry: string): void {
-  const remedy = `run make dist REGISTRY=${registry}`;
+  const remedy = `run make dist PUBLISH_TO=${registry}`;
   if (!existsSync(join(folder, 'SHA256SUMS'))) throw new Error(`dist/ has no release; ${remedy}`);
   run('sha256sum', '--check', 'SHA256SUMS');
   if (!run('helm', 'show', 'values', chart).includes(`repository: "${registry}/sluice"`))

@@ -11,14 +11,14 @@ export interface Settings {
   readonly registry: string | undefined;
 }
 
-/** Reads PLATFORMS='linux-x64 macos-arm64' (without it, all), IMAGE=off, REGISTRY= and TAG=. */
+/** Reads PLATFORMS='linux-x64 macos-arm64' (without it, all), IMAGE=off, PUBLISH_TO= and TAG=. */
 export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   if (env['TAG'] && env['TAG'] !== `v${version}`)
     throw new Error(`the tag ${env['TAG']} does not name this version, which is v${version}`);
   // An owner's name may have capitals, but that of an image may not.
-  const registry = env['REGISTRY']?.toLowerCase() || undefined;
+  const registry = env['PUBLISH_TO']?.toLowerCase() || undefined;
   if (registry !== undefined && !/^[\w.:-]+(\/[\w.-]+)*$/.test(registry))
-    throw new Error(`REGISTRY=${registry} does not have the form HOST/OWNER`);
+    throw new Error(`PUBLISH_TO=${registry} does not have the form HOST/OWNER`);
   const wanted = env['PLATFORMS'] ? env['PLATFORMS'].split(/[\s,]+/).map(platformOf) : platforms;
   // A Mac with arm64 also gets the image for arm64.
   const images = new Set(wanted.map(({ name }) => name.replace(/^\w+/, 'linux')));

@@ -40,7 +40,7 @@ const parsed: Readonly<
   OVN_RELEASE: ['1.2', testedRelease, '1.2'],
   AWS_PORT: ['4566', (env) => emulatorOf(env).port, 4566],
   PLATFORMS: ['linux-x64', (env) => settingsOf(env).wanted.map(({ name }) => name), ['linux-x64']],
-  REGISTRY: ['x.example/Me', (env) => settingsOf(env).registry, 'x.example/me'],
+  PUBLISH_TO: ['x.example/Me', (env) => settingsOf(env).registry, 'x.example/me'],
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],
 };
 
