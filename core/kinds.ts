@@ -16,7 +16,7 @@ export interface Kind {
   readonly collection: string;
 }
 
-function kind<const Plural extends string, const Name extends string>(
+export function kind<const Plural extends string, const Name extends string>(
   apiVersion: string,
   plural: Plural,
   topic: Name,

@@ -27,6 +27,7 @@ import { findRelease, labelOf, refusal, type Release, userOf } from '../shared/r
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
+import { searchConnector } from './connector.ts';
 import { inSmallSize, installFinding, installPaths, sizeFindings, wayFor } from './install.ts';
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
@@ -114,10 +115,12 @@ async function inCluster(
   if ('missing' in release) {
     const platform = platformOf(answers, nowMs());
     const setup = { publisher: '', way: wayOf(wayFor(platform)) };
+    const connector = await searchConnector(cluster, signal);
     return [
       ...clusterFindings(answers, setup, nowMs()),
       ...routingFeatureFindings(answers),
-      installFinding(platform, answers),
+      ...connector.findings,
+      installFinding(platform, answers, connector.isFound),
       ...sizeFindings(platform),
     ];
   }

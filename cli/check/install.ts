@@ -19,12 +19,17 @@ export const installPaths: readonly string[] = [frrPods, ovnConfig, ...admission
 
 const INSTALL =
   'helm install sluice helm/sluice -n sluice --create-namespace --set image.repository=IMAGE';
+const WITHOUT_BGP = '--set bgp.enabled=false';
 
 /** The way that changes least. The others need a decision. */
 export const wayFor = ({ builtIn, isHosted }: Platform): 'assist' | 'ask' =>
   builtIn === 'runs' || isHosted ? 'assist' : 'ask';
 
-export function installFinding(platform: Platform, answers: Answers): Finding {
+export function installFinding(
+  platform: Platform,
+  answers: Answers,
+  hasConnector: boolean = false,
+): Finding {
   const check = 'installation';
   if (platform.builtIn === 'unknown') {
     const advice = 'ask a cluster administrator to run sluice check';
@@ -33,7 +38,7 @@ export function installFinding(platform: Platform, answers: Answers): Finding {
   const way = wayFor(platform);
   const flags = [
     ...(way === 'ask' ? [] : [`--set way=${way}`]),
-    ...routingFlags(platform, answers),
+    ...(hasConnector ? [WITHOUT_BGP] : routingFlags(platform, answers)),
   ];
   const detail =
     way === 'ask'
@@ -75,7 +80,7 @@ function routingFlags({ isOpenShift, type }: Platform, answers: Answers): readon
   const [pod] = listOf(property(pods?.body, 'items'));
   const namespace = textOf(property(pod, 'metadata', 'namespace'));
   // OpenShift starts frr-k8s when Sluice asks for it.
-  if (!isOpenShift && pods?.status === 200 && namespace === '') return ['--set bgp.enabled=false'];
+  if (!isOpenShift && pods?.status === 200 && namespace === '') return [WITHOUT_BGP];
   const isElsewhere = namespace !== '' && namespace !== FRR_NAMESPACE;
   const networks = isOpenShift ? '' : networksOf(property(answers.get(ovnConfig)?.body, 'data'));
   return [

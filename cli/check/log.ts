@@ -19,6 +19,7 @@ import {
 import { readLatest } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { SKEW_MS } from '../shared/time.ts';
+import { connectorFindings } from './connector.ts';
 
 export async function logFindings(
   log: NatsLog,
@@ -48,6 +49,7 @@ export async function logFindings(
     clockFinding(Math.max(...renewals), nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
     ...(isCurrent ? [placementFinding(snapshot), ...markFindings(snapshot, nowMs())] : []),
+    ...connectorFindings(snapshot),
     ...livenessFindings(snapshot),
   ];
 }

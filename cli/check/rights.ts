@@ -1,7 +1,8 @@
 /** Asks the API server whether the watcher and the publisher may do their work. */
 import { type Finding, ok, problem, type Setup, unread } from '../../analysis/check.ts';
+import { accessReviewOf } from '../../core/access-review.ts';
 import { property } from '../../core/json.ts';
-import { FRR_NAMESPACE, type Kind, kinds, withFrrIn } from '../../core/kinds.ts';
+import { FRR_NAMESPACE, type Kind, kind as kindOf, kinds, withFrrIn } from '../../core/kinds.ts';
 import type { Cluster, KubeRequest } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
 import type { Written } from '../../core/ways.ts';
@@ -19,6 +20,9 @@ const bgpWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.CUDNBgpRouting],
   ['watcher', 'watch', kinds.BGPRouting],
   ['watcher', 'watch', kinds.BGPSessionState],
+  // Without these, the watcher would miss bgp-cloud-connector.
+  ['watcher', 'watch', kindOf('apps/v1', 'deployments', '')],
+  ['watcher', 'create', kindOf('authorization.k8s.io/v1', 'subjectaccessreviews', '')],
 ];
 
 const writeRights: Readonly<Record<Written, readonly Right[]>> = {
@@ -102,7 +106,6 @@ export async function rightsFinding(
   return { check, state: 'warning', detail, advice: 'give it that right (docs/guide/bgp.md)' };
 }
 
-/** A SubjectAccessReview is a question: the API server stores nothing. */
 function reviewOf(
   release: Release,
   [component, verb, kind, subresource]: Right,
@@ -114,16 +117,6 @@ function reviewOf(
     namespace,
   } = withFrrIn(frrNamespace || FRR_NAMESPACE, kind);
   const group = apiVersion.split('/').at(-2) ?? '';
-  const accounts = 'system:serviceaccounts';
-  const spec = {
-    user: userOf(release, component),
-    groups: ['system:authenticated', accounts, `${accounts}:${release.namespace}`],
-    resourceAttributes: { verb, group, resource, subresource, namespace },
-  };
-  return {
-    method: 'POST',
-    path: '/apis/authorization.k8s.io/v1/subjectaccessreviews',
-    contentType: 'application/json',
-    body: { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview', spec },
-  };
+  const attributes = { verb, group, resource, subresource, namespace };
+  return accessReviewOf(userOf(release, component), release.namespace, attributes);
 }

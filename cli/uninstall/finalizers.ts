@@ -10,14 +10,18 @@ import {
   ROUTINGS,
 } from '../../core/kinds.ts';
 import type { Collection, KubeObject, KubeRequest } from '../../core/ports.ts';
-
-const owned: readonly Collection[] = [ROUTINGS, BGP_ROUTINGS, CONFIGS, CLOUD_CONFIGURATIONS];
+import { findConnector } from '../shared/connector.ts';
 
 /** Tries once, and returns a line for each object with a finalizer. Throws KubeFailure. */
 export async function removeFinalizers(
   cluster: OpenCluster,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
+  // The finalizers of bgp-cloud-connector have the same names.
+  const owned: readonly Collection[] =
+    (await findConnector(cluster, signal)) === undefined
+      ? [ROUTINGS, BGP_ROUTINGS, CONFIGS, CLOUD_CONFIGURATIONS]
+      : [ROUTINGS, CONFIGS];
   const lines: string[] = [];
   for (const collection of owned)
     for (const object of await listed(cluster, collection, signal)) {

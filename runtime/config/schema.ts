@@ -232,7 +232,7 @@ export const environment = {
   ),
   connectorNamespace: setting(
     'SLUICE_CONNECTOR_NAMESPACE',
-    'Where bgp-cloud-connector may run. On OpenShift, each namespace openshift-… counts too.',
+    'A namespace where the label of bgp-cloud-connector counts without a review of its rights.',
     matching(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'the name of a namespace'),
     CONNECTOR_NAMESPACE,
   ),

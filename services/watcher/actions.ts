@@ -63,6 +63,8 @@ export type Input =
       readonly probeId: number;
     } & ProbeAnswer)
   | { readonly kind: 'ApiServerAsked'; readonly answered: boolean }
+  /** The ServiceAccount has the rights of bgp-cloud-connector. */
+  | { readonly kind: 'ConnectorAuthorized'; readonly user: string }
   | { readonly kind: 'Forgotten' };
 
 export type Action =

@@ -1,4 +1,6 @@
 /** Connects the watcher to Kubernetes and to the health ports of the nodes. */
+import { isAllowed } from '../../core/access-review.ts';
+import { connectorReviewOf, SUCCESSORS } from '../../core/connector.ts';
 import {
   BGP_ROUTINGS,
   CLAIMS,
@@ -14,7 +16,7 @@ import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
 import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';
 import { machineKind } from './objects/machine.ts';
-import { SUCCESSORS } from './objects/successor.ts';
+import { Successor } from './objects/successor.ts';
 
 /** Yields each change of the settings, first the current ones if they differ from the start. */
 type Tunings = (signal: AbortSignal) => AsyncIterable<Tuning>;
@@ -81,6 +83,7 @@ async function hasNode(
 }
 
 type Watch = AsyncIterable<readonly WatchEvent[]>;
+type Source = AsyncIterable<readonly Input[]>;
 
 interface Ports {
   readonly cluster: Cluster;
@@ -98,9 +101,9 @@ const STARTUP_MS = 30_000;
  */
 function routingWatches(
   { cluster, optional, clock }: Ports,
-  { frrNamespace, bgp }: Settings,
+  { frrNamespace, connectorNamespace, bgp }: Settings,
   signal: AbortSignal,
-): readonly Watch[] {
+): readonly Source[] {
   if (bgp === 'off') return [];
   const used = Promise.withResolvers<void>();
   const noOperator = Promise.withResolvers<void>();
@@ -112,8 +115,8 @@ function routingWatches(
       ? openOnFirst('NotServed', watch(collection), noOperator.resolve)
       : watch(collection);
   const watchServices = (): Watch => watchOptional(optional, SERVICE_CIDRS, clock, signal);
-  const watchSuccessors = (): Watch =>
-    openAfterFirst(watchOptional(optional, SUCCESSORS, clock, signal), successorsKnown.resolve);
+  const watchSuccessors = (): Source =>
+    watchConnector({ optional, clock }, connectorNamespace, successorsKnown.resolve, signal);
   const watchResources = (collection: string): Watch => {
     const events = openOnFirst('Replaced', watch(collection), used.resolve);
     const isShared = collection === CLOUD_CONFIGURATIONS || collection === BGP_ROUTINGS;
@@ -140,13 +143,59 @@ async function* openOnFirst(
   }
 }
 
-async function* openAfterFirst(
-  watch: Watch,
-  open: () => void,
-): AsyncGenerator<readonly WatchEvent[]> {
-  for await (const events of watch) {
-    yield events;
-    open();
+/** A review without an answer is repeated after this time. */
+const REVIEW_RETRY_MS = 5_000;
+/** A denied account is reviewed again after this time: its rights may come after its Deployment. */
+const DENIED_MS = 30_000;
+
+/**
+ * Yields the Deployments with the label of bgp-cloud-connector, and the accounts among them that
+ * have its rights. Calls `onKnown` when each review has an answer.
+ */
+async function* watchConnector(
+  { optional, clock }: Omit<Ports, 'cluster'>,
+  trusted: string | undefined,
+  onKnown: () => void,
+  signal: AbortSignal,
+): AsyncGenerator<readonly Input[]> {
+  const seen = new Successor();
+  const deniedAtMs = new Map<string, number>();
+
+  async function* review(): AsyncGenerator<readonly Input[]> {
+    for (const [user, atMs] of deniedAtMs)
+      if (Math.abs(clock.nowMs() - atMs) >= DENIED_MS) deniedAtMs.delete(user);
+    for (const candidate of seen.unproven(trusted)) {
+      const { user } = candidate;
+      if (deniedAtMs.has(user)) continue;
+      const answer = await optional.request(connectorReviewOf(candidate), signal);
+      // If the watcher may not ask, waiting would let any tenant stop BGP routing.
+      if (answer.status !== 201 && answer.status !== 403) return;
+      if (isAllowed(answer)) {
+        seen.authorized.add(user);
+        yield [{ kind: 'ConnectorAuthorized', user }];
+      } else deniedAtMs.set(user, clock.nowMs());
+    }
+    onKnown();
+  }
+
+  const source = watchOptional(optional, SUCCESSORS, clock, signal);
+  try {
+    for (let next = source.next(); ; ) {
+      const { done, value } = await next;
+      if (done === true) return;
+      yield value;
+      for (const event of value) seen.observe(event);
+      yield* review();
+      next = source.next();
+      const interrupted = abortedBy(next, signal);
+      while (seen.unproven(trusted).length > 0) {
+        await clock.sleep(REVIEW_RETRY_MS, interrupted);
+        if (interrupted.aborted) break;
+        yield* review();
+      }
+    }
+  } finally {
+    await source.return(undefined);
   }
 }
 
@@ -168,9 +217,9 @@ async function* objectsAfter(
 
 async function* watchAfter(
   gate: Promise<void>,
-  watch: () => Watch,
+  watch: () => Source,
   signal: AbortSignal,
-): AsyncGenerator<readonly WatchEvent[]> {
+): AsyncGenerator<readonly Input[]> {
   const aborted = new Promise<void>((done) => signal.addEventListener('abort', () => done()));
   if (!signal.aborted) await Promise.race([gate, aborted]);
   if (!signal.aborted) yield* watch();
@@ -220,9 +269,15 @@ async function staysAbsent(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const interrupted = abortedBy(next, signal);
+  await clock.sleep(STARTUP_MS, interrupted);
+  return !interrupted.aborted;
+}
+
+/** The result aborts with the signal, or when the next event comes. */
+function abortedBy(next: Promise<unknown>, signal: AbortSignal): AbortSignal {
   const changed = new AbortController();
   const stop = (): void => changed.abort();
   void next.then(stop, stop);
-  await clock.sleep(STARTUP_MS, AbortSignal.any([signal, changed.signal]));
-  return !changed.signal.aborted && !signal.aborted;
+  return AbortSignal.any([signal, changed.signal]);
 }

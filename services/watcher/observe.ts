@@ -1,4 +1,5 @@
 /** How watch events, probe results and new settings change the state. */
+import { SUCCESSORS } from '../../core/connector.ts';
 import { INFRASTRUCTURES, OPERATOR_NETWORKS, SERVICE_CIDRS } from '../../core/kinds.ts';
 import type { WatchEvent } from '../../core/ports.ts';
 import type { Input } from './actions.ts';
@@ -6,7 +7,6 @@ import type { ObjectCache } from './objects/cache.ts';
 import { CLUSTER_NETWORKS } from './objects/cluster-networks.ts';
 import type { ObservedObject } from './objects/kinds.ts';
 import { infrastructureNameAfter, platformAfter } from './objects/platform.ts';
-import { SUCCESSORS } from './objects/successor.ts';
 import type { State } from './state.ts';
 
 export function observe(state: State, input: Input): void {
@@ -18,6 +18,10 @@ export function observe(state: State, input: Input): void {
       return undefined;
     case 'ApiServerAsked':
       return state.probes.observeApiServer(input.answered);
+    case 'ConnectorAuthorized':
+      state.successor.authorized.add(input.user);
+      state.dirty.add('platform/cluster');
+      return undefined;
     case 'Forgotten':
       return undefined;
     default:

@@ -6,12 +6,11 @@ import {
   ADVERTISE,
   ADVERTISED,
   BGP_MANAGER,
-  CLUSTER_UDN,
   MANAGED_BY,
   NETWORK_REF,
 } from '../../core/annotations.ts';
 import { same } from '../../core/json.ts';
-import { ADVERTISEMENTS, FRR_NAMESPACE } from '../../core/kinds.ts';
+import { ADVERTISEMENTS } from '../../core/kinds.ts';
 import { namespace as tenant, type Plural } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { type ApiObject, openApi, pathOf } from '../../dev/controlplane/api.ts';
@@ -21,81 +20,19 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { untilPoliciesApply } from '../../dev/controlplane/policies.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { fixture } from '../fixture.ts';
-import { advertisementsSpec, layer3, theirs } from '../services/bgp-objects/networks.ts';
+import { layer3, theirs } from '../services/bgp-objects/networks.ts';
+import {
+  advertisements,
+  config,
+  connectorFrr,
+  network,
+  reference,
+  routing,
+} from './connector-objects.ts';
 import { namespace } from './installed.ts';
 import { openSite, type Site } from './site.ts';
 
-type Labels = Readonly<Record<string, string>>;
-
-const beta = 'networking.openshift.io/v1beta1';
-const CUDN = 'ClusterUserDefinedNetwork';
-const ROUTER = { bgp_router: 'true' };
-const address = '10.0.1.47';
 const adoptedReference = `bgp-cc-ref-${'5e'.repeat(16)}`;
-
-const config: ApiObject = {
-  apiVersion: beta,
-  kind: 'BGPCloudConfiguration',
-  metadata: { name: 'cluster' },
-  spec: {
-    platform: 'Manual',
-    routerNodeSelector: ROUTER,
-    bgp: {
-      localASN: 65_001,
-      peerGroups: [{ nodeSelector: ROUTER, neighbors: [{ address, remoteASN: 64_512 }] }],
-    },
-  },
-};
-
-const routing = (name: string, spec: object): ApiObject => ({
-  apiVersion: beta,
-  kind: 'BGPRouting',
-  metadata: { name },
-  spec,
-});
-
-const reference = (name: string): ApiObject => routing(name, { networkRef: { kind: CUDN, name } });
-
-const advertisements = (
-  name: string,
-  labels: Labels,
-  networks: Labels,
-  frr: object = {},
-): ApiObject => ({
-  apiVersion: 'k8s.ovn.org/v1',
-  kind: 'RouteAdvertisements',
-  metadata: { name, labels },
-  spec: JSON.parse(advertisementsSpec(networks, frr)),
-});
-
-const network = (name: string, labels: Labels, topology: object): ApiObject => ({
-  apiVersion: 'k8s.ovn.org/v1',
-  kind: CUDN,
-  metadata: { name, labels },
-  spec: {
-    namespaceSelector: { matchLabels: { [CLUSTER_UDN]: name.replace('cluster-udn-', '') } },
-    network: topology,
-  },
-});
-
-const connectorFrr: ApiObject = {
-  apiVersion: 'frrk8s.metallb.io/v1beta1',
-  kind: 'FRRConfiguration',
-  metadata: { name: 'bgp-cc-1', namespace: FRR_NAMESPACE, labels: theirs },
-  spec: {
-    nodeSelector: { matchLabels: ROUTER },
-    bgp: {
-      routers: [
-        {
-          asn: 65_001,
-          neighbors: [
-            { address, asn: 64_512, disableMP: true, toReceive: { allowed: { mode: 'all' } } },
-          ],
-        },
-      ],
-    },
-  },
-};
 
 /** Those of an administrator: also with a name of Sluice, or with a label that Sluice adopts. */
 const foreign: readonly ApiObject[] = [

@@ -97,7 +97,7 @@ describe('the rights for claims', function () {
           ...(way.writes.includes('claims') ? forClaims : []),
         ]);
         assert.deepEqual(writableBy(rendered, 'sluice-publisher'), [...expected].sort());
-        assert.deepEqual(writableBy(rendered, 'sluice-watcher'), []);
+        assert.deepEqual(writableBy(rendered, 'sluice-watcher'), ['subjectaccessreviews']);
         const bindings = rendered.names('ValidatingAdmissionPolicyBinding');
         assert.equal(bindings.includes('sluice-publisher-claims'), !way.isShadow);
       });
@@ -136,7 +136,9 @@ describe('the rights of the chart', function () {
         const withoutHooks = await render(values);
         const way = wayOf(name, mode);
         assert.deepEqual(writableBy(withoutHooks, 'sluice-publisher'), expectedOf(way));
-        for (const other of ['watcher', 'assigner', 'bgp', 'aws-sync'])
+        // A review is a question, of which the API server stores nothing.
+        assert.deepEqual(writableBy(withoutHooks, 'sluice-watcher'), ['subjectaccessreviews']);
+        for (const other of ['assigner', 'bgp', 'aws-sync'])
           assert.deepEqual(writableBy(withoutHooks, `sluice-${other}`), [], other);
       });
 });

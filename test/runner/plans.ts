@@ -57,7 +57,7 @@ const withoutServers: readonly string[] = [
 /** Each feature once on real servers. A new file is in `make test-all` alone until it is here. */
 const onceOnServers: readonly string[] = [
   'servers/clouds/clouds.test.ts',
-  'chart/{references,without-bgp,permissions}.test.ts',
+  'chart/{connector,references,without-bgp,permissions}.test.ts',
   'attack/claim-writes.test.ts',
   'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'cluster/{claims,claims-restore,nats,placement,probes,replicas,shadow}.test.ts',

@@ -63,6 +63,13 @@ rules:
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgpconfigs, cudnbgproutings, bgpcloudconfigurations, bgproutings]
     verbs: [list, patch]
+  # Whether the finalizers belong to bgp-cloud-connector.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [list]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
   {{- end }}
   {{- if $work.hooks }}
   - apiGroups: [machine.openshift.io]

@@ -37,10 +37,13 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]
     verbs: [get, list, watch]
-  # Whether bgp-cloud-connector runs.
+  # Whether bgp-cloud-connector runs: a Deployment with its label and its rights.
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [list, watch]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1287,3 +1287,9 @@ spec:
               verbs:
                 - list
                 - watch
+            - apiGroups:
+                - authorization.k8s.io
+              resources:
+                - subjectaccessreviews
+              verbs:
+                - create

@@ -1,50 +1,55 @@
 /** Whether bgp-cloud-connector runs: it writes the same objects and peers as Sluice (ADR 61). */
-import { property, textOf } from '../../../core/json.ts';
+import { type Candidate, candidateOf, SUCCESSORS, withinLimit } from '../../../core/connector.ts';
 import { CONNECTOR_NAMESPACE } from '../../../core/kinds.ts';
-import { integerOf } from '../../../core/kube-object.ts';
-import type { Collection, KubeObject, WatchEvent } from '../../../core/ports.ts';
-
-const SELECTOR = encodeURIComponent('app.kubernetes.io/name=openshift-bgp-cloud-connector');
-
-export const SUCCESSORS: Collection = `/apis/apps/v1/deployments?labelSelector=${SELECTOR}`;
-
-interface Deployment {
-  /** `namespace/name`. */
-  readonly title: string;
-  readonly isReady: boolean;
-  readonly wantsPods: boolean;
-}
+import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 
 export class Successor {
   /** By uid; undefined = they were not listed. */
-  #deployments: Map<string, Deployment> | undefined;
+  #deployments: Map<string, Candidate> | undefined;
+  /** The users of ready Deployments that have the connector's rights. */
+  readonly authorized = new Set<string>();
 
   observe(event: WatchEvent): void {
     if (event.collection !== SUCCESSORS) return;
     if (event.kind === 'Replaced') this.#deployments = new Map(event.objects.map(entryOf));
     if (event.kind === 'Upserted') this.#deployments?.set(...entryOf(event.object));
     if (event.kind === 'Deleted') this.#deployments?.delete(event.uid);
+    // A tenant may get the same namespace later.
+    for (const user of this.authorized)
+      if (!this.#ready().some((candidate) => candidate.user === user)) this.authorized.delete(user);
+  }
+
+  #ready(): readonly Candidate[] {
+    return [...(this.#deployments?.values() ?? [])].filter(({ isReady }) => isReady);
+  }
+
+  /** The Deployments whose rights the API server must be asked for. */
+  unproven(trusted: string = CONNECTOR_NAMESPACE): readonly Candidate[] {
+    return withinLimit(this.#ready()).filter(
+      ({ namespace, user }) => namespace !== trusted && !this.authorized.has(user),
+    );
   }
 
   /** The Deployment in the way. The one on the log stays so while its pod only restarts. */
   running(
     reported: string | undefined,
     isOpenShift: boolean,
-    namespace: string = CONNECTOR_NAMESPACE,
+    trusted: string = CONNECTOR_NAMESPACE,
   ): string | undefined {
     if (this.#deployments === undefined) return reported;
-    // Any tenant can set the label. OpenShift gives no tenant a project with this prefix.
-    const trusted = [`${namespace}/`, ...(isOpenShift ? ['openshift-'] : [])];
+    const isGenuine = ({ namespace, user }: Candidate): boolean =>
+      this.authorized.has(user) ||
+      namespace === trusted ||
+      // OpenShift gives no tenant a project with this prefix.
+      (isOpenShift && namespace.startsWith('openshift-'));
     return [...this.#deployments.values()]
-      .filter(({ title }) => title === reported || trusted.some((one) => title.startsWith(one)))
+      .filter((candidate) => candidate.title === reported || isGenuine(candidate))
       .filter(({ title, isReady, wantsPods }) => isReady || (wantsPods && title === reported))
       .map(({ title }) => title)
       .toSorted()[0];
   }
 }
 
-function entryOf({ metadata, spec, status }: KubeObject): [uid: string, Deployment] {
-  const title = `${textOf(property(metadata, 'namespace'))}/${metadata.name}`;
-  const isReady = integerOf(property(status, 'readyReplicas')) > 0;
-  return [metadata.uid, { title, isReady, wantsPods: property(spec, 'replicas') !== 0 }];
+function entryOf(deployment: KubeObject): [uid: string, Candidate] {
+  return [deployment.metadata.uid, candidateOf(deployment)];
 }
