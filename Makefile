@@ -100,7 +100,7 @@ pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and
 docs: proto ## generates the settings, metrics and CRD fields in docs/reference
 	@$(NODE) tools/reference/main.ts
 
-chart: proto ## generates the chart's values.schema.json and README.md, and the OLM bundle
+chart: proto ## generates the chart's values.schema.json, README.md and files/crds, and the OLM bundle
 	@$(NODE) tools/chart/generate.ts
 
 dist: proto ## builds a release in dist/: command line, image, chart, checksums; PLATFORMS=linux-x64 IMAGE=off

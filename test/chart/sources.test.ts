@@ -1,10 +1,12 @@
 /** The chart as Argo CD, Flux and Git for Windows hand it to Helm. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { asArgs, chart, helm3, objectsIn, type Values } from '../../dev/controlplane/helm.ts';
+import { removeIgnoredCrds } from '../../tools/chart/crds.ts';
 
 const values: Values = {
   way: 'assist',
@@ -46,6 +48,24 @@ describe('the chart under GitOps', function () {
         await rendered(more),
       );
     });
+
+  it("offers only Sluice's own CRDs, as a folder and as the archive of a release", async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'sluice-chart-'));
+    try {
+      cpSync(chart, join(folder, 'sluice'), { recursive: true });
+      removeIgnoredCrds(join(folder, 'sluice'));
+      execFileSync('tar', ['-czf', 'sluice.tgz', 'sluice'], { cwd: folder });
+      const helm = await helm3();
+      for (const from of [chart, join(folder, 'sluice.tgz')]) {
+        const { out } = await helm.run(['template', from, '--include-crds', ...asArgs(values)]);
+        const crds = objectsIn(out).filter(({ kind }) => kind === 'CustomResourceDefinition');
+        const names = crds.map(({ metadata }) => metadata.name).sort();
+        assert.deepEqual(names, ['egressipclaims.sluice.dev', 'egressipranges.sluice.dev']);
+      }
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
 
   it('has a valid label when Flux appends a digest to the version', async () => {
     const objects = await rendered({}, (text) =>

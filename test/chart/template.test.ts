@@ -12,6 +12,7 @@ import {
   type Rendered,
   type Values,
 } from '../../dev/controlplane/helm.ts';
+import { crdCopies } from '../../tools/chart/crds.ts';
 import { readmeOf, unexplained } from '../../tools/chart/readme.ts';
 import { valuesSchema } from '../../tools/chart/schema.ts';
 
@@ -275,7 +276,7 @@ describe('the chart', function () {
 
   it('keeps CRDs that Helm manages when it is uninstalled', async () => {
     const crds = (await tools[0]?.objects(all))?.of('CustomResourceDefinition') ?? [];
-    assert.ok(crds.length >= 1);
+    assert.equal(crds.length, 7);
     for (const { metadata } of crds)
       assert.equal(metadata.annotations?.['helm.sh/resource-policy'], 'keep', metadata.name);
     assert.equal(usual.of('CustomResourceDefinition').length, 0);
@@ -292,12 +293,13 @@ describe('the chart', function () {
     }
   });
 
-  it('has the schema and the README that `make chart` generates', () => {
+  it('has the schema, the README and the CRDs that `make chart` generates', () => {
     const read = (file: string): string => readFileSync(join(chart, file), 'utf8');
     const stale = 'is stale: run `make chart`';
     const schema = JSON.parse(read('values.schema.json')) as unknown;
     assert.deepEqual(schema, valuesSchema(), `values.schema.json ${stale}`);
     assert.equal(read('README.md'), readmeOf(read('values.yaml')), `README.md ${stale}`);
+    for (const [path, text] of crdCopies()) assert.equal(read(path), text, `${path} ${stale}`);
     assert.deepEqual(unexplained(read('values.yaml')), [], 'values without a word on them');
   });
 });

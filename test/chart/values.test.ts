@@ -77,13 +77,21 @@ describe('the value', function () {
       assert.equal(all.of('Deployment').length, 4);
       for (const name of all.names('Deployment')) {
         const { replicas, strategy, template } = all.one('Deployment', name).spec;
-        assert.deepEqual([replicas, strategy.rollingUpdate.maxSurge], [1, 0], name);
+        const maxSurge = name === 'sluice-nats' ? 0 : 1;
+        assert.equal(replicas, 1, name);
+        assert.deepEqual(strategy.rollingUpdate, { maxSurge, maxUnavailable: 1 - maxSurge }, name);
         assert.partialDeepStrictEqual(template.spec.tolerations, [
           { key: 'node.kubernetes.io/unreachable', tolerationSeconds: 20 },
         ]);
         assert.equal(template.spec.serviceAccountName, name);
       }
       assert.doesNotMatch(JSON.stringify(all.all), /persistentVolumeClaim|volumeClaimTemplates/);
+    });
+
+    it('needs no node for a second pod under a required anti-affinity', async () => {
+      const required = 'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution';
+      const all = await rendered({ ...small, [required]: [{ topologyKey: 'zone' }] });
+      assert.deepEqual(all.one('Deployment', 'sluice-watcher').spec.strategy, { type: 'Recreate' });
     });
 
     it('requests at most 384 MiB, also with BGP routing', async () => {

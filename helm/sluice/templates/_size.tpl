@@ -19,12 +19,6 @@
 {{ (include "sluice.sized" (dict "root" . "values" .Values.nats) | fromJson).replicas }}
 {{- end -}}
 
-{{/* `Recreate` would wait for a pod on a dead node, which never confirms its end. */}}
-{{- define "sluice.small.strategy" -}}
-type: RollingUpdate
-rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
-{{- end -}}
-
 {{/* An affinity that also prefers one node for all pods, so that only its loss stops Sluice; takes root and affinity. */}}
 {{- define "sluice.small.together" -}}
 {{- $affinity := deepCopy (.affinity | default dict) -}}

@@ -4,6 +4,7 @@
 {{- $policy := include "sluice.nodeTaintsPolicy" (dict "root" . "placement" $placement "replicas" 2) }}
 {{- $isSmall := include "sluice.isSmall" . }}
 {{- $affinity := include "sluice.small.together" (dict "root" . "affinity" .Values.affinity) | fromYaml }}
+{{- $hasAntiAffinity := ((.Values.affinity).podAntiAffinity).requiredDuringSchedulingIgnoredDuringExecution }}
 {{- range $component, $values := include "sluice.components" . | fromYaml }}
 {{- $names := dict "root" $root "component" $component }}
 ---
@@ -16,11 +17,10 @@ metadata:
 spec:
   replicas: {{ $values.replicas }}
   strategy:
-    {{- if $isSmall }}
-    {{- include "sluice.small.strategy" $root | nindent 4 }}
-    {{- else if gt (int $values.replicas) 1 }}
+    {{- /* Helm 3 waits for `replicas` less `maxUnavailable` pods, so that must not be 0. */}}
+    {{- if or (gt (int $values.replicas) 1) (and $isSmall (not $hasAntiAffinity)) }}
     type: RollingUpdate
-    {{- if (($root.Values.affinity).podAntiAffinity).requiredDuringSchedulingIgnoredDuringExecution }}
+    {{- if $hasAntiAffinity }}
     # With this affinity there may be no node for a third pod.
     rollingUpdate: { maxSurge: 1, maxUnavailable: 1 }
     {{- else }}
@@ -43,6 +43,10 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: {{ $component }}
         sluice.dev/config: {{ include "sluice.configSum" $root }}
+        {{- if and $isSmall $root.Values.nats.enabled }}
+        # Helm 3 does not wait for the single pod of NATS, but for new components, which need it.
+        sluice.dev/nats-config: {{ toJson $root.Values.nats | sha256sum | trunc 16 | quote }}
+        {{- end }}
         {{- with $root.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $full }}-{{ $component }}

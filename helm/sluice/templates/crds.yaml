@@ -1,10 +1,28 @@
-{{- if ne .Values.crds.managed "none" }}
-{{- $pattern := ternary "crds/*.yaml" "crds/{networking.openshift.io,sluice.dev}_*.yaml" (eq .Values.crds.managed "all") }}
-{{- range $path, $text := .Files.Glob $pattern }}
+{{- /* files/crds has the CRDs that may have another owner. `make chart` copies them from crds (ADR 53). */}}
+{{- $managed := .Values.crds.managed }}
+{{- /* With `helm template` and Argo CD every lookup is empty, which does not mean that a CRD is missing. */}}
+{{- $isLiveInstall := and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system") }}
+{{- if or $isLiveInstall (ne $managed "none") }}
+{{- range $path, $text := .Files.Glob "{crds/sluice.dev_,files/crds/}*.yaml" }}
 {{- $crd := $text | toString | fromYaml }}
-{{- $annotations := merge (dict "helm.sh/resource-policy" "keep") ($crd.metadata.annotations | default dict) }}
-{{- $_ := set $crd.metadata "annotations" $annotations }}
+{{- $found := lookup $crd.apiVersion $crd.kind "" $crd.metadata.name }}
+{{- $annotations := dict }}
+{{- if or (eq $managed "all") (and (eq $managed "own") (ne $crd.spec.group "k8s.ovn.org")) }}
+{{- /* Helm refuses to adopt an operator's CRD, but Flux would replace it. */}}
+{{- $existing := dig "metadata" "annotations" dict $found }}
+{{- $isOfOperator := and (eq $crd.spec.group "networking.openshift.io") (hasKey $existing "controller-gen.kubebuilder.io/version") }}
+{{- if and $isLiveInstall $isOfOperator (ne (get $existing "meta.helm.sh/release-name") $.Release.Name) }}
+{{- fail (printf "crds.managed=%s would replace the CRD %s of another operator. Set crds.managed=none (docs/install/gitops.md)." $managed $crd.metadata.name) }}
+{{- end }}
+{{- $annotations = dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" }}
+{{- else if and $isLiveInstall (not $found) (hasPrefix "files/" $path) }}
+{{- /* A hook is no part of the release, and Helm never deletes a hook that is a CRD. */}}
+{{- $annotations = dict "helm.sh/hook" "pre-install" }}
+{{- end }}
+{{- if $annotations }}
+{{- $_ := set $crd.metadata "annotations" (merge $annotations ($crd.metadata.annotations | default dict)) }}
 ---
 {{ toYaml $crd }}
+{{- end }}
 {{- end }}
 {{- end }}

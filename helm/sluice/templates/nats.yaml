@@ -76,7 +76,10 @@ metadata:
 spec:
   replicas: {{ $sized.replicas }}
   {{- if $isSmall }}
-  strategy: {{- include "sluice.small.strategy" . | nindent 4 }}
+  # Two servers would have two logs. `Recreate` would wait for a pod on a dead node, which never confirms its end.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
   revisionHistoryLimit: 3
   {{- else }}
   serviceName: {{ $full }}-nats-headless
