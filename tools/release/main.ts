@@ -18,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { version } from '../../adapters/version.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
+import { removeIgnoredCrds } from '../chart/crds.ts';
 import { billOfMaterials } from './bill.ts';
 import { buildImage, containerEngine, saveImage } from './image.ts';
 import { buildProgram, bundleCommandLine } from './programs.ts';
@@ -71,6 +72,7 @@ function pack(folder: string, archive: string): void {
 function packChart(registry: string | undefined): void {
   const folder = join(scratch, 'chart');
   cpSync(join(repository, 'helm'), folder, { recursive: true });
+  removeIgnoredCrds(join(folder, 'sluice'));
   if (registry !== undefined) {
     const file = join(folder, 'sluice', 'values.yaml');
     const values = readFileSync(file, 'utf8');
