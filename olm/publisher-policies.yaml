@@ -222,8 +222,8 @@ spec:
         resources:
           - nodes
   validations:
-    - expression: variables.removes || variables.restores || variables.forgets || variables.repeats
-      message: The publisher may only remove the label egress-assignable with a record, and restore it from that.
+    - expression: variables.adds || variables.removes || variables.restores || variables.forgets || variables.repeats
+      message: The publisher may only remove the label egress-assignable with a record, and restore it from that. It may add it only where SLUICE_EGRESS_NODES matches.
     - expression: variables.labels.all(key, key == variables.labelKey || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key])) && variables.oldLabels.all(key, key == variables.labelKey || key in variables.labels)
       message: The publisher may not change other labels of a Node.
     - expression: variables.annotations.all(key, key in variables.ownKeys || (key in variables.oldAnnotations && variables.oldAnnotations[key] == variables.annotations[key])) && variables.oldAnnotations.all(key, key in variables.ownKeys || key in variables.annotations)
@@ -253,6 +253,10 @@ spec:
       name: record
     - expression: "variables.recordKey in variables.oldAnnotations ? [variables.oldAnnotations[variables.recordKey]] : []"
       name: oldRecord
+    - expression: "false"
+      name: isEgressNode
+    - expression: variables.isEgressNode && variables.oldLabel.size() == 0 && variables.label == [''] && variables.oldRecord.size() == 0 && variables.record.size() == 0
+      name: adds
     - expression: variables.oldLabel.size() == 1 && variables.label.size() == 0 && variables.record == variables.oldLabel
       name: removes
     - expression: variables.oldLabel.size() == 0 && variables.label == variables.oldRecord && variables.record.size() == 0

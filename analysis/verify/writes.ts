@@ -134,20 +134,21 @@ function writeOf({ event }: StoredEvent): Write | undefined {
 
 /** Assist: writes of the label of a node. */
 export function labelWrites(): WriteCheck {
-  /** Node → sequence → whether the label should be removed; undefined = left alone. */
-  const decisions = new Map<string, Map<number, boolean | undefined>>();
+  /** Node → sequence → what should become of the label; undefined = left alone. */
+  const decisions = new Map<string, Map<number, string | undefined>>();
   return new WriteCheck({
     service: 'assigner',
     learn: ({ sequence, event }) => {
       if (event.kind === 'NodeDecided')
-        remember(decisions, event.name, sequence, event.label && event.label.action === 'remove');
+        remember(decisions, event.name, sequence, event.label?.action);
     },
     decisionOf: assignerCauseOf,
     problemOf: ({ event }, decision) => {
       if (event.kind !== 'NodePublished' || !event.label?.wrote) return undefined;
       const { wrote } = event.label;
-      const isDecided = decisions.get(event.name)?.get(decision) === (wrote === 'remove');
-      return isDecided ? '' : `${wrote}d the label`;
+      const action = decisions.get(event.name)?.get(decision);
+      if (wrote === (action === 'keep' ? 'restore' : action)) return '';
+      return wrote === 'add' ? 'added the label' : `${wrote}d the label`;
     },
   });
 }

@@ -33,6 +33,13 @@ export interface LabelReport {
   readonly text: string;
 }
 
+const dueVerbs: Readonly<Record<LabelReport['action'], string>> = {
+  add: 'get',
+  remove: 'lose',
+  keep: 'regain',
+  restore: 'regain',
+};
+
 /** From the last events on a node; undefined = its label is as the administrator has set it. */
 export function labelReport(
   node: Node | undefined,
@@ -49,16 +56,18 @@ export function labelReport(
   if (decision.label === undefined) return undefined;
   const { action, because } = decision.label;
   const written = isWritten(node, action);
-  if (action === 'restore' && written) return undefined;
+  if ((action === 'restore' || action === 'add') && written) return undefined;
   const trouble = troubleOf(outcome, action, written);
   const done = action === 'remove' ? 'Sluice has removed its label' : 'it keeps its label';
-  const due = `it should ${action === 'remove' ? 'lose' : 'regain'} its label`;
+  const due = `it should ${dueVerbs[action]} its label`;
   const text = `${node.name} ${because}; ${written ? done : due}${trouble && `, but ${trouble}`}`;
   return { node: node.name, action, written, fine: trouble === '', text };
 }
 
-const isWritten = ({ labels, annotations }: Node, action: LabelReport['action']): boolean =>
-  (action === 'remove' ? labels[EGRESS_ASSIGNABLE] : annotations[REMOVED_LABEL]) === undefined;
+function isWritten({ labels, annotations }: Node, action: LabelReport['action']): boolean {
+  if (action === 'add') return EGRESS_ASSIGNABLE in labels;
+  return action === 'remove' ? !(EGRESS_ASSIGNABLE in labels) : !(REMOVED_LABEL in annotations);
+}
 
 function troubleOf(
   outcome: Event | undefined,

@@ -17,6 +17,7 @@ import {
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { crdOf, kinds } from '../../core/kinds.ts';
+import { textsOf } from '../../core/kube-object.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { count } from '../../core/sentences.ts';
 import { wayNames, wayOf } from '../../core/ways.ts';
@@ -32,6 +33,7 @@ import { inSmallSize, installFinding, installPaths, sizeFindings, wayFor } from 
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
 import { rightsFinding } from './rights.ts';
+import { settingFindings, type Settings } from './settings.ts';
 
 /** Components need a moment after an installation. */
 const AGAIN_MS = 2_000;
@@ -112,12 +114,14 @@ async function inCluster(
       exit.unavailable,
       `the Kubernetes API refuses every request: ${[...answers.values()][0]?.message}`,
     );
+  const get = (path: string): Promise<KubeAnswer> => cluster.get(path, signal);
+  const platform = platformOf(answers, nowMs());
   if ('missing' in release) {
-    const platform = platformOf(answers, nowMs());
     const setup = { publisher: '', way: wayOf(wayFor(platform)) };
     const connector = await searchConnector(cluster, signal);
     return [
       ...clusterFindings(answers, setup, nowMs()),
+      ...(await settingFindings(get, platform, setup)),
       ...routingFeatureFindings(answers),
       ...connector.findings,
       installFinding(platform, answers, connector.isFound),
@@ -143,9 +147,12 @@ async function inCluster(
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
+    ...(settings?.status === 200
+      ? await settingFindings(get, platform, { ...setup, ...watcherSettings(release, settings) })
+      : []),
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
-    ...(hasClaims ? await rangeFindings((path) => cluster.get(path, signal)) : []),
+    ...(hasClaims ? await rangeFindings(get) : []),
     await rightsFinding(cluster, release, setup, frrNamespace, signal, hasClaims),
   ];
 }
@@ -179,6 +186,21 @@ async function settingsOf(
     .map((source) => textOf(property(source, 'configMapRef', 'name')));
   if (!name) return undefined;
   return cluster.get(`/api/v1/namespaces/${release.namespace}/configmaps/${name}`, signal);
+}
+
+/** The watcher's own variables count before those of the ConfigMap. */
+function watcherSettings(release: Release, config: KubeAnswer): Omit<Settings, 'way'> {
+  const pods = release.pods.filter((pod) => labelOf(pod, 'component') === 'watcher');
+  const variables = containersOf({ ...release, pods })
+    .flatMap((container) => listOf(property(container, 'env')))
+    .map((variable) => [textOf(property(variable, 'name')), textOf(property(variable, 'value'))]);
+  const probes = listOf(property(pods[0], 'spec', 'volumes'))
+    .map((volume) => textOf(property(volume, 'configMap', 'name')))
+    .find((name) => name.endsWith('-probes'));
+  return {
+    env: { ...textsOf(property(config.body, 'data')), ...Object.fromEntries(variables) },
+    probesPath: probes && `/api/v1/namespaces/${release.namespace}/configmaps/${probes}`,
+  };
 }
 
 async function inRelease(

@@ -94,7 +94,7 @@ const closedLists = new Map<string, ReadonlySet<unknown>>([
   ['write', new Set(['create', 'update', 'delete', 'nothing'])],
   ['probing', new Set(['off', 'tcp', 'grpc'])],
   ['selector', new Set(['obeyed', 'ignored'])],
-  ['action', new Set(['remove', 'keep', 'restore'])],
+  ['action', new Set(['add', 'remove', 'keep', 'restore'])],
   ['beside', new Set(allWays.flatMap(({ beside }) => beside ?? []))],
   ['way', new Set(wayNames)],
   ['builtIn', new Set(builtInStates)],

@@ -95,7 +95,7 @@ export interface CloudFailure {
 /** Assist: what becomes of the label `egress-assignable` of a node. */
 export interface LabelDecision {
   /** `keep`: the node is dead or drained, but an address needs its label. */
-  readonly action: 'remove' | 'keep' | 'restore';
+  readonly action: 'add' | 'remove' | 'keep' | 'restore';
   /** Follows the name of the node: `is drained: annotated`. */
   readonly because: string;
   /**

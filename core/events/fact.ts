@@ -170,6 +170,8 @@ export type Fact =
       readonly successor?: string;
       /** Absent = all components of BGP routing are installed. */
       readonly bgp?: BgpLimit;
+      /** Assist: the selector of the nodes that Sluice makes egress nodes. */
+      readonly egressNodes?: string;
     }
   /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
   | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }

@@ -21,6 +21,7 @@ export type KubeEventReason =
   | 'LabelRemoved'
   | 'LabelKept'
   | 'LabelRestored'
+  | 'LabelAdded'
   | 'DrainFailed'
   /** On an EgressIP: an annotation with one of our policies is invalid. */
   | 'InvalidAnnotation'

@@ -37,7 +37,7 @@ export const writtenParts = (wrote: string): readonly WrittenPart[] =>
 /** Assist: what became of the decision on the label of a node. */
 export interface LabelOutcome {
   /** '' = nothing was written. */
-  readonly wrote: 'remove' | 'restore' | '';
+  readonly wrote: 'add' | 'remove' | 'restore' | '';
   readonly failing: Failing;
   /** The field manager that has put the label back, or ''. */
   readonly conflictingWriter: string;

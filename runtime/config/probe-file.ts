@@ -68,7 +68,7 @@ function contentOf(path: string): string {
   }
 }
 
-function settingsOf(
+export function settingsOf(
   text: string,
   usual: ProbeSettings,
   warn: (sentence: string) => void,

@@ -15,6 +15,7 @@ import {
   name,
   oneOf,
   platform,
+  requiredLabels,
   seconds,
   secondsText,
   text,
@@ -260,6 +261,11 @@ export const environment = {
     'off',
   ),
   drainOn: setting('SLUICE_DRAIN_ON', 'What drains a node besides its annotation.', drainCauses),
+  egressNodes: setting(
+    'SLUICE_EGRESS_NODES',
+    'In assist, nodes with all these labels get egress-assignable once they can host addresses.',
+    requiredLabels,
+  ),
   noHostSubnetNodes: setting(
     'SLUICE_NO_HOSTSUBNET_NODES',
     'Nodes that never host addresses, as --no-hostsubnet-nodes of OVN-Kubernetes.',

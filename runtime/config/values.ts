@@ -1,6 +1,7 @@
 /** The forms of values that settings have. The description of each says what it allows. */
 import { z } from 'zod';
 import { type Cidr, parseCidr } from '../../core/address.ts';
+import { DOMAIN, readSelector } from '../../core/selector.ts';
 
 /** Reads the text of a variable. */
 export type Value<T> = z.ZodType<T, string>;
@@ -73,6 +74,18 @@ export const drainCauses: Value<readonly string[]> = z
   .refine((list) => wordsOf(list).every((one) => one === 'cordon' || !/^cordon$/i.test(one)))
   .transform(wordsOf)
   .describe('cordon and taint keys, separated by commas');
+
+const labelWord: string = '[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?';
+const labelSet: string = ` in \\(${labelWord}(?:, ?${labelWord})*\\)`;
+const requiredLabel: string = `(?:${DOMAIN}/)?${labelWord}(?:=(?:${labelWord})?|${labelSet})?`;
+
+/** The chart translates these forms for an admission policy. None matches a node without labels. */
+export const requiredLabels: Value<string> = z
+  .string()
+  .max(1_000)
+  .regex(new RegExp(`^(?:${requiredLabel}(?:, ?${requiredLabel})*)?$`))
+  .refine((selector) => readSelector(selector)?.problem === undefined)
+  .describe('key, key=value or key in (a,b), separated by commas, at most 1,000 characters');
 
 const platforms: readonly string[] = ['AWS', 'Azure', 'GCP', 'OpenStack', 'None'];
 

@@ -16,6 +16,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly port: number;
   readonly hostPort: number;
   readonly excluded: Selector | undefined;
+  readonly egressNodes: Selector | undefined;
   readonly drainOn: readonly string[];
   readonly slotMs: number;
   readonly mostInOneGroup: number;
@@ -35,6 +36,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   port: config.probePort,
   hostPort: config.probeHostPort,
   excluded: readSelector(config.noHostSubnetNodes),
+  egressNodes: config.takeOver === 'assist' ? readSelector(config.egressNodes) : undefined,
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
   mostInOneGroup: MOST_IN_ONE_GROUP,

@@ -7,7 +7,7 @@ import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
 import { selectionTopics } from '../../core/kinds.ts';
-import { compile } from '../../core/selector.ts';
+import { compile, readSelector } from '../../core/selector.ts';
 import { trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
 import { applyToClaims } from './claims/apply.ts';
@@ -320,9 +320,13 @@ function sync(state: State, probing: Probing, kinds: readonly string[]): void {
 
 function observePlatform(
   state: State,
-  { platform, beside }: Extract<Fact, { readonly kind: 'PlatformObserved' }>,
+  { platform, beside, egressNodes }: Extract<Fact, { readonly kind: 'PlatformObserved' }>,
   cause: Cause,
 ): void {
+  if (egressNodes !== state.egressNodes?.text) {
+    state.egressNodes = readSelector(egressNodes ?? '');
+    for (const node of state.nodes.values()) trackLabel(state, node, cause);
+  }
   const cloud = isCloud(platform);
   if (state.cloud === cloud && state.beside === beside) return;
   state.cloud = cloud;

@@ -11,6 +11,7 @@ import type { Action } from './reconcile/actions.ts';
 import { allowingForStarts } from './adapters/starting-server.ts';
 import { FailureLog } from './report/failures.ts';
 import { publisher } from './service.ts';
+import { readSelector } from '../../core/selector.ts';
 import { wayOf } from '../../core/ways.ts';
 
 await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => {
@@ -44,6 +45,7 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
         areClaimsOff: config.claims === 'off',
         areMachinesOff: config.machineApi === 'none',
         restoresAlways: config.restoreLabels === 'always',
+        egressNodes: readSelector(config.egressNodes),
         evidence: {
           record: configMapPath(config.logRecord),
           platform: config.platformType,

@@ -1,4 +1,5 @@
 /** The publisher: the only component that writes to the cluster. It writes only what differs. */
+import type { Selector } from '../../core/selector.ts';
 import type { Service } from '../../core/service.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import { apply } from './apply.ts';
@@ -24,6 +25,8 @@ export interface Settings {
   readonly areMachinesOff?: boolean;
   /** false = outside of assist it has no right on nodes, as in the chart (ADR 53). */
   readonly restoresAlways?: boolean;
+  /** It makes only these nodes egress nodes, whatever the log says. */
+  readonly egressNodes?: Selector | undefined;
   /** Absent = the cluster is known to have what the way needs, as in a rehearsal. */
   readonly evidence?: EvidenceSettings;
 }
@@ -45,6 +48,7 @@ export function publisher(
       state.areClaimsOff = settings.areClaimsOff ?? false;
       state.areMachinesOff = settings.areMachinesOff ?? false;
       state.restoresAlways = settings.restoresAlways ?? true;
+      state.nodes.egressNodes = settings.egressNodes;
       return state;
     },
     apply,

@@ -38,6 +38,8 @@ export interface Settings extends Tuning {
   /** The platform type, if it is configured and not read from the cluster. */
   readonly platform?: string | undefined;
   readonly beside?: Beside | undefined;
+  /** Assist: the nodes that Sluice makes egress nodes. */
+  readonly egressNodes?: Selector | undefined;
   /** With `off`, no kind of BGP routing is read, and the facts about them stay as they are. */
   readonly bgp?: BgpLimit | undefined;
   readonly watchesMachines?: boolean;

@@ -191,11 +191,13 @@ function platformChange(state: State): NewEvent | undefined {
     infrastructureName !== '',
     connectorNamespace,
   );
+  const egressNodes = state.settings.egressNodes?.text;
   const isReported =
     platform === reported?.platform &&
     infrastructureName === reported.infrastructureName &&
     successor === reported.successor &&
     bgp === reported.bgp &&
+    egressNodes === reported.egressNodes &&
     beside === reported.beside;
   if (isReported) return undefined;
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
@@ -205,13 +207,19 @@ function platformChange(state: State): NewEvent | undefined {
     infrastructureName,
     ...(successor !== undefined && { successor }),
     ...(bgp !== undefined && { bgp }),
+    ...(egressNodes !== undefined && { egressNodes }),
   };
   const left = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
   const limit = bgp === undefined ? '' : `; ${bgpLimits[bgp]}`;
   const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : left}${limit}`;
+  const pool = egressNodes === undefined ? '' : `, with the egress nodes ${egressNodes}`;
   return beside === undefined
     ? emit(state, fact, summary)
-    : emit(state, { ...fact, beside }, `${summary}; beside the built-in controller: ${beside}`);
+    : emit(
+        state,
+        { ...fact, beside },
+        `${summary}; beside the built-in controller: ${beside}${pool}`,
+      );
 }
 
 function installationChange(state: State): readonly NewEvent[] {

@@ -107,7 +107,7 @@ export class Site extends Cluster {
     this.#probePort = port;
     await Promise.all(
       Object.entries(this.#options.nodes).map(([name, labels], index) =>
-        this.#addNode(name, index + 1, labels),
+        this.addNode(name, index + 1, labels),
       ),
     );
     const { server, ca, folder } = this.plane;
@@ -120,14 +120,17 @@ export class Site extends Cluster {
   }
 
   /** Both probes go to one address on loopback. Egress IPs are on a second network, 10.0.0.0/16. */
-  async #addNode(name: string, number: number, labels: Labels): Promise<void> {
+  async addNode(name: string, number: number, labels: Labels): Promise<void> {
     const host = `127.64.${number}.2`;
     const annotations = {
       [PRIMARY_IFADDR]: JSON.stringify({ ipv4: `${host}/16` }),
       [HOST_CIDRS]: JSON.stringify([`${host}/16`, `10.0.0.${number}/16`]),
     };
     this.#ports.set(name, await NodePort.open(host, this.#probePort, this.#agent));
-    await this.post(nodes, nodeObject(name, number, { labels, annotations }));
+    const node = nodeObject(name, number, { labels, annotations });
+    // A test may have registered the node without annotations, as a kubelet does.
+    if (this.nodes.objects.has(name)) await this.api.patch(`${nodes}/${name}`, node);
+    else await this.post(nodes, node);
   }
 
   valuesOf(way: string): Values {

@@ -54,6 +54,7 @@ describe('the settings', () => {
       connectorNamespace: 'openshift-bgp-cloud-connector',
       clusterCidrs: [],
       drainOn: [],
+      egressNodes: '',
       noHostSubnetNodes: '',
       logLevel: 'info',
       printDecisions: false,

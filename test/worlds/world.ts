@@ -48,6 +48,7 @@ export interface WorldOptions extends Pick<SimulationOptions, 'cloud' | 'startMs
 
 /** The process of the publisher, which outlives a restart of its service. */
 interface Process extends Pick<WorldOptions, 'evidence' | 'restoresAlways'> {
+  egressNodes?: Settings['egressNodes'];
   way: Way;
   state?: State;
   perform?: ReturnType<typeof publisherPerform> | undefined;
@@ -71,7 +72,7 @@ export class World extends Simulation {
   /** The stand-in for the built-in controller. It runs only if it is started. */
   readonly builtIn: SimulatedBuiltIn;
   /** The watcher and the publisher read them at their start. */
-  readonly settings: { claims?: boolean | undefined };
+  readonly settings: { claims?: boolean | undefined; egressNodes?: Settings['egressNodes'] };
   readonly publisher: Process;
   /** Answers to reads of these paths, in place of those of the cluster. */
   readonly answers = new Map<string, KubeAnswer>();
@@ -83,6 +84,7 @@ export class World extends Simulation {
     const { way = wayOf('ask'), cloud, evidence, restoresAlways = true } = options;
     const settings = { ...usualSettings, beside: way.beside, ...options.settings };
     const process: Process = { way, restoresAlways, warnings: [], ...(evidence && { evidence }) };
+    process.egressNodes = settings.egressNodes;
     super({ services: componentsOf(settings, process), ...options, claims: settings.claims });
     this.builtIn = new SimulatedBuiltIn(this, { cloud: cloud !== undefined });
     this.settings = settings;

@@ -1,5 +1,5 @@
 # For SLUICE_TAKE_OVER=assist. The publisher may move the value of the label egress-assignable into its own
-# annotation and back, and note a failed drain. So it cannot label a node that had no label.
+# annotation and back, and note a failed drain. It can label no other node, except those of SLUICE_EGRESS_NODES.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -41,6 +41,12 @@ spec:
     - name: oldRecord
       expression: >-
         variables.recordKey in variables.oldAnnotations ? [variables.oldAnnotations[variables.recordKey]] : []
+    # The chart puts SLUICE_EGRESS_NODES here.
+    - { name: isEgressNode, expression: "false" }
+    - name: adds
+      expression: >-
+        variables.isEgressNode && variables.oldLabel.size() == 0 && variables.label == ['']
+        && variables.oldRecord.size() == 0 && variables.record.size() == 0
     - name: removes
       expression: >-
         variables.oldLabel.size() == 1 && variables.label.size() == 0 && variables.record == variables.oldLabel
@@ -53,8 +59,8 @@ spec:
     - name: repeats
       expression: "variables.label == variables.oldLabel && variables.record == variables.oldRecord"
   validations:
-    - expression: "variables.removes || variables.restores || variables.forgets || variables.repeats"
-      message: "The publisher may only remove the label egress-assignable with a record, and restore it from that."
+    - expression: "variables.adds || variables.removes || variables.restores || variables.forgets || variables.repeats"
+      message: "The publisher may only remove the label egress-assignable with a record, and restore it from that. It may add it only where SLUICE_EGRESS_NODES matches."
     - expression: >-
         variables.labels.all(key, key == variables.labelKey
         || (key in variables.oldLabels && variables.oldLabels[key] == variables.labels[key]))

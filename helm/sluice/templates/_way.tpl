@@ -115,6 +115,20 @@ true
 {{- end -}}
 {{- end -}}
 
+{{/* A selector of `key`, `key=value` and `key in (a,b)`, as an expression for policies/publisher-assist.yaml. */}}
+{{- define "sluice.matchesOldLabels" -}}
+{{- $conditions := list -}}
+{{- range $term := regexFindAll `[^,(]+(\([^)]*\))?` . -1 -}}
+{{- $words := regexFindAll `[\w./-]+` (trim $term | replace " in (" "(") -1 -}}
+{{- $key := first $words -}}
+{{- $conditions = append $conditions (printf "'%s' in variables.oldLabels" $key) -}}
+{{- if regexMatch "[=(]" $term -}}
+{{- $conditions = append $conditions (printf "variables.oldLabels['%s'] in ['%s']" $key (rest $words | join "', '")) -}}
+{{- end -}}
+{{- end -}}
+{{- join " && " $conditions -}}
+{{- end -}}
+
 {{- define "sluice.frrNamespace" -}}
 {{ .Values.config.SLUICE_FRR_NAMESPACE | default "openshift-frr-k8s" }}
 {{- end -}}

@@ -52,6 +52,9 @@
 {{- $text = $text | replace `isOfClaim, expression: "false"` `isOfClaim, expression: "object.metadata.name.startsWith('claim.')"` }}
 {{- $text = $text | replace `writesStatuses, expression: "true"` (printf `writesStatuses, expression: "%t"` $writesStatuses) }}
 {{- end }}
+{{- with .Values.config.SLUICE_EGRESS_NODES }}
+{{- $text = $text | replace `isEgressNode, expression: "false"` (printf "isEgressNode, expression: %q" (include "sluice.matchesOldLabels" .)) }}
+{{- end }}
 {{- if semverCompare "<1.31-0" .Capabilities.KubeVersion.Version }}
 {{- /* Kubernetes 1.30 cannot compare IP addresses in expressions, so IPv6 addresses are not checked. */}}
 {{- $text = $text | replace "isIP(one) ? string(ip(one)) :" "" }}

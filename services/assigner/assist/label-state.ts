@@ -7,12 +7,13 @@ import type { Node } from '../../../core/events/fact.ts';
 export interface LabelState {
   /** Why the node's addresses should leave it; '' = they need not. */
   trouble: '' | 'unreachable' | 'not ready' | 'drained';
-  /** The fact that last changed `trouble`, and its time. */
+  /** The fact that last changed `trouble`, or has made the label due. */
   cause: Cause | undefined;
+  /** When `trouble` last changed. */
   sinceMs: number;
   /** It has answered since its probes began. */
   hasAnswered: boolean;
-  /** When it last stopped being unreachable or not ready. */
+  /** When it last stopped being unreachable or not ready, or was made an egress node. */
   recoveredMs: number;
   /** The time of the fact that last changed a label of the node. */
   changedMs: number;

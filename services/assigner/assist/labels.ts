@@ -1,6 +1,6 @@
 /**
  * Assist: which nodes lose the label `egress-assignable`, so that the built-in controller moves
- * their addresses at once, and which get it back (ADR 51).
+ * their addresses at once, and which get it, back or for the first time (ADR 51).
  */
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
@@ -26,6 +26,9 @@ const RECOVERY_MS = 3_000;
 /** The built-in controller uses a node that has recovered only after its next round of probes. */
 const ROUND_MS = 7_000;
 
+/** A label that somebody has deleted returns after this time, which slows a fight with a tool. */
+const RELABEL_MS: number = 30_000;
+
 /** To be called after each change of a node. */
 export function trackLabel(state: State, node: NodeState, cause: Cause | undefined): void {
   const { label } = node;
@@ -33,13 +36,23 @@ export function trackLabel(state: State, node: NodeState, cause: Cause | undefin
   if (node.reachable !== false) label.hasAnswered = node.reachable === true;
   if (isDown(label.trouble) && !isDown(trouble)) label.recoveredMs = state.nowMs;
   if (trouble !== label.trouble) Object.assign(label, { trouble, cause, sinceMs: state.nowMs });
+  if (label.decided?.action === 'add' && hasLabel(node)) label.recoveredMs = state.nowMs;
+  if (isLabelDue(state, node)) label.cause = cause ?? label.cause;
   if (isSteered(state, node, label.decided) || label.decidedFailure !== '') state.steered.add(node);
 }
 
 const isDown = (trouble: LabelState['trouble']): boolean => trouble !== '' && trouble !== 'drained';
 
+/** The node matches SLUICE_EGRESS_NODES and can host addresses, but is no egress node yet. */
+function isLabelDue({ egressNodes, roles }: State, node: NodeState): boolean {
+  if (egressNodes === undefined || roles.chooses !== 'built-in') return false;
+  if (hasLabel(node) || hasRecord(node)) return false;
+  return node.usable && !node.draining && egressNodes.matches(node.labels);
+}
+
 /** A drained node without the label may host addresses that a selector has put there. */
 function isSteered(state: State, node: NodeState, decision: LabelDecision | undefined): boolean {
+  if (isLabelDue(state, node)) return true;
   const { trouble } = node.label;
   const isTroubled = trouble === 'drained' || (trouble !== '' && hasLabel(node));
   const isNoted = hasRecord(node) || hasFailedDrain(node);
@@ -89,7 +102,8 @@ export function steerLabels(state: State): number {
     const { label } = node;
     const turnMs = hasEmpty && isDrainable(node) && node.load > 0 ? label.sinceMs + TOGETHER_MS : 0;
     const isNew = isRemoval && !isOff(node);
-    const untilMs = isNew ? Math.max(turnMs, earliestRemovalMs(label, others)) : 0;
+    const removalMs = isNew ? Math.max(turnMs, earliestRemovalMs(label, others)) : 0;
+    const untilMs = next?.action === 'add' ? earliestAdditionMs(node) : removalMs;
     if (untilMs > state.nowMs) wakeAtMs = Math.min(wakeAtMs, untilMs);
     else label.next = next;
     label.nextFailure = drainFailureOf(state, node);
@@ -97,6 +111,11 @@ export function steerLabels(state: State): number {
     if (!isSteered(state, node, next)) state.steered.delete(node);
   }
   return Math.min(wakeAtMs, arrivals.wakeAtMs);
+}
+
+function earliestAdditionMs({ label, uid }: NodeState): number {
+  const hadLabel = label.decided?.action === 'restore' && label.decidedUid === uid;
+  return hadLabel ? label.changedMs + RELABEL_MS : 0;
 }
 
 function earliestRemovalMs(label: LabelState, others: OtherNodes): number {
@@ -128,6 +147,10 @@ function decisionOn(
   others: OtherNodes,
   arrivals: Arrivals,
 ): LabelDecision | undefined {
+  if (isLabelDue(state, node)) {
+    const because = `matches ${state.egressNodes?.description} and can host addresses`;
+    return { action: 'add', because };
+  }
   if (!hasLabel(node) && !hasRecord(node)) return undefined;
   if (state.roles.chooses === 'sluice') return restoration(node, 'is no longer steered by Sluice');
   // A failed drain is not forgotten while a new log lacks the first probe of the node.

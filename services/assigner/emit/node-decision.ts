@@ -76,8 +76,12 @@ function nodeEvent(node: NodeState, problems: readonly string[]): NewEvent {
   };
 }
 
-const describeRest = (next: LabelDecision | undefined): string =>
-  next?.awaits === undefined ? 'is no longer steered' : 'is steered until all nodes are complete';
+function describeRest(next: LabelDecision | undefined): string {
+  if (next?.action === 'add') return `is due: it ${next.because}`;
+  return next?.awaits === undefined
+    ? 'is no longer steered'
+    : 'is steered until all nodes are complete';
+}
 
 function labelEvent(
   { action, because, awaits }: LabelDecision,
@@ -87,6 +91,12 @@ function labelEvent(
   if (action === 'remove') return { reason: 'LabelRemoved', type: 'Warning', note: note('loses') };
   const isRepeated = action === before?.action && awaits !== before.awaits;
   if (action === 'keep') return { reason: 'LabelKept', type: 'Warning', note: note('needs') };
+  // The Event of an addition belongs to the next decision, when the node shows the label.
+  if (action === 'add') return undefined;
+  if (before?.action === 'add') {
+    const added = `has got the label ${EGRESS_ASSIGNABLE}: it ${before.because}`;
+    return { reason: 'LabelAdded', type: 'Normal', note: added };
+  }
   if (before?.action === 'keep' || isRepeated) return undefined;
   return { reason: 'LabelRestored', type: 'Normal', note: note('regains') };
 }

@@ -49,9 +49,11 @@ export class State {
   cloud = false;
   /** Undefined = Sluice decides as the only controller. */
   beside: Beside | undefined = undefined;
+  /** Assist: the nodes that Sluice makes egress nodes. */
+  egressNodes: Selector | undefined = undefined;
   /** For plans: Sluice's rules stand in for those of the built-in controller. */
   predicts = false;
-  /** Assist: nodes whose label is removed, or may have to be. */
+  /** Assist: nodes whose label is removed, or may have to be removed or added. */
   readonly steered = new Set<NodeState>();
   readonly incomplete = new IncompleteNodes();
   /** Assist: what the built-in controller does with selectors; undefined = unknown. */

@@ -126,7 +126,7 @@ export class Probes {
     const assists = rolesOf(this.settings.beside).chooses === 'built-in';
     // The built-in controller may go by the label or by the selectors (ADR 51).
     const isSelected = (assists && EGRESS_ASSIGNABLE in labels) || this.selectors.matches(labels);
-    if (!isSelected) return undefined;
+    if (!isSelected && this.settings.egressNodes?.matches(labels) !== true) return undefined;
     return managementAddresses(node.annotations).value?.map(({ text }) => text);
   }
 

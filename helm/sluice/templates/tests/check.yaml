@@ -27,6 +27,11 @@ rules:
     resources: [validatingadmissionpolicies]
     resourceNames: [egressip-mark-annotation-validation, sluice-egressip-mark]
     verbs: [get]
+  # The timeout of the platform's probes.
+  - apiGroups: [operator.openshift.io]
+    resources: [networks]
+    resourceNames: [cluster]
+    verbs: [get]
   {{- if include "sluice.hasClaims" . }}
   # Whether a range contains addresses of Services or of MetalLB.
   - apiGroups: [sluice.dev]
@@ -71,7 +76,7 @@ rules:
     verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [{{ $full }}-config]
+    resourceNames: [{{ $full }}-config, {{ $full }}-probes]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -17,6 +17,8 @@ export function reportAccepted(
 ): void {
   if (verb === 'annotate')
     return void state.events.push(node.published('', decision, `updated ${DRAIN_FAILED}`));
+  if (verb === 'add')
+    return void state.events.push(node.published(verb, decision, `added ${THE_LABEL}`));
   if (!restores)
     return void state.events.push(node.published(verb, decision, `${verb}d ${THE_LABEL}`));
   node.otherWriter = done.otherWriter || node.otherWriter || 'somebody';

@@ -1,4 +1,5 @@
 /** The nodes that the publisher knows. */
+import type { Selector } from '../../../../core/selector.ts';
 import type { SharedState } from '../../state/state.ts';
 import { NodeTarget } from './target.ts';
 
@@ -7,6 +8,8 @@ export class Nodes extends Map<string, NodeTarget> {
   readonly reachable = new Set<string>();
   /** How often one became unreachable. */
   losses = 0;
+  /** The nodes that may get the label without a record. */
+  egressNodes: Selector | undefined = undefined;
 
   of(name: string): NodeTarget {
     const node = this.get(name) ?? new NodeTarget(name);

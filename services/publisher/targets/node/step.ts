@@ -1,4 +1,4 @@
-/** The write that removes or restores the label `egress-assignable` of a node (ADR 51). */
+/** The write that adds, removes or restores the label `egress-assignable` of a node (ADR 51). */
 import { DRAIN_FAILED, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../../core/annotations.ts';
 import { property } from '../../../../core/json.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
@@ -12,10 +12,14 @@ export function labelStep(target: NodeTarget): LabelStep | undefined {
   const { uid, desired, known } = target;
   if (uid === '' || desired?.uid !== uid) return undefined;
   const { action, sequence: decision } = desired;
+  if (action === 'add') {
+    if (known.label !== undefined || known.record !== undefined) return undefined;
+    return { uid, content: String(decision), verb: 'add', value: '', decision };
+  }
   const verb = action === 'remove' ? 'remove' : 'restore';
   const value = verb === 'remove' ? known.label : known.record;
   if (value === undefined) return undefined;
-  // Only a removal counts as undone by another client.
+  // A restoration never counts as undone by another client.
   const content = verb === 'remove' ? String(decision) : '';
   return { uid, content, verb, value, decision };
 }
@@ -33,6 +37,8 @@ const NO_RIGHT =
 
 /** The publisher's own rules. */
 export function objectionTo(state: NodeState, target: NodeTarget, { verb }: LabelStep): string {
+  if (verb === 'add' && !state.mayWrite('labels')) return 'labels are added only in assist';
+  if (verb === 'add') return target.isSelected ? '' : 'it does not match SLUICE_EGRESS_NODES';
   if (verb !== 'remove') return state.mayWrite('labels') || state.restoresAlways ? '' : NO_RIGHT;
   if (!state.mayWrite('labels')) return 'labels are removed only with SLUICE_TAKE_OVER=assist';
   const keepsLabel = (other: NodeTarget): boolean =>
@@ -60,6 +66,7 @@ function patchOf(target: NodeTarget, { verb, uid, value }: LabelStep): KubeReque
   const put = (to: string): Operation => ({ op: 'add', path: to, value });
   const patch = (...operations: readonly Operation[]): KubeRequest =>
     jsonPatch(path, [test('/metadata/uid', uid), ...operations]);
+  if (verb === 'add') return patch(test(LABEL, null), test(RECORD, null), put(LABEL));
   if (verb === 'remove') return patch(...take(LABEL), put(RECORD));
   if (known.label !== undefined) return patch(test(LABEL, known.label), ...take(RECORD));
   if (hasLabels) return patch(test(LABEL, null), ...take(RECORD), put(LABEL));

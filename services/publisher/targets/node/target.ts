@@ -24,7 +24,7 @@ export interface LabelAndRecord {
 }
 
 export interface LabelStep extends Step {
-  readonly verb: 'remove' | 'restore' | 'annotate';
+  readonly verb: 'add' | 'remove' | 'restore' | 'annotate';
   /** Of the label that is removed, in the record, or of `DRAIN_FAILED`, which '' removes. */
   readonly value: string;
   /** The sequence of the decision that is carried out. */
@@ -53,6 +53,8 @@ export class NodeTarget extends EventSubject implements Target {
   /** Last observed, or accepted from us since. */
   known = neither;
   hasLabels = false;
+  /** It matches SLUICE_EGRESS_NODES, by the last fact. */
+  isSelected: boolean = false;
   /** In the last fact. */
   confirmed = neither;
   /** The field manager that has put the label back since the decision, or ''. */

@@ -1,0 +1,102 @@
+/** Whether the settings for egress nodes and probes fit the cluster. */
+import { type Finding, ok, type Platform, unread } from '../../analysis/check.ts';
+import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annotations.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import { NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
+import type { KubeAnswer } from '../../core/ports.ts';
+import { count, list } from '../../core/sentences.ts';
+import type { Way } from '../../core/ways.ts';
+import { readConfig } from '../../runtime/config/config.ts';
+import { settingsOf, tuningOf } from '../../runtime/config/probe-file.ts';
+
+type Get = (path: string) => Promise<KubeAnswer>;
+
+/** Those of a release. Before an installation, only the way is known. */
+export interface Settings {
+  readonly way: Way;
+  /** The environment of the watcher. */
+  readonly env?: Labels;
+  /** The path of the ConfigMap with `probeSettings`. */
+  readonly probesPath?: string | undefined;
+}
+
+const MAX_NODES: number = 500;
+const MAX_TIMEOUT_SECONDS: number = 60;
+const TIMEOUT_FIELD: string = 'reachabilityTotalTimeoutSeconds';
+
+export async function settingFindings(
+  get: Get,
+  platform: Pick<Platform, 'isOpenShift' | 'isHosted'>,
+  settings: Settings,
+): Promise<readonly Finding[]> {
+  const { name } = settings.way;
+  const findings = await Promise.all([
+    name === 'assist' ? newNodesFinding(get, platform.isHosted, settings) : undefined,
+    name !== 'never' && platform.isOpenShift ? timeoutFinding(get, settings) : undefined,
+  ]);
+  return findings.filter((finding) => finding !== undefined);
+}
+
+const warning = (check: string, detail: string, advice: string): Finding => ({
+  check,
+  state: 'warning',
+  detail,
+  advice,
+});
+
+async function newNodesFinding(
+  get: Get,
+  isHosted: boolean,
+  { env }: Settings,
+): Promise<Finding | undefined> {
+  const check = 'new egress nodes';
+  const selector = env?.['SLUICE_EGRESS_NODES'] ?? '';
+  const advice = 'name a label of the machine pools in SLUICE_EGRESS_NODES (docs/guide/assist.md)';
+  const risk = 'an upgrade may replace all nodes, and Sluice labels no new one';
+  if (selector === '') return isHosted ? warning(check, risk, advice) : undefined;
+  const query = `labelSelector=${encodeURIComponent(selector)}&limit=${MAX_NODES}`;
+  const answer = await get(`${NODES}?${query}`);
+  if (answer.status !== 200) return unread(check, answer);
+  const nodes = listOf(property(answer.body, 'items')).map((node) => property(node, 'metadata'));
+  if (nodes.length === 0) return warning(check, `no node matches ${selector}`, advice);
+  const waiting = nodes
+    .filter((node) => property(node, 'labels', EGRESS_ASSIGNABLE) === undefined)
+    .filter((node) => property(node, 'annotations', REMOVED_LABEL) === undefined)
+    .map((node) => textOf(property(node, 'name')));
+  const detail = `${selector} selects ${count(nodes.length, 'node')}`;
+  if (waiting.length === 0) return ok(check, detail);
+  return warning(
+    check,
+    `${detail}; not labelled yet: ${list(waiting)}`,
+    `if that lasts, run sluice why node/${waiting[0]}`,
+  );
+}
+
+/** An administrator who has made the platform's probes patient expects that of Sluice's, too. */
+async function timeoutFinding(get: Get, settings: Settings): Promise<Finding | undefined> {
+  const check = 'timeout of probes';
+  const network = await get(`${OPERATOR_NETWORKS}/cluster`);
+  if (network.status !== 200 && network.status !== 404) return unread(check, network);
+  const ovn = property(network.body, 'spec', 'defaultNetwork', 'ovnKubernetesConfig');
+  const seconds = property(ovn, 'egressIPConfig', TIMEOUT_FIELD);
+  if (typeof seconds !== 'number') return undefined;
+  const probes = settings.probesPath === undefined ? undefined : await get(settings.probesPath);
+  if (probes !== undefined && probes.status !== 200) return unread(check, probes);
+  const own = ownTimeout(settings.env ?? {}, textOf(property(probes?.body, 'data', 'probes.yaml')));
+  const theirs = `${TIMEOUT_FIELD} is ${seconds}`;
+  if (own === 0) return ok(check, `${theirs}, and Sluice does not probe`);
+  if (seconds > 0 && own >= seconds) return ok(check, `${theirs}, and Sluice waits ${own} s`);
+  const detail = `${theirs}, but Sluice moves the addresses of a node that is silent for ${own} s`;
+  const canMatch = seconds > 0 && seconds <= MAX_TIMEOUT_SECONDS;
+  const value = canMatch ? `probeSettings.timeout=${seconds}` : 'config.SLUICE_PROBES=off';
+  return warning(check, detail, `unless you want that, set ${value}`);
+}
+
+/** In seconds; 0 = Sluice does not probe. The watcher also ignores an invalid file. */
+function ownTimeout(env: Labels, file: string): number {
+  const usual = tuningOf(readConfig({}));
+  const seconds = Number(env['SLUICE_PROBE_TIMEOUT'] || usual.deadlineMs / 1_000);
+  if (env['SLUICE_PROBES'] === 'off' || seconds === 0) return 0;
+  const tuned = settingsOf(file, { ...usual, deadlineMs: seconds * 1_000 }, () => {});
+  return 'problem' in tuned ? seconds : tuned.deadlineMs / 1_000;
+}

@@ -1,0 +1,71 @@
+/** `sluice check`: settings that do not fit the cluster. */
+import assert from 'node:assert/strict';
+import { settingFindings } from '../../cli/check/settings.ts';
+import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annotations.ts';
+import { type WayName, wayOf } from '../../core/ways.ts';
+
+interface Case {
+  readonly seconds?: number;
+  readonly env?: Labels;
+  readonly file?: string;
+  readonly way?: WayName;
+  readonly isHosted?: boolean;
+  readonly nodes?: readonly object[];
+  readonly forbidden?: RegExp;
+}
+
+async function findingsIn(given: Case): Promise<string> {
+  const { env = {}, way = 'assist', isHosted = false } = given;
+  const egressIPConfig = { reachabilityTotalTimeoutSeconds: given.seconds };
+  const bodies: Readonly<Record<string, object>> = {
+    '/apis/operator.openshift.io/v1/networks/cluster': {
+      spec: { defaultNetwork: { ovnKubernetesConfig: { egressIPConfig } } },
+    },
+    '/probes': { data: { 'probes.yaml': given.file ?? '{}' } },
+    '/api/v1/nodes?labelSelector=pool%3Da&limit=500': {
+      items: given.nodes?.map((metadata) => ({ metadata })),
+    },
+  };
+  const findings = await settingFindings(
+    async (path) => ({
+      status: given.forbidden?.test(path) ? 403 : 200,
+      body: bodies[path],
+      message: '',
+      retryAfterMs: 0,
+    }),
+    { isOpenShift: true, isHosted },
+    { way: wayOf(way), env, probesPath: '/probes' },
+  );
+  return findings.map(({ state, detail, advice }) => `${state}: ${detail}; ${advice}`).join('\n');
+}
+
+const pool: Labels = { SLUICE_EGRESS_NODES: 'pool=a' };
+const patient: Labels = { SLUICE_PROBE_TIMEOUT: '5' };
+const egressNodes: readonly object[] = [
+  { labels: { [EGRESS_ASSIGNABLE]: '' } },
+  { annotations: { [REMOVED_LABEL]: '' } },
+];
+
+const cases: Readonly<Record<string, readonly [Case, RegExp]>> = {
+  'the defaults': [{}, /^$/],
+  'a raised timeout': [{ seconds: 5 }, /^warning: .* is 5, .* 1 s; .*probeSettings.timeout=5$/],
+  'a platform that does not probe': [{ seconds: 0 }, /^warning: .*SLUICE_PROBES=off$/],
+  'no probes at all': [{ seconds: 0, env: { SLUICE_PROBES: 'off' } }, /^ok/],
+  'the same timeout in the environment': [{ seconds: 5, env: patient }, /^ok/],
+  'the same timeout in the file': [{ seconds: 5, file: 'timeout: 5' }, /^ok/],
+  'a shorter one in the file': [{ seconds: 5, env: patient, file: 'timeout: 2' }, /^warn.* 2 s/],
+  'an invalid file': [{ seconds: 5, file: 'timeout: 500' }, /^warning: .* 1 s/],
+  'a way that moves no address': [{ seconds: 5, way: 'never' }, /^$/],
+  'an unreadable platform': [{ forbidden: /networks/ }, /^unknown/],
+  'an unreadable file': [{ seconds: 5, forbidden: /probes/ }, /^unknown/],
+  'a hosted cluster without a selector': [{ isHosted: true }, /^warning: .*SLUICE_EGRESS_NODES/],
+  'a selector with a typo': [{ env: pool, nodes: [] }, /^warning: no node matches pool=a/],
+  'a node that waits': [{ env: pool, nodes: [{ name: 'b' }] }, /^warning: .* yet: b;/],
+  'a complete pool': [{ env: pool, nodes: egressNodes }, /^ok: pool=a selects 2 nodes/],
+  'unreadable nodes': [{ env: pool, forbidden: /nodes/ }, /^unknown/],
+};
+
+describe('sluice check on the settings', () => {
+  for (const [title, [given, expected]] of Object.entries(cases))
+    it(`judges ${title}`, async () => assert.match(await findingsIn(given), expected));
+});
