@@ -3,9 +3,8 @@ import type { StoredEvent } from '../core/events/event.ts';
 import { isolationOf } from './account.ts';
 import { type Answer, isCurrent } from './headroom.ts';
 import { lastEventsOf } from './problems/components.ts';
+import { type Diagnostic, runnableOn } from './problems/diagnostics.ts';
 import type { Snapshot } from './snapshot.ts';
-import { expectsMarks } from './why/built-in.ts';
-import { egressAdvertisementsOf } from './why/egress-advertisements.ts';
 
 /** The EgressIPs with doubtful selectors. The assigner does not read these facts. */
 export const warnedNames = (latest: Iterable<StoredEvent>): readonly string[] =>
@@ -24,9 +23,10 @@ export function abridge(
   if (overview === undefined || !isCurrent(answer, lastEventsOf(snapshot))) return false;
   if (isolationOf(snapshot) !== '' || warnedNames(snapshot).some((one) => !read.has(one)))
     return false;
-  // The assigner does not know which addresses lack their route.
-  if (egressAdvertisementsOf(snapshot).length > 0) return false;
   snapshot.limitTo(read, overview.loads);
-  if (overview.isPartlyMarked && expectsMarks(snapshot)) return false;
+  const isServed = ({ traits, needsAll }: Diagnostic): boolean =>
+    traits?.every((trait) => overview.traits?.includes(trait)) === true &&
+    needsAll?.(snapshot, overview) !== true;
+  if (!runnableOn(snapshot).every(isServed)) return false;
   return asked.every((name) => snapshot.assigner.egressIPs.get(name)?.observed !== undefined);
 }

@@ -8,19 +8,15 @@ import type { Event } from '../core/events/event.ts';
 import type { Outcome } from '../core/events/outcome.ts';
 import { RETRY_MS } from '../core/events/write-failure.ts';
 import { moment } from '../core/sentences.ts';
+import { type Standing, standingOf } from '../services/assigner/headroom/standing.ts';
 import type { EgressIPState } from '../services/assigner/state/entities.ts';
 import type { State } from '../services/assigner/state/state.ts';
-import { whyDown } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 import { addressesOf } from './why/address-state.ts';
 
-export interface AddressStatus {
-  /** The node that was decided, or ''. */
-  readonly decided: string;
-  /** The node that the status has, or ''. */
-  readonly actual: string;
-  /** `worker-1 is unreachable`, of the node that the status has, or ''. */
-  readonly nodeDown: string;
+export { isFine, isWritten } from '../services/assigner/headroom/standing.ts';
+
+export interface AddressStatus extends Standing {
   /** Sluice is in shadow mode and does not write this status. */
   readonly shadow: boolean;
   /** Why the last write failed, or ''. */
@@ -68,27 +64,14 @@ export function statusesOf(
   };
   return new Map(
     addressesOf(egressIP).map((address) => {
-      const nodes = { decided: decided.get(address) ?? '', actual: actual.get(address) ?? '' };
-      const down = whyDown(assigner, nodes.actual);
-      return [address, { ...nodes, nodeDown: down && `${nodes.actual} ${down}`, ...common }];
+      const standing = standingOf(assigner, decided.get(address) ?? '', actual.get(address) ?? '');
+      return [address, { ...standing, ...common }];
     }),
   );
 }
 
 const nodesInStatus = ({ observed }: EgressIPState): ReadonlyMap<string, string> =>
   new Map(observed?.items.map(({ egressIP, node }) => [parseAddress(egressIP)?.text ?? '', node]));
-
-export const isWritten = ({ decided, actual }: AddressStatus): boolean => decided === actual;
-
-/**
- * Whether the cluster has the address where it belongs, on a node that is not down. In shadow mode
- * another controller chooses that node.
- */
-export const isFine = (status: AddressStatus): boolean =>
-  status.decided !== '' &&
-  status.actual !== '' &&
-  status.nodeDown === '' &&
-  (isWritten(status) || status.shadow);
 
 /** `denied by policy freeze; next attempt at 10:14:20`. */
 export function unwrittenReason(status: AddressStatus, nowMs: number): string {

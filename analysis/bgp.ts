@@ -89,7 +89,8 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
     .find(({ phase }) => phase !== 'Ready');
   const { localASN, livenessDetection, deleting } = shown;
   const groups =
-    groupsOf(state, config) ?? (snapshot.isDirect ? configuredGroups(state, config) : []);
+    groupsOf(state, config) ??
+    (snapshot.knows('components') ? [] : configuredGroups(state, config));
   return {
     ...statusOf(snapshot, configTopic(shown), shown),
     ...(cloud !== 'aws' && { cloud: name }),
@@ -180,9 +181,9 @@ function statusOf(
   kind: Resource,
   named: BgpConfig | BgpRouting,
 ): ResourceStatus {
-  const status = snapshot.isDirect
-    ? observedStatusOf(snapshot.bgp, named)
-    : loggedStatusOf(snapshot, kind, named);
+  const status = snapshot.knows('components')
+    ? loggedStatusOf(snapshot, kind, named)
+    : observedStatusOf(snapshot.bgp, named);
   const { api } = named;
   if (api === undefined) return status;
   const steps = status.conditions.filter((one) => !repeatsPhase(one));

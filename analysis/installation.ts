@@ -8,7 +8,6 @@ export {
   type Stop,
   stoppedWithout,
   stopsOf,
-  whyDown,
 } from '../services/assigner/headroom/stops.ts';
 
 /** Empty = the watcher does not report them. */

@@ -140,7 +140,7 @@ function reportOf(
   const left = Math.max(capacityLeft(node, 4), capacityLeft(node, 6), 0);
   const label = labelOf(snapshot, name);
   const isIgnored = !node.probingOff && isolationOf(snapshot) !== '';
-  const isUnknown = reachable === true && (isIgnored || snapshot.isDirect);
+  const isUnknown = reachable === true && (isIgnored || !snapshot.knows('probes'));
   return {
     node: name,
     ready,

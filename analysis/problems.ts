@@ -2,48 +2,26 @@
  * The one answer to "is all well?" (ADR 55). Commands, exit codes, JSON and the page filter and
  * print this list, and a plan compares it before and after a change.
  */
-import { addressProblems } from './problems/addresses.ts';
-import { budgetProblems } from './problems/budget.ts';
-import { claimProblems } from './problems/claims.ts';
-import { componentProblems, type Health } from './problems/components.ts';
-import { egressRouteProblems } from './problems/egress-routes.ts';
-import { mismatchProblems } from './problems/mismatches.ts';
-import { nodeProblems } from './problems/nodes.ts';
-import { managerProblems, selectorProblems } from './problems/objects.ts';
-import { outgoingProblems } from './problems/outgoing.ts';
-import type { Problem, Severity, Source, Topic } from './problems/problem.ts';
-import { routingProblems } from './problems/routing.ts';
+import type { Health } from './problems/components.ts';
+import { runnableOn } from './problems/diagnostics.ts';
+import type { Problem, Severity, Topic } from './problems/problem.ts';
 import type { Snapshot } from './snapshot.ts';
 import { compareNames } from './status.ts';
 
 export { type Health, type LastEvents, lastEventsOf, unprocessed } from './problems/components.ts';
+export { type Unchecked, uncheckedIn } from './problems/diagnostics.ts';
 export type { Problem, Severity, Topic };
 
-const sources: readonly Source[] = [
-  addressProblems,
-  routingProblems,
-  outgoingProblems,
-  egressRouteProblems,
-  managerProblems,
-  nodeProblems,
-  mismatchProblems,
-  selectorProblems,
-  budgetProblems,
-  claimProblems,
-];
-
-/** Problems come before warnings; within each, the order is that of the sources and objects. */
+/** Problems come before warnings; within each, the order is that of diagnostics and objects. */
 export function problemsOf(
   snapshot: Snapshot,
   nowMs: number,
   health: Health = {},
 ): readonly Problem[] {
-  const all = [
-    ...sources.flatMap((source) =>
-      source(snapshot, nowMs).toSorted((a, b) => compareNames(a.object, b.object)),
-    ),
-    ...componentProblems(snapshot, nowMs, health),
-  ];
+  const all = runnableOn(snapshot).flatMap(({ find, keepsOrder }) => {
+    const found = find(snapshot, nowMs, health);
+    return keepsOrder ? found : found.toSorted((a, b) => compareNames(a.object, b.object));
+  });
   return [...all.filter(isProblem), ...all.filter((one) => !isProblem(one))];
 }
 

@@ -2,6 +2,7 @@
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { TopicKind } from '../core/kinds.ts';
+import type { Knowledge, Need } from '../core/knowledge.ts';
 import type { Overview } from '../core/service.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { decide } from '../services/assigner/decide.ts';
@@ -24,8 +25,8 @@ export class Snapshot {
   #bgp: BgpState | undefined = undefined;
   /** How many addresses belong to EgressIPs that were not read; undefined = all were read. */
   unread: number | undefined = undefined;
-  /** It was made from objects alone: no node was probed, and there is no past. */
-  isDirect: boolean = false;
+  /** Undefined = the events are from the log of an installation. */
+  #knowledge: Knowledge | undefined = undefined;
   /**
    * How many nodes of each selector are in which condition, in words: the same for many addresses.
    */
@@ -38,7 +39,7 @@ export class Snapshot {
 
   /** An event that is older than the known one on its subject changes nothing. */
   add(stored: StoredEvent): void {
-    this.isDirect ||= stored.isUndated === true;
+    this.#knowledge ??= stored.knowledge;
     const { kind, name } = topicOf(stored.event);
     const kinds = (this.#index[stored.stream] ??= new Map());
     const names: Map<string, number> = kinds.get(kind) ?? new Map();
@@ -52,6 +53,13 @@ export class Snapshot {
     this.#decided = undefined;
     this.#bgp = undefined;
     if (this.nodeCounts.size > 0) this.nodeCounts.clear();
+  }
+
+  /** What is not known is never taken for absent. An installation reports its gaps as problems. */
+  knows(need: Need): boolean {
+    if (need !== 'namespaces') return this.#knowledge?.known.has(need) ?? true;
+    const event = this.latest('watcher', 'namespacelist', 'cluster')?.event;
+    return event?.kind === 'NamespaceListObserved' && event.listed;
   }
 
   latest(stream: ServiceName, kind: TopicKind, name: string): StoredEvent | undefined {

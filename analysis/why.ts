@@ -13,7 +13,14 @@ import {
   mayStay,
 } from '../services/assigner/placement/eligibility.ts';
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
-import { type Chooser, chooserOf, hindranceOf, labelOf, type LabelReport } from './why/assist.ts';
+import {
+  type Chooser,
+  chooserIn,
+  dependsOnWay,
+  hindranceOf,
+  labelOf,
+  type LabelReport,
+} from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
 import { type AddressStatus, addressStatuses } from './account.ts';
 import { type EgressRoute, egressRoutesOf } from './egress-routes.ts';
@@ -63,7 +70,8 @@ export interface NodeView {
     | 'hosts it'
     | 'must release it'
     | 'address taken'
-    | 'full';
+    | 'full'
+    | 'unknown';
   readonly verdict: string;
 }
 
@@ -87,8 +95,7 @@ export interface Explanation {
   /** The selector that was probably meant, where no node matches. */
   readonly correction: SelectorCorrection | undefined;
   readonly chosenBy: Chooser;
-  /** No probe was sent, and Sluice may not be installed. */
-  readonly isDirect: boolean;
+  readonly knowsProbes: boolean;
   /** Assist: what has become of the label of its node. */
   readonly label: LabelReport | undefined;
   /** Assist: why the removal of a label does not move it, as a sentence; or ''. */
@@ -123,7 +130,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
   const isStuck = parsed !== undefined && !hasNode && soon === undefined;
   const remedies = isStuck ? remediesFor(snapshot, egressIP, address) : [];
   const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacleOf(state));
-  const isAlone = snapshot.isDirect && failoverIn(snapshot) === 'built-in';
+  const isAlone = !snapshot.knows('components') && failoverIn(snapshot) === 'built-in';
   return {
     egressIP: name,
     address,
@@ -136,8 +143,8 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     remedies,
     together: isStuck && remedies.length === 0 ? neededTogether(snapshot, egressIP, address) : [],
     correction: correctSelector(assigner, egressIP.observed?.nodeSelector),
-    chosenBy: chooserOf(assigner),
-    isDirect: snapshot.isDirect,
+    chosenBy: chooserIn(snapshot),
+    knowsProbes: snapshot.knows('probes'),
     label: state.kind === 'placed' ? labelOf(snapshot, state.placement.node) : undefined,
     hindrance: isAlone ? describeInvalid(egressIP) : hindranceOf(assigner, egressIP),
     choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
@@ -185,18 +192,27 @@ function obstacleOf(state: AddressState): string {
 }
 
 function nodesOf(
-  { assigner, isDirect }: Snapshot,
+  snapshot: Snapshot,
   egressIP: EgressIPState,
   address: Address,
   obstacle: string,
 ): readonly NodeView[] {
   const hosts = new Set([...egressIP.assignments.values()].map(({ node }) => node));
-  return [...assigner.nodes.values()]
+  return [...snapshot.assigner.nodes.values()]
     .filter(({ exists, name }) => exists || hosts.has(name))
-    .map((node) => viewOf(egressIP, address, node, obstacle))
-    .map((view) => (isDirect ? { ...view, reachable: undefined } : view))
+    .map((node) => {
+      const view = viewOf(egressIP, address, node, obstacle);
+      return node.usable && dependsOnWay(snapshot, egressIP, node) ? undecidable(view) : view;
+    })
+    .map((view) => (snapshot.knows('probes') ? view : { ...view, reachable: undefined }))
     .sort((a, b) => compareNames(a.node, b.node));
 }
+
+const undecidable = (view: NodeView): NodeView => ({
+  ...view,
+  rule: 'unknown',
+  verdict: view.hosts ? 'hosts it' : 'unknown: it depends on whether Sluice assigns',
+});
 
 function viewOf(
   egressIP: EgressIPState,

@@ -98,9 +98,11 @@ export interface Assurance {
   readonly overview?: () => Overview | undefined;
 }
 
-/** The assigner has decided everything. Each EgressIP that is not `unusual` is fine. */
+/** The assigner has decided everything. Each EgressIP that has one of the `traits` is `unusual`. */
 export interface Overview {
   readonly unusual: readonly string[];
+  /** Earlier releases name none. */
+  readonly traits?: readonly string[];
   /** One EgressIP for each node selector, and in assist for each way to read selectors. */
   readonly samples: readonly string[];
   /** How many addresses each node has, if any. */

@@ -210,6 +210,7 @@ function overviewOf(value: unknown): Overview | undefined {
   if (!loads.every(([, load]) => Number.isSafeInteger(load) && load > 0)) return undefined;
   return {
     unusual: unusual.map(textOf),
+    traits: listOf(property(value, 'traits')).map(textOf),
     samples: samples.map(textOf),
     loads,
     isPartlyMarked: property(value, 'isPartlyMarked') !== false,

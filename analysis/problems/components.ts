@@ -43,8 +43,7 @@ export function componentProblems(
   { all = [], unconfirmed: given = '' }: Health,
 ): readonly Problem[] {
   const remedy = 'see sluice check';
-  // A direct answer reports what it does not know as warnings, and never exits with 0.
-  const unconfirmed = snapshot.isDirect ? '' : given || unconfirmedOf(snapshot);
+  const unconfirmed = given || unconfirmedOf(snapshot);
   const last = all.length === 0 ? new Map() : lastEventsOf(snapshot);
   const problems = all.flatMap((one): readonly Problem[] => {
     const stuck = unprocessed(one, last, nowMs);

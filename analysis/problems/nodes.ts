@@ -37,7 +37,6 @@ const about = (kind: Kind, node: string, cause: string, remedy?: string): Proble
 export const nodeProblems = (snapshot: Snapshot): readonly Problem[] => [
   ...conditionProblems(snapshot),
   ...maintenanceProblems(snapshot),
-  ...probeProblems(snapshot),
   ...labelReports(snapshot).map(({ node, text, fine }) =>
     about(fine ? RELABELLED : LABEL_FAILS, node, text),
   ),
@@ -61,7 +60,7 @@ function maintenanceProblems(snapshot: Snapshot): readonly Problem[] {
   });
 }
 
-const probeProblems = (snapshot: Snapshot): readonly Problem[] =>
+export const probeProblems = (snapshot: Snapshot): readonly Problem[] =>
   [...snapshot.assigner.nodes.keys()]
     .filter((node) => isHostSilent(snapshot, node))
     .map((node) =>

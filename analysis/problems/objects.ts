@@ -30,11 +30,22 @@ export function selectorProblems(snapshot: Snapshot): readonly Problem[] {
       remedy: 'correct the selectors, or the labels of the namespaces',
     }),
   );
-  // A direct answer has already named the kinds that it lacks.
-  if (unchecked === '' || (snapshot.isDirect && !hasNamespaces(snapshot))) return found;
-  const [cause, remedy] = [`not checked: ${unchecked}`, 'see sluice check'];
-  const whole = { kind: UNCHECKED, object: 'component/watcher', egressIPs: names, cause, remedy };
-  return [...found, whole];
+  return [...found, ...uncheckedSelectors(snapshot, unchecked)];
+}
+
+/** A watcher should be able to list the namespaces. */
+export const namespaceListProblems = (snapshot: Snapshot): readonly Problem[] =>
+  hasNamespaces(snapshot)
+    ? []
+    : uncheckedSelectors(snapshot, selectionReportOf(snapshot, []).unchecked);
+
+function uncheckedSelectors({ assigner }: Snapshot, because: string): readonly Problem[] {
+  if (because === '') return [];
+  const egressIPs = [...assigner.egressIPs.keys()];
+  const cause = `not checked: ${because}`;
+  return [
+    { kind: UNCHECKED, object: 'component/watcher', egressIPs, cause, remedy: 'see sluice check' },
+  ];
 }
 
 export const managerProblems = (snapshot: Snapshot, nowMs: number): readonly Problem[] =>

@@ -1,5 +1,4 @@
 /** What a problem is, and what each kind of problem means for the verdict. */
-import type { Snapshot } from '../snapshot.ts';
 
 /** A problem gives exit code 1 and a red headline. A warning does not. */
 export type Severity = 'problem' | 'warning';
@@ -53,6 +52,3 @@ export interface Problem {
   /** In milliseconds since 1970; absent = not known. */
   readonly sinceMs?: number;
 }
-
-/** Finds the problems of one topic. */
-export type Source = (snapshot: Snapshot, nowMs: number) => readonly Problem[];

@@ -3,20 +3,33 @@ import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
 import type { LabelDecision } from '../../core/events/decision.ts';
 import type { Event } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
+import { compile } from '../../core/selector.ts';
 import { BUILT_IN } from '../../core/sentences.ts';
 import { describeInvalid } from '../../services/assigner/assist/obstacles.ts';
 import { describeUnsteerable } from '../../services/assigner/assist/selectors.ts';
-import type { EgressIPState } from '../../services/assigner/state/entities.ts';
+import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { Snapshot } from '../snapshot.ts';
 
-export type Chooser = 'Sluice' | typeof BUILT_IN;
+export type Chooser = 'Sluice' | typeof BUILT_IN | 'unknown';
 
 /** Who chooses the nodes of addresses. */
-export const chooserOf = ({ roles }: State): Chooser =>
-  roles.chooses === 'built-in' ? BUILT_IN : 'Sluice';
+export function chooserIn(snapshot: Snapshot): Chooser {
+  if (!snapshot.knows('way')) return 'unknown';
+  return snapshot.assigner.roles.chooses === 'built-in' ? BUILT_IN : 'Sluice';
+}
 
-export const chooserIn = ({ assigner }: Snapshot): Chooser => chooserOf(assigner);
+/**
+ * Whether Sluice and the built-in controller would judge the node differently, and either may act.
+ */
+export function dependsOnWay(
+  snapshot: Snapshot,
+  { observed, group }: EgressIPState,
+  { labels }: NodeState,
+): boolean {
+  if (snapshot.knows('way')) return false;
+  return compile(observed?.nodeSelector).matches(labels) !== group?.selector.matches(labels);
+}
 
 /** Why the removal of a label does not move the addresses of the EgressIP, or ''. */
 export const hindranceOf = (state: State, egressIP: EgressIPState): string =>

@@ -42,7 +42,7 @@ export const claimViews = (snapshot: Snapshot): readonly ClaimView[] =>
 
 /** Without an installation: the addresses that claims would get, but that no object has yet. */
 export function foreseenIn(snapshot: Snapshot): ReadonlySet<string> {
-  if (!snapshot.isDirect) return new Set();
+  if (snapshot.knows('components')) return new Set();
   const written = [...snapshot].flatMap(({ event }) =>
     event.kind === 'ClaimObserved' ? (event.claim.status?.addresses ?? []) : [],
   );

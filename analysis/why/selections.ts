@@ -23,10 +23,7 @@ export const namespacesIn = (latest: Iterable<StoredEvent>): readonly Namespace[
   );
 
 /** Whether the log has the labels of all namespaces. */
-export function hasNamespaces(snapshot: Snapshot): boolean {
-  const event = snapshot.latest('watcher', 'namespacelist', 'cluster')?.event;
-  return event?.kind === 'NamespaceListObserved' && event.listed;
-}
+export const hasNamespaces = (snapshot: Snapshot): boolean => snapshot.knows('namespaces');
 
 export const NO_NAMESPACES =
   'the log does not have the namespaces: the watcher is of an earlier release, is starting, ' +

@@ -67,7 +67,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const nowMs = terminal.nowMs();
   const { draft, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
   const { changed, facts } = draft;
-  const withBgp = changed.bgp || (draft.hasBgpConfig && !snapshot.isDirect);
+  const withBgp = changed.bgp || (draft.hasBgpConfig && snapshot.knows('components'));
   if (withBgp) requireBgp(snapshot);
   const forecast = forecastOf(snapshot, facts, nowMs, withBgp);
   const { plan: found, bgp, tenants, claims, problems } = forecast;
@@ -88,7 +88,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
       problems: problems.map(problemRecord),
       ...(stopped.length > 0 && { stopsSluice: stopped }),
       ...(isolates && { isolatesProber: true }),
-      ...(failover !== 'sluice' && { failover }),
+      ...(failover !== 'sluice' && { failover: snapshot.knows('way') ? failover : 'unknown' }),
       ...(unwritten.length > 0 && { unwritten }),
       ...namespaceFields(tenants),
       ...(claims.length > 0 && { claims }),
@@ -109,7 +109,8 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
     if (isolates) terminal.out(isolationText(failover));
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     terminal.out(namespaceText(tenants) + claimText(claims));
-    const isGuess = failover === 'assisted' || (snapshot.isDirect && failover === 'built-in');
+    const isGuess =
+      failover === 'assisted' || (!snapshot.knows('components') && failover === 'built-in');
     if (isGuess && found.addresses.some(({ to }) => to !== '')) terminal.out(ASSIST_TEXT);
     if (bgp !== undefined && (changed.bgp || changesBgp(bgp))) terminal.out(bgpText(bgp));
     terminal.out(problemText(problems));
@@ -151,7 +152,7 @@ async function draftOf(
 }
 
 function requireBgp(snapshot: Snapshot): void {
-  if (snapshot.isDirect)
+  if (!snapshot.knows('components'))
     throw new Failure(exit.unavailable, 'a plan for BGP objects needs an installed Sluice');
   if (snapshot.isBgpOff) throw bgpIsOff(exit.unavailable);
   const missing = missingForBgpPlan(snapshot);

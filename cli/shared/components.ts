@@ -14,10 +14,6 @@ export interface Answering extends Readable, Pick<NatsLog, 'servicesNow'> {
   readonly direct?: Pick<Components, 'warnings' | 'unconfirmed'>;
 }
 
-/** How the warning ends when the objects that show the way cannot be read. */
-export const UNKNOWN_WAY: string =
-  'admission policies, and so whether Sluice takes part; the answers assume that it does not';
-
 export interface ComponentNow {
   readonly component: ServiceName;
   /** `not ready` = a copy answers but does not work. */

@@ -11,6 +11,8 @@ import {
   type Problem,
   problemsOf,
   type Topic,
+  type Unchecked,
+  uncheckedIn,
   unprocessed,
 } from '../../analysis/problems.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
@@ -46,8 +48,8 @@ export interface Report
     Pick<Components, 'unconfirmed' | 'canMove'> {
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
-  /** It was made from objects alone. */
-  readonly isDirect: boolean;
+  readonly knows: Snapshot['knows'];
+  readonly unchecked: readonly Unchecked[];
   /** How many addresses are fine, and not in `egressIPs` because they were not read. */
   readonly unread: number;
   /** With a filter, those of the chosen addresses and of the components. */
@@ -140,6 +142,7 @@ export class StatusReader {
     const selectors = selectionReportOf(this.#snapshot, names);
     const failover = failoverIn(this.#snapshot);
     const chosenBy = chooserIn(this.#snapshot);
+    const unchecked = uncheckedIn(this.#snapshot);
     const { unread } = this.#snapshot;
     const { pendingDecisions, headroom } = outlookOf(this.#snapshot, {
       isAssured: unread !== undefined || isAssured(leaderOf(asked, 'assigner'), last),
@@ -169,7 +172,8 @@ export class StatusReader {
       isFiltered,
       selectors,
       fine: isWell(problems),
-      isDirect: this.#snapshot.isDirect,
+      knows: (need) => this.#snapshot.knows(need),
+      unchecked,
       problems,
     };
   }

@@ -4,7 +4,6 @@ import type { AddressReport } from '../../analysis/status.ts';
 import { isMismatch } from '../../core/events/mismatch.ts';
 import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
 import type { Failover } from '../../core/ways.ts';
-import { UNKNOWN_WAY } from '../shared/components.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal } from '../shared/terminal.ts';
 import { summaryOf } from './bgp.ts';
@@ -40,17 +39,16 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   };
   const placed = summary('ADDRESSES', addressText(report, addresses, unassigned));
   const isDoubted = report.unconfirmed !== '' && addresses.length > 0;
-  const isWayUnknown = report.warnings.some((warning) => warning.endsWith(UNKNOWN_WAY));
   const lines = [
     summary('CLUSTER', clusterText(report, place)),
     isDoubted ? { ...placed, state: 'problem' as const } : placed,
     ...leftOutCauses(addresses).map((text) => summary('ADDRESSES', `not assigned: ${text}`)),
     ...problemLines(problems.filter((one) => !isInTable(one))),
-    ...(isWayUnknown ? [] : wayLines[failover]),
+    ...(report.knows('way') ? wayLines[failover] : []),
   ];
   if (isFiltered) return lines;
   const doubted = (line: SummaryLine): SummaryLine =>
-    report.isDirect && line.state === 'fine'
+    !report.knows('probes') && line.state === 'fine'
       ? { ...line, text: `unknown; if all ready nodes answer, ${line.text}`, state: 'warning' }
       : line;
   if (headroom !== undefined && addresses.length + report.unread + headroom.routers.length > 0)
@@ -126,8 +124,8 @@ function obstacleOf(
   return stuck.length === 0 ? '' : `the drain of ${list(stuck)} has not finished`;
 }
 
-function clusterText({ components, checkedMs, probing, isDirect }: Report, place: string): string {
-  if (isDirect) return `${place}: objects only, without Sluice's log`;
+function clusterText({ components, checkedMs, probing, knows }: Report, place: string): string {
+  if (!knows('components')) return `${place}: objects only, without Sluice's log`;
   const others = components.filter(({ state }) => state !== 'running');
   const running = `all ${components.length} components running`;
   const words = others.map(({ component, state }) => `${component} is ${state}`).join(', ');
@@ -138,7 +136,7 @@ function clusterText({ components, checkedMs, probing, isDirect }: Report, place
 
 /** `98 of 100 on their nodes, 1 without a node, 1 pending`. */
 function addressText(
-  { egressIPs, isFiltered, unconfirmed, problems, unread, isDirect }: Report,
+  { egressIPs, isFiltered, unconfirmed, problems, unread, knows }: Report,
   addresses: readonly AddressReport[],
   unassigned: number,
 ): string {
@@ -154,7 +152,7 @@ function addressText(
   const placed = all - unassigned - unwritten.length - down;
   const differing = problems.filter(({ kind }) => isMismatch(kind.reason));
   const { size } = new Set(differing.map(({ object }) => object));
-  const where = size > 0 || isDirect ? 'assigned' : 'on their nodes';
+  const where = size > 0 || !knows('probes') ? 'assigned' : 'on their nodes';
   const confirmed =
     placed === all
       ? `${count(all, 'address', 'addresses')}, all ${where}`

@@ -25,7 +25,9 @@ export function textOf(report: Report, ask: TextAsk, nowMs: number, screen: Scre
   const areRunning = report.components.every(({ state }) => state === 'running');
   const parts = [
     warningLines(report.warnings) + summaryText(report, ask.place, nowMs, screen),
-    (areRunning && !isWhole) || report.isDirect ? '' : componentTable(report, wide, nowMs),
+    (areRunning && !isWhole) || !report.knows('components')
+      ? ''
+      : componentTable(report, wide, nowMs),
     addressTable(report, ask, nowMs, screen),
     report.bgp === undefined || report.isFiltered ? '' : bgpTables(report.bgp, rows, nowMs, screen),
   ];
@@ -117,14 +119,15 @@ export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
   const { headroom, bgp, fine, chosenBy, labels, maintenance, selectors } = report;
   return {
-    fine: fine && !report.isDirect,
+    fine: fine && report.knows('probes'),
     problems: report.problems.map(problemRecord),
     events,
-    ...(report.isDirect ? { direct: true } : probing !== undefined && { probing }),
+    ...(report.knows('components') ? probing !== undefined && { probing } : { direct: true }),
+    ...(report.unchecked.length > 0 && { unchecked: report.unchecked }),
     ...(isolated !== '' && { proberIsolated: isolated }),
     ...(hostsSilent.length > 0 && { hostsSilent }),
     chosenBy,
-    failover: report.failover,
+    failover: report.knows('way') ? report.failover : 'unknown',
     ...(report.builtInProblems.length > 0 && { builtInProblems: report.builtInProblems }),
     ...(labels.length > 0 && { labels }),
     ...(maintenance.length > 0 && { maintenance }),

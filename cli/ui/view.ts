@@ -98,7 +98,8 @@ export class View {
     if (startMs < this.#pauseEndMs)
       return last.fine && (isDoubted || this.#health.unconfirmed) ? { ...last, ...CHECKING } : last;
     const found = verdictFor(problemsOf(this.#snapshot, atMs, this.#health), atMs);
-    const verdict = found.fine && this.#snapshot.isDirect ? { ...found, ...UNPROBED } : found;
+    const verdict =
+      found.fine && !this.#snapshot.knows('probes') ? { ...found, ...UNPROBED } : found;
     const tookMs = performance.now() - startMs;
     const { nodes, egressIPs } = this.#map.all;
     const isLarge = nodes.length + egressIPs.length > FEW_OBJECTS;

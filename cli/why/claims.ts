@@ -120,8 +120,8 @@ export function named<View>(
   throw new Failure(exit.notFine, `there is no ${kind} "${name}".${didYouMean(name, all.keys())}`);
 }
 
-export const claimsAreOff = (code: number, { isDirect }: Snapshot): Failure =>
-  isDirect
+export const claimsAreOff = (code: number, snapshot: Snapshot): Failure =>
+  !snapshot.knows('components')
     ? new Failure(
         exit.unavailable,
         'the ranges and claims are unknown: they also need the namespaces',

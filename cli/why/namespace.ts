@@ -49,8 +49,8 @@ export async function whyNamespace(
   terminal: Terminal,
 ): Promise<number> {
   if (!isToken(name)) throw new Failure(exit.usage, `"${name}" is not the name of a namespace`);
-  const { isDirect, ...answer } = await answerOf(log, name, ask, terminal);
-  const certain = { ...answer, fine: answer.fine && !isDirect };
+  const { knowsProbes, ...answer } = await answerOf(log, name, ask, terminal);
+  const certain = { ...answer, fine: answer.fine && knowsProbes };
   if (ask.output === 'json') writeJson(terminal, recordOf(certain, terminal.nowMs()), 2);
   else terminal.out(textOf(answer, terminal.nowMs()));
   return answer.fine ? exit.fine : exit.notFine;
@@ -70,7 +70,7 @@ async function answerOf(
   name: string,
   ask: WhyAsk,
   terminal: Terminal,
-): Promise<NamespaceAnswer & Pick<Snapshot, 'isDirect'>> {
+): Promise<NamespaceAnswer & { readonly knowsProbes: boolean }> {
   const ownNode = [ask.pod?.node ?? ''].filter(isToken).map((node) => `node.${token(node)}`);
   const [general, specs] = await Promise.all([
     readFacts(log, ['*.cluster', `namespacelabels.${token(name)}`, ...ownNode], terminal.signal),
@@ -103,7 +103,7 @@ async function answerOf(
     more: matching.length - shown.length,
     overlapping,
     unknown,
-    isDirect: snapshot.isDirect,
+    knowsProbes: snapshot.knows('probes'),
     nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
     fine: isClear && !isSkipped && serving.every(({ fine }) => fine),
   };
@@ -130,7 +130,7 @@ async function namespaceOf(
   name: string,
   signal: AbortSignal,
 ): Promise<Namespace> {
-  if (!hasNamespaces(snapshot) && snapshot.isDirect)
+  if (!hasNamespaces(snapshot) && !snapshot.knows('components'))
     throw new Failure(exit.unavailable, `the labels of namespace ${name} are unknown`);
   if (!hasNamespaces(snapshot))
     throw new Failure(exit.unavailable, NO_NAMESPACES, 'See: sluice check');
@@ -138,7 +138,7 @@ async function namespaceOf(
   if (namespace !== undefined) return namespace;
   const all = namespacesIn(await readFacts(log, ['namespacelabels.*'], signal));
   const names = all.map((one) => one.name);
-  const none = snapshot.isDirect ? 'there is no' : 'the log has no';
+  const none = snapshot.knows('components') ? 'the log has no' : 'there is no';
   throw new Failure(exit.notFine, `${none} namespace "${name}".${didYouMean(name, names)}`);
 }
 
@@ -179,7 +179,7 @@ async function complete(
   const history = new AssignmentHistory();
   for (const { egressIP } of matches) {
     const filter = `egressip.${token(egressIP.name)}`;
-    const from = snapshot.isDirect ? 'last-per-subject' : 'all';
+    const from = snapshot.knows('history') ? 'all' : 'last-per-subject';
     const past = { streams: ['assigner', 'publisher'], filter, from } as const;
     for await (const read of readToEnd(log, past, signal)) {
       history.add(read);

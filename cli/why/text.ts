@@ -127,8 +127,11 @@ function nextText({ soon }: Answer): string {
 
 const heads = ['NODE', 'SELECTOR', 'READY', 'REACHABLE', 'NETWORK', 'ALSO HAS', 'VERDICT'];
 
-function nodeTable({ nodes, nodeHistory, unconfirmed, isDirect }: Answer, nowMs: number): string {
-  const [yes, unprobed] = [unconfirmed ? 'unknown' : 'yes', isDirect ? 'unknown' : NONE];
+function nodeTable(
+  { nodes, nodeHistory, unconfirmed, knowsProbes }: Answer,
+  nowMs: number,
+): string {
+  const [yes, unprobed] = [unconfirmed ? 'unknown' : 'yes', knowsProbes ? NONE : 'unknown'];
   return table(
     heads,
     nodes.map((view) => nodeRow(view, nodeHistory.get(view.node) ?? {}, [yes, unprobed], nowMs)),
@@ -146,7 +149,7 @@ function nodeRow(
     sinceMs === undefined ? 'no' : `no (${age(nowMs - sinceMs)})`;
   return [
     node,
-    matches ? 'yes' : 'no',
+    view.rule === 'unknown' ? 'unknown' : matches ? 'yes' : 'no',
     ready ? 'yes' : no(notReadyMs),
     reachable === undefined ? unprobed : reachable ? answering : no(unreachableMs),
     network || NONE,
@@ -236,7 +239,7 @@ function adviceText(explanation: Explanation): string {
   const { remedies, together, nodes, state, soon, correction } = explanation;
   if (state.kind === 'placed' || soon !== undefined) return '';
   if (state.kind === 'refused' && state.refusal.because !== undefined) return '';
-  if (isLeftOut(state) && explanation.isDirect)
+  if (isLeftOut(state) && !explanation.knowsProbes)
     return (
       `${BUILT_IN} also leaves out nodes whose health port does not answer it, which is unknown ` +
       'here. See the log of its cluster manager.\n'

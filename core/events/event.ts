@@ -1,4 +1,5 @@
 /** What a stream contains: facts, decisions and outcomes, each with its causes. */
+import type { Knowledge } from '../knowledge.ts';
 import type { Decision } from './decision.ts';
 import type { Fact } from './fact.ts';
 import type { Outcome } from './outcome.ts';
@@ -67,6 +68,8 @@ export interface StoredEvent extends Basis {
   readonly event: Event;
   /** A command has made it from objects alone, so its time and its causes say nothing (ADR 79). */
   readonly isUndated?: true;
+  /** All such events share this, so a snapshot of any part of them knows its limits. */
+  readonly knowledge?: Knowledge;
 }
 
 /** An event to be appended to the log. */

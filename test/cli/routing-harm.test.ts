@@ -116,7 +116,11 @@ describe('a status of Ready, judged by the objects alone,', () => {
       .routing(givenRouting('prod', { status: ready }));
     const direct = (): string => {
       const facts = cluster.log.filter(({ stream }) => stream === 'watcher');
-      const snapshot = Object.assign(new Snapshot(settings, facts), { isDirect: true });
+      const knowledge = { known: new Set(['nodes']) };
+      const snapshot = new Snapshot(
+        settings,
+        facts.map((fact) => ({ ...fact, knowledge })),
+      );
       return textOf(problemsOf(snapshot, cluster.nowMs));
     };
     cluster.pod('worker-a', false);

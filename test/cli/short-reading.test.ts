@@ -72,7 +72,15 @@ async function run(
   return { answer: `${screen.text()}exit ${code}`, isShort: skipped.size > 0 };
 }
 
-const faults = ['down', 'silent', 'not ready', 'old', 'behind', 'ahead'] as const;
+const faults = ['down', 'silent', 'not ready', 'old', 'other traits', 'behind', 'ahead'] as const;
+
+/** The assigner of another release does not look for what today's diagnostics need. */
+function withoutTraits({ assured }: Partial<CopyStatus> = {}): Partial<CopyStatus> {
+  const overview = assured?.overview?.();
+  return {
+    assured: { ...assured, overview: () => overview && { ...overview, unusual: [], traits: [] } },
+  };
+}
 
 /** The log and the answers of the components, of which one may have a fault. */
 function logWith(crowd: Crowd, fault: (typeof faults)[number] | undefined): Answering {
@@ -86,6 +94,7 @@ function logWith(crowd: Crowd, fault: (typeof faults)[number] | undefined): Answ
     const more: Partial<CopyStatus> = {
       ...answers[service],
       ...(own === 'old' && { assured: undefined }),
+      ...(own === 'other traits' && withoutTraits(answers[service])),
       ...(own === 'not ready' && { problems: ['waits for its streams'] }),
     };
     const copies = own === 'down' || own === 'silent' ? [] : [copy(service, more)];

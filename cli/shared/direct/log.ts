@@ -101,6 +101,7 @@ async function eventsOf(
     all.map((one) => ({
       ...one,
       isUndated: true,
+      knowledge: survey.knowledge,
       subject: subjectOf('sluice', one.stream, one.event),
     })),
   );

@@ -11,12 +11,12 @@ import {
   RANGES,
   withFrrIn,
 } from '../../../core/kinds.ts';
+import type { Knowledge } from '../../../core/knowledge.ts';
 import { assignedItems, textsOf } from '../../../core/kube-object.ts';
 import { isCloud } from '../../../core/cloud-private-ip.ts';
 import { ownerOf } from '../../../core/events/claims.ts';
 import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
-import { UNKNOWN_WAY } from '../components.ts';
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
 import { FRR_NAMESPACES } from './layout.ts';
@@ -29,6 +29,7 @@ export interface Survey {
   readonly frrNamespace: string;
   readonly way: WayReported;
   readonly hasEgressIPs: boolean;
+  readonly knowledge: Knowledge;
   /** A sentence each. */
   readonly unknown: readonly string[];
 }
@@ -94,6 +95,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     frrNamespace,
     way,
     hasEgressIPs: egressIPs !== undefined,
+    knowledge: { known: new Set([...reader.known, ...(wayNotes.length === 0 ? ['way'] : [])]) },
     unknown: notes,
   };
 }
@@ -103,6 +105,8 @@ const pluralOf = (collection: Collection): string => /([^/?]+)(\?.*)?$/.exec(col
 class Reader {
   readonly objects: Objects;
   readonly lists = new Map<Collection, readonly KubeObject[]>();
+  /** The plurals of the kinds that were listed, or that the cluster does not have. */
+  readonly known = new Set<string>();
   /** Why, by plural. */
   readonly unknown = new Map<string, string>();
 
@@ -112,6 +116,7 @@ class Reader {
 
   readonly read = async (collection: Collection): Promise<readonly KubeObject[] | undefined> => {
     const listing = await this.objects.list(collection);
+    if (listing === 'absent' || !('unknown' in listing)) this.known.add(pluralOf(collection));
     if (listing === 'absent') return undefined;
     if ('unknown' in listing) return void this.unknown.set(pluralOf(collection), listing.unknown);
     this.lists.set(collection, listing);
@@ -164,7 +169,7 @@ async function wayIn(
 function unreadPolicies({ unread = new Map<string, string>() }: Objects): readonly string[] {
   const [, because] = [...unread].find(([path]) => path.includes('/admissionregistration.')) ?? [];
   if (because === undefined) return [];
-  return [`unknown (${because}): ${UNKNOWN_WAY}`];
+  return [`unknown (${because}): admission policies, and so whether Sluice takes part`];
 }
 
 function missingNodes(

@@ -19,7 +19,7 @@ export interface PlanAnswer {
   /** The addresses would move only when the lost nodes are NotReady. */
   readonly isolatesProber?: true;
   /** Absent = only Sluice fails over. */
-  readonly failover?: 'assisted' | 'built-in';
+  readonly failover?: 'assisted' | 'built-in' | 'unknown';
   /** Absent where BGP routing is not used. */
   readonly routing?: {
     readonly sessions: readonly { readonly node: string; readonly neighbor: string }[];

@@ -1,0 +1,103 @@
+/** Every diagnostic, with what it needs (ADR 55). */
+import type { Need } from '../../core/knowledge.ts';
+import type { Overview } from '../../core/service.ts';
+import type { Trait } from '../../services/assigner/headroom/traits.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { expectsMarks } from '../why/built-in.ts';
+import { egressAdvertisementsOf } from '../why/egress-advertisements.ts';
+import { addressProblems } from './addresses.ts';
+import { budgetProblems } from './budget.ts';
+import { claimProblems } from './claims.ts';
+import { componentProblems, type Health } from './components.ts';
+import { egressRouteProblems } from './egress-routes.ts';
+import { mismatchProblems } from './mismatches.ts';
+import { nodeProblems, probeProblems } from './nodes.ts';
+import { managerProblems, namespaceListProblems, selectorProblems } from './objects.ts';
+import { outgoingProblems } from './outgoing.ts';
+import type { Problem } from './problem.ts';
+import { routingProblems } from './routing.ts';
+
+export interface Diagnostic {
+  /** What it checks. The words follow "not checked:". */
+  readonly subject: string;
+  /** Without one of these it does not run, and its subject counts as not checked. */
+  readonly needs: readonly Need[];
+  /** Whether the cluster has anything for it to check; absent = always. */
+  readonly applies?: (snapshot: Snapshot) => boolean;
+  /**
+   * The traits of the EgressIPs that it must see; absent = it must see all, so that no reading is
+   * short where it runs.
+   */
+  readonly traits?: readonly Trait[];
+  /** When it must see all in spite of its traits. */
+  readonly needsAll?: (snapshot: Snapshot, overview: Overview) => boolean;
+  /** Its problems are not sorted by object. */
+  readonly keepsOrder?: true;
+  readonly find: (snapshot: Snapshot, nowMs: number, health: Health) => readonly Problem[];
+}
+
+export const diagnostics: readonly Diagnostic[] = [
+  {
+    subject: 'addresses',
+    needs: ['nodes', 'egressips'],
+    traits: ['notFine', 'unsettled'],
+    find: addressProblems,
+  },
+  { subject: 'BGP routing', needs: ['nodes'], traits: [], find: routingProblems },
+  { subject: 'outgoing traffic', needs: ['nodes'], traits: [], find: outgoingProblems },
+  {
+    subject: 'routes of egress IPs',
+    needs: ['egressips', 'routeadvertisements'],
+    applies: (snapshot) => egressAdvertisementsOf(snapshot).length > 0,
+    find: egressRouteProblems,
+  },
+  {
+    subject: 'the cluster manager',
+    needs: [],
+    traits: ['badlyMarked'],
+    needsAll: (snapshot, { isPartlyMarked }) => isPartlyMarked && expectsMarks(snapshot),
+    find: managerProblems,
+  },
+  { subject: 'nodes', needs: ['nodes'], traits: ['onImpairedNode', 'notFine'], find: nodeProblems },
+  { subject: 'whether the nodes answer', needs: ['probes'], traits: [], find: probeProblems },
+  {
+    subject: 'the addresses that nodes report',
+    needs: ['nodes', 'egressips'],
+    traits: ['mismatched'],
+    find: mismatchProblems,
+  },
+  // The watcher names the EgressIPs with doubtful selectors, and each reading has those.
+  { subject: 'selectors', needs: ['egressips', 'namespaces'], traits: [], find: selectorProblems },
+  { subject: 'Sluice itself', needs: ['components'], traits: [], find: namespaceListProblems },
+  { subject: 'the budgets of claims', needs: [], traits: [], find: budgetProblems },
+  { subject: 'claims', needs: [], traits: ['withoutClaim'], find: claimProblems },
+  {
+    subject: 'Sluice itself',
+    needs: ['components'],
+    traits: [],
+    keepsOrder: true,
+    find: componentProblems,
+  },
+];
+
+const applicableTo = (snapshot: Snapshot): readonly Diagnostic[] =>
+  diagnostics.filter(({ applies }) => applies?.(snapshot) ?? true);
+
+/** The diagnostics that apply, and have all that they need. */
+export const runnableOn = (snapshot: Snapshot): readonly Diagnostic[] =>
+  applicableTo(snapshot).filter(({ needs }) => needs.every((need) => snapshot.knows(need)));
+
+export interface Unchecked {
+  readonly subject: string;
+  readonly lacks: readonly Need[];
+}
+
+/** The subjects about which the list of problems says nothing, good or bad. */
+export function uncheckedIn(snapshot: Snapshot): readonly Unchecked[] {
+  const bySubject = Map.groupBy(applicableTo(snapshot), ({ subject }) => subject);
+  return [...bySubject].flatMap(([subject, group]) => {
+    const needed = new Set(group.flatMap(({ needs }) => needs));
+    const lacks = [...needed].filter((need) => !snapshot.knows(need));
+    return lacks.length === 0 ? [] : { subject, lacks };
+  });
+}
