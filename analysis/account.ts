@@ -8,7 +8,7 @@ import type { Event } from '../core/events/event.ts';
 import type { Outcome } from '../core/events/outcome.ts';
 import { RETRY_MS } from '../core/events/write-failure.ts';
 import { moment } from '../core/sentences.ts';
-import { type Standing, standingOf } from '../services/assigner/headroom/standing.ts';
+import { isFine, type Standing, standingOf } from '../services/assigner/headroom/standing.ts';
 import type { EgressIPState } from '../services/assigner/state/entities.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -43,7 +43,8 @@ export function addressStatuses(
 ): ReadonlyMap<string, AddressStatus> {
   const egressIP = must(snapshot.assigner.egressIPs.get(name), `EgressIP ${name}`);
   const decidedMs = snapshot.latest('assigner', 'egressip', name)?.atMs ?? 0;
-  return statusesOf(snapshot.assigner, egressIP, outcomeOf(snapshot, name), decidedMs);
+  const knowsCloud = snapshot.knows('cloudprivateipconfigs');
+  return statusesOf(snapshot.assigner, egressIP, outcomeOf(snapshot, name), decidedMs, knowsCloud);
 }
 
 /** The same from its last decision, of `decidedMs`, and the last outcome. */
@@ -52,6 +53,7 @@ export function statusesOf(
   egressIP: EgressIPState,
   outcome: Published | undefined,
   decidedMs: number,
+  knowsCloud: boolean = false,
 ): ReadonlyMap<string, AddressStatus> {
   const placements = egressIP.decided?.placements ?? [];
   const decided = new Map(placements.map(({ address, node }) => [address, node]));
@@ -64,7 +66,8 @@ export function statusesOf(
   };
   return new Map(
     addressesOf(egressIP).map((address) => {
-      const standing = standingOf(assigner, decided.get(address) ?? '', actual.get(address) ?? '');
+      const nodes = { decided: decided.get(address) ?? '', actual: actual.get(address) ?? '' };
+      const standing = standingOf(assigner, address, nodes, knowsCloud);
       return [address, { ...standing, ...common }];
     }),
   );
@@ -72,6 +75,9 @@ export function statusesOf(
 
 const nodesInStatus = ({ observed }: EgressIPState): ReadonlyMap<string, string> =>
   new Map(observed?.items.map(({ egressIP, node }) => [parseAddress(egressIP)?.text ?? '', node]));
+
+export const isOnlyAgainstCloud = (status: AddressStatus): boolean =>
+  status.cloudFault !== '' && isFine({ ...status, cloudFault: '' });
 
 /** `denied by policy freeze; next attempt at 10:14:20`. */
 export function unwrittenReason(status: AddressStatus, nowMs: number): string {

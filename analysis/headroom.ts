@@ -4,6 +4,7 @@ import type { Assurance } from '../core/service.ts';
 import { isComplete } from '../services/assigner/decide.ts';
 import { Headroom } from '../services/assigner/headroom/headroom.ts';
 import type { UnassignedAddress } from '../services/assigner/headroom/impact.ts';
+import { lingeringIn } from '../services/assigner/headroom/lingering.ts';
 import { finish, settle } from '../services/assigner/headroom/settle.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
 import type { State } from '../services/assigner/state/state.ts';
@@ -87,7 +88,10 @@ function headroomOf(
   finish(settle(state));
   const headroom = new Headroom(state);
   while (!isLate() && headroom.step());
-  const losses = [...headroom.losses].map(([lost, unassigned]) => ({ lost, unassigned }));
+  const losses = [...withLingering(state, headroom.losses)].map(([lost, unassigned]) => ({
+    lost,
+    unassigned,
+  }));
   losses.sort((a, b) => b.unassigned.length - a.unassigned.length || (a.lost < b.lost ? -1 : 1));
   const stops = stopsOf(state, podsOf(snapshot));
   return {
@@ -97,4 +101,19 @@ function headroomOf(
     zones: headroom.zones > 0,
     pending: headroom.pending,
   };
+}
+
+/** An address for which the rules have no node is lost with the node in its status. */
+function withLingering(state: State, losses: Headroom['losses']): Headroom['losses'] {
+  const all = new Map([...losses].map(([lost, unassigned]) => [lost, [...unassigned]]));
+  for (const { egressIP, address, node } of lingeringIn(state)) {
+    if (egressIP.assignments.has(address)) continue;
+    const zone = node.labels[ZONE];
+    for (const lost of [`node/${node.name}`, ...(zone === undefined ? [] : [`zone/${zone}`])]) {
+      const unassigned = all.get(lost) ?? [];
+      unassigned.push({ egressIP: egressIP.name, address });
+      all.set(lost, unassigned);
+    }
+  }
+  return all;
 }

@@ -3,6 +3,7 @@
  * log, and knows what has changed since somebody looked last.
  */
 import { type Labels, ZONE } from '../core/annotations.ts';
+import { addressOfCloudName } from '../core/cloud-private-ip.ts';
 import type { Event, StoredEvent } from '../core/events/event.ts';
 import type { InstallationPod } from '../core/events/fact.ts';
 import { type Selection, warningOf } from '../core/events/selection.ts';
@@ -132,6 +133,9 @@ export class EgressMap {
     const { event, stream } = stored;
     const { kind, name } = topicOf(event);
     if (kind === 'egressip' || kind === 'selection') this.#touchedEgressIPs.add(name);
+    if (kind === 'cloudprivateipconfig')
+      for (const egressIP of this.#state.requesters.of(addressOfCloudName(name)?.text ?? ''))
+        this.#touchedEgressIPs.add(egressIP.name);
     if (event.kind === 'SelectionObserved') this.#selections.set(name, event.selection);
     if (event.kind === 'SelectionForgotten') this.#selections.delete(name);
     if (kind === 'node' || kind === 'probe') this.#touchedNodes.add(name);
@@ -204,7 +208,7 @@ export class EgressMap {
     const addresses = [...statuses].map(([address, status]): MapAddress => {
       const assignment = this.#history.of(name, address);
       // The text stays on the page, so it must not name a time that passes.
-      const unwritten = isWritten(status) ? '' : unwrittenReason(status, Infinity);
+      const unwritten = isWritten(status) ? status.cloudFault : unwrittenReason(status, Infinity);
       const isWaiting = unwritten !== '' && !status.shadow && status.failure === '';
       return {
         address,

@@ -1,6 +1,5 @@
 /** The nodes that host egress IPs or BGP sessions: whether they can, and what they have. */
 import type { DrainReason } from '../core/node-annotations.ts';
-import { capacityLeft } from '../services/assigner/placement/capacity.ts';
 import { explainInfrastructure } from '../services/assigner/placement/eligibility.ts';
 import {
   conditionTexts,
@@ -9,11 +8,12 @@ import {
 import { NodeState } from '../services/assigner/state/entities.ts';
 import { type HostedAddress, hostedByNode, isolationOf } from './account.ts';
 import { labelOf, type LabelReport } from './why/assist.ts';
+import { capacityOf, type NodeCapacity } from './why/capacity.ts';
 import { configView } from './bgp.ts';
 import type { Snapshot } from './snapshot.ts';
 import { compareNames, isHostSilent } from './status.ts';
 
-export interface NodeReport {
+export interface NodeReport extends NodeCapacity {
   readonly node: string;
   readonly ready: boolean;
   /** Undefined = not probed, or `isUnknown`. */
@@ -36,8 +36,6 @@ export interface NodeReport {
   readonly addresses: readonly HostedAddress[];
   /** How many more it has, of EgressIPs that were not read; absent = none. */
   readonly unread?: number;
-  /** How many addresses it can have; undefined = any number. */
-  readonly capacity: number | undefined;
   /** How many EgressIPs select it. */
   readonly egressIPs: number;
   readonly sessions: readonly {
@@ -135,12 +133,11 @@ function reportOf(
   sessions: Sessions,
 ): NodeReport {
   const { assigner } = snapshot;
-  const { name, ready, reachable, reachableBecause: probe, drainReason, load, unread } = node;
+  const { name, ready, reachable, reachableBecause: probe, drainReason, unread } = node;
   const selecting = [...assigner.groups].filter(({ selector }) => selector.matches(node.labels));
-  const left = Math.max(capacityLeft(node, 4), capacityLeft(node, 6), 0);
   const label = labelOf(snapshot, name);
   const isIgnored = !node.probingOff && isolationOf(snapshot) !== '';
-  const isUnknown = reachable === true && (isIgnored || !snapshot.knows('probes'));
+  const isUnknown = (reachable === true && isIgnored) || !snapshot.knows('probes');
   return {
     node: name,
     ready,
@@ -154,7 +151,7 @@ function reportOf(
     ...(label !== undefined && { label }),
     addresses: hosted.toSorted((a, b) => compareNames(a.address, b.address)),
     ...(unread > 0 && { unread }),
-    capacity: left === Infinity ? undefined : load + left,
+    ...capacityOf(node),
     egressIPs: selecting.reduce((sum, { egressIPs }) => sum + egressIPs.size, 0),
     sessions,
   };

@@ -15,7 +15,7 @@ export { supposed } from '../services/assigner/headroom/settle.ts';
 
 /** The states of the services are for `analysis/` alone; `test/tidy.test.ts` checks that. */
 export class Snapshot {
-  readonly settings: Settings;
+  readonly #settings: Settings;
   /** In the order in which their subjects appeared. */
   readonly #events: StoredEvent[] = [];
   /** Their positions, by stream, kind and name. */
@@ -33,8 +33,12 @@ export class Snapshot {
   readonly nodeCounts = new Map<string, string>();
 
   constructor(settings: Settings, events: Iterable<StoredEvent> = []) {
-    this.settings = settings;
+    this.#settings = settings;
     for (const stored of events) this.add(stored);
+  }
+
+  get settings(): Settings {
+    return this.knows('probes') ? this.#settings : { ...this.#settings, presumesFailures: true };
   }
 
   /** An event that is older than the known one on its subject changes nothing. */

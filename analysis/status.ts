@@ -7,6 +7,7 @@ import {
   addressStatuses,
   isFine,
   isolationOf,
+  isOnlyAgainstCloud,
   isPublished,
   isWritten,
   outcomeOf,
@@ -40,6 +41,8 @@ export interface AddressReport {
   readonly statusNode: string;
   /** Present while that node is not ready, unreachable or gone. */
   readonly nodeDown?: true;
+  /** What its CloudPrivateIPConfig says against the status, if nothing else is wrong. */
+  readonly cloudFault?: string;
   /** Whether the status is as decided. */
   readonly written: boolean;
   /** Sluice is in shadow mode and does not write this status. */
@@ -127,21 +130,23 @@ export function addressReports(
     const state = stateOf(egressIP, address);
     const written = isWritten(status);
     const unwritten = status.shadow ? 'Shadow' : 'Pending';
-    const { nodeDown } = status;
-    const obstacle = written ? nodeDown && 'NodeDown' : unwritten;
+    const { nodeDown, cloudFault } = status;
+    const fault = nodeDown === '' ? cloudFault && 'CloudDisagrees' : 'NodeDown';
+    const obstacle = written ? fault : unwritten;
     const description =
       (state.kind === 'placed' && obstacle) || describeState(snapshot, egressIP, state);
     const reasons = [
       state.kind === 'placed' ? '' : explainState(snapshot.assigner, egressIP, state),
-      written ? nodeDown : unwrittenReason(status, nowMs),
+      written ? nodeDown || cloudFault : unwrittenReason(status, nowMs),
       conflict,
     ];
-    const remark = written ? nodeDown || conflict : whereStill(status);
+    const remark = written ? nodeDown || cloudFault || conflict : whereStill(status);
     return {
       address,
       node: status.decided,
       statusNode: status.actual,
       ...(nodeDown !== '' && { nodeDown: true }),
+      ...(isOnlyAgainstCloud(status) && { cloudFault }),
       previous: '',
       sinceMs: undefined,
       state: remark === '' ? description : `${description}: ${remark}`,

@@ -22,7 +22,7 @@ import {
   type LabelReport,
 } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
-import { type AddressStatus, addressStatuses } from './account.ts';
+import { type AddressStatus, addressStatuses, isOnlyAgainstCloud } from './account.ts';
 import { type EgressRoute, egressRoutesOf } from './egress-routes.ts';
 import { compareNames, failoverIn } from './status.ts';
 import {
@@ -130,16 +130,22 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
   const isStuck = parsed !== undefined && !hasNode && soon === undefined;
   const remedies = isStuck ? remediesFor(snapshot, egressIP, address) : [];
   const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacleOf(state));
+  const status = must(addressStatuses(snapshot, name).get(address), `${address} of ${name}`);
+  const isDisputed = isOnlyAgainstCloud(status);
   const isAlone = !snapshot.knows('components') && failoverIn(snapshot) === 'built-in';
   return {
     egressIP: name,
     address,
     state,
-    description: describeState(snapshot, egressIP, state),
-    because: explainState(assigner, egressIP, state),
+    description: isDisputed ? 'CloudDisagrees' : describeState(snapshot, egressIP, state),
+    because: isDisputed ? status.cloudFault : explainState(assigner, egressIP, state),
     named: namedNodes(assigner, egressIP, state),
-    status: must(addressStatuses(snapshot, name).get(address), `${address} of EgressIP ${name}`),
-    nodes,
+    status,
+    nodes: nodes.map((view) =>
+      isDisputed && view.rule === 'hosts it'
+        ? { ...view, verdict: 'has it only in the status' }
+        : view,
+    ),
     remedies,
     together: isStuck && remedies.length === 0 ? neededTogether(snapshot, egressIP, address) : [],
     correction: correctSelector(assigner, egressIP.observed?.nodeSelector),

@@ -38,10 +38,10 @@ export const observingServices = (
   settings: Settings,
   cluster: Cluster,
 ): readonly SimulatedService[] => [
-  simulated(watcher(settings), ({ clock }) => ({
+  simulated(watcher({ ...settings, presumesFailures: true }), ({ clock }) => ({
     sources: watcherSources(cluster, clock, settings),
   })),
-  simulated(assigner({ excluded: settings.excluded }), () => ({})),
+  simulated(assigner({ excluded: settings.excluded, presumesFailures: true }), () => ({})),
 ];
 
 export const simulated = <State, Input, Action>(

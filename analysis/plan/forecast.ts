@@ -9,6 +9,7 @@ import { egressRoutesOf } from '../egress-routes.ts';
 import { type Problem, problemsOf } from '../problems.ts';
 import { NO_NODE } from '../problems/addresses.ts';
 import { claimProblems } from '../problems/claims.ts';
+import { CLOUD_DISAGREES } from '../problems/hosts.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
 import { type Plan, planSteps, publish } from './addresses.ts';
 import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
@@ -16,6 +17,7 @@ import { type ClaimChange, claimPlanOf } from './claims.ts';
 import { interruptedRoutes, lostRoutes } from './egress-routes.ts';
 import { lossesOf } from './losses.ts';
 import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
+import { ignoredSelectors } from './node-selectors.ts';
 
 export interface Forecast {
   readonly plan: Plan;
@@ -55,13 +57,20 @@ export function forecastOf(
       what === 'unassigned' ? `egressip/${egressIP} ${address}` : [],
     ),
   );
+  // An address that only its status keeps on a node has none in either prediction.
+  const isNew = (problem: Problem): boolean =>
+    (problem.kind === NO_NODE && hadTraffic(snapshot, lost, problem)) ||
+    keysOf(problem).some((key) => !known.has(key));
   const caused = after
-    .filter((one) => !one.kind.passes && keysOf(one).some((key) => !known.has(key)))
+    // The answers of the cloud are assumed, not predicted.
+    .filter(({ kind }) => !kind.passes && kind !== CLOUD_DISAGREES)
+    .filter(isNew)
     .map((one) => judged(one, hadTraffic(snapshot, lost, one)));
   const losses = [
     ...lossesOf(snapshot, facts, { plan, bgp, tenants }),
     ...lostRoutes(routes, egressRoutesOf(future)),
     ...interruptedRoutes(routes, present.bgp, future.bgp),
+    ...ignoredSelectors(snapshot, given, plan),
   ];
   const lasting = claimProblems(snapshot, nowMs)
     .filter(({ kind }) => kind.misleadsPlan)

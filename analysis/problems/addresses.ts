@@ -1,6 +1,13 @@
 /** Addresses that are not where they belong. */
 import { count } from '../../core/sentences.ts';
-import { type AddressStatus, addressStatuses, isFine, isPublished, outcomeOf } from '../account.ts';
+import {
+  type AddressStatus,
+  addressStatuses,
+  isFine,
+  isOnlyAgainstCloud,
+  isPublished,
+  outcomeOf,
+} from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { addressReports } from '../status.ts';
 import type { Kind, Problem } from './problem.ts';
@@ -46,7 +53,7 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
     // A text on the page must not name a time that passes.
     for (const { address, reason } of addressReports(snapshot, egressIP, Infinity)) {
       const status = statuses.get(address);
-      if (status === undefined || isFine(status)) continue;
+      if (status === undefined || isFine(status) || isOnlyAgainstCloud(status)) continue;
       const kind = kindFor(status);
       problems.push({
         kind,

@@ -10,6 +10,7 @@ import { budgetProblems } from './budget.ts';
 import { claimProblems } from './claims.ts';
 import { componentProblems, type Health } from './components.ts';
 import { egressRouteProblems } from './egress-routes.ts';
+import { cloudProblems, ineligibleHostProblems } from './hosts.ts';
 import { mismatchProblems } from './mismatches.ts';
 import { nodeProblems, probeProblems } from './nodes.ts';
 import { managerProblems, namespaceListProblems, selectorProblems } from './objects.ts';
@@ -42,6 +43,19 @@ export const diagnostics: readonly Diagnostic[] = [
     needs: ['nodes', 'egressips'],
     traits: ['notFine', 'unsettled'],
     find: addressProblems,
+  },
+  {
+    subject: 'addresses in the cloud',
+    needs: ['egressips', 'cloudprivateipconfigs'],
+    applies: ({ assigner }) => assigner.cloud,
+    traits: ['notFine'],
+    find: cloudProblems,
+  },
+  {
+    subject: 'whether nodes may keep their addresses',
+    needs: ['nodes', 'egressips', 'way'],
+    traits: ['onIneligibleNode'],
+    find: ineligibleHostProblems,
   },
   { subject: 'BGP routing', needs: ['nodes'], traits: [], find: routingProblems },
   { subject: 'outgoing traffic', needs: ['nodes'], traits: [], find: outgoingProblems },

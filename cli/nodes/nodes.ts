@@ -104,7 +104,8 @@ function reachableText({ ready, reachable, hostSilent, isUnknown }: NodeReport):
 }
 
 /** `3 of 14`, or `3` where there is no limit. */
-export const loadText = ({ addresses, unread = 0, capacity }: NodeReport): string =>
+export const loadText = ({ addresses, unread = 0, capacity, families }: NodeReport): string =>
+  families?.map((part) => `${part.used} of ${part.capacity} IPv${part.family}`).join(', ') ??
   `${addresses.length + unread}${capacity === undefined ? '' : ` of ${capacity}`}`;
 
 /** `2 of 2`: how many BGP sessions are established; '' = the node is no router. */

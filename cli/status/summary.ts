@@ -120,6 +120,8 @@ function obstacleOf(
   if (!canMove && withoutSluice[failover] !== '') return withoutSluice[failover];
   const { length } = addresses.filter(({ nodeDown }) => nodeDown);
   if (length > 0) return `${count(length, 'address is', 'addresses are')} on a node that is down`;
+  if (addresses.some(({ cloudFault }) => cloudFault))
+    return 'the cloud has not assigned every address';
   const stuck = maintenance.filter(({ state }) => state === 'drained').map(({ node }) => node);
   return stuck.length === 0 ? '' : `the drain of ${list(stuck)} has not finished`;
 }
@@ -149,7 +151,8 @@ function addressText(
   const pending = unwritten.filter(({ shadow }) => !shadow).length;
   const shadowed = unwritten.length - pending;
   const down = addresses.filter(({ written, nodeDown }) => written && nodeDown).length;
-  const placed = all - unassigned - unwritten.length - down;
+  const disputed = addresses.filter(({ written, cloudFault }) => written && cloudFault).length;
+  const placed = all - unassigned - unwritten.length - down - disputed;
   const differing = problems.filter(({ kind }) => isMismatch(kind.reason));
   const { size } = new Set(differing.map(({ object }) => object));
   const where = size > 0 || !knows('probes') ? 'assigned' : 'on their nodes';
@@ -161,6 +164,7 @@ function addressText(
     unconfirmed === '' ? confirmed : `${placed} of ${all} unconfirmed (${unconfirmed})`,
     size > 0 ? count(size, 'node differs', 'nodes differ') : '',
     down > 0 ? `${down} on a node that is down` : '',
+    disputed > 0 ? `${disputed} not assigned in the cloud` : '',
     unassigned > 0 ? `${unassigned} without a node` : '',
     pending > 0 ? `${pending} pending` : '',
     shadowed > 0 ? `${shadowed} would be elsewhere (shadow mode)` : '',

@@ -36,8 +36,8 @@ export class View {
     health: Health = {},
   ) {
     this.#health = health;
-    this.#map = new EgressMap(settings, events);
     this.#snapshot = new Snapshot(settings, events);
+    this.#map = new EgressMap(this.#snapshot.settings, events);
     this.changes(atMs, true);
   }
 

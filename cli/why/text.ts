@@ -1,6 +1,6 @@
 /** The answer of `sluice why` as text and as JSON. */
 import type { Assignment } from '../../analysis/assignment-history.ts';
-import { isWritten, unwrittenReason } from '../../analysis/account.ts';
+import { isOnlyAgainstCloud, isWritten, unwrittenReason } from '../../analysis/account.ts';
 import {
   type Choice,
   type Explanation,
@@ -64,6 +64,8 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
     const where = actual === '' ? 'is on no node yet' : `is still on ${actual}`;
     return `${address} of ${egressIP} should be on ${node}, ${where}: ${unwritten}.`;
   }
+  if (isOnlyAgainstCloud(status))
+    return `The status has ${address} of ${egressIP} on ${actual}, but ${status.cloudFault}.`;
   const doubt = status.nodeDown || answer.unconfirmed;
   const label = assistText(answer);
   if (doubt) return `${address} of ${egressIP} was last seen on ${actual}, but ${doubt}.${label}`;

@@ -8,6 +8,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
 import { selectionTopics } from '../../core/kinds.ts';
 import { compile, readSelector } from '../../core/selector.ts';
+import { showsFailure } from '../../core/removed-label.ts';
 import { trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
 import { applyToClaims } from './claims/apply.ts';
@@ -259,6 +260,8 @@ function changeNode(
   state.groups.count(node, -1, touched);
   change(node);
   node.probingOff = state.probing === 'off';
+  node.isPresumedDown = state.settings.presumesFailures === true && showsFailure(node.observed);
+  if (node.isPresumedDown) node.reachableBecause = 'presumed from its removed label';
   state.groups.count(node, 1, touched);
   state.pools.add(node);
   for (const egressIP of node.assigned.values()) state.enqueue(egressIP, cause);

@@ -23,6 +23,8 @@ export interface Tuning {
 
 export interface Settings extends Tuning {
   readonly probing: Probing;
+  /** For commands that cannot probe: a node whose label Sluice has removed counts as hung. */
+  readonly presumesFailures?: boolean;
   /** The health port of the agents: 9107 (gRPC) or 9 (TCP). */
   readonly port: number;
   /** A port of the hosts themselves, open or not; 0 = only the agents are probed. */

@@ -5,6 +5,7 @@ import { same } from '../../core/json.ts';
 import { OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { list } from '../../core/sentences.ts';
 import type { Output } from '../../core/service.ts';
+import { showsFailure } from '../../core/removed-label.ts';
 import type { Action } from './actions.ts';
 import type { Living } from './mismatches/mismatches.ts';
 import { servedChange } from './objects/cache.ts';
@@ -239,7 +240,8 @@ function mismatchChanges(state: State): readonly NewEvent[] {
     const node = state.nodes.objects.get(name);
     const isHung = state.reportedReachability(name, node?.uid ?? '')?.reachable === false;
     const isUp = !isHung || state.probes.nodes.get(name)?.isHostUp === true;
-    return node?.ready === true && isUp ? { ...node, isHung } : undefined;
+    const isPresumed = state.settings.presumesFailures === true && showsFailure(node);
+    return node?.ready === true && isUp ? { ...node, isHung: isHung || isPresumed } : undefined;
   };
   return state.mismatches.next(state.nowMs, living).map((change) => ({ ...change, causes: [] }));
 }

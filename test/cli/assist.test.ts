@@ -6,7 +6,7 @@ import { targetOf } from '../../cli/history/target.ts';
 import { plan } from '../../cli/plan/plan.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
-import { EGRESS_IPCONFIG } from '../../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, EGRESS_IPCONFIG } from '../../core/annotations.ts';
 import { EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { assistWorld, select, startBoth } from '../worlds/assist.ts';
@@ -56,6 +56,16 @@ describe('the command line in assist', function () {
     world.prober.setReachable(node, false);
     await world.advance(2_500);
   }
+
+  it('plans from the status, although no node could get the address again', async () => {
+    await world.builtIn.stop();
+    for (const node of ['a', 'b'])
+      world.patch(`${NODES}/${node}`, { metadata: { labels: { [EGRESS_ASSIGNABLE]: null } } });
+    await world.advance(2_000);
+    const { code, text } = await lose('a');
+    assert.deepEqual([code, /1 has no node/.test(text)], [2, true], text);
+    assert.match((await statusNow()).text, /N\+1 not met: losing a leaves 1 address/);
+  });
 
   it('says that OVN-Kubernetes chose the node, and why the label is gone', async () => {
     await cut('a');

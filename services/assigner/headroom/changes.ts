@@ -2,6 +2,7 @@
 import type { Fact } from '../../../core/events/fact.ts';
 import { apply } from '../apply.ts';
 import type { State } from '../state/state.ts';
+import { lingeringIn, objectionsTo } from './lingering.ts';
 import { type Reasons, settle, type Steps, supposed } from './settle.ts';
 
 /** What happens to one address of one EgressIP. */
@@ -29,13 +30,31 @@ interface Changes {
   readonly undecided: number;
 }
 
-/** The cluster comes to rest without the facts and then with them. Changes `state`. */
-export function* changesBy(state: State, facts: readonly Fact[]): Steps<Changes> {
+/**
+ * The cluster comes to rest without the facts and then with them. With `fromStatuses`, an address
+ * that the facts concern starts on the node in its status. Changes `state`.
+ */
+export function* changesBy(
+  state: State,
+  facts: readonly Fact[],
+  fromStatuses: boolean = true,
+): Steps<Changes> {
   const { events: undecided } = yield* settle(state);
   const before = assignmentsOf(state);
+  const lingering = fromStatuses ? lingeringIn(state) : [];
+  const objections = new Map(lingering.map((entry) => [entry, objectionsTo(entry)]));
   for (const fact of facts) apply(state, supposed(fact));
-  const { reasons } = yield* settle(state);
+  const reasons = new Map((yield* settle(state)).reasons);
   const after = assignmentsOf(state);
+  for (const [entry, earlier] of objections) {
+    const { egressIP, address, node } = entry;
+    const added = objectionsTo(entry).find((objection) => !earlier.includes(objection));
+    const start = before.get(egressIP.name);
+    const differs = start?.get(address)?.node !== after.get(egressIP.name)?.get(address)?.node;
+    if (added !== undefined) reasons.set(`${egressIP.name} ${address}`, added);
+    if (added !== undefined || (differs && state.roles.chooses === 'built-in'))
+      start?.set(address, { node: node.name, listed: true });
+  }
   const names = [...new Set([...before.keys(), ...after.keys()])].sort();
   const changed = names.flatMap((name) =>
     changesOf(name, before.get(name) ?? none, after.get(name) ?? none),
@@ -44,7 +63,7 @@ export function* changesBy(state: State, facts: readonly Fact[]): Steps<Changes>
 }
 
 /** Address → its node, or ''. All that the spec lists come first, in its order. */
-type Assignments = ReadonlyMap<string, { readonly node: string; readonly listed: boolean }>;
+type Assignments = Map<string, { readonly node: string; readonly listed: boolean }>;
 
 const none: Assignments = new Map();
 

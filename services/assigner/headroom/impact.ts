@@ -108,7 +108,7 @@ function* planned(
     if (index % PER_STEP === PER_STEP - 1) yield;
     apply(small, stored);
   }
-  const { changed } = yield* changesBy(small, deleted);
+  const { changed } = yield* changesBy(small, deleted, state.follows);
   return changed.flatMap(({ what, egressIP, address }) =>
     what === 'unassigned' ? [{ egressIP, address }] : [],
   );

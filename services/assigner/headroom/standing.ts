@@ -1,4 +1,7 @@
 /** The one definition of an address that is fine, for the assigner and for commands (ADR 55). */
+import type { CloudPrivateIPConfig } from '../../../core/events/fact.ts';
+import { whyNotKept } from '../placement/release.ts';
+import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { whyDown } from './stops.ts';
 
@@ -9,11 +12,33 @@ export interface Standing {
   readonly actual: string;
   /** `worker-1 is unreachable`, of the node that the status has, or ''. */
   readonly nodeDown: string;
+  /** What its CloudPrivateIPConfig says against the status, or ''. */
+  readonly cloudFault: string;
 }
 
-export function standingOf(state: State, decided: string, actual: string): Standing {
+/** A missing CloudPrivateIPConfig counts only if all of them are known. */
+export function standingOf(
+  state: State,
+  address: string,
+  { decided, actual }: Pick<Standing, 'decided' | 'actual'>,
+  knowsCloud: boolean = true,
+): Standing {
   const down = whyDown(state, actual);
-  return { decided, actual, nodeDown: down && `${actual} ${down}` };
+  const config = state.cloudConfigs.get(address);
+  const isKnown = config !== undefined || (knowsCloud && state.cloudSynced);
+  const cloudFault = state.cloud && actual !== '' && isKnown ? cloudFaultOf(config, actual) : '';
+  return { decided, actual, nodeDown: down && `${actual} ${down}`, cloudFault };
+}
+
+function cloudFaultOf(config: CloudPrivateIPConfig | undefined, node: string): string {
+  if (config === undefined) return 'it has no CloudPrivateIPConfig';
+  const { assigned, deleting, message, statusNode } = config;
+  const detail = assigned === 'False' && message !== '' ? ` (${message})` : '';
+  if (deleting) return `its CloudPrivateIPConfig is being deleted${detail}`;
+  if (assigned === 'False') return `the cloud cannot assign it on ${config.node}${detail}`;
+  if (statusNode !== '' && statusNode !== node) return `the cloud has it on ${statusNode}`;
+  if (config.node !== node) return `the cloud is moving it to ${config.node}`;
+  return assigned === 'True' && statusNode === node ? '' : 'the cloud has not confirmed it';
 }
 
 export const isWritten = ({ decided, actual }: Standing): boolean => decided === actual;
@@ -26,4 +51,27 @@ export const isFine = (standing: Standing & { readonly shadow?: boolean }): bool
   standing.decided !== '' &&
   standing.actual !== '' &&
   standing.nodeDown === '' &&
+  standing.cloudFault === '' &&
   (isWritten(standing) || standing.shadow === true);
+
+interface IneligibleHost {
+  readonly address: string;
+  readonly node: string;
+  /** Half a sentence that begins with the node. */
+  readonly because: string;
+}
+
+/** The working nodes on which the built-in controller leaves addresses that they would not get. */
+export function ineligibleHostsOf(
+  state: State,
+  egressIP: EgressIPState,
+): readonly IneligibleHost[] {
+  if (!state.follows) return [];
+  const found: IneligibleHost[] = [];
+  for (const [address, { node }] of egressIP.assignments) {
+    if (state.nodes.get(node)?.usable !== true || !egressIP.requested.has(address)) continue;
+    const because = whyNotKept(state, egressIP, address);
+    if (because !== undefined) found.push({ address, node, because });
+  }
+  return found;
+}

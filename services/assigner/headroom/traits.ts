@@ -4,7 +4,7 @@ import { claimKey } from '../../../core/events/claims.ts';
 import type { Mismatch } from '../../../core/events/mismatch.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
-import { isFine, standingOf } from './standing.ts';
+import { ineligibleHostsOf, isFine, standingOf } from './standing.ts';
 
 type Named = readonly { readonly name: string }[];
 type Finder = (state: State, mismatches: readonly Mismatch[]) => Named;
@@ -19,6 +19,7 @@ export const traits = {
   notFine: where((state, egressIP) => !areAllFine(state, egressIP)),
   unsettled: where(isUnsettled),
   onImpairedNode: where(isOnImpairedNode),
+  onIneligibleNode: where((state, egressIP) => ineligibleHostsOf(state, egressIP).length > 0),
   withoutClaim: where(lacksClaim),
   badlyMarked,
   mismatched: (state, mismatches) =>
@@ -36,20 +37,17 @@ function areAllFine(state: State, egressIP: EgressIPState): boolean {
     return false;
   const written = new Map(observed.items.map((item) => [item.egressIP, item.node]));
   return decided.placements.every(({ address, node }) =>
-    isFine(standingOf(state, node, written.get(address) ?? '')),
+    isFine(standingOf(state, address, { decided: node, actual: written.get(address) ?? '' })),
   );
 }
 
-/** It waits for a node or for the cloud, or another EgressIP asks for one of its addresses. */
+/** It waits for a node, or another EgressIP asks for one of its addresses. */
 function isUnsettled(state: State, egressIP: EgressIPState): boolean {
   const { assignments, requested, isWaiting } = egressIP;
   if (isWaiting || state.rebalancers.has(egressIP) || assignments.size !== requested.size)
     return true;
-  for (const [address, { node }] of assignments) {
-    // A command takes the used capacity from the CloudPrivateIPConfigs.
-    if (state.cloud && !state.nodes.get(node)?.cloudAddresses.has(address)) return true;
+  for (const address of assignments.keys())
     if ([...state.requesters.of(address)].length !== 1) return true;
-  }
   return false;
 }
 

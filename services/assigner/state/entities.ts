@@ -198,6 +198,7 @@ export class NodeState {
   suspect = false;
   /** Probing is off: every node counts as reachable. */
   probingOff = false;
+  isPresumedDown = false;
   /** The result of the probe in words. */
   reachableBecause = '';
   infrastructure: Infrastructure | undefined = undefined;
@@ -246,7 +247,7 @@ export class NodeState {
   }
 
   get reachable(): boolean | undefined {
-    return this.probingOff ? true : this.probed;
+    return this.probingOff ? !this.isPresumedDown : this.probed;
   }
 
   get condition(): NodeCondition {

@@ -18,6 +18,10 @@ import { SelectorGroups } from './selector-groups.ts';
 export interface Settings {
   /** Nodes that never host (`--no-hostsubnet-nodes`), or undefined. */
   readonly excluded: Selector | undefined;
+  /**
+   * For commands that cannot probe: a node whose label Sluice has removed counts as unreachable.
+   */
+  readonly presumesFailures?: boolean;
 }
 
 export class State {

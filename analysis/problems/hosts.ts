@@ -1,0 +1,48 @@
+/** Addresses whose status is as decided, although the cloud or the node speaks against it. */
+import { count } from '../../core/sentences.ts';
+import { ineligibleHostsOf } from '../../services/assigner/headroom/standing.ts';
+import { addressStatuses, isOnlyAgainstCloud } from '../account.ts';
+import type { Snapshot } from '../snapshot.ts';
+import type { Kind, Problem } from './problem.ts';
+
+export const CLOUD_DISAGREES: Kind = {
+  reason: 'CloudDisagrees',
+  severity: 'problem',
+  topic: 'ADDRESSES',
+  headline: (number) => `${count(number, 'address', 'addresses')} not assigned in the cloud`,
+};
+
+const INELIGIBLE: Kind = {
+  reason: 'OnIneligibleNode',
+  severity: 'warning',
+  topic: 'NODES',
+  headline: (number) => `${count(number, 'address', 'addresses')} on an ineligible node`,
+};
+
+export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
+  [...snapshot.assigner.egressIPs.values()].flatMap(({ name, observed }) =>
+    [...(observed === undefined ? [] : addressStatuses(snapshot, name))]
+      .filter(([, status]) => isOnlyAgainstCloud(status))
+      .map(([address, { actual, cloudFault }]) => ({
+        kind: CLOUD_DISAGREES,
+        object: `egressip/${name}`,
+        egressIPs: [name],
+        address,
+        nodes: [actual],
+        cause: `${address} of ${name}: ${cloudFault}`,
+        remedy: 'read the log of cloud-network-config-controller',
+      })),
+  );
+
+export const ineligibleHostProblems = ({ assigner }: Snapshot): readonly Problem[] =>
+  [...assigner.egressIPs.values()].flatMap((egressIP) =>
+    ineligibleHostsOf(assigner, egressIP).map(({ address, node, because }) => ({
+      kind: INELIGIBLE,
+      object: `egressip/${egressIP.name}`,
+      egressIPs: [egressIP.name],
+      address,
+      nodes: [node],
+      cause: `${because}, but still has ${address} of ${egressIP.name}`,
+      remedy: 'correct the node, or see that another one can take the address',
+    })),
+  );
