@@ -118,6 +118,9 @@ function track(state: State, entry: Entry, verdict: Verdict, hadNodes: boolean):
   else claims.waiting.delete(entry);
   if (release ? write === 'nothing' : claims.releasing.has(entry)) claims.recount();
   if (verdict.isGranted !== (entry.decided?.isGranted ?? false)) claims.recount();
+  if (entry.decided?.stage === 'Replacing' && verdict.stage !== 'Replacing')
+    for (const address of claims.releasing.get(entry)?.addresses ?? [])
+      claims.replaced.add(address);
   if (release === undefined) claims.releasing.delete(entry);
   else claims.releasing.set(entry, release);
 }

@@ -90,7 +90,10 @@ function inMemory({ claims }: State): Iterable<Tenancy> {
 function* lasting(state: State, before: Ledger): Generator<Tenancy> {
   for (const last of before.values())
     if (last.state === 'refused') yield* refusal(state, last);
-    else if (last.state === 'held' && !isTaken(state, last)) yield* hold(state, last, last.sinceMs);
+    else if (last.state === 'held' && !isTaken(state, last)) {
+      const isRenewed = state.claims.replaced.has(last.address);
+      yield* hold(state, last, isRenewed ? wholeSecond(state) : last.sinceMs);
+    }
 }
 
 function* ended(state: State, before: Ledger): Generator<Tenancy> {

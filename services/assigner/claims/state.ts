@@ -105,6 +105,8 @@ export class Claims {
   readonly waiting = new Set<Entry>();
   /** Those that give up these addresses, once their holds are recorded. */
   readonly releasing = new Map<Entry, Release>();
+  /** Addresses that a living claim has used until just now. Their holds begin anew. */
+  readonly replaced = new Set<string>();
   /** Those that were releasing at the last decision on the ranges. */
   counted: ReadonlySet<Entry> = new Set();
   /** As of that decision: by address, holds by claim or seal, all but uses by `namespaceUid`. */
