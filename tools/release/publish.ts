@@ -1,7 +1,9 @@
 /** `make publish`: pushes the images and the chart of `make dist` to a registry. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { version } from '../../adapters/version.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { settingsOf } from './settings.ts';
@@ -41,11 +43,17 @@ function pushImages(tag: string): void {
   if (archives.length === 0) throw new Error('dist/ has no image; run make dist without IMAGE=off');
   const list = `localhost/sluice-release:${process.pid}`;
   run(podman, 'manifest', 'create', list);
+  const scratch = mkdtempSync(join(tmpdir(), 'sluice-publish-'));
   try {
-    for (const archive of archives)
-      run(podman, 'manifest', 'add', list, `docker-archive:${join(folder, archive)}`);
+    for (const archive of archives) {
+      // podman 4.3 takes no compressed archive here.
+      const unpacked = join(scratch, basename(archive, '.gz'));
+      writeFileSync(unpacked, gunzipSync(readFileSync(join(folder, archive))));
+      run(podman, 'manifest', 'add', list, `docker-archive:${unpacked}`);
+    }
     run(podman, 'manifest', 'push', '--all', list, `docker://${tag}`);
   } finally {
+    rmSync(scratch, { recursive: true });
     run(podman, 'manifest', 'rm', list);
   }
 }
