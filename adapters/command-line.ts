@@ -7,6 +7,8 @@ export interface OptionSpec {
   readonly description: string;
   /** The environment variable that stands in for it. */
   readonly env?: string;
+  /** It takes one value each time, and gives the list of the different ones. */
+  readonly repeats?: true;
   readonly initial?: string;
   readonly choices?: readonly string[];
   /** What is allowed beside the choices, and its description. */
@@ -109,10 +111,22 @@ function dress(command: Command, { out, err }: Writers): void {
 
 const isSub = (word: string, index: number): boolean => index === 0 || word !== 'sluice';
 
-function optionOf({ flags, description, env, initial, choices, also }: OptionSpec): Option {
+function optionOf({
+  flags,
+  description,
+  env,
+  initial,
+  choices,
+  also,
+  repeats,
+}: OptionSpec): Option {
   const option = new Option(flags, description);
   if (env !== undefined) option.env(env);
   if (initial !== undefined) option.default(initial);
+  if (repeats)
+    option.argParser((given, earlier: string[] | undefined) => [
+      ...new Set([...(earlier ?? []), given]),
+    ]);
   if (choices === undefined) return option;
   option.choices([...choices]);
   if (also === undefined) return option;

@@ -29,11 +29,13 @@ export interface Forecast {
   readonly problems: readonly Problem[];
 }
 
+/** With `isStrict`, a problem of something new stays one, although no traffic depends on it. */
 export function forecastOf(
   snapshot: Snapshot,
   given: readonly Fact[],
   nowMs: number,
   withBgp: boolean,
+  isStrict: boolean = false,
 ): Forecast {
   const { facts, claims, losses: ended } = claimPlanOf(snapshot, given, nowMs);
   const routed = (changes: readonly Fact[]): BgpState | undefined =>
@@ -65,7 +67,7 @@ export function forecastOf(
     // The answers of the cloud are assumed, not predicted.
     .filter(({ kind }) => !kind.passes && kind !== CLOUD_DISAGREES)
     .filter(isNew)
-    .map((one) => judged(one, hadTraffic(snapshot, lost, one)));
+    .map((one) => judged(one, isStrict || hadTraffic(snapshot, lost, one)));
   const losses = [
     ...lossesOf(snapshot, facts, { plan, bgp, tenants }),
     ...lostRoutes(routes, egressRoutesOf(future)),

@@ -1,7 +1,8 @@
 /** The options and the help of `sluice plan`. */
 import type { CommandSpec, Options } from '../../adapters/command-line.ts';
 import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
-import { checkCurrentAnswers, directOptions } from '../shared/direct/choice.ts';
+import { checkCurrentAnswers, directOptions, failOnOption } from '../shared/direct/choice.ts';
+import { exit, Failure } from '../shared/failure.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
 export const plan = (terminal: Terminal): CommandSpec => ({
@@ -30,6 +31,7 @@ export const plan = (terminal: Terminal): CommandSpec => ({
         'bgprouting/ or bgpcc/NAME',
     },
     output('table', 'json'),
+    failOnOption,
     excludedOption,
     ...directOptions,
     ...connectionOptions,
@@ -62,8 +64,11 @@ async function runPlan(options: Options, terminal: Terminal): Promise<number> {
     readLive: liveReader(options, terminal.signal),
     output: options['output'] === 'json' ? 'json' : 'table',
     settings: settingsOf(options),
+    failOn: options['failOn'] as 'problem' | 'warning' | undefined,
   } as const;
   requireChange(ask);
+  if (ask.files.includes('-') && words(options, 'from').includes('-'))
+    throw new Failure(exit.usage, '-f and --from cannot both read -', 'Save one of them as a file');
   return checkCurrentAnswers(options, terminal, (log, to) => run(log, ask, to));
 }
 

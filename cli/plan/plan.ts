@@ -13,7 +13,7 @@ import { isWell, problemRecord } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { failoverIn } from '../../analysis/status.ts';
 import { hasClaims } from '../../analysis/why.ts';
-import { printable } from '../../core/sentences.ts';
+import { list, printable } from '../../core/sentences.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
@@ -47,6 +47,7 @@ export interface PlanAsk extends Changes {
   readonly readLive?: ReadLive;
   readonly output: 'table' | 'json';
   readonly settings: Settings;
+  readonly failOn?: 'problem' | 'warning' | undefined;
 }
 
 /** The change would cause a problem for traffic that works. */
@@ -69,7 +70,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const { changed, facts } = draft;
   const withBgp = changed.bgp || (draft.hasBgpConfig && snapshot.knows('components'));
   if (withBgp) requireBgp(snapshot);
-  const forecast = forecastOf(snapshot, facts, nowMs, withBgp);
+  const forecast = forecastOf(snapshot, facts, nowMs, withBgp, ask.failOn !== undefined);
   const { plan: found, bgp, tenants, claims, problems } = forecast;
   const stopped = stoppedBy(snapshot, facts);
   const failover = failoverIn(snapshot);
@@ -80,9 +81,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   if (tenants.unjudged !== '') notes.push(`the selectors are not judged: ${tenants.unjudged}`);
   if (draft.hasBgpConfig && !withBgp) notes.push('the effect on BGP routing is unknown');
   for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
-  const isKnown = tenants.unjudged === '' && (terminal.warnings ?? []).length === 0;
-  const isUnsafe = !isWell(problems) || doubt?.isUnsafe === true;
-  const code = isUnsafe ? UNSAFE : isKnown ? exit.fine : exit.outdated;
+  const code = doubt?.isUnsafe === true ? UNSAFE : exitCodeOf(forecast, files, ask, terminal);
   if (output === 'json') {
     const own = {
       problems: problems.map(problemRecord),
@@ -118,12 +117,31 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   return code;
 }
 
-async function filesOf({ files, recursive }: PlanAsk): Promise<Files> {
+function exitCodeOf(
+  { problems, tenants }: Forecast,
+  files: Files,
+  { failOn }: PlanAsk,
+  terminal: Terminal,
+): number {
+  if (!isWell(problems) || (failOn === 'warning' && problems.length > 0)) return UNSAFE;
+  if (failOn !== undefined && files.hasGaps) return exit.outdated;
+  const isKnown = tenants.unjudged === '' && (terminal.warnings ?? []).length === 0;
+  return isKnown || terminal.acceptsUnknown === true ? exit.fine : exit.outdated;
+}
+
+async function filesOf({ files, recursive, failOn }: PlanAsk): Promise<Files> {
   const inputs: Input[] = [];
+  const folders: string[] = [];
   // kubectl takes `-f a,b`, too.
   for (const path of files.flatMap((one) => (existsSync(one) ? [one] : one.split(','))))
-    inputs.push(...(await readInputs(path, recursive)));
-  return parseFiles(inputs);
+    inputs.push(...(await readInputs(path, recursive, folders)));
+  const parsed = parseFiles(inputs);
+  if (failOn === undefined || folders.length === 0) return parsed;
+  return {
+    ...parsed,
+    hasGaps: true,
+    notes: [...parsed.notes, `left out without -R: ${list(folders)}`],
+  };
 }
 
 async function draftOf(

@@ -187,8 +187,10 @@ export const checkCurrentLog = (
 ): Promise<number> =>
   withCurrentLog(options, terminal, async (log, to) => checked(await check(log, to), to));
 
-export const checked = (code: number, { warnings = [] }: Terminal): number =>
-  code === exit.fine && warnings.length > 0 ? exit.outdated : code;
+export const checked = (
+  code: number,
+  { warnings = [], acceptsUnknown = false }: Terminal,
+): number => (code === exit.fine && warnings.length > 0 && !acceptsUnknown ? exit.outdated : code);
 
 /** One server that accepts connections is enough. */
 async function reachAny(servers: readonly string[]): Promise<void> {

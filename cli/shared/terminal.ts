@@ -19,6 +19,8 @@ export interface Terminal {
   readonly signal: AbortSignal;
   /** What may be wrong with the answer; `writeJson` adds it to each record. */
   readonly warnings?: readonly string[];
+  /** The warnings only say what objects cannot show, and `--fail-on` accepts that. */
+  readonly acceptsUnknown?: boolean;
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
   /** What the active assigner has answered, if it works. */

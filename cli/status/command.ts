@@ -1,7 +1,7 @@
 /** The options and the help of `sluice status`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
 import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
-import { directOptions, withAnswers } from '../shared/direct/choice.ts';
+import { directOptions, failOnOption, withAnswers } from '../shared/direct/choice.ts';
 import { addressIn, nameOf } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
@@ -20,6 +20,7 @@ export const status = (terminal: Terminal): CommandSpec => ({
     output('table', 'wide', 'json'),
     { flags: '-w, --watch', description: 'refresh whenever something changes' },
     { flags: '--no-headers', description: 'only the address rows, separated by tabs' },
+    failOnOption,
     excludedOption,
     ...directOptions,
     ...connectionOptions,
@@ -46,6 +47,7 @@ export const status = (terminal: Terminal): CommandSpec => ({
       watch: options['watch'] === true,
       headers: options['headers'] !== false,
       settings: settingsOf(options),
+      failOn: options['failOn'] as 'problem' | 'warning' | undefined,
     } as const;
     return withAnswers(options, terminal, (log, to, place) => run(log, { ...ask, place }, to));
   },

@@ -28,6 +28,7 @@ export interface StatusAsk extends Filter {
   readonly watch: boolean;
   readonly headers: boolean;
   readonly settings: Settings;
+  readonly failOn?: 'problem' | 'warning' | undefined;
   /** Where the log is, for the first line. */
   readonly place: string;
 }
@@ -174,7 +175,8 @@ class Screen {
 
   show(report: Report): void {
     const { output, watch, headers } = this.#ask;
-    this.exitCode = report.fine ? exit.fine : exit.notFine;
+    const isWarned = this.#ask.failOn === 'warning' && report.problems.length > 0;
+    this.exitCode = report.fine && !isWarned ? exit.fine : exit.notFine;
     const key = watch ? JSON.stringify({ ...report, checkedMs: 0 }) : 'once';
     if (key === this.#shown) return;
     const separator = this.#shown === '' ? '' : '\n';

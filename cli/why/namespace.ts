@@ -28,6 +28,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { isToken, token, topicOf } from '../../core/events/subject.ts';
 import { didYouMean } from '../../core/names.ts';
+import { namespaceAdvice } from '../shared/direct/advice.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
@@ -131,7 +132,11 @@ async function namespaceOf(
   signal: AbortSignal,
 ): Promise<Namespace> {
   if (!hasNamespaces(snapshot) && !snapshot.knows('components'))
-    throw new Failure(exit.unavailable, `the labels of namespace ${name} are unknown`);
+    throw new Failure(
+      exit.unavailable,
+      `the labels of namespace ${name} are unknown`,
+      namespaceAdvice(name),
+    );
   if (!hasNamespaces(snapshot))
     throw new Failure(exit.unavailable, NO_NAMESPACES, 'See: sluice check');
   const [namespace] = namespacesIn(snapshot);

@@ -9,6 +9,7 @@ import { NAMESPACES } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { readingCluster } from '../shared/connection.ts';
+import { namespaceAdvice } from '../shared/direct/advice.ts';
 import { isDirect } from '../shared/direct/choice.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
@@ -55,7 +56,7 @@ export async function podOf(
     );
   const [namespace, name = ''] = [names.at(-2), names.at(-1)];
   const pod =
-    isDirect(options) && typeof options['from'] === 'string'
+    isDirect(options) && typeof options['from'] === 'object'
       ? await dumpedPod(namespace ?? 'default', name, options['from'], terminal)
       : await readPod(namespace, name, options, terminal.signal);
   return { pod, options: readingCluster(isShort ? { ...options, namespace: undefined } : options) };
@@ -64,14 +65,14 @@ export async function podOf(
 async function dumpedPod(
   namespace: string,
   name: string,
-  from: string,
+  from: readonly string[],
   terminal: Terminal,
 ): Promise<Pod> {
   const { dumpedObjects } = await import('../shared/direct/dump.ts');
   const objects = await dumpedObjects(from, terminal, namespace);
   const object = await objects.get(`${NAMESPACES}/${namespace}/pods/${name}`);
   if (object !== undefined) return podIn(namespace, name, object);
-  const advice = `For all its pods: sluice why namespace/${namespace}`;
+  const advice = namespaceAdvice(namespace);
   throw new Failure(exit.unavailable, `pod ${namespace}/${name} is not in the files`, advice);
 }
 

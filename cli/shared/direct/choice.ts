@@ -10,8 +10,15 @@ export const directOptions: readonly OptionSpec[] = [
   {
     flags: '--from <path>',
     description: 'read a dump, must-gather or support bundle: a file, folder or archive, or -',
+    repeats: true,
   },
 ];
+
+export const failOnOption: OptionSpec = {
+  flags: '--fail-on <severity>',
+  description: 'exit with 0 unless this or worse is found, or input is left out',
+  choices: ['problem', 'warning'],
+};
 
 /** Throws Failure 64 if the options name two sources. */
 export function isDirect(options: Options): boolean {
@@ -26,8 +33,8 @@ export function isDirect(options: Options): boolean {
 type Use = (log: Answering, terminal: Terminal, place: string) => Promise<number>;
 
 /**
- * Without Sluice something is always unknown, so good news has the exit code 3. `namespace` is the
- * one that the question is about.
+ * Without Sluice something is always unknown, so good news has the exit code 3, unless
+ * `--fail-on` accepts that. `namespace` is the one that the question is about.
  */
 export async function withAnswers(
   options: Options,
@@ -38,9 +45,10 @@ export async function withAnswers(
   if (!isDirect(options))
     return withLog({ ...options, hasDirect: true }, terminal, (log, at) => use(log, terminal, at));
   const { directLog } = await import('./log.ts');
-  const { log, place, atMs } = await directLog(options, terminal, namespace);
-  const code = await use(log, { ...terminal, nowMs: () => atMs }, place);
-  return code === exit.fine ? exit.outdated : code;
+  const { log, place, atMs, hasGaps } = await directLog(options, terminal, namespace);
+  const acceptsUnknown = options['failOn'] !== undefined && !hasGaps;
+  const code = await use(log, { ...terminal, acceptsUnknown, nowMs: () => atMs }, place);
+  return code === exit.fine && !acceptsUnknown ? exit.outdated : code;
 }
 
 /** The same for answers that begin with the warnings; the terminal adds them to JSON. */

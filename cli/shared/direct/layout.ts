@@ -32,20 +32,28 @@ export const resources: ReadonlySet<string> = new Set([
   ...admissionKinds.map((plural) => `${ADMISSION}/${plural}`),
 ]);
 
-/** `gathered` = `oc adm inspect` wrote it, and `loose` = it is outside of such a tree. */
-export type Role = 'gathered' | 'loose' | 'skipped';
-
 /**
  * `oc adm inspect` writes a kind as `GROUP/PLURAL.yaml` or `GROUP/PLURAL/NAME.yaml`, below
  * `cluster-scoped-resources` or `namespaces/NAME`. A namespace itself is `NAME/NAME.yaml`, and a
- * pod is also `pods/POD/POD.yaml`. Of pods, only those of these namespaces are needed.
+ * pod is also `pods/POD/POD.yaml`.
  */
-export function roleOf(name: string, podsIn: readonly string[]): Role {
-  if (name === '') return 'loose';
-  if (!/\.(ya?ml|json)$/i.test(name) || /(^|\/)\._/.test(name)) return 'skipped';
-  const [, namespace, rest] =
-    /(?:^|\/)(?:cluster-scoped-resources|namespaces\/([^/]+))\/(.+)\.\w+$/.exec(name) ?? [];
-  if (rest === undefined) return 'loose';
+const GATHERED =
+  /^(|.*?\/)(?:cluster-scoped-resources|namespaces\/([^/]+)(?=\/(?:\2\.\w+$|[^/]+\/)))\/(.+)$/;
+/** Other folders in `namespaces/NAME` are somebody's own. */
+const IN_NAMESPACE = /^([^/]+$|(core|pods|apps|batch|autoscaling|policy|[^/.]+\.[^/]+)\/)/;
+
+interface Gathered {
+  /** The folder that `oc adm inspect` wrote: '', or with a slash at its end. */
+  readonly root: string;
+  readonly isNeeded: boolean;
+}
+
+/** Undefined for a file outside of such a tree. Only the pods of these namespaces are needed. */
+export function gatheredAs(name: string, podsIn: readonly string[]): Gathered | undefined {
+  const [, root = '', namespace, file] = GATHERED.exec(name) ?? [];
+  if (file === undefined) return undefined;
+  if (namespace !== undefined && !IN_NAMESPACE.test(file)) return undefined;
+  const rest = file.replace(/\.\w+(\.gz)?$/, '');
   const resource = rest.split('/', 2).join('/');
   const isNeeded =
     resource === 'core/pods' || /^pods\/([^/]+)\/\1$/.test(rest)
@@ -53,5 +61,64 @@ export function roleOf(name: string, podsIn: readonly string[]): Role {
       : ofManager.includes(resource)
         ? evidence.managers.some((one) => one.namespace === namespace)
         : rest === namespace || resources.has(resource);
-  return isNeeded ? 'gathered' : 'skipped';
+  return { root, isNeeded: isNeeded && hasObjectsName(name) };
+}
+
+export const hasObjectsName = (name: string): boolean => /\.(ya?ml|json)(\.gz)?$/i.test(name);
+
+/** Git and file managers leave these behind. */
+export const isLitter = (name: string): boolean =>
+  /(^|\/)(\._|\.git\/|(\.DS_Store|\.gitkeep|Thumbs\.db)$)/.test(name);
+
+export const folderOf = (name: string): string => name.slice(0, name.lastIndexOf('/') + 1);
+
+/** The folders that a tool has filled. Their logs and other files are nobody's input. */
+export class ToolFolders {
+  readonly #gathers = new Set<string>();
+  readonly #stamped = new Set<string>();
+  readonly #bundles = new Set<string>();
+
+  /** An archive has its files in any order, so the answers are final only after the last one. */
+  notice(name: string): void {
+    const gather = /^(|.*?\/)(cluster-scoped-resources|network_logs|host_service_logs)\//.exec(
+      name,
+    );
+    if (gather) this.#gathers.add(gather[1] ?? '');
+    if (/(^|\/)timestamp$/.test(name)) this.#stamped.add(folderOf(name));
+    const bundle = /^(|.*\/)(objects\/version|(?<=sluice\/)versions)\.json$/.exec(name);
+    if (bundle) this.#bundles.add(bundle[1] ?? '');
+  }
+
+  /** One run of `oc adm must-gather` has a folder for each image, beside its timestamp. */
+  runOf(root: string): string {
+    const parent = folderOf(root.slice(0, -1));
+    return this.#stamped.has(parent) && /sha256|latest\/$/.test(root.slice(parent.length))
+      ? parent
+      : root;
+  }
+
+  /** `top` is where people also put files of their own. */
+  placeOf(name: string): 'outside' | 'top' | 'inside' | 'bundled' {
+    const folder = folderOf(name);
+    const isRoot = (path: string): boolean =>
+      this.#gathers.has(path) || this.#bundles.has(path) || this.#stamped.has(path);
+    if (isRoot(folder)) return 'top';
+    if (this.#bundles.has(folder.replace(/objects\/$/, ''))) return 'bundled';
+    for (let above = folder; above !== ''; ) {
+      const isArchive = /\.(tar|tgz|gz)\/$/.test(above);
+      above = folderOf(above.slice(0, -1));
+      if (isArchive && isRoot(above)) return 'outside';
+      if (this.#gathers.has(above) || this.#bundles.has(above) || this.runOf(above) !== above)
+        return 'inside';
+    }
+    return 'outside';
+  }
+}
+
+/** The parts of a path of the API server. `key` is `NAMESPACE/NAME`. */
+export function placeOf(path: string): Record<'resource' | 'namespace' | 'key' | 'query', string> {
+  const [, group = 'core', rest = ''] = /^\/(?:api|apis\/([^/]+))\/[^/]+(.*)$/.exec(path) ?? [];
+  const [, namespace = '', plural = '', name = '', query = ''] =
+    /^(?:\/namespaces\/([^/]+)(?=\/))?\/([^/?]+)\/?([^?]*)\??(.*)$/.exec(rest) ?? [];
+  return { resource: `${group}/${plural}`, namespace, key: `${namespace}/${name}`, query };
 }

@@ -26,6 +26,7 @@ interface DirectLog {
   readonly log: Answering;
   readonly place: string;
   readonly atMs: number;
+  readonly hasGaps: boolean;
 }
 
 /** `namespace` is the one that the question is about, or ''. Throws Failure. */
@@ -37,7 +38,7 @@ export async function directLog(
   const { excluded } = settingsOf(options);
   const { from } = options;
   const objects =
-    typeof from === 'string'
+    typeof from === 'object'
       ? await (await import('./dump.ts')).dumpedObjects(from, terminal, namespace)
       : await liveObjects(options, terminal);
   let survey: Survey;
@@ -66,7 +67,7 @@ export async function directLog(
       if (wanted.follow && !signal.aborted) await once(signal, 'abort');
     },
   };
-  return { log, place, atMs };
+  return { log, place, atMs, hasGaps: survey.hasGaps };
 }
 
 async function eventsOf(

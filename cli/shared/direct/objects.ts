@@ -17,6 +17,8 @@ export interface Objects {
   readonly isLive: boolean;
   /** What could not be read, a sentence each. */
   readonly notes: readonly string[];
+  /** Some input was left out, or may not belong to the rest. The notes say which. */
+  readonly hasGaps?: boolean;
   list(collection: Collection): Promise<Listing>;
   /** Undefined = it does not exist, or is unknown. */
   get(path: string): Promise<unknown>;

@@ -19,14 +19,18 @@ import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts'
 import { list } from '../../../core/sentences.ts';
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
+import { DUMP_ADVICE, NO_EGRESSIP_ADVICE } from './advice.ts';
 import { FRR_NAMESPACES } from './layout.ts';
 import type { Listing, Objects } from './objects.ts';
+import { requireSupported } from './supported.ts';
 
 export interface Survey {
   /** A collection that is missing here counts as not served. */
   readonly lists: ReadonlyMap<Collection, readonly KubeObject[]>;
   readonly platform: string;
   readonly frrNamespace: string;
+  /** Some input was left out, or a request has failed. */
+  readonly hasGaps: boolean;
   readonly way: WayReported;
   readonly hasEgressIPs: boolean;
   readonly knowledge: Knowledge;
@@ -51,6 +55,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     ].map(reader.read),
   );
   const isRouted = routed.some((one) => one !== undefined && one.length > 0);
+  await requireSupported(objects, nodes ?? [], egressIPs ?? []);
   if (nodes === undefined) throw reader.lacks(NODES);
   if (egressIPs === undefined && !isRouted) throw reader.lacks(EGRESSIPS);
   const platform = platformOf(infrastructures ?? [], nodes) || 'None';
@@ -91,6 +96,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
   ];
   return {
     lists,
+    hasGaps: objects.hasGaps === true || egressIPs === undefined || reader.hasFailures,
     platform,
     frrNamespace,
     way,
@@ -123,13 +129,20 @@ class Reader {
     return listing;
   };
 
+  /** A missing right is the caller's choice, but a timeout is not. */
+  get hasFailures(): boolean {
+    const reasons = [...this.unknown.values(), ...(this.objects.unread?.values() ?? [])];
+    return this.objects.isLive && reasons.some((reason) => !reason.startsWith('forbidden'));
+  }
+
   lacks(collection: Collection): Failure {
     const plural = pluralOf(collection);
     const because = this.unknown.get(plural) ?? 'the cluster does not have this kind';
     const [note] = this.objects.notes;
+    const forFiles = collection === EGRESSIPS ? NO_EGRESSIP_ADVICE : DUMP_ADVICE;
     const advice = this.objects.isLive
-      ? ''
-      : 'A dump needs: kubectl get nodes,egressips,namespaces -o yaml';
+      ? `Check the context and your rights: kubectl get ${plural}`
+      : forFiles;
     const why = note === undefined ? because : `${because}; ${note}`;
     const problem = `every answer is unknown without the ${plural} (${why})`;
     return new Failure(exit.unavailable, problem, advice);

@@ -1,25 +1,37 @@
 /** The files of a folder or an archive, one after the other. Nothing is written to the disk. */
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import tar from 'tar-stream';
-import { readInput, refuseUrl, textOfStream, unreadable } from './input.ts';
+import { refuseUrl, unreadable } from './input.ts';
 
+/** A file can be opened once, during its visit. */
 export interface Entry {
-  /** Inside the folder or archive; '' = the path is a single file. */
+  /** Below the given path, where an archive counts as a folder; '' = the path itself. */
   readonly name: string;
   /** For messages. */
   readonly file: string;
-  /** Call it before the next entry, or never. Throws Failure 64. */
-  readonly read: () => Promise<string>;
+  /** Passes the file to `use`, or else visits the files of the archive. Throws Failure 64. */
+  readonly open: (use: (content: Content) => Promise<void>) => Promise<void>;
 }
 
-const MOST_ENTRIES = 1_000_000;
-const MOST_UNPACKED_GIB = 100;
-/** A tar file has its signature at the end of this many bytes. */
-const HEAD = 262;
+/** A file without its compression. It need not be read to its end. */
+export interface Content {
+  /** The first bytes, which the stream also has. */
+  readonly head: Buffer;
+  readonly stream: Readable;
+}
+
+type Visit = (entry: Entry) => Promise<void>;
+type Place = Pick<Entry, 'name' | 'file'> & { readonly depth: number; readonly size?: number };
+type Bytes = AsyncIterable<Buffer>;
+
+const MAX_ENTRIES = 1_000_000;
+const MAX_UNPACKED_GIB = 100;
+const MAX_NESTED_ARCHIVES = 3;
+const HEAD_BYTES = 4_096;
 
 const otherFormats: Readonly<Record<string, string>> = {
   'PK\x03\x04': 'zip',
@@ -29,79 +41,121 @@ const otherFormats: Readonly<Record<string, string>> = {
   '7z\xbc\xaf': '7z',
 };
 
-/** Throws Failure 64 if the path cannot be read, or an archive ends too early. */
-export async function* entriesOf(path: string): AsyncGenerator<Entry> {
+/** Throws Failure 64 if the path does not exist. A limit or the signal ends the walk. */
+export async function walk(path: string, signal: AbortSignal, visit: Visit): Promise<void> {
   refuseUrl(path);
-  try {
-    const isFolder = path !== '-' && (await stat(path)).isDirectory();
-    let entries = 0;
-    for await (const entry of isFolder ? inFolder(path, '') : inFile(path)) {
-      if (++entries > MOST_ENTRIES) throw new Error(`it has more than ${MOST_ENTRIES} files`);
-      yield entry;
+  const walker = new Walker(signal, visit);
+  const place = { name: '', file: path, depth: 0 };
+  if (path === '-') await walker.file(place, () => process.stdin);
+  else if ((await stat(path).catch(unreadable(path))).isDirectory()) await walker.folder(place);
+  else await walker.file(place, () => createReadStream(path));
+}
+
+class Walker {
+  readonly #signal: AbortSignal;
+  readonly #visit: Visit;
+  #entries = 0;
+  #unpacked = 0;
+  #isExhausted = false;
+
+  constructor(signal: AbortSignal, visit: Visit) {
+    this.#signal = signal;
+    this.#visit = visit;
+  }
+
+  /** Links are not followed: they could lead out of the folder, or in a circle. */
+  async folder(place: Place): Promise<void> {
+    const found = await readdir(place.file, { withFileTypes: true }).catch(
+      (error: unknown) => error as Error,
+    );
+    if (found instanceof Error)
+      return this.#refuse({ ...place, name: posix.join(place.name, '*.yaml') }, found.message);
+    for (const entry of found.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const file = join(place.file, entry.name);
+      const inner = { name: posix.join(place.name, entry.name), file, depth: 0 };
+      if (!(await this.#admits(inner))) return;
+      if (entry.isDirectory()) await this.folder(inner);
+      else if (entry.isFile()) await this.file(inner, () => createReadStream(file));
+      else await this.#refuse(inner, NO_FILE);
     }
-  } catch (error) {
-    unreadable(path)(error);
+  }
+
+  file(place: Place, bytes: () => Bytes): Promise<void> {
+    const { name, file } = place;
+    return this.#visit({
+      name,
+      file,
+      open: (use) => this.#open(place, bytes(), use).catch(unreadable(file)),
+    });
+  }
+
+  #refuse({ name, file }: Place, because: string): Promise<void> {
+    const fail = async (): Promise<never> => unreadable(file)(because);
+    return this.#visit({ name, file, open: fail });
+  }
+
+  /** The limits count for all archives together. */
+  async #admits(place: Place): Promise<boolean> {
+    if (this.#isExhausted || this.#signal.aborted) return false;
+    this.#unpacked += place.size ?? 0;
+    if (++this.#entries <= MAX_ENTRIES && this.#unpacked <= MAX_UNPACKED_GIB * 2 ** 30) return true;
+    this.#isExhausted = true;
+    const limit = `${MAX_ENTRIES} files or ${MAX_UNPACKED_GIB} GiB`;
+    await this.#refuse({ ...place, name: '' }, `reading ends after ${limit}; name a part`);
+    return false;
+  }
+
+  /** The content decides, not the name: a pipe has none. */
+  async #open(place: Place, bytes: Bytes, use: (content: Content) => Promise<void>): Promise<void> {
+    const raw = await peek(bytes);
+    let content = raw;
+    try {
+      if (startsWith(raw, '\x1f\x8b'))
+        content = await peek(pipeline(raw.stream, createGunzip({ chunkSize: 2 ** 18 }), () => {}));
+      for (const [start, format] of Object.entries(otherFormats))
+        if (startsWith(content, start))
+          throw new Error(`it is a ${format} archive; unpack it, or use tar.gz`);
+      const isArchive = content.head.toString('latin1', 257, 262) === 'ustar';
+      await (isArchive ? this.#archive(place, content.stream) : use(content));
+    } finally {
+      content.stream.destroy();
+      raw.stream.destroy();
+    }
+  }
+
+  async #archive(outer: Place, stream: Readable): Promise<void> {
+    if (outer.depth >= MAX_NESTED_ARCHIVES)
+      throw new Error(`it is inside ${MAX_NESTED_ARCHIVES} other archives; unpack them`);
+    const archive = tar.extract();
+    stream.on('error', (error) => archive.destroy(error)).pipe(archive);
+    for await (const entry of archive) {
+      const { name, type, size } = entry.header;
+      const file = `${outer.file}:${name}`;
+      const place = { name: posix.join(outer.name, name), file, size, depth: outer.depth + 1 };
+      if (!(await this.#admits(place))) return;
+      const chunks = chunksOf(entry as Bytes);
+      // This iterator has no `return`, with which a reader that stops would end the archive.
+      const lent = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
+      if (type === 'file') await this.file(place, () => lent);
+      else if (type !== 'directory') await this.#refuse(place, NO_FILE);
+      for await (const _ of chunks) if (this.#signal.aborted) return;
+    }
   }
 }
 
-/** Links are not followed: they could lead out of the folder, or in a circle. */
-async function* inFolder(root: string, folder: string): AsyncGenerator<Entry> {
-  const found = await readdir(join(root, folder), { withFileTypes: true }).catch(
-    (error: unknown) => error as Error,
-  );
-  if (found instanceof Error) {
-    const file = join(root, folder);
-    yield { name: `${folder}/*.yaml`, file, read: async () => unreadable(file)(found) };
-    return;
-  }
-  for (const entry of found.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const name = folder === '' ? entry.name : `${folder}/${entry.name}`;
-    const file = join(root, name);
-    if (entry.isDirectory()) yield* inFolder(root, name);
-    else if (entry.isFile()) yield { name, file, read: () => readInput(file) };
-  }
+const NO_FILE = 'it is a link or a special file; give its target its own --from';
+
+const startsWith = ({ head }: Content, start: string): boolean =>
+  head.toString('latin1', 0, start.length) === start;
+
+async function* chunksOf(bytes: Bytes): AsyncGenerator<Buffer> {
+  yield* bytes;
 }
 
-/** The content decides, not the name: a pipe has none. */
-async function* inFile(path: string): AsyncGenerator<Entry> {
-  const source = path === '-' ? process.stdin : createReadStream(path);
-  try {
-    let { head, stream } = await peek(source);
-    if (head.startsWith('\x1f\x8b'))
-      ({ head, stream } = await peek(
-        pipeline(stream, createGunzip({ chunkSize: 2 ** 18 }), () => {}),
-      ));
-    const [, other] = Object.entries(otherFormats).find(([start]) => head.startsWith(start)) ?? [];
-    if (other !== undefined) throw new Error(`it is a ${other} archive; unpack it, or use tar.gz`);
-    if (head.slice(HEAD - 5, HEAD) === 'ustar') yield* inArchive(path, stream);
-    else yield { name: '', file: path, read: () => textOfStream(stream).catch(unreadable(path)) };
-  } finally {
-    source.destroy();
-  }
-}
-
-async function* inArchive(path: string, stream: Readable): AsyncGenerator<Entry> {
-  const archive = tar.extract();
-  stream.on('error', (error) => archive.destroy(error)).pipe(archive);
-  let unpacked = 0;
-  for await (const entry of archive) {
-    const { name, type, size } = entry.header;
-    unpacked += size;
-    if (unpacked > MOST_UNPACKED_GIB * 2 ** 30)
-      throw new Error(`it unpacks to more than ${MOST_UNPACKED_GIB} GiB`);
-    const file = `${path}:${name}`;
-    const read = (): Promise<string> =>
-      textOfStream(entry as AsyncIterable<Buffer>, size).catch(unreadable(file));
-    if (type === 'file') yield { name, file, read };
-    entry.resume();
-  }
-}
-
-/** The first bytes as Latin-1, and a stream that still has them. */
-async function peek(source: Readable): Promise<{ head: string; stream: Readable }> {
-  const chunks: AsyncIterableIterator<Buffer> = source[Symbol.asyncIterator]();
+async function peek(bytes: Bytes): Promise<Content> {
+  const chunks = chunksOf(bytes);
   let first = Buffer.alloc(0);
-  while (first.length < HEAD) {
+  while (first.length < HEAD_BYTES) {
     const { done, value } = await chunks.next();
     if (done === true) break;
     first = Buffer.concat([first, value]);
@@ -110,5 +164,8 @@ async function peek(source: Readable): Promise<{ head: string; stream: Readable 
     yield first;
     yield* chunks;
   }
-  return { head: first.toString('latin1', 0, HEAD), stream: Readable.from(all()) };
+  const stream = Readable.from(all());
+  // A stream that nobody has read must close its file, too.
+  stream.on('close', () => void chunks.return(undefined).catch(() => {}));
+  return { head: first.subarray(0, HEAD_BYTES), stream };
 }

@@ -14,13 +14,17 @@ export interface Input {
 }
 
 /**
- * As for `kubectl -f`: of a folder, the files that end in .yaml, .yml or .json, by name. Throws
- * Failure 64.
+ * As for `kubectl -f`: of a folder, the files that end in .yaml, .yml or .json, by name. Adds the
+ * folders that it does not enter to `skipped`. Throws Failure 64.
  */
-export async function readInputs(path: string, recursive = false): Promise<readonly Input[]> {
+export async function readInputs(
+  path: string,
+  recursive = false,
+  skipped: string[] = [],
+): Promise<readonly Input[]> {
   refuseUrl(path);
   const isFolder = path !== '-' && (await stat(path).catch(unreadable(path))).isDirectory();
-  const files = isFolder ? await filesIn(path, recursive) : [path];
+  const files = isFolder ? await filesIn(path, recursive, skipped) : [path];
   if (files.length === 0)
     throw new Failure(exit.usage, `the folder ${path} has no .yaml, .yml or .json file`);
   const inputs: Input[] = [];
@@ -33,12 +37,17 @@ export function refuseUrl(path: string): void {
     throw new Failure(exit.usage, `${path} is not a file`, 'Download it, or pipe it and name -');
 }
 
-async function filesIn(folder: string, recursive: boolean): Promise<readonly string[]> {
+async function filesIn(
+  folder: string,
+  recursive: boolean,
+  skipped: string[],
+): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(unreadable(folder));
   const files: string[] = [];
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) files.push(...(recursive ? await filesIn(path, true) : []));
+    if (entry.isDirectory() && recursive) files.push(...(await filesIn(path, true, skipped)));
+    else if (entry.isDirectory()) skipped.push(path);
     else if (/\.(yaml|yml|json)$/.test(path)) files.push(path);
   }
   return files;
@@ -58,12 +67,8 @@ function refuseAbove(bytes: number): void {
   if (bytes > MOST_MIB * 2 ** 20) throw new Error(`it is larger than ${MOST_MIB} MiB`);
 }
 
-/** `expected` is its size in bytes, if that is known. Throws Error. */
-export async function textOfStream(
-  stream: AsyncIterable<Buffer>,
-  expected: number = 0,
-): Promise<string> {
-  refuseAbove(expected);
+/** Throws Error. */
+export async function textOfStream(stream: AsyncIterable<Buffer>): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of stream) {

@@ -45,6 +45,10 @@ export class ObjectReader<Kind extends KindName> {
     return this.#skipped.length;
   }
 
+  get hasRepeatedKeys(): boolean {
+    return this.#repeated.size > 0;
+  }
+
   /** What people should know about the documents so far, a sentence each. */
   get notes(): readonly string[] {
     const others = `${count(this.skipped, 'object')} of another kind`;

@@ -8,6 +8,8 @@ import { type KindName, type Manifest, ObjectReader } from './objects.ts';
 export interface Parsed<Kind extends KindName> {
   readonly objects: readonly Manifest<Kind>[];
   readonly notes: readonly string[];
+  /** A part of the files was left out, which a note names. Other kinds do not count. */
+  readonly hasGaps: boolean;
 }
 
 /** Throws Failure 64 with the file, line and column, or if the files have no object at all. */
@@ -22,7 +24,7 @@ export function parseObjects<Kind extends KindName>(
     );
     const [first] = inputs;
     if (first === undefined || objects.length + reader.skipped > 0)
-      return { objects, notes: reader.notes };
+      return { objects, notes: reader.notes, hasGaps: reader.hasRepeatedKeys };
     throw new Failure(exit.usage, `no objects in ${inputs.length > 1 ? 'the files' : first.file}`);
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;

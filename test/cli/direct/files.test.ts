@@ -180,10 +180,11 @@ describe('answers from files', function () {
     const bytes = await archiveOf({ '../outside.yaml': whole, [outside]: whole });
     await assertPlaced(write('in/hostile.tar', bytes));
     assert.deepEqual(fs.readdirSync(folder, { recursive: true }), ['in', 'in/hostile.tar']);
+    fs.rmSync(join(folder, 'in/hostile.tar'));
     fs.symlinkSync(write('other.yaml', whole), join(folder, 'in/link.yaml'));
     fs.symlinkSync(folder, join(folder, 'in/circle'));
     const { code, err } = await ask(['status', '--from', join(folder, 'in')]);
-    assert.deepEqual([code, /has no nodes and no EgressIPs/.test(err)], [64, true], err);
+    assert.deepEqual([code, /circle \(it is a link/.test(err)], [64, true], err);
   });
 
   it('names a file that is too large, and reads on', async () => {
