@@ -1,5 +1,6 @@
 /** Reads what the watcher and the publisher would read, and notes what stays unknown. */
 import { resourceKinds, routingKindsWith, wayPaths, wayShownBy } from '../../../analysis/check.ts';
+import { REMOVED_LABEL } from '../../../core/annotations.ts';
 import type { WayReported } from '../../../core/events/outcome.ts';
 import { property, textOf } from '../../../core/json.ts';
 import {
@@ -61,7 +62,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
   const platform = platformOf(infrastructures ?? [], nodes) || 'None';
   const [frrNamespace, way] = await Promise.all([
     isRouted ? readRouting(reader, frrIn) : '',
-    wayIn(objects, egressIPs ?? [], platform),
+    wayIn(objects, nodes, egressIPs ?? [], platform),
     isCloud(platform) && reader.read(CloudPrivateIPConfig.collection),
   ]);
   const { lists, unknown } = reader;
@@ -167,6 +168,7 @@ async function readRouting(reader: Reader, given: string | undefined): Promise<s
 
 async function wayIn(
   objects: Objects,
+  nodes: readonly KubeObject[],
   egressIPs: readonly KubeObject[],
   platform: string,
 ): Promise<WayReported> {
@@ -175,7 +177,14 @@ async function wayIn(
     return [path, { status: body === undefined ? 404 : 200, body, message: '', retryAfterMs: 0 }];
   };
   const answers = new Map(await Promise.all(wayPaths.map(answerTo)));
-  return wayShownBy(answers, egressIPs, platform, objects.isLive ? objects.atMs : 0);
+  const shown = wayShownBy(answers, egressIPs, platform, objects.isLive ? objects.atMs : 0);
+  // A dump seldom has the admission policies, but only assist removes a label.
+  const hasRemoved = nodes.some(
+    ({ metadata }) => property(metadata, 'annotations', REMOVED_LABEL) !== undefined,
+  );
+  return !objects.isLive && shown.way === 'never' && hasRemoved
+    ? { ...shown, way: 'assist' }
+    : shown;
 }
 
 /** Only the admission policies show assist and pools. */

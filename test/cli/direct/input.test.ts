@@ -7,6 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import tar from 'tar-stream';
 import { stringifyYaml as yaml } from '../../../adapters/yaml.ts';
+import { REMOVED_LABEL } from '../../../core/annotations.ts';
 import { assignable, nodeObject } from '../../../dev/cluster/objects.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { ask } from './ask.ts';
@@ -195,6 +196,16 @@ describe('the input of --from', function () {
     const other = gather('mg', [{ ...n1, metadata: { name: 'n1' } }], [], 'OpenShiftSDN');
     await assertAnswer(STATUS, other, 69, /runs OpenShiftSDN, not OVN-Kubernetes/);
     await assertAnswer(STATUS, { dump, a: yaml(egressIP('mail', 'x.x.x.x')) }, 1, /InvalidAddress/);
+  });
+
+  it('knows assist by a label that it has removed', async () => {
+    const dead = nodeObject('n2', 2, { ready: false, annotations: { [REMOVED_LABEL]: '' } });
+    await assertAnswer(
+      `${STATUS} -o json`,
+      { a: listOf(n1, dead, web) },
+      3,
+      /"failover": "assisted"/,
+    );
   });
 
   it('checks a pull request with the command of the manual', async () => {
