@@ -48,6 +48,8 @@ async function read(
   const parts = sources.flatMap((source) => source.parts);
   const { found, doubts } = merge(parts);
   const gaps = [...doubts, ...sources.flatMap((source) => [...source.gaps])];
+  // A cluster whose nodes were all left out is not one without nodes.
+  if (gaps.length > 0 && found.get(NODE_RESOURCE)?.size === 0) found.delete(NODE_RESOURCE);
   if (found.size === 0)
     throw new Failure(exit.usage, gaps[0] ?? `${place} has no nodes and no EgressIPs`, DUMP_ADVICE);
   const otherKinds = new Set(sources.flatMap((source) => [...source.otherKinds]));

@@ -24,7 +24,11 @@ export async function requireSupported(
   egressIPs: readonly KubeObject[],
 ): Promise<void> {
   const refusal = (problem: string, advice: string): Failure =>
-    new Failure(exit.unavailable, problem + statusesText(nodes, egressIPs), advice);
+    new Failure(
+      exit.unavailable,
+      [problem + statusesText(nodes, egressIPs), ...objects.notes.slice(0, 1)].join('; '),
+      advice,
+    );
   const ofNodes = nodes.map((node) => annotationOf(node, PRIMARY_IFADDR)).filter(Boolean);
   const assigned = egressIPs
     .flatMap(assignedItems)
@@ -72,7 +76,7 @@ function statusesText(nodes: readonly KubeObject[], egressIPs: readonly KubeObje
     const down = hosts.filter((host) => !ready.has(host));
     if (missing > 0)
       troubled.push(`${name} has ${count(missing, 'address', 'addresses')} without a node`);
-    else if (down.length > 0) troubled.push(`${name} is on ${list(down)} (not ready)`);
+    else if (down.length > 0) troubled.push(`${name} is on ${list(down)} (not ready, or missing)`);
     else if (hosts.length > 0) placed.push(`${name} is on ${list(hosts)}`);
   }
   const all = [...troubled, ...placed];

@@ -191,6 +191,10 @@ describe('the input of --from', function () {
   it('does not blame the cluster for what it cannot judge', async () => {
     const cleaned = dump.replace(/10\.0\.(\d)\.(\d)/g, 'x-ipv4-00000000$1$2-x');
     await assertAnswer(STATUS, { cleaned }, 69, /obfuscated.* web is on n1/);
+    const unnamed = cleaned.replace('name: n1', 'name: ""');
+    await assertAnswer(STATUS, { unnamed }, 69, /or missing\); Node .* is left out/);
+    const nodeless = listOf({ ...n1, metadata: {} }, mail);
+    await assertAnswer(STATUS, { nodeless }, 69, /without the nodes .* is left out/);
     const old = listOf(n1, mail).replace('host-cidrs', 'host-addresses');
     await assertAnswer(STATUS, { old }, 69, /too old.* mail has 1 address without a node/);
     const other = gather('mg', [{ ...n1, metadata: { name: 'n1' } }], [], 'OpenShiftSDN');
