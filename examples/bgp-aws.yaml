@@ -1,5 +1,5 @@
 # A pod network over BGP on AWS. Sluice finds the neighbors in your VPC Route Server, creates the peers there,
-# and turns off the source/destination check of the router nodes. `docs/guide/aws.md` has the IAM role.
+# and turns off the source/destination check of the workers. `docs/guide/aws.md` has the IAM role.
 # Works in every way. Replace the region and the Route Server's ID with yours; the values here fit the
 # emulator of `make up AWS=emulator`.
 #
@@ -13,6 +13,8 @@ metadata:
 spec:
   platform: AWS
   routerNodeSelector: { bgp_router: "true" }
+  # Without this, AWS drops the traffic of pods on workers that are no routers.
+  forwardingNodeSelector: { node-role.kubernetes.io/worker: "" }
   bgp:
     localASN: 65001
     livenessDetection: bfd

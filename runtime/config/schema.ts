@@ -83,8 +83,8 @@ export const environment = {
     ),
     'nats://127.0.0.1:4222',
   ),
-  natsUser: setting('NATS_USER', 'The login at NATS.', text('the name of a user')),
-  natsPassword: setting('NATS_PASSWORD', 'The password of that login.', text('a password')),
+  natsUser: setting('NATS_USER', 'The user at NATS.', text('the name of a user')),
+  natsPassword: setting('NATS_PASSWORD', 'The password of that user.', text('a password')),
   natsCaFile: setting(
     'NATS_CA',
     'The authority of the certificate of NATS; without it, those of the system.',
