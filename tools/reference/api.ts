@@ -25,15 +25,26 @@ interface Crd {
 
 export function apiSections(): string[] {
   const files = globSync('helm/sluice/crds/*.yaml').toSorted();
+  const firstKinds = new Map<string, string>();
   return files.flatMap((file) => {
     const { group, names, versions } = (parseYaml(readFileSync(file, 'utf8')) as Crd).spec;
     const short = (names.shortNames ?? []).map((name) => `, short name ${code(name)}`).join('');
     return versions.map(({ name, schema: { openAPIV3Schema: root } }) => {
       const rows = ['spec', 'status'].flatMap((key) => rowsOf(root.properties?.[key], key));
       const title = `${names.kind} (${code(`${group}/${name}`)}${short})`;
-      return section(title, ['field', 'type', 'meaning'], rows);
+      const shortened = rows.map((row) => withoutRepetition(row, names.kind, firstKinds));
+      return section(title, ['field', 'type', 'meaning'], shortened);
     });
   });
+}
+
+/** A field that an earlier kind has with the same meaning only refers to that kind. */
+function withoutRepetition(row: string[], kind: string, firstKinds: Map<string, string>): string[] {
+  const key = row.join('\n');
+  const firstKind = firstKinds.get(key);
+  if (firstKind !== undefined) return [...row.slice(0, -1), `As in ${firstKind}.`];
+  firstKinds.set(key, kind);
+  return row;
 }
 
 function rowsOf(parent: Schema | undefined, path: string): string[][] {
