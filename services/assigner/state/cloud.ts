@@ -147,10 +147,10 @@ export function observeUnanswered(state: State, egressIP: EgressIPState): void {
   if (state.failures.size === 0) return;
   for (const [address, { node }] of egressIP.assignments) {
     const failure = state.failures.get(address);
-    if (failure?.node !== node || !failure.unanswered) continue;
+    if (failure?.node !== node) continue;
     // An address has one timer, the earliest: this one may have been replaced.
     if (failure.countsFromMs > state.nowMs) state.setTimer(failure.countsFromMs, address);
-    else addFailure(egressIP, address, node);
+    else if (failure.unanswered) addFailure(egressIP, address, node);
   }
 }
 
