@@ -2,7 +2,8 @@
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { TopicKind } from '../core/kinds.ts';
-import type { Knowledge, Need } from '../core/knowledge.ts';
+import type { Knowledge, Need, Plural } from '../core/knowledge.ts';
+import type { KubeObject } from '../core/ports.ts';
 import type { Overview } from '../core/service.ts';
 import { apply } from '../services/assigner/apply.ts';
 import { decide } from '../services/assigner/decide.ts';
@@ -64,6 +65,19 @@ export class Snapshot {
     if (need !== 'namespaces') return this.#knowledge?.known.has(need) ?? true;
     const event = this.latest('watcher', 'namespacelist', 'cluster')?.event;
     return event?.kind === 'NamespaceListObserved' && event.listed;
+  }
+
+  /**
+   * The objects as they were listed; a plan does not change them. Undefined = the kind is unknown
+   * or not served, or the events are from an installation.
+   */
+  rawObjects(plural: Plural): readonly KubeObject[] | undefined {
+    return this.#knowledge?.objects?.get(plural);
+  }
+
+  /** Where the objects prove that frr-k8s runs. */
+  get frrNamespace(): string | undefined {
+    return this.#knowledge?.frrNamespace;
   }
 
   latest(stream: ServiceName, kind: TopicKind, name: string): StoredEvent | undefined {

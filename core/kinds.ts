@@ -66,6 +66,12 @@ export const kinds = {
   BGPSessionState: kind(FRR_K8S, 'bgpsessionstates', 'bgpsession', FRR_NAMESPACE),
 } satisfies Readonly<Record<string, Kind>> & Readonly<Record<ManagedKind, Kind>>;
 
+/** No component reads these. Only `--direct` and `--from` do, with the rights of the caller. */
+export const diagnosticKinds = {
+  FRRNodeState: kind(FRR_K8S, 'frrnodestates', ''),
+  NodeNetworkState: kind('nmstate.io/v1beta1', 'nodenetworkstates', ''),
+} satisfies Readonly<Record<string, Kind>>;
+
 /** The kind in a cluster whose frr-k8s runs in that namespace. */
 export const withFrrIn = (namespace: string, usual: Kind): Kind =>
   usual.namespace === FRR_NAMESPACE

@@ -1,5 +1,10 @@
 /** What an answer can rest on, and which of that its source has (ADR 55). */
-import type { kinds } from './kinds.ts';
+import type { diagnosticKinds, kinds } from './kinds.ts';
+import type { KubeObject } from './ports.ts';
+
+export type Plural =
+  | (typeof kinds)[keyof typeof kinds]['plural']
+  | (typeof diagnosticKinds)[keyof typeof diagnosticKinds]['plural'];
 
 export type Need =
   /** Whether the nodes answer. */
@@ -11,10 +16,14 @@ export type Need =
   /** Whether Sluice takes part in assigning addresses. */
   | 'way'
   /** All objects of a kind. A kind that the cluster does not serve is known to have none. */
-  | (typeof kinds)[keyof typeof kinds]['plural'];
+  | Plural;
 
 /** What a command has learned from objects alone. */
 export interface Knowledge {
   /** Each `Need` that is not listed here is unknown. */
   readonly known: ReadonlySet<string>;
+  /** The objects as they were listed, by plural. The pods are those of frr-k8s. */
+  readonly objects?: ReadonlyMap<string, readonly KubeObject[]>;
+  /** Where frr-k8s runs; absent = nothing proves it. */
+  readonly frrNamespace?: string;
 }

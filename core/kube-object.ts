@@ -267,3 +267,6 @@ export function parseDuration(text: string): number | undefined {
     sum += Number(amount) * (UNIT_MS[unit] ?? UNIT_MS[unit.charAt(0)] ?? 0);
   return sum;
 }
+
+export const namespaceNameOf = ({ metadata }: KubeObject): string =>
+  textOf(property(metadata, 'namespace'));

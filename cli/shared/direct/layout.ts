@@ -1,6 +1,6 @@
 /** Which files of a folder or archive hold objects that an answer needs. */
 import { evidence } from '../../../analysis/check.ts';
-import { FRR_NAMESPACE, kinds } from '../../../core/kinds.ts';
+import { diagnosticKinds, FRR_NAMESPACE, kinds } from '../../../core/kinds.ts';
 
 /** Where frr-k8s usually runs: on OpenShift, alone, and with MetalLB. */
 export const FRR_NAMESPACES: readonly string[] = [
@@ -25,7 +25,7 @@ export const resourceOf = (apiVersion: string, plural: string): string =>
   `${apiVersion.includes('/') ? apiVersion.split('/')[0] : 'core'}/${plural}`;
 
 export const resources: ReadonlySet<string> = new Set([
-  ...Object.values(kinds)
+  ...Object.values({ ...kinds, ...diagnosticKinds })
     .filter((kind) => kind !== kinds.Event && kind !== kinds.Machine)
     .map(({ apiVersion, plural }) => resourceOf(apiVersion, plural)),
   ...ofManager,

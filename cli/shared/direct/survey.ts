@@ -1,10 +1,13 @@
 /** Reads what the watcher and the publisher would read, and notes what stays unknown. */
 import { resourceKinds, routingKindsWith, wayPaths, wayShownBy } from '../../../analysis/check.ts';
+import { contains, parseAddress } from '../../../core/address.ts';
 import { REMOVED_LABEL } from '../../../core/annotations.ts';
 import type { WayReported } from '../../../core/events/outcome.ts';
 import { property, textOf } from '../../../core/json.ts';
 import {
+  ADVERTISEMENTS,
   CLAIMS,
+  diagnosticKinds,
   EGRESSIPS,
   kinds,
   NAMESPACES,
@@ -16,13 +19,14 @@ import type { Knowledge } from '../../../core/knowledge.ts';
 import { assignedItems, textsOf } from '../../../core/kube-object.ts';
 import { isCloud } from '../../../core/cloud-private-ip.ts';
 import { ownerOf } from '../../../core/events/claims.ts';
+import { primaryIfaddr } from '../../../core/node-annotations.ts';
 import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
 import { DUMP_ADVICE, NO_EGRESSIP_ADVICE } from './advice.ts';
-import { FRR_NAMESPACES } from './layout.ts';
-import type { Listing, Objects } from './objects.ts';
+import { findFrr, type FrrInstallation } from './frr.ts';
+import type { Objects } from './objects.ts';
 import { requireSupported } from './supported.ts';
 
 export interface Survey {
@@ -52,6 +56,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
       CLAIMS,
       RANGES,
       NAMESPACES,
+      ADVERTISEMENTS,
       ...resourceKinds.map((one) => one.collection),
     ].map(reader.read),
   );
@@ -60,10 +65,12 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
   if (nodes === undefined) throw reader.lacks(NODES);
   if (egressIPs === undefined && !isRouted) throw reader.lacks(EGRESSIPS);
   const platform = platformOf(infrastructures ?? [], nodes) || 'None';
-  const [frrNamespace, way] = await Promise.all([
-    isRouted ? readRouting(reader, frrIn) : '',
+  const [frr, way] = await Promise.all([
+    isRouted ? readRouting(reader, frrIn) : undefined,
     wayIn(objects, nodes, egressIPs ?? [], platform),
-    isCloud(platform) && reader.read(CloudPrivateIPConfig.collection),
+    isCloud(platform)
+      ? reader.read(CloudPrivateIPConfig.collection)
+      : readHostSettings(reader, nodes, egressIPs ?? []),
   ]);
   const { lists, unknown } = reader;
   const isClaimed = egressIPs?.some(({ metadata }) =>
@@ -99,10 +106,14 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     lists,
     hasGaps: objects.hasGaps === true || egressIPs === undefined || reader.hasFailures,
     platform,
-    frrNamespace,
+    frrNamespace: frr?.namespace ?? '',
     way,
     hasEgressIPs: egressIPs !== undefined,
-    knowledge: { known: new Set([...reader.known, ...(wayNotes.length === 0 ? ['way'] : [])]) },
+    knowledge: {
+      known: new Set([...reader.known, ...(wayNotes.length === 0 ? ['way'] : [])]),
+      objects: reader.raw,
+      ...(frr?.isCertain && { frrNamespace: frr.namespace }),
+    },
     unknown: notes,
   };
 }
@@ -112,6 +123,8 @@ const pluralOf = (collection: Collection): string => /([^/?]+)(\?.*)?$/.exec(col
 class Reader {
   readonly objects: Objects;
   readonly lists = new Map<Collection, readonly KubeObject[]>();
+  /** The first list of each kind, by plural. */
+  readonly raw = new Map<string, readonly KubeObject[]>();
   /** The plurals of the kinds that were listed, or that the cluster does not have. */
   readonly known = new Set<string>();
   /** Why, by plural. */
@@ -127,6 +140,7 @@ class Reader {
     if (listing === 'absent') return undefined;
     if ('unknown' in listing) return void this.unknown.set(pluralOf(collection), listing.unknown);
     this.lists.set(collection, listing);
+    if (!this.raw.has(pluralOf(collection))) this.raw.set(pluralOf(collection), listing);
     return listing;
   };
 
@@ -150,20 +164,44 @@ class Reader {
   }
 }
 
-const hasObjects = (listing: Listing): boolean => Array.isArray(listing) && listing.length > 0;
-
-/** Returns the namespace of frr-k8s: the given one, or the usual one that has configurations. */
-async function readRouting(reader: Reader, given: string | undefined): Promise<string> {
-  const names = given ? [given] : FRR_NAMESPACES;
-  const found = await Promise.all(
-    names.map((name) => reader.objects.list(withFrrIn(name, FRRConfiguration).collection)),
-  );
-  const namespace = names[Math.max(0, found.findIndex(hasObjects))] ?? '';
+async function readRouting(reader: Reader, given: string | undefined): Promise<FrrInstallation> {
+  const frr = await findFrr(reader.objects, given);
+  const { namespace, configurations } = frr;
   await Promise.all(routingKindsWith(namespace).map(({ collection }) => reader.read(collection)));
+  if (reader.lists.get(ADVERTISEMENTS)?.length)
+    await reader.read(diagnosticKinds.FRRNodeState.collection);
+  if (configurations !== undefined) {
+    reader.raw.set(FRRConfiguration.plural, configurations);
+    reader.unknown.delete(FRRConfiguration.plural);
+    reader.known.add(FRRConfiguration.plural);
+  }
   // Without its pod, a session would count as stale.
   if (reader.unknown.has('pods'))
     reader.lists.delete(withFrrIn(namespace, kinds.BGPSessionState).collection);
-  return namespace;
+  return frr;
+}
+
+/** NodeNetworkStates are large, and matter only for an address outside the primary network. */
+async function readHostSettings(
+  reader: Reader,
+  nodes: readonly KubeObject[],
+  egressIPs: readonly KubeObject[],
+): Promise<void> {
+  const primaries = new Map(
+    nodes.map(({ metadata }) => [
+      metadata.name,
+      primaryIfaddr(textsOf(property(metadata, 'annotations'))),
+    ]),
+  );
+  const isOutside = (item: unknown): boolean => {
+    const address = parseAddress(textOf(property(item, 'egressIP')));
+    const primary = primaries.get(textOf(property(item, 'node')));
+    if (address === undefined || primary?.value === undefined) return false;
+    return !primary.value.cidrs.some((cidr) => contains(cidr, address));
+  };
+  if (!egressIPs.flatMap(assignedItems).some(isOutside)) return;
+  const wanted = [kinds.Network, diagnosticKinds.NodeNetworkState];
+  await Promise.all(wanted.map(({ collection }) => reader.read(collection)));
 }
 
 async function wayIn(
