@@ -97,7 +97,7 @@ rest: idle
 pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
 	@$(NODE) tools/pictures.ts
 
-docs: proto ## generates the settings, metrics and CRD fields in docs/reference
+docs: proto ## generates the settings, metrics, reasons and CRD fields in docs/reference
 	@$(NODE) tools/reference/main.ts
 
 chart: proto ## generates the chart's values.schema.json, README.md and files/crds, and the OLM bundle

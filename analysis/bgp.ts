@@ -273,7 +273,7 @@ const routerAdvice =
   'Correct the selector in the CUDNBgpConfig, or label the router nodes: ' +
   'kubectl label node NODE LABEL.';
 
-const advice: Readonly<Record<string, string>> = {
+export const advice: Readonly<Record<string, string>> = {
   Conflict: 'Make both configs ask for the same, or delete one; the other then takes over.',
   WaitingForCloudCredentials: 'Give aws-sync a login, as the message says.',
   RouteServerNotFound: 'Correct spec.aws.routeServerIDs or spec.aws.region.',

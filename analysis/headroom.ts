@@ -9,6 +9,7 @@ import { finish, settle } from '../services/assigner/headroom/settle.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import { podsOf, type Stop, stopsOf } from './installation.ts';
+import { leftWithoutAddress } from './last-address.ts';
 import type { LastEvents } from './problems/components.ts';
 import { routerLosses } from './routers.ts';
 import { decideAll, type Snapshot } from './snapshot.ts';
@@ -18,6 +19,8 @@ export interface Loss {
   /** `node/worker-5`, `zone/eu-1b`. */
   readonly lost: Target;
   readonly unassigned: readonly UnassignedAddress[];
+  /** The EgressIPs that would keep no address. */
+  readonly withoutAddress: readonly string[];
 }
 
 export interface HeadroomReport {
@@ -91,6 +94,7 @@ function headroomOf(
   const losses = [...withLingering(state, headroom.losses)].map(([lost, unassigned]) => ({
     lost,
     unassigned,
+    withoutAddress: leftWithoutAddress(state, unassigned),
   }));
   losses.sort((a, b) => b.unassigned.length - a.unassigned.length || (a.lost < b.lost ? -1 : 1));
   const stops = stopsOf(state, podsOf(snapshot));

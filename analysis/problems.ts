@@ -8,6 +8,7 @@ import type { Problem, Severity, Topic } from './problems/problem.ts';
 import type { Snapshot } from './snapshot.ts';
 import { compareNames } from './status.ts';
 
+export { type Cause, causesOf } from './problems/causes.ts';
 export { type Health, type LastEvents, lastEventsOf, unprocessed } from './problems/components.ts';
 export { type Unchecked, uncheckedIn } from './problems/diagnostics.ts';
 export type { Problem, Severity, Topic };
@@ -63,6 +64,7 @@ export function headlineOf(problems: readonly Problem[]): string {
 export interface ProblemRecord {
   readonly severity: Severity;
   readonly reason: string;
+  readonly specificReason: string;
   readonly object: string;
   readonly address?: string;
   readonly cause: string;
@@ -75,9 +77,11 @@ export const problemRecord = ({
   address,
   cause,
   remedy,
+  specificReason = kind.reason,
 }: Problem): ProblemRecord => ({
   severity: kind.severity,
   reason: kind.reason,
+  specificReason,
   object,
   ...(address !== undefined && { address }),
   cause,

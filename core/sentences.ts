@@ -108,6 +108,13 @@ export function explainRefusal(
   }
 }
 
+/** What the loss of a zone costs, given the EgressIPs that would keep no address. */
+export const lastAddressText = (egressIPs: readonly string[]): string =>
+  egressIPs.length === 0
+    ? 'No EgressIP loses its last address.'
+    : `${count(egressIPs.length, 'EgressIP keeps', 'EgressIPs keep')} no address: ` +
+      `${list(egressIPs)}.`;
+
 /** Follows an address that is refused with HostConflict. */
 export function describeTaken({
   node,

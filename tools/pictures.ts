@@ -34,7 +34,7 @@ async function photograph(browser: Browser, url: string, past: string): Promise<
   for (const [name, hash, colorScheme, last] of [
     ['map', '', 'light', '.moved'],
     ['timeline', past, 'dark', '.answer'],
-    ['what-if', '#lose=zone/us-east-1a', 'light', '.planned'],
+    ['what-if', '#lose=zone/rack-a', 'light', '.planned'],
   ] as const) {
     const viewport = { width: 1536, height: 1000 };
     const page = await openPage(browser, `${url}${hash}`, [], { viewport, colorScheme });

@@ -6,6 +6,7 @@ import { finish, settle } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { State as BgpState } from '../../services/bgp/state.ts';
 import { egressRoutesOf } from '../egress-routes.ts';
+import { leftWithoutAddress } from '../last-address.ts';
 import { type Problem, problemsOf } from '../problems.ts';
 import { NO_NODE } from '../problems/addresses.ts';
 import { claimProblems } from '../problems/claims.ts';
@@ -23,6 +24,8 @@ export interface Forecast {
   readonly plan: Plan;
   /** Undefined = BGP routing was not planned. */
   readonly bgp: BgpPlan | undefined;
+  /** The EgressIPs that would keep no address. */
+  readonly withoutAddress: readonly string[];
   readonly tenants: NamespacePlan;
   readonly claims: readonly ClaimChange[];
   /** What the change causes. Here a problem makes it unsafe, and a warning does not. */
@@ -78,7 +81,9 @@ export function forecastOf(
     .filter(({ kind }) => kind.misleadsPlan)
     .map((one) => judged(one, false));
   const problems = [...losses, ...ended, ...caused, ...lasting].map((one) => judged(one));
-  return { plan, bgp, tenants, claims, problems };
+  const unassigned = plan.addresses.filter(({ what }) => what === 'unassigned');
+  const withoutAddress = leftWithoutAddress(state, unassigned);
+  return { plan, bgp, tenants, claims, problems, withoutAddress };
 }
 
 /** The log as it would be at rest after some changes, with the states that a plan has reached. */

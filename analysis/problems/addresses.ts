@@ -1,5 +1,7 @@
 /** Addresses that are not where they belong. */
+import type { RefusalReason } from '../../core/events/decision.ts';
 import { count } from '../../core/sentences.ts';
+import type { EgressIPState } from '../../services/assigner/state/entities.ts';
 import {
   type AddressStatus,
   addressStatuses,
@@ -10,6 +12,7 @@ import {
 } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { addressReports } from '../status.ts';
+import { namedNodes, stateOf } from '../why/address-state.ts';
 import type { Kind, Problem } from './problem.ts';
 
 const kindOf = (reason: string, state: string): Kind => ({
@@ -60,6 +63,8 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
         ...about,
         address,
         cause: `${address} of ${name}: ${reason}`,
+        sharedCause: reason,
+        ...originOf(snapshot, egressIP, address, status),
         remedy: `see sluice why ${name} ${address}`,
         nodes: [...new Set([status.decided, status.actual])].filter((node) => node !== ''),
         ...(kind.passes && { sinceMs: status.decidedMs }),
@@ -67,4 +72,33 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
     }
   }
   return problems;
+}
+
+/** The refusals that the loss of a node can cause. */
+const shortages: ReadonlySet<RefusalReason> = new Set([
+  'NoAvailableNode',
+  'NoNetwork',
+  'NodesFull',
+  'NeedsAnotherNode',
+]);
+
+function originOf(
+  { assigner }: Snapshot,
+  egressIP: EgressIPState,
+  address: string,
+  { actual, nodeDown, failure }: AddressStatus,
+): Pick<Problem, 'root' | 'sharedCause' | 'specificReason'> {
+  const state = stateOf(egressIP, address);
+  // A failing write is a cause of its own.
+  const onDeadNode = nodeDown !== '' && failure === '' ? { root: `node/${actual}` } : {};
+  if (state.kind !== 'refused') return onDeadNode;
+  const { reason, previous } = state.refusal;
+  const candidates = reason === 'NoAvailableNode' ? namedNodes(assigner, egressIP, state) : [];
+  const node = candidates.length === 1 ? candidates[0] : previous;
+  return {
+    specificReason: reason,
+    ...(shortages.has(reason) && node !== '' && { root: `node/${node}` }),
+    ...(reason === 'NeedsAnotherNode' && { sharedCause: 'their EgressIP needs another node' }),
+    ...onDeadNode,
+  };
 }

@@ -42,9 +42,10 @@ const passing = new Set(['Undecided', 'Unwritten', 'Assigning']);
 function notReady(kind: Kind, object: string, title: string, view: Readiness): readonly Problem[] {
   if (view.ready) return [];
   const cause = `${title} is not Ready (${view.reason})${view.message && `: ${view.message}`}`;
-  if (passing.has(view.reason)) return [{ kind: { ...kind, passes: true }, object, cause }];
+  const about = { object, cause, specificReason: view.reason };
+  if (passing.has(view.reason)) return [{ kind: { ...kind, passes: true }, ...about }];
   const isOutside = view.reason === 'NotTakenUp' || view.reason === 'CloudRefused';
-  return [{ kind: isOutside ? { ...kind, misleadsPlan: true } : kind, object, cause }];
+  return [{ kind: isOutside ? { ...kind, misleadsPlan: true } : kind, ...about }];
 }
 
 export function claimProblems(snapshot: Snapshot, nowMs: number): readonly Problem[] {

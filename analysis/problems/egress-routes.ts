@@ -21,6 +21,7 @@ export const egressRouteProblems = (snapshot: Snapshot): readonly Problem[] =>
       object: `egressip/${egressIP}`,
       address,
       cause: `${address} of ${egressIP} has no BGP route: ${missing.because}`,
+      sharedCause: `no BGP route: ${missing.because}`,
       remedy: missing.remedy,
       egressIPs: [egressIP],
       nodes: [node],

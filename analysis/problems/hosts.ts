@@ -30,6 +30,7 @@ export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
         address,
         nodes: [actual],
         cause: `${address} of ${name}: ${cloudFault}`,
+        sharedCause: cloudFault,
         remedy: 'read the log of cloud-network-config-controller',
       })),
   );
@@ -43,6 +44,7 @@ export const ineligibleHostProblems = ({ assigner }: Snapshot): readonly Problem
       address,
       nodes: [node],
       cause: `${because}, but still has ${address} of ${egressIP.name}`,
+      sharedCause: `${because}, but is still in use`,
       remedy: 'correct the node, or see that another one can take the address',
     })),
   );

@@ -46,7 +46,8 @@ function conditionProblems(snapshot: Snapshot): readonly Problem[] {
   return impairedNodes(snapshot).map(({ node, condition, problem }) => {
     const isDown = ['not ready', 'unreachable', 'gone'].includes(condition);
     const isOpen = condition === 'not probed yet' || condition === 'not answering';
-    return about(isDown ? DOWN : isOpen ? UNDECIDED : UNUSABLE, node, `${node} ${problem}`);
+    const kind = isDown ? DOWN : isOpen ? UNDECIDED : UNUSABLE;
+    return { ...about(kind, node, `${node} ${problem}`), root: `node/${node}` };
   });
 }
 

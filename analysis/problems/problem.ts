@@ -16,7 +16,7 @@ export type Topic =
   | 'BGP';
 
 export interface Kind {
-  /** One word in CamelCase, for programs. */
+  /** One word in CamelCase, for programs. `tools/reference/reasons.ts` has its remedy. */
   readonly reason: string;
   readonly severity: Severity;
   readonly topic: Topic;
@@ -44,6 +44,12 @@ export interface Problem {
   readonly address?: string;
   /** A sentence that names the object, without a full stop. */
   readonly cause: string;
+  /** The reason of the refusal or condition behind it: `NodesFull` for `NoNode`. */
+  readonly specificReason?: string;
+  /** The cause without the object. Problems with the same one are shown as one entry. */
+  readonly sharedCause?: string;
+  /** The object at fault. If that has a problem with itself as `root`, they are one entry. */
+  readonly root?: string;
   /** What a person can do: half a sentence that begins with a verb; absent = ask `why`. */
   readonly remedy?: string;
   /** The EgressIPs and nodes that it concerns, for commands that are asked about some. */

@@ -58,6 +58,9 @@ export function routingProblems(snapshot: Snapshot): readonly Problem[] {
 const isBad = (one: Condition): boolean =>
   one.status === (isProblemWhenTrue(one) ? 'True' : 'False');
 
+const isOutage = (condition: Condition | undefined): boolean =>
+  condition?.reason === 'ZoneDown' || condition?.reason === 'NoSession';
+
 function statusProblems(
   snapshot: Snapshot,
   object: string,
@@ -74,6 +77,8 @@ function statusProblems(
       kind,
       object,
       cause: `${object} is ${state}${condition?.message ? `: ${condition.message}` : ''}`,
+      ...(condition && { specificReason: condition.reason }),
+      ...(isOutage(condition) && { root: `${configTopic(status)}/cluster` }),
       ...(advice !== '' && { remedy: halfSentence(advice) }),
       ...(sinceMs > 0 && { sinceMs }),
     };
@@ -137,14 +142,24 @@ function whyStale({ notReady, unreachable }: State, node: string): string {
 function sessionProblems(cluster: State, config: ConfigView): readonly Problem[] {
   const own = `${configTopic(config)}/cluster`;
   return config.zones
-    .flatMap(({ sessions }) => sessions)
+    .flatMap(({ zone, sessions }) => {
+      const working = sessions.filter(({ state }) => state === 'established');
+      const neighbors = new Set(working.map(({ address }) => address));
+      return sessions.map((session) => ({ ...session, zone, neighbors }));
+    })
     .filter(({ state }) =>
       config.sessionsReported ? state !== 'established' : state === 'no-node',
     )
-    .map(({ node, address, state, bgp }): Problem => {
-      const reported = state === 'down' ? bgp : 'not reported';
+    .map(({ node, address, state, bgp, zone, neighbors }): Problem => {
+      const reported = state === 'down' ? `down (state ${bgp})` : 'not reported';
       const how = state === 'stale' ? `unknown: ${whyStale(cluster, node)}` : reported;
+      const isZoneDown = neighbors.size === 0;
+      const isNodeDown = cluster.notReady.has(node) || cluster.unreachable.has(node);
+      const side = neighbors.has(address) ? `on ${node}` : `with ${address}`;
       return {
+        sharedCause: `BGP is not established ${isZoneDown ? `in ${zone}` : side}`,
+        ...(isZoneDown && { root: own }),
+        ...(isNodeDown && { root: `node/${node}` }),
         kind: state === 'missing' ? SESSION_MISSING : SESSION_DOWN,
         object: node === '' ? own : `node/${node}`,
         address,

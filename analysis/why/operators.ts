@@ -1,5 +1,6 @@
 /** BGP routing by its objects alone: what an operator reports, and what it has configured. */
 import { canonicalAddress } from '../../core/address.ts';
+import { ZONE } from '../../core/annotations.ts';
 import { phases } from '../../core/conditions.ts';
 import type { BgpConfig, BgpRouting, Condition, Phase } from '../../core/events/bgp.ts';
 import { integerOf } from '../../core/kube-object.ts';
@@ -7,7 +8,7 @@ import { readyNodes } from '../../services/bgp/conditions/sessions.ts';
 import { neighborsOf } from '../../services/bgp/desired/frr-spec.ts';
 import { selectorOf } from '../../services/bgp/desired/kept-zones.ts';
 import { ownFrrConfigurations } from '../../services/bgp/desired/object.ts';
-import type { Group } from '../../services/bgp/desired/zones.ts';
+import { type Group, nodesOf } from '../../services/bgp/desired/zones.ts';
 import { cudnOf } from '../../services/bgp/network-owners.ts';
 import { ObservedRoutes } from '../../services/bgp/routes.ts';
 import type { State } from '../../services/bgp/state.ts';
@@ -73,7 +74,7 @@ function isUnadvertised(state: State, routing: BgpRouting): boolean {
 export const configuredGroups = (state: State, config: BgpConfig): readonly Group[] =>
   ownFrrConfigurations(state).map(({ name, spec }) => ({
     ...selectorOf(spec),
-    title: name,
+    title: zoneOf(state, spec) ?? name,
     zone: '',
     identity: name,
     neighbors: neighborsOf(spec).map(([address, { asn }]) => ({
@@ -83,3 +84,13 @@ export const configuredGroups = (state: State, config: BgpConfig): readonly Grou
     localASN: config.localASN,
     livenessDetection: config.livenessDetection,
   }));
+
+/** The zone of the nodes that an FRRConfiguration selects, unless another one serves it too. */
+function zoneOf(state: State, spec: string): string | undefined {
+  const zonesOf = (text: string): ReadonlySet<string | undefined> =>
+    new Set(nodesOf(state, selectorOf(text)).map((node) => state.nodes.get(node)?.[ZONE]));
+  const [zone, ...others] = zonesOf(spec);
+  if (zone === undefined || others.length > 0) return undefined;
+  const serving = ownFrrConfigurations(state).filter((other) => zonesOf(other.spec).has(zone));
+  return serving.length === 1 ? zone : undefined;
+}

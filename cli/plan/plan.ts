@@ -13,7 +13,7 @@ import { isWell, problemRecord } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { failoverIn } from '../../analysis/status.ts';
 import { hasClaims } from '../../analysis/why.ts';
-import { list, printable } from '../../core/sentences.ts';
+import { lastAddressText, list, printable } from '../../core/sentences.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
@@ -71,7 +71,10 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const withBgp = changed.bgp || (draft.hasBgpConfig && snapshot.knows('components'));
   if (withBgp) requireBgp(snapshot);
   const forecast = forecastOf(snapshot, facts, nowMs, withBgp, ask.failOn !== undefined);
-  const { plan: found, bgp, tenants, claims, problems } = forecast;
+  const { plan: found, bgp, tenants, claims, problems, withoutAddress } = forecast;
+  const costsZone =
+    ask.lose.some((word) => /^zones?\//i.test(word)) &&
+    found.addresses.some(({ what }) => what === 'unassigned');
   const stopped = stoppedBy(snapshot, facts);
   const failover = failoverIn(snapshot);
   const isolates = isolatesProber(snapshot, draft.silent);
@@ -85,6 +88,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   if (output === 'json') {
     const own = {
       problems: problems.map(problemRecord),
+      ...(costsZone && { withoutAddress }),
       ...(stopped.length > 0 && { stopsSluice: stopped }),
       ...(isolates && { isolatesProber: true }),
       ...(failover !== 'sluice' && { failover: snapshot.knows('way') ? failover : 'unknown' }),
@@ -106,6 +110,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   } else {
     if (stopped.length > 0) terminal.out(stopText(stopped, failover));
     if (isolates) terminal.out(isolationText(failover));
+    if (costsZone) terminal.out(`${printable(lastAddressText(withoutAddress))}\n`);
     if (changed.others || bgp === undefined) terminal.out(textOf(found));
     terminal.out(namespaceText(tenants) + claimText(claims));
     const isGuess =

@@ -11,7 +11,7 @@ import type { Terminal } from './terminal.ts';
 /** A log that also knows which components run. */
 export interface Answering extends Readable, Pick<NatsLog, 'servicesNow'> {
   /** It was made from objects alone: no component answers, and this is what it cannot know. */
-  readonly direct?: Pick<Components, 'warnings' | 'unconfirmed'>;
+  readonly direct?: Pick<Components, 'warnings' | 'unconfirmed' | 'note'>;
 }
 
 export interface ComponentNow {
@@ -28,6 +28,8 @@ export interface ComponentNow {
 }
 
 export interface Components {
+  /** The one of `warnings` that only says what a snapshot cannot know. */
+  readonly note?: string | undefined;
   /** All that should run, and others that do. */
   readonly all: readonly ComponentNow[];
   /** In milliseconds since 1970. */
@@ -114,7 +116,7 @@ export async function warned(log: Answering, terminal: Terminal): Promise<Termin
   const isWatched = components.unconfirmed === '';
   const [prober] = isWatched ? await readLatest(log, ['watcher'], signal, 'prober.cluster') : [];
   const { warnings, unconfirmed } = withIsolation(components, isolationIn(prober?.event));
-  err(warningLines(warnings));
+  err(warningLines(warnings, components.note));
   const current: Terminal['current'] = (events) => withoutOldPods(events, components);
   const assignerAnswer = leaderOf(components, 'assigner');
   return { ...terminal, assignerAnswer, warnings, unconfirmed, current };
@@ -240,8 +242,10 @@ export function stateText({
 }
 
 /** The first lines of an answer that may be out of date. */
-export const warningLines = (warnings: readonly string[]): string =>
-  warnings.map((warning) => `WARNING  ${printable(warning)}\n`).join('');
+export const warningLines = (warnings: readonly string[], note?: string): string =>
+  warnings
+    .map((warning) => `${warning === note ? 'NOTE' : 'WARNING'}  ${printable(warning)}\n`)
+    .join('');
 
 /** Prints the warnings on stderr as soon as the components have answered. */
 export async function warnOf(log: Answering, terminal: Terminal): Promise<void> {

@@ -8,6 +8,8 @@ export type Rows = 'brief' | 'problems' | 'all';
 
 export interface Row {
   readonly fine: boolean;
+  /** An earlier row has the same cause, so a long table leaves this one out. */
+  readonly repeats?: boolean;
   readonly cells: readonly string[];
 }
 
@@ -26,14 +28,15 @@ export interface Selection {
 
 export type Screen = Pick<Terminal, 'colours' | 'columns'>;
 
-export function shownRows<One extends Pick<Row, 'fine'>>(
+export function shownRows<One extends Pick<Row, 'fine' | 'repeats'>>(
   all: readonly One[],
   rows: Rows,
   unread: number = 0,
 ): One[] {
   const problems = all.filter(({ fine }) => !fine);
   if (rows === 'problems') return problems;
-  if (rows === 'brief' && all.length + unread > MAX_ROWS) return problems.slice(0, MAX_ROWS);
+  if (rows === 'brief' && all.length + unread > MAX_ROWS)
+    return problems.filter(({ repeats }) => !repeats).slice(0, MAX_ROWS);
   return [...problems, ...all.filter(({ fine }) => fine)];
 }
 

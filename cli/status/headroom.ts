@@ -6,21 +6,24 @@ import type { SummaryLine } from './report.ts';
 
 /** A line for nodes and one for zones. Neither says "ok" while something is already wrong. */
 export function headroomLines(
-  { losses, stops, routers, zones, pending }: HeadroomReport,
+  { losses: all, stops, routers, zones, pending }: HeadroomReport,
   unassigned: number,
   obstacle: string,
 ): readonly SummaryLine[] {
+  const losses = all.filter((loss) => costOf(loss) > 0).sort((a, b) => costOf(b) - costOf(a));
   const lines = (zones ? (['node', 'zone'] as const) : (['node'] as const)).flatMap((kind) => {
     const own = losses.filter(({ lost }) => lost.startsWith(`${kind}/`));
     const stopping = stops.filter(({ lost }) => lost.startsWith(`${kind}/`));
     const routing = routers.filter((lost) => lost.startsWith(`${kind}/`));
     const reasons = [
-      ...(own.length > 0 ? [lossText(own)] : []),
+      ...(own.length > 0 ? [lossText(own, kind)] : []),
       ...(stopping.length > 0 ? [stopsText(stopping)] : []),
       ...routing.map((lost) => `losing ${lost.slice(kind.length + 1)} takes the last BGP router`),
     ];
     if (reasons.length > 0) return reasons.map((reason) => `${words[kind].bad}: ${reason}`);
-    return unassigned === 0 && pending === 0 && obstacle === '' ? words[kind].good : [];
+    if (unassigned > 0 || pending > 0 || obstacle !== '') return [];
+    const losesSome = kind === 'zone' && losses.length < all.length;
+    return `${words[kind].good}${losesSome ? ': each EgressIP keeps an address' : ''}`;
   });
   const isMet = losses.length + stops.length + routers.length + unassigned === 0 && obstacle === '';
   if (obstacle !== '') lines.unshift(`${words.node.bad}: ${obstacle}`);
@@ -29,6 +32,10 @@ export function headroomLines(
   if (pending > 0) lines.push(`${count(pending, 'loss', 'losses')} not computed within 2 s`);
   return lines.map((text) => ({ topic: 'HEADROOM', text, state: isMet ? 'fine' : 'warning' }));
 }
+
+/** An address of a zonal subnet cannot leave its zone, so for a zone only the last one counts. */
+const costOf = ({ lost, unassigned, withoutAddress }: Loss): number =>
+  (lost.startsWith('zone/') ? withoutAddress : unassigned).length;
 
 const words = {
   node: { good: 'N+1 ok', bad: 'N+1 not met' },
@@ -39,12 +46,16 @@ const words = {
 const MAX_NAMES = 2;
 
 /** `losing worker-1 or worker-2 leaves up to 2 addresses without a node`. The worst comes first. */
-function lossText(own: readonly Loss[]): string {
+function lossText(own: readonly Loss[], kind: 'node' | 'zone'): string {
   const names = own.slice(0, MAX_NAMES).map(({ lost }) => lost.slice(lost.indexOf('/') + 1));
   const others = own.length - names.length;
   const which = others === 0 ? names.join(' or ') : `${names.join(', ')} or ${others} more`;
-  const numbers = own.map(({ unassigned }) => unassigned.length);
+  const numbers = own.map(costOf);
   const most = Math.max(...numbers);
   const upTo = numbers.every((number) => number === most) ? '' : 'up to ';
-  return `losing ${which} leaves ${upTo}${count(most, 'address', 'addresses')} without a node`;
+  const cost =
+    kind === 'zone'
+      ? `${count(most, 'EgressIP')} without an address`
+      : `${count(most, 'address', 'addresses')} without a node`;
+  return `losing ${which} leaves ${upTo}${cost}`;
 }

@@ -45,7 +45,7 @@ import { SinceReader } from './since.ts';
 
 export interface Report
   extends Pick<StatusReport, 'egressIPs' | 'hostsSilent' | 'isolated' | 'probing'>,
-    Pick<Components, 'unconfirmed' | 'canMove'> {
+    Pick<Components, 'unconfirmed' | 'canMove' | 'note'> {
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
   readonly knows: Snapshot['knows'];
@@ -79,10 +79,10 @@ export interface Report
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: Topic | 'HEADROOM';
+  readonly topic: Topic | 'HEADROOM' | 'VERDICT' | 'WARNING' | 'NOTE';
   readonly text: string;
   /** A warning does not change the exit code. */
-  readonly state: 'problem' | 'warning' | 'fine';
+  readonly state: 'problem' | 'warning' | 'fine' | 'neutral';
 }
 
 /** Which addresses the report has: those of these EgressIPs, and those on this node. */
@@ -156,6 +156,7 @@ export class StatusReader {
       probing,
       components,
       warnings,
+      note: asked.note,
       unconfirmed,
       canMove: canMove && !components.some(isStuckMover),
       egressIPs,

@@ -181,7 +181,7 @@ class Screen {
     if (key === this.#shown) return;
     const separator = this.#shown === '' ? '' : '\n';
     this.#shown = key;
-    if (!headers) this.#terminal.err(warningLines(report.warnings));
+    if (!headers) this.#terminal.err(warningLines(report.warnings, report.note));
     if (output === 'json')
       return writeJson(this.#terminal, recordOf(report), watch ? undefined : 2);
     const prefix = watch && this.#terminal.screen ? CLEAR : separator;

@@ -1,5 +1,11 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
-import type { Problem, Topic } from '../../analysis/problems.ts';
+import {
+  type Cause,
+  causesOf,
+  headlineOf,
+  type Problem,
+  type Topic,
+} from '../../analysis/problems.ts';
 import type { AddressReport } from '../../analysis/status.ts';
 import { isMismatch } from '../../core/events/mismatch.ts';
 import { BUILT_IN, count, list, moment } from '../../core/sentences.ts';
@@ -10,8 +16,13 @@ import { summaryOf } from './bgp.ts';
 import { headroomLines } from './headroom.ts';
 import type { Report, SummaryLine } from './report.ts';
 
-const order = ['problem', 'warning', 'fine'];
-const colours = { problem: paint.red, warning: paint.yellow, fine: paint.green };
+const order = ['problem', 'warning', 'fine', 'neutral'];
+const colours = {
+  problem: paint.red,
+  warning: paint.yellow,
+  fine: paint.green,
+  neutral: undefined,
+};
 
 export function summaryText(
   report: Report,
@@ -19,13 +30,32 @@ export function summaryText(
   nowMs: number,
   { colours: isColoured, columns }: Pick<Terminal, 'colours' | 'columns'>,
 ): string {
-  const lines = linesOf(report, place, nowMs).toSorted(
+  const sorted = linesOf(report, place, nowMs).toSorted(
     (a, b) => order.indexOf(a.state) - order.indexOf(b.state),
   );
+  const lines = report.note === undefined ? sorted : snapshotLines(report, report.note, sorted);
   const rows = lines.map(({ topic, text }) => [topic, text]);
   const paintOf = (row: number): ((text: string) => string) | undefined =>
     isColoured ? colours[lines[row]?.state ?? 'fine'] : undefined;
   return table(undefined, rows, { width: columns, paint: paintOf });
+}
+
+/** Without an installation the verdict comes first, and what is unknown last. */
+function snapshotLines(
+  { fine, problems, warnings }: Report,
+  note: string,
+  lines: readonly SummaryLine[],
+): readonly SummaryLine[] {
+  const headline = headlineOf(problems);
+  const verdict = fine ? `no problem found${headline && `; ${headline}`}` : headline;
+  return [
+    { topic: 'VERDICT', text: verdict, state: fine ? 'neutral' : 'problem' },
+    ...warnings
+      .filter((text) => text !== note)
+      .map((text): SummaryLine => ({ topic: 'WARNING', text, state: 'warning' })),
+    ...lines,
+    { topic: 'NOTE', text: note, state: 'neutral' },
+  ];
 }
 
 function linesOf(report: Report, place: string, nowMs: number): readonly SummaryLine[] {
@@ -42,14 +72,13 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
   const lines = [
     summary('CLUSTER', clusterText(report, place)),
     isDoubted ? { ...placed, state: 'problem' as const } : placed,
-    ...leftOutCauses(addresses).map((text) => summary('ADDRESSES', `not assigned: ${text}`)),
-    ...problemLines(problems.filter((one) => !isInTable(one))),
+    ...causeLines(causesOf(problems).filter(needsLine)),
     ...(report.knows('way') ? wayLines[failover] : []),
   ];
   if (isFiltered) return lines;
   const doubted = (line: SummaryLine): SummaryLine =>
     !report.knows('probes') && line.state === 'fine'
-      ? { ...line, text: `unknown; if all ready nodes answer, ${line.text}`, state: 'warning' }
+      ? { ...line, text: `if all ready nodes answer, ${line.text}`, state: 'neutral' }
       : line;
   if (headroom !== undefined && addresses.length + report.unread + headroom.routers.length > 0)
     lines.push(...headroomLines(headroom, unassigned, obstacleOf(report, addresses)).map(doubted));
@@ -67,22 +96,27 @@ const isInTable = ({ kind: { topic }, address, egressIPs }: Problem): boolean =>
 const MOST_LINES = 3;
 
 /** The state in the table does not say why the built-in controller gives no node. */
-function leftOutCauses(addresses: readonly AddressReport[]): readonly string[] {
-  const causes = addresses.flatMap(({ state, reason }) => (state === 'NotAssigned' ? reason : []));
-  return [...new Set(causes)].slice(0, MOST_LINES);
-}
+const needsLine = ({ lead, effects }: Cause): boolean =>
+  effects.length > 0 || !isInTable(lead) || lead.specificReason === 'NotAssigned';
 
-function problemLines(problems: readonly Problem[]): readonly SummaryLine[] {
-  return [...Map.groupBy(problems, ({ kind }) => kind.reason)].flatMap(([reason, all]) =>
-    all.slice(0, MOST_LINES + 1).map(({ kind, cause, remedy }, index) => ({
-      topic: kind.topic,
-      state: kind.severity,
+function causeLines(causes: readonly Cause[]): readonly SummaryLine[] {
+  const byReason = Map.groupBy(causes, ({ lead }) => lead.specificReason ?? lead.kind.reason);
+  return [...byReason].flatMap(([reason, all]) =>
+    all.slice(0, MOST_LINES + 1).map((cause, index) => ({
+      topic: cause.lead.kind.topic,
+      state: cause.severity,
       text:
         index < MOST_LINES
-          ? `${cause}${remedy === undefined ? '' : `. To do: ${remedy}`}`
+          ? causeText(cause)
           : `and ${all.length - MOST_LINES} more with ${reason}: -o json lists them`,
     })),
   );
+}
+
+function causeText({ lead, effects, summary }: Cause): string {
+  if (lead.specificReason === 'NotAssigned')
+    return `not assigned: ${effects.length > 0 ? summary : lead.sharedCause}`;
+  return `${summary}${lead.remedy === undefined ? '' : `. To do: ${lead.remedy}`}`;
 }
 
 const wayLines: Readonly<Record<Failover, readonly SummaryLine[]>> = {

@@ -1,6 +1,6 @@
 /** The report of `sluice status` as text and as JSON: problems first. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
-import { problemRecord } from '../../analysis/problems.ts';
+import { causesOf, problemRecord } from '../../analysis/problems.ts';
 import type { AddressReport, EgressIPReport } from '../../analysis/status.ts';
 import { NONE, printable } from '../../core/sentences.ts';
 import { stateText, warningLines, warningsField } from '../shared/components.ts';
@@ -24,7 +24,8 @@ export function textOf(report: Report, ask: TextAsk, nowMs: number, screen: Scre
   const isWhole = wide || rows === 'all';
   const areRunning = report.components.every(({ state }) => state === 'running');
   const parts = [
-    warningLines(report.warnings) + summaryText(report, ask.place, nowMs, screen),
+    warningLines(report.note === undefined ? report.warnings : []) +
+      summaryText(report, ask.place, nowMs, screen),
     (areRunning && !isWhole) || !report.knows('components')
       ? ''
       : componentTable(report, wide, nowMs),
@@ -45,14 +46,26 @@ export function rowsText(report: Report, { output, rows }: TextAsk, nowMs: numbe
 
 /** The EgressIPs of which an address is printed. */
 export function printedNames(
-  { egressIPs, unread }: Report,
+  { egressIPs, unread, problems }: Report,
   { output, rows = 'brief', headers }: TextAsk & { readonly headers: boolean },
 ): ReadonlySet<string> {
+  const isRepeat = repeatsIn(problems);
   const all = egressIPs.flatMap(({ name, addresses }) =>
-    addresses.map(({ fine }) => ({ name, fine })),
+    addresses.map(({ fine, address }) => ({ name, fine, repeats: isRepeat(name, address) })),
   );
   const isWhole = output === 'json' || (!headers && rows !== 'problems');
   return new Set(shownRows(all, isWhole ? 'all' : rows, unread).map(({ name }) => name));
+}
+
+/** Tells whether an earlier address has the same cause and the same reason. */
+function repeatsIn(problems: Report['problems']): (name: string, address: string) => boolean {
+  const repeats = causesOf(problems).flatMap(({ effects }) => {
+    const addresses = effects.filter(({ kind }) => kind.topic === 'ADDRESSES');
+    const byReason = Map.groupBy(addresses, ({ specificReason }) => specificReason);
+    return [...byReason.values()].flatMap((group) => group.slice(1));
+  });
+  const keys = new Set(repeats.map(({ object, address }) => `${object} ${address}`));
+  return (name, address) => keys.has(`egressip/${name} ${address}`);
 }
 
 function addressTable(
@@ -88,8 +101,9 @@ function componentTable({ components }: Report, wide: boolean, nowMs: number): s
 const copyText = ({ name, version, leads }: CopyStatus): string =>
   `${name} ${version}${leads ? '' : ' (standby)'}`;
 
-const rowsOf = ({ egressIPs }: Report, wide: boolean, nowMs: number): readonly Row[] =>
-  egressIPs.flatMap((one) => {
+function rowsOf({ egressIPs, problems }: Report, wide: boolean, nowMs: number): readonly Row[] {
+  const isRepeat = repeatsIn(problems);
+  return egressIPs.flatMap<Row>((one) => {
     if (one.addresses.length === 0)
       return {
         fine: true,
@@ -97,9 +111,11 @@ const rowsOf = ({ egressIPs }: Report, wide: boolean, nowMs: number): readonly R
       };
     return one.addresses.map((address) => ({
       fine: address.fine,
+      repeats: isRepeat(one.name, address.address),
       cells: [one.name, ...cellsOf(address, nowMs), ...wideCells(one, wide, address)],
     }));
   });
+}
 
 function wideCells(
   { selector, mark }: EgressIPReport,

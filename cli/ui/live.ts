@@ -206,6 +206,12 @@ export class Live {
     this.#unconfirmed = unconfirmed;
     const states = all.map(({ component, state, detail }) => ({ component, state, detail }));
     const doubt = unconfirmed || (this.#log.direct ? 'the objects were read once' : '');
-    this.#components = { all: states, warnings, ...(doubt !== '' && { unconfirmed: doubt }) };
+    const { note } = this.#answer;
+    this.#components = {
+      all: states,
+      warnings,
+      ...(note !== undefined && { note }),
+      ...(doubt !== '' && { unconfirmed: doubt }),
+    };
   }
 }

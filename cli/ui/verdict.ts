@@ -1,11 +1,19 @@
 /** The headline of the page and its list "Needs attention", from the list of problems. */
 import { GRACE_MS } from '../../analysis/account.ts';
-import { headlineOf, isWell, type Problem, problemRecord } from '../../analysis/problems.ts';
+import {
+  type Cause,
+  causesOf,
+  headlineOf,
+  isWell,
+  type Problem,
+  problemRecord,
+} from '../../analysis/problems.ts';
 import { isMismatch } from '../../core/events/mismatch.ts';
-import type { VerdictUpdate } from './wire.ts';
+import type { CauseUpdate, VerdictUpdate } from './wire.ts';
 
 /** The page gets no more entries than this. */
 const MOST_PROBLEMS = 1_000;
+const MAX_EFFECTS = 100;
 
 export function verdictFor(problems: readonly Problem[], nowMs: number): VerdictUpdate {
   // A step of an ordinary move is in the headline at once, and in the list only when it lasts.
@@ -16,6 +24,7 @@ export function verdictFor(problems: readonly Problem[], nowMs: number): Verdict
     fine: isWell(problems),
     headline: headlineOf(problems),
     ...(problems.some(({ kind }) => isMismatch(kind.reason)) && { differs: true }),
+    causes: causesOf(lasting).slice(0, MOST_PROBLEMS).map(causeUpdate),
     count: lasting.length,
     problems: lasting.slice(0, MOST_PROBLEMS).map((one) => ({
       ...problemRecord(one),
@@ -23,3 +32,14 @@ export function verdictFor(problems: readonly Problem[], nowMs: number): Verdict
     })),
   };
 }
+
+const causeUpdate = ({ lead, effects, severity, summary }: Cause): CauseUpdate => ({
+  ...problemRecord(lead),
+  ...(lead.sinceMs !== undefined && { sinceMs: lead.sinceMs }),
+  severity,
+  cause: summary,
+  count: effects.length,
+  effects: effects
+    .slice(0, MAX_EFFECTS)
+    .map(({ object, address }) => ({ object, ...(address !== undefined && { address }) })),
+});

@@ -14,7 +14,13 @@ const FEW_OBJECTS = 1_000;
 const PAUSE = 5;
 
 const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
-const UNPROBED = { fine: false, headline: 'no problem found; reachability is unknown' } as const;
+
+const unprobed = (found: VerdictUpdate): VerdictUpdate => ({
+  ...found,
+  fine: false,
+  unprobed: true,
+  headline: `no problem found${found.headline && `; ${found.headline}`}`,
+});
 
 export class View {
   readonly #map: EgressMap;
@@ -24,7 +30,7 @@ export class View {
   #isRoutingOld = true;
   #isolation = '';
   #health: Health;
-  #verdict: VerdictUpdate = { ...CHECKING, count: 0, problems: [] };
+  #verdict: VerdictUpdate = { ...CHECKING, count: 0, problems: [], causes: [] };
   /** By `performance.now()`. */
   #pauseEndMs = 0;
 
@@ -98,8 +104,7 @@ export class View {
     if (startMs < this.#pauseEndMs)
       return last.fine && (isDoubted || this.#health.unconfirmed) ? { ...last, ...CHECKING } : last;
     const found = verdictFor(problemsOf(this.#snapshot, atMs, this.#health), atMs);
-    const verdict =
-      found.fine && !this.#snapshot.knows('probes') ? { ...found, ...UNPROBED } : found;
+    const verdict = found.fine && !this.#snapshot.knows('probes') ? unprobed(found) : found;
     const tookMs = performance.now() - startMs;
     const { nodes, egressIPs } = this.#map.all;
     const isLarge = nodes.length + egressIPs.length > FEW_OBJECTS;

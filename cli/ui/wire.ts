@@ -1,6 +1,6 @@
 /** What the server and the page tell each other; docs/guide/ui.md describes it for others. */
 import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysis/map.ts';
-import type { ProblemRecord } from '../../analysis/problems.ts';
+import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
 import type { BgpReport } from '../status/bgp.ts';
 
 export type { BgpReport, MapAddress, MapEgressIP, MapNode };
@@ -27,11 +27,23 @@ export interface VerdictUpdate {
   readonly fine: boolean;
   /** All problems and warnings in a few words, or ''. */
   readonly headline: string;
+  /** No problem was found, but no node was probed. */
+  readonly unprobed?: true;
   /** The own list of some node differs from the statuses. */
   readonly differs?: boolean;
   /** How many need attention; `problems` has the first thousand. */
   readonly count: number;
   readonly problems: readonly (ProblemRecord & { readonly sinceMs?: number })[];
+  /** The same by cause; the first thousand. */
+  readonly causes: readonly CauseUpdate[];
+}
+
+/** The fields of the leading problem, with a `cause` and a `severity` for all. */
+export interface CauseUpdate extends ProblemRecord {
+  readonly sinceMs?: number;
+  /** How many problems it explains; `effects` has the first hundred. */
+  readonly count: number;
+  readonly effects: readonly Pick<Problem, 'object' | 'address'>[];
 }
 
 export interface ComponentsUpdate {
@@ -42,6 +54,8 @@ export interface ComponentsUpdate {
   }[];
   /** What may be wrong with the map: one sentence each. */
   readonly warnings: readonly string[];
+  /** Only for objects that were read once: the one of `warnings` that says what is unknown. */
+  readonly note?: string | undefined;
   /** Why a node may have died without a fact on the log; absent = the map is current. */
   readonly unconfirmed?: string;
 }

@@ -265,7 +265,10 @@ function adviceText(explanation: Explanation): string {
     const changes = together.map(({ name, change }) => `${name} ${change}`);
     return `${count(together.length, 'thing')} are needed: ${printable(changes.join(', and '))}.\n`;
   }
-  return nodes.length === 0 ? '' : 'No change of a few nodes would place it.\n';
+  if (nodes.length === 0) return '';
+  return nodes.every(({ network }) => network === '')
+    ? 'Choose an address in a network of the egress nodes, or add a node in its subnet.\n'
+    : 'Add an egress node in its subnet, or choose another address.\n';
 }
 
 function list(remedies: readonly Remedy[]): string {

@@ -54,10 +54,14 @@ const neighbors: Readonly<Record<string, readonly string[]>> = {
   c: ['10.0.3.62', '10.0.3.178'],
 };
 
-export function config(own: readonly string[] = zones, bgp: object = {}): ApiObject {
+export function config(
+  own: readonly string[] = zones,
+  bgp: object = {},
+  zonePrefix: string = 'us-east-1',
+): ApiObject {
   const availabilityZones = own.map((zone) => ({
     nodeSelector: {
-      'topology.kubernetes.io/zone': `us-east-1${zone}`,
+      'topology.kubernetes.io/zone': `${zonePrefix}${zone}`,
       bgp_router_subnet: String(zones.indexOf(zone as 'a') + 1),
     },
     neighbors: neighbors[zone]?.map((address) => ({ address, remoteASN: 64_512 })),

@@ -16,7 +16,7 @@ export interface Site {
   stop(): Promise<void>;
 }
 
-/** Three zones with three nodes each; the first one of each zone is a router. */
+/** Three racks with three nodes each; the first one of each rack is a router. */
 export async function openSite(): Promise<Site> {
   const system = await openBgpSystem({ nodes: false, probes: 'off', env: { SLUICE_CLAIMS: 'on' } });
   const cluster = new Cluster(system.plane);
@@ -53,7 +53,7 @@ async function makeNode(
   const name = `worker-${index * 3 + number}`;
   const router = { bgp_router: 'true', bgp_router_subnet: String(index + 1) };
   const labels = {
-    'topology.kubernetes.io/zone': `us-east-1${zone}`,
+    'topology.kubernetes.io/zone': `rack-${zone}`,
     'egress-pool': number === 3 ? 'partners' : 'dmz',
     ...(number === 1 && router),
   };
@@ -63,7 +63,7 @@ async function makeNode(
 
 /** Two networks over BGP, with two sessions in each zone. */
 export async function routeNetworks({ system }: Site): Promise<void> {
-  await system.create(config());
+  await system.create(config(zones, {}, 'rack-'));
   for (const [name, subnet] of [
     ['prod', '10.100.0.0/16'],
     ['staging', '10.101.0.0/16'],

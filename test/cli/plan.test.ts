@@ -67,7 +67,8 @@ describe('sluice plan', () => {
     const { code, text } = await run(scene(), { lose: ['zone/eu-1b'] });
     assert.equal(
       text,
-      `1 address moves, 1 has no node, 2 status writes.
+      `1 EgressIP keeps no address: staging.
+1 address moves, 1 has no node, 2 status writes.
 ADDRESS        EGRESSIP  FROM      TO        BECAUSE
 203.0.113.101  prod-web  worker-3  worker-2  worker-3 is gone
 203.0.113.102  staging   worker-5  –         no node matches tier=staging
@@ -226,7 +227,8 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
   it('writes the same as JSON', async () => {
     const { text } = await run(scene(), { lose: ['zone/eu-1b'], output: 'json' });
     const read = JSON.parse(text) as Record<string, unknown>;
-    const { addresses, problems, ...head } = read;
+    const { addresses, problems, withoutAddress, ...head } = read;
+    assert.deepEqual(withoutAddress, ['staging']);
     assert.match(JSON.stringify(problems), /^\[\{"severity":"problem","reason":"NoNode"[^{]*\]$/);
     assert.deepEqual(head, { safe: false, moves: 1, unassigned: 1, statusWrites: 2, undecided: 0 });
     assert.deepEqual((addresses as unknown[])[0], {

@@ -92,7 +92,7 @@ describe('sluice status', () => {
     assert.equal(
       text,
       `ADDRESSES  1 of 2 on their nodes, 1 without a node
-NODES      worker-5 is not ready
+NODES      worker-5 is not ready: 1 address
 HEADROOM   N+1 not met: losing worker-1 leaves 1 address without a node
 CLUSTER    nats://n:4222/sluice: all 3 components running (10:15:12)
 
@@ -280,13 +280,13 @@ prod-web  203.0.113.100  worker-1  72s    Placed
     assert.equal((await run(large(100), { rows: 'all' })).text.match(/ Placed$/gm)?.length, 99);
   });
 
-  it('also counts problems beyond the first 20', async () => {
+  it('shows one address for each cause, and counts the others', async () => {
     const off = large(100)
       .see(seen(node('worker-1', 1, production, { ready: false })))
       .publish();
     const lines = (await run(off)).text.trimEnd().split('\n');
     assert.ok(lines.length < 30);
-    assert.equal(lines.at(-1), '80 more addresses with a problem: sluice status --all');
+    assert.equal(lines.at(-1), '98 more addresses with a problem: sluice status --all');
   });
 
   it('shows only problems, one EgressIP, or the addresses of a node', async () => {
@@ -311,8 +311,8 @@ prod-web  203.0.113.100  worker-1  72s    Placed
     const ask = { output: 'table', watch: false, headers: true, settings, place: 'here' } as const;
     await status(logOf(events), ask, screen);
     const red = screen.text().split(`${ESCAPE}[31m`).slice(1);
-    assert.equal(red.length, 2);
-    assert.match(red[1] ?? '', /staging/);
+    assert.equal(red.length, 3);
+    assert.match(red[2] ?? '', /staging/);
     const plain = screen.text().replaceAll(new RegExp(`${ESCAPE}\\[\\d+m`, 'g'), '');
     assert.ok(
       plain.split('\n').every((line) => line.length <= 60),

@@ -96,7 +96,7 @@ describe(`sluice --direct beside ${whichManager}`, function () {
       let page = '';
       for await (const part of body ?? [])
         if ((page += Buffer.from(part)).includes('headline')) break;
-      assert.match(page, /reachability is unknown/);
+      assert.match(page, /"fine":false,"headline":"no problem found/);
     } finally {
       child.kill('SIGINT');
     }

@@ -1,4 +1,4 @@
-/** `make docs`: writes the fields of the CRDs, the metrics and the settings into the reference. */
+/** `make docs`: writes the fields of the CRDs, metrics, reasons and settings into the reference. */
 import { writeFileSync } from 'node:fs';
 import { generators, pageWith } from './pages.ts';
 import { SCHEMAS, specSchemas } from './schemas.ts';

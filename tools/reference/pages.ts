@@ -2,11 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { apiSections } from './api.ts';
 import { metricSections } from './metrics.ts';
+import { reasonSections } from './reasons.ts';
 import { settingSections } from './settings.ts';
 
 export const generators: Readonly<Record<string, () => string[] | Promise<string[]>>> = {
   'docs/reference/api.md': apiSections,
   'docs/reference/metrics.md': metricSections,
+  'docs/reference/reasons.md': reasonSections,
   'docs/reference/settings.md': settingSections,
 };
 

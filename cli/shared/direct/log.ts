@@ -55,10 +55,17 @@ export async function directLog(
   copy.load(await eventsOf(survey, excluded, atMs));
   const { read } = copy.at(Infinity);
   const when = moment(atMs, terminal.nowMs());
-  const first = `unknown (objects as of ${when}): whether the nodes answer, and all history`;
+  // A request that has failed stays a warning.
+  const isUsual = (text: string): boolean =>
+    text.startsWith('unknown (') && !(objects.isLive && survey.hasGaps);
+  const unknown = survey.unknown.filter(isUsual).join('; ');
+  const note =
+    `Snapshot of ${when}. No node was probed, and there is no history.` +
+    (unknown && ` Also ${unknown}.`);
   const log: Answering = {
     direct: {
-      warnings: [first, ...survey.unknown],
+      note,
+      warnings: [note, ...survey.unknown.filter((text) => !isUsual(text))],
       unconfirmed: survey.hasEgressIPs ? '' : 'the EgressIPs are unknown',
     },
     servicesNow: async () => [],

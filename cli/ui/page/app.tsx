@@ -1,13 +1,14 @@
 /** The whole page: headline, trouble, map, details and timeline. */
 import { useAnswer, useCluster } from './data/cluster.ts';
-import type { Model } from './data/model.ts';
+import { isSnapshot, type Model } from './data/model.ts';
 import { Details } from './details.tsx';
 import { Headline } from './headline.tsx';
 import { ClusterMap } from './map.tsx';
 import { changesOf, hashOf, isPlan, type Go, type Place, placeOf } from './data/place.ts';
 import { type PlanAnswer, PlanBanner, withPlan } from './plan.tsx';
 import { useEffect, useMemo, useState } from './preact.ts';
-import { Routing } from './routing.tsx';
+import { Routing, RoutingSummary } from './routing.tsx';
+import { commonDomain, NodeDomain } from './short-names.ts';
 import { Timeline } from './timeline.tsx';
 import { Troubles } from './troubles.tsx';
 import { useNow } from './now.ts';
@@ -36,7 +37,7 @@ function usePlace(): readonly [Place, Go] {
 function useCurrent(model: Model): Model {
   const nowMs = useNow(5_000);
   return useMemo(() => {
-    const isOld = model.live && model.atMs > 0 && model.atMs < nowMs;
+    const isOld = model.live && !isSnapshot(model) && model.atMs > 0 && model.atMs < nowMs;
     return isOld ? { ...model, atMs: nowMs } : model;
   }, [model, nowMs]);
 }
@@ -65,17 +66,27 @@ export function App() {
     addEventListener('keydown', close);
     return () => removeEventListener('keydown', close);
   }, []);
+  const domain = useMemo(() => commonDomain(model.nodes.keys()), [model.nodes]);
+  const hasHistory = !isSnapshot(model);
   return (
-    <div class={planned ? 'page planning' : 'page'}>
-      <Headline model={model} silentMs={silentMs} place={place} go={go} />
-      {planned && <PlanBanner plan={plan} place={place} go={go} />}
-      <main id="map">
-        <Troubles model={shown} planned={planned} go={go} />
-        <ClusterMap model={shown} place={place} go={go} />
-        <Routing routing={shown.routing} plan={planned ? plan.answer : undefined} go={go} />
-      </main>
-      <Details model={shown} place={place} go={go} />
-      <Timeline model={model} place={place} go={go} />
-    </div>
+    <NodeDomain.Provider value={domain}>
+      <div class={planned ? 'page planning' : 'page'}>
+        <Headline model={model} silentMs={silentMs} place={place} go={go} />
+        {planned && <PlanBanner plan={plan} place={place} go={go} />}
+        <main id="map">
+          {!planned && <RoutingSummary routing={model.routing} />}
+          <Troubles
+            model={shown}
+            planned={planned}
+            withoutAddress={plan.answer?.withoutAddress}
+            go={go}
+          />
+          <ClusterMap model={shown} place={place} go={go} />
+          <Routing routing={shown.routing} plan={planned ? plan.answer : undefined} go={go} />
+        </main>
+        {(hasHistory || place.on !== '') && <Details model={shown} place={place} go={go} />}
+        {hasHistory && <Timeline model={model} place={place} go={go} />}
+      </div>
+    </NodeDomain.Provider>
   );
 }

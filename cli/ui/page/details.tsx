@@ -6,6 +6,7 @@ import { NamespaceDetails } from './namespace.tsx';
 import { NodeDetails } from './node-details.tsx';
 import type { Go, Place } from './data/place.ts';
 import { useEffect, useRef } from './preact.ts';
+import { useShortNames } from './short-names.ts';
 import { shownName, Why } from './why.tsx';
 
 interface Props {
@@ -17,6 +18,7 @@ interface Props {
 export function Details({ model, place, go }: Props) {
   const { on } = place;
   const [kind = '', name = '', address] = on.split('/');
+  const short = useShortNames();
   const title = useRef<HTMLHeadingElement>(null);
   // Who chose something with the keyboard goes on reading there.
   useEffect(() => {
@@ -27,7 +29,7 @@ export function Details({ model, place, go }: Props) {
     <aside class="details chosen" aria-labelledby="chosen">
       <div class="bar">
         <h2 id="chosen" ref={title} tabIndex={-1}>
-          {address ?? (isConfigTopic(kind) ? 'BGP routing' : shownName(kind, name))}
+          {address ?? (isConfigTopic(kind) ? 'BGP routing' : short(shownName(kind, name)))}
         </h2>
         <button type="button" onClick={() => go({ on: '' })}>
           Close

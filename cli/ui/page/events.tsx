@@ -3,6 +3,7 @@ import type { TimelineAnswer } from '../wire.ts';
 import { useAnswer, useLast } from './data/cluster.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
+import { useShortNames } from './short-names.ts';
 import { placeOfEvent, titleOf } from './why.tsx';
 import { clockOf, dayOf } from './words.ts';
 
@@ -21,6 +22,7 @@ export function Events({ model, place, go }: Props) {
   const query = toMs === undefined ? [] : ([['to', toMs]] as const);
   const { answer } = useAnswer<TimelineAnswer>('timeline', query, isPast ? 0 : model.egressIPs);
   const events = useLast(answer)?.events ?? [];
+  const short = useShortNames();
   let day = dayOf(Date.now());
   return (
     <aside class="details" aria-labelledby="events">
@@ -39,7 +41,7 @@ export function Events({ model, place, go }: Props) {
                 <span class="sign" role="img" aria-label={names[effect]}>
                   {signs[effect]}
                 </span>
-                <b>{titleOf(kind, name)}</b> <span>{summary}</span>
+                <b>{short(titleOf(kind, name))}</b> <span>{short(summary)}</span>
               </button>
             </li>
           );

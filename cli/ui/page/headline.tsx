@@ -1,6 +1,6 @@
 /** The first line: whether all is well, and which time is shown. */
 import { useAnswer } from './data/cluster.ts';
-import { compareNames, keyOf, type Model } from './data/model.ts';
+import { compareNames, isSnapshot, keyOf, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
 import { verdictOf } from './data/verdict.ts';
 import { useEffect, useState } from './preact.ts';
@@ -16,30 +16,48 @@ interface Props {
 }
 
 export function Headline({ model, silentMs, place, go }: Props) {
-  const { warnings } = model.components;
+  const { warnings, note } = model.components;
   const isPast = place.atMs !== undefined;
   const { isWell, sentence } = verdictOf(model, isPast ? undefined : silentMs);
+  const isCalm = isWell || (model.verdict.unprobed === true && silentMs === undefined);
   useEffect(() => {
-    document.title = `${isWell ? '' : '▲ '}${sentence} · Sluice`;
+    document.title = `${isCalm ? '' : '▲ '}${sentence} · Sluice`;
   }, [sentence]);
   return (
-    <header class={isWell ? 'well' : 'trouble'}>
-      <a class="skip" href="#timeline" onClick={focusTimeline}>
-        Skip to the timeline
-      </a>
+    <header class={isCalm ? 'well' : 'trouble'}>
+      {!isSnapshot(model) && (
+        <a class="skip" href="#timeline" onClick={focusTimeline}>
+          Skip to the timeline
+        </a>
+      )}
       <div class="state">
         <p class="name">Sluice</p>
         <h1 aria-live="polite">
-          <span aria-hidden="true">{isWell ? '●' : '▲'}</span> {sentence}
+          <span aria-hidden="true">{isWell ? '●' : isCalm ? '○' : '▲'}</span> {sentence}
         </h1>
       </div>
       <Search model={model} go={go} />
-      <Clock model={model} silentMs={silentMs} place={place} go={go} />
+      {!isSnapshot(model) && <Clock model={model} silentMs={silentMs} place={place} go={go} />}
       {silentMs !== undefined && (
         <p class="warning">The server does not answer. The page shows what was known before.</p>
       )}
-      {!isPast && warnings.map((one) => <p class="warning">{one}</p>)}
+      {!isPast &&
+        warnings.map((text) =>
+          text === note ? <Note text={text} /> : <p class="warning">{text}</p>,
+        )}
     </header>
+  );
+}
+
+/** The list of unknown kinds is long, so it opens on demand. */
+function Note({ text }: { readonly text: string }) {
+  const [start, ...rest] = text.split(/ (?=Also unknown)/);
+  if (rest.length === 0) return <p class="note">{text}</p>;
+  return (
+    <details class="note">
+      <summary>{start} Some objects are unknown.</summary>
+      {rest}
+    </details>
   );
 }
 

@@ -2,7 +2,7 @@
 import { ZONE } from '../../../core/annotations.ts';
 import type { MapNode } from '../wire.ts';
 import { groupNodes, type Group, groupKeys } from './data/groups.ts';
-import { isDown, type Model } from './data/model.ts';
+import { isDown, isSnapshot, type Model } from './data/model.ts';
 import { NodeCard } from './node-card.tsx';
 import { adding, type Place, type Go } from './data/place.ts';
 import { pure, useMemo, useState } from './preact.ts';
@@ -12,6 +12,8 @@ import { count } from './words.ts';
 const MOST_CARDS = 60;
 /** When a large group is opened, so many nodes are shown at first, and each time more. */
 const PAGE = 120;
+/** With more addresses than this, a card counts them until its node is selected. */
+const MAX_LISTED = 60;
 
 interface Props {
   readonly model: Model;
@@ -27,6 +29,8 @@ export function ClusterMap({ model, place, go }: Props) {
   const by = place.by || keys[0] || '';
   const groups = useMemo(() => groupNodes(nodes, by), [nodes, by]);
   const isLarge = nodes.size > MOST_CARDS * 2;
+  const isCompact =
+    [...addresses.values()].reduce((sum, { length }) => sum + length, 0) > MAX_LISTED;
   if (nodes.size === 0) return <p class="empty">There are no nodes on the event log yet.</p>;
   return (
     <section class="map" aria-labelledby="nodes">
@@ -44,7 +48,7 @@ export function ClusterMap({ model, place, go }: Props) {
             </select>
           </label>
         )}
-        <Legend isLarge={isLarge} />
+        {(isLarge || !isSnapshot(model)) && <Legend isLarge={isLarge} />}
       </div>
       <div class={isLarge ? 'groups large' : 'groups'}>
         {groups.map((group) => (
@@ -53,6 +57,7 @@ export function ClusterMap({ model, place, go }: Props) {
             group={group}
             addresses={addresses}
             atMs={atMs}
+            isCompact={isCompact}
             isZone={by === ZONE && group.name !== ''}
             selected={place.on}
             lost={place.lose}
@@ -90,13 +95,14 @@ interface GroupProps {
   readonly group: Group;
   readonly addresses: Model['addresses'];
   readonly atMs: number;
+  readonly isCompact: boolean;
   readonly isZone: boolean;
   readonly selected: string;
   readonly lost: readonly string[];
   readonly go: Go;
 }
 
-function GroupBox({ group, addresses, atMs, isZone, selected, lost, go }: GroupProps) {
+function GroupBox({ group, addresses, atMs, isCompact, isZone, selected, lost, go }: GroupProps) {
   const { name, nodes } = group;
   const [shown, setShown] = useState(0);
   const isLarge = nodes.length > MOST_CARDS;
@@ -143,6 +149,7 @@ function GroupBox({ group, addresses, atMs, isZone, selected, lost, go }: GroupP
             selected={
               selected.startsWith('egressip/') || selected === `node/${node.name}` ? selected : ''
             }
+            isCompact={isCompact}
             lost={isLost(node.name)}
             go={go}
           />

@@ -3,9 +3,13 @@ import type { Go } from './data/place.ts';
 import type { MapNode } from '../wire.ts';
 import { isDown, keyOf, type Placed } from './data/model.ts';
 import { pure } from './preact.ts';
+import { useShortNames } from './short-names.ts';
+import { count } from './words.ts';
 
 /** A node hosts a few addresses; the rest is counted. */
 const MOST_ADDRESSES = 40;
+/** A compact card shows this many of the addresses that move. */
+const MAX_MOVING = 3;
 const RECENT_MS = 60_000;
 /** A write takes much less than this. */
 const WRITE_MS = 3_000;
@@ -26,16 +30,29 @@ interface Props {
   readonly selected: string;
   /** A plan takes it away. */
   readonly lost: boolean;
+  /** It counts the addresses that stay where they are. */
+  readonly isCompact: boolean;
   readonly go: Go;
 }
 
-export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }: Props) => {
+export const NodeCard = pure((props: Props) => <Card {...props} />);
+
+function Card({ node, addresses = [], atMs, selected, lost, isCompact, go }: Props) {
+  const short = useShortNames();
   const { name, condition, drainReason } = node;
   const on = `node/${name}`;
   const isBad = isDown(node);
   const leaves = drainReason !== '' ? 'draining' : node.cordoned && 'cordoned';
   const state = (!isBad && leaves) || (states[condition] ?? condition);
   const kind = lost ? 'lost' : isBad ? 'bad' : addresses.length === 0 ? 'free' : '';
+  const isChosen = ({ egressIP, address }: Placed): boolean =>
+    keyOf(egressIP, address) === selected;
+  const isOpen = !isCompact || selected === on || addresses.some(isChosen);
+  const listed = isOpen
+    ? addresses.slice(0, MOST_ADDRESSES)
+    : addresses.filter((placed) => changeOf(placed, atMs) !== '').slice(0, MAX_MOVING);
+  const load = isCompact && addresses.length > 0 && count(addresses.length, 'address', 'addresses');
+  const mark = lost ? 'would be lost' : [state, load].filter(Boolean).join(', ');
   return (
     <li class={`node ${kind}`}>
       <button
@@ -44,11 +61,11 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
         aria-pressed={selected === on}
         onClick={() => go({ on: selected === on ? '' : on })}
       >
-        <b>{name}</b>
-        {lost ? <span class="mark">would be lost</span> : <span class="mark">{state}</span>}
+        <b title={name}>{short(name)}</b>
+        <span class="mark">{mark}</span>
       </button>
       <ul>
-        {addresses.slice(0, MOST_ADDRESSES).map((one) => (
+        {listed.map((one) => (
           <Address
             key={keyOf(one.egressIP, one.address)}
             one={one}
@@ -72,13 +89,13 @@ export const NodeCard = pure(({ node, addresses = [], atMs, selected, lost, go }
             ▲ its loss stops Sluice
           </li>
         )}
-        {addresses.length > MOST_ADDRESSES && (
-          <li class="rest">and {addresses.length - MOST_ADDRESSES} more</li>
+        {listed.length > 0 && addresses.length > listed.length && (
+          <li class="rest">and {addresses.length - listed.length} more</li>
         )}
       </ul>
     </li>
   );
-});
+}
 
 function labelText({ action, written, fine }: NonNullable<MapNode['label']>): string {
   if (!fine) return '▲ trouble with its label';
@@ -93,14 +110,19 @@ interface AddressProps {
   readonly go: Go;
 }
 
-function Address({ one, atMs, selected, go }: AddressProps) {
-  const { egressIP, address, node, statusNode, previous, sinceMs, planned } = one;
-  const key = keyOf(egressIP, address);
+function changeOf({ node, statusNode, previous, sinceMs, planned }: Placed, atMs: number): string {
   // In shadow mode this stays so, and is no trouble.
   const isUnwritten = node !== statusNode && atMs - sinceMs > WRITE_MS;
   const isRecent = previous !== '' && atMs - sinceMs < RECENT_MS;
-  const kind = planned ? 'planned' : isUnwritten ? 'late' : isRecent ? 'moved' : '';
-  const where = statusNode === '' ? 'not written yet' : `still on ${statusNode}`;
+  return planned ? 'planned' : isUnwritten ? 'late' : isRecent ? 'moved' : '';
+}
+
+function Address({ one, atMs, selected, go }: AddressProps) {
+  const { egressIP, address, statusNode, previous } = one;
+  const short = useShortNames();
+  const key = keyOf(egressIP, address);
+  const kind = changeOf(one, atMs);
+  const where = statusNode === '' ? 'not written yet' : `still on ${short(statusNode)}`;
   return (
     <li>
       <button
@@ -112,7 +134,9 @@ function Address({ one, atMs, selected, go }: AddressProps) {
       >
         <span class="ip">{address}</span> <span class="who">{egressIP}</span>
         {kind !== '' && (
-          <span class="from">{kind === 'late' ? `… ${where}` : `← ${previous || 'no node'}`}</span>
+          <span class="from">
+            {kind === 'late' ? `… ${where}` : `← ${short(previous) || 'no node'}`}
+          </span>
         )}
       </button>
     </li>

@@ -1,8 +1,9 @@
 /** A node: its condition, its labels, and what would happen without it. */
 import { useAnswer } from './data/cluster.ts';
-import type { Model } from './data/model.ts';
+import { isSnapshot, type Model } from './data/model.ts';
 import { adding, type Place, type Go } from './data/place.ts';
 import { useState } from './preact.ts';
+import { useShortNames } from './short-names.ts';
 import { type CauseRow, Causes } from './why.tsx';
 
 interface Props {
@@ -18,13 +19,14 @@ interface HistoryRow extends CauseRow {
 }
 
 export function NodeDetails({ name, model, place, go }: Props) {
+  const short = useShortNames();
   const node = model.nodes.get(name);
   const addresses = [...model.addresses.values()]
     .flat()
     .filter((one) => one.node === name || one.statusNode === name);
   const at = place.atMs === undefined ? [] : ([['at', Math.round(place.atMs)]] as const);
   const { answer = [] } = useAnswer<readonly HistoryRow[]>(
-    'history',
+    isSnapshot(model) ? '' : 'history',
     [['object', `node/${name}`], ...at],
     node,
   );
@@ -48,7 +50,7 @@ export function NodeDetails({ name, model, place, go }: Props) {
       <div class="advice">
         <h3>What if …</h3>
         <button type="button" onClick={() => go({ lose: adding(place.lose, `node/${name}`) })}>
-          {name} fails?
+          {short(name)} fails?
         </button>
         <LabelForm name={name} place={place} go={go} />
       </div>

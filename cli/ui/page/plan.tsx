@@ -1,4 +1,5 @@
 /** What if: the result of `sluice plan`, drawn on the map. Nothing is written. */
+import { lastAddressText } from '../../../core/sentences.ts';
 import type { Answered } from './data/cluster.ts';
 import { keyOf, type Model, withEgressIPs } from './data/model.ts';
 import { changesOf, type Place, type Go } from './data/place.ts';
@@ -14,6 +15,8 @@ export interface PlanAnswer {
     readonly what: 'moves' | 'placed' | 'released' | 'unassigned' | 'refused';
     readonly because: string;
   }[];
+  /** For the loss of a zone: the EgressIPs that would keep no address. */
+  readonly withoutAddress?: readonly string[];
   /** The components that would stop; absent = none. */
   readonly stopsSluice?: readonly string[];
   /** The addresses would move only when the lost nodes are NotReady. */
@@ -91,7 +94,7 @@ export function PlanBanner({ plan: { answer, error }, place, go }: Props) {
 
 const WITHOUT_SLUICE: string = 'OVN-Kubernetes fails over without Sluice.';
 
-function resultOf({ addresses, routing }: PlanAnswer): string {
+function resultOf({ addresses, routing, withoutAddress }: PlanAnswer): string {
   const number = (...what: readonly string[]): number =>
     addresses.filter((one) => what.includes(one.what)).length;
   const [moving, placed, nowhere] = [number('moves'), number('placed'), number('unassigned')];
@@ -100,7 +103,8 @@ function resultOf({ addresses, routing }: PlanAnswer): string {
     placed > 0 && `${count(placed, 'address gets a node', 'addresses get a node')}`,
     nowhere > 0 && `${count(nowhere, 'address has', 'addresses have')} no node then`,
   ].filter((part) => part !== false);
-  const moves = parts.length === 0 ? 'No address moves.' : `${parts.join(', ')}.`;
+  const cost = withoutAddress === undefined ? '' : `${lastAddressText(withoutAddress)} `;
+  const moves = parts.length === 0 ? 'No address moves.' : `${cost}${parts.join(', ')}.`;
   if (routing === undefined || routing.sessions.length === 0) return moves;
   const closed = count(routing.sessions.length, 'BGP session closes', 'BGP sessions close');
   const left = routing.cutOff.length === 0 ? '' : `; none is left in ${routing.cutOff.join(', ')}`;

@@ -3,6 +3,8 @@ import { configTopic, idOf, routingTopic } from '../../../core/events/apis.ts';
 import type { BgpReport } from '../wire.ts';
 import type { Go } from './data/place.ts';
 import type { PlanAnswer } from './plan.tsx';
+import { useShortNames } from './short-names.ts';
+import { count } from './words.ts';
 
 type Config = NonNullable<BgpReport['config']>;
 type Session = Config['zones'][number]['sessions'][number];
@@ -11,6 +13,30 @@ interface Props {
   readonly routing: BgpReport | null;
   readonly plan: PlanAnswer | undefined;
   readonly go: Go;
+}
+
+/** One line above the map, which may be many screens long. */
+export function RoutingSummary({ routing }: Pick<Props, 'routing'>) {
+  if (routing?.config === undefined) return null;
+  const { phase, zones, sessionsReported } = routing.config;
+  const sessions = zones.flatMap((zone) => zone.sessions);
+  const up = sessions.filter(({ state }) => state === 'established').length;
+  const show = (): void => document.querySelector('#routing')?.scrollIntoView();
+  return (
+    <p class="routing-summary">
+      <button type="button" class="quiet" onClick={show}>
+        BGP
+      </button>{' '}
+      <Phase phase={phase} />,{' '}
+      {sessionsReported ? (
+        <span class={up < sessions.length ? 'bad' : ''}>
+          {up} of {count(sessions.length, 'session')} up
+        </span>
+      ) : (
+        'sessions not reported'
+      )}
+    </p>
+  );
 }
 
 export function Routing({ routing, plan, go }: Props) {
@@ -86,17 +112,19 @@ interface SessionProps {
 
 function SessionRow({ session, closes, isReported, go }: SessionProps) {
   const { node, address, state, bgp } = session;
+  const short = useShortNames();
   const isUp = state === 'established' && !closes;
   const isFine = isUp || (!isReported && state === 'missing' && !closes);
   const fine = isUp ? 'established' : 'not reported';
-  const trouble = state === 'down' ? bgp : state.replace('stale', 'unknown: node or FRR is down');
+  const trouble =
+    state === 'down' ? `down (${bgp})` : state.replace('stale', 'unknown: node or FRR is down');
   return (
     <li class={isFine ? '' : 'bad'}>
       {node === '' ? (
         'no router node'
       ) : (
         <button type="button" onClick={() => go({ on: `node/${node}` })}>
-          {node}
+          {short(node)}
         </button>
       )}{' '}
       <span aria-hidden="true">{isUp ? '━━' : '╍ ╍'}</span> <span class="ip">{address}</span>{' '}

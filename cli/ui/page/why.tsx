@@ -2,8 +2,9 @@
 import { isConfigTopic, resourceKinds } from '../../../core/events/apis.ts';
 import { textOfClaimKey } from '../../../core/events/claims.ts';
 import { useAnswer } from './data/cluster.ts';
-import type { Model } from './data/model.ts';
+import { isSnapshot, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
+import { useShortNames } from './short-names.ts';
 import { clockOf } from './words.ts';
 
 interface NodeRow {
@@ -68,7 +69,9 @@ export function Why({ target, address, model, place, go }: Props) {
   if (error !== undefined) return <p class="warning">{error}</p>;
   if (answer === undefined) return <p class="note">Looking at each node …</p>;
   if ('conditions' in answer) return <Conditions answer={answer} />;
-  return answer.map((one) => <Explanation one={one} go={go} />);
+  return answer.map((one) => (
+    <Explanation one={isSnapshot(model) ? { ...one, causes: [] } : one} go={go} />
+  ));
 }
 
 function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
@@ -95,10 +98,11 @@ function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
 
 function Explanation({ one, go }: { readonly one: WhyAnswer; readonly go: Go }) {
   const { summary, advice, node, nodes, causes } = one;
+  const short = useShortNames();
   return (
     <>
-      <p class={node === '' ? 'answer bad' : 'answer'}>{summary}</p>
-      {advice !== '' && <p class="advice">{advice}</p>}
+      <p class={node === '' ? 'answer bad' : 'answer'}>{short(summary)}</p>
+      {advice !== '' && <p class="advice">{short(advice)}</p>}
       <Verdicts nodes={nodes} go={go} />
       <Causes causes={causes} title="Because of" go={go} />
     </>
@@ -110,6 +114,7 @@ const MOST_NAMED = 12;
 
 /** The fewer nodes a verdict has, the more it says. */
 function Verdicts({ nodes, go }: { readonly nodes: readonly NodeRow[]; readonly go: Go }) {
+  const short = useShortNames();
   if (nodes.length === 0) return null;
   const groups = [...Map.groupBy(nodes, ({ verdict }) => verdict)];
   const rank = ([, own]: (typeof groups)[number]): number =>
@@ -125,7 +130,7 @@ function Verdicts({ nodes, go }: { readonly nodes: readonly NodeRow[]; readonly 
             <td>
               {own.slice(0, MOST_NAMED).map(({ node }) => (
                 <button type="button" key={node} onClick={() => go({ on: `node/${node}` })}>
-                  {node}
+                  {short(node)}
                 </button>
               ))}
               {own.length > MOST_NAMED && ` and ${own.length - MOST_NAMED} more`}

@@ -118,7 +118,7 @@ describe('answers from files', function () {
     const from = ['--from', write('all.yaml', whole)];
     for (const line of ['status', 'nodes', 'why node/n1', 'why namespace/shop', 'plan --lose n2']) {
       const { code, out, err } = await ask([...line.split(' '), ...from]);
-      assert.match(err + out, /unknown .*whether the nodes answer, and all history/, line);
+      assert.match(err + out, /No node was probed, and there is no history/, line);
       assert.match(err + out, /unknown \(not in the files\): .*the cluster manager/, line);
       assert.equal(code, 3, line);
     }

@@ -158,9 +158,9 @@ describeInBrowser('the page of sluice ui', function () {
       .waitFor();
     await page.keyboard.press('Escape');
 
-    const zone = page.getByLabel('us-east-1a', { exact: true });
+    const zone = page.getByLabel('rack-a', { exact: true });
     await zone.getByRole('button', { name: 'What if it fails?' }).click();
-    const { addresses } = (await cli('plan', '--lose', 'zone/us-east-1a')) as PlanRecord;
+    const { addresses } = (await cli('plan', '--lose', 'zone/rack-a')) as PlanRecord;
     assert.ok(addresses.length > 0);
     await page.locator('.address.planned').first().waitFor();
     for (const { address, to } of addresses) {
@@ -168,7 +168,7 @@ describeInBrowser('the page of sluice ui', function () {
       const place = to === '' ? page.locator('.troubles') : card;
       await place.getByText(address, { exact: true }).waitFor();
     }
-    await page.getByText('2 BGP sessions close; none is left in us-east-1a').waitFor();
+    await page.getByText('2 BGP sessions close; none is left in rack-a').waitFor();
     assert.equal(await page.getByText('would close').count(), 2);
     await page.getByRole('button', { name: 'End the plan' }).click();
     assert.equal(await page.locator('.planned').count(), 0);

@@ -1,7 +1,7 @@
 /** Nodes in groups: by zone, or by another label that divides them. */
 import { HOSTNAME, ZONE } from '../../../../core/annotations.ts';
 import type { MapNode } from '../../wire.ts';
-import { compareNames, type Model } from './model.ts';
+import { compareNames, isDown, type Model } from './model.ts';
 
 export interface Group {
   /** The value of the label; '' = the nodes without it. */
@@ -35,6 +35,8 @@ export function groupNodes(nodes: Model['nodes'], key: string): readonly Group[]
   );
   return sorted.map(([name, own]) => ({
     name,
-    nodes: own.sort((a, b) => compareNames(a.name, b.name)),
+    nodes: own.sort(
+      (a, b) => Number(isDown(b)) - Number(isDown(a)) || compareNames(a.name, b.name),
+    ),
   }));
 }

@@ -40,7 +40,7 @@ export const nothing: Model = {
   routing: null,
   isolated: '',
   components: { all: [], warnings: [] },
-  verdict: { fine: false, headline: 'reading the event log', count: 0, problems: [] },
+  verdict: { fine: false, headline: 'reading the event log', count: 0, problems: [], causes: [] },
 };
 
 const collator = new Intl.Collator('en', { numeric: true });
@@ -112,6 +112,9 @@ export function withEgressIPs(
 /** `egressip/prod-web/203.0.113.10` */
 export const keyOf = (egressIP: string, address: string): string =>
   `egressip/${egressIP}/${address}`;
+
+/** The objects were read once, so there is neither a present nor a past. */
+export const isSnapshot = ({ components }: Model): boolean => components.note !== undefined;
 
 export const isDown = ({ condition }: MapNode): boolean =>
   condition === 'not ready' || condition === 'unreachable';

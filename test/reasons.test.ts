@@ -1,0 +1,39 @@
+/** Each reason that a diagnostic or a plan can give has a remedy in the reference. */
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { mismatchVerbs } from '../core/events/mismatch.ts';
+import { remedies } from '../tools/reference/reasons.ts';
+
+/** A reason is the value of `reason`, or the first argument of a function that makes a kind. */
+const reasonsIn = (source: string): readonly string[] =>
+  source.match(/(?<=(?:\breason:|\bspecificReason:|(?:[^.\w]|\.{3})\w+\()\s*')[A-Z]\w+(?=')/g) ??
+  [];
+
+const lacking = (reasons: readonly string[]): readonly string[] =>
+  reasons.filter((reason) => !remedies.get(reason));
+
+describe('the page of reasons', () => {
+  it('has a remedy for each reason in the source', () => {
+    const files = globSync([
+      'analysis/{problems,plan}/**/*.ts',
+      'analysis/why/{built-in,operators}.ts',
+      'core/events/selection.ts',
+    ]);
+    const reasons = files.flatMap((file) => reasonsIn(readFileSync(file, 'utf8')));
+    assert.ok(reasons.length > 50, `only ${reasons.length} reasons were found`);
+    assert.deepEqual(lacking([...reasons, ...Object.keys(mismatchVerbs)]), []);
+  });
+
+  it('has a remedy for each reason of a BGP condition', () => {
+    const page = readFileSync('docs/reference/api.md', 'utf8');
+    const cells = page.split('### Of a CUDNBgpConfig')[1]?.match(/(?<=\| )(`\w+`(, )?)+(?=:)/g);
+    const reasons: readonly string[] = cells?.join().match(/\w+/g) ?? [];
+    assert.ok(reasons.includes('ZoneDown'));
+    assert.deepEqual(lacking(reasons), []);
+  });
+
+  it('notices a new reason', () => {
+    const source = "a = { reason: 'Flooded' }; ...anyKind(\n'Burnt', 'x'); kindOf('NoNode')";
+    assert.deepEqual(lacking(reasonsIn(source)), ['Flooded', 'Burnt']);
+  });
+});

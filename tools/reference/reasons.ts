@@ -1,0 +1,125 @@
+/** Every reason in the list of problems, with its remedy. Equal remedies share a row. */
+import { advice } from '../../analysis/bgp.ts';
+import type { RefusalReason } from '../../core/events/decision.ts';
+
+type Remedies = Readonly<Record<string, string>>;
+
+const refusals: Readonly<Record<RefusalReason, string>> = {
+  NoMatchingNode: 'No node matches the selector: label one, or correct the selector.',
+  NoAvailableNode: 'No matching node is Ready, reachable and annotated: repair or add one.',
+  NoNetwork: 'No available node has its network: add one, or change the address.',
+  NeedsAnotherNode: 'Each node has another address of this EgressIP: add a node.',
+  NodesFull: 'The cloud allows no more addresses on the nodes: add one, or remove addresses.',
+  NotAssigned: "OVN-Kubernetes or the cloud has not assigned it: read the cluster manager's log.",
+  AddressInUse: 'Another EgressIP has it: remove it from one.',
+  HostConflict:
+    "It is or just was a node's own address, or is a gateway, network or broadcast address: " +
+    'choose another.',
+  InvalidAddress: 'Correct the spec.',
+  InvalidSelector: 'Correct the spec.',
+  DuplicateAddress: 'Correct the spec.',
+};
+
+const addresses: Remedies = {
+  NoNode: 'See the specific reason above.',
+  NodeDown: 'Repair or replace the node.',
+  OnNodeThatIsDown: 'Repair or replace the node.',
+  NodeUnusable: 'Repair `ovnkube-node` on the node.',
+  RouterUnreachable: 'Repair `ovnkube-node` on the node.',
+  NodeNotConfirmed: 'Wait a few seconds; if it lasts, run `sluice check`.',
+  NotWritten: 'Wait a few seconds; if it lasts, run `sluice check`.',
+  NotReleased: 'Wait a few seconds; if it lasts, run `sluice check`.',
+  WriteFails: 'Remove what refuses or undoes the write; the cause names it.',
+  LabelFails: 'Remove what refuses or undoes the write; the cause names it.',
+  CloudDisagrees: 'Read the log of cloud-network-config-controller.',
+  OnIneligibleNode: 'Correct the node, or see that another one can take the address.',
+  CordonedWithAddresses: 'Run `sluice drain`, or set `SLUICE_DRAIN_ON=cordon`.',
+  DrainNotFinished: 'Wait, or add a node that can take the addresses.',
+  LabelSteered: 'Repair or undrain the node; its label then returns.',
+  NotTakenUp: 'The node disagrees with the status: check `ovnkube-node` there.',
+  NotInUse: 'The node disagrees with the status: check `ovnkube-node` there.',
+  StillHeld: 'The node disagrees with the status: check `ovnkube-node` there.',
+  MissingEntry: "The node's list may be outdated: compare it with `ip address` there.",
+  StaleEntry: "The node's list may be outdated: compare it with `ip address` there.",
+  NoMatchingNamespace: 'Correct the selectors, or the labels of the namespaces.',
+  OverlappingSelectors: 'Correct the selectors, or the labels of the namespaces.',
+};
+
+const controllers: Remedies = {
+  ComponentDown: 'Run `sluice check`.',
+  Unconfirmed: 'Run `sluice check`.',
+  SelectorsNotChecked: 'Run `sluice check`.',
+  ProberIsolated: 'Check the network between the watcher and the nodes.',
+  HostSilent: 'Check the network between the watcher and the nodes.',
+  ManagerDown: 'Look at the pods of `ovnkube-control-plane`, and at the marks.',
+  DuplicateMark: 'Delete the EgressIP that the remedy names, and create it again without a mark.',
+  InvalidMark: 'Delete the EgressIP that the remedy names, and create it again without a mark.',
+  MissingMark: 'Give each address a node, or delete the EgressIP until the cluster manager runs.',
+};
+
+const claims: Remedies = {
+  ClaimNotReady: 'See the [specific reason](../guide/claims.md#when-it-is-not-ready).',
+  RangeNotReady: 'See the [specific reason](../guide/claims.md#when-it-is-not-ready).',
+  ClaimNotInRange: 'Follow the message of the condition.',
+  EarlierNamespace: 'Follow the message of the condition.',
+  RangeWarning: 'Follow the message of the condition.',
+  ClaimsDelayed: 'Stop what edits claims, and delete unused ones.',
+  HoldsWithoutRange: 'Create a range with these addresses, or wait until the holds end.',
+  OutlivesClaim: 'Switch claims on and let Sluice write, or delete the EgressIP.',
+};
+
+const routing: Remedies = {
+  Degraded: 'See the specific reason below.',
+  NotReady: 'See the specific reason below.',
+  SessionDown: 'See `SessionsDown`.',
+  SessionNotReported: 'See `SessionsDown`.',
+  NotAdvertised: 'Give the egress IP [a route](../guide/bgp.md#egress-ips-over-bgp).',
+  NoIPv4Neighbor: 'Add a neighbor of that family, or use a network without it.',
+  NoIPv6Neighbor: 'Add a neighbor of that family, or use a network without it.',
+  NodesNotForwarding: 'Select the nodes with `spec.forwardingNodeSelector`.',
+  Outdated: 'Check that the operator runs.',
+  KeepingSessions: 'Correct the spec, or the labels of the routers.',
+  InvalidSpec: 'Correct the spec, or the labels of the routers.',
+  NotServed: 'Upgrade frr-k8s to see the sessions.',
+  Reconciling: 'Wait; if it lasts, follow the message.',
+  NotJudged: 'Wait; if it lasts, follow the message.',
+  WaitingForAcceptance: 'Wait; if it lasts, follow the message.',
+  Withdrawing: 'Wait; if it lasts, follow the message.',
+};
+
+const plans: Remedies = {
+  StopsSluice: 'Spread the pods of Sluice over more nodes.',
+  StillInStatus: 'Wait until the status has left the node.',
+  NoAddressLeft: 'List its addresses, or delete the EgressIP.',
+  NamespaceDeselected: 'Correct the selectors, unless you mean it.',
+  PodsDeselected: 'Correct the selectors, unless you mean it.',
+  SelectsEveryNamespace: 'Correct the selectors, unless you mean it.',
+  NodeSelectorMayBeIgnored: 'Use pools or a takeover if the selector must hold.',
+  HoldEnds: 'Remove the address from the firewalls first.',
+  LastRouterLost: 'Add another router or neighbor first.',
+  LastSessionClosed: 'Add another router or neighbor first.',
+  SessionsReset: 'Apply it when traffic may be interrupted.',
+  RouteInterrupted: 'Apply it when traffic may be interrupted.',
+};
+
+const sections: Readonly<Record<string, Remedies>> = {
+  'An address has no node': refusals,
+  'Addresses and nodes': addresses,
+  'Sluice and OVN-Kubernetes': controllers,
+  Claims: claims,
+  BGP: { ...routing, ...advice },
+  'Only in plans': plans,
+};
+
+export const remedies: ReadonlyMap<string, string> = new Map(
+  Object.values(sections).flatMap((section) => Object.entries(section)),
+);
+
+export const reasonSections = (): string[] =>
+  Object.entries(sections).map(([title, section]) => {
+    const byRemedy = Map.groupBy(Object.keys(section), (reason) => section[reason]);
+    const rows = [...byRemedy].map(
+      ([remedy, reasons]) => `| \`${reasons.join('`, `')}\` | ${remedy} |`,
+    );
+    return [`## ${title}`, '', '| reason | remedy |', '|---|---|', ...rows].join('\n');
+  });
