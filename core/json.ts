@@ -63,3 +63,13 @@ export function same(a: unknown, b: unknown): boolean {
   for (const key of Object.keys(a)) if (!same(a[key], property(b, key))) return false;
   return Object.keys(b).every((key) => Object.hasOwn(a, key) || b[key] === undefined);
 }
+
+/** A Kubernetes object as JSON, unchecked but for these fields. */
+export interface KubeObject {
+  readonly metadata: {
+    readonly name: string;
+    readonly uid: string;
+    readonly resourceVersion: string;
+  };
+  readonly [field: string]: unknown;
+}

@@ -3,6 +3,7 @@
  * them, and tests and rehearsals simulate them.
  */
 import type { NewEvent, ServiceName, StoredEvent } from './events/event.ts';
+import type { KubeObject } from './json.ts';
 import type { TopicKind } from './kinds.ts';
 
 /** Events of one stream, in order. `pending` = how many more the stream had at that time. */
@@ -63,15 +64,7 @@ export interface Clock {
 /** The path of a collection: `/api/v1/nodes`, `/apis/k8s.ovn.org/v1/egressips`. */
 export type Collection = string;
 
-/** A Kubernetes object as JSON, unchecked but for these fields. */
-export interface KubeObject {
-  readonly metadata: {
-    readonly name: string;
-    readonly uid: string;
-    readonly resourceVersion: string;
-  };
-  readonly [field: string]: unknown;
-}
+export type { KubeObject };
 
 /** What a reflector observed. Each event has the whole object, so a missed one does no harm. */
 export type WatchEvent =

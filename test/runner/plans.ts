@@ -117,7 +117,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     hasChecks: false,
     patterns: [
       'chart/upgrade.test.ts',
-      '{real/bgp,compatibility,e2e}/**',
+      '{real/bgp,real/ovsdb,compatibility,e2e}/**',
       'release/{image,package}.test.ts',
     ],
     tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),

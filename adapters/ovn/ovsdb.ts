@@ -1,0 +1,152 @@
+/** Replays the transactions of an OVSDB file, for some columns of some tables. */
+import { isObject, listOf, property, textOf } from '../../core/json.ts';
+import { OvsdbError, readRecords } from './records.ts';
+
+/** A map, or a set with '' for each member. A single value is a set with one member. */
+export type Datum = Map<string, string>;
+
+export interface Row {
+  /** A column that was never written is missing. */
+  readonly columns: Map<string, Datum>;
+  changedMs: number;
+}
+
+export interface Query {
+  readonly schema: string;
+  readonly columns: Readonly<Record<string, readonly string[]>>;
+  readonly onDeleted?: (table: string, row: Row, atMs: number) => void;
+}
+
+export interface Database {
+  /** The rows of each table, by their UUID. */
+  readonly tables: ReadonlyMap<string, ReadonlyMap<string, Row>>;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** Why the file was not read to its end, or ''. */
+  readonly cutOff: string;
+}
+
+interface Table {
+  readonly rows: Map<string, Row>;
+  /** Only a column that can have several members is written as a difference. */
+  readonly columns: readonly { readonly name: string; readonly isComposite: boolean }[];
+}
+
+const MAX_ROWS = 200_000;
+const MAX_TIME_MS = Date.UTC(3000, 0);
+
+/**
+ * The keys at the top of a transaction: tables, and fields such as `_date`. All other keys are
+ * UUIDs and columns, in lower case, and no string has a bare quote. So most of a file, which is of
+ * other tables, need not be parsed.
+ */
+const TOP_KEY = /"([A-Z_]\w{1,64})":/g;
+
+/** Throws OvsdbError if not even the schema can be used. */
+export async function readDatabase(chunks: AsyncIterable<Buffer>, query: Query): Promise<Database> {
+  let tables: ReadonlyMap<string, Table> | undefined;
+  let firstMs = 0;
+  let lastMs = 0;
+  let cutOff = '';
+  try {
+    await readRecords(chunks, (json) => {
+      if (tables === undefined) tables = tablesOf(parse(json.toString()), query);
+      else lastMs = Math.max(lastMs, applyTransaction(json, tables, query, lastMs));
+      firstMs ||= lastMs;
+    });
+  } catch (error) {
+    if (!(error instanceof OvsdbError) || tables === undefined) throw error;
+    cutOff = error.message;
+  }
+  const rows = [...(tables ?? [])].map(([name, table]) => [name, table.rows] as const);
+  return { tables: new Map(rows), firstMs, lastMs, cutOff };
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new OvsdbError('a record is not JSON');
+  }
+}
+
+function tablesOf(schema: unknown, query: Query): ReadonlyMap<string, Table> {
+  if (property(schema, 'name') !== query.schema)
+    throw new OvsdbError(`its schema is not ${query.schema}`);
+  const tables = new Map<string, Table>();
+  for (const [table, names] of Object.entries(query.columns)) {
+    const columns = names.map((name) => {
+      const type = property(schema, 'tables', table, 'columns', name, 'type');
+      if (type === undefined) throw new OvsdbError(`its schema has no ${table}.${name}`);
+      return { name, isComposite: (property(type, 'max') ?? 1) !== 1 };
+    });
+    tables.set(table, { rows: new Map(), columns });
+  }
+  return tables;
+}
+
+function partsOf(json: Buffer, tables: ReadonlyMap<string, Table>): ReadonlyMap<string, unknown> {
+  // In Latin-1, each position in the text is that of a byte.
+  const text = json.toString('latin1');
+  const parts = new Map<string, unknown>();
+  TOP_KEY.lastIndex = 0;
+  for (let key = TOP_KEY.exec(text); key !== null; ) {
+    const name = key[1] ?? '';
+    const start = TOP_KEY.lastIndex;
+    key = TOP_KEY.exec(text);
+    if (!tables.has(name) && name !== '_date' && name !== '_is_diff') continue;
+    const end = key === null ? text.lastIndexOf('}') : text.lastIndexOf(',', key.index);
+    parts.set(name, parse(json.toString('utf8', start, end)));
+  }
+  return parts;
+}
+
+/** Returns the time of the transaction, or else `lastMs`. */
+function applyTransaction(
+  json: Buffer,
+  tables: ReadonlyMap<string, Table>,
+  { onDeleted }: Query,
+  lastMs: number,
+): number {
+  const parts = partsOf(json, tables);
+  const date = parts.get('_date');
+  const atMs = typeof date === 'number' && date > 0 && date < MAX_TIME_MS ? date : lastMs;
+  const isDiff = parts.get('_is_diff') === true;
+  for (const [table, { rows, columns }] of tables) {
+    const changes = parts.get(table);
+    if (!isObject(changes)) continue;
+    for (const [uuid, change] of Object.entries(changes)) {
+      const row = rows.get(uuid) ?? { columns: new Map<string, Datum>(), changedMs: atMs };
+      if (!isObject(change)) {
+        if (rows.delete(uuid)) onDeleted?.(table, row, atMs);
+        continue;
+      }
+      for (const { name, isComposite } of columns) {
+        if (change[name] === undefined) continue;
+        const old = isDiff && isComposite ? row.columns.get(name) : undefined;
+        row.columns.set(name, applyDifference(old ?? new Map(), change[name]));
+        row.changedMs = atMs;
+      }
+      if (rows.set(uuid, row).size > MAX_ROWS)
+        throw new RangeError(`its table ${table} has more than ${MAX_ROWS} rows`);
+    }
+  }
+  return atMs;
+}
+
+/** A member or pair that is there already leaves, and any other is written. */
+function applyDifference(datum: Datum, difference: unknown): Datum {
+  const [form, members] = listOf(difference);
+  for (const member of form === 'set' || form === 'map' ? listOf(members) : [difference]) {
+    const key = atomOf(form === 'map' ? listOf(member)[0] : member);
+    const value = form === 'map' ? atomOf(listOf(member)[1]) : '';
+    if (datum.get(key) === value) datum.delete(key);
+    else datum.set(key, value);
+  }
+  return datum;
+}
+
+function atomOf(atom: unknown): string {
+  if (typeof atom === 'number' || typeof atom === 'boolean') return String(atom);
+  return textOf(Array.isArray(atom) ? atom[1] : atom);
+}
