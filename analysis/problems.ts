@@ -67,6 +67,7 @@ export interface ProblemRecord {
   readonly specificReason: string;
   readonly object: string;
   readonly address?: string;
+  readonly pods?: readonly string[];
   readonly cause: string;
   readonly remedy: string;
 }
@@ -75,6 +76,7 @@ export const problemRecord = ({
   kind,
   object,
   address,
+  pods,
   cause,
   remedy,
   specificReason = kind.reason,
@@ -84,6 +86,7 @@ export const problemRecord = ({
   specificReason,
   object,
   ...(address !== undefined && { address }),
+  ...(pods !== undefined && { pods }),
   cause,
   remedy: remedy ?? `see sluice why ${object}`,
 });

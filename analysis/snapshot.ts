@@ -3,6 +3,7 @@ import type { ServiceName, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { TopicKind } from '../core/kinds.ts';
 import type { Knowledge, Need, Plural } from '../core/knowledge.ts';
+import type { NorthboundEvidence } from '../core/northbound.ts';
 import type { KubeObject } from '../core/ports.ts';
 import type { Overview } from '../core/service.ts';
 import { apply } from '../services/assigner/apply.ts';
@@ -62,6 +63,7 @@ export class Snapshot {
 
   /** What is not known is never taken for absent. An installation reports its gaps as problems. */
   knows(need: Need): boolean {
+    if (need === 'northbound') return this.northbound !== undefined;
     if (need !== 'namespaces') return this.#knowledge?.known.has(need) ?? true;
     const event = this.latest('watcher', 'namespacelist', 'cluster')?.event;
     return event?.kind === 'NamespaceListObserved' && event.listed;
@@ -73,6 +75,10 @@ export class Snapshot {
    */
   rawObjects(plural: Plural): readonly KubeObject[] | undefined {
     return this.#knowledge?.objects?.get(plural);
+  }
+
+  get northbound(): NorthboundEvidence | undefined {
+    return this.#knowledge?.northbound;
   }
 
   /** Where the objects prove that frr-k8s runs. */

@@ -1,6 +1,7 @@
 /** What an answer can rest on, and which of that its source has (ADR 55). */
 import type { diagnosticKinds, kinds } from './kinds.ts';
-import type { KubeObject } from './ports.ts';
+import type { NorthboundEvidence } from './northbound.ts';
+import type { KubeObject } from './json.ts';
 
 export type Plural =
   | (typeof kinds)[keyof typeof kinds]['plural']
@@ -15,6 +16,8 @@ export type Need =
   | 'components'
   /** Whether Sluice takes part in assigning addresses. */
   | 'way'
+  /** The northbound database of at least one node. Only files have them. */
+  | 'northbound'
   /** All objects of a kind. A kind that the cluster does not serve is known to have none. */
   | Plural;
 
@@ -24,6 +27,7 @@ export interface Knowledge {
   readonly known: ReadonlySet<string>;
   /** The objects as they were listed, by plural. The pods are those of frr-k8s. */
   readonly objects?: ReadonlyMap<string, readonly KubeObject[]>;
+  readonly northbound?: NorthboundEvidence | undefined;
   /** Where frr-k8s runs; absent = nothing proves it. */
   readonly frrNamespace?: string;
 }

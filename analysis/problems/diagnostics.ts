@@ -13,6 +13,7 @@ import { egressRouteProblems } from './egress-routes.ts';
 import { cloudProblems, ineligibleHostProblems } from './hosts.ts';
 import { mismatchProblems } from './mismatches.ts';
 import { nodeProblems, probeProblems } from './nodes.ts';
+import { northboundProblems } from './northbound.ts';
 import { managerProblems, namespaceListProblems, selectorProblems } from './objects.ts';
 import { outgoingProblems } from './outgoing.ts';
 import type { Problem } from './problem.ts';
@@ -79,6 +80,12 @@ export const diagnostics: readonly Diagnostic[] = [
     needs: ['nodes', 'egressips'],
     traits: ['mismatched'],
     find: mismatchProblems,
+  },
+  {
+    subject: 'the rules of OVN',
+    needs: ['egressips', 'northbound'],
+    applies: (snapshot) => !snapshot.knows('components'),
+    find: northboundProblems,
   },
   // The watcher names the EgressIPs with doubtful selectors, and each reading has those.
   { subject: 'selectors', needs: ['egressips', 'namespaces'], traits: [], find: selectorProblems },

@@ -41,6 +41,13 @@ const addresses: Remedies = {
   StillHeld: 'The node disagrees with the status: check `ovnkube-node` there.',
   MissingEntry: "The node's list may be outdated: compare it with `ip address` there.",
   StaleEntry: "The node's list may be outdated: compare it with `ip address` there.",
+  StaleNAT: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  WrongReroute: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  DeadReroute: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  MissingNAT: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  MissingReroute: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  StalePodRules: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  NorthboundDoubt: 'A change may explain it: run the named `ovn-nbctl` command.',
   NoMatchingNamespace: 'Correct the selectors, or the labels of the namespaces.',
   OverlappingSelectors: 'Correct the selectors, or the labels of the namespaces.',
 };

@@ -3,7 +3,7 @@ import { listOf, property } from '../../../core/json.ts';
 import { parseTimeMs, textsOf } from '../../../core/kube-object.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { readSelector } from '../../../core/selector.ts';
-import { count, list } from '../../../core/sentences.ts';
+import { count } from '../../../core/sentences.ts';
 import { exit, Failure } from '../failure.ts';
 import { interrupted } from '../read.ts';
 import type { Terminal } from '../terminal.ts';
@@ -53,12 +53,12 @@ async function read(
   if (found.size === 0)
     throw new Failure(exit.usage, gaps[0] ?? `${place} has no nodes and no EgressIPs`, DUMP_ADVICE);
   const otherKinds = new Set(sources.flatMap((source) => [...source.otherKinds]));
-  const notes =
-    otherKinds.size === 0 ? [] : [`no answer uses the kinds ${list([...otherKinds], 5)}`];
+  const notes: string[] = [];
   const gather = parts.find((part) => part.form === 'gathered' && part.found.has(NODE_RESOURCE));
   const isDamaged = sources.some(
     (source) => source.gaps.size > 0 && (!source.isForeign || source.parts[0] === gather),
   );
+  const gapsOfFiles = gaps.length;
   if (gather !== undefined && !found.has(EGRESSIP_RESOURCE) && !isDamaged) {
     found.set(EGRESSIP_RESOURCE, new Map());
     // A tree without the operator's Network may come from `oc adm inspect nodes`.
@@ -66,13 +66,31 @@ async function read(
       notes.push('this must-gather has no EgressIP');
     else gaps.push('this must-gather has no EgressIP, but may be partial; see: oc get egressips');
   }
+  const objectsOf = (resource: string): readonly KubeObject[] =>
+    [...(found.get(resource)?.values() ?? [])].map(({ object }) => object);
+  const objects = {
+    nodes: objectsOf(NODE_RESOURCE),
+    egressIPs: objectsOf(EGRESSIP_RESOURCE),
+    namespaces: objectsOf('core/namespaces'),
+    pods: objectsOf('core/pods'),
+  };
+  const hasAllObjects = !isDamaged && gaps.length === gapsOfFiles;
+  const { copies, ...unread } = reader.databases.of(
+    objects.nodes.map(({ metadata }) => metadata.name),
+  );
+  gaps.push(...unread.gaps);
+  notes.push(...unread.notes);
   const more = gaps.length - MOST_NOTES;
   const all = [...found.values()].flatMap((known) => [...known.values()]);
   const lastMs = all.reduce((ms, { object }) => Math.max(ms, lastChangeMs(object)), 0);
+  const atMs = Math.min(nowMs(), lastMs || nowMs());
+  const period = { fromMs: Math.min(reader.startMs, atMs), atMs };
   return {
     place,
-    atMs: Math.min(nowMs(), lastMs || nowMs()),
+    atMs,
+    ...(copies.length > 0 && { northbound: { copies, objects, period, hasAllObjects } }),
     isLive: false,
+    unusedKinds: [...otherKinds],
     hasGaps: gaps.length > 0,
     notes: [
       ...gaps.slice(0, MOST_NOTES),

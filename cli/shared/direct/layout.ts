@@ -42,13 +42,18 @@ const GATHERED =
 /** Other folders in `namespaces/NAME` are somebody's own. */
 const IN_NAMESPACE = /^([^/]+$|(core|pods|apps|batch|autoscaling|policy|[^/.]+\.[^/]+)\/)/;
 
+const PLATFORM = /^(openshift|kube)-/;
+
 interface Gathered {
   /** The folder that `oc adm inspect` wrote: '', or with a slash at its end. */
   readonly root: string;
   readonly isNeeded: boolean;
 }
 
-/** Undefined for a file outside of such a tree. Only the pods of these namespaces are needed. */
+/**
+ * Undefined for a file outside of such a tree. Of the platform's pods, only those of these
+ * namespaces are needed.
+ */
 export function gatheredAs(name: string, podsIn: readonly string[]): Gathered | undefined {
   const [, root = '', namespace, file] = GATHERED.exec(name) ?? [];
   if (file === undefined) return undefined;
@@ -57,7 +62,8 @@ export function gatheredAs(name: string, podsIn: readonly string[]): Gathered | 
   const resource = rest.split('/', 2).join('/');
   const isNeeded =
     resource === 'core/pods' || /^pods\/([^/]+)\/\1$/.test(rest)
-      ? podsIn.includes(namespace ?? '')
+      ? podsIn.includes(namespace ?? '') ||
+        (rest === 'core/pods' && !PLATFORM.test(namespace ?? ''))
       : ofManager.includes(resource)
         ? evidence.managers.some((one) => one.namespace === namespace)
         : rest === namespace || resources.has(resource);
@@ -69,6 +75,13 @@ export const hasObjectsName = (name: string): boolean => /\.(ya?ml|json)(\.gz)?$
 /** Git and file managers leave these behind. */
 export const isLitter = (name: string): boolean =>
   /(^|\/)(\._|\.git\/|(\.DS_Store|\.gitkeep|Thumbs\.db)$)/.test(name);
+
+/** The file `timestamp` begins with a time such as `2026-01-05 11:00:00.1 +0100 CET`. */
+export function startMsIn(name: string, head: Buffer): number {
+  if (!/(^|\/)timestamp$/.test(name)) return Infinity;
+  const [, day, time, offset] = /^(\S+) (\S+) ([+-]\d{4})/.exec(head.toString('latin1')) ?? [];
+  return Date.parse(`${day}T${time}${offset}`) || Infinity;
+}
 
 export const folderOf = (name: string): string => name.slice(0, name.lastIndexOf('/') + 1);
 

@@ -6,7 +6,7 @@ import type { StoredEvent } from '../../../core/events/event.ts';
 import { subjectOf } from '../../../core/events/subject.ts';
 import { FRR_NAMESPACE } from '../../../core/kinds.ts';
 import type { Cluster } from '../../../core/ports.ts';
-import { moment } from '../../../core/sentences.ts';
+import { list, moment } from '../../../core/sentences.ts';
 import { wayOf } from '../../../core/ways.ts';
 import { noAnswer } from '../../../simulation/api-server.ts';
 import { observingServices, type Settings, usualSettings } from '../../../simulation/services.ts';
@@ -50,7 +50,7 @@ export async function directLog(
     await objects.close();
   }
   if (terminal.signal.aborted) throw interrupted();
-  const { place, atMs } = objects;
+  const { place, atMs, unusedKinds = [] } = objects;
   const copy = new LogCopy();
   copy.load(await eventsOf(survey, excluded, atMs));
   const { read } = copy.at(Infinity);
@@ -61,7 +61,8 @@ export async function directLog(
   const unknown = survey.unknown.filter(isUsual).join('; ');
   const note =
     `Snapshot of ${when}. No node was probed, and there is no history.` +
-    (unknown && ` Also ${unknown}.`);
+    (unknown && ` Also ${unknown}.`) +
+    (unusedKinds.length === 0 ? '' : ` No answer uses the kinds ${list(unusedKinds, 5)}.`);
   const log: Answering = {
     direct: {
       note,

@@ -1,6 +1,7 @@
 /** The objects of a cluster at one time, from its API server or from files. */
 import type { Options } from '../../../adapters/command-line.ts';
 import { KubeFailure, openCluster } from '../../../adapters/kubernetes/cluster.ts';
+import type { NorthboundEvidence } from '../../../core/northbound.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
 import { clusterOf } from '../cluster.ts';
 import { refusal } from '../release.ts';
@@ -19,6 +20,9 @@ export interface Objects {
   readonly notes: readonly string[];
   /** Some input was left out, or may not belong to the rest. The notes say which. */
   readonly hasGaps?: boolean;
+  /** The kinds in the files that no answer needs. */
+  readonly unusedKinds?: readonly string[];
+  readonly northbound?: NorthboundEvidence;
   list(collection: Collection): Promise<Listing>;
   /** Undefined = it does not exist, or is unknown. */
   get(path: string): Promise<unknown>;

@@ -3,7 +3,8 @@ import { decodeText } from '../../../adapters/yaml/encoding.ts';
 import { Failure } from '../failure.ts';
 import { type Content, type Entry, walk } from '../files/entries.ts';
 import { textOfStream } from '../files/input.ts';
-import { gatheredAs, hasObjectsName, isLitter, ToolFolders } from './layout.ts';
+import { DatabaseReader, isDatabase, isInStore } from './databases.ts';
+import { gatheredAs, hasObjectsName, isLitter, startMsIn, ToolFolders } from './layout.ts';
 import { looksLikeObjects } from './pasted.ts';
 import { noObjectsIn, Source } from './source.ts';
 
@@ -11,10 +12,13 @@ import { noObjectsIn, Source } from './source.ts';
 const MAX_MIB = 1_024;
 
 export class SourceReader {
+  readonly databases: DatabaseReader = new DatabaseReader();
+  /** When the first must-gather began; Infinity = none says so. */
+  startMs: number = Infinity;
   readonly #podsIn: readonly string[];
   #length = 0;
 
-  /** Of a must-gather, it reads only the pods of these namespaces. */
+  /** Of a must-gather, it reads the pods of tenants and of these namespaces. */
   constructor(podsIn: readonly string[]) {
     this.#podsIn = podsIn;
   }
@@ -28,6 +32,7 @@ export class SourceReader {
       const { name, file } = entry;
       if (isLitter(name)) return;
       folders.notice(name);
+      if (isInStore(name)) return this.databases.addStored(entry);
       const { root, isNeeded } = gatheredAs(name, this.#podsIn) ?? {};
       if (root === undefined && folders.placeOf(name) !== 'inside') {
         const source = new Source(file, 'singles');
@@ -46,8 +51,11 @@ export class SourceReader {
     return [...joinedRuns(trees, folders), ...given.map(({ source }) => source)];
   }
 
-  async #add(source: Source, { name, file, open }: Entry): Promise<void> {
+  async #add(source: Source, entry: Entry): Promise<void> {
+    const { name, file, open } = entry;
     const use = async ({ head, stream }: Content): Promise<void> => {
+      if (isDatabase(file, { head, stream })) return this.databases.add(entry, { head, stream });
+      this.startMs = Math.min(this.startMs, startMsIn(name, head));
       source.isForeign = name !== '' && !looksLikeObjects(decodeText(head));
       if (source.isForeign && !hasObjectsName(name)) return void source.gaps.add(noObjectsIn(file));
       const text = await textOfStream(stream);

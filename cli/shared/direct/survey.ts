@@ -112,6 +112,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     knowledge: {
       known: new Set([...reader.known, ...(wayNotes.length === 0 ? ['way'] : [])]),
       objects: reader.raw,
+      northbound: objects.northbound,
       ...(frr?.isCertain && { frrNamespace: frr.namespace }),
     },
     unknown: notes,

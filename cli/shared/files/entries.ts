@@ -13,6 +13,8 @@ export interface Entry {
   readonly name: string;
   /** For messages. */
   readonly file: string;
+  /** When it was last written; 0 = unknown. */
+  readonly modifiedMs: () => Promise<number>;
   /** Passes the file to `use`, or else visits the files of the archive. Throws Failure 64. */
   readonly open: (use: (content: Content) => Promise<void>) => Promise<void>;
 }
@@ -25,7 +27,11 @@ export interface Content {
 }
 
 type Visit = (entry: Entry) => Promise<void>;
-type Place = Pick<Entry, 'name' | 'file'> & { readonly depth: number; readonly size?: number };
+type Place = Pick<Entry, 'name' | 'file'> & {
+  readonly depth: number;
+  readonly size?: number;
+  readonly mtime?: Date;
+};
 type Bytes = AsyncIterable<Buffer>;
 
 const MAX_ENTRIES = 1_000_000;
@@ -85,13 +91,14 @@ class Walker {
     return this.#visit({
       name,
       file,
+      modifiedMs: async () => (place.mtime ?? (await modified(file)))?.getTime() ?? 0,
       open: (use) => this.#open(place, bytes(), use).catch(unreadable(file)),
     });
   }
 
   #refuse({ name, file }: Place, because: string): Promise<void> {
     const fail = async (): Promise<never> => unreadable(file)(because);
-    return this.#visit({ name, file, open: fail });
+    return this.#visit({ name, file, modifiedMs: async () => 0, open: fail });
   }
 
   /** The limits count for all archives together. */
@@ -129,9 +136,15 @@ class Walker {
     const archive = tar.extract();
     stream.on('error', (error) => archive.destroy(error)).pipe(archive);
     for await (const entry of archive) {
-      const { name, type, size } = entry.header;
+      const { name, type, size, mtime } = entry.header;
       const file = `${outer.file}:${name}`;
-      const place = { name: posix.join(outer.name, name), file, size, depth: outer.depth + 1 };
+      const place = {
+        name: posix.join(outer.name, name),
+        file,
+        size,
+        mtime,
+        depth: outer.depth + 1,
+      };
       if (!(await this.#admits(place))) return;
       const chunks = chunksOf(entry as Bytes);
       // This iterator has no `return`, with which a reader that stops would end the archive.
@@ -142,6 +155,9 @@ class Walker {
     }
   }
 }
+
+const modified = async (file: string): Promise<Date | undefined> =>
+  (await stat(file).catch(() => undefined))?.mtime;
 
 const NO_FILE = 'it is a link or a special file; give its target its own --from';
 

@@ -45,7 +45,7 @@ function gather(root: string, nodes: object[], egressIPs: object[], type = 'OVNK
   return {
     [`${root}/timestamp`]: '2026-03-02 10:00:00',
     [`${root}/audit/server.log`]: 'started',
-    [`${root}/network_logs/ovnk_database_store.tar.gz`]: 'damaged',
+    [`${root}/network_logs/ovnk_extras_store.tar.gz`]: 'damaged',
     [`${scoped}/core/nodes.yaml`]: listOf(...nodes),
     [`${scoped}/operator.openshift.io/networks/cluster.yaml`]: yaml({
       apiVersion: 'operator.openshift.io/v1',

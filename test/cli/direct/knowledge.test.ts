@@ -76,9 +76,10 @@ describe('a role with few rights', () => {
     const skipped = async (forbidden: string): Promise<unknown> =>
       JSON.parse(await without(forbidden, 'status -o json')).unchecked;
     const probes = { subject: 'whether the nodes answer', lacks: ['probes'] };
+    const rules = { subject: 'the rules of OVN', lacks: ['northbound'] };
     const components = { subject: 'Sluice itself', lacks: ['components'] };
     const selectors = { subject: 'selectors', lacks: ['namespaces'] };
-    assert.deepEqual(await skipped('nothing'), [probes, components]);
-    assert.deepEqual(await skipped(NAMESPACES), [probes, selectors, components]);
+    assert.deepEqual(await skipped('nothing'), [probes, rules, components]);
+    assert.deepEqual(await skipped(NAMESPACES), [probes, rules, selectors, components]);
   });
 });

@@ -1,0 +1,154 @@
+/** What the API objects expect of the northbound databases. */
+import { canonicalAddress, contains, parseAddress, parseCidr } from '../../core/address.ts';
+import { EGRESS_IPCONFIG, type Labels, PRIMARY_IFADDR } from '../../core/annotations.ts';
+import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
+import {
+  assignedItems,
+  isDeleting,
+  labelSelectorOf,
+  parseTimeMs,
+  textsOf,
+} from '../../core/kube-object.ts';
+import type { ApiObjects, NextHop, PodRule } from '../../core/northbound.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import { compile } from '../../core/selector.ts';
+
+const TRANSIT_ADDRESS = 'k8s.ovn.org/node-transit-switch-port-ifaddr';
+const POD_NETWORKS = 'k8s.ovn.org/pod-networks';
+
+export interface Assignment {
+  readonly address: string;
+  readonly node: string;
+}
+
+export interface Status {
+  readonly name: string;
+  readonly items: readonly Assignment[];
+  /** Its last change; Infinity = the dump has no `managedFields`. */
+  readonly writtenMs: number;
+  readonly selectsNamespace: (labels: Labels) => boolean;
+  readonly selectsPod: (labels: Labels) => boolean;
+}
+
+export interface Pod {
+  /** `NAMESPACE/NAME`. */
+  readonly name: string;
+  readonly namespace: string;
+  readonly node: string;
+  readonly labels: Labels;
+  /** Those of its primary network. */
+  readonly addresses: readonly string[];
+  readonly isDefaultNetwork: boolean;
+  /** It runs on the pod network, and is not being deleted. */
+  readonly isRunning: boolean;
+  readonly startedMs: number;
+}
+
+const annotationOf = (object: KubeObject | undefined, key: string): unknown =>
+  parseJson(textOf(property(object, 'metadata', 'annotations', key)));
+const labelsOf = ({ metadata }: KubeObject): Labels => textsOf(property(metadata, 'labels'));
+const hostsIn = (cidrs: readonly unknown[]): string[] =>
+  cidrs.flatMap((text) => parseCidr(textOf(text))?.address.text ?? []);
+const latestMs = (times: readonly unknown[]): number =>
+  times.reduce((ms: number, time) => Math.max(ms, parseTimeMs(time)), 0);
+
+function statusOf(object: KubeObject): Status {
+  const items = assignedItems(object).map((item) => ({
+    address: canonicalAddress(textOf(property(item, 'egressIP'))),
+    node: textOf(property(item, 'node')),
+  }));
+  const writes = listOf(property(object.metadata, 'managedFields'));
+  const namespaces = compile(labelSelectorOf(property(object, 'spec', 'namespaceSelector')));
+  const pods = compile(labelSelectorOf(property(object, 'spec', 'podSelector')));
+  return {
+    name: object.metadata.name,
+    items,
+    writtenMs: latestMs(writes.map((write) => property(write, 'time'))) || Infinity,
+    selectsNamespace: (labels) => namespaces.matches(labels),
+    selectsPod: (labels) => pods.matches(labels),
+  };
+}
+
+function podOf(object: KubeObject): Pod {
+  const { metadata, spec, status } = object;
+  const namespace = textOf(property(metadata, 'namespace'));
+  const annotation = annotationOf(object, POD_NETWORKS);
+  const networks = isObject(annotation) ? annotation : {};
+  const primary =
+    Object.keys(networks).find((name) => property(networks, name, 'role') === 'primary') ??
+    'default';
+  const scheduled = listOf(property(status, 'conditions')).find(
+    (condition) => property(condition, 'type') === 'PodScheduled',
+  );
+  return {
+    name: `${namespace}/${metadata.name}`,
+    namespace,
+    node: textOf(property(spec, 'nodeName')),
+    labels: labelsOf(object),
+    addresses: hostsIn(listOf(property(networks, primary, 'ip_addresses'))),
+    isDefaultNetwork: primary === 'default',
+    isRunning:
+      property(status, 'phase') === 'Running' &&
+      property(spec, 'hostNetwork') !== true &&
+      !isDeleting(metadata),
+    startedMs: latestMs([
+      property(metadata, 'creationTimestamp'),
+      property(scheduled, 'lastTransitionTime'),
+    ]),
+  };
+}
+
+export class Cluster {
+  readonly statuses: ReadonlyMap<string, Status>;
+  readonly pods: ReadonlyMap<string, Pod>;
+  readonly podsByNamespace: ReadonlyMap<string, readonly Pod[]>;
+  readonly namespaces: ReadonlyMap<string, Labels>;
+  readonly nodes: ReadonlyMap<string, KubeObject>;
+  /** The running pods of the default network. */
+  readonly podsByAddress = new Map<string, Pod>();
+  readonly #transitNodes = new Map<string, string>();
+  readonly #primary = new Map<Assignment, boolean>();
+  readonly #knowsTransit: boolean;
+
+  constructor({ nodes, egressIPs, namespaces, pods }: ApiObjects) {
+    this.statuses = new Map(egressIPs.map(statusOf).map((status) => [status.name, status]));
+    this.pods = new Map(pods.map(podOf).map((pod) => [pod.name, pod]));
+    this.podsByNamespace = Map.groupBy(this.pods.values(), ({ namespace }) => namespace);
+    this.namespaces = new Map(namespaces.map((object) => [object.metadata.name, labelsOf(object)]));
+    this.nodes = new Map(nodes.map((node) => [node.metadata.name, node]));
+    for (const pod of this.pods.values())
+      if (pod.isRunning && pod.isDefaultNetwork)
+        for (const address of pod.addresses) this.podsByAddress.set(address, pod);
+    for (const [name, node] of this.nodes)
+      for (const address of hostsIn(Object.values(textsOf(annotationOf(node, TRANSIT_ADDRESS)))))
+        this.#transitNodes.set(address, name);
+    const withAddress = new Set(this.#transitNodes.values());
+    const items = [...this.statuses.values()].flatMap((status) => status.items);
+    this.#knowsTransit = withAddress.size > 0 && items.every(({ node }) => withAddress.has(node));
+  }
+
+  /** '' = no node has this address; undefined = that is not known. */
+  nodeAt(hop: NextHop): string | undefined {
+    if (hop.to === 'node') return hop.node;
+    if (hop.to !== 'transit') return hop.to === 'nobody' ? '' : undefined;
+    return this.#transitNodes.get(hop.address) ?? (this.#knowsTransit ? '' : undefined);
+  }
+
+  podOf({ pod, podAddress }: PodRule): Pod | undefined {
+    return pod === '' ? this.podsByAddress.get(podAddress) : this.pods.get(pod);
+  }
+
+  /** Only there does OVN itself translate the address. */
+  isOnPrimaryNetwork(item: Assignment): boolean {
+    const known = this.#primary.get(item);
+    if (known !== undefined) return known;
+    const node = this.nodes.get(item.node);
+    const ofCloud = property(listOf(annotationOf(node, EGRESS_IPCONFIG))[0], 'ifaddr');
+    const texts = Object.values(textsOf(ofCloud ?? annotationOf(node, PRIMARY_IFADDR)));
+    const cidrs = texts.flatMap((text) => parseCidr(text) ?? []);
+    const address = parseAddress(item.address);
+    const isPrimary = address !== undefined && cidrs.some((cidr) => contains(cidr, address));
+    this.#primary.set(item, isPrimary);
+    return isPrimary;
+  }
+}

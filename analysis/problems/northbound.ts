@@ -1,0 +1,116 @@
+/** Rules in the northbound databases that contradict the statuses (ADR 81). */
+import { nbctl, type NorthboundEvidence } from '../../core/northbound.ts';
+import { count, list } from '../../core/sentences.ts';
+import { Cluster } from '../northbound/cluster.ts';
+import { type Difference, differencesOf } from '../northbound/differences.ts';
+import { Timing } from '../northbound/timing.ts';
+import type { Snapshot } from '../snapshot.ts';
+import type { Problem } from './problem.ts';
+
+interface Finding {
+  readonly describe: (difference: Difference, pods: string) => string;
+  readonly effect: string;
+}
+
+const findings: Readonly<Record<Difference['reason'], Finding>> = {
+  StaleNAT: {
+    describe: ({ node, target }, pods) =>
+      `${node} has NAT for ${pods} to ${target}, which it does not host`,
+    effect: 'it still answers for that address, and replies can get lost',
+  },
+  WrongReroute: {
+    describe: ({ node, target, rule }, pods) =>
+      `${node} reroutes ${pods} to ${target === node ? 'itself' : target}, ` +
+      `which has no address of ${rule.egressIP}`,
+    effect: 'that traffic gets no reply, or has the wrong source',
+  },
+  DeadReroute: {
+    describe: ({ node, target }, pods) =>
+      `${node} reroutes ${pods} to no node${target && ` (${target})`}`,
+    effect: 'that traffic is lost',
+  },
+  MissingNAT: {
+    describe: ({ node, target }, pods) => `${node} hosts ${target}, but has no NAT for ${pods}`,
+    effect: 'that traffic leaves with the address of the pod or the node',
+  },
+  MissingReroute: {
+    describe: ({ node, rule }, pods) =>
+      `${node} has no rules for ${pods}, which ${rule.egressIP} selects`,
+    effect: 'that traffic leaves without the egress IP',
+  },
+  StalePodRules: {
+    describe: ({ node, rule }, pods) =>
+      `${node} has rules of ${rule.egressIP} for ${pods}, ` +
+      `but the files have no such pod with that address`,
+    effect: 'the next pod with that address may get the egress IP',
+  },
+};
+
+/** The page and a plan ask many times, and the files never change. */
+const known = new WeakMap<NorthboundEvidence, readonly Problem[]>();
+
+export function northboundProblems({ northbound }: Snapshot): readonly Problem[] {
+  if (northbound === undefined) return [];
+  const problems = known.get(northbound) ?? compare(northbound);
+  known.set(northbound, problems);
+  return problems;
+}
+
+function compare({
+  copies,
+  objects,
+  period,
+  hasAllObjects,
+}: NorthboundEvidence): readonly Problem[] {
+  const cluster = new Cluster(objects);
+  const timing = new Timing(cluster, copies, period);
+  const differences = differencesOf(cluster, timing, copies).filter(
+    ({ rule }) => hasAllObjects || cluster.statuses.has(rule.egressIP),
+  );
+  const groups = Map.groupBy(differences, ({ reason, node, rule, target, doubt }) =>
+    [reason, node, rule.egressIP, target, doubt].join(),
+  );
+  return [...groups.values()].flatMap((group) => {
+    const affected = group.filter(({ isBypassed }) => isBypassed !== true);
+    return problemOf(cluster, affected.length > 0 ? affected : group) ?? [];
+  });
+}
+
+function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | undefined {
+  const [first] = group;
+  if (first === undefined) return undefined;
+  const { reason, node, rule, doubt, table } = first;
+  const { describe, effect } = findings[reason];
+  const names = group.map((difference) => nameOf(cluster, difference));
+  const pods = [...new Set(names)].sort();
+  const finding = describe(first, list(pods, 5));
+  const confirm = `confirm it on ${node} with: ${nbctl[table](rule.podAddress)}`;
+  const about = { object: `node/${node}`, nodes: [node], egressIPs: [rule.egressIP], pods };
+  if (doubt !== '')
+    return {
+      kind: {
+        reason: 'NorthboundDoubt',
+        severity: 'warning',
+        topic: 'NODES',
+        headline: (number) => `${count(number, 'doubt')} about the rules of OVN`,
+      },
+      ...about,
+      cause: `${finding}; this is only a doubt, because ${doubt}`,
+      remedy: confirm,
+    };
+  return {
+    kind: {
+      reason,
+      // A dump may have only some pods of a namespace.
+      severity: reason === 'StalePodRules' ? 'warning' : 'problem',
+      topic: 'NODES',
+      headline: (number) => `${count(number, 'fault')} in the rules of OVN`,
+    },
+    ...about,
+    cause: `${finding}: ${effect}`,
+    remedy: `${confirm}; then restart the pod of ovnkube-node there`,
+  };
+}
+
+const nameOf = (cluster: Cluster, { rule }: Difference): string =>
+  rule.pod || (cluster.podsByAddress.get(rule.podAddress)?.name ?? `the pod ${rule.podAddress}`);
