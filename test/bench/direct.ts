@@ -58,7 +58,7 @@ async function fill({ api, builtIn }: ControlPlane, size: Size): Promise<void> {
       await Promise.all(range(20).map((index) => make(from + index)));
 }
 
-async function run(programs: string, words: readonly string[], expected: RegExp) {
+export async function run(programs: string, words: readonly string[], expected: RegExp) {
   const args = ['--import', PEAK, join(programs, 'bin', 'sluice.mjs'), ...words];
   const startMs = performance.now();
   const { code, out, err } = await finish(spawn(process.execPath, args));

@@ -10,11 +10,13 @@ import { benchDirect } from './direct.ts';
 import { benchEgress } from './egress.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
+import { benchNorthbound } from './northbound.ts';
 import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
 import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
 import { benchRouting } from './routing.ts';
 import type { Part } from './row.ts';
+import { benchSizing } from './sizing.ts';
 import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
 import { benchWatcher } from './watcher.ts';
@@ -36,6 +38,8 @@ export const parts: Readonly<Record<string, Part>> = {
   'status-chart': benchStatus,
   'status-long': benchLongLog,
   direct: benchDirect,
+  northbound: benchNorthbound,
+  sizing: benchSizing,
   year: benchYear,
   'move-500': () => benchLargeMove(500),
   'move-2000': () => benchLargeMove(2_000),

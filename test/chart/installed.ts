@@ -45,6 +45,7 @@ export class Installed {
   readonly servers: Pod[] = [];
   /** Whether standbys start too. In `components` they are named like `watcher-2`. */
   runsAllReplicas = false;
+  launcher: PodPlace['launcher'];
   #natsPod = '';
 
   constructor(plane: ControlPlane, helm: Helm) {
@@ -60,7 +61,7 @@ export class Installed {
   }
 
   get place(): PodPlace {
-    return { plane: this.plane, namespace, here: {} };
+    return { plane: this.plane, namespace, here: {}, launcher: this.launcher };
   }
 
   /** Starts the nats-servers of the StatefulSet. */

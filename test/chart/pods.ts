@@ -22,6 +22,7 @@ interface Container {
   readonly env?: readonly Variable[];
   readonly envFrom?: readonly { readonly configMapRef: { readonly name: string } }[];
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+  readonly resources: { readonly limits: { readonly memory: string } };
   readonly startupProbe: { readonly httpGet: { readonly path: string } };
   readonly securityContext: {
     readonly readOnlyRootFilesystem: boolean;
@@ -71,6 +72,8 @@ export interface PodPlace {
   readonly namespace: string;
   /** Paths and hosts of the pod → those of this machine. */
   readonly here: Strings;
+  /** Returns the words that go before the command of a pod with this memory limit. */
+  readonly launcher?: ((name: string, limit: string) => readonly string[]) | undefined;
 }
 
 /** The pod template of a Deployment or StatefulSet, read from the API server. */
@@ -89,7 +92,9 @@ export async function startService(place: PodPlace, service: string, pod: PodSpe
   const { folder, program, args, ...given } = await commandOf(place, service, pod);
   const env = { ...given.env, SLUICE_HEALTH_PORT: String(port) };
   const url = `http://127.0.0.1:${port}`;
-  const child = process_(place, service, program, args, env, () => answers(`${url}/healthz`));
+  const child = process_(place, service, pod, [program, ...args], env, () =>
+    answers(`${url}/healthz`),
+  );
   return { child, url, folder, env };
 }
 
@@ -152,18 +157,20 @@ export async function newNats(
   const env = mapValues(await environment(place, container, name), mapped);
   const [, ...args] = container.command;
   const url = `http://127.0.0.1:${monitor}${container.startupProbe.httpGet.path}`;
-  const child = process_(place, name, server, args.map(mapped), env, () => answers(url));
+  const child = process_(place, name, pod, [server, ...args.map(mapped)], env, () => answers(url));
   return { child, url: `tls://127.0.0.1:${client}`, folder, env };
 }
 
 function process_(
-  { plane }: PodPlace,
+  { plane, launcher }: PodPlace,
   name: string,
-  command: string,
-  args: readonly string[],
+  pod: PodSpec,
+  words: readonly string[],
   env: Strings,
   ready: () => Promise<boolean>,
 ): Child {
+  const prefix = launcher?.(name, pod.containers[0].resources.limits.memory) ?? [];
+  const [command = '', ...args] = [...prefix, ...words];
   const logFile = join(plane.folder, 'log', `pod-${name}.log`);
   // The environment of the test is not passed on: a pod has no KUBECONFIG and only its own login.
   const clean = { KUBECONFIG: '', NATS_URL: '', NATS_USER: '', NATS_PASSWORD: '' };
