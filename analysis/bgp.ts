@@ -183,7 +183,7 @@ function statusOf(
 ): ResourceStatus {
   const status = snapshot.knows('components')
     ? loggedStatusOf(snapshot, kind, named)
-    : observedStatusOf(snapshot.bgp, named);
+    : observedStatusOf(snapshot, named);
   const { api } = named;
   if (api === undefined) return status;
   const steps = status.conditions.filter((one) => !repeatsPhase(one));
@@ -274,6 +274,7 @@ const routerAdvice =
   'kubectl label node NODE LABEL.';
 
 export const advice: Readonly<Record<string, string>> = {
+  AdvertisementsBroken: 'Ask sluice why about the RouteAdvertisements that the message names.',
   Conflict: 'Make both configs ask for the same, or delete one; the other then takes over.',
   WaitingForCloudCredentials: 'Give aws-sync a login, as the message says.',
   RouteServerNotFound: 'Correct spec.aws.routeServerIDs or spec.aws.region.',

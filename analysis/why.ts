@@ -23,6 +23,7 @@ import {
 } from './why/assist.ts';
 import type { Snapshot } from './snapshot.ts';
 import { type AddressStatus, addressStatuses, isOnlyAgainstCloud } from './account.ts';
+import { routeWarnings } from './advertisements.ts';
 import { type EgressRoute, egressRoutesOf } from './egress-routes.ts';
 import { compareNames, failoverIn } from './status.ts';
 import {
@@ -34,13 +35,15 @@ import {
   stateOf,
 } from './why/address-state.ts';
 import { type Choice, choiceOf } from './why/choice.ts';
-import { type NodeWarning, nodeWarnings } from './why/mismatches.ts';
+import { type HostWarning, settingWarnings } from './why/host-settings.ts';
+import { nodeWarnings } from './why/mismatches.ts';
 import { neededTogether, remediesFor, type Remedy } from './why/remedies.ts';
 import { correctSelector, type SelectorCorrection } from './why/selector-typo.ts';
 
 export * from './why/address-periods.ts';
 export * from './why/claims.ts';
 export * from './why/holds.ts';
+export * from './why/host-settings.ts';
 export * from './why/mismatches.ts';
 export * from './why/pods.ts';
 export * from './why/selections.ts';
@@ -104,8 +107,8 @@ export interface Explanation {
   readonly choice: Choice | undefined;
   /** The node that the assigner will choose next ('' = none); undefined = the address stays. */
   readonly soon: string | undefined;
-  /** The nodes whose own lists say something else about the address. */
-  readonly nodeWarnings: readonly NodeWarning[];
+  /** The nodes whose own lists or settings speak against the address. */
+  readonly nodeWarnings: readonly HostWarning[];
   /** This is undefined unless a RouteAdvertisements asks for a route to the address. */
   readonly route: EgressRoute | undefined;
 }
@@ -131,6 +134,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
   const remedies = isStuck ? remediesFor(snapshot, egressIP, address) : [];
   const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacleOf(state));
   const status = must(addressStatuses(snapshot, name).get(address), `${address} of ${name}`);
+  const route = egressRoutesOf(snapshot, [name]).find((found) => found.address === address);
   const isDisputed = isOnlyAgainstCloud(status);
   const isAlone = !snapshot.knows('components') && failoverIn(snapshot) === 'built-in';
   return {
@@ -155,8 +159,12 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     hindrance: isAlone ? describeInvalid(egressIP) : hindranceOf(assigner, egressIP),
     choice: assigner.follows ? undefined : parsed && choiceAmong(snapshot, egressIP, parsed, nodes),
     soon,
-    nodeWarnings: nodeWarnings(snapshot, address),
-    route: egressRoutesOf(snapshot, [name]).find((route) => route.address === address),
+    nodeWarnings: [
+      ...nodeWarnings(snapshot, address),
+      ...(route?.missing ? [] : routeWarnings(snapshot, name, address, status.actual)),
+      ...settingWarnings(snapshot, name).filter(({ addresses }) => addresses.includes(address)),
+    ],
+    route,
   };
 }
 

@@ -75,7 +75,7 @@ const why = (terminal: Terminal): CommandSpec => ({
       '<target>',
       'egressip/NAME, NAME, an address, pod/NAMESPACE/NAME, namespace/NAME, node/NAME, ' +
         'claim/NAMESPACE/NAME, range/NAME, cudnbgprouting/NAME, cudnbgpconfig/cluster, ' +
-        'bgprouting/NAME, bgpcc/cluster',
+        'bgprouting/NAME, bgpcc/cluster, routeadvertisements/NAME',
     ],
     ['[address]', 'one of its addresses; all without'],
   ],

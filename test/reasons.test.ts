@@ -15,8 +15,8 @@ const lacking = (reasons: readonly string[]): readonly string[] =>
 describe('the page of reasons', () => {
   it('has a remedy for each reason in the source', () => {
     const files = globSync([
-      'analysis/{problems,plan}/**/*.ts',
-      'analysis/why/{built-in,operators}.ts',
+      'analysis/{advertisements,problems,plan}/**/*.ts',
+      'analysis/why/{built-in,host-settings,operators}.ts',
       'core/events/selection.ts',
     ]);
     const reasons = files.flatMap((file) => reasonsIn(readFileSync(file, 'utf8')));

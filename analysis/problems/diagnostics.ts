@@ -5,11 +5,14 @@ import type { Trait } from '../../services/assigner/headroom/traits.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { expectsMarks } from '../why/built-in.ts';
 import { egressAdvertisementsOf } from '../why/egress-advertisements.ts';
+import { hasListedNodes, onSecondaryNetworks } from '../why/host-settings.ts';
 import { addressProblems } from './addresses.ts';
+import { chainProblems, hasChains } from './advertisements.ts';
 import { budgetProblems } from './budget.ts';
 import { claimProblems } from './claims.ts';
 import { componentProblems, type Health } from './components.ts';
 import { egressRouteProblems } from './egress-routes.ts';
+import { settingProblems } from './host-settings.ts';
 import { cloudProblems, ineligibleHostProblems } from './hosts.ts';
 import { mismatchProblems } from './mismatches.ts';
 import { nodeProblems, probeProblems } from './nodes.ts';
@@ -24,6 +27,8 @@ export interface Diagnostic {
   readonly subject: string;
   /** Without one of these it does not run, and its subject counts as not checked. */
   readonly needs: readonly Need[];
+  /** Without one of these it finds what it can, but its subject counts as not checked. */
+  readonly wants?: (snapshot: Snapshot) => readonly Need[];
   /** Whether the cluster has anything for it to check; absent = always. */
   readonly applies?: (snapshot: Snapshot) => boolean;
   /**
@@ -57,6 +62,21 @@ export const diagnostics: readonly Diagnostic[] = [
     needs: ['nodes', 'egressips', 'way'],
     traits: ['onIneligibleNode'],
     find: ineligibleHostProblems,
+  },
+  {
+    subject: 'the settings of nodes',
+    needs: ['nodes', 'egressips'],
+    wants: (snapshot) =>
+      onSecondaryNetworks(snapshot).length > 0 ? ['networks', 'nodenetworkstates'] : [],
+    applies: hasListedNodes,
+    find: settingProblems,
+  },
+  {
+    subject: 'RouteAdvertisements',
+    needs: ['nodes', 'routeadvertisements'],
+    wants: () => ['frrconfigurations', 'frrnodestates', 'bgpsessionstates'],
+    applies: hasChains,
+    find: chainProblems,
   },
   { subject: 'BGP routing', needs: ['nodes'], traits: [], find: routingProblems },
   { subject: 'outgoing traffic', needs: ['nodes'], traits: [], find: outgoingProblems },
@@ -117,7 +137,9 @@ export interface Unchecked {
 export function uncheckedIn(snapshot: Snapshot): readonly Unchecked[] {
   const bySubject = Map.groupBy(applicableTo(snapshot), ({ subject }) => subject);
   return [...bySubject].flatMap(([subject, group]) => {
-    const needed = new Set(group.flatMap(({ needs }) => needs));
+    const needed = new Set(
+      group.flatMap(({ needs, wants }) => needs.concat(wants?.(snapshot) ?? [])),
+    );
     const lacks = [...needed].filter((need) => !snapshot.knows(need));
     return lacks.length === 0 ? [] : { subject, lacks };
   });

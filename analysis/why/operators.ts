@@ -12,6 +12,8 @@ import { type Group, nodesOf } from '../../services/bgp/desired/zones.ts';
 import { cudnOf } from '../../services/bgp/network-owners.ts';
 import { ObservedRoutes } from '../../services/bgp/routes.ts';
 import type { State } from '../../services/bgp/state.ts';
+import { outageOf } from '../advertisements.ts';
+import type { Snapshot } from '../snapshot.ts';
 
 interface Reported {
   readonly phase: Phase | '';
@@ -20,7 +22,8 @@ interface Reported {
 }
 
 /** The status is a fact, but Ready must also be current, and have a generated prefix (B17). */
-export function observedStatusOf(state: State, object: BgpConfig | BgpRouting): Reported {
+export function observedStatusOf(snapshot: Snapshot, object: BgpConfig | BgpRouting): Reported {
+  const { bgp: state } = snapshot;
   const { status: observed, generation } = object;
   const phase = phases.find((one) => one === observed.phase) ?? '';
   const conditions = observed.conditions.map(({ type, status, reason, message }): Condition => {
@@ -46,6 +49,8 @@ export function observedStatusOf(state: State, object: BgpConfig | BgpRouting): 
     return refuted('RAFailed', 'no generated FRRConfiguration has a prefix of the network');
   if (phase === 'Ready' && hasNoSession(state))
     return refuted('subnets' in object ? 'NoSession' : 'ZoneDown', 'no BGP session is established');
+  const outage = 'subnets' in object ? outageOf(snapshot, object.networkRef ?? cudnOf(object)) : '';
+  if (phase === 'Ready' && outage !== '') return refuted('AdvertisementsBroken', outage);
   return { phase, conditions, sinceMs: 0 };
 }
 

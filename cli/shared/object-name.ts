@@ -23,6 +23,7 @@ const spellings: ReadonlyMap<string, string> = spellingsOf({
   Namespace: 'ns',
   Node: 'no',
   Pod: 'po',
+  RouteAdvertisements: 'ra',
 });
 
 function spellingsOf(shortNames: Readonly<Record<string, string>>): Map<string, string> {
@@ -85,6 +86,7 @@ export const explainedKinds: readonly string[] = [
   'bgpcloudconfiguration',
   'egressipclaim',
   'egressiprange',
+  'routeadvertisements',
 ];
 
 const titles = { egressip: 'an EgressIP', node: 'a node', egressiprange: 'a range' } as const;

@@ -3,7 +3,7 @@ import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
 import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
-import { type NodeWarning, nodeWarnings } from '../../analysis/why.ts';
+import { type HostWarning, nodeWarnings, settingWarnings } from '../../analysis/why.ts';
 import { type StoredEvent } from '../../core/events/event.ts';
 import { token, topicOf } from '../../core/events/subject.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
@@ -31,7 +31,7 @@ interface Answer extends NodeReport {
   readonly ifLost: readonly AddressChange[];
   /** Why the node may have died without a fact on the log, or ''. */
   readonly unconfirmed: string;
-  readonly nodeWarnings: readonly NodeWarning[];
+  readonly nodeWarnings: readonly HostWarning[];
   readonly history: NodeHistory;
   readonly events: readonly StoredEvent[];
 }
@@ -55,7 +55,9 @@ export async function whyNode(
     ...report,
     unconfirmed: terminal.unconfirmed || unconfirmedOf(snapshot),
     ifLost: changes.filter(({ from }) => from === name),
-    nodeWarnings: nodeWarnings(snapshot).filter((warning) => warning.node === name),
+    nodeWarnings: [...nodeWarnings(snapshot), ...settingWarnings(snapshot)].filter(
+      (warning) => warning.node === name,
+    ),
     history: histories.get(name) ?? {},
     events: await latestEvents(log, name, signal),
   };

@@ -69,6 +69,6 @@ const unsupported = (target: string): Failure =>
   new Failure(
     exit.usage,
     `"why" does not support "${target}"; use egressip/NAME [ADDRESS], node/NAME, ` +
-      'pod/NAMESPACE/NAME, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
+      'pod/NAMESPACE/NAME, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ra/NAME, ' +
       'bgprouting/NAME, bgpcc/cluster, cudnbgprouting/NAME or cudnbgpconfig/cluster',
   );

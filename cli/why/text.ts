@@ -6,7 +6,7 @@ import {
   type Explanation,
   isLeftOut,
   type NodeView,
-  type NodeWarning,
+  type HostWarning,
   type Remedy,
 } from '../../analysis/why.ts';
 import { topicOf } from '../../core/events/subject.ts';
@@ -89,10 +89,10 @@ function routeText({ route }: Answer): string {
   return `${printable(line)}\n`;
 }
 
-export const warningLine = ({ message, advice }: NodeWarning): string =>
+export const warningLine = ({ message, advice }: HostWarning): string =>
   `Warning: ${message}. What to do: ${advice}.`;
 
-export const warningsText = (warnings: readonly NodeWarning[]): string =>
+export const warningsText = (warnings: readonly HostWarning[]): string =>
   warnings.map((warning) => `${printable(warningLine(warning))}\n`).join('');
 
 /** The report on the label may give the hindrance as its reason. */

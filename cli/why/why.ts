@@ -12,6 +12,7 @@ import { addressIn, parseObjectName } from '../shared/object-name.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { whyAdvertisements } from './advertisements.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
 import { refuseHeld, whyClaim } from './claims.ts';
@@ -33,6 +34,7 @@ export async function why(log: Readable, ask: WhyAsk, terminal: Terminal): Promi
   if (namespace !== undefined) return whyNamespace(log, namespace, ask, terminal);
   if (kind === 'egressipclaim' || kind === 'egressiprange')
     return whyClaim(log, { kind, name }, ask, terminal);
+  if (kind === 'routeadvertisements') return whyAdvertisements(log, name, ask, terminal);
   const node = nodeTargetOf(ask.target);
   if (node !== undefined) return whyNode(log, node, ask, terminal);
   const bgp = bgpTargetOf(ask.target);

@@ -168,7 +168,7 @@ class Reader {
 async function readRouting(reader: Reader, given: string | undefined): Promise<FrrInstallation> {
   const frr = await findFrr(reader.objects, given);
   const { namespace, configurations } = frr;
-  await Promise.all(routingKindsWith(namespace).map(({ collection }) => reader.read(collection)));
+  await Promise.all(routingKindsWith(namespace).map((kind) => reader.read(kind.collection)));
   if (reader.lists.get(ADVERTISEMENTS)?.length)
     await reader.read(diagnosticKinds.FRRNodeState.collection);
   if (configurations !== undefined) {
@@ -176,9 +176,11 @@ async function readRouting(reader: Reader, given: string | undefined): Promise<F
     reader.unknown.delete(FRRConfiguration.plural);
     reader.known.add(FRRConfiguration.plural);
   }
-  // Without its pod, a session would count as stale.
-  if (reader.unknown.has('pods'))
-    reader.lists.delete(withFrrIn(namespace, kinds.BGPSessionState).collection);
+  const { collection } = withFrrIn(namespace, kinds.BGPSessionState);
+  const states = reader.lists.get(collection)?.map(({ status }) => property(status, 'bgpStatus'));
+  // Without its pod, an established session would count as stale.
+  if (reader.unknown.has('pods') && states?.includes('Established'))
+    reader.lists.delete(collection);
   return frr;
 }
 

@@ -1,0 +1,130 @@
+/** Follows each RouteAdvertisements to the neighbors, by the objects alone. */
+import { contains, parseCidr } from '../core/address.ts';
+import { BGP_MANAGER, MANAGED_BY, SUCCESSOR } from '../core/annotations.ts';
+import { shapeOf } from '../services/bgp/routes.ts';
+import { acceptanceOf } from './advertisements/acceptance.ts';
+import { copyingOf } from './advertisements/copying.ts';
+import { egressIPGapOf, prefixOf, uncopiedIn } from './advertisements/egress-ips.ts';
+import { FrrReports } from './advertisements/frr-reports.ts';
+import type { Fault, Result } from './advertisements/link.ts';
+import {
+  type Advertisements,
+  advertisementsIn,
+  labelsOf,
+  nameOf,
+} from './advertisements/objects.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { HostWarning } from './why/host-settings.ts';
+
+const failures = {
+  accepted: 'is not accepted',
+  copied: 'is not copied for each node',
+  loaded: 'is not loaded by frr-k8s',
+  established: 'lacks a BGP session',
+} as const;
+
+type LinkName = keyof typeof failures;
+export type Link = Result & { readonly link: LinkName };
+export type FaultyLink = Fault & Link;
+
+export interface Chain {
+  readonly name: string;
+  /** Sluice or bgp-cloud-connector has written it. */
+  readonly isManaged: boolean;
+  /** The ClusterUserDefinedNetworks whose pods it advertises. */
+  readonly networks: readonly string[];
+  readonly prefixes: ReadonlySet<string>;
+  /** Those after the first broken one are skipped. */
+  readonly links: readonly Link[];
+}
+
+/** The listed objects never change, so all snapshots of them share the result. */
+const cache = new WeakMap<object, readonly Chain[]>();
+
+/** The log of an installation gives none. */
+export function chainsOf(snapshot: Snapshot): readonly Chain[] {
+  const objects = snapshot.rawObjects('routeadvertisements') ?? [];
+  if (objects.length === 0) return [];
+  const known = cache.get(objects);
+  if (known !== undefined) return known;
+  const reports = new FrrReports(snapshot);
+  const all = advertisementsIn(snapshot);
+  const uncopied = uncopiedIn(snapshot, all);
+  const chains = all.map((advertisements) => {
+    const { object, networks = [], copies, advertisesPods } = advertisements;
+    return {
+      name: nameOf(object),
+      isManaged: [BGP_MANAGER, SUCCESSOR].includes(labelsOf(object)[MANAGED_BY] ?? ''),
+      networks: advertisesPods ? networks.map(nameOf) : [],
+      prefixes: new Set(copies.flatMap(({ prefixes }) => prefixes)),
+      links: linksOf(advertisements, reports, egressIPGapOf(snapshot, advertisements, uncopied)),
+    };
+  });
+  cache.set(objects, chains);
+  return chains;
+}
+
+function linksOf(
+  advertisements: Advertisements,
+  reports: FrrReports,
+  egressIPGap: Result | undefined,
+): readonly Link[] {
+  const { copies } = advertisements;
+  const links: Link[] = [];
+  const follow = (link: LinkName, check: () => Result): void => {
+    const isBroken = links.some(({ state }) => state === 'broken');
+    links.push(isBroken ? { link, state: 'skipped', detail: '' } : { link, ...check() });
+  };
+  const noCopy: Result = { state: 'skipped', detail: 'no copy is known' };
+  follow('accepted', () => acceptanceOf(advertisements));
+  follow('copied', () => copyingOf(advertisements, egressIPGap));
+  follow('loaded', () => (copies.length === 0 ? noCopy : reports.loadingOf(copies)));
+  follow('established', () => (copies.length === 0 ? noCopy : reports.sessionsOf(copies)));
+  return links;
+}
+
+export const faultsOf = ({ links }: Chain): readonly FaultyLink[] =>
+  links.filter((link) => 'reason' in link);
+
+export const faultText = ({ name }: Chain, { link, state, detail }: FaultyLink): string =>
+  `routeadvertisements/${name} ${state === 'broken' ? failures[link] : 'has a warning'}: ${detail}`;
+
+/** The broken links that leave an egress IP without its route. */
+export function routeWarnings(
+  snapshot: Snapshot,
+  egressIP: string,
+  address: string,
+  node: string,
+): readonly HostWarning[] {
+  return chainsOf(snapshot).flatMap((chain) =>
+    faultsOf(chain)
+      .filter(({ lost = [] }) => lost.includes(prefixOf(address)))
+      .map((fault) => ({
+        node,
+        reason: 'NotAdvertised',
+        addresses: [address],
+        egressIPs: [egressIP],
+        message: faultText(chain, fault),
+        advice: fault.remedy,
+      })),
+  );
+}
+
+/** Why no RouteAdvertisements works for a ClusterUserDefinedNetwork, or ''. */
+export function outageOf(snapshot: Snapshot, name: string): string {
+  const network = snapshot.bgp.object('ClusterUserDefinedNetwork', name);
+  if (network === undefined) return '';
+  const isOwn = (prefix: string): boolean => {
+    const cidr = parseCidr(prefix);
+    return shapeOf(network).cidrs.some((range) => cidr && contains(range, cidr.address));
+  };
+  const causes = chainsOf(snapshot)
+    .filter(({ networks }) => networks.includes(name))
+    .map((chain) => {
+      const broken = faultsOf(chain).find(({ state }) => state === 'broken');
+      if (broken === undefined) return '';
+      const left = chain.prefixes.difference(new Set(broken.lost ?? chain.prefixes));
+      return left.values().some(isOwn) ? '' : faultText(chain, broken);
+    });
+  return causes.includes('') ? '' : (causes[0] ?? '');
+}

@@ -1,0 +1,186 @@
+/** What frr-k8s reports about the copies: whether it has loaded them, and their sessions. */
+import { HOSTNAME } from '../../core/annotations.ts';
+import { property, textOf } from '../../core/json.ts';
+import { conditionsOf } from '../../core/kube-object.ts';
+import { cut } from '../../core/limits.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import { count, list } from '../../core/sentences.ts';
+import { frrPodOf, sessionOf } from '../../services/watcher/objects/project-bgp.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { type Fault, MAX_MESSAGE, type Result, unknownWithout } from './link.ts';
+import { labelsOf, nameOf, type NodeCopy } from './objects.ts';
+
+type Obstacle = Pick<Fault, 'reason' | 'detail' | 'remedy'>;
+type Path = Pick<NodeCopy, 'node' | 'prefixes'>;
+
+interface NodeReport {
+  /** Why the last conversion or reload has failed, or ''. */
+  readonly failure: string;
+  /** The prefixes in the running configuration; undefined = it is not reported. */
+  readonly prefixes: ReadonlySet<string> | undefined;
+}
+
+function nodeReportOf({ status }: KubeObject): NodeReport {
+  const failure = ['lastConversionResult', 'lastReloadResult']
+    .map((key) => textOf(property(status, key)))
+    .find((result) => result !== '' && result !== 'success');
+  const running = textOf(property(status, 'runningConfig'));
+  return {
+    failure: cut((failure ?? '').replace(/\s+/g, ' ').trim(), MAX_MESSAGE),
+    prefixes: running === '' ? undefined : new Set(running.match(/(?<= network )\S+/g)),
+  };
+}
+
+const nodesOf = (paths: readonly Path[]): readonly string[] =>
+  [...new Set(paths.map(({ node }) => node))].toSorted();
+
+const prefixesOf = (paths: readonly Path[]): ReadonlySet<string> =>
+  new Set(paths.flatMap(({ prefixes }) => prefixes));
+
+export class FrrReports {
+  readonly #namespace: string | undefined;
+  readonly #nodes: ReadonlyMap<string, KubeObject>;
+  readonly #reports: ReadonlyMap<string, NodeReport>;
+  /** The nodes with a ready pod of frr-k8s; undefined = unknown. */
+  readonly #running: ReadonlySet<string> | undefined;
+  /** The states by `NODE VRF PEER`; undefined = unknown. */
+  readonly #sessions: ReadonlyMap<string, string> | undefined;
+
+  constructor(snapshot: Snapshot) {
+    this.#namespace = snapshot.frrNamespace;
+    this.#nodes = new Map(snapshot.rawObjects('nodes')?.map((node) => [nameOf(node), node]));
+    const states = snapshot.rawObjects('frrnodestates');
+    this.#reports = new Map(states?.map((state) => [nameOf(state), nodeReportOf(state)]));
+    const pods = (snapshot.rawObjects('pods') ?? []).flatMap((pod) => frrPodOf(pod) ?? []);
+    const running = pods.filter(({ ready }) => ready).map(({ node }) => node);
+    this.#running = pods.length === 0 ? undefined : new Set(running);
+    const sessions = snapshot.rawObjects('bgpsessionstates')?.map(sessionOf);
+    this.#sessions =
+      sessions &&
+      new Map(
+        sessions.map(({ node, vrf, peer, bgpStatus }) => [`${node} ${vrf} ${peer}`, bgpStatus]),
+      );
+  }
+
+  /** A node that is down is left to the sessions. */
+  loadingOf(all: readonly NodeCopy[]): Result {
+    const copies = all.filter(({ node }) => this.#isReady(node));
+    const failing = copies.flatMap((copy) => {
+      const obstacle = this.#obstacleOf(copy) ?? this.#reportedObstacleOf(copy);
+      return obstacle === undefined ? [] : { ...copy, obstacle };
+    });
+    const loaded = prefixesOf(copies.map((copy) => this.#loadedPartOf(copy)));
+    const lost = prefixesOf(failing).difference(loaded);
+    // FRR keeps its last configuration after a refusal, but takes no further change.
+    const worst =
+      failing.find(({ obstacle }) => obstacle.reason === 'FRRRefuses') ??
+      failing.find(({ prefixes }) => prefixes.some((prefix) => lost.has(prefix)));
+    const obstacle = (worst ?? failing[0])?.obstacle;
+    if (obstacle !== undefined) {
+      const nodes = nodesOf(failing.filter((copy) => copy.obstacle.reason === obstacle.reason));
+      const more = nodes.length > 1 ? ` (${nodes.length} nodes are affected)` : '';
+      const state = worst === undefined ? 'degraded' : 'broken';
+      return { ...obstacle, state, detail: obstacle.detail + more, nodes, lost: [...lost] };
+    }
+    if (copies.length === 0) return { state: 'unknown', detail: 'none of its nodes is ready' };
+    return copies.every(({ node }) => this.#reports.get(node)?.prefixes !== undefined)
+      ? { state: 'ok', detail: `on ${count(nodesOf(copies).length, 'node')}` }
+      : unknownWithout('frrnodestates');
+  }
+
+  sessionsOf(copies: readonly NodeCopy[]): Result {
+    if (this.#sessions === undefined && copies.some(({ node }) => this.#isReady(node)))
+      return unknownWithout('bgpsessionstates');
+    const paths = copies
+      .filter((copy) => !this.#isReady(copy.node) || this.#obstacleOf(copy) === undefined)
+      .flatMap(({ node, neighbors }) =>
+        neighbors.map(({ peer, vrf, prefixes }) => {
+          const key = `${node} ${vrf} ${peer}`;
+          const reported = this.#sessions?.get(key) || 'not reported';
+          const state = this.#isReady(node) ? reported : 'the node is not ready';
+          return { key, node, peer, prefixes, state };
+        }),
+      );
+    const up = paths.filter(({ state }) => state === 'Established');
+    const down = paths.filter(({ state }) => state !== 'Established');
+    const numberOf = (some: typeof paths): number => new Set(some.map(({ key }) => key)).size;
+    const counted = `${numberOf(up)} of ${count(numberOf(paths), 'session')} established`;
+    if (down.length === 0) return { state: 'ok', detail: counted };
+    const routed = prefixesOf(up.map((path) => this.#runningPartOf(path)));
+    // The pods of a node that is down need no route.
+    const needed = up.length === 0 ? down : down.filter(({ node }) => this.#isReady(node));
+    const lost = [...prefixesOf(needed).difference(routed)];
+    const texts = new Set(
+      down.map(({ node, peer, state }) => cut(`${node} with ${peer} (${state})`, MAX_MESSAGE)),
+    );
+    const effect = lost.length === 0 ? '' : `; no route to ${list(lost)}`;
+    return {
+      ...(up.length === 0 || lost.length > 0
+        ? { state: 'broken', reason: 'PrefixWithoutSession' }
+        : { state: 'degraded', reason: 'SessionsDown' }),
+      detail: `${counted}${effect}; down: ${list([...texts])}`,
+      remedy:
+        'allow two minutes for a report; then compare address, ASN and password on both sides' +
+        `, and run: kubectl -n ${this.#namespace ?? 'NAMESPACE'} exec POD -c frr -- ` +
+        "vtysh -c 'show bgp vrf all summary'",
+      nodes: nodesOf(down),
+      lost,
+    };
+  }
+
+  #isReady(node: string): boolean {
+    const conditions = conditionsOf(this.#nodes.get(node)?.status);
+    return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+  }
+
+  #runningPartOf({ node, prefixes }: Path): Path {
+    const running = this.#reports.get(node)?.prefixes;
+    return { node, prefixes: prefixes.filter((prefix) => running?.has(prefix) ?? true) };
+  }
+
+  #loadedPartOf(copy: NodeCopy): Path {
+    return this.#obstacleOf(copy) === undefined
+      ? this.#runningPartOf(copy)
+      : { node: copy.node, prefixes: [] };
+  }
+
+  /** What keeps the copy from reaching FRR at all. */
+  #obstacleOf({ namespace, source, node }: NodeCopy): Obstacle | undefined {
+    if (this.#namespace !== undefined && namespace !== this.#namespace)
+      return {
+        reason: 'WrongFRRNamespace',
+        detail: `${source} and its copies are in ${namespace}, which frr-k8s does not read`,
+        remedy: `move the FRRConfiguration ${source} to the namespace ${this.#namespace}`,
+      };
+    const object = this.#nodes.get(node);
+    if (object !== undefined && (labelsOf(object)[HOSTNAME] ?? node) !== node)
+      return {
+        reason: 'HostnameDiffers',
+        detail: `the copy for ${node} selects ${HOSTNAME}=${node}, which that node does not have`,
+        remedy: `make the label ${HOSTNAME} equal the name of the node`,
+      };
+    if (this.#running?.has(node) !== false) return undefined;
+    return {
+      reason: 'FRRNotRunning',
+      detail: `${node} has no ready pod of frr-k8s`,
+      remedy: `see kubectl -n ${namespace} get pods -o wide`,
+    };
+  }
+
+  #reportedObstacleOf({ namespace, node, prefixes }: NodeCopy): Obstacle | undefined {
+    const report = this.#reports.get(node);
+    if (report?.failure)
+      return {
+        reason: 'FRRRefuses',
+        detail: `${node} reports "${report.failure}"`,
+        remedy: "correct that; all FRRConfigurations of a node must agree, also MetalLB's",
+      };
+    const absent = prefixes.filter((prefix) => report?.prefixes?.has(prefix) === false);
+    if (absent.length === 0) return undefined;
+    return {
+      reason: 'PrefixNotLoaded',
+      detail: `the running configuration of ${node} lacks ${list(absent)}`,
+      remedy: `check that frr-k8s runs in the namespace ${namespace}, and read its log on ${node}`,
+    };
+  }
+}

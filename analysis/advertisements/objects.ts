@@ -1,0 +1,111 @@
+/** What a RouteAdvertisements selects, and its copies, as OVN-Kubernetes finds them. */
+import { canonicalAddress } from '../../core/address.ts';
+import { type Labels, ROUTE_ADVERTISEMENTS } from '../../core/annotations.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import { GENERATED, labelSelectorOf, namespaceNameOf, textsOf } from '../../core/kube-object.ts';
+import type { KubeObject } from '../../core/ports.ts';
+import { compile } from '../../core/selector.ts';
+import type { Snapshot } from '../snapshot.ts';
+
+export interface Neighbor {
+  /** An address, or the interface of an unnumbered session. */
+  readonly peer: string;
+  readonly vrf: string;
+  readonly prefixes: readonly string[];
+}
+
+export interface NodeCopy {
+  readonly namespace: string;
+  readonly source: string;
+  readonly node: string;
+  readonly neighbors: readonly Neighbor[];
+  /** The prefixes that go to any neighbor. */
+  readonly prefixes: readonly string[];
+}
+
+export interface Advertisements {
+  readonly object: KubeObject;
+  readonly advertisesPods: boolean;
+  readonly selectsDefaultNetwork: boolean;
+  /** The ClusterUserDefinedNetworks; undefined = unknown. */
+  readonly networks: readonly KubeObject[] | undefined;
+  readonly nodes: readonly KubeObject[];
+  /** The FRRConfigurations, in any namespace; undefined = unknown. */
+  readonly sources: readonly KubeObject[] | undefined;
+  readonly copies: readonly NodeCopy[];
+}
+
+export const nameOf = ({ metadata }: KubeObject): string => metadata.name;
+
+/** Many selectors are compared with each object. */
+const labelsByObject = new WeakMap<KubeObject, Labels>();
+
+export function labelsOf(object: KubeObject): Labels {
+  const labels = labelsByObject.get(object) ?? textsOf(property(object.metadata, 'labels'));
+  labelsByObject.set(object, labels);
+  return labels;
+}
+
+export const routersOf = ({ spec }: KubeObject): readonly unknown[] =>
+  listOf(property(spec, 'bgp', 'routers'));
+
+/** MetalLB writes one for each node, and names it after the node. */
+export function isOfMetalLB({ metadata, spec }: KubeObject): boolean {
+  const labels = textsOf(property(spec, 'nodeSelector', 'matchLabels'));
+  return Object.values(labels).some((node) => metadata.name === `metallb-${node}`);
+}
+
+export function matching(objects: readonly KubeObject[], selector: unknown): readonly KubeObject[] {
+  const compiled = compile(labelSelectorOf(selector));
+  return objects.filter((object) => compiled.matches(labelsOf(object)));
+}
+
+const isGenerated = (object: KubeObject): boolean => nameOf(object).startsWith(GENERATED);
+
+/** The names of the RouteAdvertisements, the source and the node. */
+const originOf = ({ metadata }: KubeObject): readonly string[] =>
+  textOf(property(metadata, 'annotations', ROUTE_ADVERTISEMENTS)).split('/');
+
+export function advertisementsIn(snapshot: Snapshot): readonly Advertisements[] {
+  const configurations = snapshot.rawObjects('frrconfigurations');
+  const sources = configurations?.filter((configuration) => !isGenerated(configuration));
+  const copies = Map.groupBy(
+    configurations?.filter(isGenerated) ?? [],
+    (copy) => originOf(copy)[0],
+  );
+  const networks = snapshot.rawObjects('clusteruserdefinednetworks');
+  return (snapshot.rawObjects('routeadvertisements') ?? []).map((object) => {
+    const { spec } = object;
+    const byType = Map.groupBy(listOf(property(spec, 'networkSelectors')), (entry) =>
+      property(entry, 'networkSelectionType'),
+    );
+    const selectors = (byType.get('ClusterUserDefinedNetworks') ?? []).map((entry) =>
+      property(entry, 'clusterUserDefinedNetworkSelector', 'networkSelector'),
+    );
+    return {
+      object,
+      advertisesPods: listOf(property(spec, 'advertisements')).includes('PodNetwork'),
+      selectsDefaultNetwork: byType.has('DefaultNetwork'),
+      networks: networks && selectors.flatMap((selector) => matching(networks, selector)),
+      nodes: matching(snapshot.rawObjects('nodes') ?? [], property(spec, 'nodeSelector')),
+      sources: sources && matching(sources, property(spec, 'frrConfigurationSelector')),
+      copies: (copies.get(nameOf(object)) ?? []).map(copyOf),
+    };
+  });
+}
+
+function copyOf(object: KubeObject): NodeCopy {
+  const [, source = '', node = ''] = originOf(object);
+  const neighbors = routersOf(object).flatMap((router) =>
+    listOf(property(router, 'neighbors')).map((neighbor) => ({
+      peer:
+        canonicalAddress(textOf(property(neighbor, 'address'))) ||
+        textOf(property(neighbor, 'interface')),
+      // frr-k8s reports the default VRF without a name.
+      vrf: textOf(property(router, 'vrf')).replace(/^default$/, ''),
+      prefixes: listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')).map(textOf),
+    })),
+  );
+  const prefixes = [...new Set(neighbors.flatMap((neighbor) => neighbor.prefixes))];
+  return { namespace: namespaceNameOf(object), source, node, neighbors, prefixes };
+}

@@ -1,0 +1,77 @@
+/** Settings of nodes that defeat an assigned egress IP get a warning, and others get none. */
+import assert from 'node:assert/strict';
+import { egressIP } from './aws-dump.ts';
+import { node, objectOf, said, verdictOn, webNamespace } from './hand-written.ts';
+
+const host = node(1, { cidrs: ['172.20.0.2/24'] });
+const secondary = [host, egressIP('web', { '172.20.0.50': 'n1' })];
+const onPrimary = egressIP('web', { '192.0.2.50': 'n1' });
+
+const operator = (ipForwarding?: string): object =>
+  objectOf('operator.openshift.io/v1', 'Network', 'cluster', {
+    spec: { defaultNetwork: { ovnKubernetesConfig: { gatewayConfig: { ipForwarding } } } },
+  });
+
+function nmstate(route: object, ipv4: object = {}, others: readonly object[] = []): object {
+  const address = [{ ip: '172.20.0.2', 'prefix-length': 24 }];
+  const interfaces = [{ name: 'eth1', ipv4: { address, ...ipv4 } }, ...others];
+  const usual = {
+    destination: '0.0.0.0/0',
+    'next-hop-interface': 'eth1',
+    'next-hop-address': '172.20.0.1',
+    'table-id': 254,
+  };
+  const currentState = { interfaces, routes: { running: [{ ...usual, ...route }] } };
+  return objectOf('nmstate.io/v1beta1', 'NodeNetworkState', 'n1', { status: { currentState } });
+}
+
+const verdictWith = (...objects: object[]): Promise<string> =>
+  verdictOn([...secondary, ...objects]);
+
+describe('an egress IP in a secondary host network', () => {
+  it('needs forwarding', async () => {
+    assert.equal(await verdictWith(operator()), '3 ForwardingOff');
+    assert.equal(await verdictWith(nmstate({}, { forwarding: false })), '3 ForwardingOff');
+    assert.equal(await verdictWith(), '3');
+    assert.equal(await verdictWith(operator('Global')), '3');
+    assert.equal(await verdictWith(operator(), nmstate({}, { forwarding: true })), '3');
+    assert.equal(await verdictOn([host, onPrimary, operator()]), '3');
+  });
+
+  it('has the warning in each answer about it', async () => {
+    const pod = objectOf('v1', 'Pod', 'a', { spec: { nodeName: 'n1' } }, { namespace: 'web' });
+    const objects = [...secondary, operator('Restricted'), webNamespace, pod];
+    for (const line of ['status', 'why web', 'why node/n1', 'why ns/web', 'why pod/web/a'])
+      assert.match((await said(objects, line)).out, /ipForwarding of OpenShift is not/, line);
+  });
+
+  it('needs a gateway of its family, in the table of its interface', async () => {
+    const useless = [
+      { 'table-id': 100 },
+      { 'next-hop-interface': 'br-ex' },
+      { 'next-hop-address': '0.0.0.0' },
+      { destination: '::/0', 'next-hop-address': 'fe80::1' },
+    ];
+    for (const route of useless) assert.equal(await verdictWith(nmstate(route)), '3 NoGateway');
+    const vrf = { name: 'red', vrf: { port: ['eth1'], 'route-table-id': 100 } };
+    assert.equal(await verdictWith(nmstate({ 'table-id': 100 }, {}, [vrf])), '3');
+    assert.equal(await verdictWith(nmstate({ destination: '10.0.0.0/8' })), '3');
+  });
+});
+
+describe('a node that reports an egress IP as its own address', () => {
+  it('is named, whichever node has the egress IP', async () => {
+    const cidrs = ['192.0.2.50/32'];
+    const own = await said([node(1, { cidrs }), onPrimary], 'why web');
+    assert.match(own.out, /n1 reports 192.0.2.50 as its own/);
+    const other = await said([host, node(2, { cidrs }), onPrimary], 'status');
+    assert.match(other.out, /n2 reports 192.0.2.50 as its own/);
+  });
+
+  it('may list it after its first InternalIP', async () => {
+    const internal = ['192.0.2.1', '192.0.2.50'];
+    assert.equal(await verdictOn([node(1, { internal }), onPrimary]), '3');
+    const swapped = node(1, { internal: internal.toReversed() });
+    assert.equal(await verdictOn([swapped, onPrimary]), '3 ReportedAsNodeAddress');
+  });
+});
