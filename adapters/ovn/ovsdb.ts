@@ -1,4 +1,5 @@
 /** Replays the transactions of an OVSDB file, for some columns of some tables. */
+import { must } from '../../core/assert.ts';
 import { isObject, listOf, property, textOf } from '../../core/json.ts';
 import { OvsdbError, readRecords } from './records.ts';
 
@@ -33,25 +34,27 @@ interface Table {
 }
 
 const MAX_ROWS = 200_000;
-const MAX_TIME_MS = Date.UTC(3000, 0);
+const DATE = /"_date": ?(\d{1,13})\b/;
+const IS_DIFF = /"_is_diff": ?true/;
 
 /**
  * The keys at the top of a transaction: tables, and fields such as `_date`. All other keys are
  * UUIDs and columns, in lower case, and no string has a bare quote. So most of a file, which is of
  * other tables, need not be parsed.
  */
-const TOP_KEY = /"([A-Z_]\w{1,64})":/g;
+const TOP_KEY = /"[A-Z_]\w{1,64}":/g;
 
 /** Throws OvsdbError if not even the schema can be used. */
 export async function readDatabase(chunks: AsyncIterable<Buffer>, query: Query): Promise<Database> {
   let tables: ReadonlyMap<string, Table> | undefined;
+  const wanted = new RegExp(`"(${Object.keys(query.columns).join('|')})":`, 'g');
   let firstMs = 0;
   let lastMs = 0;
   let cutOff = '';
   try {
     await readRecords(chunks, (json) => {
       if (tables === undefined) tables = tablesOf(parse(json.toString()), query);
-      else lastMs = Math.max(lastMs, applyTransaction(json, tables, query, lastMs));
+      else lastMs = Math.max(lastMs, applyTransaction(json, tables, wanted, query, lastMs));
       firstMs ||= lastMs;
     });
   } catch (error) {
@@ -85,35 +88,31 @@ function tablesOf(schema: unknown, query: Query): ReadonlyMap<string, Table> {
   return tables;
 }
 
-function partsOf(json: Buffer, tables: ReadonlyMap<string, Table>): ReadonlyMap<string, unknown> {
-  // In Latin-1, each position in the text is that of a byte.
-  const text = json.toString('latin1');
-  const parts = new Map<string, unknown>();
-  TOP_KEY.lastIndex = 0;
-  for (let key = TOP_KEY.exec(text); key !== null; ) {
-    const name = key[1] ?? '';
-    const start = TOP_KEY.lastIndex;
-    key = TOP_KEY.exec(text);
-    if (!tables.has(name) && name !== '_date' && name !== '_is_diff') continue;
-    const end = key === null ? text.lastIndexOf('}') : text.lastIndexOf(',', key.index);
-    parts.set(name, parse(json.toString('utf8', start, end)));
+/** Parses only the tables that `wanted` finds. In Latin-1, each position is that of a byte. */
+function* changesIn(json: Buffer, latin1: string, wanted: RegExp): Generator<[string, unknown]> {
+  wanted.lastIndex = 0;
+  for (let key = wanted.exec(latin1); key !== null; key = wanted.exec(latin1)) {
+    TOP_KEY.lastIndex = wanted.lastIndex;
+    const next = TOP_KEY.exec(latin1);
+    const end = next === null ? latin1.lastIndexOf('}') : latin1.lastIndexOf(',', next.index);
+    yield [key[1] ?? '', parse(json.toString('utf8', wanted.lastIndex, end))];
   }
-  return parts;
 }
 
 /** Returns the time of the transaction, or else `lastMs`. */
 function applyTransaction(
   json: Buffer,
   tables: ReadonlyMap<string, Table>,
+  wanted: RegExp,
   { onDeleted }: Query,
   lastMs: number,
 ): number {
-  const parts = partsOf(json, tables);
-  const date = parts.get('_date');
-  const atMs = typeof date === 'number' && date > 0 && date < MAX_TIME_MS ? date : lastMs;
-  const isDiff = parts.get('_is_diff') === true;
-  for (const [table, { rows, columns }] of tables) {
-    const changes = parts.get(table);
+  const latin1 = json.toString('latin1');
+  const atMs = Number(DATE.exec(latin1)?.[1] ?? lastMs);
+  let isDiff: boolean | undefined;
+  for (const [table, changes] of changesIn(json, latin1, wanted)) {
+    const { rows, columns } = must(tables.get(table), 'a wanted table');
+    isDiff ??= IS_DIFF.test(latin1);
     if (!isObject(changes)) continue;
     for (const [uuid, change] of Object.entries(changes)) {
       const row = rows.get(uuid) ?? { columns: new Map<string, Datum>(), changedMs: atMs };
