@@ -152,7 +152,8 @@ export class Snapshot {
       const isUsed = this.#events.some(
         ({ event }) =>
           event.kind.startsWith('Bgp') ||
-          (event.kind === 'ObjectObserved' && event.observed.object === 'FRRConfiguration'),
+          (event.kind === 'ObjectObserved' &&
+            ['FRRConfiguration', 'RouteAdvertisements'].includes(event.observed.object)),
       );
       for (const stored of inOrder(this, streams))
         if (isUsed || stored.event.kind !== 'NodeObserved') applyToBgp(state, stored);

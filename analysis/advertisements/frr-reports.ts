@@ -128,6 +128,19 @@ export class FrrReports {
     };
   }
 
+  /** The prefixes that are loaded and have a session, unless a report says otherwise. */
+  sentBy(copy: NodeCopy): ReadonlySet<string> {
+    const { node, neighbors } = copy;
+    if (!this.#isReady(node)) return new Set();
+    const up = neighbors.filter(
+      ({ vrf, peer }) =>
+        this.#sessions === undefined ||
+        this.#sessions.get(`${node} ${vrf} ${peer}`) === 'Established',
+    );
+    const prefixes = up.flatMap((neighbor) => neighbor.prefixes);
+    return new Set(this.#loadedPartOf({ ...copy, prefixes }).prefixes);
+  }
+
   #isReady(node: string): boolean {
     const conditions = conditionsOf(this.#nodes.get(node)?.status);
     return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');

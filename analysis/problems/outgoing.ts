@@ -119,16 +119,22 @@ function layer3Problems(
   return [{ kind, object, nodes, cause, remedy }];
 }
 
-/** Nodes that belong only to the control plane are left out, as they run no pods of tenants. */
-function nodesNotForwarding(state: State, config: BgpConfig): readonly string[] {
+/** The nodes for which the config asks its cloud to forward. */
+export function forwardingNodes(state: State, config: BgpConfig): ReadonlySet<string> {
   const { aws, routerNodeSelector } = config;
-  if (aws === undefined || aws.sourceDestCheckScope === 'AllNodes') return [];
-  const selectors = [routerNodeSelector, aws.forwardingNodeSelector?.matchLabels];
-  const forwarding = new Set(
+  if (aws?.sourceDestCheckScope === 'AllNodes') return new Set(state.nodes.keys());
+  const selectors = [routerNodeSelector, aws?.forwardingNodeSelector?.matchLabels];
+  return new Set(
     selectors.flatMap((matchLabels) =>
       matchLabels ? nodesOf(state, { matchLabels, hosts: [] }) : [],
     ),
   );
+}
+
+/** Nodes that belong only to the control plane are left out, as they run no pods of tenants. */
+function nodesNotForwarding(state: State, config: BgpConfig): readonly string[] {
+  if (config.aws === undefined) return [];
+  const forwarding = forwardingNodes(state, config);
   const hasRole = (node: string, role: string): boolean =>
     state.nodes.get(node)?.[`node-role.kubernetes.io/${role}`] !== undefined;
   return [...state.nodes.keys()]

@@ -28,7 +28,10 @@ type Source = Pick<ManagedObject, 'labels' | 'spec'>;
 export const asksForEgressIPs = (spec: unknown): boolean =>
   listOf(property(spec, 'advertisements')).includes('EgressIP');
 
-const selectorAt = (json: unknown, ...path: string[]): Selector =>
+export const advertisesEgressIPs = ({ bgp }: Snapshot): boolean =>
+  bgp.objectsOf('RouteAdvertisements').some(({ spec }) => asksForEgressIPs(parseJson(spec)));
+
+export const selectorAt = (json: unknown, ...path: string[]): Selector =>
   compile(labelSelectorOf(property(json, ...path)));
 
 export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdvertisements[] {
@@ -43,7 +46,7 @@ export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdver
   const namespaces = namespacesIn(snapshot);
   return asking.map(({ name, spec: text, conditions }) => {
     const spec = parseJson(text);
-    const isServed = namespaceTest(state, listOf(property(spec, 'networkSelectors')));
+    const isServed = namespaceTest(state, spec);
     const sourceSelector = selectorAt(spec, 'frrConfigurationSelector');
     const refused = conditions.find(
       ({ type, status }) => type === 'Accepted' && status === 'False',
@@ -80,19 +83,31 @@ function sourcesOf(state: State): readonly Source[] {
   }));
 }
 
-function namespaceTest(state: State, entries: readonly unknown[]): (labels: Labels) => boolean {
+/** The networks that the spec of a RouteAdvertisements selects. */
+export function networkSelectionOf(
+  state: State,
+  spec: unknown,
+): { readonly networks: readonly ManagedObject[]; readonly hasDefault: boolean } {
+  const entries = listOf(property(spec, 'networkSelectors'));
   const byType = Map.groupBy(entries, (entry) => property(entry, 'networkSelectionType'));
   const networkSelectors = (byType.get('ClusterUserDefinedNetworks') ?? []).map((entry) =>
     selectorAt(entry, 'clusterUserDefinedNetworkSelector', 'networkSelector'),
   );
-  const namespaceSelectors = state
+  const networks = state
     .objectsOf('ClusterUserDefinedNetwork')
-    .filter(({ labels }) => networkSelectors.some((selector) => selector.matches(labels)))
-    .map(({ spec }) => selectorAt(parseJson(spec), 'namespaceSelector'));
+    .filter(({ labels }) => networkSelectors.some((selector) => selector.matches(labels)));
+  return { networks, hasDefault: byType.has('DefaultNetwork') };
+}
+
+function namespaceTest(state: State, spec: unknown): (labels: Labels) => boolean {
+  const { networks, hasDefault } = networkSelectionOf(state, spec);
+  const namespaceSelectors = networks.map((network) =>
+    selectorAt(parseJson(network.spec), 'namespaceSelector'),
+  );
   return (labels) =>
     PRIMARY_UDN in labels
       ? namespaceSelectors.some((selector) => selector.matches(labels))
-      : byType.has('DefaultNetwork');
+      : hasDefault;
 }
 
 /** The neighbors to which a node with these labels would advertise the address. */

@@ -75,7 +75,7 @@ async function whyAt(
   const then = { ...terminal, out, nowMs: () => atMs, warnings: [] };
   const { kind, name } = target;
   const ask = { target: `${kind}/${name}`, address: undefined, output, all: false, settings };
-  await why(past, ask, then);
+  await why(past, { ...ask, isPast: true }, then);
   return written.join('');
 }
 

@@ -28,6 +28,7 @@ import {
   statusOf,
   type StatusReport,
 } from '../../analysis/status.ts';
+import { type NextSteps, nextStepsOf, usesBgp } from '../../analysis/next-steps.ts';
 import { type SelectionReport, selectionReportOf } from '../../analysis/why.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
@@ -50,6 +51,8 @@ export interface Report
   readonly fine: boolean;
   readonly knows: Snapshot['knows'];
   readonly unchecked: readonly Unchecked[];
+  /** Undefined where there is a problem, or no traffic to follow. */
+  readonly next: NextSteps | undefined;
   /** How many addresses are fine, and not in `egressIPs` because they were not read. */
   readonly unread: number;
   /** With a filter, those of the chosen addresses and of the components. */
@@ -79,7 +82,7 @@ export interface Report
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: Topic | 'HEADROOM' | 'VERDICT' | 'WARNING' | 'NOTE';
+  readonly topic: Topic | 'HEADROOM' | 'VERDICT' | 'WARNING' | 'NOTE' | 'CHECKED' | 'NEXT';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine' | 'neutral';
@@ -144,6 +147,7 @@ export class StatusReader {
     const chosenBy = chooserIn(this.#snapshot);
     const unchecked = uncheckedIn(this.#snapshot);
     const { unread } = this.#snapshot;
+    const next = isWell(problems) ? nextStepsFor(this.#snapshot, chosen, isFiltered) : undefined;
     const { pendingDecisions, headroom } = outlookOf(this.#snapshot, {
       isAssured: unread !== undefined || isAssured(leaderOf(asked, 'assigner'), last),
       ...(!isFiltered && { isLate: lateAfter(HEADROOM_MS) }),
@@ -175,9 +179,21 @@ export class StatusReader {
       fine: isWell(problems),
       knows: (need) => this.#snapshot.knows(need),
       unchecked,
+      next,
       problems,
     };
   }
+}
+
+function nextStepsFor(
+  snapshot: Snapshot,
+  chosen: readonly EgressIPReport[],
+  isFiltered: boolean,
+): NextSteps | undefined {
+  const hasUnread = !isFiltered && Boolean(snapshot.unread);
+  const hasAddresses = hasUnread || chosen.some(({ addresses }) => addresses.length > 0);
+  const reach = hasAddresses ? 'EGRESSIP' : undefined;
+  return nextStepsOf(snapshot, { reach, isRouted: !isFiltered && usesBgp(snapshot) });
 }
 
 /** What `sluice status NAME` and `--node` report: Sluice itself always counts. */

@@ -1,4 +1,5 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
+import { checksText, stepsText } from '../../analysis/next-steps.ts';
 import {
   type Cause,
   causesOf,
@@ -33,11 +34,20 @@ export function summaryText(
   const sorted = linesOf(report, place, nowMs).toSorted(
     (a, b) => order.indexOf(a.state) - order.indexOf(b.state),
   );
-  const lines = report.note === undefined ? sorted : snapshotLines(report, report.note, sorted);
+  const found = report.note === undefined ? sorted : snapshotLines(report, report.note, sorted);
+  const lines = [...found, ...closingLines(report)];
   const rows = lines.map(({ topic, text }) => [topic, text]);
   const paintOf = (row: number): ((text: string) => string) | undefined =>
     isColoured ? colours[lines[row]?.state ?? 'fine'] : undefined;
   return table(undefined, rows, { width: columns, paint: paintOf });
+}
+
+function closingLines({ next }: Report): readonly SummaryLine[] {
+  if (next === undefined) return [];
+  return [
+    { topic: 'CHECKED', text: checksText(next), state: 'neutral' },
+    { topic: 'NEXT', text: stepsText(next), state: 'neutral' },
+  ];
 }
 
 /** Without an installation the verdict comes first, and what is unknown last. */

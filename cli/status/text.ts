@@ -140,6 +140,7 @@ export function recordOf(report: Report): object {
     events,
     ...(report.knows('components') ? probing !== undefined && { probing } : { direct: true }),
     ...(report.unchecked.length > 0 && { unchecked: report.unchecked }),
+    ...(report.next && { next: report.next }),
     ...(isolated !== '' && { proberIsolated: isolated }),
     ...(hostsSilent.length > 0 && { hostsSilent }),
     chosenBy,

@@ -1,4 +1,5 @@
 /** The answer of `sluice why` about a pod or a namespace, as text and as JSON. */
+import type { RoutedNetwork } from '../../analysis/routed.ts';
 import {
   claimTitle,
   type Match,
@@ -11,8 +12,10 @@ import type { Labels } from '../../core/annotations.ts';
 import type { Owner } from '../../core/events/claims.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { count, list, printable } from '../../core/sentences.ts';
+import { type Closing, closingText } from './closing.ts';
 import type { Pod } from './pod.ts';
-import { type Answer, headOf, warningLine } from './text.ts';
+import { routedLines } from './routed.ts';
+import { type Answer, headOf, routeText, warningLine } from './text.ts';
 
 /** An EgressIP that selects the pod, or pods of the namespace. */
 export interface Serving extends Usability {
@@ -37,6 +40,8 @@ export interface NamespaceAnswer {
   /** Those whose selectors are not on the log. */
   readonly unknown: readonly string[];
   readonly nearMisses: readonly NearMiss[];
+  readonly routed: RoutedNetwork | undefined;
+  readonly closing: Closing;
   readonly fine: boolean;
 }
 
@@ -57,14 +62,18 @@ const obstacles: Readonly<Record<Unusable['reason'], string>> = {
 const isUseless = ({ answers, unusable }: Serving): boolean =>
   answers.length === 0 && unusable.length > 0;
 
-function usabilityLines({ answers, unusable, unserved }: Serving): readonly string[] {
+function usabilityLines(
+  { answers, unusable, unserved }: Serving,
+  keepsAddress: boolean,
+): readonly string[] {
   const lines = [...Map.groupBy(unusable, ({ reason }) => reason)].map(
     ([reason, some]) =>
       `  ${list(some.map(({ address }) => address))} cannot be used: ${obstacles[reason]}.`,
   );
   if (answers.length + unusable.length === 0) return ['  It has no addresses in its spec.'];
+  const source = keepsAddress ? 'its own address' : 'the address of the node';
   const kept = (family: number): string =>
-    `  IPv${family} traffic of the pod gets no egress IP: it keeps the address of the node.`;
+    `  IPv${family} traffic of the pod gets no egress IP: it keeps ${source}.`;
   return [...lines, ...unserved.map(kept)];
 }
 
@@ -95,7 +104,7 @@ function labelsText(labels: Labels): string {
   return list(texts, 20) || 'none';
 }
 
-function servingLines(serving: Serving, nowMs: number): string[] {
+function servingLines(serving: Serving, keepsAddress: boolean, nowMs: number): string[] {
   const { name, claim, selection, answers, more, fine } = serving;
   const { namespaces, pods, traffic } = selection;
   const which = pods.description + trafficText(traffic);
@@ -105,14 +114,15 @@ function servingLines(serving: Serving, nowMs: number): string[] {
     ...(claim ? [`  It belongs to ${claimTitle(claim)}, of range ${claim.range}.`] : []),
     ...answers.map((answer) => `  ${headOf(answer, nowMs)}`),
     ...answers.flatMap(({ nodeWarnings }) => nodeWarnings.map((one) => `  ${warningLine(one)}`)),
-    ...usabilityLines(serving),
+    ...answers.flatMap((answer) => (answer.route ? `  ${routeText(answer).trim()}` : [])),
+    ...usabilityLines(serving, keepsAddress),
     ...(more > 0 ? [`  And ${count(more, 'more address', 'more addresses')}: --all`] : []),
     ...(fine || isUseless(serving) ? [] : [`  See: sluice why ${name}`]),
   ];
 }
 
-export function textOf(answer: NamespaceAnswer, nowMs: number): string {
-  const { namespace, pod, serving, more, nearMisses } = answer;
+export function textOf(answer: NamespaceAnswer, all: boolean, nowMs: number): string {
+  const { namespace, pod, serving, more, nearMisses, routed, closing } = answer;
   const labels = [
     '',
     `Labels of the namespace: ${labelsText(namespace.labels)}`,
@@ -120,13 +130,14 @@ export function textOf(answer: NamespaceAnswer, nowMs: number): string {
   ];
   const misses = nearMisses.map(({ egressIP, because }) => `  ${egressIP} ${because}`);
   const details = [
-    ...serving.flatMap((one) => servingLines(one, nowMs)),
+    ...serving.flatMap((one) => servingLines(one, routed?.keepsAddress === true, nowMs)),
     ...(more > 0 ? ['', `And ${count(more, 'more EgressIP')}: --all`] : []),
+    ...(routed === undefined ? [] : ['', ...routedLines(routed, all)]),
     ...(misses.length === 0 ? [] : ['', 'Near misses:', ...misses]),
     ...(serving.length === 0 ? labels : []),
   ];
   const lines = [summaryOf(answer), ...(pod?.skipped ? [] : details)];
-  return lines.map((line) => `${printable(line)}\n`).join('');
+  return lines.map((line) => `${printable(line)}\n`).join('') + closingText(closing, all);
 }
 
 export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
@@ -149,6 +160,7 @@ export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
         node: own.status.actual,
         decidedNode: own.status.decided,
         summary: headOf(own, nowMs, false),
+        ...(own.route && { route: own.route }),
         ...(own.nodeWarnings.length > 0 && { nodeWarnings: own.nodeWarnings }),
       })),
       ...(one.unusable.length > 0 && { unusable: one.unusable }),
@@ -159,5 +171,7 @@ export function recordOf(answer: NamespaceAnswer, nowMs: number): object {
     overlapping,
     unknown,
     nearMisses,
+    ...(answer.routed && { routedNetwork: answer.routed }),
+    ...answer.closing,
   };
 }

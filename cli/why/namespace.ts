@@ -3,7 +3,8 @@
  * that it needs, because people ask this first.
  */
 import { addressStatuses, unconfirmedOf } from '../../analysis/account.ts';
-import { aboutEgressIPs, isWell, problemsOf } from '../../analysis/problems.ts';
+import { nextStepsOf } from '../../analysis/next-steps.ts';
+import { aboutEgressIPs, isWell, type Problem, problemsOf } from '../../analysis/problems.ts';
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import {
@@ -32,9 +33,11 @@ import { namespaceAdvice } from '../shared/direct/advice.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { closingOf } from './closing.ts';
 import { type NamespaceAnswer, recordOf, type Serving, textOf } from './namespace-text.ts';
 import type { Pod } from './pod.ts';
 import type { WhyAsk } from './question.ts';
+import { hasNoProblem, readRoutedNetwork } from './routed.ts';
 import type { Answer } from './text.ts';
 
 /** How many EgressIPs are explained without `all`, and how many addresses of each. */
@@ -53,7 +56,7 @@ export async function whyNamespace(
   const { knowsProbes, ...answer } = await answerOf(log, name, ask, terminal);
   const certain = { ...answer, fine: answer.fine && knowsProbes };
   if (ask.output === 'json') writeJson(terminal, recordOf(certain, terminal.nowMs()), 2);
-  else terminal.out(textOf(answer, terminal.nowMs()));
+  else terminal.out(textOf(answer, ask.all, terminal.nowMs()));
   return answer.fine ? exit.fine : exit.notFine;
 }
 
@@ -87,9 +90,13 @@ async function answerOf(
   const shown = ask.all ? matching : matching.slice(0, MOST);
   const names = new Set(shown.map(({ egressIP }) => egressIP.name));
   for (const fact of specs) if (names.has(topicOf(fact.event).name)) snapshot.add(fact);
-  const serving = await servingOf(
-    log,
-    snapshot,
+  const routed = await readRoutedNetwork(log, snapshot, { namespace, pod }, terminal.signal);
+  const history = await complete(log, snapshot, shown, terminal.signal);
+  const problems = problemsOf(snapshot, terminal.nowMs(), terminal).filter((problem) =>
+    mayConcern(problem, name, pod, names),
+  );
+  const serving = servingOf(
+    { snapshot, history, problems },
     shown,
     { ...ask, network: networkOf(namespace, pod) },
     terminal,
@@ -97,7 +104,14 @@ async function answerOf(
   const overlapping = overlappingOf(matching);
   const isSkipped = (pod?.skipped ?? '') !== '';
   const isClear = matching.length > 0 && overlapping.length + unknown.length === 0;
+  const ofPods = problems.filter(({ pods }) => pods !== undefined);
+  const isSound = isWell(ofPods) && (routed === undefined || hasNoProblem(routed));
+  const fine = isClear && !isSkipped && isSound && serving.every((own) => own.fine);
+  const hasNext = !ask.isPast && (fine || (isSound && matching.length === 0));
+  const scope = { reach: fine ? `namespace/${name}` : undefined, isRouted: Boolean(routed), pod };
   return {
+    routed,
+    closing: closingOf(ofPods, hasNext ? nextStepsOf(snapshot, scope) : undefined),
     namespace,
     pod,
     serving,
@@ -106,8 +120,21 @@ async function answerOf(
     unknown,
     knowsProbes: snapshot.knows('probes'),
     nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
-    fine: isClear && !isSkipped && serving.every(({ fine }) => fine),
+    fine,
   };
+}
+
+/** A problem that names pods concerns no others. Where a name is unknown, it has the address. */
+function mayConcern(
+  { pods, egressIPs = [] }: Problem,
+  namespace: string,
+  pod: Pod | undefined,
+  selecting: ReadonlySet<string>,
+): boolean {
+  if (pods === undefined) return true;
+  if (pod !== undefined) return pods.includes(`${namespace}/${pod.name}`);
+  const isSelected = egressIPs.some((name) => selecting.has(name));
+  return pods.some((name) => (name.includes('/') ? name.startsWith(`${namespace}/`) : isSelected));
 }
 
 /** The label counts until the pod has a network. */
@@ -203,17 +230,20 @@ async function complete(
   return history;
 }
 
-async function servingOf(
-  log: Readable,
-  snapshot: Snapshot,
+interface Evidence {
+  readonly snapshot: Snapshot;
+  readonly history: AssignmentHistory;
+  readonly problems: readonly Problem[];
+}
+
+function servingOf(
+  { snapshot, history, problems }: Evidence,
   matches: readonly Match[],
   { all, network }: WhyAsk & { readonly network: PodNetwork },
   terminal: Terminal,
-): Promise<readonly Serving[]> {
-  const history = await complete(log, snapshot, matches, terminal.signal);
+): readonly Serving[] {
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   const listed = listedAddresses(snapshot);
-  const problems = problemsOf(snapshot, terminal.nowMs(), terminal);
   return matches.map(({ egressIP: { name, claim }, selection }) => {
     const usability = usabilityOf(snapshot, name, network);
     const unusable = new Set(usability.unusable.map(({ address }) => address));

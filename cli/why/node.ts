@@ -1,5 +1,6 @@
 /** `sluice why node/NAME`: whether it can host addresses, what it has, and what happened to it. */
 import { unconfirmedOf } from '../../analysis/account.ts';
+import { nextStepsOf } from '../../analysis/next-steps.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { type AddressChange, planOf } from '../../analysis/plan.ts';
 import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
@@ -16,6 +17,7 @@ import { type Readable, readToEnd } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
+import { closingOf, closingText } from './closing.ts';
 import { type NodeHistory, nodeHistoryOf } from './node-history.ts';
 import type { WhyAsk } from './question.ts';
 import { warningsText } from './text.ts';
@@ -40,7 +42,7 @@ interface Answer extends NodeReport {
 export async function whyNode(
   log: Readable,
   name: string,
-  { output, settings }: WhyAsk,
+  { output, settings, all, isPast }: WhyAsk,
   terminal: Terminal,
 ): Promise<number> {
   const { signal, nowMs } = terminal;
@@ -61,9 +63,17 @@ export async function whyNode(
     history: histories.get(name) ?? {},
     events: await latestEvents(log, name, signal),
   };
-  if (output === 'json') writeJson(terminal, answer, 2);
-  else terminal.out(textOf(answer, terminal));
-  return nodeVerdicts(problemsOf(snapshot, nowMs(), terminal))(name) ? exit.fine : exit.notFine;
+  const problems = problemsOf(snapshot, nowMs(), terminal);
+  const isFine = nodeVerdicts(problems)(name);
+  const reach = report.addresses[0] && `egressip/${report.addresses[0].egressIP}`;
+  const scope = { reach, isRouted: report.sessions.length > 0 };
+  const closing = closingOf(
+    problems.filter(({ nodes }) => nodes?.includes(name)),
+    isFine && !isPast ? nextStepsOf(snapshot, scope) : undefined,
+  );
+  if (output === 'json') writeJson(terminal, { ...answer, ...closing }, 2);
+  else terminal.out(textOf(answer, terminal) + closingText(closing, all));
+  return isFine ? exit.fine : exit.notFine;
 }
 
 /** How many events people are shown; `sluice history` has all. */

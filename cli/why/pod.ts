@@ -2,7 +2,7 @@
 import type { Options } from '../../adapters/command-line.ts';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import type { PodNetwork } from '../../analysis/why.ts';
-import { familyOf } from '../../core/address.ts';
+import { canonicalAddress, familyOf } from '../../core/address.ts';
 import type { Labels } from '../../core/annotations.ts';
 import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
 import { NAMESPACES } from '../../core/kinds.ts';
@@ -15,12 +15,18 @@ import { exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import type { Terminal } from '../shared/terminal.ts';
 
+interface Attachment extends PodNetwork {
+  /** `default`, `NAMESPACE/NAME`, or '' until the pod has a primary network. */
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
 export interface Pod {
   readonly namespace: string;
   readonly name: string;
   readonly labels: Labels;
   readonly node: string;
-  readonly network: PodNetwork;
+  readonly network: Attachment;
   /** Why OVN-Kubernetes gives it no egress IP, whatever selects it; or ''. */
   readonly skipped:
     | ''
@@ -108,7 +114,7 @@ export function podIn(namespace: string, name: string, object: unknown): Pod {
 const POD_NETWORKS = 'k8s.ovn.org/pod-networks';
 
 /** On a user-defined network, `status.podIPs` has only the addresses of the default one. */
-function networkOf(pod: unknown): PodNetwork {
+function networkOf(pod: unknown): Attachment {
   const all = parseJson(textOf(property(pod, 'metadata', 'annotations', POD_NETWORKS)));
   const [name, primary] = Object.entries(isObject(all) ? all : {}).find(
     ([key, one]) => (property(one, 'role') ?? (key === 'default' && 'primary')) === 'primary',
@@ -121,7 +127,8 @@ function networkOf(pod: unknown): PodNetwork {
     ...reported.map((one) => property(one, 'ip')),
   ];
   const families = [...new Set(addresses.map((text) => familyOf(textOf(text))))];
-  return { isUserDefined, families };
+  const bare = addresses.map((text) => canonicalAddress(textOf(text).replace(/\/.*/, '')));
+  return { isUserDefined, families, name: primary ? name : '', addresses: [...new Set(bare)] };
 }
 
 /** `PodNeedsSNAT` of OVN-Kubernetes. */

@@ -13,6 +13,8 @@ export interface WhyAsk {
   readonly output: 'text' | 'json';
   /** Shows every node and every address, however many there are. */
   readonly all: boolean;
+  /** The log ends at an earlier time, so there is no next step. */
+  readonly isPast?: boolean;
   readonly settings: Settings;
 }
 

@@ -78,7 +78,7 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   return `${where}${before}${event}.${choice}${chooser}${label}`;
 }
 
-function routeText({ route }: Answer): string {
+export function routeText({ route }: Answer): string {
   if (route === undefined) return '';
   const { node, prefix, neighbors, advertisements, missing } = route;
   const receivers = neighbors.map((address) => address || 'an unnumbered neighbor').join(', ');

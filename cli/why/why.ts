@@ -1,9 +1,16 @@
 /** `sluice why`: explains where each address of an EgressIP is, and the state of BGP routing. */
 import { type Assignment, AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { isAssured } from '../../analysis/headroom.ts';
+import { nextStepsOf } from '../../analysis/next-steps.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { unconfirmedOf } from '../../analysis/account.ts';
-import { aboutEgressIPs, isWell, lastEventsOf, problemsOf } from '../../analysis/problems.ts';
+import {
+  aboutEgressIPs,
+  isWell,
+  lastEventsOf,
+  type Problem,
+  problemsOf,
+} from '../../analysis/problems.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
 import { isToken, token } from '../../core/events/subject.ts';
 import { count } from '../../core/sentences.ts';
@@ -16,10 +23,12 @@ import { whyAdvertisements } from './advertisements.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
 import { refuseHeld, whyClaim } from './claims.ts';
+import { type Closing, closingOf, closingText } from './closing.ts';
 import { whyNamespace } from './namespace.ts';
 import { nodeHistoryOf } from './node-history.ts';
 import { nodeTargetOf, whyNode } from './node.ts';
-import { checkTarget, type Question, questionsOf, type WhyAsk } from './question.ts';
+import { checkTarget, type Listed, type Question, questionsOf, type WhyAsk } from './question.ts';
+import { whyRoutedAddress } from './routed.ts';
 import { refuseDeleted, refuseOtherKind, selectionOf, selectionText } from './selection.ts';
 import { type Answer, recordOf, textOf } from './text.ts';
 
@@ -55,6 +64,9 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   refuseOtherKind(snapshot, ask.target);
   const listed = listedAddresses(snapshot);
   refuseHeld(snapshot, listed, ask.target, terminal.nowMs());
+  const unlisted = unlistedAddress(listed, ask);
+  const code = unlisted && (await whyRoutedAddress(log, snapshot, unlisted, ask, terminal));
+  if (typeof code === 'number') return code;
   const questions = questionsOf(listed, ask.target, ask.address);
   for (const { egressIP } of questions)
     for (const read of await readLatest(log, ['publisher'], signal, `egressip.${token(egressIP)}`))
@@ -83,17 +95,40 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     answers.push(...own.map((answer) => ({ ...answer, unconfirmed })));
     if (isLong) terminal.err(moreText(egressIP, addresses.length - shown.length));
   }
+  const closing = closingFor(snapshot, problems, answers, areFine && !ask.isPast);
   const selections = new Map(
     questions.map(({ egressIP: one }) => [one, selectionOf(snapshot, one, problems)]),
   );
   const record = (answer: Answer): object => ({
     ...recordOf(answer, terminal.nowMs()),
     ...selections.get(answer.egressIP),
+    ...closing,
   });
-  const end = [...selections].map(([name, fields]) => selectionText(name, fields)).join('');
+  const end =
+    [...selections].map(([name, fields]) => selectionText(name, fields)).join('') +
+    closingText(closing, ask.all);
   if (ask.output === 'json') writeJson(terminal, answers.map(record), 2);
   else terminal.out(`${textsOf(answers, questions, ask.all, terminal.nowMs())}${end}`);
   return areFine ? exit.fine : exit.notFine;
+}
+
+function unlistedAddress(listed: Listed, ask: WhyAsk): string | undefined {
+  const address = addressIn(ask.target);
+  if (address === undefined || ask.address !== undefined || listed.has(ask.target))
+    return undefined;
+  return listed.values().some((own) => own.includes(address)) ? undefined : address;
+}
+
+function closingFor(
+  snapshot: Snapshot,
+  problems: readonly Problem[],
+  answers: readonly Answer[],
+  hasNext: boolean,
+): Closing {
+  const found = aboutEgressIPs(problems, new Set(answers.map(({ egressIP }) => egressIP)));
+  const reach = answers[0] && `egressip/${answers[0].egressIP}`;
+  const isRouted = answers.some(({ route }) => route !== undefined);
+  return closingOf(found, hasNext ? nextStepsOf(snapshot, { reach, isRouted }) : undefined);
 }
 
 const moreText = (name: string, others: number): string =>

@@ -152,7 +152,7 @@ export class ObservedRoutes implements Routes {
 }
 
 /** OVN-Kubernetes sets this condition only with dynamic allocation, once a node was active. */
-const showsDynamic = ({ conditions }: ManagedObject): boolean =>
+export const showsDynamic = ({ conditions }: ManagedObject): boolean =>
   conditions.some(({ type }) => type === 'NodesSelected');
 
 /** A copy looks for the node's name in this label, so it does not select such a node. */

@@ -61,6 +61,8 @@ describe('sluice status with BGP routing', () => {
     assert.equal(
       text.slice(text.indexOf('BGP')),
       `BGP        Ready for 90s, 4 of 4 sessions established, 1 network
+CHECKED    advertisements, BGP sessions; not outside routes, firewalls, real traffic
+NEXT       if traffic fails, read the neighbors' route tables
 
 ZONE        NODE      NEIGHBOR    ASN    SESSION      BFD
 us-east-1a  worker-a  10.0.1.47   64512  Established  –

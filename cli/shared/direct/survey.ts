@@ -81,6 +81,8 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     EGRESSIPS,
     CloudPrivateIPConfig.collection,
     ...(ranges && !claims && !isClaimed ? [CLAIMS] : []),
+    // The watcher reads the objects of BGP only once a kind of Sluice is served.
+    ...(isRouted ? [kinds.CUDNBgpRouting.collection] : []),
   ];
   for (const collection of empty) if (!lists.has(collection)) lists.set(collection, []);
   if (way.builtIn === 'unknown')

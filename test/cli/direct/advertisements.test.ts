@@ -163,9 +163,12 @@ describe('the copies of a RouteAdvertisements', () => {
   finds('lack an egress IP', '1 NotAdvertised', /no copy has 192.0.2.50 on n1/, egress);
   finds('may lack one of unknown namespaces', '3', /copied +unknown/, { ...egress, others: [web] });
   it('count in the answer about an egress IP without a route', async () => {
-    for (const changes of [egress, { ...egress, copies, sessions: allDown }]) {
+    for (const [changes, text] of [
+      [egress, /no BGP route: no FRRConfiguration .* for n1 has it/],
+      [{ ...egress, copies, sessions: allDown }, /routeadvertisements\/out .*192.0.2.50/],
+    ] as const) {
       const { code, out } = await said(cluster(changes), 'why web');
-      assert.match(out, /routeadvertisements\/out .*192.0.2.50/);
+      assert.match(out, text);
       assert.equal(code, 1);
     }
   });
@@ -255,5 +258,68 @@ describe('the sessions of a RouteAdvertisements', () => {
     const { out } = await said(cluster({ sessions: [] }), 'status -o json');
     const unchecked = JSON.stringify(JSON.parse(out).unchecked);
     assert.match(unchecked, /"RouteAdvertisements","lacks":\["bgpsessionstates"\]/);
+  });
+});
+
+describe('a pod in an advertised network', () => {
+  function podOnN2(spec: object = {}): object {
+    const rest = { spec: { nodeName: 'n2', ...spec }, status: { podIPs: [{ ip: '10.128.2.5' }] } };
+    return objectOf('v1', 'Pod', 'cart', rest, { namespace: 'web' });
+  }
+  const others = [webNamespace, podOnN2(), egressIP('web', { '192.0.2.50': 'n1' })];
+  const misplaced = {
+    sources: [source('tor', '', 'other')],
+    copies: both.map((index) => copy(index, { namespace: 'other' })),
+  };
+  const withoutN2 = { sources: [source('tor', 'n1')], copies: [copy(1)] };
+  const cases: readonly [title: string, changes: Changes, code: number, text: RegExp][] = [
+    ['is reached through its node', {}, 3, /by routeadvertisements\/out[^]*through n2\.\n/],
+    ['does not need another node', { sessions: [session(1, 'Idle'), session(2)] }, 3, /through n2/],
+    ['needs the session of its node', { sessions: oneDown }, 1, /Problem: .*lacks a BGP session/],
+    ['needs a router as its node', withoutN2, 1, /make the pod's node a router/],
+    ['needs a copy that frr-k8s reads', misplaced, 1, /no route\.\n.*move the FRRConfiguration/],
+    ['may have unknown sessions', { sessions: [] }, 3, /n2, if the BGP[^]*; not .*BGP sessions/],
+    ['may have unknown routes', { sources: [], copies: [] }, 3, /routes are unknown/],
+  ];
+  for (const [title, changes, expected, text] of cases)
+    it(title, async () => {
+      for (const line of ['why pod/web/cart', 'why 10.128.2.5']) {
+        const { code, out, err } = await said(cluster({ others, ...changes }), line);
+        assert.match(out, text, out + err);
+        assert.equal(code, expected, out);
+        assert.equal(out.includes('Next:'), code !== 1, out);
+      }
+    });
+
+  it('has its routes in the JSON about its namespace', async () => {
+    const { out } = await said(cluster({ others, sessions: oneDown }), 'why ns/web -o json');
+    const routes = [{ destination: 'IPv4', nodes: ['n1'], failingNodes: ['n2'] }];
+    assert.deepEqual(JSON.parse(out).routedNetwork.routes, routes);
+  });
+
+  it('is not routed in the network of its host, or if only another network is', async () => {
+    for (const changes of [
+      { others: [webNamespace, podOnN2({ hostNetwork: true })] },
+      { ...layer2, others: [...others, network()] },
+    ]) {
+      const { out } = await said(cluster(changes), 'why pod/web/cart -o json');
+      assert.equal(JSON.parse(out).routedNetwork, undefined);
+    }
+  });
+
+  it('has the routing and the forwarding that the connector is asked for', async () => {
+    const api = 'networking.openshift.io/v1beta1';
+    const routerNodeSelector = { 'kubernetes.io/hostname': 'n1' };
+    const aws = { region: 'eu-west-1', routeServerIDs: ['rs-1'] };
+    const spec = { platform: 'AWS', routerNodeSelector, bgp: { localASN: 65001 }, aws };
+    const objects = [
+      ...cluster(layer2),
+      objectOf(api, 'BGPCloudConfiguration', 'cluster', { spec }),
+      objectOf(api, 'BGPRouting', 'prod', {
+        spec: { network: { name: 'prod', subnets: [SUBNET] } },
+      }),
+    ];
+    const { out, err } = await said(objects, 'why 10.50.0.9');
+    assert.match(out, /by bgprouting\/prod[^]*n1 is requested.*\n.*n2 is not requested/, out + err);
   });
 });

@@ -253,7 +253,14 @@ describe('the northbound databases', () => {
     assert.deepEqual((await judge()).found, [doubt, doubt]);
   });
 
-  for (const question of ['status'])
+  for (const question of [
+    'status',
+    'why web',
+    `why ${ADDRESS}`,
+    'why pod/shop/cart',
+    'why namespace/shop',
+    'why node/n1',
+  ])
     it(`give ${question} the node, the pod, the effect, a command and the remedy`, async () => {
       write({ ...healthy, 'n1.db': frozen(1, ofOldHost) });
       const { code, out, err } = await ask([...question.split(' '), '--from', folder]);
@@ -263,6 +270,31 @@ describe('the northbound databases', () => {
         /ovn-nbctl find Logical_Router_Policy 'match="ip4.src == 10.128.1.5"'.*restart/,
       );
       assert.equal(code, 1);
+      const json = await ask([...question.split(' '), '-o', 'json', '--from', folder]);
+      assert.match(json.out, /"cause": "n1 reroutes shop\/cart.*\n *"remedy": "confirm/);
+      assert.doesNotMatch(json.out, /"next"/);
+    });
+
+  it('blame no pod and no node that works', async () => {
+    write({ ...healthy, 'n1.db': frozen(1, ofOldHost) });
+    for (const target of ['pod/shop/till', 'node/n2']) {
+      const { code, out } = await ask(['why', target, '--from', folder]);
+      assert.equal(code, 3, out);
+      assert.doesNotMatch(out, /cart/);
+    }
+  });
+
+  for (const question of ['status', 'why web', 'why pod/shop/cart', 'why node/n2'])
+    it(`count as checked in ${question} only where they were read`, async () => {
+      write(healthy);
+      const words = [...question.split(' '), '--from'];
+      const { out } = await ask([...words, folder]);
+      assert.match(out, /^checked.*OVN's rules on 3 nodes; not probes.*\nnext.*sluice reach/im);
+      const json = await ask([...words, join(folder, 'dump.json'), '-o', 'json']);
+      const [{ next }] = [JSON.parse(json.out)].flat();
+      assert.deepEqual(next.checked, ['assignments']);
+      assert.deepEqual(next.notChecked, ['probes', "OVN's rules", 'firewalls', 'real traffic']);
+      assert.match(next.steps.join(), /must-gather/);
     });
 
   for (const [text, note] of [

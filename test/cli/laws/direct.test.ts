@@ -89,7 +89,7 @@ function dump({ server }: Simulation, folder: string): string {
 
 /** Reachability, history, and the components. */
 const unknown = new Set([
-  ...['warnings', 'reachable', 'probe', 'isUnknown'],
+  ...['warnings', 'reachable', 'probe', 'isUnknown', 'next'],
   ...['since', 'previous', 'causes', 'label', 'summary'],
 ]);
 const known = (text: string) =>

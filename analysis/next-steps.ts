@@ -1,0 +1,73 @@
+/** What an answer without a problem has checked, what it has not, and where to look next. */
+import { count } from '../core/sentences.ts';
+import { isOnCloud } from './routed/forwarding.ts';
+import { areSessionsKnown } from './routed/offers.ts';
+import type { Snapshot } from './snapshot.ts';
+
+export interface NextSteps {
+  readonly checked: readonly string[];
+  readonly notChecked: readonly string[];
+  /** Each is half a sentence that begins with a verb. */
+  readonly steps: readonly string[];
+}
+
+/** What the answer is about. */
+export interface Scope {
+  /** The operand for `sluice reach`; undefined = no egress IP is involved. */
+  readonly reach?: string | undefined;
+  readonly isRouted?: boolean;
+  readonly pod?: { readonly namespace: string; readonly name: string } | undefined;
+}
+
+type Check = readonly [subject: string, isDone: boolean];
+
+function egressChecks(snapshot: Snapshot): readonly Check[] {
+  const synced = snapshot.latest('watcher', 'sync', 'cluster')?.event;
+  const databases = snapshot.northbound?.copies.length ?? 0;
+  return [
+    ['assignments', true],
+    ['probes', synced?.kind === 'Synced' && synced.probing !== 'off'],
+    [databases > 0 ? `OVN's rules on ${count(databases, 'node')}` : "OVN's rules", databases > 0],
+  ];
+}
+
+const routingChecks = (snapshot: Snapshot): readonly Check[] => [
+  ['advertisements', [...snapshot.bgp.copies.all()].length > 0],
+  ['BGP sessions', areSessionsKnown(snapshot)],
+  ['outside routes', false],
+];
+
+/** Undefined = there is no traffic to follow. */
+export function nextStepsOf(snapshot: Snapshot, scope: Scope): NextSteps | undefined {
+  const { reach, isRouted = false, pod } = scope;
+  if (reach === undefined && !isRouted) return undefined;
+  const checks: Check[] = [];
+  const steps: string[] = [];
+  if (reach !== undefined) {
+    checks.push(...egressChecks(snapshot));
+    steps.push(`run sluice reach ${reach} --echo URL`);
+    if (snapshot.northbound === undefined) steps.push('give --from a must-gather');
+  }
+  if (isRouted) {
+    checks.push(...routingChecks(snapshot));
+    steps.push(`read the ${isOnCloud(snapshot) ? "cloud's" : "neighbors'"} route tables`);
+  }
+  if (pod !== undefined)
+    steps.push(
+      `run ovnkube-trace -src-namespace ${pod.namespace} -src ${pod.name} -dst-ip ADDRESS -tcp`,
+    );
+  checks.push(['firewalls', false], ['real traffic', false]);
+  const subjects = (wanted: boolean): readonly string[] =>
+    checks.filter(([, isDone]) => isDone === wanted).map(([subject]) => subject);
+  return { checked: subjects(true), notChecked: subjects(false), steps };
+}
+
+/** Whether the status says anything about BGP. */
+export const usesBgp = (snapshot: Snapshot): boolean =>
+  snapshot.bgp.config !== undefined || Boolean(snapshot.rawObjects('routeadvertisements')?.length);
+
+export const checksText = ({ checked, notChecked }: NextSteps): string =>
+  `${checked.join(', ') || 'only the objects'}; not ${notChecked.join(', ')}`;
+
+export const stepsText = ({ steps }: NextSteps): string =>
+  `if traffic fails, ${steps.join(', or ')}`;

@@ -1,0 +1,178 @@
+/** How the pods of a routed network are reached, and what prevents that. */
+import { familyOf, parseCidr } from '../core/address.ts';
+import { routingTopic } from '../core/events/apis.ts';
+import type { ManagedObject, ObservedCondition } from '../core/events/bgp.ts';
+import { parseJson, property } from '../core/json.ts';
+import { list } from '../core/sentences.ts';
+import { cudnOf } from '../services/bgp/network-owners.ts';
+import { showsDynamic } from '../services/bgp/routes.ts';
+import { chainProblems } from './problems/advertisements.ts';
+import { outgoingProblems } from './problems/outgoing.ts';
+import type { Severity } from './problems/problem.ts';
+import { type Forwarding, forwardingOf } from './routed/forwarding.ts';
+import { isIn, type Network } from './routed/networks.ts';
+import { areSessionsKnown, type Offer, offersOf } from './routed/offers.ts';
+import type { Snapshot } from './snapshot.ts';
+
+export { advertisedNetworkOf, advertisedNetworksWith } from './routed/networks.ts';
+export { advertisesEgressIPs } from './why/egress-advertisements.ts';
+export type { Forwarding };
+
+export interface Route {
+  /** An address, a subnet, or `IPv4` and `IPv6` for all subnets of a Layer3 network. */
+  readonly destination: string;
+  readonly nodes: readonly string[];
+  /** These have the prefix in a copy, but do not get it to a neighbor. */
+  readonly failingNodes: readonly string[];
+}
+
+export interface Finding {
+  readonly severity: Severity;
+  readonly cause: string;
+  readonly remedy: string;
+}
+
+export interface RoutedNetwork {
+  /** The name of the ClusterUserDefinedNetwork, or `default`. */
+  readonly name: string;
+  readonly topology: 'Layer2' | 'Layer3';
+  /** `bgprouting/prod`; none = it is routed by hand. */
+  readonly routings: readonly string[];
+  readonly advertisements: readonly string[];
+  /** Traffic without an egress IP is known to leave without NAT. */
+  readonly keepsAddress: boolean;
+  /** Undefined = unknown. */
+  readonly routes: readonly Route[] | undefined;
+  readonly sessionsReported: boolean;
+  readonly forwarding: readonly Forwarding[];
+  readonly findings: readonly Finding[];
+}
+
+/** Without addresses the question is about the whole network. */
+interface Endpoint {
+  readonly addresses?: readonly string[];
+  readonly node?: string;
+}
+
+const acceptanceOf = ({ conditions }: ManagedObject): ObservedCondition | undefined =>
+  conditions.find(({ type }) => type === 'Accepted');
+
+export function routedNetwork(
+  snapshot: Snapshot,
+  network: Network,
+  { addresses = [], node = '' }: Endpoint = {},
+): RoutedNetwork {
+  const { object, advertisements } = network;
+  const offers = offersOf(snapshot, network);
+  const routes = offers && routesOf(network, offers, addresses);
+  const routers = (routes ?? []).flatMap(({ nodes }) => nodes);
+  const forwarding = forwardingOf(snapshot, [...new Set([node, ...routers])].filter(Boolean));
+  const routings = [...snapshot.bgp.routings.values()]
+    .filter((routing) => (routing.networkRef ?? cudnOf(routing)) === object?.name)
+    .map((routing) => `${routingTopic(routing)}/${routing.name}`);
+  const isAccepted = advertisements.some((own) => acceptanceOf(own)?.status === 'True');
+  const nat = property(parseJson(object?.spec ?? ''), 'network', 'noOverlay', 'outboundSNAT');
+  const isWhole = addresses.length === 0;
+  return {
+    name: object?.name ?? 'default',
+    topology: network.isLayer3 ? 'Layer3' : 'Layer2',
+    routings,
+    advertisements: advertisements.map(({ name }) => name),
+    keepsAddress: (isAccepted || routers.length > 0) && nat !== 'Enabled',
+    routes,
+    sessionsReported: areSessionsKnown(snapshot),
+    forwarding,
+    findings: [
+      ...routeFindings(snapshot, network, routes ?? [], isWhole),
+      ...forwardingFindings(forwarding),
+      ...(isWhole ? nodeFindings(snapshot, routings) : []),
+    ],
+  };
+}
+
+function routesOf(
+  { object, cidrs, isLayer3 }: Network,
+  offers: readonly Offer[],
+  addresses: readonly string[],
+): readonly Route[] {
+  const route = (destination: string, leadsThere: (prefix: string) => boolean): Route => {
+    const own = offers.filter(({ prefix }) => leadsThere(prefix));
+    const sending = new Set(own.filter(({ isSent }) => isSent).map(({ node }) => node));
+    const failing = new Set(own.map(({ node }) => node)).difference(sending);
+    return { destination, nodes: [...sending].toSorted(), failingNodes: [...failing].toSorted() };
+  };
+  if (addresses.length > 0)
+    return addresses.map((text) => route(text, (prefix) => isIn(parseCidr(prefix), text)));
+  if (!isLayer3) return cidrs.map(({ network }) => route(network, (prefix) => prefix === network));
+  const subnets = new Set(cidrs.map(({ network }) => network));
+  const isOwn = (prefix: string): boolean =>
+    object === undefined ? subnets.has(prefix) : cidrs.some((cidr) => isIn(cidr, prefix));
+  return [...new Set(cidrs.map(({ address }) => address.family))].map((family) =>
+    route(`IPv${family}`, (prefix) => familyOf(prefix) === family && isOwn(prefix)),
+  );
+}
+
+function routeFindings(
+  snapshot: Snapshot,
+  network: Network,
+  routes: readonly Route[],
+  isWhole: boolean,
+): readonly Finding[] {
+  const lost = routes.filter(({ nodes }) => nodes.length === 0);
+  const failing = [...new Set(routes.flatMap(({ failingNodes }) => failingNodes))];
+  if (routes.length > 0 && lost.length + failing.length === 0) return [];
+  const severity = lost.length > 0 || routes.length === 0 ? 'problem' : 'warning';
+  const broken = brokenLinkOf(snapshot, network);
+  if (broken !== undefined) return [{ severity, cause: broken.cause, remedy: broken.remedy }];
+  const silent: Finding = {
+    severity: lost.some(({ failingNodes }) => failingNodes.length > 0) ? 'problem' : 'warning',
+    cause: `no neighbor gets the route from ${list(failing)}`,
+    remedy: `check frr-k8s and its sessions there; ${chainAdvice(snapshot, network)}`,
+  };
+  const mayLackPods = isWhole && network.object !== undefined && showsDynamic(network.object);
+  const router = network.isLayer3 ? "the pod's node" : 'a node';
+  const uncopied = lost
+    .filter(({ failingNodes }) => failingNodes.length === 0)
+    .map(
+      ({ destination }): Finding => ({
+        severity: mayLackPods ? 'warning' : 'problem',
+        cause: `no node advertises ${destination}, so neither requests nor replies arrive`,
+        remedy:
+          `make ${router} a router with a neighbor of that address family` +
+          (mayLackPods ? ', and start a pod of the network there' : ''),
+      }),
+    );
+  return [...uncopied, ...(failing.length > 0 ? [silent] : [])];
+}
+
+const chainAdvice = (snapshot: Snapshot, { advertisements }: Network): string =>
+  `see sluice why routeadvertisements/${advertisements[0]?.name}` +
+  (snapshot.knows('components') ? ' --direct' : '');
+
+function brokenLinkOf(snapshot: Snapshot, network: Network): Omit<Finding, 'severity'> | undefined {
+  const problems = chainProblems(snapshot).filter(({ kind }) => kind.severity === 'problem');
+  const remedy = chainAdvice(snapshot, network);
+  for (const own of network.advertisements) {
+    const title = `routeadvertisements/${own.name}`;
+    const problem = problems.find(({ object }) => object === title);
+    if (problem !== undefined) return { remedy, ...problem };
+    const acceptance = acceptanceOf(own);
+    if (acceptance?.status === 'False')
+      return { cause: `${title} is not accepted: ${acceptance.message}`, remedy };
+  }
+  return undefined;
+}
+
+function forwardingFindings(forwarding: readonly Forwarding[]): readonly Finding[] {
+  const nodes = forwarding.filter(({ state }) => state === 'Off').map(({ node }) => node);
+  if (nodes.length === 0) return [];
+  const cause = `the cloud drops packets with the addresses of pods at ${list(nodes)}`;
+  const remedy = 'make the config select each node for forwarding; if it does, see sluice status';
+  return [{ severity: 'problem', cause, remedy }];
+}
+
+/** The nodes on which pods of the network would lose their traffic. */
+const nodeFindings = (snapshot: Snapshot, routings: readonly string[]): readonly Finding[] =>
+  outgoingProblems(snapshot)
+    .filter(({ kind, object }) => kind.isPerNode && routings.includes(object))
+    .map(({ kind, cause, remedy = '' }) => ({ severity: kind.severity, cause, remedy }));

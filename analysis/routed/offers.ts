@@ -1,0 +1,84 @@
+/** Which node offers which prefix to a neighbor. */
+import { canonicalAddress, familyOf } from '../../core/address.ts';
+import type { ManagedObject } from '../../core/events/bgp.ts';
+import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { readyNodes } from '../../services/bgp/conditions/sessions.ts';
+import { FrrReports } from '../advertisements/frr-reports.ts';
+import { advertisementsIn, nameOf } from '../advertisements/objects.ts';
+import type { Snapshot } from '../snapshot.ts';
+import type { Network } from './networks.ts';
+
+export interface Offer {
+  readonly node: string;
+  readonly prefix: string;
+  /** Nothing that is known keeps the prefix from the neighbor. */
+  readonly isSent: boolean;
+}
+
+/** Undefined = the copies are unknown. */
+export const offersOf = (snapshot: Snapshot, network: Network): readonly Offer[] | undefined =>
+  snapshot.knows('components') ? loggedOffers(snapshot, network) : listedOffers(snapshot, network);
+
+export const areSessionsKnown = (snapshot: Snapshot): boolean =>
+  snapshot.bgp.isServed('bgpsessionstates') ||
+  snapshot.rawObjects('bgpsessionstates') !== undefined;
+
+function listedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | undefined {
+  const names = new Set(network.advertisements.map(({ name }) => name));
+  const own = advertisementsIn(snapshot).filter(({ object }) => names.has(nameOf(object)));
+  if (own.every(({ sources = [], copies }) => sources.length + copies.length === 0))
+    return undefined;
+  const reports = new FrrReports(snapshot);
+  return own
+    .flatMap(({ copies }) => copies)
+    .flatMap((copy) => {
+      const sent = reports.sentBy(copy);
+      return copy.prefixes.map((prefix) => ({ node: copy.node, prefix, isSent: sent.has(prefix) }));
+    });
+}
+
+/** The log has the prefixes of a copy, but the neighbors only of its source. */
+function loggedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | undefined {
+  const { bgp: state } = snapshot;
+  // Then frr-k8s may run in a namespace that Sluice does not watch.
+  if (state.config === undefined && state.objectsOf('FRRConfiguration').length === 0)
+    return undefined;
+  const ready = readyNodes(state);
+  const established = new Set(
+    [...state.sessions.values()]
+      .filter(({ bgpStatus }) => bgpStatus === 'Established')
+      .map(({ node, vrf, peer }) => `${node} ${vrf} ${peer}`),
+  );
+  const targets = new Map(
+    network.advertisements.map(({ name, spec }) => [name, property(parseJson(spec), 'targetVRF')]),
+  );
+  const copies = [...state.copies.all()].filter((copy) => targets.has(copy.advertisements));
+  if (copies.some(({ prefixes }) => prefixes === undefined)) return undefined;
+  return copies.flatMap(({ advertisements, source, node, prefixes = [] }) => {
+    const target = textOf(targets.get(advertisements));
+    const vrf = target === 'auto' ? (network.object?.name ?? '') : target;
+    const up = neighborsIn(state.object('FRRConfiguration', source), vrf).filter(
+      ({ peer }) => !areSessionsKnown(snapshot) || established.has(`${node} ${vrf} ${peer}`),
+    );
+    return [...prefixes].map((prefix) => ({
+      node,
+      prefix,
+      isSent: ready.has(node) && up.some(({ families }) => families.includes(familyOf(prefix))),
+    }));
+  });
+}
+
+function neighborsIn(
+  source: ManagedObject | undefined,
+  vrf: string,
+): readonly { readonly peer: string; readonly families: readonly number[] }[] {
+  return listOf(property(parseJson(source?.spec ?? ''), 'bgp', 'routers'))
+    .filter((router) => textOf(property(router, 'vrf')) === vrf)
+    .flatMap((router) => listOf(property(router, 'neighbors')))
+    .map((neighbor) => {
+      const address = canonicalAddress(textOf(property(neighbor, 'address')));
+      return address === ''
+        ? { peer: textOf(property(neighbor, 'interface')), families: [4, 6] }
+        : { peer: address, families: [familyOf(address)] };
+    });
+}

@@ -1,0 +1,119 @@
+/** What `sluice why` says about a pod, a namespace or an address in a routed network. */
+import { unconfirmedOf } from '../../analysis/account.ts';
+import { nextStepsOf } from '../../analysis/next-steps.ts';
+import {
+  advertisedNetworkOf,
+  advertisedNetworksWith,
+  advertisesEgressIPs,
+  type Forwarding,
+  type Route,
+  type RoutedNetwork,
+  routedNetwork,
+} from '../../analysis/routed.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
+import type { ServiceName } from '../../core/events/event.ts';
+import type { Namespace } from '../../core/events/selection.ts';
+import type { TopicKind } from '../../core/kinds.ts';
+import { list, printable } from '../../core/sentences.ts';
+import { exit } from '../shared/failure.ts';
+import { type Readable, readLatest } from '../shared/read.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { closingOf, closingText, findingLine, paragraph } from './closing.ts';
+import type { Pod } from './pod.ts';
+import type { WhyAsk } from './question.ts';
+
+const MAX_NAMED = 6;
+
+/** Adds to the snapshot what routes depend on. Most questions end after the first small read. */
+export async function readRoutedNetwork(
+  log: Readable,
+  snapshot: Snapshot,
+  { namespace, pod }: { readonly namespace: Namespace; readonly pod: Pod | undefined },
+  signal: AbortSignal,
+): Promise<RoutedNetwork | undefined> {
+  const add = async (stream: ServiceName, ...kinds: TopicKind[]): Promise<number> => {
+    const reads = kinds.map((kind) => readLatest(log, [stream], signal, `${kind}.*`));
+    const events = (await Promise.all(reads)).flat();
+    for (const stored of events) snapshot.add(stored);
+    return events.length;
+  };
+  if (pod?.skipped || (await add('watcher', 'routeadvertisements')) === 0) return undefined;
+  await add('watcher', 'kind', 'clusteruserdefinednetwork');
+  const isRouted = advertisedNetworkOf(snapshot, namespace.labels, pod?.network.name) !== undefined;
+  if (!isRouted && !advertisesEgressIPs(snapshot)) return undefined;
+  await Promise.all([
+    add('watcher', 'node', 'probe', 'frrconfiguration', 'frrpod', 'bgpsession'),
+    add('watcher', 'bgprouting', 'cudnbgprouting'),
+    add('aws-sync', 'interface'),
+  ]);
+  // The subnets of the default network come from the nodes.
+  const network = advertisedNetworkOf(snapshot, namespace.labels, pod?.network.name);
+  const endpoint = pod && { node: pod.node, addresses: pod.network.addresses };
+  return network && routedNetwork(snapshot, network, endpoint);
+}
+
+export const hasNoProblem = ({ findings }: RoutedNetwork): boolean =>
+  findings.every(({ severity }) => severity !== 'problem');
+
+/** The exit code, or undefined if no routed network has the address. */
+export async function whyRoutedAddress(
+  log: Readable,
+  snapshot: Snapshot,
+  address: string,
+  ask: WhyAsk,
+  terminal: Terminal,
+): Promise<number | undefined> {
+  const networks = advertisedNetworksWith(snapshot, address);
+  if (networks.length === 0) return undefined;
+  for (const stored of await readLatest(log, ['aws-sync'], terminal.signal, 'interface.*'))
+    snapshot.add(stored);
+  const all = networks.map((network) => routedNetwork(snapshot, network, { addresses: [address] }));
+  const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
+  const isFine = unconfirmed === '' && all.every(hasNoProblem);
+  const closing = closingOf([], isFine ? nextStepsOf(snapshot, { isRouted: true }) : undefined);
+  const doubt = unconfirmed && ` Its route is unconfirmed: ${unconfirmed}.`;
+  const summary = `${address} is no egress IP, but an address for pods.${doubt}`;
+  if (ask.output === 'json') {
+    const records = all.map((routed) => ({ address, summary, routedNetwork: routed, ...closing }));
+    writeJson(terminal, records, 2);
+  } else {
+    const details = all.map((routed) => paragraph(routedLines(routed, ask.all))).join('');
+    terminal.out(`${printable(summary)}\n${details}${closingText(closing, ask.all)}`);
+  }
+  if (!isFine) return exit.notFine;
+  const isKnown = all.every((routed) => routed.routes !== undefined && routed.sessionsReported);
+  return isKnown ? exit.fine : exit.outdated;
+}
+
+const forwardingTexts: Readonly<Record<Forwarding['state'], string>> = {
+  On: 'on',
+  Off: 'off',
+  Requested: 'requested by the config, but not checked',
+  NotRequested: 'not requested by the config, so the cloud may drop the traffic of pods there',
+  Unknown: 'unknown; without it the cloud drops the traffic of pods there',
+};
+
+export function routedLines(routed: RoutedNetwork, all: boolean): readonly string[] {
+  const { name, topology, routings, advertisements, routes, forwarding } = routed;
+  const named = (nodes: readonly string[]): string => list(nodes, all ? Infinity : MAX_NAMED);
+  const owners =
+    routings.length > 0 ? routings : advertisements.map((own) => `routeadvertisements/${own}`);
+  const routeLine = ({ destination, nodes }: Route): string => {
+    if (nodes.length === 0) return `${destination} has no route.`;
+    const doubt = routed.sessionsReported ? '' : ', if the BGP sessions are up';
+    return destination.startsWith('IPv')
+      ? `Over ${destination}, pods on ${named(nodes)} are reached through their nodes${doubt}.`
+      : `${destination} is reached through ${named(nodes)}${doubt}.`;
+  };
+  const details = [
+    ...(routed.keepsAddress ? ['A pod keeps its own address where no egress IP applies.'] : []),
+    ...(routes?.map(routeLine) ?? ['Its routes are unknown without the FRRConfigurations.']),
+    ...[...Map.groupBy(forwarding, ({ state }) => state)].map(
+      ([state, group]) =>
+        `Forwarding of ${named(group.map(({ node }) => node))} is ${forwardingTexts[state]}.`,
+    ),
+    ...routed.findings.map(findingLine),
+  ];
+  const head = `Its network ${name} (${topology}) is routed by ${list(owners)}.`;
+  return [head, ...details.map((line) => `  ${line}`)];
+}
