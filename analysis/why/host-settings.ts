@@ -115,8 +115,11 @@ function forwardingWarnings(
   const message =
     `${address.text} is in a secondary host network of ${node}, ` +
     `which needs IP forwarding, but ${evidence}`;
-  const global = ', or set gatewayConfig.ipForwarding to Global in network.operator/cluster';
-  const advice = `see that forwarding is on for that interface${isRestricted ? global : ''}`;
+  const global = 'set gatewayConfig.ipForwarding to Global in network.operator/cluster';
+  const alternative = isRestricted ? `, or ${global}` : '';
+  const local = `see that forwarding is on for that interface${alternative}`;
+  // Only recent kernels can forward IPv6 by interface. On others, a packet filter restricts it.
+  const advice = address.family === 6 && isRestricted ? global : local;
   return [{ ...about(hosted), reason: 'ForwardingOff', message, advice }];
 }
 

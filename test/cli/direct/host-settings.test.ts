@@ -38,6 +38,12 @@ describe('an egress IP in a secondary host network', () => {
     assert.equal(await verdictOn([host, onPrimary, operator()]), '3');
   });
 
+  it('is not told to forward IPv6 on one interface', async () => {
+    const objects = [node(1, { cidrs: ['fd20::2/64'] }), egressIP('web', { 'fd20::50': 'n1' })];
+    const { out } = await said([...objects, operator()], 'status');
+    assert.match(out, /To do: set gatewayConfig.ipForwarding to Global/);
+  });
+
   it('has the warning in each answer about it', async () => {
     const pod = objectOf('v1', 'Pod', 'a', { spec: { nodeName: 'n1' } }, { namespace: 'web' });
     const objects = [...secondary, operator('Restricted'), webNamespace, pod];
