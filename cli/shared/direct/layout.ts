@@ -85,6 +85,10 @@ export function startMsIn(name: string, head: Buffer): number {
 
 export const folderOf = (name: string): string => name.slice(0, name.lastIndexOf('/') + 1);
 
+/** The YAML and JSON in these folders of a must-gather are diagnostics, or older copies. */
+const OF_GATHER =
+  /^(\w+_logs|etcd_info|insights-data|machine_config_ondisk|monitoring|static-pods)\//;
+
 /** The folders that a tool has filled. Their logs and other files are nobody's input. */
 export class ToolFolders {
   readonly #gathers = new Set<string>();
@@ -110,8 +114,8 @@ export class ToolFolders {
       : root;
   }
 
-  /** `top` is where people also put files of their own. */
-  placeOf(name: string): 'outside' | 'top' | 'inside' | 'bundled' {
+  /** People also put files of their own at the `top`, and YAML or JSON into a `subfolder`. */
+  placeOf(name: string): 'outside' | 'top' | 'subfolder' | 'inside' | 'bundled' {
     const folder = folderOf(name);
     const isRoot = (path: string): boolean =>
       this.#gathers.has(path) || this.#bundles.has(path) || this.#stamped.has(path);
@@ -121,8 +125,10 @@ export class ToolFolders {
       const isArchive = /\.(tar|tgz|gz)\/$/.test(above);
       above = folderOf(above.slice(0, -1));
       if (isArchive && isRoot(above)) return 'outside';
-      if (this.#gathers.has(above) || this.#bundles.has(above) || this.runOf(above) !== above)
-        return 'inside';
+      if (this.#bundles.has(above)) return 'inside';
+      if (!this.#gathers.has(above) && this.runOf(above) === above) continue;
+      const mayHaveObjects = hasObjectsName(name) && !OF_GATHER.test(name.slice(above.length));
+      return mayHaveObjects ? 'subfolder' : 'inside';
     }
     return 'outside';
   }

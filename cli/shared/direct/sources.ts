@@ -75,11 +75,13 @@ export class SourceReader {
 }
 
 /** Whether a person has handed the file over, or it has the objects of a support bundle. */
-function isInput(name: string, { isForeign }: Source, folders: ToolFolders): boolean {
+function isInput(name: string, { isForeign, gaps, parts }: Source, folders: ToolFolders): boolean {
   const place = folders.placeOf(name);
   if (place === 'bundled') return !name.endsWith('/version.json');
   if (place === 'top')
     return !isForeign && !/(\.(html|logs?|jsonl)|discovery-apis?\.yaml)$/.test(name);
+  if (place === 'subfolder')
+    return !isForeign && (gaps.size > 0 || parts.some(({ found }) => found.size > 0));
   return place === 'outside';
 }
 

@@ -94,6 +94,13 @@ describe('the input of --from', function () {
     'appended lists': { a: listOf(n1) + listOf(mail, web) + listOf(namespace('web')) },
     'a file beside a must-gather': { ...gathered, 'z.yaml': listOf(mail) },
     'a file at the top of a must-gather': { ...gathered, 'mg/z.yaml': listOf(mail, web) },
+    'a subfolder of a must-gather': {
+      ...gathered,
+      'mg/mine/new/z.yaml': yaml(mail),
+      'mg/addon/state.json': '{"up": true}',
+      'mg/addon/run.log': 'apiVersion: [',
+      'mg/insights-data/config/egressip.yaml': yaml(egressIP('web', '10.0.1.1', 'n2')),
+    },
     'a text file from PowerShell': { dump, 'a.txt': Buffer.from(`\uFEFF${yaml(mail)}`, 'utf16le') },
     'a folder named namespaces': { dump, 'namespaces/mail/egress/ip.yaml': yaml(mail) },
     'a terminal session': {
@@ -121,6 +128,9 @@ describe('the input of --from', function () {
           /left out|cannot read/,
         );
     });
+
+  it('names a damaged file in a subfolder of a must-gather', () =>
+    assertAnswer(CHECK, { ...gathered, 'mg/mine/z.yaml': 'apiVersion: [' }, 3, /mine\/z\.yaml/));
 
   it('uses each --from', () =>
     assertAnswer('status --from @/a --from @/dump', { a: yaml(mail), dump }, 1, /mail/));
