@@ -1,6 +1,7 @@
 /** What the commands and the map say in assist. */
 import assert from 'node:assert/strict';
 import { EgressMap } from '../../analysis/map.ts';
+import { decideAll, Snapshot } from '../../analysis/snapshot.ts';
 import { history } from '../../cli/history/history.ts';
 import { targetOf } from '../../cli/history/target.ts';
 import { plan } from '../../cli/plan/plan.ts';
@@ -8,6 +9,7 @@ import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
 import { EGRESS_ASSIGNABLE, EGRESS_IPCONFIG } from '../../core/annotations.ts';
 import { EGRESSIPS, INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { Headroom } from '../../services/assigner/headroom/headroom.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { assistWorld, select, startBoth } from '../worlds/assist.ts';
 import { labelled, type World } from '../worlds/world.ts';
@@ -66,6 +68,28 @@ describe('the command line in assist', function () {
     assert.deepEqual([code, /1 has no node/.test(text)], [2, true], text);
     assert.match((await statusNow()).text, /N\+1 not met: losing a leaves 1 address/);
   });
+
+  it('is not assured of headroom while an ineligible holder needs the only spare', async () => {
+    function isAssured(): boolean {
+      const state = new Snapshot(settings, world.events).takeAssigner();
+      decideAll(state);
+      const headroom = new Headroom(state);
+      while (headroom.step());
+      return headroom.isMet;
+    }
+    assert.equal(isAssured(), true);
+    await world.builtIn.stop();
+    world.patch(`${NODES}/a`, { metadata: { labels: { [EGRESS_ASSIGNABLE]: null } } });
+    await world.advance(2_000);
+    assert.match((await statusNow()).text, /N\+1 not met: losing b/);
+    assert.equal(isAssured(), false, 'the assigner assures what the command denies');
+  });
+
+  it('sends a question about a RouteAdvertisements to --direct', () =>
+    assert.rejects(whyNow('ra/blue'), {
+      exitCode: 64,
+      message: /sluice why routeadvertisements\/blue --direct/,
+    }));
 
   it('says that OVN-Kubernetes chose the node, and why the label is gone', async () => {
     await cut('a');

@@ -2,6 +2,7 @@
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { apply } from '../apply.ts';
 import { isComplete } from '../decide.ts';
+import { whyNotKept } from '../placement/release.ts';
 import type { State } from '../state/state.ts';
 import { type UnassignedAddress, unassignedWithout } from './impact.ts';
 import type { Steps } from './settle.ts';
@@ -56,7 +57,7 @@ export class Headroom {
     if (!isAtRest(state) || state.nowMs >= this.#validUntilMs) return false;
     // An address that waits for a node may take the room of another one.
     const waits = [...state.groups].some(({ waiting }) => waiting.size > 0);
-    return this.pending + this.#losses.size === 0 && !waits;
+    return this.pending + this.#losses.size === 0 && !waits && !hasMoveDue(state);
   }
 
   /** Works for some milliseconds. False when all is up to date, or the assigner has work to do. */
@@ -93,6 +94,15 @@ export class Headroom {
             this.#validUntilMs = Math.min(this.#validUntilMs, untilMs);
     return { target, steps: unassignedWithout(this.#state, nodes) };
   }
+}
+
+/** The built-in controller has yet to move an address, which will then use up a spare node. */
+function hasMoveDue(state: State): boolean {
+  if (!state.follows) return false;
+  for (const egressIP of state.egressIPs.values())
+    for (const address of egressIP.assignments.keys())
+      if (whyNotKept(state, egressIP, address) !== undefined) return true;
+  return false;
 }
 
 export const isAtRest = (state: State): boolean => isComplete(state) && state.cycle.isIdle;
