@@ -189,7 +189,7 @@ async function settingsOf(
 }
 
 /** The watcher's own variables count before those of the ConfigMap. */
-function watcherSettings(release: Release, config: KubeAnswer): Omit<Settings, 'way'> {
+export function watcherSettings(release: Release, config: KubeAnswer): Omit<Settings, 'way'> {
   const pods = release.pods.filter((pod) => labelOf(pod, 'component') === 'watcher');
   const variables = containersOf({ ...release, pods })
     .flatMap((container) => listOf(property(container, 'env')))

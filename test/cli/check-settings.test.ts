@@ -1,5 +1,6 @@
 /** `sluice check`: settings that do not fit the cluster. */
 import assert from 'node:assert/strict';
+import { watcherSettings } from '../../cli/check/check.ts';
 import { settingFindings } from '../../cli/check/settings.ts';
 import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annotations.ts';
 import { type WayName, wayOf } from '../../core/ways.ts';
@@ -68,4 +69,24 @@ const cases: Readonly<Record<string, readonly [Case, RegExp]>> = {
 describe('sluice check on the settings', () => {
   for (const [title, [given, expected]] of Object.entries(cases))
     it(`judges ${title}`, async () => assert.match(await findingsIn(given), expected));
+
+  it("takes the watcher's own variables and probe file, and else the ConfigMap", () => {
+    const podOf = (component: string, value: string): object => ({
+      metadata: { labels: { 'app.kubernetes.io/component': component } },
+      spec: {
+        containers: [{ env: [{ name: 'SLUICE_PROBE_TIMEOUT', value }] }],
+        volumes: [{ emptyDir: {} }, { configMap: { name: `${component}-probes` } }],
+      },
+    });
+    const data = { ...pool, SLUICE_PROBE_TIMEOUT: '2' };
+    const config = { status: 200, body: { data }, message: '', retryAfterMs: 0 };
+    const settingsWith = (...pods: object[]): object =>
+      watcherSettings({ namespace: 'egress', name: 'sluice', pods }, config);
+    const publisher = podOf('publisher', '9');
+    assert.deepEqual(settingsWith(publisher, podOf('watcher', '5'), publisher), {
+      env: { ...pool, ...patient },
+      probesPath: '/api/v1/namespaces/egress/configmaps/watcher-probes',
+    });
+    assert.deepEqual(settingsWith(publisher), { env: data, probesPath: undefined });
+  });
 });
