@@ -38,6 +38,8 @@ export interface Pod {
   readonly labels: Labels;
   /** Those of its primary network. */
   readonly addresses: readonly string[];
+  /** Those of the default network, from the kubelet. A tenant may forge the annotation. */
+  readonly statusAddresses: readonly string[];
   readonly isDefaultNetwork: boolean;
   /** It runs on the pod network, and is not being deleted. */
   readonly isRunning: boolean;
@@ -80,12 +82,17 @@ function podOf(object: KubeObject): Pod {
   const scheduled = listOf(property(status, 'conditions')).find(
     (condition) => property(condition, 'type') === 'PodScheduled',
   );
+  const annotated = hostsIn(listOf(property(networks, primary, 'ip_addresses')));
+  const statusAddresses = listOf(property(status, 'podIPs')).flatMap(
+    (entry) => parseAddress(textOf(property(entry, 'ip')))?.text ?? [],
+  );
   return {
     name: `${namespace}/${metadata.name}`,
     namespace,
     node: textOf(property(spec, 'nodeName')),
     labels: labelsOf(object),
-    addresses: hostsIn(listOf(property(networks, primary, 'ip_addresses'))),
+    addresses: primary === 'default' && statusAddresses.length > 0 ? statusAddresses : annotated,
+    statusAddresses,
     isDefaultNetwork: primary === 'default',
     isRunning:
       property(status, 'phase') === 'Running' &&

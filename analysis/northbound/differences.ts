@@ -1,7 +1,7 @@
 /** Where the rules in the northbound databases differ from the statuses, pod by pod. */
 import { familyOf } from '../../core/address.ts';
 import type { NorthboundCopy, PodRule, Reroute } from '../../core/northbound.ts';
-import type { Assignment, Cluster } from './cluster.ts';
+import type { Assignment, Cluster, Pod } from './cluster.ts';
 import type { Timing } from './timing.ts';
 
 export interface Difference {
@@ -74,8 +74,10 @@ const absentSinceMs = ({ removedMs, firstMs }: NorthboundCopy, podAddress: strin
 /** The pods of a namespace count as known if the files have one of them. */
 function isGone(cluster: Cluster, { pod, podAddress }: PodRule): boolean {
   if (!cluster.podsByNamespace.has(pod.split('/')[0] ?? '')) return false;
-  const addresses = cluster.pods.get(pod)?.addresses;
-  return addresses === undefined || (addresses.length > 0 && !addresses.includes(podAddress));
+  const found = cluster.pods.get(pod);
+  if (found === undefined) return true;
+  const { addresses, statusAddresses } = found;
+  return addresses.length > 0 && ![...addresses, ...statusAddresses].includes(podAddress);
 }
 
 function* staleNats(
@@ -154,12 +156,20 @@ function* stalePodRules(
   }
 }
 
+const needsRule = (cluster: Cluster, egressIP: string, pod: Pod, podAddress: string): boolean =>
+  itemsFor(cluster, egressIP, podAddress).some(
+    (item) => pod.isDefaultNetwork || cluster.isOnPrimaryNetwork(item),
+  );
+
 /** Of several EgressIPs that select a pod, OVN-Kubernetes serves any one. */
 function* missingReroutes({ cluster, timing, databases }: Comparison): Generator<Difference> {
   const served = new Map<string, string>();
   for (const { node, reroutes } of databases.values())
     for (const rule of reroutes)
-      served.set(`${node} ${cluster.podOf(rule)?.name} ${rule.podAddress}`, rule.egressIP);
+      served.set(`${node} ${rule.pod} ${rule.podAddress}`, rule.egressIP);
+  // A rule without the name of a pod serves each pod of that node with the address.
+  const servedBy = (node: string, pod: string, address: string): string | undefined =>
+    served.get(`${node} ${pod} ${address}`) ?? served.get(`${node}  ${address}`);
   for (const [namespace, pods] of cluster.podsByNamespace) {
     const labels = cluster.namespaces.get(namespace);
     if (labels === undefined) continue;
@@ -170,16 +180,23 @@ function* missingReroutes({ cluster, timing, databases }: Comparison): Generator
       const { node, name, addresses } = pod;
       const database = databases.get(node);
       if (database === undefined || !pod.isRunning) continue;
-      const serving = addresses.map((address) => served.get(`${node} ${name} ${address}`));
+      const isServedOnDefault = pod.statusAddresses.some((address) =>
+        servedBy(node, name, address),
+      );
+      // The annotation is wrong about the primary network.
+      if (isServedOnDefault && !pod.isDefaultNetwork) continue;
+      const serving = addresses.map((address) => servedBy(node, name, address));
       const selecting = statuses.filter(
         (status) => status.items.length > 0 && status.selectsPod(pod.labels),
       );
+      const mayNeedNone = selecting.some(
+        (status) => !addresses.some((address) => needsRule(cluster, status.name, pod, address)),
+      );
+      if (mayNeedNone && !serving.some(Boolean)) continue;
       const egressIP = serving.find(Boolean) ?? selecting[0]?.name;
       if (egressIP === undefined) continue;
       for (const podAddress of addresses.filter((_, index) => serving[index] === undefined)) {
-        const items = itemsFor(cluster, egressIP, podAddress);
-        if (!items.some((item) => pod.isDefaultNetwork || cluster.isOnPrimaryNetwork(item)))
-          continue;
+        if (!needsRule(cluster, egressIP, pod, podAddress)) continue;
         const dueMs = Math.max(pod.startedMs, timing.assignedMs(egressIP, podAddress));
         const doubt = timing.doubt(database, absentSinceMs(database, podAddress), dueMs);
         const rule = { egressIP, pod: name, podAddress };

@@ -1,5 +1,5 @@
 /** Groups the problems that have the same cause, so that people read each cause once (ADR 55). */
-import { count } from '../../core/sentences.ts';
+import { count, list } from '../../core/sentences.ts';
 import type { Problem, Severity } from './problem.ts';
 
 export interface Cause {
@@ -29,10 +29,21 @@ export function causesOf(problems: readonly Problem[]): readonly Cause[] {
     const { severity } = first.kind;
     if (group.length === 1) return { lead: first, effects: [], severity, summary: first.cause };
     const root = group.find(isRoot);
-    const effects = group.filter((problem) => problem !== root);
-    const summary = `${root?.cause ?? first.sharedCause}: ${countsOf(effects)}`;
+    const effects = group.filter((problem) => problem !== root).map(asEffect);
+    const summary = `${root?.cause ?? first.sharedCause}: ${countsOf(effects)}${podsOf(effects)}`;
     return { lead: root ?? first, effects, severity, summary };
   });
+}
+
+/** A node's wrong rules for some pods harm their EgressIP. */
+function asEffect(problem: Problem): Problem {
+  const egressIP = problem.pods && problem.egressIPs?.[0];
+  return egressIP === undefined ? problem : { ...problem, object: `egressip/${egressIP}` };
+}
+
+function podsOf(effects: readonly Problem[]): string {
+  const names = new Set(effects.flatMap(({ pods = [] }) => pods));
+  return names.size === 0 ? '' : `, for ${list([...names], 5)}`;
 }
 
 /** `25 addresses, 2 BGP sessions`. An address with two problems counts once. */

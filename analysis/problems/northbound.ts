@@ -9,6 +9,8 @@ import type { Problem } from './problem.ts';
 
 interface Finding {
   readonly describe: (difference: Difference, pods: string) => string;
+  /** What the node does, for several findings at once. */
+  readonly general: string;
   readonly effect: string;
 }
 
@@ -16,32 +18,38 @@ const findings: Readonly<Record<Difference['reason'], Finding>> = {
   StaleNAT: {
     describe: ({ node, target }, pods) =>
       `${node} has NAT for ${pods} to ${target}, which it does not host`,
+    general: 'has NAT to addresses that it does not host',
     effect: 'it still answers for that address, and replies can get lost',
   },
   WrongReroute: {
     describe: ({ node, target, rule }, pods) =>
       `${node} reroutes ${pods} to ${target === node ? 'itself' : target}, ` +
       `which has no address of ${rule.egressIP}`,
+    general: 'reroutes pods to a node without their egress IP',
     effect: 'that traffic gets no reply, or has the wrong source',
   },
   DeadReroute: {
     describe: ({ node, target }, pods) =>
       `${node} reroutes ${pods} to no node${target && ` (${target})`}`,
+    general: 'reroutes pods to no node',
     effect: 'that traffic is lost',
   },
   MissingNAT: {
     describe: ({ node, target }, pods) => `${node} hosts ${target}, but has no NAT for ${pods}`,
+    general: 'lacks NAT for addresses that it hosts',
     effect: 'that traffic leaves with the address of the pod or the node',
   },
   MissingReroute: {
     describe: ({ node, rule }, pods) =>
       `${node} has no rules for ${pods}, which ${rule.egressIP} selects`,
+    general: 'has no rules for selected pods',
     effect: 'that traffic leaves without the egress IP',
   },
   StalePodRules: {
     describe: ({ node, rule }, pods) =>
       `${node} has rules of ${rule.egressIP} for ${pods}, ` +
       `but the files have no such pod with that address`,
+    general: 'has rules for pods that are not in the files',
     effect: 'the next pod with that address may get the egress IP',
   },
 };
@@ -80,7 +88,7 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
   const [first] = group;
   if (first === undefined) return undefined;
   const { reason, node, rule, doubt, table } = first;
-  const { describe, effect } = findings[reason];
+  const { describe, general, effect } = findings[reason];
   const names = group.map((difference) => nameOf(cluster, difference));
   const pods = [...new Set(names)].sort();
   const finding = describe(first, list(pods, 5));
@@ -96,6 +104,7 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
       },
       ...about,
       cause: `${finding}; this is only a doubt, because ${doubt}`,
+      sharedCause: `${node} ${general} (only a doubt, because ${doubt})`,
       remedy: confirm,
     };
   return {
@@ -108,6 +117,7 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
     },
     ...about,
     cause: `${finding}: ${effect}`,
+    sharedCause: `${node} ${general} (${effect})`,
     remedy: `${confirm}; then restart the pod of ovnkube-node there`,
   };
 }

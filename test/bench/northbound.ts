@@ -109,7 +109,7 @@ export async function benchNorthbound(): Promise<readonly Row[]> {
     const programs = await bundle(join(folder, 'programs'));
     const measure = async (nodes: number) => {
       await writeMustGather(join(folder, 'must-gather'), nodes);
-      const finding = new RegExp(`n${nodes} reroutes .* to itself`);
+      const finding = new RegExp(`n${nodes} reroutes .* to (itself|a node without)`);
       const { ms, mib } = await run(
         programs,
         ['status', '--from', join(folder, 'must-gather')],
