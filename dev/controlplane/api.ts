@@ -96,7 +96,7 @@ function oneCall(address: ApiAddress, agent: Agent, call: Call): Promise<ApiAnsw
   };
   return new Promise((resolve, reject) => {
     const url = new URL(call.path, address.server);
-    const options = { method: call.method, headers, agent, ca: address.ca(), timeout: 10_000 };
+    const options = { method: call.method, headers, agent, ca: address.ca(), timeout: 30_000 };
     const sent = httpsRequest(url, options, (response) => {
       let text = '';
       response.setEncoding('utf8');
