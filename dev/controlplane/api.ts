@@ -15,7 +15,7 @@ export interface ApiAnswer {
 }
 
 export interface Api {
-  /** One call; rejects only without an answer within 10 s. */
+  /** One call; rejects only without an answer within 30 s. */
   call(method: string, path: string, body?: unknown, contentType?: string): Promise<ApiAnswer>;
   /** The body of a successful GET; throws with the server's message otherwise. */
   get(path: string): Promise<ApiAnswer['body']>;

@@ -96,12 +96,15 @@ describe('the life of the chart', function () {
     return (await system.plane.api.get(path)).spec.template.spec.containers[0].image;
   }
 
-  async function upgradeRollBackAndUninstall(): Promise<void> {
+  async function upgradeAndRollBack(): Promise<void> {
     const first = await image();
     await succeed(...upgrade, '--set=image.tag=next');
     assert.equal(await image(), 'sluice:next');
     await succeed('rollback', 'sluice');
     assert.equal(await image(), first);
+  }
+
+  async function uninstall(): Promise<void> {
     await runHook(system, programs, 'uninstall', attempt(['uninstall', 'sluice']));
     await assert.rejects(image(), /404/);
   }
@@ -135,7 +138,8 @@ describe('the life of the chart', function () {
           await applyForeignCrds(manager);
           const before = await readForeignCrds();
           await succeed(...install(), '--wait');
-          await upgradeRollBackAndUninstall();
+          await upgradeAndRollBack();
+          await uninstall();
           assert.deepEqual(await readForeignCrds(), before);
         });
 
@@ -147,7 +151,8 @@ describe('the life of the chart', function () {
           assert.partialDeepStrictEqual((await api.get(pathOf(crd))).spec, crd.spec);
         await applyForeignCrds('catalog');
         const before = await readForeignCrds();
-        await upgradeRollBackAndUninstall();
+        await upgradeAndRollBack();
+        await uninstall();
         assert.deepEqual(await readForeignCrds(), before);
       });
 
@@ -165,7 +170,10 @@ describe('the life of the chart', function () {
         const env = { KUBECONFIG: system.plane.kubeconfig };
         const first = await system.helm.run([...install(released), ...small, '-n', namespace], env);
         assert.equal(first.status, 0, first.err);
-        await upgradeRollBackAndUninstall();
+        await upgradeAndRollBack();
+        // The hook runs today's program, which needs the rights of today's chart.
+        await succeed(...upgrade);
+        await uninstall();
         assert.deepEqual(await readForeignCrds(), before);
       });
 
