@@ -54,9 +54,11 @@ export async function componentsNow(
   nowMs: () => number,
   signal: AbortSignal,
   withOverview: boolean = false,
+  onAnswered?: () => void,
 ): Promise<Components> {
   if (log.direct) return { ...log.direct, all: [], checkedMs: nowMs(), canMove: true };
   const services = await log.servicesNow(signal, withOverview);
+  onAnswered?.();
   const { needed, disabled } = await expectationOf(log, services, signal);
   const relevant = services.filter(({ service, copies, lease }) => {
     // A replica that was killed has not given its lease back.

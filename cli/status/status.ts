@@ -42,11 +42,12 @@ const COMPONENTS_MS = 2_000;
 export async function status(log: Answering, ask: StatusAsk, terminal: Terminal): Promise<number> {
   const startMs = terminal.nowMs();
   // Side by side, because a lost node delays both.
-  const answers = componentsNow(log, terminal.nowMs, terminal.signal, true);
+  const answered = Promise.withResolvers<void>();
+  const answers = componentsNow(log, terminal.nowMs, terminal.signal, true, answered.resolve);
   const known = answers.catch(() => undefined);
   const amend = async (events: readonly Read[]): Promise<readonly Read[]> =>
     withoutOldPods(events, (await known) ?? { all: [] });
-  const shortcut = shortcutOf(known, ask, terminal);
+  const shortcut = shortcutOf(known, answered.promise, ask, terminal);
   const [reading, asked] = await Promise.allSettled([
     readSnapshot(log, { ...ask, streams: serviceNames, shortcut, amend }, terminal.signal),
     answers,
@@ -83,10 +84,13 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
 /** What the components assure, if they answer soon, and if it suffices for this question. */
 async function shortcutOf(
   answers: Promise<Components | undefined>,
+  answered: Promise<void>,
   { output, rows, headers, watch, node, names = [] }: StatusAsk,
   { signal }: Terminal,
 ): Promise<Shortcut> {
-  const found = await Promise.race([answers, sleep(ASSURANCE_MS, signal)]);
+  // The limit does not count the reads that follow the answers: they queue behind all nodes.
+  const isPrompt = await Promise.race([answered.then(() => true), sleep(ASSURANCE_MS, signal)]);
+  const found = isPrompt && (await answers);
   if (!found) return {};
   const assigner = leaderOf(found, 'assigner');
   const isBrief = output !== 'json' && rows !== 'all' && headers;
