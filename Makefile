@@ -23,7 +23,7 @@ help: ## this list
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
 	@$(NODE) dev/demo/main.ts
 
-test: proto ## the checks, the tests without servers, and each feature once on real servers; 8 to 12 minutes
+test: proto ## the checks, the tests without servers, and each feature once on real servers; 10 to 15 minutes
 	@$(NODE) test/run.ts test
 
 test-all: proto ## all checks and tests; the last lines count what this machine had to skip

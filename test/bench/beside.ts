@@ -8,7 +8,7 @@ import { median, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 /** The phase of the probes adds up to a second to each round, so a median needs several. */
-const ROUNDS = Math.max(5, count('ROUNDS', 10, 1, 99));
+const ROUNDS = Math.max(5, count('ROUNDS', 5, 1, 99));
 const EGRESS_IPS = 12;
 const MANY = 500;
 const MANY_ROUNDS = 3;

@@ -57,12 +57,7 @@ export const parts: Readonly<Record<string, Part>> = {
 };
 
 /** `make bench` without PART runs these, and should end in about ten minutes. */
-const headline: readonly string[] = [
-  'assigner',
-  'status-chart',
-  'beside-assist',
-  'e2e-control-planes',
-];
+const headline: readonly string[] = ['assigner', 'beside-assist', 'e2e-control-planes'];
 
 /** The variables that change what a part measures. */
 export const settingNames: readonly string[] = ['ROUNDS', 'LOSSES', 'BUSY_SECONDS', 'SECONDS'];

@@ -124,7 +124,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     maySkip: true,
     seedShare: 1,
   },
-  // What CI runs after those two, within its 40 minutes. docs/dev/testing.md names the rest.
+  // What CI runs after those two. docs/dev/testing.md names the rest.
   'test-more': {
     isPinned: true,
     hasChecks: false,
