@@ -7,35 +7,29 @@ export class OvsdbError extends Error {}
 const MAX_RECORD_MIB = 256;
 const MAX_FILE_MIB = 1_024;
 const MAX_HEADER_BYTES = 80;
-const HEADER = /^OVSDB (JSON|CLUSTER) (\d{1,12}) (.{40})\n/;
+const HEADER = /^OVSDB (JSON|CLUSTER) (\d{1,12}) ([\da-f]{40})\n/;
 
-/** The bytes of a record last only during `onRecord`. Throws OvsdbError at the first bad one. */
+/** Calls `onRecord` for each record, and keeps none. Throws OvsdbError at the first bad one. */
 export async function readRecords(
   chunks: AsyncIterable<Buffer>,
   onRecord: (json: Buffer) => void,
 ): Promise<void> {
-  let buffer = Buffer.alloc(0);
-  let filled = 0;
+  let waiting: Buffer[] = [];
   let missingBytes = 1;
   let totalBytes = 0;
   for await (const chunk of chunks) {
     totalBytes += chunk.length;
     if (totalBytes > MAX_FILE_MIB * 2 ** 20)
       throw new OvsdbError(`it has more than ${MAX_FILE_MIB} MiB`);
-    if (filled + chunk.length > buffer.length) {
-      const larger = Buffer.allocUnsafe(filled + missingBytes + 2 * chunk.length);
-      buffer.copy(larger, 0, 0, filled);
-      buffer = larger;
-    }
-    filled += chunk.copy(buffer, filled);
+    waiting.push(chunk);
     missingBytes -= chunk.length;
     if (missingBytes > 0) continue;
-    const rest = takeRecords(buffer.subarray(0, filled), onRecord);
-    filled = rest.bytes.copy(buffer);
+    const rest = takeRecords(Buffer.concat(waiting), onRecord);
+    waiting = [rest.bytes];
     missingBytes = rest.missingBytes;
   }
   if (totalBytes === 0) throw new OvsdbError('it is empty');
-  if (filled > 0) throw new OvsdbError('it is cut off');
+  if (waiting.some(({ length }) => length > 0)) throw new OvsdbError('it is cut off');
 }
 
 /** Returns the start of the first incomplete record, and how much it lacks at least. */

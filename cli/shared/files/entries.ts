@@ -38,8 +38,6 @@ const MAX_ENTRIES = 1_000_000;
 const MAX_UNPACKED_GIB = 100;
 const MAX_NESTED_ARCHIVES = 3;
 const HEAD_BYTES = 4_096;
-/** With room for a second chunk, another core unpacks it while the first is read. */
-const UNZIP_OPTIONS = { chunkSize: 2 ** 18, readableHighWaterMark: 2 ** 19 };
 
 const otherFormats: Readonly<Record<string, string>> = {
   'PK\x03\x04': 'zip',
@@ -120,7 +118,7 @@ class Walker {
     let content = raw;
     try {
       if (startsWith(raw, '\x1f\x8b'))
-        content = await peek(pipeline(raw.stream, createGunzip(UNZIP_OPTIONS), () => {}));
+        content = await peek(pipeline(raw.stream, createGunzip({ chunkSize: 2 ** 18 }), () => {}));
       for (const [start, format] of Object.entries(otherFormats))
         if (startsWith(content, start))
           throw new Error(`it is a ${format} archive; unpack it, or use tar.gz`);
