@@ -13,7 +13,7 @@ metadata:
 spec:
   platform: AWS
   routerNodeSelector: { bgp_router: "true" }
-  # Without this, AWS drops the traffic of pods on workers that are no routers.
+  # Without this, AWS drops the traffic of pods on workers that are not routers.
   forwardingNodeSelector: { node-role.kubernetes.io/worker: "" }
   bgp:
     localASN: 65001
