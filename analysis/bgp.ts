@@ -276,7 +276,7 @@ const routerAdvice =
 export const advice: Readonly<Record<string, string>> = {
   AdvertisementsBroken: 'Ask sluice why about the RouteAdvertisements that the message names.',
   Conflict: 'Make both configs ask for the same, or delete one; the other then takes over.',
-  WaitingForCloudCredentials: 'Give aws-sync a login, as the message says.',
+  WaitingForCloudCredentials: 'Give aws-sync credentials, as the message says.',
   RouteServerNotFound: 'Correct spec.aws.routeServerIDs or spec.aws.region.',
   InvalidName: 'Delete it and create one named "cluster".',
   PatchFailed:

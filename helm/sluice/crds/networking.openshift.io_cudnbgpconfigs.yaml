@@ -296,7 +296,7 @@ spec:
                     - Degraded
                   description: >-
                     Summary of the conditions. Pending: only for routings. Configuring: in
-                    progress. Ready: works. Degraded: there is a problem; see the conditions.
+                    progress. Ready: set up, but not tested with packets. Degraded: there is a problem; see the conditions.
                 observedGeneration:
                   type: integer
                   format: int64

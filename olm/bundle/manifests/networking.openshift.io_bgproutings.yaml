@@ -161,7 +161,7 @@ spec:
                     - Degraded
                   description: >-
                     Summary of the conditions. Pending: waits for another object.
-                    Configuring: in progress. Ready: works. Degraded: there is a problem;
+                    Configuring: in progress. Ready: set up, but not tested with packets. Degraded: there is a problem;
                     see the conditions.
                 observedGeneration:
                   type: integer
