@@ -47,7 +47,7 @@ const addresses: Remedies = {
   MissingNAT: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
   MissingReroute: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
   StalePodRules: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
-  NorthboundDoubt: 'A change may explain it: run the named `ovn-nbctl` command.',
+  NorthboundDoubt: 'A change or a partial dump may explain it: run the named `ovn-nbctl` command.',
   ForwardingOff:
     'Correct the [settings of the node](../operate/troubleshooting.md#settings-of-nodes).',
   NoGateway: 'Correct the [settings of the node](../operate/troubleshooting.md#settings-of-nodes).',
