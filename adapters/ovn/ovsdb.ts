@@ -33,6 +33,8 @@ interface Table {
   readonly columns: readonly { readonly name: string; readonly isComposite: boolean }[];
 }
 
+type TableChanges = readonly [table: string, changes: unknown];
+
 const MAX_ROWS = 200_000;
 const DATE = /"_date": ?(\d{1,13})\b/;
 const IS_DIFF = /"_is_diff": ?true/;
@@ -52,9 +54,12 @@ export async function readDatabase(chunks: AsyncIterable<Buffer>, query: Query):
   let lastMs = 0;
   let cutOff = '';
   try {
-    await readRecords(chunks, (json) => {
+    await readRecords(chunks, (json, latin1) => {
       if (tables === undefined) tables = tablesOf(parse(json.toString()), query);
-      else lastMs = Math.max(lastMs, applyTransaction(json, tables, wanted, query, lastMs));
+      else {
+        const changed = changesIn(json, latin1, wanted);
+        lastMs = Math.max(lastMs, applyTransaction(changed, latin1, tables, query, lastMs));
+      }
       firstMs ||= lastMs;
     });
   } catch (error) {
@@ -89,28 +94,29 @@ function tablesOf(schema: unknown, query: Query): ReadonlyMap<string, Table> {
 }
 
 /** Parses only the tables that `wanted` finds. In Latin-1, each position is that of a byte. */
-function* changesIn(json: Buffer, latin1: string, wanted: RegExp): Generator<[string, unknown]> {
+function changesIn(json: Buffer, latin1: string, wanted: RegExp): readonly TableChanges[] {
+  const changed: TableChanges[] = [];
   wanted.lastIndex = 0;
   for (let key = wanted.exec(latin1); key !== null; key = wanted.exec(latin1)) {
     TOP_KEY.lastIndex = wanted.lastIndex;
     const next = TOP_KEY.exec(latin1);
     const end = next === null ? latin1.lastIndexOf('}') : latin1.lastIndexOf(',', next.index);
-    yield [key[1] ?? '', parse(json.toString('utf8', wanted.lastIndex, end))];
+    changed.push([key[1] ?? '', parse(json.toString('utf8', wanted.lastIndex, end))]);
   }
+  return changed;
 }
 
 /** Returns the time of the transaction, or else `lastMs`. */
 function applyTransaction(
-  json: Buffer,
+  changed: readonly TableChanges[],
+  latin1: string,
   tables: ReadonlyMap<string, Table>,
-  wanted: RegExp,
   { onDeleted }: Query,
   lastMs: number,
 ): number {
-  const latin1 = json.toString('latin1');
   const atMs = Number(DATE.exec(latin1)?.[1] ?? lastMs);
   let isDiff: boolean | undefined;
-  for (const [table, changes] of changesIn(json, latin1, wanted)) {
+  for (const [table, changes] of changed) {
     const { rows, columns } = must(tables.get(table), 'a wanted table');
     isDiff ??= IS_DIFF.test(latin1);
     if (!isObject(changes)) continue;

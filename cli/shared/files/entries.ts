@@ -1,8 +1,10 @@
 /** The files of a folder or an archive, one after the other. Nothing is written to the disk. */
+import { on } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import tar from 'tar-stream';
 import { refuseUrl, unreadable } from './input.ts';
@@ -38,6 +40,8 @@ const MAX_ENTRIES = 1_000_000;
 const MAX_UNPACKED_GIB = 100;
 const MAX_NESTED_ARCHIVES = 3;
 const HEAD_BYTES = 4_096;
+const CHUNK_BYTES = 2 ** 18;
+const MAX_STEPS_AHEAD = 8;
 
 const otherFormats: Readonly<Record<string, string>> = {
   'PK\x03\x04': 'zip',
@@ -54,7 +58,7 @@ export async function walk(path: string, signal: AbortSignal, visit: Visit): Pro
   const place = { name: '', file: path, depth: 0 };
   if (path === '-') await walker.file(place, () => process.stdin);
   else if ((await stat(path).catch(unreadable(path))).isDirectory()) await walker.folder(place);
-  else await walker.file(place, () => createReadStream(path));
+  else await walker.file(place, () => bytesOf(path));
 }
 
 class Walker {
@@ -81,7 +85,7 @@ class Walker {
       const inner = { name: posix.join(place.name, entry.name), file, depth: 0 };
       if (!(await this.#admits(inner))) return;
       if (entry.isDirectory()) await this.folder(inner);
-      else if (entry.isFile()) await this.file(inner, () => createReadStream(file));
+      else if (entry.isFile()) await this.file(inner, () => bytesOf(file));
       else await this.#refuse(inner, NO_FILE);
     }
   }
@@ -117,8 +121,7 @@ class Walker {
     const raw = await peek(bytes);
     let content = raw;
     try {
-      if (startsWith(raw, '\x1f\x8b'))
-        content = await peek(pipeline(raw.stream, createGunzip({ chunkSize: 2 ** 18 }), () => {}));
+      if (startsWith(raw, '\x1f\x8b')) content = await peek(gunzip(raw.stream, place.file));
       for (const [start, format] of Object.entries(otherFormats))
         if (startsWith(content, start))
           throw new Error(`it is a ${format} archive; unpack it, or use tar.gz`);
@@ -163,6 +166,32 @@ const NO_FILE = 'it is a link or a special file; give its target its own --from'
 
 const startsWith = ({ head }: Content, start: string): boolean =>
   head.toString('latin1', 0, start.length) === start;
+
+/** Large steps let the unpacking get ahead. For many small files, their buffers would cost time. */
+const stepBytesOf = (file: string): Readonly<Record<'packed' | 'unpacked', number>> =>
+  /\.(tar\.gz|tgz)$/.test(file)
+    ? { packed: 2 ** 20, unpacked: 2 ** 21 }
+    : { packed: 2 ** 16, unpacked: CHUNK_BYTES };
+
+const bytesOf = (file: string): Bytes =>
+  createReadStream(file, { highWaterMark: stepBytesOf(file).packed });
+
+/** Another thread unpacks while the reader works. An error follows the steps before it. */
+async function* gunzip(stream: Readable, file: string): AsyncGenerator<Buffer> {
+  const chunkSize = stepBytesOf(file).unpacked;
+  const unpacked = pipeline(stream, createGunzip({ chunkSize }), () => {});
+  const steps = on(unpacked, 'data', {
+    close: ['end'],
+    highWaterMark: MAX_STEPS_AHEAD,
+    lowWaterMark: MAX_STEPS_AHEAD,
+  }) as AsyncIterable<[Buffer]>;
+  for await (const [step] of steps)
+    for (let at = 0; at < step.length; at += CHUNK_BYTES) {
+      yield step.subarray(at, at + CHUNK_BYTES);
+      // Only a turn of the event loop starts the next step.
+      await setImmediate();
+    }
+}
 
 async function* chunksOf(bytes: Bytes): AsyncGenerator<Buffer> {
   yield* bytes;
