@@ -63,8 +63,8 @@ export interface NorthboundEvidence {
   readonly copies: readonly NorthboundCopy[];
   readonly objects: ApiObjects;
   readonly period: Period;
-  /** False = some objects could not be read, so an EgressIP may exist that is not here. */
-  readonly hasAllObjects: boolean;
+  /** False = an EgressIP may exist that is not here. */
+  readonly hasAllEgressIPs: boolean;
 }
 
 /** The commands that show the rules on a node. */

@@ -54,6 +54,8 @@ const findings: Readonly<Record<Difference['reason'], Finding>> = {
   },
 };
 
+const PARTIAL_LIST = 'the files may have only some EgressIPs';
+
 /** The page and a plan ask many times, and the files never change. */
 const known = new WeakMap<NorthboundEvidence, readonly Problem[]>();
 
@@ -68,12 +70,14 @@ function compare({
   copies,
   objects,
   period,
-  hasAllObjects,
+  hasAllEgressIPs,
 }: NorthboundEvidence): readonly Problem[] {
   const cluster = new Cluster(objects);
   const timing = new Timing(cluster, copies, period);
-  const differences = differencesOf(cluster, timing, copies).filter(
-    ({ rule }) => hasAllObjects || cluster.statuses.has(rule.egressIP),
+  const differences = differencesOf(cluster, timing, copies).map((difference) =>
+    hasAllEgressIPs || cluster.statuses.has(difference.rule.egressIP)
+      ? difference
+      : { ...difference, doubt: PARTIAL_LIST },
   );
   const groups = Map.groupBy(differences, ({ reason, node, rule, target, doubt }) =>
     [reason, node, rule.egressIP, target, doubt].join(),
@@ -93,6 +97,7 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
   const pods = [...new Set(names)].sort();
   const finding = describe(first, list(pods, 5));
   const confirm = `confirm it on ${node} with: ${nbctl[table](rule.podAddress)}`;
+  const lookUp = `run kubectl get egressip ${rule.egressIP}; if that is gone, `;
   const about = { object: `node/${node}`, nodes: [node], egressIPs: [rule.egressIP], pods };
   if (doubt !== '')
     return {
@@ -105,7 +110,7 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
       ...about,
       cause: `${finding}; this is only a doubt, because ${doubt}`,
       sharedCause: `${node} ${general} (only a doubt, because ${doubt})`,
-      remedy: confirm,
+      remedy: doubt === PARTIAL_LIST ? lookUp + confirm : confirm,
     };
   return {
     kind: {

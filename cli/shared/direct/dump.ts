@@ -58,12 +58,11 @@ async function read(
   const isDamaged = sources.some(
     (source) => source.gaps.size > 0 && (!source.isForeign || source.parts[0] === gather),
   );
-  const gapsOfFiles = gaps.length;
+  // A tree without the operator's Network may come from `oc adm inspect nodes`.
+  const isMustGather = gather?.found.has('operator.openshift.io/networks') === true;
   if (gather !== undefined && !found.has(EGRESSIP_RESOURCE) && !isDamaged) {
     found.set(EGRESSIP_RESOURCE, new Map());
-    // A tree without the operator's Network may come from `oc adm inspect nodes`.
-    if (gather.found.has('operator.openshift.io/networks'))
-      notes.push('this must-gather has no EgressIP');
+    if (isMustGather) notes.push('this must-gather has no EgressIP');
     else gaps.push('this must-gather has no EgressIP, but may be partial; see: oc get egressips');
   }
   const objectsOf = (resource: string): readonly KubeObject[] =>
@@ -74,7 +73,9 @@ async function read(
     namespaces: objectsOf('core/namespaces'),
     pods: objectsOf('core/pods'),
   };
-  const hasAllObjects = !isDamaged && gaps.length === gapsOfFiles;
+  // A list of kubectl does not show whether names or labels have narrowed it.
+  const gathered = gather?.found.get(EGRESSIP_RESOURCE) ?? [];
+  const hasAllEgressIPs = isMustGather && !isDamaged && gathered.length >= objects.egressIPs.length;
   const { copies, ...unread } = reader.databases.of(
     objects.nodes.map(({ metadata }) => metadata.name),
   );
@@ -88,7 +89,7 @@ async function read(
   return {
     place,
     atMs,
-    ...(copies.length > 0 && { northbound: { copies, objects, period, hasAllObjects } }),
+    ...(copies.length > 0 && { northbound: { copies, objects, period, hasAllEgressIPs } }),
     isLive: false,
     unusedKinds: [...otherKinds],
     hasGaps: gaps.length > 0,

@@ -20,6 +20,7 @@ import {
   webOn,
 } from '../../northbound/rows.ts';
 import { ask } from './ask.ts';
+import { objectOf } from './hand-written.ts';
 
 const MINUTE_MS = 60_000;
 const DUMPED_MS = Date.UTC(2026, 0, 5, 10);
@@ -312,6 +313,42 @@ describe('the northbound databases', () => {
       assert.match(out, /the northbound database of 2 nodes is unknown: n2, n3/);
       assert.equal((await ask(['status', '--fail-on', 'problem', '--from', folder])).code, 3);
     });
+
+  describe('with the rules of an EgressIP that is not in the files', () => {
+    const other = { ...webOn('n3', '10.0.9.2', EARLY_MS), metadata: { name: 'other' } };
+    const inspected = {
+      'cluster-scoped-resources/core/nodes.yaml': dumpAt(DUMPED_MS, nodes),
+      'cluster-scoped-resources/k8s.ovn.org/egressips/other.yaml': JSON.stringify(other),
+    };
+    const operator = objectOf('operator.openshift.io/v1', 'Network', 'cluster');
+    const gathered = {
+      ...inspected,
+      'cluster-scoped-resources/operator.openshift.io/networks/cluster.yaml':
+        JSON.stringify(operator),
+    };
+    const damaged = { ...gathered, 'cluster-scoped-resources/k8s.ovn.org/egressips/web.yaml': '{' };
+    beforeEach(() => write({ 'n1.db': database(1, ofOldHost) }));
+
+    for (const [title, files] of Object.entries({
+      'a list': { 'dump.json': dump(other) },
+      'a list with the pods': { 'dump.json': dump(other, ...pods) },
+      'objects that were inspected by name': inspected,
+      'a damaged must-gather': damaged,
+    }))
+      it(`show a doubt beside ${title}`, async () => {
+        write(files);
+        const { out, ...verdict } = await judge();
+        assert.deepEqual(verdict, { code: 3, found: [doubt, doubt] }, out);
+        assert.match(out, /the files may have only some EgressIPs/);
+        assert.match(out, /kubectl get egressip web/);
+      });
+
+    it('show a fault in a whole must-gather', async () => {
+      write(gathered);
+      const { out, ...verdict } = await judge();
+      assert.deepEqual(verdict, { code: 1, found: stale }, out);
+    });
+  });
 
   for (const [start, found] of [
     ['10:55:00.5 +0100 CET', ['MissingReroute node/n1 shop/cart']],
