@@ -14,6 +14,9 @@ export const TRANSIT_IFADDR = 'k8s.ovn.org/node-transit-switch-port-ifaddr';
 export const MASQUERADE_SUBNET = 'k8s.ovn.org/node-masquerade-subnet';
 export const EGRESS_IPCONFIG = 'cloud.network.openshift.io/egress-ipconfig';
 
+/** On a Pod: its addresses in each network. */
+export const POD_NETWORKS: string = 'k8s.ovn.org/pod-networks';
+
 /** On a Node: the egress IPs that `ovnkube-node` has configured. No fact contains them (ADR 72). */
 export const BRIDGE_EGRESS_IPS: string = 'k8s.ovn.org/bridge-egress-ips';
 export const SECONDARY_EGRESS_IPS: string = 'k8s.ovn.org/secondary-host-egress-ips';

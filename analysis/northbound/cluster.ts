@@ -1,7 +1,8 @@
 /** What the API objects expect of the northbound databases. */
 import { canonicalAddress, contains, parseAddress, parseCidr } from '../../core/address.ts';
-import { EGRESS_IPCONFIG, type Labels, PRIMARY_IFADDR } from '../../core/annotations.ts';
-import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { type Labels, TRANSIT_IFADDR } from '../../core/annotations.ts';
+import { cloudConfig } from '../../core/cloud-private-ip.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
 import {
   assignedItems,
   isDeleting,
@@ -9,12 +10,11 @@ import {
   parseTimeMs,
   textsOf,
 } from '../../core/kube-object.ts';
+import { parseAnnotation, primaryIfaddr } from '../../core/node-annotations.ts';
 import type { ApiObjects, NextHop, PodRule } from '../../core/northbound.ts';
+import { podNetworksOf } from '../../core/pod-networks.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { compile } from '../../core/selector.ts';
-
-const TRANSIT_ADDRESS = 'k8s.ovn.org/node-transit-switch-port-ifaddr';
-const POD_NETWORKS = 'k8s.ovn.org/pod-networks';
 
 export interface Assignment {
   readonly address: string;
@@ -46,13 +46,16 @@ export interface Pod {
   readonly startedMs: number;
 }
 
-const annotationOf = (object: KubeObject | undefined, key: string): unknown =>
-  parseJson(textOf(property(object, 'metadata', 'annotations', key)));
+const annotationsOf = (object: KubeObject | undefined): Labels =>
+  textsOf(property(object, 'metadata', 'annotations'));
 const labelsOf = ({ metadata }: KubeObject): Labels => textsOf(property(metadata, 'labels'));
-const hostsIn = (cidrs: readonly unknown[]): string[] =>
-  cidrs.flatMap((text) => parseCidr(textOf(text))?.address.text ?? []);
 const latestMs = (times: readonly unknown[]): number =>
   times.reduce((ms: number, time) => Math.max(ms, parseTimeMs(time)), 0);
+
+function transitAddressesOf(node: KubeObject): readonly string[] {
+  const { value } = parseAnnotation(annotationsOf(node), TRANSIT_IFADDR);
+  return Object.values(textsOf(value)).flatMap((text) => parseCidr(text)?.address.text ?? []);
+}
 
 function statusOf(object: KubeObject): Status {
   const items = assignedItems(object).map((item) => ({
@@ -74,26 +77,19 @@ function statusOf(object: KubeObject): Status {
 function podOf(object: KubeObject): Pod {
   const { metadata, spec, status } = object;
   const namespace = textOf(property(metadata, 'namespace'));
-  const annotation = annotationOf(object, POD_NETWORKS);
-  const networks = isObject(annotation) ? annotation : {};
-  const primary =
-    Object.keys(networks).find((name) => property(networks, name, 'role') === 'primary') ??
-    'default';
+  const { primary, isUserDefined, statusAddresses } = podNetworksOf(object);
   const scheduled = listOf(property(status, 'conditions')).find(
     (condition) => property(condition, 'type') === 'PodScheduled',
   );
-  const annotated = hostsIn(listOf(property(networks, primary, 'ip_addresses')));
-  const statusAddresses = listOf(property(status, 'podIPs')).flatMap(
-    (entry) => parseAddress(textOf(property(entry, 'ip')))?.text ?? [],
-  );
+  const annotated = primary?.addresses ?? [];
   return {
     name: `${namespace}/${metadata.name}`,
     namespace,
     node: textOf(property(spec, 'nodeName')),
     labels: labelsOf(object),
-    addresses: primary === 'default' && statusAddresses.length > 0 ? statusAddresses : annotated,
+    addresses: !isUserDefined && statusAddresses.length > 0 ? statusAddresses : annotated,
     statusAddresses,
-    isDefaultNetwork: primary === 'default',
+    isDefaultNetwork: !isUserDefined,
     isRunning:
       property(status, 'phase') === 'Running' &&
       property(spec, 'hostNetwork') !== true &&
@@ -127,8 +123,7 @@ export class Cluster {
       if (pod.isRunning && pod.isDefaultNetwork)
         for (const address of pod.addresses) this.podsByAddress.set(address, pod);
     for (const [name, node] of this.nodes)
-      for (const address of hostsIn(Object.values(textsOf(annotationOf(node, TRANSIT_ADDRESS)))))
-        this.#transitNodes.set(address, name);
+      for (const address of transitAddressesOf(node)) this.#transitNodes.set(address, name);
     const withAddress = new Set(this.#transitNodes.values());
     const items = [...this.statuses.values()].flatMap((status) => status.items);
     this.#knowsTransit = withAddress.size > 0 && items.every(({ node }) => withAddress.has(node));
@@ -149,10 +144,8 @@ export class Cluster {
   isOnPrimaryNetwork(item: Assignment): boolean {
     const known = this.#primary.get(item);
     if (known !== undefined) return known;
-    const node = this.nodes.get(item.node);
-    const ofCloud = property(listOf(annotationOf(node, EGRESS_IPCONFIG))[0], 'ifaddr');
-    const texts = Object.values(textsOf(ofCloud ?? annotationOf(node, PRIMARY_IFADDR)));
-    const cidrs = texts.flatMap((text) => parseCidr(text) ?? []);
+    const annotations = annotationsOf(this.nodes.get(item.node));
+    const { cidrs = [] } = cloudConfig(annotations).value ?? primaryIfaddr(annotations).value ?? {};
     const address = parseAddress(item.address);
     const isPrimary = address !== undefined && cidrs.some((cidr) => contains(cidr, address));
     this.#primary.set(item, isPrimary);

@@ -3,7 +3,8 @@ import { limitedSelectorOf } from '../../analysis/plan.ts';
 import { matchesOf } from '../../analysis/why.ts';
 import { canonicalAddress } from '../../core/address.ts';
 import { HOST_CIDRS, type Labels } from '../../core/annotations.ts';
-import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { podNetworksOf } from '../../core/pod-networks.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { compile } from '../../core/selector.ts';
 import { list } from '../../core/sentences.ts';
@@ -22,15 +23,6 @@ export const nodeWith = (nodes: readonly KubeObject[], address: string): string 
     ].includes(address),
   )?.metadata.name;
 
-/** `podIPs` lacks the addresses in user-defined networks. */
-function networkAddressesOf({ metadata }: KubeObject): readonly string[] {
-  const networks = parseJson(textOf(property(metadata, 'annotations', 'k8s.ovn.org/pod-networks')));
-  if (!isObject(networks)) return [];
-  return Object.values(networks).flatMap((network) =>
-    addressesIn(property(network, 'ip_addresses')),
-  );
-}
-
 export function ownerOf(
   source: string,
   { all }: Subject,
@@ -43,7 +35,10 @@ export function ownerOf(
   const other = all.find(({ addresses }) => addressesIn(addresses).includes(source));
   if (other !== undefined) return `EgressIP ${other.name}`;
   if (node !== undefined) return `node ${node}`;
-  return has('podIPs') || networkAddressesOf(pod).includes(source) ? 'the pod itself' : 'unknown';
+  const isAnnotated = podNetworksOf(pod).networks.some(({ addresses }) =>
+    addresses.includes(source),
+  );
+  return has('podIPs') || isAnnotated ? 'the pod itself' : 'unknown';
 }
 
 /** What the owner of a wrong source suggests, by its first word. */

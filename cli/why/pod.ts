@@ -2,11 +2,12 @@
 import type { Options } from '../../adapters/command-line.ts';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import type { PodNetwork } from '../../analysis/why.ts';
-import { canonicalAddress, familyOf } from '../../core/address.ts';
+import { familyOf } from '../../core/address.ts';
 import type { Labels } from '../../core/annotations.ts';
-import { isObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
+import { property, textOf } from '../../core/json.ts';
 import { NAMESPACES } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
+import { podNetworksOf } from '../../core/pod-networks.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { readingCluster } from '../shared/connection.ts';
 import { namespaceAdvice } from '../shared/direct/advice.ts';
@@ -111,24 +112,12 @@ export function podIn(namespace: string, name: string, object: unknown): Pod {
   return { namespace, name, labels, node, network: networkOf(object), skipped: whySkipped(object) };
 }
 
-const POD_NETWORKS = 'k8s.ovn.org/pod-networks';
-
-/** On a user-defined network, `status.podIPs` has only the addresses of the default one. */
 function networkOf(pod: unknown): Attachment {
-  const all = parseJson(textOf(property(pod, 'metadata', 'annotations', POD_NETWORKS)));
-  const [name, primary] = Object.entries(isObject(all) ? all : {}).find(
-    ([key, one]) => (property(one, 'role') ?? (key === 'default' && 'primary')) === 'primary',
-  ) ?? ['default'];
-  const isLocked = property(all, 'default', 'role') === 'infrastructure-locked';
-  const isUserDefined = name !== 'default' || isLocked;
-  const reported = isUserDefined ? [] : listOf(property(pod, 'status', 'podIPs'));
-  const addresses = [
-    ...listOf(property(primary, 'ip_addresses')),
-    ...reported.map((one) => property(one, 'ip')),
-  ];
-  const families = [...new Set(addresses.map((text) => familyOf(textOf(text))))];
-  const bare = addresses.map((text) => canonicalAddress(textOf(text).replace(/\/.*/, '')));
-  return { isUserDefined, families, name: primary ? name : '', addresses: [...new Set(bare)] };
+  const { primary, isUserDefined, statusAddresses } = podNetworksOf(pod);
+  const reported = isUserDefined ? [] : statusAddresses;
+  const addresses = [...new Set([...(primary?.addresses ?? []), ...reported])];
+  const families = [...new Set(addresses.map(familyOf))];
+  return { isUserDefined, families, name: primary?.name ?? '', addresses };
 }
 
 /** `PodNeedsSNAT` of OVN-Kubernetes. */
