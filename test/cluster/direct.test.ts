@@ -4,8 +4,10 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HOST_CIDRS } from '../../core/annotations.ts';
+import { ADVERTISEMENTS, FRR_NAMESPACE } from '../../core/kinds.ts';
 import { nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { auditLogIn } from '../../dev/controlplane/audit.ts';
+import { applyPlatformCrds } from '../../dev/controlplane/crd.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
@@ -15,6 +17,38 @@ import { steps } from '../hooks.ts';
 import { assignable, Site } from './beside-site.ts';
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
+
+/** The RouteAdvertisements `out` is accepted, but nothing generates its FRRConfigurations. */
+async function advertiseWithoutCopies({ api }: Site): Promise<void> {
+  await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FRR_NAMESPACE } });
+  const neighbors = [{ address: '192.0.2.254', asn: 65000 }];
+  await api.apply({
+    apiVersion: 'frrk8s.metallb.io/v1beta1',
+    kind: 'FRRConfiguration',
+    metadata: { name: 'tor', namespace: FRR_NAMESPACE },
+    spec: { bgp: { routers: [{ asn: 65001, neighbors }] } },
+  });
+  await api.call('POST', ADVERTISEMENTS, {
+    apiVersion: 'k8s.ovn.org/v1',
+    kind: 'RouteAdvertisements',
+    metadata: { name: 'out' },
+    spec: {
+      advertisements: ['PodNetwork'],
+      networkSelectors: [{ networkSelectionType: 'DefaultNetwork' }],
+      frrConfigurationSelector: {},
+      nodeSelector: {},
+    },
+  });
+  const accepted = {
+    type: 'Accepted',
+    status: 'True',
+    reason: 'Accepted',
+    message: '',
+    observedGeneration: 1,
+    lastTransitionTime: '2026-01-05T10:00:00Z',
+  };
+  await api.patch(`${ADVERTISEMENTS}/out/status`, { status: { conditions: [accepted] } });
+}
 
 describe(`sluice --direct beside ${whichManager}`, function () {
   this.timeout(120_000);
@@ -107,6 +141,39 @@ describe(`sluice --direct beside ${whichManager}`, function () {
     const { code, out, err } = await run(limited, 'why web --direct');
     assert.match(err + out, /unknown \(forbidden\): .*namespaces/);
     assert.deepEqual([code, /of web is on/.test(out)], [3, true]);
+  });
+
+  it('warns of a setting of the hosts, which is unknown without the right to list it', async () => {
+    await applyPlatformCrds(site.api, ['networks']);
+    await site.api.apply({
+      apiVersion: 'operator.openshift.io/v1',
+      kind: 'Network',
+      metadata: { name: 'cluster' },
+      spec: { additionalRoutingCapabilities: { providers: ['FRR'] } },
+    });
+    const warning = /10\.0\.1\.1 is in a secondary host network .* needs IP forwarding/;
+    assert.match((await run(reader, 'why web --direct')).out, warning);
+    const { code, out, err } = await run(limited, 'why web --direct');
+    assert.match(err + out, /unknown \(forbidden\): .*\bnetworks, nodenetworkstates/);
+    assert.doesNotMatch(out, warning);
+    assert.equal(code, 3, out);
+  });
+
+  it('names the broken link of hand-written BGP, or that it may not list it', async () => {
+    await applyPlatformCrds(site.api, ['frrconfigurations', 'routeadvertisements']);
+    const user = await userWith('default', 'no-frr', ['nodes', 'egressips', 'routeadvertisements']);
+    await advertiseWithoutCopies(site);
+    const [status, why, unknown] = await Promise.all([
+      run(reader, 'status -o json --direct'),
+      run(reader, 'why routeadvertisements/out --direct'),
+      run(user, 'why routeadvertisements/out --direct'),
+    ]);
+    assert.match(status.out, /"reason": "CopyMissing"/);
+    assert.match(why.out, /accepted +ok.*\ncopied .*missing for n1, n2/);
+    assert.match(unknown.out, /accepted +ok.*\ncopied +unknown/);
+    assert.match(unknown.err + unknown.out, /unknown \(forbidden\): .*frrconfigurations/);
+    assert.deepEqual([status.code, why.code, unknown.code], [1, 1, 3]);
+    await site.api.call('DELETE', `${ADVERTISEMENTS}/out`);
   });
 
   it('names the node for which the cluster manager assigns nothing', async () => {
