@@ -180,10 +180,12 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     await assertFewWrites();
     for (const address of [first, second])
       await rig.sessions.has(`worker-2 ${address} Established`);
-    await system.delete('frrconfigurations', 'theirs');
     await system.create(configOf());
     await isApplied();
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
+    // The conflict stays until the last retry has ended, or that retry would add the neighbor.
+    await system.untilIdle();
+    await system.delete('frrconfigurations', 'theirs');
   });
 
   it('recommends an upgrade when the CRD of frr-k8s rejects every ASN', async () => {
