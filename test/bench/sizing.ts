@@ -1,5 +1,6 @@
 /** All pods of the chart at the designed size, as processes within their memory limits. */
 import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type EgressIP,
@@ -47,7 +48,7 @@ export async function benchSizing(): Promise<readonly Row[]> {
     assert.equal(status, 0, err);
     await installed.startNats();
     await installed.startComponents(programs);
-    return await measure(installed, limits);
+    return await measure(installed, limits, agents.child);
   } finally {
     agents.child.stdin?.end();
     await installed.stop();
@@ -112,7 +113,18 @@ async function loseNode(api: Api): Promise<number> {
   });
 }
 
-async function measure(installed: Installed, limits: MemoryLimits): Promise<Row[]> {
+/** No agent answers for a while, as behind a wrong network policy. */
+async function silence(agents: ChildProcess): Promise<void> {
+  agents.kill('SIGSTOP');
+  await sleep(REST_MS);
+  agents.kill('SIGCONT');
+}
+
+async function measure(
+  installed: Installed,
+  limits: MemoryLimits,
+  agents: ChildProcess,
+): Promise<Row[]> {
   const { api } = installed.plane;
   const children = [...installed.servers, ...installed.components.values()].map(
     ({ child }) => child,
@@ -145,6 +157,8 @@ async function measure(installed: Installed, limits: MemoryLimits): Promise<Row[
     await installed.ready();
   });
   await sleep(REST_MS);
+  await silence(agents);
+  await sleep(REST_MS);
   const beforeRestMs = sample();
   await sleep(REST_MS);
   const cores = (sample() - beforeRestMs) / REST_MS;
@@ -161,8 +175,13 @@ async function measure(installed: Installed, limits: MemoryLimits): Promise<Row[
       limit: 3_000,
     },
     { name: 'all pods are killed, until all are ready', value: restartMs / 1_000, unit: 's' },
-    { name: 'EgressIPs that moved in the restart', value: moved.length, unit: '', limit: 0 },
-    { name: 'CPU of all pods after the restart', value: cores, unit: 'cores' },
+    {
+      name: 'EgressIPs that moved in the restart or the silence',
+      value: moved.length,
+      unit: '',
+      limit: 0,
+    },
+    { name: 'CPU of all pods after both', value: cores, unit: 'cores', limit: 0.6 },
     ...[...peaksMib].map(([name, value]) => ({
       name: `${name}: peak memory`,
       value,

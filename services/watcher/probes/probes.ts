@@ -133,7 +133,8 @@ export class Probes {
   /** The probes that are due. The host of a witness is also probed while its agent is down. */
   probe(isWitness: (name: string) => boolean = () => false): readonly Action[] {
     if (this.#nowMs < this.#dueMs) return [];
-    const schedule = new Schedule(this.settings, this.nodes.size, isWitness);
+    const { isolated } = this.isolation;
+    const schedule = new Schedule(this.settings, this.nodes.size, isWitness, isolated);
     const actions: Action[] = [];
     const active: ProbedNode[] = [];
     let firstHosts = 0;
@@ -193,6 +194,7 @@ export class Probes {
       if (!node.host.busy || this.#nowMs - node.host.startedMs >= hostMs)
         silentMs = Math.max(silentMs, sinceMs);
     }
+    if (schedule.isThrottled) return actions;
     // The nodes of a rack do not fail in the same millisecond, so an early answer is not enough.
     return [...actions, ...this.#sweep(Math.min(this.#nowMs, silentMs + patienceMs(settings)))];
   }

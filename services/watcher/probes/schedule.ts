@@ -12,22 +12,30 @@ export const sweepPauseMs = (nodes: number): number => 2 * NODE_MS * nodes;
 const HOST_INTERVALS = 60;
 
 export class Schedule {
+  /** An isolated prober of many nodes may only be overloaded, and extra probes would keep it so. */
+  readonly isThrottled: boolean;
   readonly #settings: Settings;
   readonly #intervalMs: number;
   readonly #slotMs: number | undefined;
   readonly #isWitness: (name: string) => boolean;
 
-  constructor(settings: Settings, nodes: number, isWitness: (name: string) => boolean) {
+  constructor(
+    settings: Settings,
+    nodes: number,
+    isWitness: (name: string) => boolean,
+    isIsolated: boolean,
+  ) {
     this.#isWitness = isWitness;
     this.#settings = settings;
     this.#intervalMs = Math.max(settings.intervalMs, nodes * NODE_MS);
+    this.isThrottled = isIsolated && this.#intervalMs > settings.intervalMs;
     this.#slotMs = nodes <= (settings.mostInOneGroup ?? 0) ? this.#intervalMs : settings.slotMs;
   }
 
   /** When the next probe of the agent is due. In doubt, a large cluster does not wait as long. */
   agentDueMs({ agent, failingMs, reachable, hash }: ProbedNode): number {
     const dueMs = this.#next(hash, 1, agent.startedMs);
-    if (failingMs === undefined || reachable === false) return dueMs;
+    if (failingMs === undefined || reachable === false || this.isThrottled) return dueMs;
     return Math.min(dueMs, agent.startedMs + this.#settings.intervalMs);
   }
 

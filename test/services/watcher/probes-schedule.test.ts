@@ -101,6 +101,18 @@ describe('probes', () => {
     }
   });
 
+  it('keep their rate while the prober is isolated, and lose no node afterwards', () => {
+    const timeline = new Timeline(1_500, usualProbes, 100);
+    const outage = { from: 6_000, to: 18_000, path: 'agent' } as const;
+    timeline.fail(timeline.names(0, 1_500), outage).run(12_000);
+    assert.ok(timeline.isolated);
+    const before = timeline.probes;
+    const perSecond = (timeline.run(18_000).probes - before) / 6;
+    assert.ok(perSecond <= 1_000, `${perSecond} probes of agents and hosts each second`);
+    timeline.run(22_000);
+    assert.deepEqual([timeline.isolated, timeline.lost, timeline.suspects], [false, [], []]);
+  }).timeout(60_000);
+
   it('skip a node whose last probe is still running', () => {
     const watched = new Watched(usualProbes).observe(egressIPs, listed(NODES, nodes.slice(0, 1)));
     for (let ticks = 0; ticks < 30; ticks++) watched.tick();
