@@ -23,8 +23,14 @@ interface Row {
 
 /** Makes the README from the text of `values.yaml`. */
 export function readmeOf(values: string): string {
-  const rows = rowsOf(values).map(({ path, usual, comment }) => {
-    return `| \`${path}\` | ${shown(usual)} | ${comment} |\n`;
+  // Values with the same default and meaning, such as those of each component, share a row.
+  const groups = Map.groupBy(
+    rowsOf(values),
+    ({ usual, comment }) => `${shown(usual)} | ${comment}`,
+  );
+  const rows = [...groups].map(([cells, group]) => {
+    const paths = group.map(({ path }) => `\`${path}\``).join(', ');
+    return `| ${paths} | ${cells} |\n`;
   });
   return head + rows.join('');
 }

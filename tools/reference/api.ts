@@ -32,19 +32,22 @@ export function apiSections(): string[] {
     return versions.map(({ name, schema: { openAPIV3Schema: root } }) => {
       const rows = ['spec', 'status'].flatMap((key) => rowsOf(root.properties?.[key], key));
       const title = `${names.kind} (${code(`${group}/${name}`)}${short})`;
-      const shortened = rows.map((row) => withoutRepetition(row, names.kind, firstKinds));
-      return section(title, ['field', 'type', 'meaning'], shortened);
+      const byKind = Map.groupBy(rows, (row) => firstKindOf(row, names.kind, firstKinds));
+      const table = section(title, ['field', 'type', 'meaning'], byKind.get(names.kind) ?? []);
+      const references = [...byKind]
+        .filter(([kind]) => kind !== names.kind)
+        .map(([kind, shared]) => `As in ${kind}: ${shared.map(([field]) => field).join(', ')}.`);
+      return [table, ...references].join('\n\n');
     });
   });
 }
 
-/** A field that an earlier kind has with the same meaning only refers to that kind. */
-function withoutRepetition(row: string[], kind: string, firstKinds: Map<string, string>): string[] {
+/** The first kind that has this field with the same type and meaning. */
+function firstKindOf(row: string[], kind: string, firstKinds: Map<string, string>): string {
   const key = row.join('\n');
-  const firstKind = firstKinds.get(key);
-  if (firstKind !== undefined) return [...row.slice(0, -1), `As in ${firstKind}.`];
-  firstKinds.set(key, kind);
-  return row;
+  const firstKind = firstKinds.get(key) ?? kind;
+  firstKinds.set(key, firstKind);
+  return firstKind;
 }
 
 function rowsOf(parent: Schema | undefined, path: string): string[][] {
@@ -55,7 +58,11 @@ function rowsOf(parent: Schema | undefined, path: string): string[][] {
     const usual = 'default' in field ? ` Default: ${code(JSON.stringify(field.default))}.` : '';
     // Markdown would hide `<name>` as a tag.
     const meaning = (field.description ?? '').replaceAll('<', '\\<') + usual;
-    return [[code(`${path}.${key}`), type, meaning], ...rowsOf(field, `${path}.${key}`)];
+    const name = code(`${path}.${key}`);
+    const inner = rowsOf(field, `${path}.${key}`);
+    if (path !== 'status' || inner.length === 0) return [[name, type, meaning], ...inner];
+    // Users do not write a status, so its inner fields are only named.
+    return [[name, type, `${meaning} Fields: ${inner.map(([child]) => child).join(', ')}.`]];
   });
 }
 

@@ -15,7 +15,7 @@ export const settingSections = (): string[] => [
   ),
   section(
     'The file of probe settings',
-    ['key', 'meaning', 'allowed'],
-    Object.values(probeFile).map((one) => [code(one.name), one.about, one.allowed]),
+    ['key', 'allowed'],
+    Object.values(probeFile).map((one) => [code(one.name), one.allowed]),
   ),
 ];
