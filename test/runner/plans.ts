@@ -129,7 +129,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     isPinned: true,
     hasChecks: false,
     patterns: [
-      'simulator/mutants/**',
+      'simulator/{mutants,fuzz}/**',
       '{chart,servers/dev,attack,contract}/**',
       ...Object.keys(firstCases).map((file) => file.replace('test/', '')),
     ],

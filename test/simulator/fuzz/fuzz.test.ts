@@ -36,6 +36,7 @@ const refused: readonly (readonly [what: string, by: 'both' | 'ours', change: Ch
     config({ localASN: 1, availabilityZones: [zone('::ffff:10.9.1.1', 1)] }),
   ],
   ['a time that is too long', 'ours', config({ ...zones, connectTime: '65536s' })],
+  ['a hold time that is too short', 'ours', config({ ...zones, holdTime: '2s' })],
   ['a name in capitals', 'ours', routing('Blue', '10.1.0.0/16')],
   ['a subnet with host bits', 'ours', routing('x', '10.1.0.1/16')],
   ['a bare address', 'ours', routing('x', '10.1.0.1')],

@@ -18,6 +18,7 @@ export const pools: Readonly<Record<string, Pool>> = {
   localASN: { good: [65_001, 65_001, 65_010], odd: [0, 64_512, 4_294_967_295, 4_294_967_296] },
   remoteASN: { good: [64_512], odd: [0, 64_513, -1, 4_294_967_296] },
   connectTime: { good: ['10s', '2m'], odd: ['soon', '0s', '1h90s', '65536s', '-1s'] },
+  holdTime: { good: ['9s', '3m'], odd: ['soon', '2s', '65536s'] },
   address: {
     good: ['10.9.1.1', '10.9.1.2', '10.9.2.1', '10.9.3.1'],
     odd: ['10.0.0.300', '::ffff:10.9.1.1', 'router-a', '10.9.1.1/32', 'fd00::9', '10.9.1.1'],

@@ -16,6 +16,11 @@ const hasAws = (spec: unknown): boolean => property(spec, 'aws') !== undefined;
 const isIP = (text: string): boolean =>
   isIPv4(text) || (addressOf(text) !== '' && !isIPv4(addressOf(text)));
 
+const isDurationFrom =
+  (minSeconds: number): Rule =>
+  (self) =>
+    secondsOf(String(self)) >= minSeconds && secondsOf(String(self)) <= 65_535;
+
 const rules: readonly (readonly [begins: string, rule: Rule])[] = [
   [
     "self.metadata.name == 'cluster'",
@@ -30,10 +35,8 @@ const rules: readonly (readonly [begins: string, rule: Rule])[] = [
   ['self == oldSelf', (self, before) => before === undefined || isDeepStrictEqual(self, before)],
   ['isIP(self)', (self) => isIP(String(self))],
   ['isCIDR(self) && string', (self) => isMasked(String(self))],
-  [
-    "duration(self) >= duration('1s')",
-    (self) => secondsOf(String(self)) >= 1 && secondsOf(String(self)) <= 65_535,
-  ],
+  ["duration(self) >= duration('1s')", isDurationFrom(1)],
+  ["duration(self) >= duration('3s')", isDurationFrom(3)],
   [
     'size(self) != 2',
     (self) => {
