@@ -38,7 +38,7 @@ export interface ZoneObject {
   readonly observed: ManagedObject | undefined;
   /**
    * `incompatible`: frr-k8s refuses the new spec while copies of the old one exist; `blocked`: it
-   * cannot be created yet; `foreign`: an object of that name is not ours.
+   * cannot be written yet; `foreign`: an object of that name is not ours.
    */
   readonly state: 'applied' | 'pending' | 'incompatible' | 'blocked' | 'foreign';
   /** Why it is blocked or foreign. */
@@ -111,17 +111,17 @@ function zoneObjectOf(
   const ours = found && forWholeZone(found);
   const zone = { group, name, spec, observed: ours ?? foreign, text: '' };
   if (foreign !== undefined) return { ...zone, state: 'foreign', text: notOursText(object, name) };
+  const other = old.find((one) => areIncompatible(one.spec, spec) && sharesNode(state, one, group));
+  if (other !== undefined) {
+    const text = `${name} is ${ours ? 'updated' : 'created'} once ${other.name} is deleted`;
+    return { ...zone, state: 'blocked', text, blocker: other.name };
+  }
   if (ours !== undefined) {
     if (areIncompatible(ours.spec, spec)) return { ...zone, state: 'incompatible' };
     // The server may add fields, but one more term in the selector selects other nodes.
     const isApplied =
       isAsDesired({ labels: frrLabels, removedLabels: [], spec }, ours) && sameNodes(group, ours);
     return { ...zone, state: isApplied ? 'applied' : 'pending' };
-  }
-  const other = old.find((one) => areIncompatible(one.spec, spec) && sharesNode(state, one, group));
-  if (other !== undefined) {
-    const text = `${name} is created once ${other.name} is deleted`;
-    return { ...zone, state: 'blocked', text, blocker: other.name };
   }
   const previous = decidedOn(state, object, name);
   const isReplaced = previous?.desired === 'present' && areIncompatible(previous.spec, spec);

@@ -202,3 +202,20 @@ describe('the plan of new session settings', () => {
     assert.equal(isCutOff(cluster), true);
   });
 });
+
+describe('a zone that takes over the neighbor of a removed zone on its nodes', () => {
+  it('gets new settings once that zone is gone, and the network keeps a path', async () => {
+    const cluster = await routed('ab');
+    const { zones } = configIn(cluster);
+    await edit(cluster, { zones: [...zones, { ...zone('a', '10.0.9.9'), nodeSelector: {} }] });
+    await cluster.pass(5 * MINUTE);
+    const merged = [zone('a', '10.0.1.47', '10.0.9.9'), ...zones.slice(1)];
+    await edit(cluster, { zones: merged, holdTime: '9s' });
+    for (let step = 0; step < 60; step++) {
+      assert.notEqual(nextHops(cluster), '');
+      await cluster.pass(MINUTE / 4);
+    }
+    assert.deepEqual([zonesWith(cluster, '"9s"'), nextHops(cluster)], ['ab', 'ab']);
+    assert.equal(cluster.condition(APPLIED), 'True Applied');
+  });
+});
