@@ -103,6 +103,12 @@ describe('beside bgp-cloud-connector in a namespace of its own, Sluice', functio
         bgp.get('routeadvertisements', 'bgp-cc-route-advertisements')?.status?.status ===
         'Accepted',
     );
+    await bgp.until(
+      'OVN-Kubernetes creates the network',
+      () =>
+        bgp.condition('clusteruserdefinednetworks', 'cluster-udn-prod', 'NetworkCreated')
+          ?.status === 'True',
+    );
     original = await read();
   });
 
