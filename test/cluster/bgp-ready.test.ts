@@ -111,6 +111,11 @@ describe('BGP routing', function () {
   });
 
   it('writes nothing while nothing changes, and nothing after a restart', async () => {
+    // Ready needs only one session, and frr-k8s is silent while it waits to reload another zone.
+    await system.until(
+      'all sessions are established',
+      () => system.condition('cudnbgpconfigs', 'cluster', 'SessionsEstablished')?.status === 'True',
+    );
     const before = await system.untilIdle();
     await system.assertIdle(before);
     await system.services.restart();
