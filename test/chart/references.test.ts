@@ -19,6 +19,8 @@ import { objectsIn, type Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { untilPoliciesApply } from '../../dev/controlplane/policies.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
+import { frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
+import { GENERATED } from '../../dev/emulators/ovnk/objects.ts';
 import { fixture } from '../fixture.ts';
 import { layer3, theirs } from '../services/bgp-objects/networks.ts';
 import {
@@ -156,7 +158,13 @@ describe('RouteAdvertisements with the rights of the chart', function () {
     await Promise.all(['prod', 'blue'].map((name) => remove('bgproutings', name)));
     await remove('bgpcloudconfigurations', 'cluster');
     await untilOnlyForeign();
-    assert.deepEqual(bgp.names('frrconfigurations'), []);
+    // They must be gone by now, but their watch may not show it yet.
+    const { items } = await site.api.get(frrConfigurations);
+    const names: string[] = items.map(({ metadata }: ApiObject) => metadata.name);
+    assert.deepEqual(
+      names.filter((name) => !name.startsWith(GENERATED)),
+      [],
+    );
   });
 
   it('advertise a networkRef, and withdraw it with the agreement or the routing', async () => {
@@ -194,6 +202,11 @@ describe('RouteAdvertisements with the rights of the chart', function () {
     const name = `cudn-bgp-ref-${await offer('red', '10.112.0.0/16')}`;
     plane.expectRefusal(new RegExp(`get ${ADVERTISEMENTS}/${name}`));
     await bgp.create(reference('red'));
+    // The routing is also Degraded until Sluice has seen the label of the network.
+    await bgp.until(
+      'its network is resolved',
+      () => bgp.condition('bgproutings', 'red', 'NetworkResolved')?.status === 'True',
+    );
     await bgp.untilPhase('bgproutings', 'red', 'Degraded');
     assert.match(bgp.condition('bgproutings', 'red', 'Degraded').message, /is forbidden/);
     assert.equal((await api.call('GET', `${ADVERTISEMENTS}/${name}`)).status, 404);
