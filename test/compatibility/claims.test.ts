@@ -199,6 +199,10 @@ for (const { commit, version, hasRecords } of releases)
       const groups = [{ name: 'main', addresses: ['10.0.8.1-10.0.40.255'] }];
       await today.api.patch(path, { spec: { groups } });
       // The status for the new size would overwrite the holds.
+      await eventually('the status has the new size', { withinMs: 30_000 }, async () => {
+        const { metadata, status } = await today.api.get(path);
+        return status.observedGeneration === metadata.generation;
+      });
       await today.untilAtRest();
       await today.api.patch(`${path}/status`, { status: { holds: longHolds(700) } });
       await eventually('the record is packed', { withinMs: 30_000 }, async () => {
