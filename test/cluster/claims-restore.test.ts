@@ -17,6 +17,7 @@ import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { parseRecord } from '../../services/assigner/claims/record.ts';
 import { steps } from '../hooks.ts';
 import { assignable, Site } from './beside-site.ts';
 import { patientProbes } from './beside-steps.ts';
@@ -105,6 +106,10 @@ describe('a restore by the guide', function () {
   });
 
   it('keeps all addresses and holds in a new cluster, beside a waiting claim', async () => {
+    await eventually('the record has the last claim', { withinMs: 60_000 }, async () => {
+      const record = (await dmz()).metadata.annotations?.['sluice.dev/record'] ?? '';
+      return [...parseRecord('dmz', record, true)].some(({ address }) => address === '10.0.1.13');
+    });
     await site.untilAtRest();
     const holds = async () => (await site.api.get(`${ranges}/dmz`)).status.holds;
     const [before] = await holds();
