@@ -1,6 +1,7 @@
 /** Sluice with real frr-k8s, its real webhook, and FRR on two nodes and four upstream routers. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MAX_RELOAD_MS, ROUTES_DELAY_MS } from '../../../core/rollout.ts';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import type { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -93,7 +94,9 @@ describeRealBgp('Sluice with real FRR', function (ground) {
 
   it('enables BFD zone by zone without a denial', async () => {
     await system.create(configOf(neighborsOf, { livenessDetection: 'bfd' }));
-    await rig.sessions.are(are([...ofA, ...ofB], 'Established Up'), 120_000);
+    // Each zone waits for the routes of the other one, and then for its own reload.
+    const rolloutMs = 2 * (ROUTES_DELAY_MS + MAX_RELOAD_MS);
+    await rig.sessions.are(are([...ofA, ...ofB], 'Established Up'), rolloutMs);
     const history = system.watched.get('cudnbgpconfigs')?.history ?? [];
     const reasons = history.flatMap(({ object }) =>
       (object.status?.conditions ?? []).map(({ reason }: { reason: string }) => reason),
