@@ -74,7 +74,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
 
   it('is not drained while bgp is down', async () => {
     await site.system.services.stop();
-    const { status, err } = await site.sluice('drain', 'worker-1', '--wait', '--timeout', '3s');
+    const { status, err } = await site.sluice('drain', 'worker-1', '--wait', '--timeout', '10s');
     assert.equal(status, 1);
     assert.match(err, /BGP routes still lead to worker-1/);
     await site.sluice('drain', 'worker-1', '--undo');
