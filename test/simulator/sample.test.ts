@@ -23,6 +23,7 @@ const samples = {
   'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
   'with a second edit beside a drained zone': [5_001_575],
   'with a hand-over that is written late': [4_000_096],
+  'with a release that outlasts the first minute of its hold': [4_000_812],
   'with refusals of the cloud that are read together': [4_000_303],
 };
 

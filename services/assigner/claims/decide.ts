@@ -40,10 +40,15 @@ export function decideClaims(state: State): Output<never> {
     if (entry !== undefined) claims.enqueue(entry);
   }
   const events: NewEvent[] = [];
+  // A release depends on the age of its hold, so a replay must judge it at the same time. The
+  // runtime records a cycle without events only if it has several slices.
+  let hasRelease = false;
   for (let done = 0; done < SLICE; done++) {
     const entry = claims.take();
-    if (entry !== undefined) events.push(...decideClaim(state, entry));
-    else if (claims.nextRangesMs(nowMs) <= nowMs) break;
+    if (entry !== undefined) {
+      events.push(...decideClaim(state, entry));
+      hasRelease ||= claims.releasing.has(entry);
+    } else if (hasRelease || claims.nextRangesMs(nowMs) <= nowMs) break;
     else return rest(events, Math.min(claims.nextRangesMs(nowMs), claims.timers.nextMs));
   }
   return unfinished(events);
