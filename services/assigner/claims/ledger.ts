@@ -88,9 +88,19 @@ function inMemory({ claims }: State): Iterable<Tenancy> {
 }
 
 function* lasting(state: State, before: Ledger): Generator<Tenancy> {
-  for (const last of before.values())
+  for (const last of before.values()) {
     if (last.state === 'refused') yield* refusal(state, last);
-    else if (last.state === 'held' && !isTaken(state, last)) yield* hold(state, last, last.sinceMs);
+    if (last.state !== 'held' || isTaken(state, last)) continue;
+    yield* hold(state, last, wasReplacedUnseen(state, last) ? state.nowMs : last.sinceMs);
+  }
+}
+
+/** A replacement ended while the assigner was down, so the claim may just have used the address. */
+function wasReplacedUnseen({ claims }: State, { claim }: Tenancy): boolean {
+  const entry = claims.entries.get(claim);
+  if (entry?.decided?.stage !== 'Replacing' || claims.releasing.has(entry)) return false;
+  const kept = entry.decided.allocation?.addresses ?? [];
+  return addressesIn(entry.egressIP).every((address) => kept.includes(address));
 }
 
 function* ended(state: State, before: Ledger): Generator<Tenancy> {

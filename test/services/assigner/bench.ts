@@ -95,6 +95,12 @@ export class Bench {
     return this.decide();
   }
 
+  /** The assigner misses this time, and the facts at its end, until it is restarted. */
+  miss(ms: number, facts: readonly Fact[]): void {
+    this.#driver.nowMs += ms;
+    for (const fact of facts) this.log.add('watcher', fact);
+  }
+
   /** Restarts the assigner, which reads this stream before the other one. */
   replayFrom(first: ServiceName): readonly Decision[] {
     return this.replay((log) =>

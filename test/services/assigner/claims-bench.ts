@@ -23,6 +23,8 @@ export class ClaimBench {
   readonly egressIPs = new Map<string, EgressIP>();
   /** The statuses of ranges are not written. */
   isRangeStuck = false;
+  /** While this is a list, it gets the writes for claims, which are not carried out. */
+  delayed: Fact[] | undefined;
   #serial = 0;
 
   constructor(nodes = [node('a', 1), node('b', 2)], platform: '' | 'AWS' = '') {
@@ -96,6 +98,15 @@ export class ClaimBench {
     return this;
   }
 
+  /** The assigner is down for this time, at whose end the delayed writes are carried out. */
+  restartAfter(ms: number): this {
+    const facts = this.delayed ?? [];
+    this.delayed = undefined;
+    this.#store(facts);
+    this.bench.miss(ms, facts);
+    return this.restart();
+  }
+
   pass(ms: number): this {
     this.#follow(this.bench.advance(ms));
     return this;
@@ -110,6 +121,11 @@ export class ClaimBench {
   }
 
   #observe(facts: readonly Fact[]): readonly Decision[] {
+    this.#store(facts);
+    return this.bench.observe(facts);
+  }
+
+  #store(facts: readonly Fact[]): void {
     for (const fact of facts) {
       if (fact.kind === 'RangeObserved') this.ranges.set(fact.range.name, fact.range);
       if (fact.kind === 'ClaimObserved') this.claims.set(claimKey(fact.claim), fact.claim);
@@ -118,7 +134,6 @@ export class ClaimBench {
       if (fact.kind === 'ClaimDeleted') this.claims.delete(fact.name);
       if (fact.kind === 'EgressIPDeleted') this.egressIPs.delete(fact.name);
     }
-    return this.bench.observe(facts);
   }
 
   #follow(first: readonly Decision[]): void {
@@ -130,7 +145,11 @@ export class ClaimBench {
   }
 
   #resultOf(decision: Decision): readonly Fact[] {
-    if (decision.kind === 'ClaimDecided') return this.#written(decision);
+    if (decision.kind === 'ClaimDecided') {
+      const facts = this.#written(decision);
+      this.delayed?.push(...facts);
+      return this.delayed ? [] : facts;
+    }
     if (decision.kind === 'RangeDecided') {
       const range = this.isRangeStuck ? undefined : this.ranges.get(decision.name);
       return range ? [{ kind: 'RangeObserved', range: { ...range, status: decision.status } }] : [];

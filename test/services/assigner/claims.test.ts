@@ -166,6 +166,20 @@ describe('a released address', () => {
       assert.equal(site.pass(20_000).state(BANK), 'Assigned 10.0.0.100');
     });
 
+  for (const hours of [0.5, 2])
+    it(`is held from the end of a hand-over in an outage of ${hours} hours`, () => {
+      const site = withWeb();
+      site.delayed = [];
+      site.range(THREE, { handOver: [{ address: '10.0.0.102', claim: WEB }] });
+      assert.deepEqual(site.egressIPs.get('claim.shop.web')?.addresses, ['10.0.0.100']);
+      assert.deepEqual(site.bench.replay(), []);
+      site.restartAfter(hours * HOUR).claim(BANK, { addresses: ['10.0.0.100'] });
+      assert.equal(site.state(WEB), 'Assigned 10.0.0.102');
+      assert.deepEqual(site.bench.replay(), []);
+      assert.equal(site.pass(HOUR - 10_000).state(BANK), 'AddressUnavailable');
+      assert.equal(site.pass(20_000).state(BANK), 'Assigned 10.0.0.100');
+    });
+
   it('does not count as recorded by a hold of all addresses that began earlier', () => {
     const site = withWeb().range(THREE, { record: 'complete uid-of-the-backup' }).pass(30_000);
     assert.equal(site.counts(), 'AllHeld 1 2 0');
