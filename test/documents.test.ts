@@ -155,7 +155,8 @@ describe('the documents', () => {
 
   it('README.md installs with the command of the manual, in assist', () => {
     const command = documented('docs/install/install.md', 'helm install sluice');
-    assert.equal(documented('README.md', 'helm install').trim(), `${command} --set way=assist`);
+    assert.equal(documented('README.md', 'helm install'), command);
+    assert.match(command, / --set way=assist$/);
   });
 
   it('ARCHITECTURE.md follows an event through functions that exist', () => {

@@ -29,14 +29,14 @@ interface PodObject {
   };
 }
 
-/** Runs the `helm install` of the manual; returns what it prints. */
+/** Runs the `helm install` of the manual, with `options` for its way; returns what it prints. */
 export async function install(
   cluster: Cluster,
   build: Build = workTree,
   options = '',
 ): Promise<string> {
   const printed = documented('docs/install/install.md', 'helm install sluice');
-  const command = printed.replace(workTree.chart, build.chart);
+  const command = printed.replace(workTree.chart, build.chart).replace(' --set way=assist', '');
   const notes = await cluster.shell(`${command.replace('IMAGE', build.image)} ${options} 2>&1`);
   await untilHealthy(cluster);
   return notes;
