@@ -151,8 +151,8 @@ function forwardingProblems(
 ): readonly Problem[] {
   if (aws === undefined || nodes.length === 0) return [];
   const cause =
-    `Sluice does not make ${list(nodes, MAX_NAMED)} forward, so ${traitsOf(aws.region).name} ` +
-    `may drop the outgoing traffic of pods of ${object} there`;
+    `Sluice does not turn on forwarding for ${list(nodes, MAX_NAMED)}, ` +
+    `so ${traitsOf(aws.region).name} may drop the outgoing traffic of pods of ${object} there`;
   const setting =
     api === undefined
       ? 'set spec.aws.sourceDestCheckScope to AllNodes'
