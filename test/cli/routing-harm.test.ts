@@ -88,7 +88,10 @@ describe('pods that lose their outgoing traffic', () => {
 
   it('are a warning on AWS, for the workers that do not forward', async () => {
     const cluster = await routed({ zones: [], aws: givenAws });
-    assert.match(status(cluster), /warning NodesNotForwarding: .* forwarding for plain, so/);
+    assert.match(
+      status(cluster),
+      /warning NodesNotForwarding: Sluice does not turn on forwarding for plain, so/,
+    );
     const aws = { ...givenAws, forwardingNodeSelector: { matchLabels: {} } };
     assert.doesNotMatch(status(await routed({ zones: [], aws })), /NodesNotForwarding/);
   });
