@@ -5,6 +5,7 @@ import { NODES } from '../../../core/kinds.ts';
 import { Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { openFrr } from './daemon.ts';
+import { frrDaemonSet, frrNamespace } from './objects.ts';
 import type { Session } from './rules.ts';
 import { openWebhook } from './webhook.ts';
 
@@ -24,7 +25,9 @@ export async function openFrrDaemonSet(
     const own = all.find((one) => property(one, 'type') === 'InternalIP');
     return accepts(peer, textOf(property(own, 'address')));
   };
-  const frr = await openFrr(plane, { answers, pollMs: 1_000 });
+  await plane.api.apply(frrNamespace);
+  const { metadata } = await plane.api.apply(frrDaemonSet);
+  const frr = await openFrr(plane, { answers, pollMs: 1_000, daemonSetUid: metadata.uid });
   const webhook = await openWebhook(plane.api);
   const withPod = new Set<string>();
   const update = async (): Promise<void> => {

@@ -6,6 +6,7 @@ import {
   FRR_NAMESPACE,
   type FrrConfiguration,
   frrConfigurations,
+  frrDaemonSet,
   frrNamespace,
   frrPods,
   type Labels,
@@ -24,6 +25,8 @@ export interface FrrOptions {
   readonly pollMs?: number;
   /** Whether the neighbor accepts the session now; default: always. */
   readonly answers?: (session: Session) => boolean;
+  /** The uid of the DaemonSet that owns the pods; default: they have no owner. */
+  readonly daemonSetUid?: string;
 }
 
 export type PodState = 'NotReady' | 'Ready';
@@ -59,6 +62,7 @@ class Frr implements FrrDouble {
   readonly #plane: ControlPlane;
   readonly #delays: Delays;
   readonly #answers: (session: Session) => boolean;
+  readonly #owners: readonly object[];
   readonly #configs: Watched<FrrConfiguration & KubeObject>;
   readonly #nodes: Watched<KubeObject & { readonly metadata: { readonly labels?: Labels } }>;
   /** Node → its pod. */
@@ -76,6 +80,7 @@ class Frr implements FrrDouble {
       pollAfterReloadMs: () => 0,
     };
     this.#answers = options.answers ?? (() => true);
+    this.#owners = options.daemonSetUid === undefined ? [] : [ownerOf(options.daemonSetUid)];
     this.#configs = new Watched(plane, frrConfigurations);
     this.#nodes = new Watched(plane, '/api/v1/nodes');
     void this.#configs.start();
@@ -91,7 +96,7 @@ class Frr implements FrrDouble {
   }
 
   async pod(node: string, state: PodState = 'Ready'): Promise<void> {
-    const { metadata } = await this.#plane.api.apply(podOf(node));
+    const { metadata } = await this.#plane.api.apply(podOf(node, this.#owners));
     const status = state === 'Ready' ? 'True' : 'False';
     const lastTransitionTime = new Date().toISOString().replace(/\.\d+Z$/, 'Z');
     const conditions = ['Ready', 'ContainersReady'].map((type) => {
@@ -183,16 +188,20 @@ class Frr implements FrrDouble {
 
 const podNameOf = (node: string): string => `frr-k8s-${node}`;
 
-const podOf = (node: string) => ({
+const ownerOf = (uid: string): object => ({
+  apiVersion: frrDaemonSet.apiVersion,
+  kind: frrDaemonSet.kind,
+  name: frrDaemonSet.metadata.name,
+  uid,
+  controller: true,
+});
+
+const podOf = (node: string, ownerReferences: readonly object[]) => ({
   ...{ apiVersion: 'v1', kind: 'Pod' },
   metadata: {
     ...{ name: podNameOf(node), namespace: FRR_NAMESPACE },
-    labels: { app: 'frr-k8s', component: 'frr-k8s' },
+    labels: frrDaemonSet.spec.template.metadata.labels,
+    ownerReferences,
   },
-  spec: {
-    nodeName: node,
-    hostNetwork: true,
-    containers: [{ name: 'frr-k8s', image: 'frr-k8s' }],
-    automountServiceAccountToken: false,
-  },
+  spec: { ...frrDaemonSet.spec.template.spec, nodeName: node },
 });

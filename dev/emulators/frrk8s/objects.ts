@@ -127,3 +127,23 @@ export const frrNamespace = {
   kind: 'Namespace',
   metadata: { name: FRR_NAMESPACE },
 };
+
+const podLabels: Labels = { app: 'frr-k8s', component: 'frr-k8s' };
+
+/** `kubectl drain` refuses a node unless the pod of frr-k8s belongs to a DaemonSet that exists. */
+export const frrDaemonSet = {
+  apiVersion: 'apps/v1',
+  kind: 'DaemonSet',
+  metadata: { name: 'frr-k8s', namespace: FRR_NAMESPACE },
+  spec: {
+    selector: { matchLabels: podLabels },
+    template: {
+      metadata: { labels: podLabels },
+      spec: {
+        hostNetwork: true,
+        containers: [{ name: 'frr-k8s', image: 'frr-k8s' }],
+        automountServiceAccountToken: false,
+      },
+    },
+  },
+};

@@ -1,0 +1,74 @@
+/** Tasks of the manual run beside `make up`, with the commands that it prints. */
+import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
+import { sluiceProgram } from '../../dev/controlplane/services.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import type { FrrSpec } from '../../dev/emulators/frrk8s/objects.ts';
+import { documented, documentedBlock } from '../e2e/documented.ts';
+import { UpSession } from './dev/up-session.ts';
+
+const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
+
+describe('a task of the manual', function () {
+  this.timeout(300_000);
+  let up: UpSession;
+
+  afterEach(() => up?.end());
+
+  /** The nodes for which OVN-Kubernetes has generated a prefix. */
+  async function advertisers(): Promise<string[]> {
+    const { items } = JSON.parse(await up.sh('kubectl get frrconfigurations -A -o json'));
+    const specs: FrrSpec[] = items.map(({ spec }: { spec: FrrSpec }) => spec);
+    return specs
+      .filter((spec) => spec.bgp?.routers?.some((router) => router.prefixes?.length))
+      .map((spec) => spec.nodeSelector?.matchLabels?.['kubernetes.io/hostname'] ?? '')
+      .sort();
+  }
+
+  async function untilAdvertisedBy(...nodes: string[]): Promise<void> {
+    await eventually(`${nodes.join()} advertise`, { withinMs: 90_000 }, async () =>
+      isDeepStrictEqual(await advertisers(), nodes),
+    );
+  }
+
+  it('gives a tenant its own nodes', async () => {
+    up = await UpSession.open('SAMPLE=1', 'WAY=confirmed');
+    const egressIP = {
+      apiVersion: 'k8s.ovn.org/v1',
+      kind: 'EgressIP',
+      metadata: { name: 'prod-web' },
+      spec: { egressIPs: ['203.0.113.200'], namespaceSelector: {} },
+    };
+    const untilOn = (node: string): Promise<string> =>
+      up.sh(`kubectl wait egressip/prod-web --for=jsonpath='{.status.items[0].node}'=${node}`);
+    await up.sh('kubectl delete egressip --all');
+    await up.sh('kubectl label node worker-4 k8s.ovn.org/egress-assignable=');
+    await up.sh(`echo '${JSON.stringify(egressIP)}' | kubectl apply -f -`);
+    await untilOn('worker-4');
+
+    await up.sh(`${SHELL}\n${documentedBlock('docs/guide/egress-ip.md', 'egress-pool=dmz')}`);
+
+    await untilOn('worker-1');
+    assert.equal(await up.end(), 0, up.errors);
+  });
+
+  it('drains a BGP router before its reboot, and brings its routes back', async () => {
+    up = await UpSession.open('SAMPLE=1', 'WAY=assist', 'PLAY=frr-k8s,ovn-kubernetes');
+    const step = (words: string): Promise<string> => {
+      const command = documented('docs/guide/rosa.md', words).replaceAll('NODE', 'worker-1');
+      return up.sh(`${SHELL}; ${command}`);
+    };
+    await up.sh('kubectl label node worker-1 bgp_router=true rack=a');
+    await up.sh('kubectl label node worker-2 bgp_router=true rack=b');
+    await up.sh('kubectl apply -f bgp-bare-metal.yaml');
+    await up.sh('kubectl wait bgprouting/shop --for=condition=Available --timeout=3m');
+    await untilAdvertisedBy('worker-1', 'worker-2');
+
+    assert.match(await step('kubectl drain NODE'), /^node\/worker-1 drained$/m);
+    await untilAdvertisedBy('worker-2');
+
+    await step('kubectl uncordon NODE');
+    await untilAdvertisedBy('worker-1', 'worker-2');
+    assert.equal(await up.end(), 0, up.errors);
+  });
+});
