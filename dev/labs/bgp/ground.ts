@@ -40,7 +40,7 @@ async function look(): Promise<Ground | string> {
   const lacking = Object.keys(packages).filter((file) => !existsSync(file));
   if (lacking.length > 0) {
     const wanted = [...new Set(lacking.map((file) => packages[file]))].join(' ');
-    return `FRR is not installed (Debian: apt-get install ${wanted})`;
+    return `FRR is not installed; on Debian: apt-get install ${wanted}`;
   }
   const missing = missingCommands(commands);
   if (missing !== '') return missing;
