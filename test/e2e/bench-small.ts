@@ -15,7 +15,7 @@ const rounds = count('ROUNDS', 3, 1, 100);
  * The built-in controller forgives one failed probe. So it needs up to two rounds of 5 s, and two
  * timeouts of 1 s.
  */
-const BUILT_IN_SECONDS = 12;
+export const BUILT_IN_SECONDS = 12;
 
 interface Round {
   readonly other: number;

@@ -9,7 +9,7 @@ import { smallInAssist, startBuiltIn } from './assist.ts';
 import { measureCutLeader, measureRack, measureRestart, measureUpgrade } from './bench-faults.ts';
 import { measureRest } from './bench-rest.ts';
 import { countFaults, rest, type Site } from './bench-site.ts';
-import { measureSmall } from './bench-small.ts';
+import { BUILT_IN_SECONDS, measureSmall } from './bench-small.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { workTree } from './cluster/images.ts';
 import type { Shape } from './cluster/layout.ts';
@@ -34,6 +34,7 @@ const losses = count('LOSSES', 12, 1, 100);
 const busySeconds = count('BUSY_SECONDS', 600, 1, 840);
 const workersOnly: Setup = { workers: 3, controlPlanes: 0 };
 const apart: Setup = { workers: 3, controlPlanes: 3 };
+const assist: Setup = { ...workersOnly, options: '--set way=assist', hasBuiltIn: true };
 const fast: Setup = { ...apart, options: '-f examples/values/fast-failover.yaml' };
 
 export const clusterParts: Readonly<Record<string, Part>> = Object.fromEntries([
@@ -44,6 +45,7 @@ export const clusterParts: Readonly<Record<string, Part>> = Object.fromEntries([
   ),
   part('e2e-busy', workersOnly, measureBusy),
   part('e2e-second-fault', workersOnly, measureRestart, measureCutLeader, measureUpgrade),
+  part('e2e-assist', assist, (site) => measureLosses(site, 6, BUILT_IN_SECONDS)),
   part('e2e-small', { ...workersOnly, options: smallInAssist, hasBuiltIn: true }, measureSmall),
   part('e2e-rest', { ...workersOnly, hasBuiltIn: true, isBare: true }, measureRest),
   part('e2e-rack', { ...apart, workers: 5 }, measureRack),
