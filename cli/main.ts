@@ -1,12 +1,11 @@
 /** Runs one command line and explains any failure in one sentence. */
 import { withOldFields } from '../adapters/old-names.ts';
 import { type Options, runProgram } from '../adapters/command-line.ts';
-import { Unanswered } from '../adapters/nats/connection.ts';
-import { StaleWriter } from '../core/ports.ts';
 import { printable } from '../core/sentences.ts';
 import { programOf } from './program.ts';
-import { exit, Failure } from './shared/failure.ts';
+import { exit } from './shared/failure.ts';
 import { writerOf } from './shared/formats.ts';
+import { asFailure } from './shared/log-failure.ts';
 import { joinNames } from './shared/object-name.ts';
 import { guarded, type Terminal } from './shared/terminal.ts';
 
@@ -32,15 +31,9 @@ export async function main(argv: readonly string[], screen: Terminal): Promise<n
 }
 
 function failureOf(error: unknown): { readonly exitCode: number; readonly message: string } {
-  if (error instanceof Failure)
-    return { exitCode: error.exitCode, message: printable(error.message) };
-  if (error instanceof StaleWriter)
-    return {
-      exitCode: exit.unavailable,
-      message: `the event log was replaced while reading (${error.message}). Run the command again`,
-    };
-  if (error instanceof Unanswered)
-    return { exitCode: exit.unavailable, message: `NATS does not answer (${error.message})` };
+  const failure = asFailure(error);
+  if (failure !== undefined)
+    return { exitCode: failure.exitCode, message: printable(failure.message) };
   // A bug: the stack shows where.
   const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return { exitCode: exit.notFine, message };

@@ -2,7 +2,6 @@
 import { sleep } from '../../adapters/clock.ts';
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
-import { Unanswered } from '../../adapters/nats/connection.ts';
 import {
   bgpFinding,
   checkedPaths,
@@ -24,6 +23,7 @@ import { wayNames, wayOf } from '../../core/ways.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { asFailure } from '../shared/log-failure.ts';
 import { findRelease, labelOf, refusal, type Release, userOf } from '../shared/release.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
@@ -220,8 +220,9 @@ async function inRelease(
   try {
     return [found, ...(await withLog(options, terminal, (log) => logFindings(log, terminal)))];
   } catch (error) {
-    if (!(error instanceof Failure || error instanceof Unanswered)) throw error;
-    return [found, { check: 'event log', state: 'problem', detail: error.message, advice: '' }];
+    const failure = asFailure(error);
+    if (failure === undefined) throw error;
+    return [found, { check: 'event log', state: 'problem', detail: failure.message, advice: '' }];
   }
 }
 

@@ -114,5 +114,6 @@ const noLog = (silenceMs: number): Failure =>
   new Failure(
     exit.unavailable,
     `NATS answers, but has no event log (waited ${silenceMs / 1000} s). ` +
-      'Check that Sluice runs and that --prefix is right. List the streams: nats stream ls',
+      'Check that Sluice runs and that --prefix is right. Of three NATS servers, two must run. ' +
+      'List the streams: nats stream ls',
   );

@@ -1,6 +1,6 @@
 /** `sluice status`: which components run, where each egress IP is, and the state of BGP routing. */
 import { sleep } from '../../adapters/clock.ts';
-import { Unanswered } from '../../adapters/nats/connection.ts';
+import { isTransient } from '../../adapters/nats/api.ts';
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { serviceNames } from '../../core/events/event.ts';
@@ -57,7 +57,7 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
     if (asked.status === 'fulfilled') terminal.err(warningLines(asked.value.warnings));
     throw reading.reason;
   }
-  if (asked.status === 'rejected' && !(asked.reason instanceof Unanswered)) throw asked.reason;
+  if (asked.status === 'rejected' && !isTransient(asked.reason)) throw asked.reason;
   // The log can be read while NATS elects leaders and the components reconnect.
   let components = asked.status === 'fulfilled' ? asked.value : noneAnswers(terminal.nowMs());
   const screen = new Screen(ask, terminal);
