@@ -111,7 +111,7 @@ export const editedInEgressIP = (
 ];
 
 const newValue = (text: string | undefined): string =>
-  text === undefined ? 'removed' : `is ${cut(text, MAX_TEXT)}`;
+  text === undefined ? 'removed' : `is ${cut(text, MAX_TEXT) || 'empty'}`;
 
 /** None if the object is new. */
 export function specChanges(before: EgressIP | undefined, now: EgressIP): readonly SpecField[] {

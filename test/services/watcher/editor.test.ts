@@ -7,14 +7,21 @@ import { egressIPKind, nodeKindWith } from '../../../services/watcher/objects/ki
 
 interface Edit {
   readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
   readonly spec?: object;
   readonly manager?: string;
   readonly fields?: object;
 }
 
-const objectOf = ({ labels = {}, spec = {}, manager = '', fields = {} }: Edit): KubeObject => ({
+const objectOf = ({
+  labels = {},
+  annotations = {},
+  spec = {},
+  manager = '',
+  fields = {},
+}: Edit): KubeObject => ({
   metadata: {
-    ...{ name: 'one', uid: 'u', resourceVersion: '1', labels },
+    ...{ name: 'one', uid: 'u', resourceVersion: '1', labels, annotations },
     ...(manager !== '' && { managedFields: [{ manager, fieldsV1: fields }] }),
   },
   spec,
@@ -37,6 +44,11 @@ describe('a change on the log', () => {
   it('names who set a label', () => {
     const after = { labels: { pool: 'lan' }, manager: 'kubectl-label', fields: labelled };
     assert.equal(sentence(node(), {}, after), 'got label pool=lan (by kubectl-label)');
+  });
+
+  it('calls an annotation without a value empty', () => {
+    const key = 'sluice.dev/removed-egress-assignable';
+    assert.equal(sentence(node(), {}, { annotations: { [key]: '' } }), `${key} is empty`);
   });
 
   it('names who edited a selector', () => {
