@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import { OLD_DEFAULT_SERVER } from '../../adapters/old-names.ts';
 import type { Options, OptionSpec } from '../../adapters/command-line.ts';
+import { ApiError, isTransient } from '../../adapters/nats/api.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { LogOptions } from '../../adapters/nats/options.ts';
 import { compile, parseSelector } from '../../core/selector.ts';
@@ -232,7 +233,6 @@ function unreachable(place: string, why: string): Failure {
 
 async function hasMajority(settings: LogOptions): Promise<boolean> {
   const { openLog } = await import('../../adapters/nats/connect.ts');
-  const { ApiError, isTransient } = await import('../../adapters/nats/api.ts');
   const log = await openLog(settings);
   settings.signal?.addEventListener('abort', () => void log.close());
   try {

@@ -3,12 +3,10 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../../dev/controlplane/go-module.ts';
-import { sluiceProgram } from '../../dev/controlplane/services.ts';
-import { UpSession } from './dev/up-session.ts';
+import { SHELL, UpSession } from './dev/up-session.ts';
 
 const folder = join(repository, 'examples');
 const PLAY = 'PLAY=frr-k8s,ovn-kubernetes';
-const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
 
 const headOf = (file: string) =>
   readFileSync(join(folder, file), 'utf8').split('\napiVersion:')[0] ?? '';

@@ -1,13 +1,10 @@
 /** Tasks of the manual run beside `make up`, with the commands that it prints. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { sluiceProgram } from '../../dev/controlplane/services.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import type { FrrSpec } from '../../dev/emulators/frrk8s/objects.ts';
 import { documented, documentedBlock } from '../e2e/documented.ts';
-import { UpSession } from './dev/up-session.ts';
-
-const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
+import { SHELL, UpSession } from './dev/up-session.ts';
 
 describe('a task of the manual', function () {
   this.timeout(300_000);

@@ -14,6 +14,9 @@ import { eventually } from '../../../dev/controlplane/wait.ts';
 /** Prints two lines, then waits until the test closes its input. */
 const RUN = 'RUN=echo "$KUBECONFIG"; echo "$NATS_URL"; cat';
 
+/** Begins a script that stops at its first failure, and has the `sluice` of the checkout. */
+export const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
+
 export class UpSession {
   /** What `make up` has printed to stderr so far. */
   errors = '';
