@@ -187,6 +187,8 @@ export type Fact =
       readonly suspect?: boolean;
       /** Only its agent answers, not its own address: it takes longer to notice that it is down. */
       readonly hostSilent?: boolean;
+      /** What the fact before this one said. The first fact and earlier releases leave it out. */
+      readonly wasReachable?: boolean;
       readonly because: string;
     }
   /** The node is no longer probed: no EgressIP selects it, or it is not Ready. */

@@ -9,7 +9,7 @@ import { same } from '../../core/json.ts';
 import { selectionTopics } from '../../core/kinds.ts';
 import { compile, readSelector } from '../../core/selector.ts';
 import { showsFailure } from '../../core/removed-label.ts';
-import { trackLabel } from './assist/labels.ts';
+import { recallProbe, trackLabel } from './assist/labels.ts';
 import { certainSelector, ownSelectorOf, setEvidence, shownReading } from './assist/selectors.ts';
 import { applyToClaims } from './claims/apply.ts';
 import { ownerOf } from './placement/ownership.ts';
@@ -42,6 +42,7 @@ export function apply(state: State, stored: StoredEvent): void {
       if (!state.nodes.has(event.name)) return undefined;
       return observeNode(state, event.name, undefined, cause, stored.atMs);
     case 'ReachabilityObserved':
+      recallProbe(state, event, stored.atMs);
       return observeProbe(state, event.name, event, cause);
     case 'ReachabilityForgotten':
       if (!state.nodes.has(event.name)) return undefined;

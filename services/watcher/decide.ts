@@ -146,7 +146,8 @@ function reachabilityChange(state: State, name: string): NewEvent | undefined {
   const { uid, because } = node;
   const now = node.reported;
   if (now === undefined || isSame(reported, now)) return undefined;
-  const observed: Fact = { kind: 'ReachabilityObserved', name, uid, ...now, because };
+  const before = reported && { wasReachable: reported.reachable };
+  const observed: Fact = { kind: 'ReachabilityObserved', name, uid, ...now, ...before, because };
   return emit(state, observed, describe(now, because));
 }
 

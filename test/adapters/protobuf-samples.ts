@@ -186,8 +186,13 @@ function egress(values: Values) {
       },
     },
     EgressIPDeleted: of(WHO),
-    // Younger than the first release: its bytes have neither of the last two.
-    ReachabilityObserved: { ...of(`${WHO} reachable? because`), suspect: false, hostSilent: false },
+    ReachabilityObserved: {
+      ...of(`${WHO} reachable? because`),
+      // The bytes of the first release have none of these.
+      suspect: false,
+      hostSilent: false,
+      ...later(() => of('wasReachable?')).at(0),
+    },
     ReachabilityForgotten: of('name'),
     Synced: of('kinds* probing'),
     CloudPrivateIPConfigObserved: {

@@ -241,6 +241,60 @@ describe('assist', function () {
     assert.deepEqual([labelsIn(world), world.writes], ['a b c', []]);
   });
 
+  it('takes the label at once from a node that died together with the assigner', async () => {
+    await begin('a', 'b');
+    await world.stop(['assigner']);
+    await cut('a');
+    world.start();
+    await world.advance(200);
+    assert.equal(labelsIn(world), '(a) b');
+    await assertVerified(world);
+  });
+
+  it('forgives the first probes of a node also after a restart of the assigner', async () => {
+    await begin('a', 'b');
+    await world.stop(['assigner']);
+    world.prober.setReachable('c', false);
+    world.node('c');
+    await world.advance(1_500);
+    world.start();
+    await world.advance(200);
+    world.prober.setReachable('c', true);
+    await world.advance(10_000);
+    assert.deepEqual([labelsIn(world), world.writes], ['a b c', []]);
+  });
+
+  it('takes no label if the assigner starts while all nodes answer again in turn', async () => {
+    await begin('a', 'b');
+    await cut('a', 'b');
+    await world.advance(20_000);
+    assert.ok(reasonsIn(world).includes('LabelKept'));
+    await world.stop(['assigner']);
+    world.prober.setReachable('b', true);
+    await world.advance(2_000);
+    world.start();
+    await world.advance(200);
+    world.prober.setReachable('a', true);
+    await world.advance(10_000);
+    assert.deepEqual([labelsIn(world), world.writes], ['a b', []]);
+    await assertVerified(world);
+  });
+
+  it('lets a drain wait for a node that recovered just before the assigner started', async () => {
+    await begin('a', 'b');
+    await cut('b');
+    world.prober.setReachable('b', true);
+    await world.advance(SOON_MS);
+    await world.stop(['assigner']);
+    world.drain('a');
+    world.start();
+    await world.advance(1_000);
+    assert.equal(labelsIn(world), 'a b');
+    await world.advance(7_000);
+    assert.deepEqual([labelsIn(world), world.nodesOf('web')], ['(a) b', 'b']);
+    await assertVerified(world);
+  });
+
   it('leaves one label where it is when all nodes are drained', async () => {
     await begin('a', 'b');
     for (const node of ['a', 'b']) world.drain(node);

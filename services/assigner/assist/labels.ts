@@ -4,6 +4,7 @@
  */
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
+import type { Fact } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import { describeDrain } from '../../../core/node-annotations.ts';
 import { conditionTexts } from '../placement/node-condition.ts';
@@ -13,6 +14,8 @@ import { Arrivals, failedDrain } from './arrivals.ts';
 import { hasFailedDrain, hasLabel, hasRecord, type LabelState } from './label-state.ts';
 import { OtherNodes } from './other-nodes.ts';
 import { describeUnsteerable } from './selectors.ts';
+
+type ProbeResult = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;
 
 /**
  * A dead node waits this long for the verdict on nodes that failed with it. Otherwise the built-in
@@ -39,6 +42,20 @@ export function trackLabel(state: State, node: NodeState, cause: Cause | undefin
   if (label.decided?.action === 'add' && hasLabel(node)) label.recoveredMs = state.nowMs;
   if (isLabelDue(state, node)) label.cause = cause ?? label.cause;
   if (isSteered(state, node, label.decided) || label.decidedFailure !== '') state.steered.add(node);
+}
+
+/**
+ * A starting assigner reads only the last probe result of a node. This restores what `trackLabel`
+ * would have learned from the one before it, so that a restart changes no wait.
+ */
+export function recallProbe(state: State, result: ProbeResult, atMs: number): void {
+  const { label, probed } = state.node(result.name);
+  if (probed !== undefined) return;
+  label.hasAnswered = result.wasReachable === true;
+  const hasRecovered = result.reachable && result.wasReachable === false;
+  if (!hasRecovered) return;
+  label.sinceMs = atMs;
+  label.recoveredMs = atMs;
 }
 
 const isDown = (trouble: LabelState['trouble']): boolean => trouble !== '' && trouble !== 'drained';
