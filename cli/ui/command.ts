@@ -13,13 +13,13 @@ export const ui = (terminal: Terminal): CommandSpec => ({
   name: 'ui',
   summary: 'show a live map and a timeline in the browser',
   description:
-    'Serves a page on this machine: which node hosts which address, what is wrong, and why; what ' +
+    'Serves a map on this machine: which node hosts which address, what is wrong, and why; what ' +
     'happened before, and what a change would do. It only reads, and nobody else can open it.',
   operands: [],
   options: [
     { flags: '--port <number>', description: `port on this machine (default: ${PORT} if free)` },
     { flags: '--past <duration>', description: 'how far the timeline goes back', initial: '7d' },
-    { flags: '--no-browser', description: 'only print the address of the page' },
+    { flags: '--no-browser', description: 'only print the address of the map' },
     {
       flags: '--no-token',
       description: 'everybody who can connect to the port may read; for a pod with port-forwarding',
@@ -29,7 +29,7 @@ export const ui = (terminal: Terminal): CommandSpec => ({
     ...connectionOptions,
   ],
   examples: [
-    ['sluice ui', 'open the page'],
+    ['sluice ui', 'open the map'],
     ['sluice ui --no-browser --port 8080', 'print its address'],
   ],
   run: async (_, options) => {

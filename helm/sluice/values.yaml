@@ -73,7 +73,7 @@ publisher:
   env: []
 
 bgp:
-  # -- Runs the component that serves CUDNBgpConfig and CUDNBgpRouting.
+  # -- Runs the component that serves BGP routing.
   enabled: true
   # -- 2: one active and one standby replica, on different nodes. Or 1.
   replicas: 2

@@ -37,13 +37,13 @@ function routingMetrics(state: State): readonly Metric[] {
   const byPhase = phases.map(
     (phase): Metric => ({
       name: 'bgp_routings',
-      help: 'CUDNBgpRoutings by phase.',
+      help: 'Routings of both APIs, by phase.',
       kind: 'gauge',
       value: decided.filter((one) => one.phase === phase).length,
       labels: { phase },
     }),
   );
   const value = decided.filter(({ ownsNetwork }) => ownsNetwork).length;
-  const help = 'Networks that belong to a CUDNBgpRouting.';
+  const help = 'Networks that belong to a routing.';
   return [...byPhase, { name: 'bgp_owned_networks', help, kind: 'gauge', value }];
 }
