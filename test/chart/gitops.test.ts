@@ -127,6 +127,13 @@ describe('docs/install/gitops.md', function () {
       }
     });
 
+    it('names the kind of its volume claims, without which Argo CD stays OutOfSync', async () => {
+      const { spec } = (await helm.objects()).one('StatefulSet', 'sluice-nats');
+      assert.partialDeepStrictEqual(spec, {
+        volumeClaimTemplates: [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim' }],
+      });
+    });
+
     it('has expressions for Flux that the API server can read', async () => {
       const { spec } = parseYaml(block('yaml', 'healthCheckExprs')) as {
         spec: { healthCheckExprs: readonly Readonly<Record<string, string>>[] };

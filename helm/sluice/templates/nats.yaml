@@ -222,7 +222,10 @@ spec:
           emptyDir: { sizeLimit: {{ .Values.nats.storage.size }} }
   {{- else }}
   volumeClaimTemplates:
-    - metadata:
+    {{- /* The API server adds apiVersion and kind. Without them, Argo CD stays OutOfSync. */}}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
         labels: {{- include "sluice.selector" $names | nindent 10 }}
       spec:
