@@ -73,11 +73,13 @@ describe('a setting on the command line of make', function () {
     assert.match(err, /^aws took \d+ s$/m);
   });
 
-  it('is checked before a benchmark begins: BUSY_SECONDS=0', async () => {
-    const args = ['bench', 'PART=aws', 'BUSY_SECONDS=0'];
-    const { err } = await finish(spawn('make', args, { cwd: repository }));
-    assert.match(err, /BUSY_SECONDS.*840/);
-  });
+  const benchMaxima = { BUSY_SECONDS: 840, LOSSES: 100 };
+  for (const [setting, max] of Object.entries(benchMaxima))
+    it(`is checked before a benchmark begins: ${setting}=0`, async () => {
+      const args = ['bench', 'PART=aws', `${setting}=0`];
+      const { err } = await finish(spawn('make', args, { cwd: repository }));
+      assert.match(err, new RegExp(`${setting}.*${max}`));
+    });
 
   it('has a test if the Makefile, the README or the docs name it', () => {
     const files = ['Makefile', 'README.md', 'CONTRIBUTING.md', ...globSync('docs/**/*.md')];
@@ -88,7 +90,7 @@ describe('a setting on the command line of make', function () {
         .flatMap((line) => line.match(/(?<![\w$({])(?!SLUICE_)[A-Z_]{3,}(?==)/g) ?? []),
     );
     const typed = commands.flatMap(([args]) => args.map((arg) => arg.split('=')[0] ?? ''));
-    const ofBench = ['AGAIN', 'BUSY_SECONDS'];
+    const ofBench = ['AGAIN', ...Object.keys(benchMaxima)];
     const tested = new Set([...typed, ...Object.keys(parsed), ...real, ...ofTools, ...ofBench]);
     assert.ok(named.length > 10);
     assert.deepEqual(
