@@ -21,7 +21,7 @@ import { parseRecord } from '../../services/assigner/claims/record.ts';
 import { steps } from '../hooks.ts';
 import { assignable, Site } from './beside-site.ts';
 import { patientProbes } from './beside-steps.ts';
-import { longHolds } from './tenants.ts';
+import { addLongHolds } from './tenants.ts';
 
 const guide = readFileSync(new URL('../../docs/guide/claims.md', import.meta.url), 'utf8');
 
@@ -162,8 +162,7 @@ describe('a restore by the guide', function () {
       metadata: { annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}' } },
       spec: { groups: [{ name: 'main', addresses: ['10.0.1.10-10.0.40.255'] }] },
     });
-    await site.untilAtRest();
-    await site.api.patch(`${ranges}/dmz/status`, { status: { holds: longHolds(700) } });
+    await addLongHolds(site.api, `${ranges}/dmz`, 700);
     const names = Array.from({ length: 1_496 }, (_, at) => `tenant-${at}`);
     for (const name of names) await claim(name);
     const before = await addressesAtRest();

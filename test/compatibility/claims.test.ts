@@ -14,7 +14,7 @@ import { eventually } from '../../dev/controlplane/wait.ts';
 import { parseRecord } from '../../services/assigner/claims/record.ts';
 import { namespace, trial } from '../chart/installed.ts';
 import { openSite, Site } from '../chart/site.ts';
-import { longHolds } from '../cluster/tenants.ts';
+import { addLongHolds } from '../cluster/tenants.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
 import { hasRelease, unpackRelease } from '../released.ts';
@@ -198,13 +198,7 @@ for (const { commit, version, hasRecords } of releases)
       const path = `${ranges}/dmz`;
       const groups = [{ name: 'main', addresses: ['10.0.8.1-10.0.40.255'] }];
       await today.api.patch(path, { spec: { groups } });
-      // The status for the new size would overwrite the holds.
-      await eventually('the status has the new size', { withinMs: 30_000 }, async () => {
-        const { metadata, status } = await today.api.get(path);
-        return status.observedGeneration === metadata.generation;
-      });
-      await today.untilAtRest();
-      await today.api.patch(`${path}/status`, { status: { holds: longHolds(700) } });
+      await addLongHolds(today.api, path, 700);
       await eventually('the record is packed', { withinMs: 30_000 }, async () => {
         const { metadata, status } = await today.api.get(path);
         return (
