@@ -201,3 +201,5 @@ export type Fact =
       /** More failing nodes isolate the prober; in percent. Absent = a lost rack does not. */
       readonly isolationShare?: number;
     };
+
+export type Reachability = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;

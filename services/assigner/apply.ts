@@ -3,7 +3,7 @@ import { EGRESSIP_MARK, readMark, RETRY } from '../../core/annotations.ts';
 import { isCloud } from '../../core/cloud-private-ip.ts';
 import type { EgressDecision, Reading, Refusal } from '../../core/events/decision.ts';
 import type { Cause, StoredEvent } from '../../core/events/event.ts';
-import type { EgressIP, Fact, Node, Probing } from '../../core/events/fact.ts';
+import type { EgressIP, Fact, Node, Probing, Reachability } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
 import { selectionTopics } from '../../core/kinds.ts';
@@ -237,7 +237,7 @@ function observeNode(
 function observeProbe(
   state: State,
   name: string,
-  result: Extract<Fact, { readonly kind: 'ReachabilityObserved' }> | undefined,
+  result: Reachability | undefined,
   cause: Cause,
 ): void {
   changeNode(state, name, cause, (node) => {

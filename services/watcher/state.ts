@@ -1,6 +1,6 @@
 /** What the watcher knows: the observed cluster, the facts on the log, and possible differences. */
 import { isCloud } from '../../core/cloud-private-ip.ts';
-import type { Fact, Node } from '../../core/events/fact.ts';
+import type { Fact, Node, Reachability } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
 import { Mismatches } from './mismatches/mismatches.ts';
@@ -23,8 +23,6 @@ import { machineKind } from './objects/machine.ts';
 import { Successor } from './objects/successor.ts';
 import { Probes } from './probes/probes.ts';
 import { Selections } from './selection/selections.ts';
-
-type Reachability = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;
 
 /** A cycle may take as long as this, or begin so late. */
 const LATE_MS = 100;

@@ -4,7 +4,7 @@
  */
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
-import type { Fact } from '../../../core/events/fact.ts';
+import type { Reachability } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import { describeDrain } from '../../../core/node-annotations.ts';
 import { conditionTexts } from '../placement/node-condition.ts';
@@ -14,8 +14,6 @@ import { Arrivals, failedDrain } from './arrivals.ts';
 import { hasFailedDrain, hasLabel, hasRecord, type LabelState } from './label-state.ts';
 import { OtherNodes } from './other-nodes.ts';
 import { describeUnsteerable } from './selectors.ts';
-
-type ProbeResult = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;
 
 /**
  * A dead node waits this long for the verdict on nodes that failed with it. Otherwise the built-in
@@ -46,9 +44,9 @@ export function trackLabel(state: State, node: NodeState, cause: Cause | undefin
 
 /**
  * A starting assigner reads only the last probe result of a node. This restores what `trackLabel`
- * would have learned from the one before it, so that a restart changes no wait.
+ * would have learned from the one before it.
  */
-export function recallProbe(state: State, result: ProbeResult, atMs: number): void {
+export function recallProbe(state: State, result: Reachability, atMs: number): void {
   const { label, probed } = state.node(result.name);
   if (probed !== undefined) return;
   label.hasAnswered = result.wasReachable === true;
