@@ -6,6 +6,7 @@ import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { applyPlatformCrds, type PlatformKind } from '../controlplane/crd.ts';
 import { type Services, type ServicesOptions, startServices } from '../controlplane/services.ts';
 import { borrowControlPlane } from '../controlplane/shared.ts';
+import { MAX_WAIT_MS } from '../controlplane/wait.ts';
 import { type FrrDouble, type FrrOptions, openFrr } from '../emulators/frrk8s/daemon.ts';
 import { FRR_NAMESPACE, within } from '../emulators/frrk8s/objects.ts';
 import { openWebhook, type WebhookDouble } from '../emulators/frrk8s/webhook.ts';
@@ -86,7 +87,7 @@ export class BgpSystem {
 
   async startServices(options: Partial<ServicesOptions> = {}): Promise<void> {
     this.services = await startServices({ plane: this.plane, ...options });
-    await this.services.ready(60_000);
+    await this.services.ready(MAX_WAIT_MS);
   }
 
   /** Installs the missing CRDs, and creates the Network. */
@@ -132,7 +133,7 @@ export class BgpSystem {
 
   phase = (plural: Plural, name: string): string => this.get(plural, name)?.status?.phase ?? '';
 
-  until(what: string, isSo: () => boolean, withinMs = 60_000): Promise<void> {
+  until(what: string, isSo: () => boolean, withinMs = MAX_WAIT_MS): Promise<void> {
     const snapshot = (): string => this.snapshot();
     return untilChanged(this.watched.values(), what, isSo, { withinMs, snapshot });
   }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Api, ApiAnswer, ApiObject } from '../controlplane/api.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
+import { MAX_WAIT_MS } from '../controlplane/wait.ts';
 import {
   assignmentsOf,
   type EgressIP,
@@ -126,7 +127,7 @@ export class Cluster {
     return found;
   }
 
-  until(what: string, isSo: () => boolean, withinMs = 30_000): Promise<void> {
+  until(what: string, isSo: () => boolean, withinMs = MAX_WAIT_MS): Promise<void> {
     return untilChanged(this.#watches, what, isSo, { withinMs, snapshot: () => this.snapshot() });
   }
 

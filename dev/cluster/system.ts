@@ -11,7 +11,7 @@ import {
   startServices,
 } from '../controlplane/services.ts';
 import { borrowControlPlane } from '../controlplane/shared.ts';
-import { eventually } from '../controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../controlplane/wait.ts';
 import { Cluster } from './cluster.ts';
 import { assignmentsOf, type EgressIP } from './objects.ts';
 import { assertSameCounts, untilCountsRest, type WriteCounts } from './watched.ts';
@@ -41,7 +41,7 @@ export async function openSystem({
     const login = asAdministrator ? { kubeconfig: plane.kubeconfig } : {};
     const env = { SLUICE_LOG_REPLICAS: String(natsServers), ...options.env };
     system.services = await startServices({ plane, ...login, ...options, env });
-    await system.services.ready(30_000);
+    await system.services.ready(MAX_WAIT_MS);
     return system;
   } catch (error) {
     await system.stop();
@@ -79,7 +79,7 @@ export class System extends Cluster {
 
   /** Waits until this collection or stream of `writeCounts` has had a write since `before`. */
   async untilWritten(name: string, before: WriteCounts): Promise<void> {
-    const waiting = { withinMs: 30_000, detail: () => this.snapshot() };
+    const waiting = { withinMs: MAX_WAIT_MS, detail: () => this.snapshot() };
     await eventually(`${name} has a new write`, waiting, async () => {
       return (await this.writeCounts())[name] !== before[name];
     });

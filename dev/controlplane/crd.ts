@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
 import type { Api, ApiObject } from './api.ts';
 import { repository } from './go-module.ts';
-import { eventually } from './wait.ts';
+import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 /** `plain` as upstream has EgressIP; `status` = with the status subresource. */
 export type CrdShape = 'plain' | 'status';
@@ -84,7 +84,7 @@ async function served(api: Api, crd: Crd): Promise<void> {
   const { group, names, versions } = crd.spec;
   for (const version of versions.filter((v) => v.served)) {
     const path = `/apis/${group}/${version.name}/${names.plural}`;
-    await eventually(`${names.plural} are served`, { withinMs: 20_000 }, async () => {
+    await eventually(`${names.plural} are served`, { withinMs: MAX_WAIT_MS }, async () => {
       const { status } = await api.call('GET', path);
       return status === 200;
     });

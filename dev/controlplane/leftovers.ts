@@ -1,9 +1,9 @@
 /** Ends all servers with the run that started them, even after a `kill -9`. */
 import type { ChildProcess } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isAlive } from './lock.ts';
+import { hasEnded, RUN_ID } from './run-id.ts';
 
 const children = new Set<ChildProcess>();
 const folders = new Set<string>();
@@ -11,10 +11,10 @@ const prefix = 'sluice-run-';
 let watching = false;
 
 /** Marks servers and services: the next run kills those whose own run has ended. */
-const markName = 'TEST_RUN_OWNER';
+const markName = 'TEST_RUN_ID';
 
 /** The mark, as a part of a child's environment. */
-export const childMark: NodeJS.ProcessEnv = { [markName]: String(process.pid) };
+export const childMark: NodeJS.ProcessEnv = { [markName]: RUN_ID };
 
 export function rememberChild(child: ChildProcess): void {
   watchOurEnd();
@@ -28,7 +28,7 @@ export function forgetChild(child: ChildProcess): void {
 /** A new folder for the data of one run, below the system's temporary folder. */
 export function temporaryFolder(): string {
   watchOurEnd();
-  const folder = mkdtempSync(join(tmpdir(), `${prefix}${process.pid}-`));
+  const folder = mkdtempSync(join(tmpdir(), `${prefix}${RUN_ID}-`));
   folders.add(folder);
   return folder;
 }
@@ -66,13 +66,13 @@ function killAll(): void {
 /** Kills the servers of killed runs, and removes their folders. */
 function sweep(): void {
   const orphans = listing(tmpdir())
-    .map((entry) => ({ entry, owner: /^sluice-run-(\d+)-/.exec(entry)?.[1] }))
-    .filter(({ owner }) => owner !== undefined && !isAlive(Number(owner)))
+    .map((entry) => ({ entry, owner: /^sluice-run-(\w+)-/.exec(entry)?.[1] }))
+    .filter(({ owner }) => owner !== undefined && hasEnded(owner))
     .filter(({ entry }) => isOwnFile(join(tmpdir(), entry)));
   if (orphans.length === 0) return;
   for (const pid of processIds()) {
     const owner = ownerOf(pid);
-    if (owner !== undefined && !isAlive(owner)) killQuietly(pid);
+    if (owner !== undefined && hasEnded(owner)) killQuietly(pid);
   }
   for (const { entry } of orphans) removeFolder(join(tmpdir(), entry));
 }
@@ -81,10 +81,12 @@ function sweep(): void {
 export const isOwnFile = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.uid === process.getuid?.();
 
-const processIds = (): number[] =>
-  listing('/proc')
-    .filter((entry) => /^\d+$/.test(entry))
-    .map(Number);
+function processIds(): number[] {
+  const ids = listing('/proc').filter((entry) => /^\d+$/.test(entry));
+  // The /proc of an outer PID namespace has IDs that mean other processes here.
+  const isOwnProc = ids.length > 0 && readlinkSync('/proc/self') === String(process.pid);
+  return isOwnProc ? ids.map(Number) : [];
+}
 
 function listing(folder: string): string[] {
   try {
@@ -94,12 +96,12 @@ function listing(folder: string): string[] {
   }
 }
 
-/** The process id of the run that started a process, by the mark in its environment. */
-function ownerOf(pid: number): number | undefined {
+/** The id of the run that started a process, by the mark in its environment. */
+function ownerOf(pid: number): string | undefined {
   try {
     const words = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
     const mark = words.find((word) => word.startsWith(`${markName}=`));
-    return mark === undefined ? undefined : Number(mark.slice(markName.length + 1));
+    return mark?.slice(markName.length + 1);
   } catch {
     // It has ended, or belongs to another user.
     return undefined;

@@ -9,6 +9,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hasEnded, RUN_ID } from './run-id.ts';
 
 const beatMs = 2_000;
 /** A lock that was not renewed for this time is stale, even if its process id is in use again. */
@@ -44,7 +45,7 @@ export async function withLock<T>(
 function tryLock(file: string): boolean {
   try {
     const handle = openSync(file, 'wx');
-    writeSync(handle, String(process.pid));
+    writeSync(handle, RUN_ID);
     closeSync(handle);
     return true;
   } catch (error) {
@@ -58,21 +59,9 @@ function ownerOf(file: string): string | undefined {
   try {
     const age = Date.now() - statSync(file).mtimeMs;
     const owner = readFileSync(file, 'utf8');
-    // The owner of an empty file has not written its id yet.
-    const alive = owner === '' || isAlive(Number(owner));
-    return alive && age < staleMs ? owner : undefined;
+    return age < staleMs && !hasEnded(owner) ? owner : undefined;
   } catch {
     return '';
-  }
-}
-
-/** Whether a process of this id exists. */
-export function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }
 

@@ -5,7 +5,7 @@ import { connect } from 'nats';
 import { type Child, newChild } from './child.ts';
 import { answers } from './http.ts';
 import { freePort } from './port.ts';
-import { eventually } from './wait.ts';
+import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 const size = 3;
 /** As in the chart. */
@@ -93,7 +93,7 @@ async function member(
     logFile: join(folder, 'log', `${name}.log`),
     // Only whether it is alive: the quorum depends on the others.
     ready: () => answers(`http://127.0.0.1:${monitor}/varz`),
-    readyWithinMs: 60_000,
+    readyWithinMs: MAX_WAIT_MS,
   });
   return { name, url: `nats://127.0.0.1:${port}`, child, store };
 }

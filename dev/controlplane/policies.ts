@@ -1,7 +1,7 @@
 /** Waits for the API server, which loads changed admission policies only once a second. */
 import { randomUUID } from 'node:crypto';
 import type { Api } from './api.ts';
-import { eventually } from './wait.ts';
+import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 const apiVersion = 'admissionregistration.k8s.io/v1';
 /** The name of the policy that shows the loading, and of its binding. It limits nothing else. */
@@ -37,7 +37,7 @@ export async function untilPoliciesApply(api: Api): Promise<void> {
   });
   const trial = { metadata, template: { spec: { containers: [{ name: 'a', image: 'a' }] } } };
   const path = '/api/v1/namespaces/default/podtemplates?dryRun=All';
-  const waiting = { withinMs: 60_000, everyMs: 50 };
+  const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50 };
   await eventually('the admission policies are loaded', waiting, async () => {
     const { body } = await api.call('POST', path, trial);
     return String(body?.message).includes(message);

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isOwnFile } from './leftovers.ts';
-import { isAlive } from './lock.ts';
+import { hasEnded, RUN_ID } from './run-id.ts';
 
 /**
  * Below the range from which the kernel takes ports for outgoing connections (32768 and up on
@@ -26,14 +26,14 @@ export async function freePort(host = '127.0.0.1'): Promise<number> {
   }
 }
 
-/** One file for each port in use, with the id of its process. */
+/** One file for each port in use, with the id of its run. */
 function reserve(port: number): boolean {
   const file = join(tmpdir(), `sluice-port-${port}`);
   try {
-    writeFileSync(file, String(process.pid), { flag: 'wx' });
+    writeFileSync(file, RUN_ID, { flag: 'wx' });
   } catch {
     if (isInUse(file) || !isOwnFile(file)) return false;
-    writeFileSync(file, String(process.pid));
+    writeFileSync(file, RUN_ID);
   }
   if (reserved.size === 0) process.on('exit', release);
   reserved.add(file);
@@ -42,9 +42,7 @@ function reserve(port: number): boolean {
 
 function isInUse(file: string): boolean {
   try {
-    const owner = Number(readFileSync(file, 'utf8'));
-    // An empty file was made this instant.
-    return owner === 0 || isAlive(owner);
+    return !hasEnded(readFileSync(file, 'utf8'));
   } catch {
     return true;
   }

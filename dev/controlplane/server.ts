@@ -10,6 +10,7 @@ import { answers } from './http.ts';
 import { freePort } from './port.ts';
 import { Refusals } from './refusals.ts';
 import { reportedVersion } from './versions.ts';
+import { MAX_WAIT_MS } from './wait.ts';
 
 /** A user of the API server, known by a bearer token. */
 export interface User {
@@ -151,7 +152,7 @@ function server(
   const logs = join(folder, 'log');
   mkdirSync(logs, { recursive: true });
   const logFile = join(logs, `${name}.log`);
-  return newChild({ name, command, args, logFile, ready, readyWithinMs: 60_000 });
+  return newChild({ name, command, args, logFile, ready, readyWithinMs: MAX_WAIT_MS });
 }
 
 // The text of a kubeconfig file with one cluster and one user.

@@ -8,7 +8,7 @@ import type { Values } from './helm.ts';
 import { answers, bodyOf } from './http.ts';
 import { freePort } from './port.ts';
 import { installRights, kubeconfigOf } from './rights.ts';
-import { eventually } from './wait.ts';
+import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 export const sluiceProgram = join(repository, 'cli', 'sluice.ts');
 /** How to run `sluice` from this checkout. */
@@ -113,7 +113,7 @@ export async function startServices(options: ServicesOptions): Promise<Services>
     restart: async () => {
       await kill();
       await start();
-      await allReady(all, 60_000);
+      await allReady(all, MAX_WAIT_MS);
     },
     service: (name) => named(all, name),
     ready: (...how) => allReady(all, ...how),
@@ -175,7 +175,7 @@ async function newService(
     },
     logFile: join(options.folder, 'log', `${name}.log`),
     ready: () => answers(`${healthUrl}/healthz`),
-    readyWithinMs: 90_000,
+    readyWithinMs: MAX_WAIT_MS,
   });
   const isReady = (): Promise<boolean> => answers(`${healthUrl}/readyz`);
   const role = async (): ReturnType<ServiceProcess['role']> => {

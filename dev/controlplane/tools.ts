@@ -133,7 +133,7 @@ function waitingFor(name: string, progress: Progress): (owner: string) => void {
     const seconds = Math.round((Date.now() - began) / 1000);
     if (seconds < next) return;
     next = seconds + 10;
-    progress(`waiting for ${name}: process ${owner} is building it, ${seconds} s`);
+    progress(`waiting for ${name}: the run ${owner} is building it, ${seconds} s`);
   };
 }
 

@@ -1,6 +1,9 @@
 /** Polls until a condition is true, with a deadline. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
+/** A wait that succeeds ends long before this, also on a busy machine. */
+export const MAX_WAIT_MS: number = 180_000;
+
 export interface Waiting {
   readonly withinMs: number;
   /** How often to look again. */

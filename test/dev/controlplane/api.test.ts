@@ -18,10 +18,10 @@ describe("the tests' client of the API server", () => {
     try {
       const [[socket], body] = await Promise.all([once(server, 'secureConnection'), api.get('/')]);
       assert.deepEqual(body, { kind: 'Status' });
-      await once(socket, 'close', { signal: AbortSignal.timeout(5_000) });
+      await once(socket, 'close');
     } finally {
       api.close();
       server.close();
     }
-  }).timeout(20_000);
+  });
 });

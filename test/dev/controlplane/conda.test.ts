@@ -18,8 +18,7 @@ const micromamba = `for arg; do case $arg in --prefix=*) bin="\${arg#*=}/bin";; 
 const allBuilt = /kube-apiserver 2.0.0, etcd 2.0.0, nats-server 2.0.0, helm 2.0.0$/;
 const twoDownloaded = /kube-apiserver 1.0.0, etcd 2.0.0, nats-server 2.0.0, helm 1.0.0$/;
 
-describe('the servers on a new machine', function () {
-  this.timeout(60_000);
+describe('the servers on a new machine', () => {
   const realEnv = process.env;
   let folder = '';
   let printed = '';

@@ -22,9 +22,7 @@ async function endRun(signal: NodeJS.Signals, before = '') {
   return { status, hasFolder: existsSync(folder) };
 }
 
-describe('the servers of a run', function () {
-  this.timeout(60_000);
-
+describe('the servers of a run', () => {
   for (const [signal, status] of [
     ['SIGHUP', 129],
     ['SIGINT', 130],

@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { toolSources } from '../../../dev/controlplane/go-module.ts';
 import { withLock } from '../../../dev/controlplane/lock.ts';
+import { RUN_ID, runIdFor } from '../../../dev/controlplane/run-id.ts';
 import { givenPath, toolsOfUse } from '../../../dev/controlplane/tools.ts';
 
 /** Above the highest process id. */
@@ -77,7 +78,7 @@ describe('a tool of the tests', () => {
       order.push('first ends');
     });
     const waiting = (owner: string): void => {
-      assert.equal(owner, String(process.pid));
+      assert.equal(owner, RUN_ID);
       release();
     };
     await withLock(lock, waiting, async () => void order.push('second begins'));
@@ -88,8 +89,8 @@ describe('a tool of the tests', () => {
 
   it('is built although a killed run left its lock', async () => {
     const lock = join(folder, 'lock');
-    writeFileSync(lock, String(unusedPid));
+    writeFileSync(lock, runIdFor(unusedPid));
     const owner = await withLock(lock, assert.fail, async () => readFileSync(lock, 'utf8'));
-    assert.equal(owner, String(process.pid));
+    assert.equal(owner, RUN_ID);
   });
 });

@@ -1,6 +1,6 @@
 /** The control plane of the tests: clear errors, and no server or folder left behind. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,9 +9,10 @@ import { Cluster } from '../../../dev/cluster/cluster.ts';
 import { CONDA_KUBERNETES, downloadedPath } from '../../../dev/controlplane/conda.ts';
 import { startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { toolSources, versionOf } from '../../../dev/controlplane/go-module.ts';
-import { isAlive } from '../../../dev/controlplane/lock.ts';
+import { isAlive } from '../../../dev/controlplane/run-id.ts';
 import { findTools, toolAtHand } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import { lacks } from '../../lacks.ts';
 
 describe('a control plane of the tests', function () {
   this.timeout(120_000);
@@ -68,12 +69,29 @@ describe('a control plane of the tests', function () {
       await eventually('its server is gone', { withinMs: 20_000 }, () => !isAlive(run.server));
       assert.equal(existsSync(run.folder), false);
     });
+
+  it('is left alone by a run in a container that shares the temporary folder', async function () {
+    const container = ['--map-root-user', '--pid', '--fork', '--mount-proc'];
+    if (spawnSync('unshare', [...container, 'true']).status !== 0)
+      lacks(this, 'this machine allows no PID namespace');
+    const outer = await otherRun();
+    const inner = await otherRun(['unshare', ...container]);
+    const later = await otherRun();
+    const runs = [outer, inner, later];
+    const haveFolders = runs.map(({ folder }) => existsSync(folder));
+    const isServing = isAlive(outer.server);
+    for (const run of runs) run.owner.stdin.end();
+    await Promise.all(runs.map(({ ended }) => ended));
+    assert.deepEqual(haveFolders, [true, true, true]);
+    assert.ok(isServing);
+  });
 });
 
 /** Another run with its own nats-server. */
-async function otherRun() {
+async function otherRun(launcher: string[] = []) {
   const script = join(import.meta.dirname, 'orphan.ts');
-  const owner = spawn(process.execPath, [script], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const [command, ...args] = [...launcher, process.execPath, script];
+  const owner = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const ended = once(owner, 'exit');
   const [line] = await once(createInterface({ input: owner.stdout }), 'line');
   const { server, folder } = JSON.parse(String(line)) as { server: number; folder: string };
