@@ -15,7 +15,7 @@ import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
 import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
 import { benchRouting } from './routing.ts';
-import type { Part } from './row.ts';
+import { computing, type Part } from './row.ts';
 import { benchSizing } from './sizing.ts';
 import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
@@ -23,28 +23,28 @@ import { benchWatcher } from './watcher.ts';
 import { benchYear } from './year.ts';
 
 export const parts: Readonly<Record<string, Part>> = {
-  assigner: benchAssigner,
-  claims: benchClaims,
-  'one-egressip': benchOneEgressIP,
-  probes: benchProbes,
+  assigner: computing(benchAssigner),
+  claims: computing(benchClaims),
+  'one-egressip': computing(benchOneEgressIP),
+  probes: computing(benchProbes),
   watcher: benchWatcher,
   aws: benchAws,
   'clouds-azure': () => benchCloud('azure'),
   'clouds-gcp': () => benchCloud('gcp'),
-  'writes-failing': benchBrokenWrites,
+  'writes-failing': computing(benchBrokenWrites),
   'writes-slow-few': () => benchSlowWrites(100, 2_000),
   'writes-slow-many': () => benchSlowWrites(1_000, 5_000),
-  ui: benchUi,
-  'status-chart': benchStatus,
-  'status-long': benchLongLog,
-  direct: benchDirect,
-  northbound: benchNorthbound,
+  ui: computing(benchUi),
+  'status-chart': computing(benchStatus),
+  'status-long': computing(benchLongLog),
+  direct: computing(benchDirect),
+  northbound: computing(benchNorthbound),
   sizing: benchSizing,
   year: benchYear,
-  'move-500': () => benchLargeMove(500),
-  'move-2000': () => benchLargeMove(2_000),
-  'namespaces-why': benchWhyPod,
-  'namespaces-move': benchMoveWithNamespaces,
+  'move-500': computing(() => benchLargeMove(500)),
+  'move-2000': computing(() => benchLargeMove(2_000)),
+  'namespaces-why': computing(benchWhyPod),
+  'namespaces-move': computing(benchMoveWithNamespaces),
   'reaction-standby': benchStandby,
   'reaction-nats': benchNats,
   'reaction-drift': benchDrift,

@@ -1,10 +1,12 @@
 /**
  * `make bench`: measures, prints a table, leaves `.bench/latest.json`; exit 1 when a limit is
  * missed. PART= chooses the parts, and AGAIN=1 also repeats those that have passed.
+ * BASE= names a commit to compare with, in PAIRS= pairs of runs.
  */
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { findTools, serverTools } from '../../dev/controlplane/tools.ts';
 import { versionsLine } from '../../dev/controlplane/versions.ts';
+import { openBase, resolveCommit } from './base.ts';
 import { parts, partsFor, settingNames } from './parts.ts';
 import {
   commitOf,
@@ -16,14 +18,22 @@ import {
 } from './results.ts';
 import { isMissed, type Row } from './row.ts';
 
-const { PART = '', AGAIN = '' } = process.env;
+const MIN_PAIRS = 3;
+const MAX_PAIRS = 50;
+
+const { PART = '', AGAIN = '', BASE = '', PAIRS = '' } = process.env;
 const chosen = partsFor(PART);
-if (chosen.length === 0) {
-  console.error(`unknown PART "${PART}"; use all, or one of ${Object.keys(parts).join(', ')}`);
-  process.exit(2);
-}
+if (chosen.length === 0)
+  refuse(`unknown PART "${PART}"; use all, or one of ${Object.keys(parts).join(', ')}`);
+const pairs = Number(PAIRS || 5);
+if (!Number.isInteger(pairs) || pairs < MIN_PAIRS || pairs > MAX_PAIRS)
+  refuse(`PAIRS is "${PAIRS}"; use a whole number from ${MIN_PAIRS} to ${MAX_PAIRS}`);
+const base = BASE === '' ? '' : await resolveCommit(BASE);
+if (base === undefined) refuse(`BASE is "${BASE}", which is not a commit of this clone`);
+const compared = base === '' ? undefined : await openBase(base, pairs);
+const against = base === '' ? '' : ` against ${base.slice(0, 12)} in ${pairs} pairs`;
 const conditions: Conditions = {
-  commit: commitOf(repository),
+  commit: commitOf(repository) + against,
   versions: await versionsLine(await findTools(serverTools)),
   settings: settingNames
     .filter((name) => process.env[name])
@@ -36,7 +46,7 @@ const outcomes: Record<PartResult['outcome'], string[]> = { passed: [], skipped:
 for (const [name, part] of chosen) {
   const file = `.bench/parts/${name}.json`;
   const stored = AGAIN === '1' ? undefined : storedPass(file, conditions);
-  const result = stored ?? (await measurePart(name, part, conditions));
+  const result = stored ?? (await measurePart(name, compared?.(name) ?? part, conditions));
   if (stored === undefined) store(file, result);
   rows.push(...result.rows);
   store('.bench/latest.json', rows.map(withOneLimit));
@@ -49,15 +59,22 @@ for (const [outcome, names] of Object.entries(outcomes))
   if (names.length > 0) console.error(`${outcome}: ${names.join(', ')}`);
 process.exit(outcomes.failed.length > 0 ? 1 : 0);
 
-function withOneLimit({ name, value, unit, limit, least }: Row): object {
-  return { name, value, unit, limit: limit ?? least };
+function refuse(why: string): never {
+  console.error(why);
+  process.exit(2);
+}
+
+function withOneLimit({ name, value, unit, limit, least, spread }: Row): object {
+  return { name, value, unit, limit: limit ?? least, spread };
 }
 
 function line(row: Row): string {
   const { name, value, unit, limit, least } = row;
   const bound = limit !== undefined ? `<= ${limit}` : least !== undefined ? `>= ${least}` : '';
   const figure = value >= 100 ? value.toFixed(0) : value.toFixed(2);
-  return [name, figure, unit, `${bound}${isMissed(row) ? '  MISSED' : ''}`]
+  const ends = row.spread?.map((ratio) => ratio.toFixed(2));
+  const spread = ends === undefined ? '' : `  (pairs: ${ends.join(' to ')})`;
+  return [name, figure, unit, `${bound}${spread}${isMissed(row) ? '  MISSED' : ''}`]
     .map(cell)
     .join('')
     .trimEnd();

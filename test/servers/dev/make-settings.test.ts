@@ -18,6 +18,7 @@ const commands: readonly (readonly [readonly string[], RegExp])[] = [
   [['sieve', 'SCENARIO=addresses of', 'PLAN=none'], /wrote status/],
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
   [['bench', 'PART=aws'], /^FIGURE.*\nAWS calls/m],
+  [['bench', 'PART=one-egressip', 'BASE=dbc25c00', 'PAIRS=3'], /, base = 1 .*\(pairs: \d/],
   [['fuzz', 'SEQUENCES=1'], /^1 sequences/m],
   [['model', 'STATES=20'], /^20 distinct states/m],
   [['idle', 'SECONDS=1'], /, 1 s at rest\nCOMPONENT/],
@@ -73,7 +74,7 @@ describe('a setting on the command line of make', function () {
     assert.match(err, /^aws took \d+ s$/m);
   });
 
-  const benchMaxima = { BUSY_SECONDS: 840, LOSSES: 100 };
+  const benchMaxima = { BUSY_SECONDS: 840, LOSSES: 100, PAIRS: 50 };
   for (const [setting, max] of Object.entries(benchMaxima))
     it(`is checked before a benchmark begins: ${setting}=0`, async () => {
       const args = ['bench', 'PART=aws', `${setting}=0`];
