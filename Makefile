@@ -2,6 +2,7 @@
 # everything else.
 
 NODE := node_modules/.bin/node
+WITH_TOOLS := PATH="$(CURDIR)/node_modules/.bin:$$PATH"
 INSTALLED := node_modules/.package-lock.json
 GENERATED := proto/gen/events.d.ts
 PROTOS := $(shell find proto -name '*.proto')
@@ -10,55 +11,89 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN PUBLISH_TO TAG
+	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN BASE PAIRS PUBLISH_TO TAG
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-all test-shipped test-more quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
+.PHONY: format coverage generate test-scheduled help demo test test-all test-shipped test-more quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
 
-help: ## this list
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /  make \1\t/' | expand -t 21
+##@ Every day
+
+quick: proto ## the tests that need no servers, without the long random runs; one to two minutes
+	@$(NODE) test/run.ts quick
+
+check: proto ## types, lint, format, protobuf lint and compatibility
+	@$(NODE) test/run.ts check
+
+test: proto ## the checks, the unit tests, and both jobs on real servers; under five minutes
+	@$(NODE) test/run.ts test
+
+format: deps ## formats the source and the tests
+	@$(WITH_TOOLS) biome format --write
+
+coverage: proto ## the lines that `make quick` runs, in coverage/lcov-report/index.html
+	@$(WITH_TOOLS) c8 node test/run.ts quick
 
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
 	@$(NODE) dev/demo/main.ts
 
-test: proto ## the checks, the tests without servers, and each feature once on real servers; 10 to 15 minutes
-	@$(NODE) test/run.ts test
+up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never PLAY=frr-k8s,ovn-kubernetes
+	@$(NODE) dev/up.ts
 
-test-all: proto ## all checks and tests; the last lines count what this machine had to skip
-	@$(NODE) test/run.ts test-all
+help: ## this list
+	@awk -F ':.*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
+		/^[a-z0-9-]+:.*## / { printf "  make %-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
-	@$(NODE) test/run.ts test-shipped
+##@ Generators
+
+generate: proto chart docs ## runs all generators: proto, chart and docs
+
+proto: $(GENERATED) $(PAGE) ## generates the protobuf code and the page of `sluice ui`, if they have changed
+
+docs: proto ## generates the settings, metrics, reasons and CRD fields in docs/reference
+	@$(NODE) tools/reference/main.ts
+
+chart: proto ## generates the chart's values.schema.json, README.md and files/crds, and the OLM bundle
+	@$(NODE) tools/chart/generate.ts
+
+pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
+	@$(NODE) tools/pictures.ts
+
+##@ Longer tests
 
 test-more: proto ## what CI runs after test and test-shipped: the chart, attacks, contracts, more faults
 	@$(NODE) test/run.ts test-more
 
-quick: proto ## the tests that need no servers, without the long random runs; one to two minutes
-	@$(NODE) test/run.ts quick
+test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
+	@$(NODE) test/run.ts test-shipped
+
+test-scheduled: proto ## the files that CI leaves to its weekly run
+	@$(NODE) test/run.ts test-scheduled
+
+test-all: proto ## all checks and tests; the last lines count what this machine had to skip
+	@$(NODE) test/run.ts test-all
 
 contract: proto ## the contract of the cluster manager, and the three ways beside it; the real one: OVNKUBE=PATH; one file: FILE=
 	@$(NODE) dev/ovnkube/isolate.ts test/run.ts contract $$FILE
 
 e2e: proto ## the chart on real kubelets, with losses of power; needs root; some clusters: PART='one node'
 	@sh tools/debian.sh podman mmdebstrap iproute2 nftables curl openssl
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" CI=true mocha --fail-zero --grep "$${PART:-.}" test/e2e/*.test.ts test/e2e/*.e2e.ts
+	@$(WITH_TOOLS) CI=true mocha --fail-zero --grep "$${PART:-.}" test/e2e/*.test.ts test/e2e/*.e2e.ts
 
 clouds: proto ## the chart beside emulators of all three clouds, in real time; 35 minutes; one file: PART=azure
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha --parallel --jobs 5 test/e2e/clouds/$${PART:-*}.e2e.ts
+	@$(WITH_TOOLS) mocha --parallel --jobs 5 test/e2e/clouds/$${PART:-*}.e2e.ts
 
-check: proto ## types, lint, format, protobuf lint and compatibility
-	@$(NODE) test/run.ts check
+attack: proto ## hostile objects and stolen logins, with the chart's permissions
+	@$(WITH_TOOLS) mocha test/attack/attack.test.ts test/attack/claim-writes.test.ts test/attack/tenant.test.ts
 
-up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never PLAY=frr-k8s,ovn-kubernetes
-	@$(NODE) dev/up.ts
-
-tools: deps ## builds the pinned version of each server and prints its path
-	@$(NODE) dev/controlplane/make-tools.ts
+shapes: proto ## the calls to Azure and Google Cloud, compared with the clouds' own descriptions; needs pip
+	@$(WITH_TOOLS) mocha test/shapes/clouds.shapes.ts
 
 vectors: proto ## test vectors: FILE=test/vectors/egressip.json
 	@$(NODE) test/vectors/run.ts "$${FILE:-test/vectors/egressip.json}"
+
+##@ Searches for bugs
 
 simulate: proto ## random clusters with simulated faults: SEEDS=2000; one seed: SEED= KEEP=
 	@$(NODE) test/simulator/main.ts
@@ -80,13 +115,9 @@ fuzz: proto ## random valid and invalid objects: SEQUENCES=500; one sequence: SE
 chaos: proto ## kills, freezes, restores and corrupts real servers: ROUNDS=200 SEED= KIND=
 	@$(NODE) test/chaos/main.ts
 
-attack: proto ## hostile objects and stolen logins, with the chart's permissions
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/attack/attack.test.ts test/attack/claim-writes.test.ts test/attack/tenant.test.ts
+##@ Measurements
 
-shapes: proto ## the calls to Azure and Google Cloud, compared with the clouds' own descriptions; needs pip
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" mocha test/shapes/clouds.shapes.ts
-
-bench: proto ## the headline figures, in .bench/; PART=all, or some: PART=egress; AGAIN=1 also repeats what has passed
+bench: proto ## the headline figures, in .bench/; PART=all, or some: PART=egress; AGAIN=1 also repeats what has passed; BASE=COMMIT PAIRS=5 compares
 	@$(NODE) --min-semi-space-size=8 --max-semi-space-size=8 test/bench/run.ts
 
 idle: proto ## memory and CPU of the idle components; SECONDS=30
@@ -94,20 +125,7 @@ idle: proto ## memory and CPU of the idle components; SECONDS=30
 
 rest: idle
 
-pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
-	@$(NODE) tools/pictures.ts
-
-docs: proto ## generates the settings, metrics, reasons and CRD fields in docs/reference
-	@$(NODE) tools/reference/main.ts
-
-chart: proto ## generates the chart's values.schema.json, README.md and files/crds, and the OLM bundle
-	@$(NODE) tools/chart/generate.ts
-
-dist: proto ## builds a release in dist/: command line, image, chart, checksums; PLATFORMS=linux-x64 IMAGE=off
-	@$(NODE) tools/release/main.ts
-
-publish: deps ## pushes the images and the chart of `make dist` with podman and helm: PUBLISH_TO=HOST/OWNER
-	@$(NODE) tools/release/publish.ts
+##@ Builds and releases
 
 bundle: proto ## the programs of the image, in dist/
 	@sh tools/bundle.sh dist
@@ -115,28 +133,35 @@ bundle: proto ## the programs of the image, in dist/
 image: ## builds the image sluice:VERSION with docker, or BUILDER=podman; PLATFORMS='linux-x64 linux-arm64'; NODE_IMAGE= replaces the base image
 	@sh tools/image.sh "sluice:$$(sed -n 's/^appVersion: //p' helm/sluice/Chart.yaml)"
 
-proto: $(GENERATED) $(PAGE) ## generates the protobuf code and the page of `sluice ui`, if they have changed
+dist: proto ## builds a release in dist/: command line, image, chart, checksums; PLATFORMS=linux-x64 IMAGE=off
+	@$(NODE) tools/release/main.ts
 
-$(GENERATED): $(PROTOS) proto/generate.sh tools/decoders.ts $(INSTALLED) | node
-	@echo 'generating the code for protobuf' >&2
-	@PATH="$(CURDIR)/node_modules/.bin:$$PATH" sh proto/generate.sh && touch $@
+publish: deps ## pushes the images and the chart of `make dist` with podman and helm: PUBLISH_TO=HOST/OWNER
+	@$(NODE) tools/release/publish.ts
 
-$(PAGE): $(wildcard cli/ui/page/* cli/ui/page/data/* cli/ui/wire.ts) tools/page.sh $(INSTALLED)
-	@sh tools/page.sh
+tools: deps ## builds the pinned version of each server and prints its path
+	@$(NODE) dev/controlplane/make-tools.ts
 
 deps: node ## installs the npm packages if the lock file has changed
 
-PINNED_GOALS := $(filter tools test-all test-shipped test-more,$(MAKECMDGOALS))
+$(GENERATED): $(PROTOS) proto/generate.sh tools/decoders.ts $(INSTALLED) | node
+	@echo 'generating the code for protobuf' >&2
+	@sh proto/generate.sh && touch $@
+
+$(PAGE): $(wildcard cli/ui/page/* cli/ui/page/data/* cli/ui/wire.ts) tools/page.sh $(INSTALLED) | node
+	@sh tools/page.sh
+
+PINNED_GOALS := $(filter tools test-all test-shipped test-more test-scheduled,$(MAKECMDGOALS))
 SERVER_GOALS := $(PINNED_GOALS) $(filter demo test up contract clouds chaos attack bench idle,$(MAKECMDGOALS))
 PREFETCH := $(if $(strip $(SERVER_GOALS)),$(if $(PINNED_GOALS),PINNED=1) sh tools/prefetch.sh &)
 
 # On an older Node, npm would print a warning for each package. Meanwhile Go downloads the modules of
-# servers that must be built.
+# servers that must be built. The rules above do the work of the script `prepare`.
 $(INSTALLED): package-lock.json
 	@command -v npm >/dev/null || { echo 'There is no npm on PATH. Install Node 20 or later, with npm.' >&2; exit 1; }
 	$(if $(filter demo,$(MAKECMDGOALS)),@echo 'The first demo takes about four minutes with micromamba and 10 to 15 without it.')
 	@echo 'installing Node 24 and the npm packages' >&2
-	@$(PREFETCH) npm ci --no-progress --loglevel=error >&2 && touch $@
+	@$(PREFETCH) npm ci --ignore-scripts --no-progress --loglevel=error >&2 && touch $@
 
 node: $(INSTALLED)
 	@sh tools/node/link.sh

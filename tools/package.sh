@@ -1,10 +1,20 @@
 #!/bin/sh
-# npm's `prepare`: builds the content of the package in build/, for `npm pack` and installs from git.
+# npm's `prepare`. In a checkout it generates the code that the source imports. For `npm pack` and installs
+# from git, it builds the content of the package in build/.
 set -eu
 cd "$(dirname "$0")/.."
-# npm also calls this after it has installed the dependencies of a checkout, which needs no build.
+generate() {
+  sh proto/generate.sh
+  sh tools/page.sh
+}
 case "${npm_command:-} ${npm_config_global:-false} ${INIT_CWD:-}" in
-  "ci false $(pwd -P)" | "install false $(pwd -P)") exit 0 ;;
+  "ci false $(pwd -P)" | "install false $(pwd -P)")
+    # npm's own temporary clone is built when it is packed, and `--omit=dev` installs no generator.
+    [ -z "${_PACOTE_NO_PREPARE_:-}" ] && [ -x node_modules/.bin/esbuild ] || exit 0
+    sh tools/node/link.sh
+    generate
+    exit 0
+    ;;
 esac
 # During `npm install -g git+URL`, npm runs an install in its temporary clone, which inherits -g: it puts a
 # link to that clone in the place of the package. Undo that; npm calls this again when it packs the clone.
@@ -16,8 +26,7 @@ fi
 [ -x node_modules/.bin/esbuild ] ||
   npm ci --global=false --location=project --prefix="$PWD" --dry-run=false --include=dev --include=optional \
     --ignore-scripts --loglevel=error >&2
-sh proto/generate.sh
-sh tools/page.sh
+generate
 sh tools/bundle.sh build
 # An old Node fails while it parses the bundle, before the check in there can run.
 cat > build/sluice.cjs <<'END'

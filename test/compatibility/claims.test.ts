@@ -23,6 +23,7 @@ import { claimsWorld } from '../worlds/claims.ts';
 const releases = [
   { commit: '758a263', version: '0.3.0', hasRecords: false },
   { commit: '291cde7', version: '0.4.0', hasRecords: true },
+  { commit: 'dbc25c0', version: '0.5.0', hasRecords: true },
 ] as const;
 
 const claimIn = (tenant: string, more = {}): ApiObject =>

@@ -15,6 +15,7 @@ const upgrades = [
   ['2639ebb', '--reset-then-reuse-values'],
   ['758a263', '--reset-then-reuse-values'],
   ['291cde7', '--reset-then-reuse-values'],
+  ['dbc25c0', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>

@@ -9,7 +9,7 @@ interface Check {
   readonly args: readonly string[];
 }
 
-/** What is formatted and linted: our own words, not what is generated from them. */
+/** What is linted: our own words, not what is generated from them. */
 const sources = [
   'core',
   'runtime',
@@ -27,7 +27,7 @@ const checks: readonly Check[] = [
   { name: 'types', command: 'tsc', args: [] },
   { name: 'types of the page', command: 'tsc', args: ['-p', 'cli/ui/page'] },
   { name: 'lint', command: 'oxlint', args: ['--type-aware', '--deny-warnings', ...sources] },
-  { name: 'format', command: 'biome', args: ['format', ...sources] },
+  { name: 'format', command: 'biome', args: ['format'] },
   { name: 'protobuf lint', command: 'buf', args: ['lint'] },
   {
     name: 'protobuf compatibility',

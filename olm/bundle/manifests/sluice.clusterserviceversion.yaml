@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.5.0
+  name: sluice.v0.6.0
   labels:
     operatorframework.io/os.linux: supported
   annotations:
@@ -93,8 +93,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.5.0
-    olm.skipRange: <0.5.0
+    containerImage: sluice:0.6.0
+    olm.skipRange: <0.6.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -113,8 +113,8 @@ spec:
 
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
-  version: 0.5.0
-  replaces: sluice.v0.4.0
+  version: 0.6.0
+  replaces: sluice.v0.5.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
@@ -163,7 +163,7 @@ spec:
       kind: EgressIP
   relatedImages:
     - name: sluice
-      image: sluice:0.5.0
+      image: sluice:0.6.0
   install:
     strategy: deployment
     spec:
@@ -193,7 +193,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.5.0
+                  app.kubernetes.io/version: 0.6.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
@@ -255,7 +255,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.5.0
+                    image: sluice:0.6.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -359,7 +359,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.5.0
+                  app.kubernetes.io/version: 0.6.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
@@ -421,7 +421,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.5.0
+                    image: sluice:0.6.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -524,7 +524,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.5.0
+                  app.kubernetes.io/version: 0.6.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
@@ -586,7 +586,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.5.0
+                    image: sluice:0.6.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -689,7 +689,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.5.0
+                  app.kubernetes.io/version: 0.6.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
@@ -751,7 +751,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.5.0
+                    image: sluice:0.6.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -863,7 +863,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.5.0
+                  app.kubernetes.io/version: 0.6.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
@@ -925,7 +925,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.5.0
+                    image: sluice:0.6.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
