@@ -1,6 +1,6 @@
 /** The runner of the tests: which files it takes, and what it makes of each way to fail. */
 import assert from 'node:assert/strict';
-import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInLanes } from './runner/lanes.ts';
@@ -11,7 +11,11 @@ describe('the plans of the runner', () => {
   it('have no pattern that matches nothing', () => {
     for (const plan of Object.values(plans))
       for (const pattern of plan.patterns.flatMap(alternativesIn))
-        assert.notDeepEqual(filesOf({ ...plan, patterns: [pattern], without: [] }), [], pattern);
+        assert.notDeepEqual(
+          filesOf({ ...plan, patterns: [pattern], without: [], after: [] }),
+          [],
+          pattern,
+        );
   });
 
   it('run each file once in `make test-all`', () => {
@@ -19,6 +23,22 @@ describe('the plans of the runner', () => {
     assert.ok(plan);
     const files = phasesOf(filesOf(plan)).flatMap((phase) => phase.files);
     assert.deepEqual(files.toSorted(), globSync('test/**/*.test.ts').sort());
+  });
+
+  it('leave no file of tests that neither CI nor the weekly workflow runs whole', () => {
+    const scripts = ['.ci/run', '.github/workflows/weekly.yaml'].map((file) =>
+      readFileSync(file, 'utf8'),
+    );
+    const calls = scripts.join('\n').matchAll(/^[ -]*(?:run: )?make (?:--\S+ )?([\w-]+)/gm);
+    const makefile = readFileSync('Makefile', 'utf8');
+    const run = [...calls].flatMap(([, target = '']) => {
+      const plan = plans[target];
+      if (plan) return filesOf(plan).filter((file) => plan.titles?.[file] === undefined);
+      const [recipe = ''] = new RegExp(`^${target}:.*(\n\t.*)+`, 'm').exec(makefile) ?? [];
+      return globSync(recipe.replace('$${PART:-*}', '*').match(/test\/\S+/g) ?? []);
+    });
+    const all = new Set(globSync('test/**/*.{test,e2e,shapes}.ts'));
+    assert.deepEqual([...all.difference(new Set(run))], []);
   });
 
   it('keep the simulator, real servers and builds in different phases', () => {
@@ -58,7 +78,7 @@ describe('a lane of the runner', () => {
     for (const [index, file] of files.entries()) writeFileSync(file, texts[index] ?? '');
     const titles = Object.fromEntries(files.map((file) => [file, only]));
     let output = '';
-    const print = (text: string): void => void (output += text);
+    const print = (text: string): void => void (output += `${text}\n`);
     try {
       return {
         ...(await runInLanes(files, { lanes: 1, titles, env: { CI: undefined }, print })),
@@ -73,7 +93,7 @@ describe('a lane of the runner', () => {
     const later = "it('sees it', () => { if (!globalThis.left) throw new Error('new process'); });";
     const { passed, failures, output } = await run(`${good} globalThis.left = true;`, later);
     assert.deepEqual([passed, failures], [2, []]);
-    assert.match(output, /✓ \S+0\.mjs: \d+\.\d s\n[^]*✓ \S+1\.mjs: \d+\.\d s/);
+    assert.match(output, /^✓ \S+0\.mjs: \d+\.\d s\n✓ \S+1\.mjs: \d+\.\d s\n$/);
   });
 
   const broken = {

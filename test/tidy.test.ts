@@ -80,7 +80,7 @@ const importsNoCommand: Rule = (file, text) => {
     .map((target) => `imports ${target}: move what both need to cli/shared`);
 };
 
-const isNarrow: Rule = (_, text) => lines(text, /.{101}/u, 'is wider than 100 columns');
+const isNarrow: Rule = (_, text) => lines(text, /^.{101}/u, 'is wider than 100 columns');
 
 /** A spread of a literal only saves lines: its properties belong where they are spread. */
 const hasNoLiteralSpread: Rule = (_, text) =>
@@ -163,8 +163,6 @@ const looseVersions = ({ dependencies, devDependencies }: Manifest): string[] =>
     .map(([name, version]) => `${name} ${version} is not one version`);
 
 describe('the project', function () {
-  // Hundreds of files are read, sometimes on a busy machine.
-  this.timeout(60_000);
   const imports = new Map(sources.map((file) => [file, importsOf(file, read(file))]));
   const manifest = JSON.parse(read('package.json')) as Manifest;
 

@@ -45,7 +45,7 @@ describe('the vectors of the EgressIP control plane', () => {
       ['unit/grpcClient', 'unit/grpcProbeTable', 'unit/retry'],
     );
     assert.equal(lines.at(-1), '137 passed, 0 failed, 3 skipped');
-  }).timeout(60_000);
+  });
 
   it('fail when the cloud objects differ from the expected ones', async () => {
     const name = 'cloud-assign-needs-confirmation';

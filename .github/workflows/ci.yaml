@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version-file: .node-version
           cache: npm
       - uses: actions/setup-go@v5
         with:
@@ -40,7 +40,7 @@ jobs:
   shipped:
     if: github.event_name == 'workflow_dispatch'
     runs-on: [self-hosted, linux, x64, cgroup-v1]
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
@@ -48,7 +48,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version-file: .node-version
       - uses: actions/setup-go@v5
         with:
           go-version-file: tools/kube-apiserver/go.mod

@@ -54,7 +54,7 @@ describe('the generated decoders', () => {
       ),
     );
     assert.deepEqual(new Set(results), new Set([true, false]));
-  }).timeout(20_000);
+  });
 
   it('agree with the library on two bodies in a row, which protobuf merges', () => {
     const others = samples(nasty(1));

@@ -12,8 +12,7 @@ const keys = { accessKeyId: 'test', secretAccessKey: 'test' };
 const failureOf = (answer: Answer<unknown>): string =>
   'failure' in answer ? `${answer.failure.failureClass} ${answer.failure.code}` : '';
 
-describe('a call to AWS', function () {
-  this.timeout(60_000);
+describe('a call to AWS', () => {
   let server: ApiserverDouble;
   let cloud: AwsCloud;
   const open = async (credentials: Connection['credentials']): Promise<void> => {

@@ -23,8 +23,7 @@ const outcomeOf = (answer: Answer<unknown>): string =>
 const relay = (near: Duplex, url: string): void =>
   void pipeline(near, connect(Number(new URL(url).port), '127.0.0.1'), near, () => {});
 
-describe('the way to AWS', function () {
-  this.timeout(60_000);
+describe('the way to AWS', () => {
   const { env } = process;
   const servers: Server[] = [];
   let [folder, secure, proxy, tunnels] = ['', '', '', 0];

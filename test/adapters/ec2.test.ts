@@ -24,8 +24,7 @@ function valueIn<T>(answer: Answer<T>): T {
   return answer.value;
 }
 
-describe('the AWS adapter', function () {
-  this.timeout(60_000);
+describe('the AWS adapter', () => {
   let aws: Aws;
   let cloud: AwsCloud;
   let region: RegionControl;
@@ -238,8 +237,7 @@ async function withEnvironment(
   }
 }
 
-describe('the AWS adapter with a web identity', function () {
-  this.timeout(60_000);
+describe('the AWS adapter with a web identity', () => {
   let aws: Aws;
   let folder = '';
   beforeEach(async () => {

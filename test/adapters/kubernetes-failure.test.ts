@@ -1,11 +1,32 @@
 /** What a watch returns while the Kubernetes API fails. */
 import assert from 'node:assert/strict';
+import { EventEmitter, on } from 'node:events';
+import { mock } from 'node:test';
 import { RelistBackoff } from '../../adapters/kubernetes/reflector.ts';
 import { object } from './apiserver-double.ts';
 import { brief, setting, watching, closeSettings } from './kubernetes-setting.ts';
 
 /** With these pauses, what is not done at once is not done within the time of a test. */
 const atOnceOrNever = { backoffMs: 60_000, backoffCapMs: 60_000 };
+
+const SILENCE_MS = 3_600_000;
+
+/** Controls the timer by which a watch notices silence. Node's mock timers lack `refresh`. */
+function silenceTimer() {
+  const realSetTimeout = setTimeout;
+  const timer = new EventEmitter();
+  const restarts = on(timer, 'restart');
+  let expire = () => {};
+  mock.method(globalThis, 'setTimeout', (callback: () => void, ms: number, ...args: []) => {
+    const timeout = realSetTimeout(callback, ms, ...args);
+    if (ms !== SILENCE_MS) return timeout;
+    expire = callback;
+    return Object.assign(timeout, { refresh: () => timer.emit('restart') });
+  });
+  return { untilRestarted: () => restarts.next(), expire: () => expire() };
+}
+
+afterEach(() => mock.restoreAll());
 
 describe('a watch of a failing Kubernetes API', () => {
   afterEach(closeSettings);
@@ -150,7 +171,10 @@ describe('a watch of a failing Kubernetes API', () => {
   });
 
   it('renews an idle watch at once, without a report', async () => {
-    const here = await watching({ ...atOnceOrNever, silenceMs: 500 });
+    const timer = silenceTimer();
+    const here = await watching({ ...atOnceOrNever, silenceMs: SILENCE_MS });
+    await timer.untilRestarted();
+    timer.expire();
     await here.watch.dropped();
     const again = await here.api.next();
     assert.equal(again.query.get('resourceVersion'), '10');
@@ -158,18 +182,24 @@ describe('a watch of a failing Kubernetes API', () => {
   });
 
   it('reports a server that takes the request for a watch and never answers', async () => {
-    const here = await watching({ silenceMs: 60 });
+    const timer = silenceTimer();
+    const here = await watching({ silenceMs: SILENCE_MS });
+    await timer.untilRestarted();
+    timer.expire();
     await here.watch.dropped();
     await here.api.next();
+    timer.expire();
     await here.api.next();
-    assert.match(here.troubles[0] ?? '', /watch .* was refused: no answer within 60 ms/);
+    assert.match(here.troubles[0] ?? '', /watch .* was refused: no answer within 3600000 ms/);
   });
 
   it('keeps a watch that only receives bookmarks', async () => {
-    const here = await watching({ silenceMs: 600 });
+    const timer = silenceTimer();
+    const here = await watching({ silenceMs: SILENCE_MS });
+    await timer.untilRestarted();
     for (let version = 11; version < 21; version += 1) {
       here.watch.event('BOOKMARK', { metadata: { resourceVersion: String(version) } });
-      await new Promise((resolve) => setTimeout(resolve, 100));
+      await timer.untilRestarted();
     }
     here.watch.event('ADDED', object('web', '30'));
     assert.deepEqual(brief(await here.observed), ['Put web 30']);

@@ -8,8 +8,7 @@ import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
 import { pluginLogin } from '../../adapters/kubernetes/kubeconfig/plugin.ts';
 import { proxyOf } from '../../adapters/kubernetes/kubeconfig/proxy.ts';
 
-describe('a kubeconfig file', function () {
-  this.timeout(60_000);
+describe('a kubeconfig file', () => {
   let folder: string;
   let file: string;
   before(async () => {

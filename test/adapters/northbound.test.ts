@@ -35,9 +35,7 @@ async function read(text: string, random: Draw) {
   }
 }
 
-describe('a northbound database', function () {
-  this.timeout(120_000);
-
+describe('a northbound database', () => {
   it('counts up to the record that is damaged or cut off', async () => {
     for (let seed = 0; seed < seeds(1_000); seed++) {
       const random = draw(seed);

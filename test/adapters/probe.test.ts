@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { repeatMs } from '../../adapters/probes/attempt.ts';
 import { Silent } from '../../adapters/probes/connect.ts';
 import { provesAlive } from '../../adapters/probes/tcp.ts';
-import { eventually } from '../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { HealthAgent, type SwitchedOff, switchOff } from '../../dev/emulators/health-agent.ts';
 import {
   agentOf,
@@ -21,7 +21,7 @@ import {
   stopProbes,
 } from './probe-site.ts';
 
-const soon = { withinMs: 30_000 };
+const soon = { withinMs: MAX_WAIT_MS };
 
 async function closedPort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
@@ -183,7 +183,7 @@ describe('health probes', () => {
       assert.ok((first.repeatedMs ?? 0) >= 190, `repeated after ${first.repeatedMs} ms`);
       const second = await probe({ mode: 'tcp', port: off.port, deadlineMs: SHORT_MS });
       assert.equal(second.repeatedMs, 0);
-    }).timeout(60_000);
+    });
 
     it('is silent after the deadline', async () => {
       const started = performance.now();

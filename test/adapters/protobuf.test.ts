@@ -24,7 +24,7 @@ describe('the body of a message', () => {
         assert.deepEqual(decode(encode(body)), body, `seed ${seed}, ${body.event.kind}`);
       }
     }
-  }).timeout(60_000);
+  });
 
   it('is compatible with the bytes of the first release', () => {
     const bytes = JSON.parse(readFileSync(golden, 'utf8')) as Record<string, string>;

@@ -9,7 +9,7 @@ import {
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { answers, bodyOf } from '../../dev/controlplane/http.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
-import { eventually } from '../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import {
   asArgs,
   chart,
@@ -126,7 +126,7 @@ export class Installed {
       const detail = (): string => `: ${why}\n${child.logTail(8)}`;
       await eventually(
         `${service} is ready`,
-        { withinMs: 60_000, everyMs: 100, detail },
+        { withinMs: MAX_WAIT_MS, everyMs: 100, detail },
         async () => {
           why = await bodyOf(`${url}/readyz`);
           return answers(`${url}/readyz`);

@@ -13,8 +13,7 @@ type Any = any;
 /** The kinds that OLM accepts besides ClusterServiceVersions and CRDs. */
 const taken = ['ConfigMap', 'Service', 'ServiceAccount', 'PodDisruptionBudget'];
 
-describe('the bundle for OLM', function () {
-  this.timeout(120_000);
+describe('the bundle for OLM', () => {
   let files: BundleFiles = {};
   let rendered: Rendered;
   let csv: Any;

@@ -35,8 +35,7 @@ spec:
 `;
 const manifests = [nodes, manager, policy].join('---\n');
 
-describe('the post-renderer', function () {
-  this.timeout(120_000);
+describe('the post-renderer', () => {
   let folder = '';
   before(() => void (folder = temporaryFolder()));
   after(() => removeFolder(folder));

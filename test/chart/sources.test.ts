@@ -37,9 +37,7 @@ async function rendered(more: Values, edit = (text: string): string => text): Pr
   }
 }
 
-describe('the chart under GitOps', function () {
-  this.timeout(180_000);
-
+describe('the chart under GitOps', () => {
   for (const way of ['assist', 'takeover'])
     it(`renders the same objects from a checkout with CRLF, in the way ${way}`, async () => {
       const more = { way, 'claims.enabled': true, 'dashboard.enabled': true };

@@ -17,8 +17,7 @@ import { logOf, type Screen, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
-describe('the command line in assist', function () {
-  this.timeout(60_000);
+describe('the command line in assist', () => {
   let world: World;
   afterEach(() => world.end());
 

@@ -24,8 +24,7 @@ import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
-describe('beside the cluster manager', function () {
-  this.timeout(60_000);
+describe('beside the cluster manager', () => {
   let world: World;
   afterEach(() => world.end());
 

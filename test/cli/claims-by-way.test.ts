@@ -15,8 +15,7 @@ import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
 
-describe('claims in each way', function () {
-  this.timeout(60_000);
+describe('claims in each way', () => {
   let world: World;
   afterEach(() => world.end());
 

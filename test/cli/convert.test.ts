@@ -56,7 +56,7 @@ describe('sluice convert', () => {
     const { code, err } = await finish(child);
     assert.equal(code, 64);
     assert.match(err, /may need 763 MiB, more than Node's heap has free; split it/);
-  }).timeout(30_000);
+  });
 
   const policies = {
     adoptionPolicy: 'Never',

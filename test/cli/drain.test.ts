@@ -6,6 +6,7 @@ import type { Failure } from '../../cli/shared/failure.ts';
 import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import type { SimulatedCluster } from '../../simulation/cluster.ts';
 import { openCluster, valueAt } from '../simulation/simulated-setting.ts';
+import { virtualTimers } from '../virtual-timers.ts';
 import { type Screen, screenAt } from './stage.ts';
 
 interface Site {
@@ -69,6 +70,8 @@ function record({ cluster }: Site, reason: string, note: string, second: number)
 }
 
 describe('sluice drain', () => {
+  virtualTimers();
+
   for (const wait of [true, false])
     it(`fails with the reason when assist cannot move an address; --wait: ${wait}`, async () => {
       const here = site();
@@ -160,7 +163,7 @@ describe('sluice drain', () => {
       lists(here, 'worker-2', ONE, TWO);
       assert.equal(await here.run(), 0);
       assert.match(here.screen.text(), /is drained: 2 addresses moved in \w+\.\n$/);
-    }).timeout(10_000);
+    });
 
   it('notices an address that returns from a frozen node', async () => {
     const here = moving([], []);

@@ -52,8 +52,7 @@ function inWholeCluster(scene: Scene, name: string, address: string): readonly s
     .map((attempt) => `${attempt.name} ${attempt.change}`);
 }
 
-describe('what would place an egress IP, in every small cluster', function () {
-  this.timeout(60_000);
+describe('what would place an egress IP, in every small cluster', () => {
   it(`is always enough, and no single change is missing (${SEEDS} clusters)`, () => {
     let helps = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {

@@ -103,8 +103,7 @@ describe('the objects of a file', () => {
     ['too many values', `[${'1,'.repeat(8_000_000)}]`, /has more than 8000000 values/],
   ];
   for (const [what, text, message] of wrong)
-    it(`are refused with the place and the cause: ${what}`, function () {
-      this.timeout(30_000);
+    it(`are refused with the place and the cause: ${what}`, () => {
       assert.throws(() => read(text), { exitCode: 64, message });
     });
 

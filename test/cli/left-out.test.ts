@@ -29,5 +29,5 @@ describe('an address whose node dies while another joins', () => {
     await world.builtIn.stop();
     await world.writesOf(() => world.node('new', {}));
     await assertSaid(/although a node could host it; it tries again only after a change/);
-  }).timeout(30_000);
+  });
 });

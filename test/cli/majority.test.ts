@@ -16,9 +16,7 @@ const among = (answers: Record<string, boolean | Error>) =>
     forever,
   );
 
-describe('the choice of a NATS server', function () {
-  this.timeout(20_000);
-
+describe('the choice of a NATS server', () => {
   it('names one without a majority, and does not wait for a dead one', async () => {
     const { servers, warnings } = await among({ a: false, c: true });
     assert.deepEqual(servers, ['c']);

@@ -71,7 +71,7 @@ describe('a lost rack in a rehearsal and in a plan', () => {
         assert.ok(!moves.some(([, to = '']) => rack.includes(to)));
       }
       assert.match(await planned(lost, nodes), /^1 address moves/);
-    }).timeout(30_000);
+    });
 
   it('moves nothing if nearly all nodes are lost, or more than a configured share', async () => {
     for (const phaseMs of [0, 250, 500, 750]) {
@@ -81,7 +81,7 @@ describe('a lost rack in a rehearsal and in a plan', () => {
     assert.match(await planned(9, 10), ISOLATES);
     const configured = { ...synced('grpc'), isolationShare: 50 };
     assert.match(await planned(3, 5, configured), ISOLATES);
-  }).timeout(30_000);
+  });
 
   it('isolates the prober if its hosts never answer, or only a watcher is left', async () => {
     const blocked = namesOf(3).map((name) => ({ ...probe(name, true), hostSilent: true }));

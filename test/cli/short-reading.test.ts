@@ -12,7 +12,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { compile } from '../../core/selector.ts';
 import { where } from '../facts.ts';
-import { seeds } from '../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../seeds.ts';
 import { Crowd } from './crowd.ts';
 import { copy, logOf, screenAt } from './stage.ts';
 
@@ -126,5 +126,5 @@ describe('a command on a large log', () => {
     for (const line of ['status', 'status NAME', 'nodes', 'why'])
       assert.ok(short.has(`${line}, fine`), `${line} has never read less`);
     assert.ok(short.has('status, not fine') && short.has('nodes, not fine'));
-  }).timeout(3_000 * (SEEDS + SHARED_MARK_SEEDS.length));
+  }).timeout(TIMEOUT_MS + 3_000 * (SEEDS + SHARED_MARK_SEEDS.length));
 });

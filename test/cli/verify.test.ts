@@ -104,8 +104,7 @@ describe('sluice verify', () => {
     assert.equal(code, 1);
   });
 
-  it('finds every single byte of a decision that was changed', async function () {
-    this.timeout(60_000);
+  it('finds every single byte of a decision that was changed', async () => {
     const decision = nth(world, 2);
     const { event, summary, causes, atMs, positions = [] } = decision;
     const bytes = encode({ event, summary, causes: [], atMs: 0 });

@@ -5,8 +5,7 @@ import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { fixture } from '../fixture.ts';
 import { afterEachTest } from '../hooks.ts';
 
-describe('an EgressIP', function () {
-  this.timeout(90_000);
+describe('an EgressIP', () => {
   let system: System;
   fixture(
     async () => {

@@ -1,19 +1,17 @@
 /** A lane: it runs each test file that a line of stdin names, and prints its result. */
-import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import Mocha from 'mocha';
 import { shareControlPlanes } from '../../dev/controlplane/shared.ts';
 import { mochaHooks } from '../hooks.ts';
 import SentenceReporter, { exitIfLingering } from '../reporter.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { type Order, RESULT_MARK } from './lanes.ts';
 import { failed, type Result } from './result.ts';
-
-const { timeout } = JSON.parse(readFileSync('.mocharc.json', 'utf8')) as { timeout: number };
 
 async function runFile([file, titles]: Order): Promise<Result> {
   const { promise, resolve: onResult } = Promise.withResolvers<Result>();
   const mocha = new Mocha({
-    timeout,
+    timeout: TIMEOUT_MS,
     grep: new RegExp(titles),
     rootHooks: mochaHooks,
     reporter: SentenceReporter as unknown as Mocha.ReporterConstructor,

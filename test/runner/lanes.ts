@@ -16,7 +16,7 @@ export interface LaneOptions {
   /** By file, which of its tests run; default all. */
   readonly titles?: Readonly<Record<string, RegExp>>;
   readonly env?: NodeJS.ProcessEnv;
-  /** Receives the output of each file in one piece, when the file has ended. */
+  /** Receives a line for each file that has ended, and the whole output of one that has failed. */
   readonly print?: (text: string) => void;
 }
 
@@ -32,7 +32,9 @@ export async function runInLanes(files: readonly string[], options: LaneOptions)
       const result = await lane.run([file, titles[file]?.source ?? '']);
       results.push(result);
       const isGood = result.failures.length === 0;
-      print(`${lane.takeOutput()}\n${isGood ? '✓' : '✗'} ${file}: ${secondsSince(begunMs)} s\n`);
+      const output = lane.takeOutput();
+      if (!isGood) print(output);
+      print(`${isGood ? '✓' : '✗'} ${file}: ${secondsSince(begunMs)} s`);
       if (isGood) continue;
       // What a failed file has left behind must not reach the next one.
       await lane.abort();

@@ -54,40 +54,45 @@ const withoutServers: readonly string[] = [
   '{adapters,runtime,dev}/**',
 ];
 
-/** Each feature once on real servers. A new file is in `make test-all` alone until it is here. */
-const onceOnServers: readonly string[] = [
+/** Both jobs from end to end, and our clients, on real servers. */
+const endToEnd: readonly string[] = [
   'servers/clouds/clouds.test.ts',
-  'chart/{connector,references,without-bgp,permissions}.test.ts',
-  'attack/claim-writes.test.ts',
-  'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
-  'cluster/{claims,claims-restore,nats,placement,probes,replicas,shadow}.test.ts',
-  'contract/{egressips,route-advertisements}.test.ts',
-  'servers/{cli/sluice,cli/support-bundle-process,dev/rights}.test.ts',
+  'cluster/placement.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',
 ];
 
-/** Of files that vary one feature, the tests that show it once. Stories are cut only at the end. */
-const firstCases: Readonly<Record<string, RegExp>> = {
-  'test/servers/clouds/clouds.test.ts': /becomes Available/,
-  'test/attack/claim-writes.test.ts': /assist with all|confirmed with all|switched off|a schema/,
-  'test/cluster/beside-assist.test.ts': /is installed|of a dead node|unlabelled|label back/,
-  'test/cluster/beside-pools.test.ts': /is installed|places new|invalid selector|of a dead node/,
-  'test/cluster/claims.test.ts': /aggregates|is Ready|leaves a hold/,
-  'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
-  'test/cluster/cloud.test.ts': /enters the status|leaves the status/,
-  'test/cluster/first-write.test.ts': /writes nothing|after the confirmation/,
-  'test/cluster/nats.test.ts': /NATS is down|all streams are deleted/,
-  'test/contract/egressips.test.ts': /one patch|moves the addresses/,
-  'test/contract/route-advertisements.test.ts': /a copy of/,
-  'test/cluster/replicas.test.ts': /of the publisher takes over/,
-};
+/** These need no server, but try every case, the largest sizes, or hours of virtual time. */
+const longSearches: readonly string[] = [
+  'services/bgp/laws/{claims,rollout,zones}.test.ts',
+  'services/aws-sync/laws/{clouds-killed,failing-calls,kill}.test.ts',
+  'services/aws-sync/replacements.test.ts',
+  'services/assigner/{assigner,rest}.test.ts',
+  'services/publisher/retries.test.ts',
+  'services/watcher/{probes-sweep,probes-table,watcher}.test.ts',
+  'services/{claims-restore,too-large}.test.ts',
+  'cli/laws/{all-clear-nodes,all-clear-world,safe-plans}.test.ts',
+  'cli/{explain-laws,short-reading}.test.ts',
+];
+
+/** Each further feature on real servers. */
+const features: readonly string[] = [
+  'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
+  'cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
+  'servers/cli/{sluice,support-bundle-process}.test.ts',
+];
+
+/** The faults for which Sluice has its own clients of NATS and Kubernetes (ADR 5, ADR 17). */
+const clientFaults: readonly string[] = [
+  'servers/adapters/kubernetes-{silence,storm}.test.ts',
+  'servers/adapters/nats-{faults,header,loss,read,silence,storage,tls}.test.ts',
+];
 
 export const plans: Readonly<Record<string, Plan>> = {
   check: { hasChecks: true, patterns: [], tools: [], maySkip: false, seedShare: 1 },
   quick: {
     hasChecks: false,
     patterns: withoutServers,
-    without: ['**/laws/**'],
+    without: ['**/laws/**', ...longSearches],
     tools: [],
     maySkip: true,
     seedShare: 1,
@@ -95,12 +100,17 @@ export const plans: Readonly<Record<string, Plan>> = {
   test: {
     hasChecks: true,
     patterns: [
-      'chart/{olm,post-render,rights-by-way,sources,template,values}.test.ts',
+      'chart/{olm,post-render,sources}.test.ts',
       'simulator/sample.test.ts',
-      ...onceOnServers,
+      ...endToEnd,
       ...withoutServers,
     ],
-    titles: firstCases,
+    without: longSearches,
+    titles: {
+      'test/simulator/sample.test.ts': /in assist|in pools|with claims|right after an undo/,
+      'test/servers/clouds/clouds.test.ts': /aws.*becomes Available/,
+      'test/cluster/placement.test.ts': /is assigned|loses its label|one address per node/,
+    },
     tools: [...serverTools, 'kubectl'],
     maySkip: false,
     seedShare: 0.1,
@@ -124,18 +134,33 @@ export const plans: Readonly<Record<string, Plan>> = {
     maySkip: true,
     seedShare: 1,
   },
-  // What CI runs after those two. docs/dev/testing.md names the rest.
+  // What CI runs after those two.
   'test-more': {
     isPinned: true,
     hasChecks: false,
     patterns: [
       'simulator/{mutants,fuzz}/**',
+      'simulator/sample.test.ts',
+      ...longSearches,
+      ...endToEnd,
       '{chart,servers/dev,attack,contract}/**',
-      ...Object.keys(firstCases).map((file) => file.replace('test/', '')),
+      ...features,
+      ...clientFaults,
     ],
     // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
-    without: ['cluster/claims-restore.test.ts'],
+    titles: {
+      'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
+    },
     after: ['test', 'test-shipped'],
+    maySkip: true,
+    seedShare: 1,
+  },
+  // A new file that no other plan names is here.
+  'test-scheduled': {
+    isPinned: true,
+    hasChecks: false,
+    patterns: ['{simulator,chaos,real}/**', '**'],
+    after: ['test', 'test-shipped', 'test-more'],
     maySkip: true,
     seedShare: 1,
   },

@@ -115,7 +115,7 @@ for (const notifies of [true, false])
         await pass(1_000);
       }
       assert.ok(leaders.length > 3 && leaders.length < 36, `${leaders.length} leaders`);
-    }).timeout(240_000);
+    });
 
     it('give the lease to an invited pod only if that pod can work', async () => {
       cuts.add('three api');

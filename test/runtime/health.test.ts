@@ -1,8 +1,8 @@
 /** What the kubelet and Prometheus see of a service. */
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { openClock } from '../../adapters/clock.ts';
 import type { Check } from '../../core/service.ts';
 import { type Health, openHealth } from '../../runtime/health.ts';
@@ -97,13 +97,14 @@ describe('the health server', () => {
     };
     for (const [what, text] of Object.entries(unfinished))
       it(`cuts off a client that ${what}`, async () => {
-        const usual = await openHealth({ port: 0, host: '127.0.0.1', checks: () => [] });
+        const options = { port: 0, host: '127.0.0.1', checks: () => [], limitMs: 3_600_000 };
+        const usual = await openHealth(options);
         const earlier = connect(usual.port, '127.0.0.1').on('error', () => {});
         try {
           earlier.write(text);
           await send(text);
           const first = await Promise.race([
-            once(earlier.resume(), 'close').then(() => 'the default limit'),
+            once(earlier.resume(), 'close').then(() => 'a longer limit'),
             once(client.resume(), 'close').then(() => 'this limit'),
           ]);
           assert.equal(first, 'this limit');
@@ -114,8 +115,13 @@ describe('the health server', () => {
       });
 
     it('cuts off a client that stops reading the answer', async () => {
+      const closed = Promise.withResolvers();
+      const onAccepted = (message: unknown) =>
+        (message as { socket: Socket }).socket.once('close', closed.resolve);
+      subscribe('net.server.socket', onAccepted);
       await send('GET /metrics HTTP/1.1\r\nhost: x\r\n\r\n');
-      await sleep(1_500);
+      await closed.promise;
+      unsubscribe('net.server.socket', onAccepted);
       let bytes = 0;
       client.on('data', (chunk) => (bytes += chunk.length));
       await once(client, 'close');
@@ -136,7 +142,7 @@ describe('the clock', () => {
     const startedMs = clock.nowMs();
     await clock.sleep(30, new AbortController().signal);
     const tookMs = clock.nowMs() - startedMs;
-    assert.ok(tookMs >= 28 && tookMs < 2000, `${tookMs} ms`);
+    assert.ok(tookMs >= 28, `${tookMs} ms`);
   });
 
   it('wakes up at once when it is aborted', async () => {

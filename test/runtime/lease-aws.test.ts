@@ -9,8 +9,7 @@ import { type Topology, topology } from '../../dev/emulators/aws/region.ts';
 const REGION = 'eu-west-1';
 const { signal } = new AbortController();
 
-describe('aws-sync without its lease', function () {
-  this.timeout(60_000);
+describe('aws-sync without its lease', () => {
   let aws: Aws;
   let cloud: AwsCloud;
   let made: Topology;

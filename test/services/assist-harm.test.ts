@@ -8,8 +8,7 @@ import { labelled, type World } from '../worlds/world.ts';
 
 const WEB = `${EGRESSIPS}/web`;
 
-describe('assist beside a controller that assigns less than Sluice would', function () {
-  this.timeout(60_000);
+describe('assist beside a controller that assigns less than Sluice would', () => {
   let world: World;
   afterEach(() => world.end());
 
@@ -149,8 +148,7 @@ describe('assist beside a controller that assigns less than Sluice would', funct
   });
 });
 
-describe('assist with selectors', function () {
-  this.timeout(60_000);
+describe('assist with selectors', () => {
   let world: World;
   beforeEach(() => void (world = assistWorld()));
   afterEach(() => world.end());

@@ -15,8 +15,7 @@ import type { World } from '../worlds/world.ts';
 const labels: Labels = { pool: 'egress' };
 const SOON_MS: number = 3_000;
 
-describe('assist with a selector of egress nodes', function () {
-  this.timeout(60_000);
+describe('assist with a selector of egress nodes', () => {
   let world: World;
   afterEach(() => world.end());
 

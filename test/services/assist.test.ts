@@ -13,8 +13,7 @@ import { labelled, type World } from '../worlds/world.ts';
 /** Much less than the built-in controller needs by itself. */
 const SOON_MS = 2_500;
 
-describe('assist', function () {
-  this.timeout(60_000);
+describe('assist', () => {
   let world: World;
   beforeEach(() => void (world = assistWorld()));
   afterEach(() => world.end());

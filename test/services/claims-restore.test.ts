@@ -27,8 +27,7 @@ const ordersOf = (all: readonly string[]): string[][] =>
     ? [[]]
     : all.flatMap((one, at) => ordersOf(all.toSpliced(at, 1)).map((rest) => [one, ...rest]));
 
-describe('the addresses of claims', function () {
-  this.timeout(120_000);
+describe('the addresses of claims', () => {
   let world: World;
   let backup: Map<string, object[]>;
   afterEach(() => world.end());

@@ -15,9 +15,7 @@ const MAX_PAYLOAD = 1_048_576;
 const SENTENCE = 8_000;
 const range = (length: number): readonly number[] => Array.from({ length }, (_, at) => at);
 
-describe('an EgressIP with 500 addresses', function () {
-  this.timeout(60_000);
-
+describe('an EgressIP with 500 addresses', () => {
   it('gets a node for each of them, and few Events', () => {
     const bench = new Bench();
     bench.observe(nodesOfTwoNetworks(5_000));
@@ -111,9 +109,7 @@ function checkSize(what: string, event: Event, summary: string): void {
   assert.ok(header < SENTENCE, `${what}: the sentence of ${event.kind} has ${header} bytes`);
 }
 
-describe('an oversized object', function () {
-  this.timeout(120_000);
-
+describe('an oversized object', () => {
   it('fits on the log, and so do the decisions about it', () => {
     let count = 0;
     for (const [what, collection, object] of wildObjects()) {

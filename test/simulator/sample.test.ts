@@ -28,9 +28,7 @@ const samples = {
   'with refusals of the cloud that are read together': [4_000_303],
 };
 
-describe('the services under simulated faults pass all checks', function () {
-  this.timeout(300_000);
-
+describe('the services under simulated faults pass all checks', () => {
   for (const [title, seeds] of Object.entries(samples))
     it(title, async () => {
       for (const seed of seeds) {

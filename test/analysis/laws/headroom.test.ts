@@ -48,9 +48,7 @@ function lossesOf(headroom: Headroom): Losses {
   return Object.fromEntries(found.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-describe('headroom in random clusters', function () {
-  this.timeout(180_000);
-
+describe('headroom in random clusters', () => {
   it(`is the plan of losing each node and zone, kept up to date (${SEEDS} clusters)`, () => {
     let [short, clouds] = [0, 0];
     for (let seed = 1; seed <= SEEDS; seed++) {

@@ -41,9 +41,7 @@ function checkWords({ addresses }: Plan, cluster: Cluster, seed: number): void {
   }
 }
 
-describe('sluice plan in random clusters', function () {
-  this.timeout(120_000);
-
+describe('sluice plan in random clusters', () => {
   it(`predicts exactly what the assigner then decides (${SEEDS} changes)`, () => {
     const seen = {
       moves: 0,

@@ -43,9 +43,7 @@ function visiting(nodes: readonly string[], byEarlier = 0): readonly StoredEvent
   });
 }
 
-describe('the last decision on an EgressIP', function () {
-  this.timeout(180_000);
-
+describe('the last decision on an EgressIP', () => {
   it(`dates each address as all decisions together do (${SEEDS} clusters)`, () => {
     let moved = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {
@@ -83,9 +81,7 @@ describe('the last decision on an EgressIP', function () {
   });
 });
 
-describe('the assurance of the assigner', function () {
-  this.timeout(180_000);
-
+describe('the assurance of the assigner', () => {
   it(`gives the outlook that the command line would compute (${SEEDS} clusters)`, () => {
     let assured = 0;
     for (let seed = 1; seed <= 5 * SEEDS; seed++) {

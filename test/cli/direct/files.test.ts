@@ -48,8 +48,7 @@ const mustGather: Readonly<Record<string, string>> = {
   [`${image}/namespaces/shop/pods/cart/app/app/logs/current.log`]: 'not: [read',
 };
 
-describe('answers from files', function () {
-  this.timeout(60_000);
+describe('answers from files', () => {
   let folder = '';
   beforeEach(() => (folder = temporaryFolder()));
   afterEach(() => removeFolder(folder));

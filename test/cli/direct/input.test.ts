@@ -85,8 +85,7 @@ async function assertAnswer(
   return text;
 }
 
-describe('the input of --from', function () {
-  this.timeout(60_000);
+describe('the input of --from', () => {
   const STATUS = 'status --from @';
   const CHECK = `${STATUS} --fail-on problem`;
   const used: Record<string, Files> = {

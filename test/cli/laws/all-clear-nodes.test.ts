@@ -10,7 +10,7 @@ import {
   type ReleaseName,
   releaseOf,
 } from '../../../dev/emulators/built-in/releases.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { World } from '../../worlds/world.ts';
 import { askAll } from '../all-commands.ts';
 import { logOf } from '../stage.ts';
@@ -105,5 +105,5 @@ describe('the all-clear, judged by the nodes,', () => {
           await world.end();
           assert.deepEqual([...world.seen].toSorted(), expected);
         }
-      }).timeout(30_000 * SEEDS);
+      }).timeout(TIMEOUT_MS + 30_000 * SEEDS);
 });

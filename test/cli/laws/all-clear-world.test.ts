@@ -13,7 +13,7 @@ import {
   ROUTINGS,
   SESSIONS,
 } from '../../../core/kinds.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import type { Change } from '../../simulator/api-server.ts';
 import { draw } from '../../simulator/draw.ts';
 import { playGlobals } from '../../simulator/globals.ts';
@@ -218,5 +218,5 @@ describe('the all-clear, judged by the cluster,', () => {
         [],
         `only seen: ${[...seen].join(', ')}`,
       );
-    }).timeout(120_000 * SEEDS);
+    }).timeout(TIMEOUT_MS + 120_000 * SEEDS);
 });

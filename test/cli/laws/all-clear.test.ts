@@ -9,7 +9,7 @@ import { servicesOf } from '../../simulator/services.ts';
 import { simulate } from '../../simulator/simulate.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { askAll, logAt, type Moment } from '../all-commands.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 
 /** The first three seeds do not reach every situation that the test requires. */
 const SEEDS = seeds(8, 4);
@@ -103,5 +103,5 @@ describe('the all-clear', () => {
       }
     console.log(`      moments: ${JSON.stringify(seen)}`);
     assert.ok(Object.values(seen).every((number) => number > 0));
-  }).timeout(60_000 * SEEDS);
+  }).timeout(TIMEOUT_MS + 60_000 * SEEDS);
 });

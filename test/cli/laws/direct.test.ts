@@ -18,7 +18,7 @@ import { serviceNames } from '../../../core/events/event.ts';
 import { EGRESSIPS, kinds, NODES } from '../../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { labelPolicyPaths } from '../../../services/publisher/report/refusals.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { playGlobals } from '../../simulator/globals.ts';
 import { FIRST_BESIDE_SEED, planOf } from '../../simulator/plan.ts';
 import { Simulation } from '../../simulator/simulation.ts';
@@ -156,5 +156,5 @@ describe('without an installation, in assist,', () => {
       }
     }
     assert.ok(seen.has('Placed') && seen.size >= 3, [...seen].join());
-  }).timeout(30_000 * SEEDS);
+  }).timeout(TIMEOUT_MS + 30_000 * SEEDS);
 });

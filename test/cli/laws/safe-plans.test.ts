@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import type { Zone } from '../../../core/events/bgp.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../../../core/kinds.ts';
 import { seeded } from '../../../dev/every.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { BgpBench } from '../../services/bgp/bench.ts';
 import { givenRouting, neighbor, zones3 } from '../../services/bgp/givens.ts';
 import { tenantsWorld } from '../../worlds/tenants.ts';
@@ -181,7 +181,7 @@ describe('a plan that exits with 0', () => {
       await world.end();
     }
     assert.ok(seen.cut > SEEDS / 2 && seen.safe > SEEDS, JSON.stringify(seen));
-  }).timeout(2_000 * SEEDS);
+  }).timeout(TIMEOUT_MS + 2_000 * SEEDS);
 
   it('leaves each zone a BGP session', async () => {
     const seen = { cut: 0, safe: 0 };
@@ -206,5 +206,5 @@ describe('a plan that exits with 0', () => {
       seen[safe ? 'safe' : 'cut']++;
     }
     assert.ok(seen.cut > 0 && seen.safe > 0, JSON.stringify(seen));
-  }).timeout(2_000 * SEEDS);
+  }).timeout(TIMEOUT_MS + 2_000 * SEEDS);
 });

@@ -54,9 +54,7 @@ async function routedLife(seed: number): Promise<World> {
   return world;
 }
 
-describe('sluice verify after random events', function () {
-  this.timeout(240_000);
-
+describe('sluice verify after random events', () => {
   it('explains every decision of 200 random steps with crashes', async () => {
     let [decisions, restarts] = [0, 0];
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {

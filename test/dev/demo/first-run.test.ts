@@ -21,7 +21,6 @@ async function demoWith(
 }
 
 describe('the first run of the demo', function () {
-  this.timeout(120_000);
   let ran: Ran;
 
   before(async () => {

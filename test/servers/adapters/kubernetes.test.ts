@@ -6,7 +6,7 @@ import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import type { KubeAnswer, KubeRequest, WatchEvent } from '../../../core/ports.ts';
 import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { applyCrds, chartCrds } from '../../../dev/controlplane/crd.ts';
-import { eventually } from '../../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
 import { brief, egressIPs } from '../../adapters/kubernetes-setting.ts';
 import { steps } from '../../hooks.ts';
 
@@ -16,8 +16,7 @@ const defaultSelector = {
   matchExpressions: [{ key: 'k8s.ovn.org/egress-assignable', operator: 'Exists' }],
 };
 
-describe('the Kubernetes adapter, on a real kube-apiserver', function () {
-  this.timeout(60_000);
+describe('the Kubernetes adapter, on a real kube-apiserver', () => {
   steps();
   let plane: ControlPlane;
   let cluster: OpenCluster;
@@ -68,7 +67,7 @@ describe('the Kubernetes adapter, on a real kube-apiserver', function () {
     await applyCrds(plane.api, 'plain');
     const selector = await eventually(
       'the new CRD is in effect',
-      { withinMs: 30_000 },
+      { withinMs: MAX_WAIT_MS },
       async () => {
         const old = await cluster.get(`${egressIPs}/old`, patient);
         return property(old.body, 'spec', 'egressNodeSelector');
@@ -125,7 +124,7 @@ describe('the Kubernetes adapter, on a real kube-apiserver', function () {
     assert.equal(await cluster.hasStatusSubresource(egressIPs, patient), false);
     await applyCrds(plane.api, 'status');
     // Discovery is updated apart from the paths that it lists.
-    await eventually('discovery lists it', { withinMs: 30_000 }, async () =>
+    await eventually('discovery lists it', { withinMs: MAX_WAIT_MS }, async () =>
       JSON.stringify(await plane.api.get('/apis/k8s.ovn.org/v1')).includes('egressips/status'),
     );
     assert.equal(await cluster.hasStatusSubresource(egressIPs, patient), true);

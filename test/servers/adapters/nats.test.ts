@@ -112,7 +112,7 @@ describe('the event log', () => {
       }),
     );
     assert.deepEqual(ends, [false, true, false, true, true]);
-  }).timeout(60_000);
+  });
 
   it('accepts names with dots and of 253 characters', async () => {
     const long = `${'a'.repeat(63)}.${'b'.repeat(63)}.${'c'.repeat(63)}.${'d'.repeat(61)}`;

@@ -15,8 +15,7 @@ import { steps } from '../../hooks.ts';
 
 const BOTH = `${OTHER_HOOK.name},${MACHINE_HOOK.name}`;
 
-describe('the chart on aws', function () {
-  this.timeout(300_000);
+describe('the chart on aws', () => {
   const site = new CloudSite(aws);
 
   before(() => site.open({ nodes: 1 }));
@@ -30,8 +29,7 @@ describe('the chart on aws', function () {
 });
 
 for (const name of ['azure', 'gcp'] as const)
-  describe(`the chart on ${name}`, function () {
-    this.timeout(300_000);
+  describe(`the chart on ${name}`, () => {
     steps();
     const site = new CloudSite<unknown>({ azure, gcp }[name]);
     let proxy: Awaited<ReturnType<typeof openProxy>>;

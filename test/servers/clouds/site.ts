@@ -7,7 +7,7 @@ import { collections } from '../../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import type { Api } from '../../../dev/controlplane/api.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
-import { eventually } from '../../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
 import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
 import { nameCluster } from '../../../dev/sample.ts';
 import { bundle, type Installed, openInstalled } from '../../chart/installed.ts';
@@ -204,7 +204,7 @@ export class CloudSite<Emulator> {
   async until(
     what: string,
     isSo: () => boolean | Promise<boolean>,
-    withinMs = 180_000,
+    withinMs = MAX_WAIT_MS,
   ): Promise<void> {
     const detail = (): string => {
       const status = this.system.get('bgpcloudconfigurations', 'cluster')?.status;

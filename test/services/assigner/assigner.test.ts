@@ -139,9 +139,7 @@ function play(bench: Bench, truth: Observed, facts: readonly Fact[]): void {
   checkStays(before, truth, bench.decided);
 }
 
-describe('the assigner, in every small cluster,', function () {
-  this.timeout(240_000);
-
+describe('the assigner, in every small cluster,', () => {
   it('keeps good nodes, places all that can be placed, and gives a reason for the rest', () => {
     const worlds = every((choose) => {
       const bench = new Bench();

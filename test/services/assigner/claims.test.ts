@@ -238,7 +238,7 @@ describe('a released address', () => {
       [0, 'TooManyHolds 0 4096 0', 'RangeFull'],
     );
     assert.equal(site.pass(HOUR).state(WEB), 'Assigned 10.1.16.0');
-  }).timeout(60_000);
+  });
 });
 
 describe('a claim that asks for an address', () => {

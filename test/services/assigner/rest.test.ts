@@ -53,9 +53,7 @@ function randomFact(draw: Draw, nowMs: number): Fact {
   return roll < 0.75 ? randomClaim(draw, nowMs) : randomEgressIP(draw);
 }
 
-describe('the assigner', function () {
-  this.timeout(60_000);
-
+describe('the assigner', () => {
   it('stops deciding in a full cloud, whatever happens to its nodes', () => {
     for (let seed = 1; seed <= RUNS; seed++) {
       const draw = seeded(seed);

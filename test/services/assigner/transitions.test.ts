@@ -31,9 +31,7 @@ function moved(addresses: number, nameLength: number): Decided {
   return last(bench);
 }
 
-describe('the transitions of a decision', function () {
-  this.timeout(120_000);
-
+describe('the transitions of a decision', () => {
   it('name the address, both nodes and the reason', () => {
     const address = '10.0.0.100';
     const bench = new Bench();

@@ -21,8 +21,7 @@ function watched(bench: AzureBench): AzureBench {
 const interfaceWrites = ({ azure }: AzureBench): string[] =>
   azure.writes.filter((one) => one.includes('networkInterfaces'));
 
-describe('IP forwarding on Azure', function () {
-  this.timeout(60_000);
+describe('IP forwarding on Azure', () => {
   afterEach(() => assert.deepEqual(early.splice(0), []));
 
   for (const [what, writeMs, restarts] of [

@@ -7,8 +7,7 @@ const CALL = 'ModifyNetworkInterfaceAttribute';
 const isOff = (s: ReturnType<typeof scene>, eni: string): boolean =>
   s.bench.region.interfaces.find(({ id }) => id === eni)?.sourceDestCheck === false;
 
-describe('the source/destination check', function () {
-  this.timeout(60_000);
+describe('the source/destination check', () => {
   it('is turned off once at the primary interface of each router node', async () => {
     const s = scene();
     await s.bench.run(10 * MINUTE);

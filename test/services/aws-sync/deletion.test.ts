@@ -52,8 +52,7 @@ const routing: Event = {
   },
 };
 
-describe('aws-sync, for a deleted CUDNBgpConfig', function () {
-  this.timeout(60_000);
+describe('aws-sync, for a deleted CUDNBgpConfig', () => {
   it('deletes its peers after routings and FRRConfigurations, then is released', async () => {
     const s = scene();
     const released = (): boolean => s.bench.last('AwsDecided')?.released === true;
@@ -206,8 +205,7 @@ describe('aws-sync, for a deleted CUDNBgpConfig', function () {
   });
 });
 
-describe('aws-sync', function () {
-  this.timeout(60_000);
+describe('aws-sync', () => {
   it('deletes its peers at a Route Server that is removed from the spec', async () => {
     const s = scene();
     const second = topology(s.bench.region, { nodes: 0 });

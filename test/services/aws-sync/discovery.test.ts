@@ -10,8 +10,7 @@ const groups = (bench: AwsBench) => bench.last('NeighborsObserved')?.groups ?? [
 const addresses = (bench: AwsBench): string[] =>
   groups(bench).flatMap(({ neighbors }) => neighbors.map(({ address }) => address));
 
-describe('aws-sync', function () {
-  this.timeout(60_000);
+describe('aws-sync', () => {
   it('reports what it waits for', async () => {
     const bench = new AwsBench();
     bench.observe(

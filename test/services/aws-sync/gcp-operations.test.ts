@@ -77,7 +77,7 @@ describe('an operation of Google Cloud', () => {
       assert.deepEqual(new Set(resultsSince(bench, from)), new Set(['refused']));
       gcp.spokes.lastingError = gcp.routerError = gcp.instanceError = undefined;
       await bench.until('Ready', 20 * MINUTE, () => bench.phase === 'Ready');
-    }).timeout(30_000);
+    });
 
   it('on a spoke is not done before Google says so, and its node gets no peer', async () => {
     const bench = new GcpBench(1, true);

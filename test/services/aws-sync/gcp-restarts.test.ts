@@ -44,8 +44,6 @@ class Bench extends GcpBench {
 }
 
 describe('nested virtualization', function () {
-  this.timeout(30_000);
-
   it('restarts new nodes one at a time, before they get peers', async () => {
     const bench = new Bench(3, false);
     bench.gcp.restartMs = 100_000;

@@ -6,8 +6,7 @@ import { calls, living, message, node, peerCalls, scene, standing } from './clus
 
 const MINUTE = 60_000;
 
-describe('the providerID', function () {
-  this.timeout(60_000);
+describe('the providerID', () => {
   const zone = 'us-east-1a';
   for (const [text, expected] of [
     ['aws:///us-east-1a/i-0abc123', { cloud: 'aws', id: 'i-0abc123', zone }],
@@ -49,8 +48,7 @@ describe('the providerID', function () {
     });
 });
 
-describe('aws-sync', function () {
-  this.timeout(60_000);
+describe('aws-sync', () => {
   it('peers with the IPv4 address of a node that lists IPv6 first', async () => {
     const s = scene();
     const machine = must(s.made.nodes[0], 'a node');
@@ -143,8 +141,7 @@ describe('aws-sync', function () {
   });
 });
 
-describe('aws-sync, at the quota of 20 peers', function () {
-  this.timeout(60_000);
+describe('aws-sync, at the quota of 20 peers', () => {
   it('creates peers for the same 20 nodes at both endpoints', async () => {
     const s = scene({ size: { zones: 1, nodes: 25 } });
     await s.bench.run(3 * MINUTE);

@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { topology } from '../../../dev/emulators/aws/region.ts';
 import { OWNER, peerCalls, scene } from './cluster.ts';
 
-describe('aws-sync deletes a stale peer', function () {
-  this.timeout(60_000);
+describe('aws-sync deletes a stale peer', () => {
   for (const [when, emptyFirstPage, pageMs] of [
     ['each list begins with an empty page', true, 0],
     ['a discovery takes longer than its interval', false, 2_500],

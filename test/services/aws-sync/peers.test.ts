@@ -16,8 +16,7 @@ import {
 
 const MINUTE = 60_000;
 
-describe('aws-sync', function () {
-  this.timeout(60_000);
+describe('aws-sync', () => {
   it('creates a peer at each endpoint for each router node of its subnet', async () => {
     const s = scene();
     await s.bench.run(30_000);

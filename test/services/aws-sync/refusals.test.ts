@@ -17,9 +17,7 @@ async function onGoogle(method: string, part: string, reply: Reply): Promise<Gcp
   return bench;
 }
 
-describe('a refusal of a cloud', function () {
-  this.timeout(60_000);
-
+describe('a refusal of a cloud', () => {
   it('names an organization policy at once, despite the code of a stale write', async () => {
     const text = 'Constraint constraints/compute.vmCanIpForward violated for project shop.';
     const bench = await onGoogle('PUT', '/instances/', refusal(412, 'conditionNotMet', text));

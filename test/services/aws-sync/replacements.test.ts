@@ -72,9 +72,7 @@ function setReady({ bench }: Site, name: string, ready: boolean): void {
 }
 
 for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google: onGoogle }))
-  describe(`a new localASN on ${cloud}`, function () {
-    this.timeout(60_000);
-
+  describe(`a new localASN on ${cloud}`, () => {
     for (const restarts of [false, true])
       it(`changes node by node, then is Ready${restarts ? ', with restarts' : ''}`, async () => {
         const site = await settled(open(3));
@@ -214,9 +212,7 @@ for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google:
     });
   });
 
-describe('a peer that has failed', function () {
-  this.timeout(60_000);
-
+describe('a peer that has failed', () => {
   it('is written again in place on Azure, and keeps its session', async () => {
     const site = await settled(onAzure(3));
     const { bench, sessions } = site;
@@ -304,9 +300,7 @@ describe('a peer that has failed', function () {
   });
 });
 
-describe('a new localASN', function () {
-  this.timeout(60_000);
-
+describe('a new localASN', () => {
   it('goes on at once if a session comes up before the cloud has confirmed its peer', async () => {
     const site = await settled(onGoogle(3));
     const { gcp } = site.bench as GcpBench;

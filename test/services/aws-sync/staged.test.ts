@@ -46,8 +46,7 @@ for (const [what, edit, isNew] of [
   ['another ASN', { localASN: 65_111 }, ({ asn }: { asn: number }) => asn === 65_111],
   ['BFD', { livenessDetection: 'bfd' }, ({ liveness }: { liveness: string }) => liveness === 'bfd'],
 ] as const)
-  describe(`changing to ${what}`, function () {
-    this.timeout(60_000);
+  describe(`changing to ${what}`, () => {
     it('replaces the peers of one endpoint at a time, in one zone at a time', async () => {
       const s = scene({ size: { nodes: 6 } });
       followFrr(s);
@@ -104,8 +103,7 @@ for (const [what, edit, isNew] of [
     });
   });
 
-describe('changing the ASN', function () {
-  this.timeout(60_000);
+describe('changing the ASN', () => {
   it('waits five minutes at most for the new sessions', async () => {
     const s = scene({ size: { zones: 1, nodes: 1 } });
     await s.bench.run(MINUTE);

@@ -57,8 +57,7 @@ const tagsOf = (owner: Owner): Peer['tags'] =>
 describe('aws-sync, before AWS', () => {
   for (const owner of owners)
     for (const differs of [false, true])
-      it(`handles a peer with ${differs ? 'another' : 'its'} ASN (${owner})`, async function () {
-        this.timeout(60_000);
+      it(`handles a peer with ${differs ? 'another' : 'its'} ASN (${owner})`, async () => {
         for (const state of states)
           for (const adoptionPolicy of policies) {
             const settings = { times: { ...defaultTimes, sessionMs: 20_000, retryMs: 10_000 } };

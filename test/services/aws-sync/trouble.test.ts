@@ -19,8 +19,7 @@ import {
 const MINUTE = 60_000;
 const DISCOVERED = 'AWSEndpointsDiscovered';
 
-describe('aws-sync', function () {
-  this.timeout(60_000);
+describe('aws-sync', () => {
   it('reports invalid credentials at once, and recovers without a restart', async () => {
     const s = scene();
     const good = s.bench.key;
@@ -223,8 +222,7 @@ describe('aws-sync', function () {
   });
 });
 
-describe('aws-sync, when all is reconciled', function () {
-  this.timeout(60_000);
+describe('aws-sync, when all is reconciled', () => {
   it('makes four calls a minute, all of them reads, and writes no event', async () => {
     const s = scene();
     await s.bench.run(2 * MINUTE);

@@ -157,8 +157,7 @@ describe('the objects of bgp-cloud-connector', () => {
   });
 });
 
-describe('aws-sync, after bgp-cloud-connector,', function () {
-  this.timeout(60_000);
+describe('aws-sync, after bgp-cloud-connector,', () => {
   const WRITES = [
     'CreateRouteServerPeer',
     'DeleteRouteServerPeer',

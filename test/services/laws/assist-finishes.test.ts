@@ -6,7 +6,7 @@ import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { wayOf } from '../../../core/ways.ts';
 import { seeded } from '../../../dev/every.ts';
 import { SimulatedCloud } from '../../../simulation/cloud.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { addClaim, claimsWorld, reasonOf, statusOf } from '../../worlds/claims.ts';
 import type { World } from '../../worlds/world.ts';
 
@@ -15,7 +15,7 @@ const addresses = { x: ['10.0.2.1'], y: ['10.0.2.2'], pair: ['10.0.2.3', '10.0.2
 const names = ['x', 'y', 'pair'] as const;
 
 describe('assist finishes what the built-in controller leaves', function () {
-  this.timeout(10_000 * SEEDS);
+  this.timeout(TIMEOUT_MS + 10_000 * SEEDS);
   let world: World;
   afterEach(() => world.end());
 

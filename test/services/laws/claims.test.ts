@@ -8,7 +8,7 @@ import type { ServiceName } from '../../../core/events/event.ts';
 import { CLAIMS, EGRESSIPS, NAMESPACES, RANGES } from '../../../core/kinds.ts';
 import { seeded } from '../../../dev/every.ts';
 import { START_MS } from '../../cli/scene.ts';
-import { seeds } from '../../seeds.ts';
+import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { addWorkers } from '../../worlds/tenants.ts';
 import { labelled, World } from '../../worlds/world.ts';
 
@@ -233,5 +233,5 @@ describe('claims under faults', () => {
       for (const [what, times] of Object.entries(world.seen)) if (times > 0) seen.add(what);
     }
     assert.equal(seen.size, 4, [...seen].join());
-  }).timeout(5_000 * SEEDS);
+  }).timeout(TIMEOUT_MS + 5_000 * SEEDS);
 });

@@ -63,7 +63,7 @@ describe('another writer of an FRRConfiguration', () => {
     assert.ok((await bench.until(() => isOurs(bench), 90_000)) < 90_000, 'reverted within 90 s');
     await bench.pass(130_000);
     assert.equal(standing(bench, 'ConflictingWriter'), undefined);
-  }).timeout(60_000);
+  });
 
   it('that keeps deleting it is not answered endlessly either', async () => {
     const bench = await settled();

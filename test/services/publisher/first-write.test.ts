@@ -19,8 +19,7 @@ import {
 import type { World } from '../../worlds/world.ts';
 import { answer } from './harness.ts';
 
-describe('the first write of an installation', function () {
-  this.timeout(60_000);
+describe('the first write of an installation', () => {
   let world: World;
   let created = 0;
   beforeEach(() => void (world = wayWorld()));
@@ -206,8 +205,7 @@ describe('the first write of an installation', function () {
   });
 });
 
-describe('assist with SLUICE_REQUIRE_POLICY', function () {
-  this.timeout(60_000);
+describe('assist with SLUICE_REQUIRE_POLICY', () => {
   let world: World;
   afterEach(() => world.end());
 

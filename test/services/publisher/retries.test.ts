@@ -65,8 +65,6 @@ const DOWN = answer(500, {}, 'failed calling webhook "x.example.com": connection
 const DENIED = answer(403, {}, "ValidatingAdmissionPolicy 'freeze' denied request: until Monday");
 
 describe('an EgressIP whose writes succeed', function () {
-  this.timeout(60_000);
-
   for (const [how, afterMs] of [
     ['at once', 5],
     ['after 10 s', 10_000],
@@ -113,8 +111,6 @@ describe('an EgressIP whose writes succeed', function () {
 });
 
 describe('a slow webhook on 1,000 EgressIPs that have never failed', function () {
-  this.timeout(120_000);
-
   /** Admission does not apply to reads. */
   const isAdmitted = ({ method, path, body }: KubeRequest): boolean =>
     method !== 'GET' && /\/broken-|"broken-/.test(path + JSON.stringify(body));
@@ -194,8 +190,6 @@ describe('a write that is refused', () => {
 });
 
 describe('1,000 EgressIPs whose writes have failed, and that lose their node', function () {
-  this.timeout(120_000);
-
   async function failing(): Promise<SlowServer> {
     const server = new SlowServer();
     server.answerAll(({ path }) => (path.includes('/egressips/broken-') ? DOWN : undefined));
@@ -232,8 +226,6 @@ describe('1,000 EgressIPs whose writes have failed, and that lose their node', f
 });
 
 describe('slow writes', function () {
-  this.timeout(60_000);
-
   it('get no more slots while reads are slow, too', async () => {
     const server = new SlowServer();
     const moveAll = (node: string): void => {

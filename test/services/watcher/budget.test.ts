@@ -55,9 +55,7 @@ const warned = (one: Watched) => {
   return budgetProblems(snapshot as unknown as Snapshot).map(({ object }) => object);
 };
 
-describe('the budget of a namespace on the log', function () {
-  this.timeout(120_000);
-
+describe('the budget of a namespace on the log', () => {
   it('delays edits with a warning, and later reports only the last', () => {
     const one = exhausted();
     assert.ok(one.written.splice(0).length < 50);

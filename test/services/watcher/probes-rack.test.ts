@@ -56,7 +56,7 @@ for (const [title, settings, limitMs] of [
           assert.deepEqual(usableAtFirstLoss(timeline), timeline.names(lost, nodes));
           assert.deepEqual(isolations(timeline.run(from + 5000)), []);
         }
-      }).timeout(60_000);
+      });
 
     it('gets no address although its nodes fail some milliseconds apart', () => {
       for (const from of phases(25)) {
@@ -66,7 +66,7 @@ for (const [title, settings, limitMs] of [
         assert.equal(timeline.run(from + 100 + limitMs).lost.length, 3);
         assert.deepEqual(usableAtFirstLoss(timeline), timeline.names(3, 5), `lost at ${from}`);
       }
-    }).timeout(60_000);
+    });
 
     it('is unreachable once the API server answers again', () => {
       for (const from of phases(100)) {
@@ -76,7 +76,7 @@ for (const [title, settings, limitMs] of [
         assert.equal(timeline.run(from + 10_000).lost.length, 3, `lost at ${from}`);
         assert.deepEqual(isolations(timeline), [true, false]);
       }
-    }).timeout(60_000);
+    });
   });
 
   describe(`most nodes are silent and none is unreachable, with ${title}`, () => {
@@ -107,7 +107,7 @@ for (const [title, settings, limitMs] of [
             const at = `${silent} of ${nodes} at ${from}`;
             assert.deepEqual([lost, isolations(timeline)], [[], [true, false]], at);
           }
-      }).timeout(60_000);
+      });
   });
 }
 

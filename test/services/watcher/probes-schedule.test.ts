@@ -56,7 +56,7 @@ describe('probes', () => {
       answer(watched, actions);
     }
     assert.deepEqual([asked.size, new Set(asked.values())], [5000, new Set([1])]);
-  }).timeout(60_000);
+  });
 
   for (const [count, groups] of [
     [3, 1],
@@ -111,7 +111,7 @@ describe('probes', () => {
     assert.ok(perSecond <= 1_000, `${perSecond} probes of agents and hosts each second`);
     timeline.run(22_000);
     assert.deepEqual([timeline.isolated, timeline.lost, timeline.suspects], [false, [], []]);
-  }).timeout(60_000);
+  });
 
   it('skip a node whose last probe is still running', () => {
     const watched = new Watched(usualProbes).observe(egressIPs, listed(NODES, nodes.slice(0, 1)));

@@ -14,9 +14,7 @@ function slowProber(settings = usualProbes): Timeline {
   return timeline;
 }
 
-describe('a sweep over thousands of nodes', function () {
-  this.timeout(120_000);
-
+describe('a sweep over thousands of nodes', () => {
   it('doubts no node whose probe only waits in the watcher', () => {
     const timeline = slowProber().fail(['worker-7'], outage);
     timeline.run(outage.from + 9_000);

@@ -83,5 +83,5 @@ describe('the table of failures in docs/guide/failover.md', () => {
       const cells = [usualProbes, fastProbes].map((one) => describeTimes(timesOf(failure, one)));
       const row = `| ${failure.what} | ${cells.join(' | ')} |`;
       assert.ok(page.includes(row), `docs/guide/failover.md must have: ${row}`);
-    }).timeout(60_000);
+    });
 });

@@ -105,7 +105,7 @@ describe('restarting the agent of a node', () => {
           assert.deepEqual([timeline.lost, timeline.suspects], [[], []], JSON.stringify(fault));
         }
       }
-    }).timeout(60_000);
+    });
   }
 
   it('moves no address if the watcher restarts at the same time', () => {
@@ -118,7 +118,7 @@ describe('restarting the agent of a node', () => {
         .run(30_000);
       assert.deepEqual(timeline.lost, [], `restart after ${restartMs} ms`);
     }
-  }).timeout(60_000);
+  });
 
   it('moves no address, node by node through the whole cluster', () => {
     const timeline = new Timeline(20);
@@ -150,7 +150,7 @@ describe('a network that is gone for a moment', () => {
         assert.deepEqual([timeline.lost, timeline.isolated], [[], false], `${nodes} from ${from}`);
       }
     }
-  }).timeout(60_000);
+  });
 
   it('moves no address at all if it is the network of the watcher', () => {
     for (const nodes of [1, 2, 3, 10]) {
@@ -162,7 +162,7 @@ describe('a network that is gone for a moment', () => {
         }
       }
     }
-  }).timeout(60_000);
+  });
 
   it('moves no address if only the node of the watcher answers', () => {
     const timeline = new Timeline(3).cutOff({ from: 10_000, to: 60_000 });
@@ -212,7 +212,7 @@ describe('the prober', () => {
     timeline.fail(timeline.names(0, 500), { from: 20_000, to: Infinity }).run(28_000);
     assert.deepEqual([timeline.lost.length, timeline.isolated], [500, false]);
     assert.equal(timeline.watched.log.has('prober/cluster'), false);
-  }).timeout(60_000);
+  });
 
   it('suspends its results while nearly all nodes are silent', () => {
     const timeline = new Timeline(100, usualProbes, 100);
@@ -227,7 +227,7 @@ describe('the prober', () => {
       topic === 'prober/cluster' && fact.kind === 'ProberObserved' ? [fact.isolated] : [],
     );
     assert.deepEqual(reported, [true, false]);
-  }).timeout(60_000);
+  });
 
   it('is not isolated because of nodes that were lost earlier', () => {
     const timeline = new Timeline(10);
@@ -262,7 +262,7 @@ describe('the prober', () => {
         timeline.until(() => timeline.lost.length > 0, to + 4000);
         assert.deepEqual(timeline.lost, [], `the network returned at ${to} ms`);
       }
-    }).timeout(60_000);
+    });
 
   it('is still isolated when nodes are deleted, until the others answer', () => {
     const timeline = new Timeline(3).cutOff({ from: 7000, to: 60_000 }).run(10_000);

@@ -181,7 +181,6 @@ class Small {
 }
 
 describe('the watcher', function () {
-  this.timeout(300_000);
   it('leaves the state of the cluster on the log after every short history', () => {
     const runs = every((choose) => {
       const small = new Small();
@@ -190,7 +189,7 @@ describe('the watcher', function () {
       small.conclude();
     });
     assert.equal(runs, 2 * (6 * 3 + 1) ** 3);
-  }).timeout(60_000);
+  });
 
   it('leaves the state of the cluster on the log after long random histories', () => {
     for (let seed = 1; seed <= 300; seed++) {
@@ -199,7 +198,7 @@ describe('the watcher', function () {
       for (let step = 0; step < 60; step++) small.step(choose);
       small.conclude();
     }
-  }).timeout(60_000);
+  });
 
   it('writes the same in whatever order the kinds are listed', () => {
     const lists: readonly WatchEvent[] = [

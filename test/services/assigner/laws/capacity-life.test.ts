@@ -244,8 +244,6 @@ function advance(run: Run, at: string): number {
 }
 
 describe('the assigner on a random cloud', function () {
-  this.timeout(240_000);
-
   it('respects capacity, cooldowns and good nodes, and uses free capacity', () => {
     const total = { decisions: 0, moves: 0, cooldowns: 0 };
     for (let seed = 1; seed <= SEEDS; seed++) {

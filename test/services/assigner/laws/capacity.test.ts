@@ -186,8 +186,6 @@ function sweep(kind: Kind): readonly string[] {
 }
 
 describe('the assigner, compared with an exhaustive search,', function () {
-  this.timeout(240_000);
-
   for (const kind of ['one family', 'shared capacity'] as const)
     it(`places all addresses that fit without moving one that was decided: ${kind}`, () => {
       assert.deepEqual(sweep(kind).slice(0, 5), []);

@@ -139,9 +139,7 @@ function settle(bench: Bench, truth: Observed, draw: Draw, seed: string): void {
   judgeAtRest(bench, truth, seed);
 }
 
-describe('the assigner, in random clusters,', function () {
-  this.timeout(240_000);
-
+describe('the assigner, in random clusters,', () => {
   it('never doubles an address, survives restarts and places all that can be placed', () => {
     let decisions = 0;
     for (let seed = 1; seed <= SEEDS; seed++) decisions += run(seed);

@@ -96,5 +96,5 @@ for (const [name, open] of Object.entries(clouds))
           let at = 1;
           while (await play(open(), plot, at, moment)) at++;
           assert.ok(at > 2, `${at} writes`);
-        }).timeout(300_000);
+        });
   });

@@ -140,5 +140,5 @@ for (const [name, { open, refusals }] of Object.entries(clouds))
       for (const [index, kind] of [...kinds].entries())
         for (let turn = 0; turn < Math.min(seeds(5), refusals.length); turn++)
           await check(open(), kind, refusals[(index + turn) % refusals.length] ?? assert.fail());
-    }).timeout(600_000);
+    });
   });

@@ -53,8 +53,7 @@ async function play(
 describe('aws-sync, killed at any call', () => {
   for (const [title, plot] of Object.entries(plots))
     for (const moment of ['before', 'after'] as const)
-      it(`ends in the same state, killed ${moment} the effect: ${title}`, async function () {
-        this.timeout(300_000);
+      it(`ends in the same state, killed ${moment} the effect: ${title}`, async () => {
         const { end } = await play(plot, Infinity, moment);
         for (let at = 1; at <= 16; at++)
           assert.equal((await play(plot, at, moment)).end, end, `killed at call ${at}`);

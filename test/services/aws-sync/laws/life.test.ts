@@ -184,7 +184,6 @@ class Life {
 describe('aws-sync', () => {
   for (let seed = 1; seed <= SEEDS; seed++)
     it(`converges after random failures and edits (seed ${seed})`, async function () {
-      this.timeout(120_000);
       const life = new Life(seed);
       await life.live();
       life.check();

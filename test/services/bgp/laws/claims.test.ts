@@ -84,9 +84,7 @@ const orders = [
   ['r', 'q', 'p'],
 ];
 
-describe('networks that several CUDNBgpRoutings request', function () {
-  this.timeout(600_000);
-
+describe('networks that several CUDNBgpRoutings request', () => {
   it('go to the oldest, then by name, in whatever order they are observed', async () => {
     const worlds = await everyAsync(async (choose) => {
       const routings = routingsOf(choose, [0, 1]);

@@ -154,7 +154,6 @@ class Life {
 }
 
 describe('BGP routing', function () {
-  this.timeout(300_000);
   it(`converges after random edits, failures and restarts (${SEEDS} runs)`, async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const life = new Life(seed);

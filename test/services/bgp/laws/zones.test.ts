@@ -45,9 +45,7 @@ async function edit(cluster: BgpBench, zones: readonly Zone[]): Promise<void> {
   await cluster.config({ ...config, zones, generation: config.generation + 1 }).rest();
 }
 
-describe('the zones of a CUDNBgpConfig', function () {
-  this.timeout(60_000);
-
+describe('the zones of a CUDNBgpConfig', () => {
   it('get the same FRRConfigurations in whatever order they are listed', async () => {
     await everyAsync(async (choose) => {
       const zones = all.filter(() => choose.one([true, false]));

@@ -132,8 +132,6 @@ async function live(seed: number): Promise<number> {
 }
 
 describe('the publisher with BGP routing, in random histories', function () {
-  this.timeout(240_000);
-
   it('writes every decision after a storm, then nothing more, even after a restart', async () => {
     let writes = 0;
     for (let seed = 1; seed <= SEEDS; seed++) writes += await live(seed);

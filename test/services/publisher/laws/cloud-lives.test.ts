@@ -193,8 +193,6 @@ async function live(seed: number): Promise<number> {
 }
 
 describe('the publisher on a cloud, in random histories', function () {
-  this.timeout(240_000);
-
   it('never outruns the cloud, converges after every storm, and is silent at rest', async () => {
     let writes = 0;
     for (let seed = 1; seed <= SEEDS; seed++) writes += await live(seed);

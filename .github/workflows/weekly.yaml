@@ -1,0 +1,38 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: '17 2 * * 0'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # Kubelets and real routers need root and cgroup v1 on a machine of your own (CONTRIBUTING.md).
+  all:
+    runs-on: [self-hosted, linux, x64, cgroup-v1]
+    timeout-minutes: 480
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: .node-version
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: tools/kube-apiserver/go.mod
+          cache: false
+      - run: .ci/run
+      - run: sh tools/debian.sh ovn-central ovn-host openvswitch-switch ethtool chromium python3-pip docker-registry
+        if: ${{ !cancelled() }}
+      - run: make test-scheduled
+        if: ${{ !cancelled() }}
+      - run: make e2e
+        if: ${{ !cancelled() }}
+      - run: make clouds
+        if: ${{ !cancelled() }}
+      - run: make shapes
+        if: ${{ !cancelled() }}
