@@ -1,7 +1,7 @@
 /** Follows each RouteAdvertisements to the neighbors, by the objects alone. */
 import { contains, parseCidr } from '../core/address.ts';
 import { BGP_MANAGER, MANAGED_BY, SUCCESSOR } from '../core/annotations.ts';
-import { shapeOf } from '../services/bgp/routes.ts';
+import { shapeOf } from '../core/routing/networks.ts';
 import { acceptanceOf } from './advertisements/acceptance.ts';
 import { copyingOf } from './advertisements/copying.ts';
 import { egressIPGapOf, prefixOf, uncopiedIn } from './advertisements/egress-ips.ts';

@@ -14,15 +14,12 @@ import {
 import type { Api, BgpConfig, BgpRouting, Condition, Phase, Resource } from '../core/events/bgp.ts';
 import { traitsOf } from '../core/events/clouds.ts';
 import { byName } from '../core/names.ts';
-import { readyNodes, type SessionState, sessionsOf } from '../services/bgp/conditions/sessions.ts';
-import { ownFrrConfigurations, sharedName } from '../services/bgp/desired/object.ts';
-import {
-  type Group,
-  groupsOf,
-  missingLabels,
-  namesOf,
-  nodesOf,
-} from '../services/bgp/desired/zones.ts';
+import { nodesOf } from '../core/routing/node-choice.ts';
+import { ownFrrConfigurations } from '../core/routing/ownership.ts';
+import { readyNodes } from '../core/routing/paths.ts';
+import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessions.ts';
+import { sharedName } from '../services/bgp/desired/object.ts';
+import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/desired/zones.ts';
 import { cudnOf } from '../services/bgp/network-owners.ts';
 import { ObservedRoutes } from '../services/bgp/routes.ts';
 import type { State } from '../services/bgp/state.ts';
@@ -310,6 +307,8 @@ export const advice: Readonly<Record<string, string>> = {
     'Correct what the message names; if an action is not allowed, add it to the policy of ' +
     'the IAM role of aws-sync. Sluice retries by itself.',
   NoSession: 'See sluice why cudnbgpconfig/cluster; a report can be two minutes old.',
+  RoutersDown: 'Wait until these nodes have started, or repair them.',
+  TooManyPrefixes: 'Advertise fewer networks, or use Layer2 networks, which need one prefix each.',
   NodesIncomplete: 'Check address, zone and providerID of the nodes that the message names.',
   ZonesUncovered:
     'Add Route Server endpoints in the subnets of these nodes, or remove their router label.',

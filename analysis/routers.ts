@@ -1,13 +1,18 @@
 /** What the drain or the loss of a router node means for the routed networks. */
+import { familyOf } from '../core/address.ts';
 import { ADVERTISED, ROLLOUT, ZONE } from '../core/annotations.ts';
 import type { Fact } from '../core/events/fact.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../core/kinds.ts';
 import type { Collection, KubeObject } from '../core/ports.ts';
+import { parseFrrSpec } from '../core/routing/frr-spec.ts';
+import { hostOf } from '../core/routing/node-choice.ts';
+import {
+  configuredRouters,
+  excludedHosts,
+  ownFrrConfigurations,
+} from '../core/routing/ownership.ts';
+import { covers, hasSession, type Path, pathsOf, readyNodes } from '../core/routing/paths.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
-import { readyNodes } from '../services/bgp/conditions/sessions.ts';
-import { excludedHosts, hostOf } from '../services/bgp/desired/exclusion.ts';
-import { ownFrrConfigurations } from '../services/bgp/desired/object.ts';
-import { covers, type Path, pathsOf } from '../services/bgp/paths.ts';
 import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts';
 import {
   type ObservedObject,
@@ -54,32 +59,54 @@ export interface DrainedRouter extends RouterDrain {
   readonly isFrrReady: boolean;
   /** The subnets that it leaves to the other routers. */
   readonly prefixes: ReadonlySet<string>;
+  /** The other routers that are Ready and not drained. */
+  readonly partners: readonly string[];
+  /** Those of them that do not carry their routes yet. */
+  readonly returning: readonly string[];
 }
 
 /** A collection that the cluster does not serve is undefined. */
 export type Lists = ReadonlyMap<Collection, readonly KubeObject[] | undefined>;
 
-/** Those of the nodes that are routers of Sluice, as the objects of the cluster show them. */
+/**
+ * Those of the nodes that are routers of Sluice, as the objects of the cluster show them.
+ * `mayBeDrained` are the nodes with a cordon or a taint.
+ */
 export function drainedRouters(
   { bgp: state }: Snapshot,
   nodes: readonly string[],
+  mayBeDrained: ReadonlySet<string>,
 ): readonly DrainedRouter[] {
   const sources = ownFrrConfigurations(state);
   // The objects of another operator have neither label, and it does not act on a drain.
   if (!sources.some(({ labels }) => ADVERTISED in labels || ROLLOUT in labels)) return [];
   // Only the installation knows which cordons and taints drain a node, but their effect shows.
   const excluded = new Set(sources.flatMap(({ name }) => [...excludedHosts(state, name)]));
-  for (const node of state.nodes.keys())
-    if (excluded.has(hostOf(state, node))) state.drained.add(node);
+  for (const node of mayBeDrained) if (excluded.has(hostOf(state, node))) state.drained.add(node);
   const ready = readyNodes(state);
   const paths = pathsOf(state);
   const prefixesOf = (some: readonly Path[]): ReadonlySet<string> =>
     new Set(some.flatMap(({ prefixes }) => [...prefixes]));
+  const partners = [
+    ...configuredRouters(state).difference(state.drained).difference(state.notReady),
+  ];
+  const isReturning = (node: string): boolean => {
+    const own = paths.filter((path) => path.node === node && !path.isDrained);
+    const peers = sources.flatMap(({ spec }) =>
+      parseFrrSpec(spec).neighbors.filter(({ peer }) => hasSession(state, spec, node, peer)),
+    );
+    const families = new Set<number>(peers.map(({ peer }) => familyOf(peer)));
+    const needed = paths.filter(({ family }) => families.has(family));
+    return own.length === 0 || !covers(own, needed);
+  };
+  const returning = partners.filter(isReturning);
   return nodes.flatMap((node) => {
     const drain = routerDrainOf(state, node);
     const kept = prefixesOf(paths.filter((path) => path.node === node));
     const prefixes = prefixesOf(paths).difference(kept);
-    return drain === undefined ? [] : [{ ...drain, node, prefixes, isFrrReady: ready.has(node) }];
+    return drain === undefined
+      ? []
+      : [{ ...drain, node, prefixes, partners, returning, isFrrReady: ready.has(node) }];
   });
 }
 

@@ -93,6 +93,8 @@ export const ONLY_FAMILY = 'sluice.dev/only-family';
 export const RESYNC = 'sluice.dev/resync';
 /** On an FRRConfiguration during its turn in a rollout: what it had before. */
 export const ROLLOUT: string = 'sluice.dev/rollout';
+/** No node has this label. An FRRConfiguration selects it while its sessions must be closed. */
+export const CLOSED: string = 'sluice.dev/sessions-closed';
 /** On the FRRConfiguration that has the drained routers of a zone, with value true. */
 export const DRAINED: string = 'sluice.dev/drained';
 /** The label on networks that the original operator sets. */

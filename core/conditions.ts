@@ -23,7 +23,12 @@ export const phaseOfFailure = (failing: Failing): Phase =>
 
 const problemsWhenTrue = new Set(['DeletionBlocked', 'CleanupBlocked', 'ConflictingWriter']);
 
-const warnings = new Set(['SubnetsExclusive', 'AllZonesAdvertise', 'AllNodesAdvertised']);
+const warnings = new Set([
+  'SubnetsExclusive',
+  'AllZonesAdvertise',
+  'AllNodesAdvertised',
+  'AllRoutersUp',
+]);
 
 /** Such a condition exists only while it is False, and leaves the phase as it is. */
 export const isWarning = ({ type }: Pick<Condition, 'type'>): boolean => warnings.has(type);

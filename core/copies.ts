@@ -6,8 +6,9 @@ import { ADVERTISED, ROUTE_ADVERTISEMENTS } from './annotations.ts';
 import { MultiMap } from './collections/multimap.ts';
 import type { ManagedObject } from './events/bgp.ts';
 import { parseJson, property } from './json.ts';
-import { GENERATED, labelSelectorOf } from './kube-object.ts';
+import { labelSelectorOf } from './kube-object.ts';
 import { omittedCount } from './limits.ts';
+import { GENERATED } from './routing/managed-object.ts';
 import { compile } from './selector.ts';
 
 /** No name of a zone's FRRConfiguration has a dot. */
@@ -27,13 +28,15 @@ export interface Copy {
   readonly createdMs: number;
   /** Undefined = unknown: an earlier release observed it, or there are too many. */
   readonly prefixes: ReadonlySet<string> | undefined;
+  /** The VRFs into which it imports the routes that the node learns. */
+  readonly vrfs: readonly string[];
 }
 
 export const isCopy = ({ object, name }: Pick<ManagedObject, 'object' | 'name'>): boolean =>
   object === 'FRRConfiguration' && name.startsWith(GENERATED);
 
-const textOf = ({ advertisements, source, node, prefixes }: Copy): string =>
-  JSON.stringify([advertisements, source, node, prefixes && [...prefixes]]);
+const textOf = ({ advertisements, source, node, prefixes, vrfs }: Copy): string =>
+  JSON.stringify([advertisements, source, node, prefixes && [...prefixes], vrfs]);
 
 export class Copies {
   readonly #copies = new Map<string, Copy>();
@@ -48,7 +51,15 @@ export class Copies {
     const isKnown = advertised && omittedCount(advertised.prefixes.at(-1) ?? '') === undefined;
     const prefixes = isKnown ? new Set(advertised.prefixes) : undefined;
     const before = this.#copies.get(name);
-    const copy = { advertisements, source, node, prefixes, createdMs: before?.createdMs ?? atMs };
+    const vrfs = advertised?.vrfs?.names ?? [];
+    const copy = {
+      advertisements,
+      source,
+      node,
+      prefixes,
+      vrfs,
+      createdMs: before?.createdMs ?? atMs,
+    };
     if (before !== undefined && textOf(before) === textOf(copy)) return false;
     this.delete(name);
     this.#copies.set(name, copy);

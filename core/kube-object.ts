@@ -1,18 +1,11 @@
 /** Reads metadata, conditions and specs of Kubernetes objects; lists and keys are sorted. */
-import { type Labels, ROUTE_ADVERTISEMENTS } from './annotations.ts';
+import type { Labels } from './annotations.ts';
 import { fromApi } from './events/apis.ts';
-import type {
-  Api,
-  ManagedKind,
-  ManagedObject,
-  ObservedCondition,
-  ObservedStatus,
-} from './events/bgp.ts';
+import type { Api, ObservedCondition, ObservedStatus } from './events/bgp.ts';
 import type { LabelSelector } from './events/label-selector.ts';
 import type { Item } from './events/fact.ts';
 import type { Machine } from './events/machine.ts';
 import { canonicalJson, isObject, listOf, property, textOf } from './json.ts';
-import { atMost } from './limits.ts';
 import type { KubeObject } from './ports.ts';
 
 /** A map of texts with its keys in order. The API server stores a null as an empty text. */
@@ -71,40 +64,6 @@ export function conditionsOf(status: unknown): readonly ObservedCondition[] {
   return found.toSorted((a, b) => (a.type < b.type ? -1 : a.type > b.type ? 1 : 0));
 }
 
-// What the watcher and the publisher read of an object of BGP routing.
-
-/** Prefix of the FRRConfigurations that OVN-Kubernetes generates. */
-export const GENERATED = 'ovnk-generated-';
-
-/** How the names of the RouteAdvertisements that Sluice makes for a `networkRef` begin. */
-export const REFERENCE_PREFIX = 'cudn-bgp-ref-';
-
-/** Whether Sluice makes or adopts FRRConfigurations of such a name (rule B2). */
-export const isFrrName = (name: string): boolean => /^cudn-bgp-|^bgp-cc-\d+$/.test(name);
-
-/** Replaces passwords of neighbors: secrets must not be on the log. */
-const HIDDEN = '(hidden)';
-
-export function managedOf(kind: ManagedKind, object: KubeObject): ManagedObject {
-  const { metadata } = object;
-  return {
-    object: kind,
-    name: metadata.name,
-    uid: metadata.uid,
-    generation: integerOf(property(metadata, 'generation')),
-    labels: textsOf(property(metadata, 'labels')),
-    annotations: pick(property(metadata, 'annotations'), [ROUTE_ADVERTISEMENTS]),
-    finalizers: listOf(property(metadata, 'finalizers')).map(String).toSorted(),
-    deleting: isDeleting(metadata),
-    spec: specOf(kind, metadata.name, object['spec']),
-    conditions: kind === 'Network' ? [] : conditionsOf(object['status']),
-    ...(kind === 'FRRConfiguration' &&
-      metadata.name.startsWith(GENERATED) && {
-        advertised: { prefixes: advertisedPrefixes(object['spec']) },
-      }),
-  };
-}
-
 export const labelSelectorOf = (selector: unknown): LabelSelector => ({
   matchLabels: textsOf(property(selector, 'matchLabels')),
   matchExpressions: listOf(property(selector, 'matchExpressions')).map((term) => ({
@@ -113,83 +72,6 @@ export const labelSelectorOf = (selector: unknown): LabelSelector => ({
     values: listOf(property(term, 'values')).map(textOf),
   })),
 });
-
-/** Twice the 4,096 networks that OVN-Kubernetes allows, for both address families. */
-const MOST_PREFIXES = 8_192;
-const LONGEST_PREFIX = 49;
-
-function advertisedPrefixes(spec: unknown): readonly string[] {
-  const prefixes = listOf(property(spec, 'bgp', 'routers'))
-    .flatMap((router) => listOf(property(router, 'neighbors')))
-    .flatMap((neighbor) => listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')));
-  return atMost([...new Set(prefixes.map(textOf))].toSorted(), MOST_PREFIXES, LONGEST_PREFIX);
-}
-
-function specOf(kind: ManagedKind, name: string, spec: unknown): string {
-  if (kind === 'Network') return canonicalJson({ ...networkSpec(spec), ...clusterNetworks(spec) });
-  if (kind !== 'FRRConfiguration') return canonicalJson(spec ?? {});
-  return name.startsWith(GENERATED) ? '' : canonicalJson(withoutPasswords(spec ?? {}));
-}
-
-/** The networks of pods and services, which Sluice only reads. */
-function clusterNetworks(spec: unknown): object {
-  const clusterNetwork = property(spec, 'clusterNetwork');
-  const serviceNetwork = property(spec, 'serviceNetwork');
-  return {
-    ...(clusterNetwork !== undefined && { clusterNetwork }),
-    ...(serviceNetwork !== undefined && { serviceNetwork }),
-    ...internalSubnets(property(spec, 'defaultNetwork', 'ovnKubernetesConfig')),
-  };
-}
-
-/** The internal networks of OVN-Kubernetes that are set, by their use. */
-function internalSubnets(ovn: unknown): object {
-  const both = (parent: unknown, key: string): readonly unknown[] =>
-    ['ipv4', 'ipv6'].map((family) => property(parent, family, key));
-  const older = ['v4InternalSubnet', 'v6InternalSubnet'].map((key) => property(ovn, key));
-  const hybrid = listOf(property(ovn, 'hybridOverlayConfig', 'hybridClusterNetwork'));
-  const set = Object.entries({
-    join: [...older, ...both(ovn, 'internalJoinSubnet')],
-    transit: both(ovn, 'internalTransitSwitchSubnet'),
-    masquerade: both(property(ovn, 'gatewayConfig'), 'internalMasqueradeSubnet'),
-    hybrid: hybrid.map((one) => property(one, 'cidr')),
-  })
-    .map(([use, all]) => [use, all.map(textOf).filter((text) => text !== '')] as const)
-    .filter(([, texts]) => texts.length > 0);
-  return set.length === 0 ? {} : { internalSubnets: Object.fromEntries(set) };
-}
-
-/** The two fields that Sluice sets (rule B4), if they exist. */
-export function networkSpec(spec: unknown): object {
-  const providers = property(spec, 'additionalRoutingCapabilities', 'providers');
-  const ovn = property(spec, 'defaultNetwork', 'ovnKubernetesConfig');
-  const routeAdvertisements = property(ovn, 'routeAdvertisements');
-  return {
-    ...(providers !== undefined && { additionalRoutingCapabilities: { providers } }),
-    ...(routeAdvertisements !== undefined && {
-      defaultNetwork: { ovnKubernetesConfig: { routeAdvertisements } },
-    }),
-  };
-}
-
-/**
- * The only raw configuration that Sluice writes: FRR opens these sessions although the neighbors
- * are in no connected network. It equals that of bgp-cloud-connector, which is adopted as it is.
- */
-export function connectedCheckOff(asn: number, addresses: readonly string[]): object {
-  const lines = addresses.map((address) => `       neighbor ${address} disable-connected-check\n`);
-  return { priority: 20, rawConfig: `      router bgp ${asn}\n${lines.join('')}` };
-}
-
-function withoutPasswords(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutPasswords);
-  if (!isObject(value)) return value;
-  const entries = Object.entries(value).map(([key, one]) => [
-    key,
-    key === 'password' && typeof one === 'string' ? HIDDEN : withoutPasswords(one),
-  ]);
-  return Object.fromEntries(entries);
-}
 
 /** In the words of v1alpha1, which are those of the log. */
 export const observedStatusOf = (status: unknown, api?: Api): ObservedStatus => ({

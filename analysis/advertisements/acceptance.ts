@@ -3,9 +3,10 @@ import { property, textOf } from '../../core/json.ts';
 import { conditionsOf, integerOf } from '../../core/kube-object.ts';
 import { cut } from '../../core/limits.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { readFrrSpec } from '../../core/routing/frr-spec.ts';
 import { list } from '../../core/sentences.ts';
 import { MAX_MESSAGE, type Result } from './link.ts';
-import { type Advertisements, isOfMetalLB, nameOf, routersOf } from './objects.ts';
+import { type Advertisements, isOfMetalLB, nameOf } from './objects.ts';
 
 export const METALLB_REMEDY: string =
   "leave out MetalLB's FRRConfigurations: label yours, and use that in frrConfigurationSelector";
@@ -68,8 +69,7 @@ function remedyFor(advertisements: Advertisements, message: string): string {
 function vrfRemedy(target: string, source: KubeObject | undefined): string {
   if (target === 'auto')
     return "give each node a router in each network's VRF, or remove targetVRF";
-  const routers = source === undefined ? [] : routersOf(source);
-  const vrfs = routers.map((router) => textOf(property(router, 'vrf')));
+  const vrfs = readFrrSpec(source?.['spec']).routers.map(({ vrf }) => vrf);
   if (vrfs.includes(target))
     return 'give that FRRConfiguration a neighbor in the address family of the prefixes';
   const found = vrfs.length === 0 ? '' : ` (${list(vrfs.map((vrf) => cut(vrf, 20) || 'unset'))})`;

@@ -1,9 +1,10 @@
 /** What a RouteAdvertisements selects, and its copies, as OVN-Kubernetes finds them. */
-import { canonicalAddress } from '../../core/address.ts';
 import { type Labels, ROUTE_ADVERTISEMENTS } from '../../core/annotations.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
-import { GENERATED, labelSelectorOf, namespaceNameOf, textsOf } from '../../core/kube-object.ts';
+import { labelSelectorOf, namespaceNameOf, textsOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { readFrrSpec } from '../../core/routing/frr-spec.ts';
+import { GENERATED } from '../../core/routing/managed-object.ts';
 import { compile } from '../../core/selector.ts';
 import type { Snapshot } from '../snapshot.ts';
 
@@ -46,12 +47,9 @@ export function labelsOf(object: KubeObject): Labels {
   return labels;
 }
 
-export const routersOf = ({ spec }: KubeObject): readonly unknown[] =>
-  listOf(property(spec, 'bgp', 'routers'));
-
 /** MetalLB writes one for each node, and names it after the node. */
 export function isOfMetalLB({ metadata, spec }: KubeObject): boolean {
-  const labels = textsOf(property(spec, 'nodeSelector', 'matchLabels'));
+  const labels = readFrrSpec(spec).nodeSelector.matchLabels;
   return Object.values(labels).some((node) => metadata.name === `metallb-${node}`);
 }
 
@@ -96,16 +94,11 @@ export function advertisementsIn(snapshot: Snapshot): readonly Advertisements[] 
 
 function copyOf(object: KubeObject): NodeCopy {
   const [, source = '', node = ''] = originOf(object);
-  const neighbors = routersOf(object).flatMap((router) =>
-    listOf(property(router, 'neighbors')).map((neighbor) => ({
-      peer:
-        canonicalAddress(textOf(property(neighbor, 'address'))) ||
-        textOf(property(neighbor, 'interface')),
-      // frr-k8s reports the default VRF without a name.
-      vrf: textOf(property(router, 'vrf')).replace(/^default$/, ''),
-      prefixes: listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')).map(textOf),
-    })),
-  );
+  const neighbors = readFrrSpec(object['spec']).routers.flatMap((router) => {
+    // frr-k8s reports the default VRF without a name.
+    const vrf = router.vrf.replace(/^default$/, '');
+    return router.neighbors.map(({ peer, prefixes }) => ({ peer, vrf, prefixes }));
+  });
   const prefixes = [...new Set(neighbors.flatMap((neighbor) => neighbor.prefixes))];
   return { namespace: namespaceNameOf(object), source, node, neighbors, prefixes };
 }

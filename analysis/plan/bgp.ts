@@ -3,20 +3,21 @@ import { canonicalAddress } from '../../core/address.ts';
 import type { Difference } from '../../core/collections/difference.ts';
 import { configTopic, type Named, routingTopic } from '../../core/events/apis.ts';
 import type { Phase } from '../../core/events/bgp.ts';
-import { traitsOf } from '../../core/events/clouds.ts';
 import type { Fact } from '../../core/events/fact.ts';
+import type { ObjectDecided } from '../../core/routing/facts.ts';
+import { nodesOf } from '../../core/routing/node-choice.ts';
+import { readyNodes } from '../../core/routing/paths.ts';
 import {
-  type SessionState,
-  readyNodes,
   sessionsOf,
+  type SessionState,
   type ZoneSessions,
 } from '../../services/bgp/conditions/sessions.ts';
 import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
 import { notReadyReason } from '../../services/bgp/decide.ts';
-import { groupsOf, nodesOf } from '../../services/bgp/desired/zones.ts';
+import { groupsOf } from '../../services/bgp/desired/zones.ts';
 import { mainProblemOf } from '../../services/bgp/emit/kube-events.ts';
 import { bgp } from '../../services/bgp/service.ts';
-import type { ObjectDecided, State } from '../../services/bgp/state.ts';
+import type { State } from '../../services/bgp/state.ts';
 import { differs, isDefault } from '../../services/publisher/targets/bgp-object/differences.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
 import { type Reset, rolloutCostOf } from './rollout.ts';
@@ -69,11 +70,7 @@ export function bgpPlanOf(snapshot: Snapshot, changes: readonly Fact[], nowMs: n
 }
 
 export function bgpPlanBetween(before: State, after: State): BgpPlan {
-  const cost = rolloutCostOf(before, after);
-  const resets = [resetOf(before, after), cost].filter((found) => found !== undefined);
-  // What blocks the edit has a remedy, and comes before what the edit would cost.
-  const reset =
-    resets.find(({ remedy }) => remedy) ?? resets.find(({ isCutOff }) => isCutOff) ?? resets[0];
+  const reset = rolloutCostOf(before, after);
   const nested = new Set(nestedNodes(before));
   const restarts = nestedNodes(after).filter((node) => !nested.has(node));
   const keys = new Set([...before.objectsDecided.keys(), ...after.objectsDecided.keys()]);
@@ -142,32 +139,6 @@ const isOpen = (state: State, session: SessionState): boolean =>
   state.isServed('bgpsessionstates')
     ? session.state === 'established'
     : session.state !== 'no-node';
-
-/** In a cloud the nodes change one after the other, so a second one keeps a session (rule A3). */
-function resetOf(before: State, after: State): Reset | undefined {
-  const [old, now] = [before.config, after.config];
-  if (old === undefined || now === undefined || configSpecProblem(now) !== undefined)
-    return undefined;
-  const open = (zonesOf(before) ?? []).flatMap(({ sessions }) =>
-    sessions.filter((one) => isOpen(before, one)),
-  );
-  if (open.length === 0) return undefined;
-  const cloud = now.aws && traitsOf(now.aws.region);
-  const isNewAsn = old.localASN !== now.localASN;
-  if (!isNewAsn && (!cloud?.hasBfd || old.livenessDetection === now.livenessDetection))
-    return undefined;
-  const what = isNewAsn ? `the new localASN ${now.localASN}` : 'a new livenessDetection';
-  const ends = `${what} ends all BGP sessions`;
-  if (cloud === undefined)
-    return { because: `${ends}, until their neighbors expect it`, isCutOff: true };
-  const staying = new Set(nodesOf(after, { matchLabels: now.routerNodeSelector, hosts: [] }));
-  if (
-    new Set(open.map(({ node }) => node)).intersection(staying).difference(after.drained).size > 1
-  )
-    return { because: `${ends}, one node at a time`, isCutOff: false };
-  const until = `until their peers in ${cloud.name} are replaced`;
-  return { because: `${ends}, ${until}: no second node has a session`, isCutOff: true };
-}
 
 /** Undefined while the neighbors are unknown or the spec is invalid: then bgp changes nothing. */
 function zonesOf(state: State): readonly ZoneSessions[] | undefined {

@@ -1,8 +1,9 @@
 /** The egress IPs that a change or a drain would leave without their BGP route. */
+import { nodesOf } from '../../core/routing/node-choice.ts';
 import { list } from '../../core/sentences.ts';
 import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
 import { areIncompatible, frrSpecOf } from '../../services/bgp/desired/frr-spec.ts';
-import { groupsOf, nodesOf } from '../../services/bgp/desired/zones.ts';
+import { groupsOf } from '../../services/bgp/desired/zones.ts';
 import type { State } from '../../services/bgp/state.ts';
 import { type EgressRoute, egressRoutesOf, noRouterText, ROUTER_REMEDY } from '../egress-routes.ts';
 import { NOT_ADVERTISED } from '../problems/egress-routes.ts';

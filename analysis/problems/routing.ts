@@ -119,7 +119,9 @@ function unreachableRouters(
 ): readonly Problem[] {
   const nodes = config.zones
     .flatMap(({ sessions }) => sessions)
-    .filter(({ node, state }) => state === 'stale' && unreachable.has(node) && !notReady.has(node))
+    .filter(
+      ({ node, bgp }) => bgp === 'Established' && unreachable.has(node) && !notReady.has(node),
+    )
     .map(({ node }) => node);
   if (nodes.length === 0) return [];
   const names = list([...new Set(nodes)]);

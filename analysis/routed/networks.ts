@@ -3,7 +3,7 @@ import { type Cidr, contains, parseAddress, parseCidr } from '../../core/address
 import { type Labels, PRIMARY_UDN } from '../../core/annotations.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
-import { shapeOf } from '../../services/bgp/routes.ts';
+import { shapeOf } from '../../core/routing/networks.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { networkSelectionOf, selectorAt } from '../why/egress-advertisements.ts';
 

@@ -1,8 +1,9 @@
 /** Which node offers which prefix to a neighbor. */
-import { canonicalAddress, familyOf } from '../../core/address.ts';
+import { familyOf } from '../../core/address.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
-import { listOf, parseJson, property, textOf } from '../../core/json.ts';
-import { readyNodes } from '../../services/bgp/conditions/sessions.ts';
+import { parseJson, property, textOf } from '../../core/json.ts';
+import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
+import { readyNodes } from '../../core/routing/paths.ts';
 import { FrrReports } from '../advertisements/frr-reports.ts';
 import { advertisementsIn, nameOf } from '../advertisements/objects.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -72,13 +73,8 @@ function neighborsIn(
   source: ManagedObject | undefined,
   vrf: string,
 ): readonly { readonly peer: string; readonly families: readonly number[] }[] {
-  return listOf(property(parseJson(source?.spec ?? ''), 'bgp', 'routers'))
-    .filter((router) => textOf(property(router, 'vrf')) === vrf)
-    .flatMap((router) => listOf(property(router, 'neighbors')))
-    .map((neighbor) => {
-      const address = canonicalAddress(textOf(property(neighbor, 'address')));
-      return address === ''
-        ? { peer: textOf(property(neighbor, 'interface')), families: [4, 6] }
-        : { peer: address, families: [familyOf(address)] };
-    });
+  return parseFrrSpec(source?.spec ?? '')
+    .routers.filter((router) => router.vrf === vrf)
+    .flatMap(({ neighbors }) => neighbors)
+    .map(({ address, peer }) => ({ peer, families: address === '' ? [4, 6] : [familyOf(peer)] }));
 }

@@ -4,8 +4,8 @@ import { ADVERTISED, type Labels, PRIMARY_UDN, ROLLOUT } from '../../core/annota
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
+import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { compile, type Selector } from '../../core/selector.ts';
-import { neighborsOf } from '../../services/bgp/desired/frr-spec.ts';
 import type { State } from '../../services/bgp/state.ts';
 import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -59,7 +59,7 @@ export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdver
         .filter(({ labels }) => sourceSelector.matches(labels))
         .map((source) => ({
           nodes: selectorAt(parseJson(source.spec), 'nodeSelector'),
-          neighbors: neighborsOf(source.spec).map(([address]) => address),
+          neighbors: parseFrrSpec(source.spec).neighbors.map(({ address }) => address),
         })),
       refusal: refused === undefined ? '' : refused.message || refused.reason,
     };

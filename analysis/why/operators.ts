@@ -1,14 +1,12 @@
 /** BGP routing by its objects alone: what an operator reports, and what it has configured. */
-import { canonicalAddress } from '../../core/address.ts';
 import { ZONE } from '../../core/annotations.ts';
 import { phases } from '../../core/conditions.ts';
 import type { BgpConfig, BgpRouting, Condition, Phase } from '../../core/events/bgp.ts';
-import { integerOf } from '../../core/kube-object.ts';
-import { readyNodes } from '../../services/bgp/conditions/sessions.ts';
-import { neighborsOf } from '../../services/bgp/desired/frr-spec.ts';
-import { selectorOf } from '../../services/bgp/desired/kept-zones.ts';
-import { ownFrrConfigurations } from '../../services/bgp/desired/object.ts';
-import { type Group, nodesOf } from '../../services/bgp/desired/zones.ts';
+import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
+import { nodesOf, selectorOf } from '../../core/routing/node-choice.ts';
+import { ownFrrConfigurations } from '../../core/routing/ownership.ts';
+import { pathsOf } from '../../core/routing/paths.ts';
+import type { Group } from '../../services/bgp/desired/zones.ts';
 import { cudnOf } from '../../services/bgp/network-owners.ts';
 import { ObservedRoutes } from '../../services/bgp/routes.ts';
 import type { State } from '../../services/bgp/state.ts';
@@ -55,16 +53,9 @@ export function observedStatusOf(snapshot: Snapshot, object: BgpConfig | BgpRout
 }
 
 function hasNoSession(state: State): boolean {
-  const neighbors = ownFrrConfigurations(state).flatMap(({ spec }) => neighborsOf(spec));
+  const neighbors = ownFrrConfigurations(state).flatMap(({ spec }) => parseFrrSpec(spec).neighbors);
   if (!state.isServed('bgpsessionstates') || neighbors.length === 0) return false;
-  const peers = new Set(neighbors.map(([address]) => canonicalAddress(address)));
-  const ready = readyNodes(state);
-  return !state.sessions
-    .values()
-    .some(
-      ({ node, peer, bgpStatus }) =>
-        bgpStatus === 'Established' && ready.has(node) && peers.has(peer),
-    );
+  return pathsOf(state).length === 0;
 }
 
 function isUnadvertised(state: State, routing: BgpRouting): boolean {
@@ -82,9 +73,9 @@ export const configuredGroups = (state: State, config: BgpConfig): readonly Grou
     title: zoneOf(state, spec) ?? name,
     zone: '',
     identity: name,
-    neighbors: neighborsOf(spec).map(([address, { asn }]) => ({
+    neighbors: parseFrrSpec(spec).neighbors.map(({ address, asn }) => ({
       address,
-      remoteASN: integerOf(asn),
+      remoteASN: asn,
     })),
     localASN: config.localASN,
     livenessDetection: config.livenessDetection,

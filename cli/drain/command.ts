@@ -14,7 +14,8 @@ export const drain = (terminal: Terminal): CommandSpec => ({
     'then move to other nodes; an address that no other node can host stays. With --wait, exit ' +
     'code 0 means that every address has another node, and that the old and the new node confirm ' +
     'it, unless a line says that one cannot; 1 means that the time was over before. ' +
-    'A BGP router also withdraws its routes, unless it is the last one; --wait waits for that. ' +
+    'A BGP router also withdraws its routes, unless it is the last one; --wait waits for that, ' +
+    'and for another router that is coming back. ' +
     'In assist it says why a node keeps its label, and fails at once ' +
     'if an address cannot be moved. Only drain, reach and run change the cluster.',
   operands: [['<node...>', 'names of up to 50 nodes']],

@@ -9,11 +9,11 @@ import {
   routerCollections,
 } from '../../analysis/routers.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
-import { property, textOf } from '../../core/json.ts';
-import { CLOUD_CONFIGURATIONS, CONFIGS, kinds, withFrrIn } from '../../core/kinds.ts';
-import { isFrrName } from '../../core/kube-object.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import { CLOUD_CONFIGURATIONS, CONFIGS, kinds, NODES, withFrrIn } from '../../core/kinds.ts';
 import type { Collection, KubeObject } from '../../core/ports.ts';
 import { ROUTES_DELAY_MS } from '../../core/rollout.ts';
+import { isFrrName } from '../../core/routing/managed-object.ts';
 import { list } from '../../core/sentences.ts';
 import { FRR_NAMESPACES } from '../shared/direct/layout.ts';
 
@@ -33,6 +33,7 @@ export class RouterDrains {
   readonly #nodes: readonly string[];
   readonly #namespaces: readonly string[];
   #nextMs: number = -Infinity;
+  #firstReadMs: number | undefined;
   /** Since when no copy has the routes. */
   #withdrawnMs: number | undefined;
 
@@ -66,13 +67,29 @@ export class RouterDrains {
     for (const namespace of this.#namespaces) {
       const sources = await read(withFrrIn(namespace, kinds.FRRConfiguration).collection);
       if (!sources?.some(({ metadata }) => isFrrName(metadata.name))) continue;
-      const routers = drainedRouters(await readRouting(read, namespace), this.#nodes);
+      const nodes = (await read(NODES)) ?? [];
+      const readOnce: List = async (collection) =>
+        collection === NODES ? nodes : read(collection);
+      const snapshot = await readRouting(readOnce, namespace);
+      const routers = drainedRouters(snapshot, this.#nodes, this.#mayBeDrained(nodes, nowMs));
       this.#judge(routers, nowMs);
       if (this.obstacle === '') await this.#confirm(routers, signal);
       return;
     }
     const places = list(this.#namespaces);
     this.#end([`${UNCONFIRMED}: no FRRConfiguration is in ${places}; set SLUICE_FRR_NAMESPACE`]);
+  }
+
+  /** A taint may drain nothing, so Sluice first gets time to take such a router back. */
+  #mayBeDrained(nodes: readonly KubeObject[], nowMs: number): ReadonlySet<string> {
+    this.#firstReadMs ??= nowMs;
+    const countsTaints = nowMs >= this.#firstReadMs + ROUTES_DELAY_MS;
+    const marked = nodes.filter(
+      ({ spec }) =>
+        property(spec, 'unschedulable') === true ||
+        (countsTaints && listOf(property(spec, 'taints')).length > 0),
+    );
+    return new Set(marked.map(({ metadata }) => metadata.name));
   }
 
   #judge(routers: readonly DrainedRouter[], nowMs: number): void {
@@ -82,7 +99,12 @@ export class RouterDrains {
     const pending = leaving.filter(({ state }) => state !== 'Withdrawn');
     const isWithdrawn = leaving.length > 0 && pending.length === 0;
     this.#withdrawnMs = isWithdrawn ? (this.#withdrawnMs ?? nowMs) : undefined;
-    if (pending.length > 0) this.obstacle = `BGP routes still lead to ${namesOf(pending)}`;
+    const last = routers.find(
+      ({ state, returning }) => state === 'LastRouter' && returning.length > 0,
+    );
+    if (last !== undefined)
+      this.obstacle = `${last.node} keeps its BGP routes until ${list(last.returning)} is back`;
+    else if (pending.length > 0) this.obstacle = `BGP routes still lead to ${namesOf(pending)}`;
     else if (nowMs < (this.#withdrawnMs ?? -Infinity) + ROUTES_DELAY_MS)
       this.obstacle = `FRR is withdrawing the BGP routes of ${namesOf(leaving)}`;
     else this.obstacle = '';
@@ -137,11 +159,16 @@ export function unlessMissing(error: unknown): undefined {
 const namesOf = (routers: readonly DrainedRouter[]): string =>
   list(routers.map(({ node }) => node));
 
-function warningsOf({ node, state, layer3Networks, isFrrReady }: DrainedRouter): readonly string[] {
+function warningsOf(router: DrainedRouter): readonly string[] {
+  const { node, state, layer3Networks, isFrrReady, partners } = router;
   const warnings: string[] = [];
   if (state === 'LastRouter')
     warnings.push(`${node} keeps its BGP routes: it is the last working router of a network`);
   else if (!isFrrReady) warnings.push(`${node} ${UNCONFIRMED}: its pod of frr-k8s is not ready`);
+  if (state !== 'LastRouter' && partners.length === 1)
+    warnings.push(
+      `if ${list(partners)}, the only other router, fails, traffic stops until ${node} steps in`,
+    );
   if (layer3Networks.length > 0)
     warnings.push(
       `${node} keeps the route to its own pods in Layer3 network ${list(layer3Networks)}`,

@@ -8,12 +8,13 @@ import { removeFinalizers } from './finalizers.ts';
 import { refusalOf, type Uninstall } from './hand-back.ts';
 import { removeHooks } from './hooks.ts';
 import { restoreLabels } from './labels.ts';
+import { restoreRouters } from './routers.ts';
 
 const DEADLINE_MS = 60_000;
 const ROUNDS = 10;
 /** Also lets a last write of the publisher arrive, which the next round then finds. */
 const PAUSE_MS = 500;
-/** Until every API server knows that the publisher has lost its rights on nodes or Machines. */
+/** Until every API server knows that the publisher has lost its rights. */
 const REVOKED_MS = 2_000;
 
 interface Work {
@@ -22,12 +23,14 @@ interface Work {
   readonly finalizers?: boolean;
   readonly labels?: boolean;
   readonly hooks?: boolean;
+  /** The namespace of frr-k8s. */
+  readonly routers?: string;
 }
 
 /** Returns what was found or has failed; nothing when all is clean. */
 async function round(
   cluster: OpenCluster,
-  { pod, finalizers, labels, hooks }: Work,
+  { pod, finalizers, labels, hooks, routers }: Work,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   try {
@@ -35,6 +38,7 @@ async function round(
       ...(labels ? await restoreLabels(cluster, signal) : []),
       ...(hooks ? await removeHooks(cluster, signal) : []),
       ...(finalizers ? await removeFinalizers(cluster, signal) : []),
+      ...(routers ? await restoreRouters(cluster, routers, signal) : []),
     ];
     if (pod === undefined) return lines;
     const { status, message } = await cluster.request(
@@ -52,7 +56,7 @@ async function round(
 
 async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
   const signal = AbortSignal.timeout(DEADLINE_MS);
-  if (work.labels || work.hooks) await sleep(REVOKED_MS, signal);
+  if (work.labels || work.hooks || work.routers) await sleep(REVOKED_MS, signal);
   for (let left = ROUNDS; left > 0 && !signal.aborted; left--) {
     const lines = await round(cluster, work, signal);
     if (lines.length === 0) return exit.fine;
@@ -76,6 +80,7 @@ const work: Work & Uninstall = parseArgs({
     finalizers: { type: 'boolean' },
     labels: { type: 'boolean' },
     hooks: { type: 'boolean' },
+    routers: { type: 'string' },
     way: text,
     namespace: text,
     publisher: text,

@@ -78,6 +78,8 @@ export interface BgpConfig {
   readonly aws?: AwsScope | undefined;
   /** A field that the schema of v1beta1 accepts, and what is wrong with it. */
   readonly problem?: string;
+  /** What the worst such field is needed for; absent = to find the place in the cloud. */
+  readonly problemScope?: 'peers' | 'sessions';
   readonly status: ObservedStatus;
 }
 
@@ -365,7 +367,11 @@ export interface ManagedObject {
   readonly spec: string;
   readonly conditions: readonly ObservedCondition[];
   /** Of such a copy: what its neighbors get, sorted. Earlier releases did not report it. */
-  readonly advertised?: { readonly prefixes: readonly string[] };
+  readonly advertised?: {
+    readonly prefixes: readonly string[];
+    /** The VRFs into which it imports the routes that the node learns. */
+    readonly vrfs?: { readonly names: readonly string[] };
+  };
 }
 
 /**

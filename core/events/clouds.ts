@@ -15,6 +15,8 @@ export interface Traits {
   readonly isZonal: boolean;
   /** Undefined = as the settings say. */
   readonly peersPerEndpoint: number | undefined;
+  /** How many prefixes a server takes from all peers; absent = Sluice does not count them. */
+  readonly maxPrefixes?: number;
   /** How many peers may be changed at the same time. */
   readonly writesAtOnce: number;
   /** The cloud refuses a write while any peer is pending or being deleted, of any owner. */
@@ -47,6 +49,7 @@ const traits: Readonly<Record<Cloud, Traits>> = {
     compute: 'EC2',
     isZonal: true,
     peersPerEndpoint: undefined,
+    maxPrefixes: 100,
     writesAtOnce: 8,
     isLockedByPending: false,
     hasRaces: false,

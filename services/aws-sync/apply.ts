@@ -1,14 +1,11 @@
 /** How events of the log change the state: facts about the cluster, and our own events. */
-import { isManaged } from '../../core/annotations.ts';
-import { isCopy } from '../../core/copies.ts';
 import { idOf, leadingConfig } from '../../core/events/apis.ts';
 import type { InterfaceChange, PeerChange } from '../../core/events/aws.ts';
-import type { BgpFact, ManagedObject } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { traitsOf } from '../../core/events/clouds.ts';
-import { isFrrName } from '../../core/kube-object.ts';
+import { applyRoutingFact } from '../../core/routing/apply.ts';
 import { instanceOf } from './discovery/instances.ts';
 import { LONGEST_REPAIR_MS } from './plan/retries.ts';
 import { type ChangeRecord, CONFIG, placeOf, type State, VANISHED } from './state.ts';
@@ -16,7 +13,8 @@ import { type ChangeRecord, CONFIG, placeOf, type State, VANISHED } from './stat
 export function apply(state: State, stored: StoredEvent): void {
   if (stored.stream === 'aws-sync') return applyOwn(state, stored);
   if (stored.stream !== 'watcher') return;
-  const { event } = stored;
+  const { event, sequence, atMs } = stored;
+  const changesRouting = applyRoutingFact(state.routing, event, { sequence, atMs });
   switch (event.kind) {
     case 'NodeObserved':
       observeNode(state, event.node);
@@ -40,7 +38,7 @@ export function apply(state: State, stored: StoredEvent): void {
       state.nodesKnown = true;
       break;
     default:
-      if (!isBgp(event) || !applyBgp(state, event, stored.atMs)) return;
+      if (!applyBgp(state, event, atMs) && !(changesRouting && state.config !== undefined)) return;
   }
   state.dirty = true;
   state.revision++;
@@ -53,22 +51,8 @@ function observeNode(state: State, node: Node): void {
   else state.instances.set(node.name, instance);
 }
 
-const kinds: ReadonlySet<string> = new Set<BgpFact['kind']>([
-  'BgpConfigObserved',
-  'BgpConfigDeleted',
-  'BgpRoutingObserved',
-  'BgpRoutingDeleted',
-  'ObjectObserved',
-  'ObjectDeleted',
-  'SessionObserved',
-  'SessionDeleted',
-  'KindObserved',
-]);
-
-const isBgp = (event: Event): event is BgpFact => kinds.has(event.kind);
-
 /** Returns whether the event matters to aws-sync. */
-function applyBgp(state: State, event: BgpFact, atMs: number): boolean {
+function applyBgp(state: State, event: Event, atMs: number): boolean {
   switch (event.kind) {
     case 'BgpConfigObserved':
       if (event.config.name !== CONFIG) return false;
@@ -83,40 +67,17 @@ function applyBgp(state: State, event: BgpFact, atMs: number): boolean {
       return true;
     case 'BgpRoutingDeleted':
       return state.routings.delete(idOf(event));
-    case 'ObjectObserved':
-      return observeObject(state, event.observed, atMs);
-    case 'ObjectDeleted':
-      if (isCopy(event)) return state.copies.delete(event.name);
-      if (event.object === 'RouteAdvertisements') return state.advertisements.delete(event.name);
-      return event.object === 'FRRConfiguration' && state.frrConfigurations.delete(event.name);
     case 'SessionObserved':
-      state.sessions.set(event.session.name, event.session);
       state.sessionsMs.set(event.session.name, atMs);
       return true;
     case 'SessionDeleted':
-      state.sessionsMs.delete(event.name);
-      return state.sessions.delete(event.name);
+      return state.sessionsMs.delete(event.name);
     case 'KindObserved':
-      state.kindsKnown.add(event.plural);
       if (event.plural === 'nodes') state.nodesKnown = true;
-      if (event.plural === 'frrconfigurations' && !event.served) state.frrConfigurations.clear();
       return true;
     default:
       return false;
   }
-}
-
-function observeObject(state: State, observed: ManagedObject, atMs: number): boolean {
-  const { object, name } = observed;
-  if (isCopy(observed)) return state.copies.upsert(observed, atMs);
-  if (object === 'RouteAdvertisements') {
-    state.advertisements.set(name, observed);
-    return true;
-  }
-  if (object !== 'FRRConfiguration') return false;
-  if (!isManaged(observed) || !isFrrName(name)) return state.frrConfigurations.delete(name);
-  state.frrConfigurations.set(name, observed);
-  return true;
 }
 
 /** When the config of the other API takes over, the cloud is read again, as after an edit. */

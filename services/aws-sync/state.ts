@@ -1,12 +1,12 @@
 /** What aws-sync knows: the cluster, each AWS region, and the changes that it has made. */
 import type { Answer, FailureClass } from '../../core/cloud-port.ts';
-import { Copies } from '../../core/copies.ts';
 import type { AwsDecision, InterfaceChange, PeerChange, Streak } from '../../core/events/aws.ts';
-import type { BgpConfig, ManagedObject, Session } from '../../core/events/bgp.ts';
+import type { BgpConfig } from '../../core/events/bgp.ts';
 import type { Event, NewEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { peerOwnerOf } from '../../core/events/clouds.ts';
 import type { Machine } from '../../core/events/machine.ts';
+import { RoutingFacts } from '../../core/routing/facts.ts';
 import type { Settings } from './actions.ts';
 import { Region } from './discovery/region.ts';
 
@@ -50,15 +50,8 @@ export class State {
   /** The watcher has reported all nodes. */
   nodesKnown = false;
   readonly routings = new Set<string>();
-  /** Our existing FRRConfigurations. */
-  readonly frrConfigurations = new Map<string, ManagedObject>();
-  readonly copies = new Copies();
-  /** All RouteAdvertisements, by name. */
-  readonly advertisements = new Map<string, ManagedObject>();
-  /** Kinds that the watcher has reported completely, or as not served. */
-  readonly kindsKnown = new Set<string>();
-  readonly sessions = new Map<string, Session>();
-  /** When each of them was last observed. */
+  readonly routing = new RoutingFacts();
+  /** When each BGPSessionState was last observed. */
   readonly sessionsMs = new Map<string, number>();
   readonly regions = new Map<string, Region>();
   /** The last change of the peer at each `endpoint:address`. */

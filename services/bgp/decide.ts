@@ -88,7 +88,7 @@ function decideConfigs(state: State, snapshot: Snapshot): readonly NewEvent[] {
     ofSameObject(state.configsDecided.get(idOf(config)), config);
   const led = leader && configConclusion(state, snapshot, leader, previousOf(leader));
   snapshot.acceptsRoutings = led?.wasReady === true && leader?.deleting === false;
-  snapshot.isIsolated = led?.isIsolated === true;
+  snapshot.arrivals = led?.arrivals ?? snapshot.arrivals;
   return [...state.configs.values()].toSorted(byId).flatMap((config) => {
     const decided = (conclusion: Conclusion): readonly NewEvent[] =>
       configDecisionEvents(state, config, previousOf(config), conclusion, snapshot.causes);

@@ -1,7 +1,8 @@
 /** The metrics of BGP routing. */
 import type { Phase } from '../../core/events/bgp.ts';
+import { readyNodes } from '../../core/routing/paths.ts';
 import type { Metric } from '../../core/service.ts';
-import { readyNodes, sessionsOf } from './conditions/sessions.ts';
+import { sessionsOf } from './conditions/sessions.ts';
 import { groupsOf } from './desired/zones.ts';
 import type { State } from './state.ts';
 

@@ -2,12 +2,12 @@
 import { ADVERTISE, ADVERTISED, isOptedIn, NETWORK_REF } from '../../core/annotations.ts';
 import type { BgpRouting, ManagedObject, ResolvedNetwork } from '../../core/events/bgp.ts';
 import { parseJson, property, textOf } from '../../core/json.ts';
+import { networkSubnetsOf } from '../../core/routing/networks.ts';
 import { advertisementsOfReferences } from './desired/references.ts';
 import { bySeniority } from './network-owners.ts';
 import { Subnets } from './overlap.ts';
 import type { Limits, Reference, State } from './state.ts';
 import { subnetsProblemOf, withoutNetworks } from './subnets.ts';
-import { networkSubnetsOf } from './taken-subnets.ts';
 
 const object = 'ClusterUserDefinedNetwork';
 

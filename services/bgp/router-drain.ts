@@ -1,11 +1,16 @@
 /** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
 import { ROLLOUT } from '../../core/annotations.ts';
-import { excludedHosts, hostOf } from './desired/exclusion.ts';
-import { selectorOf } from './desired/kept-zones.ts';
-import { decidedOn, type DesiredObject, ownFrrConfigurations } from './desired/object.ts';
-import { awaitsNewPeers, groupsOf, matches, nodesOf } from './desired/zones.ts';
-import { covers, ownCopies, type Path, pathsOf, reportedPaths } from './paths.ts';
-import { shapeOf } from './routes.ts';
+import { shapeOf } from '../../core/routing/networks.ts';
+import { hostOf, matches, nodesOf, selectorOf } from '../../core/routing/node-choice.ts';
+import {
+  decidedOn,
+  excludedHosts,
+  ownCopies,
+  ownFrrConfigurations,
+} from '../../core/routing/ownership.ts';
+import { covers, hasSession, type Path, pathsOf, reportedPaths } from '../../core/routing/paths.ts';
+import type { DesiredObject } from './desired/object.ts';
+import { awaitsNewPeers, groupsOf } from './desired/zones.ts';
 import type { State } from './state.ts';
 import { networkSelectorsOf } from './taken-subnets.ts';
 
@@ -18,9 +23,10 @@ export function leavingRouters(
   desired: readonly DesiredObject[],
 ): ReadonlySet<string> {
   if (state.drained.size === 0) return new Set();
-  const isInTurn = ({ source }: Path): boolean => {
+  const isInTurn = ({ source, node, peer }: Path): boolean => {
     const next = desired.find(({ name }) => name === source);
     const decided = next ?? decidedOn(state, 'FRRConfiguration', source);
+    if (decided?.desired === 'present' && !hasSession(state, decided.spec, node, peer)) return true;
     return decided?.desired === 'absent' || decided?.labels[ROLLOUT] !== undefined;
   };
   const outdated = nodesBeforeNewPeers(state);

@@ -1,21 +1,15 @@
 /** Compares what OVN-Kubernetes has generated with what it should have generated (rule B17). */
-import { type Cidr, contains, familyOf, parseCidr } from '../../core/address.ts';
+import { familyOf, parseCidr } from '../../core/address.ts';
 import { ADVERTISED, HOSTNAME, type Labels } from '../../core/annotations.ts';
 import type { Copy } from '../../core/copies.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
-import { parseJson, property } from '../../core/json.ts';
-import { excludedHosts, hostOf } from './desired/exclusion.ts';
-import { neighborsOf } from './desired/frr-spec.ts';
-import { selectorOf } from './desired/kept-zones.ts';
-import {
-  decidedOn,
-  drainedObjectNames,
-  ownershipOf,
-  ownFrrConfigurations,
-} from './desired/object.ts';
-import { nodesOf } from './desired/zones.ts';
+import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
+import { liesIn, shapeOf } from '../../core/routing/networks.ts';
+import { hostOf, nodesOf, selectorOf } from '../../core/routing/node-choice.ts';
+import { excludedHosts, isOrWasOurs, ownFrrConfigurations } from '../../core/routing/ownership.ts';
+import { drainedObjectNames } from './desired/object.ts';
 import type { Coverage, Router, Routes, State } from './state.ts';
-import { networkSelectorsOf, networkSubnetsOf } from './taken-subnets.ts';
+import { networkSelectorsOf } from './taken-subnets.ts';
 
 const object = 'RouteAdvertisements';
 
@@ -48,7 +42,9 @@ export class ObservedRoutes implements Routes {
     this.#knownRouters ??= this.sources
       .filter(({ labels, deleting }) => labels[ADVERTISED] === 'true' && !deleting)
       .flatMap(({ name: source, spec }) => {
-        const families = new Set(neighborsOf(spec).map(([address]) => familyOf(address)));
+        const families = new Set(
+          parseFrrSpec(spec).neighbors.map(({ address }) => familyOf(address)),
+        );
         const drained = excludedHosts(this.#state, source);
         return nodesOf(this.#state, selectorOf(spec)).map((node) => {
           const isDrained = drained.has(hostOf(this.#state, node));
@@ -89,7 +85,8 @@ export class ObservedRoutes implements Routes {
       missing.size > 0 &&
       missing.isSupersetOf(expected) &&
       (showsDynamic(network) || !this.#isStatic());
-    return { expected: nodes, missing: nodes.filter(isMissing), mayLackPods };
+    const hasUnknown = this.hasUnknown(advertisements);
+    return { expected: nodes, missing: nodes.filter(isMissing), mayLackPods, hasUnknown };
   }
 
   /** Some network is advertised, and none shows dynamic allocation. */
@@ -160,33 +157,3 @@ export const hasOtherHostname = ({ nodes }: State, node: string): boolean =>
   (nodes.get(node)?.[HOSTNAME] ?? node) !== node;
 
 const placeOf = ({ source, node }: Pick<Copy, 'source' | 'node'>): string => `${source}/${node}`;
-
-export function isOrWasOurs(state: State, name: string): boolean {
-  const { ours, foreign } = ownershipOf(state, object, name);
-  const decided = decidedOn(state, object, name)?.desired ?? 'unmanaged';
-  if (foreign !== undefined) return false;
-  return decided !== 'unmanaged' || name.startsWith('cudn-bgp-') || ours !== undefined;
-}
-
-function liesIn(ranges: readonly Cidr[], prefix: string): boolean {
-  const cidr = parseCidr(prefix);
-  return ranges.some((range) => cidr && range.bits <= cidr.bits && contains(range, cidr.address));
-}
-
-interface Shape {
-  readonly cidrs: readonly Cidr[];
-  /** Each node then advertises only its own part. */
-  readonly isLayer3: boolean;
-}
-
-/** Observed objects never change, so each is parsed once. */
-const shapes = new WeakMap<ManagedObject, Shape>();
-
-export function shapeOf(network: ManagedObject): Shape {
-  const shape = shapes.get(network) ?? {
-    cidrs: networkSubnetsOf(network).flatMap((text) => parseCidr(text) ?? []),
-    isLayer3: property(parseJson(network.spec), 'network', 'layer3') !== undefined,
-  };
-  shapes.set(network, shape);
-  return shape;
-}

@@ -3,13 +3,16 @@ import { ADVERTISED, MANAGED_BY, SUCCESSOR } from '../../core/annotations.ts';
 import type { BgpRouting, ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
 import { byName } from '../../core/names.ts';
+import { keyOf } from '../../core/routing/facts.ts';
+import { ownershipOf } from '../../core/routing/ownership.ts';
+import { pathsOf } from '../../core/routing/paths.ts';
 import { routingSpecProblem } from './conditions/spec.ts';
-import { type DesiredObject, ownershipOf } from './desired/object.ts';
+import type { DesiredObject } from './desired/object.ts';
 import { bySeniority, cudnOf, hasNetwork, networkOwnersOf } from './network-owners.ts';
 import { Subnets } from './overlap.ts';
 import { referencesOf } from './references.ts';
 import { ObservedRoutes } from './routes.ts';
-import { keyOf, type Limits, type Snapshot, type State } from './state.ts';
+import type { Limits, Snapshot, State } from './state.ts';
 import { limitsOf, specProblemOf } from './subnets.ts';
 
 const object = 'ClusterUserDefinedNetwork';
@@ -38,7 +41,8 @@ export function takeSnapshot(state: State): Snapshot {
     causes: state.takeCauses(),
     config: state.config,
     acceptsRoutings: false,
-    isIsolated: false,
+    paths: pathsOf(state),
+    arrivals: { booting: new Set(), connecting: new Set() },
     limits,
     owners,
     overlaps,

@@ -1,6 +1,5 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
 import type { Labels } from '../../core/annotations.ts';
-import { Copies } from '../../core/copies.ts';
 import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
 import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
 import type {
@@ -8,24 +7,19 @@ import type {
   BgpDecision,
   BgpFact,
   BgpRouting,
-  FrrPod,
-  ManagedKind,
   ManagedObject,
   ResolvedNetwork,
-  Session,
   UdnNamespace,
 } from '../../core/events/bgp.ts';
 import type { Cause } from '../../core/events/event.ts';
 import { FRR_NAMESPACE, kinds } from '../../core/kinds.ts';
-import { byName } from '../../core/names.ts';
-import type { Plural } from './kinds.ts';
+import { RoutingFacts } from '../../core/routing/facts.ts';
+import type { Path } from '../../core/routing/paths.ts';
 import type { Range } from './overlap.ts';
-import { Reports } from './rollout/reports.ts';
 
 type Decision<K extends BgpDecision['kind']> = Extract<BgpDecision, { kind: K }>;
 export type ConfigDecided = Decision<'BgpConfigDecided'>;
 export type RoutingDecided = Decision<'BgpRoutingDecided'>;
-export type ObjectDecided = Decision<'ObjectDecided'>;
 export type AwsDecided = Extract<AwsDecision, { kind: 'AwsDecided' }>;
 
 type ClusterNetworks = Extract<BgpFact, { kind: 'ClusterNetworksObserved' }>;
@@ -34,31 +28,14 @@ type ClusterNetworks = Extract<BgpFact, { kind: 'ClusterNetworksObserved' }>;
 export type NodeNetworks = readonly (readonly [use: NetworkUse, network: string])[];
 export type NetworkUse = 'host' | 'join' | 'transit' | 'masquerade';
 
-export const keyOf = (object: ManagedKind, name: string): string => `${object}/${name}`;
-
 /** An event lists this many causes at most. */
 const MAX_CAUSES = 4;
 
-export class State {
+export class State extends RoutingFacts {
   /** These, and the decisions on them, by `idOf`. */
   readonly configs = new Map<string, BgpConfig>();
   readonly routings = new Map<string, BgpRouting>();
-  /** `FRRConfiguration/cudn-bgp-a` → the object, without the copies of OVN-Kubernetes. */
-  readonly objects = new Map<string, ManagedObject>();
-  readonly copies = new Copies();
-  /** Uids of objects that have had our label: they stay ours when someone removes it. */
-  readonly owned = new Set<string>();
-  readonly pods = new Map<string, FrrPod>();
   readonly namespaces = new Map<string, UdnNamespace>();
-  readonly sessions = new Map<string, Session>();
-  readonly reports = new Reports();
-  /** The nodes that a command, a cordon or a taint drains. */
-  readonly drained = new Set<string>();
-  readonly notReady = new Set<string>();
-  /** The nodes that fail their probes. Only egress nodes are probed. */
-  readonly unreachable = new Set<string>();
-  /** Node → its labels. */
-  readonly nodes = new Map<string, Labels>();
   /** Node → its internal addresses. */
   readonly addresses = new Map<string, readonly string[]>();
   /** Node → the subnets of its pods. */
@@ -70,8 +47,6 @@ export class State {
   clusterNetworks: ClusterNetworks | undefined;
   /** Node → its labels before the last change, and the time of the cycle after it. */
   readonly formerLabels = new Map<string, { readonly labels: Labels; untilMs: number }>();
-  /** Collection → whether the API server serves it, as far as the watcher has reported. */
-  readonly kinds = new Map<string, boolean>();
   /** The watcher has reported all nodes. */
   synced = false;
   /** The neighbors that AWS offers for the CUDNBgpConfig with this uid. */
@@ -79,7 +54,6 @@ export class State {
   readonly awsDecided = new Map<string, AwsDecided>();
   readonly configsDecided = new Map<string, ConfigDecided>();
   readonly routingsDecided = new Map<string, RoutingDecided>();
-  readonly objectsDecided = new Map<string, ObjectDecided>();
   /** Owner and condition → since when the condition has a problem that does not show yet. */
   readonly pendingSince = new Map<string, number>();
   /** The latest known time, from the log or the timer. */
@@ -91,16 +65,6 @@ export class State {
   #causes: Cause[] = [];
   /** The earliest reminder; Infinity = none. */
   wakeAtMs = Infinity;
-
-  /** Objects of a kind that is no longer served do not exist. */
-  object(kind: ManagedKind, name: string): ManagedObject | undefined {
-    return this.isServed(kinds[kind].plural) ? this.objects.get(keyOf(kind, name)) : undefined;
-  }
-
-  objectsOf(kind: ManagedKind): readonly ManagedObject[] {
-    if (!this.isServed(kinds[kind].plural)) return [];
-    return [...this.objects.values()].filter(({ object }) => object === kind).toSorted(byName);
-  }
 
   /** The config that counts. */
   get config(): BgpConfig | undefined {
@@ -114,10 +78,6 @@ export class State {
   /** Upstream OVN-Kubernetes: no Network.operator, and the watcher has said what stands for it. */
   get isUpstream(): boolean {
     return !this.isServed('networks') && this.clusterNetworks !== undefined;
-  }
-
-  isServed(plural: Plural): boolean {
-    return this.kinds.get(plural) === true;
   }
 
   /** If the kind of an owner is no longer served, its absence proves nothing. */
@@ -166,8 +126,10 @@ export interface Snapshot {
   readonly config: BgpConfig | undefined;
   /** The config has been Ready and is not being deleted: new routings may start. */
   acceptsRoutings: boolean;
-  /** No neighbor has a session. */
-  isIsolated: boolean;
+  /** The working paths. */
+  readonly paths: readonly Path[];
+  /** The routers that are on their way into service. */
+  arrivals: Arrivals;
   /** The subnets that a network may have. */
   readonly limits: Limits;
   /** Network → the routing that owns it. */
@@ -195,6 +157,13 @@ export interface Snapshot {
   needsAdvertisements: boolean;
 }
 
+export interface Arrivals {
+  /** They are not up, or lack what `ovnkube-node` writes. OVN-Kubernetes may wait for them. */
+  readonly booting: ReadonlySet<string>;
+  /** They are up, and their sessions still have time. */
+  readonly connecting: ReadonlySet<string>;
+}
+
 /** A router node with one FRRConfiguration, and the address families of the neighbors in it. */
 export interface Router {
   readonly node: string;
@@ -210,6 +179,8 @@ export interface Coverage {
   readonly missing: readonly string[];
   /** No router advertises it, and dynamic allocation may be the reason. */
   readonly mayLackPods: boolean;
+  /** The prefixes of one of its copies are unknown. */
+  readonly hasUnknown: boolean;
 }
 
 /** What OVN-Kubernetes has generated. `advertisements` is the name of a RouteAdvertisements. */

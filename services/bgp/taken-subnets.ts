@@ -11,8 +11,10 @@ import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
 import { hostCidrs, parseAnnotation, primaryIfaddr } from '../../core/node-annotations.ts';
+import { networkSubnetsOf } from '../../core/routing/networks.ts';
+import { decidedOn, isOurs } from '../../core/routing/ownership.ts';
 import { compile, type Selector } from '../../core/selector.ts';
-import { CUDN_PREFIX, decidedOn, isOurs } from './desired/object.ts';
+import { CUDN_PREFIX } from './desired/object.ts';
 import type { NetworkUse, NodeNetworks, State } from './state.ts';
 
 /** What each internal network is, unless the cluster shows another one of that family. */
@@ -99,14 +101,6 @@ function advertisedByOthers(state: State, except: ReadonlySet<string>): Taken {
     .flatMap((one) =>
       networkSubnetsOf(one).map((text) => [text, `the advertised network ${one.name}`] as const),
     );
-}
-
-export function networkSubnetsOf({ spec }: ManagedObject): readonly string[] {
-  const network = property(parseJson(spec), 'network');
-  return [
-    ...listOf(property(network, 'layer2', 'subnets')),
-    ...listOf(property(network, 'layer3', 'subnets')).map((one) => property(one, 'cidr')),
-  ].map(textOf);
 }
 
 /** With `targetVRF: auto` each network is advertised in a VRF of its own, where it may overlap. */

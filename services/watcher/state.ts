@@ -131,6 +131,7 @@ export class State {
     const topic = `${kind}/${name}`;
     this.installation.record(this.reported.get(topic), fact);
     this.reported.set(topic, fact);
+    if (this.probes.routers.update(fact)) this.checkAllNodes = true;
     return topic;
   }
 

@@ -26,23 +26,62 @@ export async function benchRouting(): Promise<readonly Row[]> {
       await site.stop();
     }
   };
-  const withBfd = await measure({ livenessDetection: 'bfd' }, async (site) => [
-    await drain(site),
-    ...(await mistype(site)),
-    row('route of a dead router, BFD', await deadRouterMs(site), 1_500),
+  // Each site ends with a dead node. They run side by side, because they mostly wait for reports.
+  const rows = await Promise.all([
+    measure({ livenessDetection: 'bfd' }, async (site) => [
+      await drain(site),
+      ...(await mistype(site)),
+      row('route of a dead router, BFD', await deadRouterMs(site), 1_500),
+    ]),
+    measure({}, newHoldTime),
+    measure({ livenessDetection: 'bfd' }, async (site) => [
+      await rebootAll(site),
+      await losePartner(site),
+    ]),
   ]);
-  const withHoldTime = await measure({ holdTime: '9s' }, async (site) => [
-    row('route of a dead router, hold time 9 s', await deadRouterMs(site), 10_000),
-  ]);
-  return [...withBfd, ...withHoldTime];
+  return rows.flat();
+}
+
+async function drainAndWait(site: RoutedSite, node: string, routes: string) {
+  const { status, out, err } = await site.sluice('drain', node, '--wait');
+  assert.deepEqual([status, site.routes], [0, routes], out + err);
 }
 
 async function drain(site: RoutedSite) {
-  const { status, err } = await site.sluice('drain', 'worker-1', '--wait');
-  assert.deepEqual([status, site.routes], [0, 'b'], err);
+  await drainAndWait(site, 'worker-1', 'b');
   await site.sluice('drain', 'worker-1', '--undo');
   await site.untilRoutes('ab');
   return row('no route during a drain', site.takeOutageMs(), 0);
+}
+
+async function newHoldTime(site: RoutedSite) {
+  await site.edit({ holdTime: '9s' });
+  await site.untilCondition('ReplacingSessions');
+  await site.untilSettled();
+  await site.untilRoutes('ab');
+  return [
+    row('no route while the hold time changes', site.takeOutageMs(), 0),
+    row('route of a dead router, hold time 9 s', await deadRouterMs(site), 10_000),
+  ];
+}
+
+/** As in the manual, without any pause. */
+async function rebootAll(site: RoutedSite) {
+  for (const [node, routes] of Object.entries({ 'worker-1': 'b', 'worker-2': 'a' })) {
+    await drainAndWait(site, node, routes);
+    await site.rig.reboot(node);
+    await site.sluice('drain', node, '--undo');
+  }
+  await site.untilRoutes('ab');
+  await site.untilSettled();
+  return row('no route while all routers reboot in turn', site.takeOutageMs(), 0);
+}
+
+async function losePartner(site: RoutedSite) {
+  await site.startProbes();
+  await drainAndWait(site, 'worker-2', 'a');
+  await site.cutFirstNode();
+  return row('a drained router steps in for a dead one', await site.untilRoutes('b'), 10_000);
 }
 
 async function mistype(site: RoutedSite) {

@@ -1,6 +1,6 @@
 /** BGP routing works with the permissions of the chart. */
 import assert from 'node:assert/strict';
-import { CONFIGS, ROUTINGS } from '../../core/kinds.ts';
+import { CONFIGS, NODES, ROUTINGS } from '../../core/kinds.ts';
 import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { bodyOf } from '../../dev/controlplane/http.ts';
@@ -65,7 +65,7 @@ describe('BGP routing with the permissions of the chart', function () {
     assert.deepEqual(left, []);
   });
 
-  it('removes only its finalizers when it is uninstalled while the publisher runs', async () => {
+  it('removes its finalizers and ends a drain when it is uninstalled while it runs', async () => {
     const { api } = installed.plane;
     await system.create(config());
     await system.create(routing('cudn1', 'prod', '10.100.0.0/16'));
@@ -76,10 +76,19 @@ describe('BGP routing with the permissions of the chart', function () {
     assert.equal(finalizers.length, 2);
     await api.patch(`${ROUTINGS}/cudn1`, { metadata: { finalizers } });
     const kinds = 'frrconfigurations,clusteruserdefinednetworks,routeadvertisements';
-    const columns = 'custom-columns=N:.metadata.name,U:.metadata.uid,G:.metadata.generation';
+    const columns =
+      'custom-columns=N:.metadata.name,U:.metadata.uid,S:.spec.nodeSelector,B:.spec.bgp';
     const list = `kubectl get ${kinds} -A -l app.kubernetes.io/managed-by -o ${columns}`;
     const before = await shell(installed, list);
     assert.match(before.out, /prod/);
+    const [router] = (await api.get(NODES)).items;
+    const annotations = { 'sluice.dev/drain': 'true' };
+    await api.patch(`${NODES}/${router.metadata.name}`, { metadata: { annotations } });
+    const isExcluding = (name: string) =>
+      JSON.stringify(system.get('frrconfigurations', name).spec).includes('NotIn');
+    await system.until('a router is left out', () =>
+      system.names('frrconfigurations').some(isExcluding),
+    );
 
     await uninstall(installed, programs);
     assert.deepEqual(await finalizersOf(`${CONFIGS}/cluster`), []);

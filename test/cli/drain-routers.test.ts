@@ -5,7 +5,7 @@ import { RouterDrains } from '../../cli/drain/routers.ts';
 import { DRAIN } from '../../core/annotations.ts';
 import { CONFIGS, FRR_PODS, kinds, NODES, SESSIONS } from '../../core/kinds.ts';
 import type { BgpBench } from '../services/bgp/bench.ts';
-import { changeNode, routed } from '../services/bgp/routed.ts';
+import { changeNode, routed, silence } from '../services/bgp/routed.ts';
 
 const ready = { conditions: [{ type: 'Ready', status: 'True' }] };
 const { signal } = new AbortController();
@@ -60,7 +60,26 @@ describe('the drain of a router', () => {
     assert.match(await obstacleAt(10_000), /FRR is withdrawing/);
     assert.match(await obstacleAt(600_000), /frr-k8s has not reported/);
     server.runningConfig = 'router bgp 65001';
-    assert.deepEqual([await obstacleAt(610_000), drains.warnings], ['', []]);
+    assert.equal(await obstacleAt(610_000), '');
+    assert.match(drains.warnings.join(), /^if worker-b, the only other router, fails, [^,]*$/);
+  });
+
+  it('waits while the other router is Ready, but has no session yet', async () => {
+    const { bench, obstacleAt } = await draining('ab');
+    silence(bench, 1);
+    await bench.rest();
+    assert.match(await obstacleAt(0), /worker-a keeps its BGP routes until worker-b is back/);
+    bench.silentPeers.clear();
+    await bench.pass(60_000);
+    assert.match(await obstacleAt(60_000), /FRR is withdrawing/);
+  });
+
+  it('waits while Sluice has not yet taken the other router back', async () => {
+    const { bench, obstacleAt } = await draining('ab');
+    changeNode(bench, 'worker-a', { drainReason: '' });
+    await changeNode(bench, 'worker-b', { drainReason: 'annotation' }).rest();
+    assert.match(await obstacleAt(0), /until worker-b is back/);
+    assert.match(await obstacleAt(600_000), /until worker-b is back/);
   });
 
   it('only warns of the last router', async () => {

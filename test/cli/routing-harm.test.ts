@@ -101,7 +101,7 @@ describe('a router that fails its probes', () => {
   it('is a warning on the routing, and its sessions are unknown, also on the map', async () => {
     const cluster = await routed();
     const view = new View(settings, cluster.log, cluster.nowMs);
-    cluster.observe(probe('worker-a', false));
+    cluster.observe(Object.assign(probe('worker-a', false), { wasReachable: true }));
     assert.match(status(cluster), /RouterUnreachable: cudnbgprouting\/prod may lose .*: worker-a/);
     assert.match(status(cluster), /worker-a with 10.0.1.47 is unknown: the node is unreachable/);
     view.add(cluster.log.at(-1) ?? assert.fail());

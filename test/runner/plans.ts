@@ -78,6 +78,7 @@ const longSearches: readonly string[] = [
 const features: readonly string[] = [
   'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
+  'servers/clouds/moves.test.ts',
   'servers/cli/{sluice,support-bundle-process}.test.ts',
 ];
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import type { EgressIP, Fact } from '../../core/events/fact.ts';
-import { managedOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { managedOf } from '../../core/routing/managed-object.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import {
   BgpObjectTarget,

@@ -56,7 +56,7 @@ export function nodeObject(
   cloud: boolean,
   router?: RouterParts,
 ): JsonObject {
-  const host = 1 + nodeNames.indexOf(name);
+  const host = Number(/^n(\d+)$/.exec(name)?.[1] ?? 0);
   // 10.0.0.5 is the Cloud Router, and OVN-Kubernetes advertises nothing to a node's own address.
   const primary = `10.0.0.${router && host === 5 ? 15 : host}/24`;
   const hosts = [primary, ...(traits.secondary ? [`10.1.0.${host}/24`] : [])];

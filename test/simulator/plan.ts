@@ -40,6 +40,10 @@ export interface Shape {
   readonly claims?: true;
   /** These nodes route one network, while an administrator edits its config and drains them. */
   readonly routers?: readonly string[];
+  /** That network is dual-stack, and each zone also has an IPv6 neighbor. */
+  readonly hasIPv6?: boolean;
+  /** They also route a Layer3 network. */
+  readonly hasLayer3?: boolean;
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */

@@ -23,6 +23,9 @@ describe('edits and drains of a routed network, in simulations', function () {
       'a zone got its session back',
       'a drained router left',
       'a withdrawal ended',
+      'a zone was opened anew',
+      'a Layer3 network was Ready',
+      'a routing stayed Ready while a router booted',
     ]);
   });
 });

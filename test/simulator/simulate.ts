@@ -23,8 +23,8 @@ const ROUTING_MS = { named: 1_200_000, aws: 1_800_000, azure: 2_400_000, gcp: 2_
 const SILENCE_MS = 600_000;
 /** This is longer than a rollout waits for a report. */
 const QUIET_MS = 250_000;
-/** In a cloud, a node has up to nine minutes for its sessions. */
-const CLOUD_QUIET_MS = 560_000;
+/** A router that is new, or gets new peers, has up to ten minutes for its sessions. */
+const LONG_QUIET_MS = 620_000;
 
 export async function simulate(
   plan: Plan,
@@ -71,7 +71,8 @@ async function converge(state: Simulation): Promise<void> {
 async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
   const { scheduler, writes } = state;
   const endMs = scheduler.nowMs + limitMs;
-  const quietMs = state.shape.routing === 'named' ? QUIET_MS : CLOUD_QUIET_MS;
+  const isQuick = state.shape.routing === 'named' && !state.administrator?.isMistyped;
+  const quietMs = isQuick ? QUIET_MS : LONG_QUIET_MS;
   const isQuiet = (): boolean => scheduler.nowMs - (writes.at(-1)?.atMs ?? 0) >= quietMs;
   await state.run(QUIET_MS);
   while (state.failure === undefined && scheduler.nowMs < endMs) {

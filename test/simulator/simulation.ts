@@ -117,7 +117,7 @@ export class Simulation {
       },
     });
     if (plan.shape.claims) this.tenants = new Tenants(this);
-    if (plan.shape.routers) this.administrator = new Administrator(this, plan.shape.routers);
+    if (plan.shape.routers) this.administrator = new Administrator(this);
     server.onChange = (change) => this.#changed(change);
     this.log.onAppend = (append) => this.#appended(append);
     this.log.onNews = (service) => this.processes.news(service);

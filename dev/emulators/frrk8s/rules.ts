@@ -100,6 +100,7 @@ export interface Session {
   readonly remoteAsn: string;
   readonly multihop: boolean;
   readonly connectSeconds: number;
+  readonly holdSeconds: number;
   /** What the node advertises to this neighbor. */
   readonly prefixes: readonly string[];
 }
@@ -123,6 +124,7 @@ export function sessionsOf(
         remoteAsn: neighbor.asn,
         multihop: neighbor.multihop,
         connectSeconds: neighbor.connect,
+        holdSeconds: neighbor.hold,
         prefixes: advertisedTo(neighbor.peer, vrf, own),
       })),
     );

@@ -29,6 +29,12 @@ export interface Report {
 const connectionOf = (session: Session): string =>
   [keyOf(session), session.localAsn, session.remoteAsn, session.multihop].join(' ');
 
+interface Connection {
+  readonly upAtMs: number;
+  /** FRR negotiates the hold time when a session opens, and new timers reset nothing. */
+  readonly holdSeconds: number;
+}
+
 export class Speaker {
   /** The sessions of the last reload. */
   running: readonly Session[] = [];
@@ -44,7 +50,7 @@ export class Speaker {
   #reloadAtMs = Infinity;
   #pollAtMs = 0;
   /** When each connection is established, if its neighbor answers. */
-  #upAtMs: ReadonlyMap<string, number> = new Map();
+  #connections: ReadonlyMap<string, Connection> = new Map();
 
   constructor(delays: Delays, answers: (session: Session) => boolean) {
     this.#delays = delays;
@@ -62,8 +68,15 @@ export class Speaker {
     if (nowMs >= this.#reloadAtMs) this.#reload(nowMs);
     this.#connect(nowMs);
     if (nowMs >= this.#pollAtMs) this.#poll(nowMs);
-    const connecting = [...this.#upAtMs.values()].filter((atMs) => atMs > nowMs);
+    const connecting = [...this.#connections.values()]
+      .map(({ upAtMs }) => upAtMs)
+      .filter((atMs) => atMs > nowMs);
     this.wakeAtMs = Math.min(this.#reloadAtMs, this.#pollAtMs, ...connecting);
+  }
+
+  /** The hold time that is in force, which may differ from the configured one. */
+  holdSecondsOf(session: Session): number {
+    return (this.#connections.get(connectionOf(session)) ?? session).holdSeconds;
   }
 
   #reload(nowMs: number): void {
@@ -73,15 +86,17 @@ export class Speaker {
   }
 
   #connect(nowMs: number): void {
-    const upAtMs = new Map<string, number>();
+    const connections = new Map<string, Connection>();
     const established: Session[] = [];
-    for (const session of this.running.filter(this.#answers)) {
-      const connection = connectionOf(session);
-      const atMs = this.#upAtMs.get(connection) ?? nowMs + this.#delays.connectMs();
-      upAtMs.set(connection, atMs);
-      if (atMs <= nowMs) established.push(session);
+    for (const session of this.running) {
+      const holdSeconds = this.holdSecondsOf(session);
+      if (!this.#answers({ ...session, holdSeconds })) continue;
+      const key = connectionOf(session);
+      const upAtMs = this.#connections.get(key)?.upAtMs ?? nowMs + this.#delays.connectMs();
+      connections.set(key, { upAtMs, holdSeconds });
+      if (upAtMs <= nowMs) established.push(session);
     }
-    this.#upAtMs = upAtMs;
+    this.#connections = connections;
     this.established = established;
   }
 

@@ -1,4 +1,5 @@
 /** Real BGP: nodes with frr-k8s and FRR, each with its upstreams, around a real API server. */
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ControlPlane, startControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE } from '../../emulators/frrk8s/objects.ts';
@@ -59,6 +60,8 @@ export interface Rig {
   /** Throw if there is none of that name. */
   node(name: string): RouterNode;
   upstream(name: string): Upstream;
+  /** Replaces the node's FRR and frr-k8s with new ones. Its upstreams lose their link meanwhile. */
+  reboot(name: string): Promise<void>;
   /** Stops everything except a given control plane. */
   stop(): Promise<void>;
 }
@@ -70,6 +73,7 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
   const sessions = new Sessions(plane, namespace);
   const nodes: RouterNode[] = [];
   const upstreams: Upstream[] = [];
+  const parts = byName(nodes, upstreams);
   const stop = async (): Promise<void> => {
     sessions.stop();
     await Promise.all([...upstreams, ...nodes].map((part) => part.stop()));
@@ -81,8 +85,10 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
     await Promise.all(
       specs.map(async (spec) => {
         const node = await startRouterNode(ground, plane, spec, { pollMs, namespace });
-        const own = spec.upstreams.map((up) => upstreamOf(ground, plane, node, up));
         nodes.push(node);
+        const own = spec.upstreams.map((up) =>
+          upstreamOf(ground, plane, () => parts.node(spec.name), up),
+        );
         upstreams.push(...own);
         await Promise.all(own.map((upstream) => upstream.start()));
       }),
@@ -93,21 +99,33 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
   }
   // They are in the order in which they started.
   const order = specs.flatMap(({ name, upstreams: own }) => [name, ...own.map((up) => up.name)]);
-  for (const parts of [nodes, upstreams])
-    parts.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
-  return { plane, nodes, upstreams, sessions, stop, ...byName(nodes, upstreams) };
+  for (const started of [nodes, upstreams])
+    started.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
+  const reboot = async (name: string): Promise<void> => {
+    const node = parts.node(name);
+    const own = specs
+      .flatMap((spec) => (spec.name === name ? spec.upstreams : []))
+      .map((spec) => parts.upstream(spec.name));
+    await Promise.all(own.map((upstream) => upstream.kill()));
+    await node.stop();
+    await node.setPodReady(false);
+    rmSync(node.box.folder, { recursive: true });
+    nodes[nodes.indexOf(node)] = await startRouterNode(ground, plane, node, { pollMs, namespace });
+    await Promise.all(own.map((upstream) => upstream.start()));
+  };
+  return { plane, nodes, upstreams, sessions, stop, reboot, ...parts };
 }
 
 function upstreamOf(
   ground: Ground,
   plane: ControlPlane,
-  node: RouterNode,
+  node: () => RouterNode,
   spec: UpstreamSpec,
 ): Upstream {
   return newUpstream(ground, spec, {
     folder: join(plane.folder, 'boxes', spec.name),
-    node: () => node.box,
-    nodeAddress: node.address,
+    node: () => node().box,
+    nodeAddress: node().address,
     asn: remoteAsn,
     nodeAsn: localAsn,
     network: offered,

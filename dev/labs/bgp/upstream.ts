@@ -59,8 +59,9 @@ export function newUpstream(
     return await box.run('network', 'vtysh', '-c', command);
   };
   const off = async (): Promise<void> => {
-    await box?.stop();
+    const running = box;
     box = undefined;
+    await running?.stop();
   };
   return {
     ...spec,
@@ -78,7 +79,15 @@ export function newUpstream(
     },
     summary: () => show('show bgp summary'),
     routes: async () => installed(JSON.parse(await show('show ip route bgp json'))),
-    hasRoute: async (prefix) => Boolean(await box?.run('wire', 'ip', 'route', 'show', prefix)),
+    hasRoute: async (prefix) => {
+      try {
+        return Boolean(await box?.run('wire', 'ip', 'route', 'show', prefix));
+      } catch (error) {
+        // It was switched off during the question.
+        if (box === undefined) return false;
+        throw error;
+      }
+    },
     kill: off,
     stop: off,
     async start() {

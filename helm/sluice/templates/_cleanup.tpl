@@ -63,6 +63,10 @@ rules:
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgpconfigs, cudnbgproutings, bgpcloudconfigurations, bgproutings]
     verbs: [list, patch]
+  # Drained routers return. A Role would make the uninstall fail once the namespace of frr-k8s is gone.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrconfigurations]
+    verbs: [list, patch, delete]
   # Whether the finalizers belong to bgp-cloud-connector.
   - apiGroups: [apps]
     resources: [deployments]
@@ -158,6 +162,7 @@ spec:
             {{- end }}
             {{- if $work.finalizers }}
             - --finalizers
+            - {{ printf "--routers=%s" (include "sluice.frrNamespace" .) | quote }}
             {{- end }}
             {{- if $work.hooks }}
             - --hooks

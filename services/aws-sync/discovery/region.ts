@@ -63,6 +63,12 @@ export class Region {
     return this.endpoints.values().find(({ isMembership }) => isMembership);
   }
 
+  /** The addresses with which FRR has its sessions at this endpoint. */
+  neighborsAt(endpoint: string): readonly string[] {
+    const found = this.endpoints.get(endpoint) ?? this.usableEndpoints.get(endpoint)?.endpoint;
+    return [found?.address ?? '', found?.secondAddress ?? ''].filter((address) => address !== '');
+  }
+
   /** It was discovered completely, and the last discovery has not failed. */
   get isUpToDate(): boolean {
     return this.snapshotMs > 0 && this.failure === undefined;

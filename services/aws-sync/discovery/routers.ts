@@ -123,10 +123,7 @@ export function routersOf(
 ): readonly RouterStatus[] {
   const routers = [...state.nodes.values()].filter((node) => isRouter(node, config));
   const sorted = routers.toSorted(byName);
-  const machines = region.traits.hookMs > 0 ? [...state.machines.values()] : [];
-  const leaving = new Set(
-    machines.filter(({ deletingMs }) => deletingMs > 0).map(({ node }) => node),
-  );
+  const leaving = leavingNodes(state, region);
   return sorted.map((node) => {
     const status = routerStatusOf(node, region);
     return leaving.has(node.name)
@@ -134,6 +131,14 @@ export function routersOf(
       : status;
   });
 }
+
+function leavingNodes(state: State, region: Region): ReadonlySet<string> {
+  const machines = region.traits.hookMs > 0 ? [...state.machines.values()] : [];
+  return new Set(machines.filter(({ deletingMs }) => deletingMs > 0).map(({ node }) => node));
+}
+
+export const isGone = (state: State, region: Region, node: Node): boolean =>
+  leavingNodes(state, region).has(node.name) || routerStatusOf(node, region).state === 'gone';
 
 export const isRouter = (node: Node, { routerNodeSelector }: BgpConfig): boolean =>
   hasLabels(node, routerNodeSelector);

@@ -3,6 +3,7 @@ import { ORPHAN_AWS } from '../../../core/annotations.ts';
 import { configTopic } from '../../../core/events/apis.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { endsSessions } from '../../../core/kube-object.ts';
+import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import type { State } from '../state.ts';
 import type { Region } from './region.ts';
 
@@ -13,14 +14,21 @@ export type Mode =
   | { readonly kind: 'none' }
   | { readonly kind: 'keep'; readonly config: BgpConfig; readonly scope: AwsScope }
   /** All our resources are deleted, as soon as `waitingFor` is ''. */
-  | { readonly kind: 'clean'; readonly config: BgpConfig; readonly waitingFor: string }
+  | {
+      readonly kind: 'clean';
+      readonly config: BgpConfig;
+      readonly waitingFor: string;
+      /** The config is deleted, and no routing needs its sessions. */
+      readonly isFinal?: true;
+    }
   /** An annotation asks to leave all resources in AWS. */
   | { readonly kind: 'orphan'; readonly config: BgpConfig };
 
 export function modeOf(state: State): Mode {
   const { config } = state;
   if (config === undefined) return { kind: 'none' };
-  if (config.problem !== undefined && config.aws !== undefined) return invalidMode(state, config);
+  const lacksPlace = config.problem !== undefined && config.problemScope === undefined;
+  if (lacksPlace && config.aws !== undefined) return invalidMode(state, config);
   if (config.deleting) return deletionOf(state, config);
   if (config.aws === undefined)
     return recordedPeers(state).length > 0
@@ -36,13 +44,18 @@ function invalidMode(state: State, config: BgpConfig): Mode {
   const isNeeded = state.routings.size > 0 && !endsSessions(config.status.conditions);
   if (!config.deleting || isNeeded) return { kind: 'unknown', because: 'a valid spec' };
   const mode = deletionOf(state, { ...config, aws: undefined });
-  return mode.kind === 'none' ? { kind: 'orphan', config } : mode;
+  if (mode.kind !== 'none') return mode;
+  // After the loss of the log, only the status shows that the config has had peers.
+  const knowsCloud = state.reported.values().some(({ kind }) => kind === 'RouteServersObserved');
+  const mayLeak = config.status.aws !== '' && !knowsCloud;
+  if (!mayLeak || config.annotations[ORPHAN_AWS] === 'true') return { kind: 'orphan', config };
+  return { kind: 'unknown', because: `a valid spec, or the annotation ${ORPHAN_AWS}: "true"` };
 }
 
 function missingInput(state: State, plurals: readonly string[]): string {
   if (!state.nodesKnown) return 'the nodes of the cluster';
   if (state.infrastructureName === '') return 'status.infrastructureName of Infrastructure/cluster';
-  const plural = plurals.find((one) => !state.kindsKnown.has(one));
+  const plural = plurals.find((one) => !state.routing.kinds.has(one));
   return plural === undefined ? '' : `the list of ${plural}`;
 }
 
@@ -65,11 +78,12 @@ function deletionOf(state: State, config: BgpConfig): Mode {
     return config.aws === undefined
       ? { kind: 'clean', config, waitingFor: '' }
       : { kind: 'keep', config, scope: config.aws };
-  const count = state.frrConfigurations.size;
+  const count = ownFrrConfigurations(state.routing).length;
   if (count === 0) return { kind: 'clean', config, waitingFor: '' };
   if (state.withdrawingSinceMs === 0) state.withdrawingSinceMs = state.nowMs;
   const isLate = state.nowMs - state.withdrawingSinceMs >= state.settings.times.withdrawMs;
-  return { kind: 'clean', config, waitingFor: isLate ? '' : 'the FRRConfigurations to be deleted' };
+  const waitingFor = isLate ? '' : 'the FRRConfigurations to be deleted';
+  return { kind: 'clean', config, waitingFor, isFinal: true };
 }
 
 /**

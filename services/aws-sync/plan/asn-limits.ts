@@ -1,4 +1,4 @@
-/** What Google Cloud demands of ASNs, and the spec alone does not show. */
+/** What a cloud demands of ASNs, and the spec alone does not show. */
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import type { Region } from '../discovery/region.ts';
 import type { DesiredPeer } from './desired-peers.ts';
@@ -14,7 +14,6 @@ export function checkASN(
   desired: readonly DesiredPeer[],
   draft: Draft,
 ): boolean {
-  if (region.traits.cloud !== 'gcp') return true;
   const members = desired.filter(({ endpoint }) => endpoint.isMembership);
   if (siteToSiteDataTransfer && members.length > MEMBERS_PER_SPOKE)
     draft.warn(
@@ -23,8 +22,11 @@ export function checkASN(
         `turn it off, or select at most ${MEMBERS_PER_SPOKE} router nodes`,
     );
   if (!routeServerIDs.some((id) => region.servers.get(id)?.asn === localASN)) return true;
-  // What Google has accepted counts more than this rule.
+  // What the cloud has accepted counts more than this rule.
   if ([...region.peers.values()].some(({ asn }) => asn === localASN)) return true;
-  draft.fail('spec.bgp.localASN', `${localASN} is the ASN of the Cloud Router; use another`);
+  draft.fail(
+    'spec.bgp.localASN',
+    `${localASN} is the ASN of the ${region.traits.server}; use another`,
+  );
   return false;
 }

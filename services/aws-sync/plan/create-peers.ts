@@ -9,6 +9,7 @@ import { placeOf, type State } from '../state.ts';
 import { isPaused } from '../status/paused.ts';
 import { isMade, type Owner, ownerOf, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
+import type { Purpose } from './deletion-check.ts';
 import type { DesiredPeer } from './desired-peers.ts';
 import { type Attributes, attributesOf, type Draft, differs, type Stage } from './draft.ts';
 import { LONGEST_REPAIR_MS, MOST_REPAIRS, reportedFailure } from './retries.ts';
@@ -173,7 +174,7 @@ export class DesiredPeerPlan {
       `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}${when}`,
       stage?.needsPerson,
     );
-    if (stage?.replaceable === peer.id) this.#delete(desired, peer);
+    if (stage?.replaceable === peer.id) this.#delete(desired, peer, 'replaced');
   }
 
   /** A peer that has failed. It is never deleted while it has a session. */
@@ -199,7 +200,7 @@ export class DesiredPeerPlan {
       writes >= MOST_REPAIRS && node !== undefined && !reports.mayCarry(node, peer);
     if (repairsInPlace && !isHopeless) return this.#writeAgain(desired, peer);
     this.#draft.fail(what, problemOf(peer));
-    this.#delete(desired, peer);
+    this.#delete(desired, peer, 'useless');
   }
 
   #writeAgain(desired: DesiredPeer, peer: CloudPeer): void {
@@ -216,9 +217,8 @@ export class DesiredPeerPlan {
     this.#draft.fail(titleOf(desired), problemOf(peer));
   }
 
-  #delete({ node }: DesiredPeer, peer: CloudPeer): void {
-    this.#removals.reportFailure(peer);
-    this.#removals.delete(peer, node, 'a new peer replaces it', true);
+  #delete({ node }: DesiredPeer, peer: CloudPeer, purpose: Purpose): void {
+    this.#removals.delete(peer, node, { because: 'a new peer replaces it', purpose });
   }
 
   /** Returns whether the change starts now; if not, the item says why. */

@@ -6,6 +6,7 @@ import type { RouterStatus } from '../discovery/routers.ts';
 import { isConfigured, type Mode } from '../discovery/scope.ts';
 import { placeOf, type State } from '../state.ts';
 import { isMade, ownerOf, readyMs } from './change-history.ts';
+import { type Purpose, whyKept } from './deletion-check.ts';
 import type { Draft } from './draft.ts';
 import { reportedFailure } from './retries.ts';
 
@@ -92,10 +93,11 @@ function deleteWhenDue(
   region.peers.unwantedSinceMs.set(peer.id, sinceMs);
   const isWhole = mode.kind === 'clean' || !isConfigured(mode, region.name, peer.server);
   if (isWhole) {
-    deletions.report(peer, because);
-    return deletions.delete(peer, nodeOf(state, peer), because, false);
+    const purpose = mode.kind === 'clean' && mode.isFinal === true ? 'final' : 'unwanted';
+    return deletions.delete(peer, nodeOf(state, peer), { because, purpose, isWhole });
   }
   const node = nodeOf(state, peer);
+  if (deletions.reportKept(peer, { because, purpose: 'unwanted' })) return;
   const isOver = routers.some(({ state, node: of }) => state === 'gone' && of.name === node);
   const { graceMs, emptyMs } = state.settings.times;
   const dueMs = Math.max(
@@ -107,8 +109,14 @@ function deleteWhenDue(
     deletions.reportFailure(peer);
     return draft.at(dueMs);
   }
-  deletions.report(peer, because);
-  deletions.delete(peer, node, because, true);
+  deletions.delete(peer, node, { because, purpose: 'unwanted' });
+}
+
+interface Grounds {
+  readonly because: string;
+  readonly purpose: Purpose;
+  /** All peers of its Route Server go, so the limit per minute does not apply. */
+  readonly isWhole?: boolean;
 }
 
 export class PeerDeletions {
@@ -124,18 +132,18 @@ export class PeerDeletions {
     this.#draft = draft;
   }
 
-  /**
-   * Adds a step if the deletion may start now. `guarded`: the limit per Route Server applies. AWS
-   * cannot delete a peer that is pending.
-   */
-  delete(peer: CloudPeer, node: string, because: string, guarded: boolean): void {
+  /** Adds a step if the deletion may start now. AWS cannot delete a peer that is pending. */
+  delete(peer: CloudPeer, node: string, { because, purpose, isWhole }: Grounds): void {
     const state = this.#state;
     const place = placeOf(peer);
+    if (this.reportKept(peer, { because, purpose })) return;
+    if (!this.reportFailure(peer) && (purpose === 'unwanted' || purpose === 'final'))
+      this.#draft.wait(titleOf(peer), `${because}: it will be deleted`);
     if (peer.state === 'deleting' || peer.state === 'pending') return;
     if (this.#isNeededFirst(peer)) return;
     const dueMs = readyMs(state, this.#region, place);
     if (dueMs > state.nowMs || state.inFlight.has(place)) return this.#draft.at(dueMs);
-    if (guarded && !this.#allowed(peer.server)) return;
+    if (!isWhole && !this.#allowed(peer.server)) return;
     const change: PeerChange = {
       change: 'delete',
       region: this.#region.name,
@@ -181,10 +189,13 @@ export class PeerDeletions {
     return !(isOpen && last.change.change === 'delete' && last.change.id === peer.id);
   }
 
-  /** Adds the state of the deletion to the plan. */
-  report(peer: CloudPeer, because: string): void {
-    if (!this.reportFailure(peer))
-      this.#draft.wait(titleOf(peer), `${because}: it will be deleted`);
+  /** Returns whether the peer must stay for now. */
+  reportKept(peer: CloudPeer, { because, purpose }: Grounds): boolean {
+    const obstacle = whyKept(this.#state, this.#region, peer, purpose);
+    if (obstacle === '' || peer.state === 'deleting') return false;
+    const state = purpose === 'replaced' ? 'failed' : 'pending';
+    this.#draft.items.push({ what: titleOf(peer), state, because: `${because}, but ${obstacle}` });
+    return true;
   }
 
   /** Returns whether its deletion fails. */

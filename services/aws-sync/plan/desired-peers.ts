@@ -38,7 +38,9 @@ export function desiredPeersOf(
       const others = region.peers.atEndpoint(id).filter((peer) => !addresses.has(peer.address));
       return others.filter(keeps).length;
     });
-    const capacity = Math.max(0, peersPerEndpoint - Math.max(0, ...taken));
+    // The quota limits only creations, so a node that has a peer keeps it.
+    const peered = peeredAddresses(group, region).intersection(addresses);
+    const capacity = Math.max(peered.size, peersPerEndpoint - Math.max(0, ...taken));
     const order = [...inOrderOfService(group, region)];
     for (const { address, node, instance } of order.slice(0, capacity))
       for (const endpoint of placesOf(group, region)) {
@@ -56,15 +58,18 @@ export function desiredPeersOf(
 export const placesOf = ({ endpoints }: Group, { membership }: Region): readonly CloudEndpoint[] =>
   membership === undefined ? endpoints : [membership, ...endpoints];
 
+function peeredAddresses(group: Group, region: Region): ReadonlySet<string> {
+  const peers = placesOf(group, region).flatMap(({ id }) => region.peers.atEndpoint(id));
+  return new Set(peers.map(({ address }) => address));
+}
+
 /**
  * Nodes with peers first, then the zones in turn, then by name: the same nodes at all endpoints
  * (`docs/guide/aws.md`).
  */
 function inOrderOfService(group: Group, region: Region): Group['routers'] {
-  const [{ routers }, endpoints] = [group, placesOf(group, region)];
-  const known = new Set(
-    endpoints.flatMap(({ id }) => region.peers.atEndpoint(id)).map((peer) => peer.address),
-  );
+  const { routers } = group;
+  const known = peeredAddresses(group, region);
   const byPeers = (a: RouterStatus, b: RouterStatus): number =>
     Number(known.has(b.address)) - Number(known.has(a.address));
   const sorted = routers.toSorted((a, b) => byPeers(a, b) || (a.node.name < b.node.name ? -1 : 1));

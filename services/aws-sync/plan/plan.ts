@@ -40,8 +40,8 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
     const peers = new DesiredPeerPlan(state, region, mode.config, mode.scope, draft, deletions);
     for (const desired of dueNow(state, mode, region, routers, desiredPeers, draft))
       for (const extra of peers.plan(desired, stages.get(desired.node))) {
-        deletions.reportFailure(extra);
-        deletions.delete(extra, desired.node, 'another peer exists for the same address', true);
+        const because = 'another peer exists for the same address';
+        deletions.delete(extra, desired.node, { because, purpose: 'useless' });
       }
   }
   for (const name of nodesOverCapacity) {
@@ -51,7 +51,9 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   const desired = new Set(desiredPeers.map(({ place }) => place));
   const settled = isSettled(state, mode);
   deleteUnwantedPeers(state, region, { mode, desired, routers, settled }, draft, deletions);
-  planSourceDestChecks(state, mode, region, draft);
+  // An invalid selector must not turn the forwarding of any node off.
+  if (mode.kind !== 'keep' || mode.config.problemScope !== 'peers')
+    planSourceDestChecks(state, mode, region, draft);
   if (isAssigned) reportUnreadable(state, region, draft);
   draft.pending ||= mayBeUndone(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
@@ -71,6 +73,10 @@ function dueNow(
   desired: readonly DesiredPeer[],
   draft: Draft,
 ): readonly DesiredPeer[] {
+  if (config.problemScope === 'peers') {
+    draft.fail('new peers', config.problem ?? '');
+    return [];
+  }
   if (!checkASN(config, scope, region, desired, draft)) return [];
   if (!scope.nestedVirtualization) return desired;
   const served = routers.filter(

@@ -130,7 +130,9 @@ function carriesTraffic(state: State, region: Region, router: RouterStatus): boo
       .some(
         (one) => one.change.change === 'create' && isItsPlace(one.change) && mayHaveMade(one),
       ) ||
-    state.sessions.values().some((one) => one.node === node.name && one.bgpStatus === 'Established')
+    state.routing.sessions
+      .values()
+      .some((one) => one.node === node.name && one.bgpStatus === 'Established')
   );
 }
 

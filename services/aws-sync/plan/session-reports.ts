@@ -15,7 +15,9 @@ export class SessionReports {
     this.#state = state;
     this.#region = region;
     this.#established = Map.groupBy(
-      state.sessions.values().filter((one) => one.vrf === '' && one.bgpStatus === 'Established'),
+      state.routing.sessions
+        .values()
+        .filter((one) => one.vrf === '' && one.bgpStatus === 'Established'),
       ({ node }) => node,
     );
   }
@@ -27,7 +29,7 @@ export class SessionReports {
 
   /** Where neither reports sessions, each peer that can have one counts. */
   mayBeUp(node: Node, peer: CloudPeer): boolean {
-    if (this.#state.sessions.size > 0 || peer.bgp !== '') return this.isUp(node, peer);
+    if (this.#state.routing.sessions.size > 0 || peer.bgp !== '') return this.isUp(node, peer);
     return peer.state === 'available' || this.#region.traits.repairsInPlace;
   }
 
@@ -38,9 +40,9 @@ export class SessionReports {
 
   /** It is up with its liveness detection, and the report is not about an earlier peer. */
   hasComeUp(node: Node, peer: CloudPeer): boolean {
-    const { sessions, sessionsMs, peerChanges, peerIntentsMs } = this.#state;
+    const { routing, sessionsMs, peerChanges, peerIntentsMs } = this.#state;
     const wantsBfd = peer.liveness === 'bfd';
-    if (sessions.size === 0) return peer.bgp === 'up' && (!wantsBfd || peer.bfd === 'up');
+    if (routing.sessions.size === 0) return peer.bgp === 'up' && (!wantsBfd || peer.bfd === 'up');
     const last = peerChanges.get(placeOf(peer));
     // A session may come up before the cloud has confirmed its peer.
     const madeMs =
@@ -55,9 +57,8 @@ export class SessionReports {
 
   /** The last report of a node that has died stays. */
   #sessionsOf({ name, ready }: Node, peer: CloudPeer): readonly Session[] {
-    const { endpoints, usableEndpoints } = this.#region;
-    const at = endpoints.get(peer.endpoint) ?? usableEndpoints.get(peer.endpoint)?.endpoint;
+    const neighbors = this.#region.neighborsAt(peer.endpoint);
     const own = ready ? (this.#established.get(name) ?? []) : [];
-    return own.filter((one) => one.peer === at?.address || one.peer === at?.secondAddress);
+    return own.filter((one) => neighbors.includes(one.peer));
   }
 }

@@ -3,6 +3,7 @@ import type { CloudInstance } from '../../../core/cloud-port.ts';
 import type { InterfaceChange } from '../../../core/events/aws.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Node } from '../../../core/events/fact.ts';
+import { configuredRouters } from '../../../core/routing/ownership.ts';
 import { count } from '../../../core/sentences.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
@@ -24,6 +25,8 @@ export function planSourceDestChecks(state: State, mode: Mode, region: Region, d
   const checks = region.traits.cloud === 'aws' ? 'source/destination checks' : 'IP forwarding';
   if (region.instancesFailure !== undefined)
     draft.fail(checks, failureText(region.instancesFailure));
+  // A former router attracts traffic as long as it keeps its sessions.
+  const routers = configuredRouters(state.routing);
   const known = [...state.instances].filter(([, id]) => region.instances.has(id));
   for (const [name, id] of known.toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     const node = state.nodes.get(name);
@@ -32,7 +35,7 @@ export function planSourceDestChecks(state: State, mode: Mode, region: Region, d
     if (instance.interface === '' || instance.state === 'terminated') continue;
     if (mode.kind === 'keep' && isScoped(node, mode.config, mode.scope))
       turnOff(state, region, node, instance, draft);
-    else if (mode.kind === 'keep' || mode.kind === 'clean')
+    else if (mode.kind === 'clean' || (mode.kind === 'keep' && !routers.has(name)))
       restore(state, mode.config, node, instance, draft);
   }
 }

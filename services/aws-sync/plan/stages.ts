@@ -4,7 +4,7 @@
  */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
-import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import { consentOf, MAX_REPORT_DELAY_MS, waysOut } from '../../../core/rollout.ts';
 import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { placeOf, type State } from '../state.ts';
@@ -46,12 +46,19 @@ export function stagesOf(
     members.map((one) => {
       const wait = waits?.get(one.name);
       const isActive = wait?.waitsFor === '';
+      // After a refused creation, the node's remaining peer is all that it has.
+      const isStopped =
+        isActive && one.isRefused && one.replaced.length === 0 && consentOf(config) === 'none';
+      const stop = isStopped && {
+        waitsFor: `when the cloud accepts new peers; ${waysOut(config, false)}`,
+        needsPerson: true as const,
+      };
       const effective = effectiveOf(one, target, isActive);
-      const replaceable = isActive ? nextPeerOf(one, target)?.id : undefined;
+      const replaceable = isActive && !isStopped ? nextPeerOf(one, target)?.id : undefined;
       const { group, router } = one;
       return [
         one.name,
-        { group, host: router.host, effective, replaceable, waitsFor: '', ...wait },
+        { group, host: router.host, effective, replaceable, waitsFor: '', ...wait, ...stop },
       ];
     }),
   );
@@ -98,8 +105,8 @@ function nextPeerOf(member: Member, target: Attributes): CloudPeer | undefined {
 }
 
 /** The nodes whose FRR has got a configuration that frr-k8s may not have reported on yet. */
-function justReloaded({ copies, nowMs }: State): ReadonlySet<string> {
-  const recent = [...copies.all()].filter(
+function justReloaded({ routing, nowMs }: State): ReadonlySet<string> {
+  const recent = [...routing.copies.all()].filter(
     ({ createdMs }) => nowMs < createdMs + MAX_REPORT_DELAY_MS,
   );
   return new Set(recent.map(({ node }) => node));
@@ -139,6 +146,10 @@ function memberOf(
       canHavePeer(state, region, place) &&
       !peers.some((peer) => placeOf(peer) === place && peer.state !== 'pending'),
   );
+  const isRefused = changes.some(
+    (last) =>
+      last.change.change === 'create' && has(last.change, target) && reportedFailure(last) !== '',
+  );
   const reported = reportedAttributes(state, group.key, router.host);
   const usable = peers.filter((peer) => reported === undefined || has(peer, reported));
   // After an undo, the session with a peer that was never replaced is back before its report.
@@ -155,13 +166,15 @@ function memberOf(
     outdated,
     replaced: peers.filter((peer) => peer.state === 'available' && !differs(peer, target)),
     isBetween,
+    isRefused,
     hasBegun:
       isBetween ||
+      isRefused ||
       outdated.length < peers.length ||
       changes.some(({ change }) => change.change === 'delete'),
     changedMs,
     isRecent,
-    isUnreported: state.sessions.size === 0 && peers.every(({ bgp }) => bgp === ''),
+    isUnreported: state.routing.sessions.size === 0 && peers.every(({ bgp }) => bgp === ''),
     mayServe: mayBeBack || peers.some((peer) => reports.mayCarry(node, peer)),
     serving: usable.filter((peer) =>
       isRecent ? reports.hasComeUp(node, peer) : reports.mayBeUp(node, peer),

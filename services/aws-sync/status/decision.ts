@@ -82,7 +82,8 @@ function decisionOf(
       if (isCurrent && previous.phase !== 'Pending' && config.problem === undefined)
         return previous;
       const conditions = [notDiscovered(state, mode.because)];
-      return { ...base, phase: 'Pending', conditions, status: '', released: false };
+      const known = config.problem === undefined ? '' : status || config.status.aws;
+      return { ...base, phase: 'Pending', conditions, status: known, released: false };
     }
     case 'orphan':
       return { ...base, phase: 'Ready', conditions: [], status, released: true };
@@ -90,7 +91,10 @@ function decisionOf(
       const region = state.region(mode.scope.region);
       const plan = plans.get(region);
       const hasResult = plan !== undefined || failureToReport(state, region).failure !== undefined;
-      if (!hasResult && isCurrent) return undefined;
+      const awaitsOther = regions.some(
+        (other) => other !== region && other.discoveredMs === 0 && !plans.has(other),
+      );
+      if ((!hasResult || awaitsOther) && isCurrent) return undefined;
       const conditions = conditionsOf(state, mode.scope, region, plans, plan, previous);
       const aws = (plan && statusOf(config, mode.scope, region, plan)) ?? status;
       return { ...base, phase: phaseOf(conditions), conditions, status: aws, released: false };

@@ -178,6 +178,7 @@ export function reportNeighbors(
 ): void {
   if (mode.kind !== 'keep' || mode.scope.region !== region.name) return;
   const { config, scope } = mode;
+  if (config.problemScope === 'peers') return;
   if (missingServers(scope, region).length === scope.routeServerIDs.length) return;
   const whole = neighborGroupsOf(config, region, plan);
   const groups = whole.flatMap((group) => bySettings(state, group, plan));

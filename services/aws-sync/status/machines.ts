@@ -18,7 +18,7 @@ export function decideHooks(
   output: OutputDraft,
 ): readonly Item[] {
   const items: Item[] = [];
-  const isKnown = mode.kind !== 'unknown' && state.kindsKnown.has('cudnbgpconfigs');
+  const isKnown = mode.kind !== 'unknown' && state.routing.kinds.has('cudnbgpconfigs');
   for (const machine of state.machines.values()) {
     const { name, uid, hooks, deletingMs } = machine;
     const has = hooks.includes(MACHINE_HOOK.name);

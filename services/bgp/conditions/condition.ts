@@ -113,6 +113,11 @@ export class PendingTimes {
     this.#pending.push({ on, sinceMs: this.sinceMs(on) });
   }
 
+  /** Whether the last decision had this wait. */
+  has(on: string): boolean {
+    return this.#previous.has(on);
+  }
+
   /** The rest of the name of an earlier wait that begins so. */
   find(prefix: string): string | undefined {
     return this.#previous

@@ -2,13 +2,16 @@
 import { worstPhase } from '../../../core/conditions.ts';
 import { configKindOf } from '../../../core/events/apis.ts';
 import type { BgpConfig, Phase } from '../../../core/events/bgp.ts';
+import { readyNodes } from '../../../core/routing/paths.ts';
 import { idleZoneWarnings } from '../desired/families.ts';
 import { deleteFrrConfigurations, planFrrConfigurations } from '../desired/frr-configurations.ts';
 import { keptOf, stillKept } from '../desired/kept-zones.ts';
 import { networkCondition, planNetwork } from '../desired/network-operator.ts';
 import type { DesiredObject } from '../desired/object.ts';
 import { groupsOf, missingLabels } from '../desired/zones.ts';
-import type { Snapshot, State } from '../state.ts';
+import { movesOf } from '../rollout/moves.ts';
+import type { Arrivals, Snapshot, State } from '../state.ts';
+import { arrivalsOf } from './arrivals.ts';
 import {
   awsDecisionOn,
   awsPhase,
@@ -22,18 +25,16 @@ import {
   unknown,
   waiting,
 } from './condition.ts';
-import { unwantedRoutes } from './routes.ts';
+import { prefixLimit, unwantedRoutes } from './routes.ts';
 import { type Blocked, blockedBy } from './routing.ts';
 import {
   downZones,
   establishedIn,
   isDown,
   readinessCondition,
-  readyNodes,
   routerNodes,
   sessionsCondition,
   sessionsOf,
-  type ZoneSessions,
 } from './sessions.ts';
 import { configSpecProblem } from './spec.ts';
 
@@ -42,8 +43,7 @@ const FIRST_SESSION_MS = 300_000;
 
 interface ConfigConclusion extends Conclusion {
   readonly desired: readonly DesiredObject[];
-  /** No neighbor has a session: pod networks cannot be reached. */
-  readonly isIsolated: boolean;
+  readonly arrivals?: Arrivals;
 }
 
 /** Our schema of v1alpha1 allows only one name; the others allow any. */
@@ -57,7 +57,6 @@ export function wrongNameConclusion(state: State, config: BgpConfig): ConfigConc
     wasReady: false,
     pendingTimes: new PendingTimes(state, undefined),
     desired: [],
-    isIsolated: false,
   };
 }
 
@@ -72,15 +71,17 @@ export function configConclusion(
   const problem = configSpecProblem(config);
   const groups = problem === undefined ? groupsOf(state, config) : undefined;
   const ready = readyNodes(state);
-  const { kept, untilMs } = stillKept(keptOf(state, groups ?? []), pendingTimes);
+  const moves = movesOf(state, config, groups ?? []);
+  const { kept, untilMs } = stillKept(keptOf(state, moves.groups), pendingTimes);
   const zones = sessionsOf(state, groups ?? [], ready, kept);
   const isReported = state.isServed('bgpsessionstates');
   // Without reports, only a zone without nodes is known to have no session.
   const checked = isReported ? zones : zones.filter(({ nodes }) => nodes.length === 0);
-  const long = downZones(checked, pendingTimes);
   const routers = routerNodes(state, config, groups);
+  const arrivals = arrivalsOf(state, routers, zones, pendingTimes);
+  const long = downZones(checked, arrivals, pendingTimes);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
-  const frr = planFrrConfigurations(state, config, groups, {
+  const frr = planFrrConfigurations(state, config, moves, {
     mayCreate: readiness.condition.status === 'True' || wasReady,
     pendingTimes,
     problem,
@@ -106,19 +107,20 @@ export function configConclusion(
       : sessionsNotChecked;
   const firstSession =
     appliedPhase !== 'Ready' || everReady ? 'Ready' : firstSessionPhase(pendingTimes);
-  const unwanted = unwantedRoutes(state, snapshot.routes, pendingTimes);
-  const phases = [sessions, ...unwanted].map(({ phase }) => phase);
-  const mayCarry = (zone: ZoneSessions): boolean =>
-    zone.sessions.length > 0 && !(checked.includes(zone) && isDown(zone));
-  const isIsolated = everReady && checked.some(isDown) && !zones.some(mayCarry);
+  const ofRoutes = [
+    ...unwantedRoutes(state, snapshot.routes, pendingTimes),
+    ...prefixLimit(state, config),
+  ];
+  const phases = [sessions, ...ofRoutes].map(({ phase }) => phase);
+  const isCutOff = everReady && checked.some(isDown) && snapshot.paths.length === 0;
   const conclusion = {
-    results: [...applied, sessions, ...unwanted, ...idleZoneWarnings(snapshot, groups ?? [])],
-    phase: isIsolated ? 'Degraded' : worstPhase([appliedPhase, firstSession, ...phases]),
+    results: [...applied, sessions, ...ofRoutes, ...idleZoneWarnings(snapshot, groups ?? [])],
+    phase: isCutOff ? 'Degraded' : worstPhase([appliedPhase, firstSession, ...phases]),
     finalizer: true,
     wasReady: everReady,
     pendingTimes,
     desired: [...(network === undefined ? [] : [network]), ...frr.desired],
-    isIsolated,
+    arrivals,
   };
   return config.deleting ? deletionOf(state, config, conclusion) : conclusion;
 }

@@ -2,14 +2,8 @@
 import { must } from '../../../core/assert.ts';
 import { worstPhase } from '../../../core/conditions.ts';
 import type { BgpRouting } from '../../../core/events/bgp.ts';
-import {
-  decidedOn,
-  isAsDesired,
-  notOursText,
-  ownershipOf,
-  ownLabels,
-  ownReferenceObjects,
-} from '../desired/object.ts';
+import { decidedOn, ownershipOf } from '../../../core/routing/ownership.ts';
+import { isAsDesired, notOursText, ownLabels, ownReferenceObjects } from '../desired/object.ts';
 import { referenceName, referenceOwner, referenceSpec, TYPE } from '../desired/references.ts';
 import { notServed } from '../kinds.ts';
 import type { Coverage, Reference, Snapshot, State } from '../state.ts';
@@ -25,8 +19,9 @@ import {
   succeeded,
   waiting,
 } from './condition.ts';
-import { layer3Warnings, missingRoutes, withdrawal } from './routes.ts';
-import { isolated, waitingForConfig, withFamilies } from './routing.ts';
+import { besideBootingRouters, pathConditions } from './paths.ts';
+import { missingRoutes, withdrawal } from './routes.ts';
+import { waitingForConfig, withFamilies } from './routing.ts';
 
 const RESOLVED = 'NetworkResolved';
 const object = 'RouteAdvertisements';
@@ -77,15 +72,16 @@ export function referenceConclusion(
   const observed = must(state.object('ClusterUserDefinedNetwork', network.name), network.name);
   const wasReady = previous?.wasReady === true || routing.status.phase === 'Ready';
   const coverage = snapshot.routes.coverage(name, observed, wasReady);
-  const accepted = acceptance(state, snapshot, { name, uid: network.uid, coverage }, pendingTimes);
+  const accepted =
+    besideBootingRouters(state, snapshot, observed, coverage, { type: TYPE, reason: 'Accepted' }) ??
+    acceptance(state, snapshot, { name, uid: network.uid, coverage }, pendingTimes);
   const settled = debounce(state, referenceOwner(routing), routing.generation, previous, accepted);
   return conclude(
     [
       resolved,
       withFamilies(snapshot, { ...routing, subnets: reference.subnets }, settled),
-      ...(snapshot.isIsolated ? [isolated(snapshot.config ?? routing)] : []),
+      ...pathConditions(state, snapshot, observed, coverage),
       ...warningsOf(reference),
-      ...layer3Warnings(state, observed, coverage),
     ],
     name,
   );

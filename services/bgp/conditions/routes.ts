@@ -1,9 +1,11 @@
 /** Conditions that rest on the prefixes which OVN-Kubernetes has generated (rule B17). */
 import { HOSTNAME, PRIMARY_IFADDR } from '../../../core/annotations.ts';
-import { failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
+import { type BgpConfig, failureReasons } from '../../../core/events/bgp.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
+import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { list } from '../../../core/sentences.ts';
 import { waitForRoutes } from '../desired/passes.ts';
-import { hasOtherHostname, shapeOf } from '../routes.ts';
+import { hasOtherHostname } from '../routes.ts';
 import type { Coverage, Routes, State } from '../state.ts';
 import { type ConditionResult, failed, inProgress, type PendingTimes } from './condition.ts';
 
@@ -108,18 +110,16 @@ export function unwantedRoutes(
   return [result('RoutesWithdrawn', 'StillAdvertised', message)];
 }
 
-/** In a Layer3 network the pods on other nodes than the routers cannot be reached from outside. */
-export function layer3Warnings(
-  state: State,
-  network: ManagedObject,
-  { expected }: Coverage,
-): readonly ConditionResult[] {
-  if (!shapeOf(network).isLayer3) return [];
-  const routers = new Set(expected);
-  const others = [...state.nodes.keys()].filter((node) => !routers.has(node)).toSorted();
-  if (others.length === 0) return [];
+/** It counts all prefixes that our sessions carry, also those of other RouteAdvertisements. */
+export function prefixLimit(state: State, { aws }: BgpConfig): readonly ConditionResult[] {
+  if (aws === undefined) return [];
+  const { maxPrefixes = Infinity, name, server } = traitsOf(aws.region);
+  const sources = new Set(ownFrrConfigurations(state).map((source) => source.name));
+  const copies = [...state.copies.all()].filter(({ source }) => sources.has(source));
+  const { size } = new Set(copies.flatMap(({ prefixes = [] }) => [...prefixes]));
+  if (size <= maxPrefixes) return [];
   const message =
-    `the subnets of ${list(others, MAX_NAMED)} are not advertised, so their pods lose ` +
-    'their outgoing traffic, too: in a Layer3 network each router node advertises only its own';
-  return [{ ...failed('AllNodesAdvertised', 'NotRouterNodes', message), phase: 'Ready' }];
+    `the routers advertise ${size} prefixes, but a ${server} of ${name} takes only ` +
+    `${maxPrefixes}, so some have no route; a Layer3 network has one prefix for each router`;
+  return [failed('PrefixesWithinLimit', 'TooManyPrefixes', message)];
 }

@@ -1,13 +1,7 @@
 /** The state of one CUDNBgpRouting, and the network that it needs (rule B12). */
 import { CLUSTER_UDN, isOptedIn, NETWORK_REF, PRIMARY_UDN } from '../../../core/annotations.ts';
 import { worstPhase } from '../../../core/conditions.ts';
-import {
-  configKindOf,
-  idOf,
-  type Named,
-  routingKindOf,
-  routingTopic,
-} from '../../../core/events/apis.ts';
+import { configKindOf, idOf, routingKindOf, routingTopic } from '../../../core/events/apis.ts';
 import {
   type BgpConfig,
   type BgpRouting,
@@ -16,15 +10,14 @@ import {
 } from '../../../core/events/bgp.ts';
 import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
 import { endsSessions } from '../../../core/kube-object.ts';
+import { networkSubnetsOf } from '../../../core/routing/networks.ts';
+import { decidedOn, ownershipOf, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { TYPE as CUDN, cudnCondition, desiredCudn, withdrawCudn } from '../desired/cudn.ts';
 import {
   type DesiredObject,
-  decidedOn,
-  notOursText,
-  ownershipOf,
   drainedObjectNames,
-  ownFrrConfigurations,
+  notOursText,
   routingOwner,
   sharedName,
   unmanaged,
@@ -38,7 +31,6 @@ import { notServed } from '../kinds.ts';
 import { cudnOf } from '../network-owners.ts';
 import type { AwsDecided, Snapshot, State } from '../state.ts';
 import { overlapWarnings, specProblemOf } from '../subnets.ts';
-import { networkSubnetsOf } from '../taken-subnets.ts';
 import {
   type Conclusion,
   type ConditionResult,
@@ -50,6 +42,7 @@ import {
   succeeded,
   waiting,
 } from './condition.ts';
+import { besideBootingRouters, pathConditions } from './paths.ts';
 import { isCovered, withdrawal } from './routes.ts';
 
 interface RoutingConclusion extends Conclusion {
@@ -105,25 +98,21 @@ function conditionsOf(
     cudn && namespaces.has(routing.network)
       ? routes.coverage(sharedName(state), cudn, wasReady)
       : undefined;
-  const advertised = settled(advertisementsCondition(state, routes, coverage, pendingTimes));
+  const advertised = settled(
+    besideBootingRouters(state, snapshot, cudn, coverage, {
+      type: ADVERTISEMENTS,
+      reason: 'Created',
+    }) ?? advertisementsCondition(state, routes, coverage, pendingTimes),
+  );
   const isAdvertised = coverage !== undefined && isCovered(coverage);
   return [
     settled(cudnCondition(routing, cudn, pendingTimes, isAdvertised)),
     withFamilies(snapshot, routing, advertised),
     namespacesCondition(snapshot, routing),
-    ...(snapshot.isIsolated ? [isolated(snapshot.config ?? routing)] : []),
+    ...pathConditions(state, snapshot, cudn, coverage),
     ...overlapWarnings(snapshot.limits, routing),
   ];
 }
-
-/** Shown only while it lasts; otherwise the CUDNBgpConfig reports the sessions. */
-export const isolated = (config: Named): ConditionResult =>
-  failed(
-    'SessionsEstablished',
-    'NoSession',
-    'the network cannot be reached from outside: no BGP session is established, ' +
-      `see ${configKindOf(config)}`,
-  );
 
 /** An accepted prefix is not advertised without a neighbor of its address family (rule B16). */
 export function withFamilies(

@@ -1,11 +1,12 @@
 /** The expected BGP sessions of each zone, and how many of them are established. */
 import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig, Neighbor, Session } from '../../../core/events/bgp.ts';
+import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { type KeptZone, keptOf } from '../desired/kept-zones.ts';
 import { runningByGroup } from '../desired/running.ts';
-import { type Group, missingLabels, nodesOf } from '../desired/zones.ts';
-import type { State } from '../state.ts';
+import { type Group, missingLabels } from '../desired/zones.ts';
+import type { Arrivals, State } from '../state.ts';
 import {
   type ConditionResult,
   failed,
@@ -131,13 +132,21 @@ const isUp = ({ state }: SessionState): boolean => state === 'established';
 export const isDown = ({ sessions }: ZoneSessions): boolean =>
   sessions.length > 0 && !sessions.some(isUp);
 
+/** All its routers are arriving, and none has lost a session by going down. */
+const isStarting = ({ sessions }: ZoneSessions, { booting, connecting }: Arrivals): boolean =>
+  sessions.every(
+    ({ node, state }) => connecting.has(node) || (booting.has(node) && state === 'missing'),
+  );
+
 /** The zones that have been down for too long. */
 export const downZones = (
   zones: readonly ZoneSessions[],
+  arrivals: Arrivals,
   pendingTimes: PendingTimes,
 ): readonly string[] =>
   zones
     .filter(isDown)
+    .filter((zone) => pendingTimes.has(`zone/${zone.title}`) || !isStarting(zone, arrivals))
     .map(({ title }) => title)
     .filter((title) => pendingTimes.isOver(`zone/${title}`, ZONE_DOWN_MS));
 
@@ -228,16 +237,6 @@ export const establishedIn = (zones: readonly ZoneSessions[]): number =>
 
 const READINESS = 'FRRNamespaceReady';
 const MAX_NODES = 10;
-
-/**
- * The nodes with a ready pod of frr-k8s. That of a node which is down still looks ready a while.
- */
-export function readyNodes(state: State): ReadonlySet<string> {
-  const isAlive = (node: string): boolean =>
-    !state.notReady.has(node) && !state.unreachable.has(node);
-  const ready = [...state.pods.values()].filter((pod) => pod.ready && isAlive(pod.node));
-  return new Set(ready.map(({ node }) => node));
-}
 
 /** The nodes of all groups; until these are known, all that `routerNodeSelector` selects. */
 export function routerNodes(

@@ -2,6 +2,7 @@
 import { ADVERTISE, ADVERTISED, CLUSTER_UDN, isOptedIn } from '../../../core/annotations.ts';
 import { type BgpRouting, failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson, listOf, parseJson, property, textOf } from '../../../core/json.ts';
+import { ownershipOf } from '../../../core/routing/ownership.ts';
 import {
   type ConditionResult,
   failed,
@@ -20,7 +21,6 @@ import {
   type DesiredObject,
   isAsDesired,
   isContained,
-  ownershipOf,
   ownLabels,
   present,
   routingOwner,

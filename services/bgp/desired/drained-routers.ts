@@ -3,31 +3,38 @@
  * RouteAdvertisements of Layer2 networks do not select. It joins one object before it leaves the
  * other, so no session ends (ADR 28).
  */
-import { DRAINED, RESYNC, ROLLOUT } from '../../../core/annotations.ts';
+import { ADVERTISED, DRAINED, ONLY_FAMILY, RESYNC, ROLLOUT } from '../../../core/annotations.ts';
 import { drainedNameOf } from '../../../core/copies.ts';
-import { list } from '../../../core/sentences.ts';
-import { leavingRouters } from '../router-drain.ts';
-import type { State } from '../state.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { pick } from '../../../core/kube-object.ts';
+import { withImportsInto } from '../../../core/routing/frr-spec.ts';
 import {
-  excludedHosts,
   excluding,
   exclusionOf,
   hostOf,
+  nodesOf,
   onlyFor,
-  withoutExclusion,
-} from './exclusion.ts';
+  selectorOf,
+} from '../../../core/routing/node-choice.ts';
+import {
+  decidedOn,
+  excludedHosts,
+  ownCopies,
+  ownershipOf,
+  ownFrrConfigurations,
+} from '../../../core/routing/ownership.ts';
+import { list } from '../../../core/sentences.ts';
+import { leavingRouters } from '../router-drain.ts';
+import type { State } from '../state.ts';
 import { areIncompatible } from './frr-spec.ts';
-import { selectorOf } from './kept-zones.ts';
 import {
   absent,
   configOwner,
-  decidedOn,
   type DesiredObject,
   drainedObjectNames,
-  ownershipOf,
-  ownFrrConfigurations,
+  frrLabels,
+  present,
 } from './object.ts';
-import { nodesOf } from './zones.ts';
 
 const object = 'FRRConfiguration';
 
@@ -58,7 +65,21 @@ const standingDecisions = (
 ): readonly DesiredObject[] =>
   ownFrrConfigurations(state)
     .filter(({ name }) => !includes(planned, name))
-    .flatMap(({ name }) => decidedOn(state, object, name) ?? []);
+    .flatMap((observed) => decidedOn(state, object, observed.name) ?? asObserved(observed));
+
+/** After the loss of the log, only the label shows that Sluice has written the object. */
+function asObserved({ name, uid, labels, spec }: ManagedObject): readonly DesiredObject[] {
+  if (labels[ADVERTISED] !== 'true') return [];
+  const because = 'its zone is not known yet';
+  const about = { object, name, uid, ...configOwner('FRRConfigurationApplied'), because } as const;
+  return [
+    present(about, { labels: { ...frrLabels, ...pick(labels, [ONLY_FAMILY, ROLLOUT]) }, spec }),
+  ];
+}
+
+/** A drained router loses its copy, and with that the import of learned routes into these VRFs. */
+const advertisedVrfs = (state: State): readonly string[] =>
+  [...new Set(ownCopies(state).flatMap(({ vrfs }) => vrfs))].toSorted();
 
 /** The object of the zone, and that of its drained routers if it has any. */
 function split(
@@ -67,7 +88,7 @@ function split(
   leaving: ReadonlySet<string>,
 ): readonly DesiredObject[] {
   const name = drainedNameOf(zone.name);
-  const spec = withoutExclusion(zone.spec);
+  const spec = excluding(zone.spec, new Set());
   const { ours, foreign } = ownershipOf(state, object, name);
   if (foreign !== undefined) return [{ ...zone, spec }];
   const { excluded, hosts } = membersOf(state, { ...zone, spec }, leaving);
@@ -79,7 +100,7 @@ function split(
     name,
     uid: ours?.uid ?? '',
     labels: { ...labels, [DRAINED]: 'true' },
-    spec: onlyFor(spec, hosts),
+    spec: withImportsInto(onlyFor(spec, hosts), advertisedVrfs(state)),
     because: `it keeps the sessions of drained routers: ${list([...hosts].toSorted())}`,
   };
   return [rest, drained];

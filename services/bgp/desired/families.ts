@@ -5,11 +5,11 @@
 import { familyOf } from '../../../core/address.ts';
 import { ONLY_FAMILY } from '../../../core/annotations.ts';
 import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { shapeOf } from '../../../core/routing/networks.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed } from '../conditions/condition.ts';
-import { shapeOf } from '../routes.ts';
 import type { Routes, Snapshot, State } from '../state.ts';
-import { neighborsOf } from './frr-spec.ts';
 import type { DesiredObject } from './object.ts';
 import type { Group } from './zones.ts';
 
@@ -31,7 +31,7 @@ export function withFamilyLabel(
   desired: DesiredObject,
 ): DesiredObject {
   if (desired.object !== 'FRRConfiguration' || desired.desired !== 'present') return desired;
-  const family = onlyFamilyOf(neighborsOf(desired.spec).map(([address]) => address));
+  const family = onlyFamilyOf(parseFrrSpec(desired.spec).neighbors.map(({ address }) => address));
   const hasLabel = state.object(desired.object, desired.name)?.labels[ONLY_FAMILY] !== undefined;
   if (family === undefined)
     return hasLabel

@@ -7,6 +7,13 @@ import { drainedNameOf, isDrainedName } from '../../../core/copies.ts';
 import { type BgpConfig, failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { byName } from '../../../core/names.ts';
+import { withSessionsClosed } from '../../../core/routing/node-choice.ts';
+import {
+  decidedOn,
+  forWholeZone,
+  ownershipOf,
+  ownFrrConfigurations,
+} from '../../../core/routing/ownership.ts';
 import { count, list } from '../../../core/sentences.ts';
 import {
   type ConditionResult,
@@ -17,7 +24,8 @@ import {
   waiting,
 } from '../conditions/condition.ts';
 import { notServed } from '../kinds.ts';
-import { rolloutCondition } from '../rollout/condition.ts';
+import { moveCondition, rolloutCondition } from '../rollout/condition.ts';
+import type { Moves } from '../rollout/moves.ts';
 import { type ZoneTurn, zoneTurnsOf } from '../rollout/turns.ts';
 import { type Objects, zoneEditsOf } from '../rollout/zones.ts';
 import type { State } from '../state.ts';
@@ -26,12 +34,8 @@ import {
   absent,
   configOwner,
   type DesiredObject,
-  decidedOn,
   drainedObjectNames,
-  forWholeZone,
   frrLabels,
-  ownershipOf,
-  ownFrrConfigurations,
   ownLabels,
   ownReferenceObjects,
   present,
@@ -70,7 +74,7 @@ interface FrrPlan {
 export function planFrrConfigurations(
   state: State,
   config: BgpConfig,
-  groups: readonly Group[] | undefined,
+  moves: Moves,
   { mayCreate, pendingTimes, problem, isEdited, kept }: Circumstances,
 ): FrrPlan {
   if (!state.isServed('frrconfigurations'))
@@ -79,7 +83,8 @@ export function planFrrConfigurations(
   const isWithdrawing = decidedZones(state).some(({ labels }) => labels[ADVERTISED] !== 'true');
   const unchanged = isEdited || isWithdrawing ? keepRunning(state) : [];
   if (problem !== undefined) return { desired: unchanged, result: failed(TYPE, FAILED, problem) };
-  if (groups === undefined || groups.length === 0) {
+  const { groups } = moves;
+  if (groups.length === 0) {
     const why =
       config.aws === undefined
         ? 'the spec names no zone'
@@ -108,7 +113,8 @@ export function planFrrConfigurations(
       .map((old) => asItIs(old, 'it is deleted later')),
     ...deleted.map(({ name }) => deletion(state, name, 'no zone uses it')),
   ];
-  const rollout = rolloutCondition(state, config, turns);
+  const move = moveCondition(config, moves, pendingTimes);
+  const rollout = rolloutCondition(state, config, turns) ?? move;
   const result = conditionOf(objects.targets, [...kept.keys()], rollout);
   return { desired, result, isRollingOut: rollout !== undefined };
 }
@@ -155,6 +161,7 @@ function contentOf(state: State, target: ZoneObject, turn: ZoneTurn): DesiredObj
   const mustWait = turn.blockedBy !== '' || (isOutdated && turn.state !== 'Changing');
   if (mustWait && observed !== undefined)
     return asItIs(observed, `zone ${turn.name}, changes after others`);
+  if (turn.mustClose && observed !== undefined) return closed(target, observed);
   return target.state === 'incompatible' ? staged(state, target) : direct(target);
 }
 
@@ -184,6 +191,15 @@ function staged(state: State, zone: ZoneObject): DesiredObject {
     labels: ownLabels,
     removedLabels: [ADVERTISED],
     spec: current,
+  });
+}
+
+function closed(zone: ZoneObject, { spec }: ManagedObject): DesiredObject {
+  const because = `zone ${zone.group.title}, closes its sessions for a new hold time`;
+  return present(about(zone, because), {
+    labels: ownLabels,
+    removedLabels: [ADVERTISED],
+    spec: withSessionsClosed(spec),
   });
 }
 

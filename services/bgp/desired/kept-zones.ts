@@ -3,21 +3,21 @@
  * while, because such an edit is often a typo (`docs/guide/bgp.md`).
  */
 import { canonicalAddress } from '../../../core/address.ts';
-import { HOSTNAME, type Labels } from '../../../core/annotations.ts';
+import type { Labels } from '../../../core/annotations.ts';
 import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { parseFrrSpec, withNodeSelector } from '../../../core/routing/frr-spec.ts';
 import {
-  canonicalJson,
-  isObject,
-  listOf,
-  parseJson,
-  property,
-  textOf,
-} from '../../../core/json.ts';
+  choiceByName,
+  matches,
+  type NodeChoice,
+  nodeSelectorOf,
+  nodesOf,
+  selectorOf,
+} from '../../../core/routing/node-choice.ts';
+import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
 import type { State } from '../state.ts';
-import { neighborsOf } from './frr-spec.ts';
-import { ownFrrConfigurations } from './object.ts';
-import { type Group, matches, nodesOf, type Selector } from './zones.ts';
+import type { Group } from './zones.ts';
 
 /** aws-sync keeps the peers of such nodes for the same time. */
 const KEEP_MS = 600_000;
@@ -40,7 +40,7 @@ export function keptOf(state: State, groups: readonly Group[]): ReadonlyMap<stri
   if (empty.length === 0) return kept;
   const routers = new Set(groups.flatMap((group) => nodesOf(state, group)));
   for (const observed of ownFrrConfigurations(state)) {
-    const peers = new Set(neighborsOf(observed.spec).map(([address]) => canonicalAddress(address)));
+    const peers = new Set(parseFrrSpec(observed.spec).neighbors.map(({ peer }) => peer));
     const group = empty.find(({ neighbors }) =>
       neighbors.some(({ address }) => peers.has(canonicalAddress(address))),
     );
@@ -71,16 +71,6 @@ export function stillKept(
   return { kept, untilMs };
 }
 
-export function selectorOf(spec: string): Selector {
-  const selector = property(parseJson(spec), 'nodeSelector');
-  const labels = property(selector, 'matchLabels');
-  const [expression] = listOf(property(selector, 'matchExpressions'));
-  return {
-    matchLabels: isObject(labels) ? (labels as Labels) : {},
-    hosts: listOf(property(expression, 'values')).map(textOf),
-  };
-}
-
 const namesIn = (
   { nodes }: State,
   isSelected: (name: string, labels: Labels) => boolean,
@@ -88,26 +78,14 @@ const namesIn = (
   [...nodes].flatMap(([name, labels]) => (isSelected(name, labels) ? [name] : [])).toSorted();
 
 /** Nodes that matched until their labels changed a moment ago. */
-const justLost = (state: State, selector: Selector): readonly string[] =>
+const justLost = (state: State, selector: NodeChoice): readonly string[] =>
   namesIn(state, (name) => {
     const former = state.formerLabels.get(name);
     if (former === undefined || state.nowMs - former.untilMs > TOGETHER_MS) return false;
     return matches(selector, name, former.labels);
   });
 
-/** Selects the nodes by name, and by those labels that all of them still have. */
 function pinned(state: State, spec: string, nodes: readonly string[]): string {
-  const all = nodes.map((name) => state.nodes.get(name) ?? {});
-  const labels = Object.entries(selectorOf(spec).matchLabels).filter(([key, value]) =>
-    all.every((one) => one[key] === value),
-  );
-  const values = nodes.map((name) => state.nodes.get(name)?.[HOSTNAME] ?? name).toSorted();
-  const parsed = parseJson(spec);
-  return canonicalJson({
-    ...(isObject(parsed) ? parsed : {}),
-    nodeSelector: {
-      ...(labels.length > 0 && { matchLabels: Object.fromEntries(labels) }),
-      matchExpressions: [{ key: HOSTNAME, operator: 'In', values }],
-    },
-  });
+  const choice = choiceByName(state, nodes, selectorOf(spec).matchLabels);
+  return withNodeSelector(spec, nodeSelectorOf(choice));
 }

@@ -1,17 +1,11 @@
 /** `Network.operator.openshift.io/cluster`: it switches on FRR and route advertisements. */
 import { failureReasons } from '../../../core/events/bgp.ts';
 import { canonicalJson, listOf, parseJson, property, textOf } from '../../../core/json.ts';
+import { decidedOn } from '../../../core/routing/ownership.ts';
 import { type ConditionResult, failed, inProgress, succeeded } from '../conditions/condition.ts';
 import { notServed } from '../kinds.ts';
 import type { State } from '../state.ts';
-import {
-  configOwner,
-  type DesiredObject,
-  decidedOn,
-  isContained,
-  present,
-  unmanaged,
-} from './object.ts';
+import { configOwner, type DesiredObject, isContained, present, unmanaged } from './object.ts';
 
 const TYPE = 'NetworkOperatorPatched';
 const FAILED = failureReasons.Network;

@@ -4,8 +4,6 @@ import {
   ADVERTISED,
   BGP_MANAGER,
   hasLabel,
-  isManaged,
-  isOptedIn,
   type Labels,
   MANAGED_BY,
 } from '../../../core/annotations.ts';
@@ -13,9 +11,9 @@ import { differencesOf } from '../../../core/collections/difference.ts';
 import { isDrainedName } from '../../../core/copies.ts';
 import type { ManagedKind, ManagedObject } from '../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../core/json.ts';
-import { isFrrName } from '../../../core/kube-object.ts';
-import { keyOf, type ObjectDecided, type State } from '../state.ts';
-import { withoutExclusion } from './exclusion.ts';
+import type { ObjectDecided } from '../../../core/routing/facts.ts';
+import { decidedOn, isOurs, ownershipOf } from '../../../core/routing/ownership.ts';
+import type { State } from '../state.ts';
 
 export type DesiredObject = Omit<ObjectDecided, 'kind'>;
 
@@ -128,34 +126,6 @@ export function sharedName(state: State): string {
     : ROUTE_ADVERTISEMENTS_NAME;
 }
 
-/**
- * An object with our label is ours, so those of the original operator are taken over. Without the
- * label it is still ours if it had it before, or if we decided on this very object (rule B2).
- */
-export function isOurs(state: State, observed: ManagedObject): boolean {
-  if (observed.object === 'ClusterUserDefinedNetwork' && isOptedIn(observed)) return false;
-  if (isManaged(observed) || state.owned.has(observed.uid)) return true;
-  const decided = decidedOn(state, observed.object, observed.name);
-  return decided !== undefined && decided.desired !== 'unmanaged' && decided.uid === observed.uid;
-}
-
-/**
- * The objects of the zones, each for all its nodes, drained or not. An object with another name is
- * not ours, even with our label (rule B2).
- */
-export function ownFrrConfigurations(state: State): readonly ManagedObject[] {
-  return state
-    .objectsOf('FRRConfiguration')
-    .filter((observed) => isFrrName(observed.name) && isOurs(state, observed))
-    .filter(({ name }) => !isDrainedName(name))
-    .map(forWholeZone);
-}
-
-export const forWholeZone = <T extends { readonly spec: string }>(object: T): T => ({
-  ...object,
-  spec: withoutExclusion(object.spec),
-});
-
 /** The FRRConfigurations of drained routers: existing ones, and those to be created. */
 export function drainedObjectNames(state: State): readonly string[] {
   const existing = state.objectsOf('FRRConfiguration').filter((found) => isOurs(state, found));
@@ -175,25 +145,6 @@ export function ownReferenceObjects(state: State): readonly Pick<ManagedObject, 
   return [...decided, ...state.objectsOf(object).filter((one) => isOurs(state, one))].filter(
     isMeant,
   );
-}
-
-export const decidedOn = (
-  state: State,
-  object: ManagedKind,
-  name: string,
-): ObjectDecided | undefined => state.objectsDecided.get(keyOf(object, name));
-
-/** The object of that name: either ours, or someone else's that is in the way. */
-export function ownershipOf(
-  state: State,
-  object: ManagedKind,
-  name: string,
-): { readonly ours: ManagedObject | undefined; readonly foreign: ManagedObject | undefined } {
-  const observed = state.object(object, name);
-  if (observed === undefined) return { ours: undefined, foreign: undefined };
-  return isOurs(state, observed)
-    ? { ours: observed, foreign: undefined }
-    : { ours: undefined, foreign: observed };
 }
 
 export const notOursText = (object: ManagedKind, name: string): string =>

@@ -3,9 +3,10 @@
  * through all RouteAdvertisements again (rule B17).
  */
 import { ADVERTISED, RESYNC } from '../../../core/annotations.ts';
+import { decidedOn } from '../../../core/routing/ownership.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
 import type { State } from '../state.ts';
-import { type DesiredObject, decidedOn } from './object.ts';
+import type { DesiredObject } from './object.ts';
 
 const WAIT = 'routes';
 /** Another pass is asked for when a wait has lasted this long, and never after the last time. */

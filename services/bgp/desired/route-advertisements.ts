@@ -8,6 +8,8 @@ import {
 } from '../../../core/annotations.ts';
 import { failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
+import { shapeOf } from '../../../core/routing/networks.ts';
+import { decidedOn, ownershipOf, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import {
   type ConditionResult,
   failed,
@@ -18,23 +20,19 @@ import {
 } from '../conditions/condition.ts';
 import { missingRoutes } from '../conditions/routes.ts';
 import { notServed } from '../kinds.ts';
-import { shapeOf } from '../routes.ts';
 import type { Coverage, Routes, Snapshot, State } from '../state.ts';
 import { excludedFamilies } from './families.ts';
 import {
-  ADOPTED_ADVERTISEMENTS_NAME,
   absent,
+  ADOPTED_ADVERTISEMENTS_NAME,
   type DesiredObject,
-  decidedOn,
   EVERY,
   isAsDesired,
-  ownFrrConfigurations,
-  sharedName,
   notOursText,
-  ownershipOf,
   ownLabels,
   present,
   routingOwner,
+  sharedName,
   unmanaged,
 } from './object.ts';
 

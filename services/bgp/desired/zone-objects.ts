@@ -1,19 +1,18 @@
 /** The FRRConfiguration that each zone has in the end, and how the existing one differs from it. */
+import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
-import { canonicalJson, isObject, parseJson } from '../../../core/json.ts';
 import { byName } from '../../../core/names.ts';
-import type { State } from '../state.ts';
-import { areIncompatible, frrSpecOf } from './frr-spec.ts';
+import { parseFrrSpec, withNodeSelector } from '../../../core/routing/frr-spec.ts';
+import { nodeSelectorOf, nodesOf } from '../../../core/routing/node-choice.ts';
 import {
   decidedOn,
   forWholeZone,
-  FRR_PREFIX,
-  frrLabels,
-  isAsDesired,
-  notOursText,
   ownershipOf,
   ownFrrConfigurations,
-} from './object.ts';
+} from '../../../core/routing/ownership.ts';
+import type { State } from '../state.ts';
+import { areIncompatible, frrSpecOf } from './frr-spec.ts';
+import { FRR_PREFIX, frrLabels, isAsDesired, notOursText } from './object.ts';
 import { sharesNode } from './running.ts';
 import {
   awaitsNewPeers,
@@ -22,8 +21,6 @@ import {
   isTakenOver,
   type Named,
   namesOf,
-  nodeSelectorOf,
-  nodesOf,
   sameNodes,
 } from './zones.ts';
 
@@ -63,7 +60,11 @@ export function zoneObjectsOf(
     const name = names.get(group) ?? '';
     const spec = specs.get(name) ?? '';
     const takenOver = isTakenOver(group, { name, spec }) ? spec : '';
-    const wanted = frrSpecOf(config, group, takenOver);
+    const mayReopen =
+      spec !== '' &&
+      (config.aws === undefined || (hasSettings(group, { name, spec }) && !replacesPeers));
+    const timers = mayReopen ? {} : runningHoldTime(state, config, group);
+    const wanted = frrSpecOf({ ...config, ...timers }, group, takenOver);
     // New timers wait until aws-sync has replaced the peers, so that two rollouts never overlap.
     const waits =
       replacesPeers && hasSettings(group, { name, spec }) && areIncompatible(spec, wanted);
@@ -73,9 +74,26 @@ export function zoneObjectsOf(
   return all.toSorted(byName);
 }
 
-function forNodesOf(group: Group, spec: string): string {
-  const parsed = parseJson(spec);
-  return canonicalJson({ ...(isObject(parsed) && parsed), nodeSelector: nodeSelectorOf(group) });
+const forNodesOf = (group: Group, spec: string): string =>
+  withNodeSelector(spec, nodeSelectorOf(group));
+
+/**
+ * A session may outlast the move of its node to another object. So it keeps its hold time there,
+ * until that object has a turn of its own.
+ */
+function runningHoldTime(
+  state: State,
+  config: BgpConfig,
+  group: Group,
+): Pick<BgpConfig, 'holdTime'> {
+  const peers = new Set(group.neighbors.map(({ address }) => canonicalAddress(address)));
+  const running = ownFrrConfigurations(state)
+    .filter((other) => config.aws !== undefined || sharesNode(state, other, group))
+    .flatMap(({ spec }) => parseFrrSpec(spec).routers)
+    .filter(({ asn }) => asn === group.localASN)
+    .flatMap(({ neighbors }) => neighbors)
+    .find(({ peer }) => peers.has(peer));
+  return running === undefined ? {} : { holdTime: `${running.holdSeconds}s` };
 }
 
 /** A node that gets other settings leaves its former object, and that one's copy, first. */

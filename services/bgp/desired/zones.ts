@@ -1,21 +1,15 @@
 /** Groups of nodes with the same neighbors: the zones of the spec, or those that AWS offers. */
 import { canonicalAddress } from '../../../core/address.ts';
-import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
+import { type Labels, ZONE } from '../../../core/annotations.ts';
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
 import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
-import { canonicalJson, listOf, parseJson, property, same, textOf } from '../../../core/json.ts';
+import { canonicalJson, same } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { type NodeChoice, nodeSelectorOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import type { State } from '../state.ts';
 import { FRR_PREFIX } from './object.ts';
-
-export function nodeSelectorOf({ matchLabels, hosts }: Group): object {
-  const expression = { key: HOSTNAME, operator: 'In', values: hosts };
-  return {
-    ...(Object.keys(matchLabels).length > 0 && { matchLabels }),
-    ...(hosts.length > 0 && { matchExpressions: [expression] }),
-  };
-}
 
 /** Each group has one FRRConfiguration. */
 export interface Group {
@@ -104,7 +98,7 @@ function cloudGroup({ routerNodeSelector, aws }: BgpConfig, group: NeighborGroup
 }
 
 /** The first entry of a neighbor counts. */
-function withoutDuplicates(neighbors: readonly Neighbor[]): readonly Neighbor[] {
+export function withoutDuplicates(neighbors: readonly Neighbor[]): readonly Neighbor[] {
   const known = new Set<string>();
   return neighbors.filter(({ address }) => {
     const text = canonicalAddress(address);
@@ -114,27 +108,11 @@ function withoutDuplicates(neighbors: readonly Neighbor[]): readonly Neighbor[] 
   });
 }
 
-export type Selector = Pick<Group, 'matchLabels' | 'hosts'>;
-
-export const matches = ({ matchLabels, hosts }: Selector, name: string, labels: Labels): boolean =>
-  Object.entries(matchLabels).every(([key, value]) => has(labels, key, value)) &&
-  (hosts.length === 0 || hosts.includes(labels[HOSTNAME] ?? name));
-
-const has = (labels: Labels, key: string, value: string): boolean =>
-  Object.hasOwn(labels, key) && labels[key] === value;
-
-/** The names of the selected nodes, sorted. */
-export function nodesOf(state: State, selector: Selector): readonly string[] {
-  const names: string[] = [];
-  for (const [name, labels] of state.nodes) if (matches(selector, name, labels)) names.push(name);
-  return names.sort();
-}
-
 /** `bgp-router=true`: the labels that no node has, or all if only their combination is missing. */
-export function missingLabels(state: State, { matchLabels }: Selector): string {
+export function missingLabels(state: State, { matchLabels }: NodeChoice): string {
   const all = Object.entries(matchLabels);
   const nodes = [...state.nodes.values()];
-  const missing = all.filter(([key, value]) => !nodes.some((labels) => has(labels, key, value)));
+  const missing = all.filter(([key, value]) => !nodes.some((labels) => labels[key] === value));
   const named = missing.length > 0 ? missing : all;
   return named.map(([key, value]) => `${key}=${value}`).join(',') || 'any label';
 }
@@ -161,9 +139,7 @@ export interface Named {
 export function isTakenOver(group: Group, { name, spec }: Named): boolean {
   if (positional.test(name) || /^bgp-cc-\d+$/.test(name)) return true;
   if (!/^cudn-bgp-\d+$/.test(name)) return false;
-  const [router] = listOf(property(parseJson(spec), 'bgp', 'routers'));
-  const [neighbor] = listOf(property(router, 'neighbors'));
-  return name !== canonicalName(group) || property(neighbor, 'connectTime') === undefined;
+  return name !== canonicalName(group) || !parseFrrSpec(spec).neighbors[0]?.connectTime;
 }
 
 /** `cudn-bgp-us-east-1a`; with a hash if the zone is not unique or not a valid name. */
@@ -210,22 +186,14 @@ export function namesOf(
 type Fits = (group: Group, object: Named) => boolean;
 
 export const sameNodes: Fits = (group, { spec }) =>
-  selectorText(property(parseJson(spec), 'nodeSelector')) === selectorText(nodeSelectorOf(group));
-
-/** A server may leave out empty fields. */
-const selectorText = (selector: unknown): string =>
-  canonicalJson([
-    property(selector, 'matchLabels') ?? {},
-    property(selector, 'matchExpressions') ?? [],
-  ]);
+  canonicalJson(parseFrrSpec(spec).nodeSelector) === canonicalJson(nodeSelectorOf(group));
 
 const sameName: Fits = (group, { name }) => name === canonicalName(group);
 
 /** Only for numbered objects: the others have their zone in the name. */
 const sameZone: Fits = (group, { name, spec }) => {
   if (!isTakenOver(group, { name, spec })) return false;
-  const labels = property(parseJson(spec), 'nodeSelector', 'matchLabels');
-  return group.zone !== '' && property(labels, ZONE) === group.zone;
+  return group.zone !== '' && selectorOf(spec).matchLabels[ZONE] === group.zone;
 };
 
 const sameNeighbors: Fits = (group, object) =>
@@ -242,17 +210,14 @@ const isSuperseded = (group: Group, object: Named, free: readonly Named[]): bool
   );
 
 export const hasSettings: Fits = ({ localASN, livenessDetection, traits }, { spec }) => {
-  const bgp = property(parseJson(spec), 'bgp');
-  const hasBfd = listOf(property(bgp, 'bfdProfiles')).length > 0;
+  const { routers, bfdProfiles } = parseFrrSpec(spec);
+  const hasBfd = bfdProfiles.length > 0;
   const isSameLiveness = traits?.hasBfd === false || hasBfd === (livenessDetection === 'bfd');
-  return isSameLiveness && property(listOf(property(bgp, 'routers'))[0], 'asn') === localASN;
+  return isSameLiveness && routers[0]?.asn === localASN;
 };
 
 const hasNeighbors: Fits = (group, { spec }) => {
-  const [router] = listOf(property(parseJson(spec), 'bgp', 'routers'));
-  const addresses = listOf(property(router, 'neighbors')).map((one) =>
-    textOf(property(one, 'address')),
-  );
+  const addresses = parseFrrSpec(spec).neighbors.map(({ address }) => address);
   const desired = group.neighbors.map(({ address }) => address);
   return canonicalJson(addresses.toSorted()) === canonicalJson(desired.toSorted());
 };

@@ -3,12 +3,14 @@ import { apiOf, configTopic, idOf, type Named, routingTopic } from '../../../cor
 import type { BgpConfig, BgpDecision, BgpRouting, Resource } from '../../../core/events/bgp.ts';
 import type { Cause, NewEvent } from '../../../core/events/event.ts';
 import { canonicalJson } from '../../../core/json.ts';
+import { keyOf } from '../../../core/routing/facts.ts';
+import { decidedOn } from '../../../core/routing/ownership.ts';
 import type { Conclusion } from '../conditions/condition.ts';
 import { deleteFrrConfigurations } from '../desired/frr-configurations.ts';
 import { releaseNetworkOperator } from '../desired/network-operator.ts';
-import { type DesiredObject, decidedOn } from '../desired/object.ts';
+import type { DesiredObject } from '../desired/object.ts';
 import { hasNetwork } from '../network-owners.ts';
-import { type ConfigDecided, keyOf, type RoutingDecided, type State } from '../state.ts';
+import type { ConfigDecided, RoutingDecided, State } from '../state.ts';
 import { kubeEventsOf, mainProblemOf } from './kube-events.ts';
 
 export function objectDecisionEvents(

@@ -1,9 +1,15 @@
 /** Says where a rollout stands, and what an administrator can do if it does not go on. */
 import type { BgpConfig } from '../../../core/events/bgp.ts';
-import { type RolloutState, waysOut } from '../../../core/rollout.ts';
+import { editOf, type RolloutState, waysOut } from '../../../core/rollout.ts';
 import { list } from '../../../core/sentences.ts';
-import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
+import {
+  type ConditionResult,
+  failed,
+  inProgress,
+  type PendingTimes,
+} from '../conditions/condition.ts';
 import type { State } from '../state.ts';
+import type { Moves } from './moves.ts';
 import type { ZoneTurn } from './turns.ts';
 
 const TYPE = 'FRRConfigurationApplied';
@@ -56,4 +62,21 @@ function describe({ name, state, after }: ZoneTurn): string {
   };
   const detail = details[state];
   return `${name} is ${state}${detail === undefined ? '' : ` (${detail})`}`;
+}
+
+/** A peer takes up to four minutes, and the report of its session three. */
+const MAX_MOVE_MS = 480_000;
+
+/** Undefined = no zone keeps sessions that the config no longer has. */
+export function moveCondition(
+  config: BgpConfig,
+  { waiting }: Moves,
+  times: PendingTimes,
+): ConditionResult | undefined {
+  if (waiting.length === 0) return undefined;
+  const zones = list(waiting, MAX_NAMED);
+  const keeps = `zone ${zones} keeps its old sessions until the new ones carry its routes`;
+  if (!times.isOver(`move/${editOf(config)}`, MAX_MOVE_MS))
+    return inProgress(TYPE, 'ReplacingSessions', keeps);
+  return failed(TYPE, 'RolloutHeld', `${keeps}; ${waysOut(config, true)}`);
 }

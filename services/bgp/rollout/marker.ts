@@ -4,8 +4,8 @@
  */
 import { canonicalJson } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
-import { settingsByNeighbor } from '../desired/frr-spec.ts';
-import { selectorOf } from '../desired/kept-zones.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { selectorOf } from '../../../core/routing/node-choice.ts';
 
 export interface Marker {
   /** The address families in which it had a session. */
@@ -15,7 +15,9 @@ export interface Marker {
 }
 
 export function revisionOf(spec: string): string {
-  const sessions = Object.fromEntries(settingsByNeighbor(spec));
+  const sessions = Object.fromEntries(
+    parseFrrSpec(spec).neighbors.map(({ peer, settings, hasBfd }) => [peer, { settings, hasBfd }]),
+  );
   return hashOf(canonicalJson([sessions, selectorOf(spec)])).toString(16);
 }
 

@@ -12,19 +12,22 @@ import {
   type Turn,
   turnsOf,
 } from '../../../core/rollout.ts';
+import { wholeZone } from '../../../core/routing/node-choice.ts';
+import { decidedOn } from '../../../core/routing/ownership.ts';
+import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
-import { withoutExclusion } from '../desired/exclusion.ts';
-import { decidedOn } from '../desired/object.ts';
 import type { ZoneObject } from '../desired/zone-objects.ts';
-import { covers, type Path } from '../paths.ts';
 import type { State } from '../state.ts';
 import { type Marker, markerText, revisionOf } from './marker.ts';
+import { changesHoldTime, isZoneClosed, mayReopen } from './reopening.ts';
 import { obstacleOf } from './withdrawal.ts';
 import { turnPrefix, type ZoneEdit } from './zones.ts';
 
 export interface ZoneTurn extends ZoneEdit, Participant, Turn {
   /** The value of the label `ROLLOUT` on its object; undefined = it has none. */
   readonly label: string | undefined;
+  /** Its sessions must end before it gets the new settings. */
+  readonly mustClose: boolean;
 }
 
 /** A zone with the result of its turn; that is `Current` outside of one. */
@@ -44,7 +47,7 @@ export function zoneTurnsOf(
   const needsPerson = !state.isServed('bgpsessionstates') && isUnfinished && consent === 'none';
   const zones = edits.map((edit) => ({
     ...edit,
-    outcome: outcomeOf(state, edit, times, needsPerson),
+    outcome: outcomeOf(state, edit, times, { needsPerson, isUnfinished }),
   }));
   const participants = zones.map((zone) => ({
     ...zone,
@@ -62,8 +65,18 @@ export function zoneTurnsOf(
     const marker = markerAfter(zone, turn);
     const text = marker && markerText(marker);
     if (text !== undefined && zone.target !== undefined) times.note(turnPrefix(zone.target) + text);
-    return { ...zone, ...turn, marker, label: zone.outcome === 'Settling' ? undefined : text };
+    const label = zone.outcome === 'Settling' ? undefined : text;
+    return { ...zone, ...turn, marker, label, mustClose: mustClose(state, config, zone, times) };
   });
+}
+
+function mustClose(state: State, config: BgpConfig, zone: ZoneEdit, times: PendingTimes): boolean {
+  const { target } = zone;
+  if (target?.observed === undefined || !changesHoldTime(config, target)) return false;
+  if (target.state !== 'incompatible' || mayReopen(state, target.observed, times)) return false;
+  // The neighbor has refused the hold time, so the undo has no session to wait for.
+  const isOpen = !isZoneClosed(state, target.name);
+  return !(isUndo(zone) && isOpen && zone.interrupted.length === 0 && !isRecent(state, target));
 }
 
 const hadSession = ({ marker }: ZoneEdit): boolean => (marker?.families.length ?? 0) > 0;
@@ -87,7 +100,7 @@ const isBeingWritten = (state: State, { outdated, target }: ZoneEdit): boolean =
     const decided = decidedOn(state, object, name);
     if (name !== target?.name) return decided?.desired === 'absent';
     const isInTurn = decided?.labels[ROLLOUT] !== undefined;
-    return isInTurn && withoutExclusion(decided.spec) === target.spec;
+    return isInTurn && wholeZone(decided.spec) === target.spec;
   });
 
 /** A zone that had no session delays no other. */
@@ -100,22 +113,30 @@ function outcomeOf(
   state: State,
   zone: ZoneEdit,
   times: PendingTimes,
-  needsPerson: boolean,
+  { needsPerson, isUnfinished }: Readonly<Record<'needsPerson' | 'isUnfinished', boolean>>,
 ): Outcome {
   const { marker, target, outdated, families } = zone;
   if (marker === undefined || target === undefined) return 'Current';
-  if (outdated.length > 0 || target.state !== 'applied') return 'Verifying';
-  if (families.size === 0) return 'Current';
-  if (!hasSessionsAgain(state, zone, target)) {
-    if (isRecent(state, target)) return 'Verifying';
-    return hadSession(zone) ? 'Stopped' : 'Current';
+  const isWritten = outdated.length === 0 && target.state === 'applied';
+  // A stop belongs to the edit. It outlasts the last node of its zone, but not the next edit.
+  if (families.size === 0 && (!isWritten || !isUnfinished || isUndo(zone))) return 'Current';
+  if (!isWritten) return 'Verifying';
+  const settling = `settling/${target.name}`;
+  // A router that goes down after the verification says nothing about the new settings.
+  if (!times.has(settling)) {
+    // Reports have the watcher's time, so the waits also run on bgp's own clock.
+    const written = `written/${target.name}`;
+    const isOverdue = times.isOver(written, MAX_REPORT_DELAY_MS);
+    if (!hasSessionsAgain(state, zone, target, times.sinceMs(written))) {
+      if (!isOverdue || isRecent(state, target)) return 'Verifying';
+      return hadSession(zone) ? 'Stopped' : 'Current';
+    }
+    if (needsPerson && hadSession(zone) && !isUndo(zone)) return 'Stopped';
+    // The removal of the label comes back through the watcher, which shows that it is not silent.
+    if (target.observed?.labels[ROLLOUT] !== undefined) return 'Settling';
   }
-  if (needsPerson && hadSession(zone) && !isUndo(zone)) return 'Stopped';
-  // The removal of the label comes back through the watcher, which shows that it is not silent.
-  if (target.observed?.labels[ROLLOUT] !== undefined) return 'Settling';
-  const wait = `settling/${target.name}`;
-  if (state.hasReached(times.sinceMs(wait) + ROUTES_DELAY_MS)) return 'Current';
-  times.note(wait);
+  if (state.hasReached(times.sinceMs(settling) + ROUTES_DELAY_MS)) return 'Current';
+  times.note(settling);
   return 'Settling';
 }
 
@@ -123,10 +144,19 @@ function outcomeOf(
 const isRecent = (state: State, { name, observed }: ZoneObject): boolean =>
   observed === undefined || !state.hasReached(state.reports.changedMs(name) + MAX_REPORT_DELAY_MS);
 
-function hasSessionsAgain(state: State, zone: ZoneEdit, { name }: ZoneObject): boolean {
+function hasSessionsAgain(
+  state: State,
+  zone: ZoneEdit,
+  { name }: ZoneObject,
+  writtenMs: number,
+): boolean {
+  const isConfirmed = (atMs: number): boolean => {
+    const waitMs = Math.min(atMs - state.reports.changedMs(name), MAX_REPORT_DELAY_MS);
+    return state.hasReached(Math.max(atMs, writtenMs + waitMs));
+  };
   // The settings of an undo have worked before, so any later report ends the turn.
   const counts = ({ confirmedMs, peer, session }: Path): boolean =>
-    state.hasReached(confirmedMs) || (isUndo(zone) && state.reports.cameUp(name, peer, session));
+    isConfirmed(confirmedMs) || (isUndo(zone) && state.reports.cameUp(name, peer, session));
   const paths = zone.paths.filter((path) => path.source === name && counts(path));
   const needed = new Set(zone.marker?.families).intersection(zone.families);
   return paths.length > 0 && needed.isSubsetOf(new Set(paths.map(({ family }) => family)));
@@ -134,6 +164,7 @@ function hasSessionsAgain(state: State, zone: ZoneEdit, { name }: ZoneObject): b
 
 /** The interrupted paths of the zone for which another zone could stand in. */
 function replaceablePaths(zone: ZoneEdit, zones: readonly ZoneEdit[]): readonly Path[] {
+  if (zone.needsBackup) return zone.interrupted;
   const others = zones.filter((other) => other !== zone);
   return zone.interrupted.filter(({ family }) =>
     others.some(({ families }) => families.has(family)),
@@ -142,9 +173,8 @@ function replaceablePaths(zone: ZoneEdit, zones: readonly ZoneEdit[]): readonly 
 
 /** The paths of `other` that go on while the zone is changed. */
 const pathsBeside = (zone: ZoneEdit, other: ZoneEdit): readonly Path[] =>
-  other.paths.filter(
-    ({ source, isDrained, isWithdrawn }) =>
-      !isDrained && !isWithdrawn && !zone.outdated.some(({ name }) => name === source),
+  stayingPaths(other.paths).filter(
+    ({ source }) => !zone.outdated.some(({ name }) => name === source),
   );
 
 function backupOf(state: State, zone: Judged, zones: readonly Judged[]): Participant['backup'] {

@@ -1,25 +1,19 @@
 /** What keeps the copies of a zone from being deleted, and how long its routes wait for that. */
 import { ADVERTISED, CONTINUE_ROLLOUT } from '../../../core/annotations.ts';
-import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
 import { blockedText, editOf } from '../../../core/rollout.ts';
+import { blockersOf, foreignAdvertisements } from '../../../core/routing/ownership.ts';
 import { list } from '../../../core/sentences.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
-import { isOurs } from '../desired/object.ts';
 import type { ZoneObject } from '../desired/zone-objects.ts';
 import type { State } from '../state.ts';
+import { isZoneClosed } from './reopening.ts';
 
 const MAX_WITHDRAWAL_MS = 30_000;
 /** When an attempt begins, counted from the first. Each one interrupts the zone, so they end. */
 const ATTEMPTS_MS: readonly number[] = [0, 120_000, 600_000, 3_600_000];
-
-const foreignAdvertisements = (state: State): readonly ManagedObject[] =>
-  state.objectsOf('RouteAdvertisements').filter((found) => !isOurs(state, found));
-
-/** The RouteAdvertisements of others whose copies of this object Sluice cannot withdraw. */
-export const blockersOf = (state: State, source: ManagedObject): readonly string[] =>
-  state.copies.keptBy(foreignAdvertisements(state), source);
 
 /** Why the zone must keep its routes and its old settings for now; '' = it need not. */
 export function obstacleOf(
@@ -29,6 +23,7 @@ export function obstacleOf(
   times: PendingTimes,
 ): string {
   if (stage !== 'incompatible' || observed === undefined) return '';
+  if (isZoneClosed(state, name)) return '';
   const blockers = blockersOf(state, observed);
   if (blockers.length > 0) return blockedText(blockers);
   // The attempts begin anew when an administrator changes something that may help.

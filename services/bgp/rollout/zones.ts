@@ -1,15 +1,17 @@
 /**
  * What an edit means for each zone: the objects that change, and the paths that this interrupts.
  */
-import { canonicalAddress, familyOf } from '../../../core/address.ts';
+import { familyOf } from '../../../core/address.ts';
 import { ROLLOUT } from '../../../core/annotations.ts';
 import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { nodesOf } from '../../../core/routing/node-choice.ts';
+import { covers, type Path, pathsOf, reportedPaths } from '../../../core/routing/paths.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
-import { areIncompatible, settingsByNeighbor } from '../desired/frr-spec.ts';
-import { successorOf } from '../desired/running.ts';
+import { areIncompatible } from '../desired/frr-spec.ts';
+import { keeperOf, successorOf } from '../desired/running.ts';
 import type { ZoneObject } from '../desired/zone-objects.ts';
-import { awaitsNewPeers, type Group, hasSettings, nodesOf } from '../desired/zones.ts';
-import { covers, type Path, pathsOf, reportedPaths } from '../paths.ts';
+import { awaitsNewPeers, type Group, hasSettings } from '../desired/zones.ts';
 import type { State } from '../state.ts';
 import { type Marker, parseMarker, revisionOf } from './marker.ts';
 
@@ -27,6 +29,8 @@ export interface ZoneEdit {
   readonly families: ReadonlySet<number>;
   /** Undefined = it is not in its turn. */
   readonly marker: Marker | undefined;
+  /** It is a move in a cloud, which must wait even if no other zone could ever stand in. */
+  readonly needsBackup: boolean;
 }
 
 export interface Objects {
@@ -56,6 +60,10 @@ export function zoneEditsOf(
   const pathsIn = (bySource: typeof working, objects: readonly ManagedObject[]): readonly Path[] =>
     objects.flatMap(({ name }) => bySource.get(name) ?? []);
 
+  const isWanted = keeperOf(state, groups);
+  const abandonsPaths = (object: ManagedObject): boolean =>
+    config.aws !== undefined && !pathsIn(reported, [object]).every(isWanted);
+
   const edited = targets.map((target): ZoneEdit => {
     const { group, observed } = target;
     const old = predecessors.get(group) ?? [];
@@ -64,7 +72,7 @@ export function zoneEditsOf(
     const label = objects.map(({ labels }) => labels[ROLLOUT]).find((text) => text !== undefined);
     const marker = parseMarker(times.find(turnPrefix(target)) ?? label);
     const isDifferent = target.state === 'incompatible' || target.state === 'pending';
-    const isKept = keeperOf(state, group);
+    const isKept = keeperOf(state, [group]);
     const interrupts = (object: ManagedObject): boolean =>
       areIncompatible(object.spec, target.spec) ||
       // After an undo, a session may be back before it is reported.
@@ -72,7 +80,9 @@ export function zoneEditsOf(
       closesPaths(state, group, pathsIn(reported, [object]), pathsIn(working, [object]));
     const changing = [...(isDifferent ? own : []), ...old.filter(isDue)];
     const outdated = changing.filter(
-      (object) => !followsCloud(config, groups, group, object) && interrupts(object),
+      (object) =>
+        (abandonsPaths(object) || !followsCloud(config, groups, group, object)) &&
+        interrupts(object),
     );
     const atOnce = new Set(changing.filter((object) => !outdated.includes(object)));
     const neighbors = nodesOf(state, group).length === 0 ? [] : group.neighbors;
@@ -86,6 +96,7 @@ export function zoneEditsOf(
       ),
       families: new Set(neighbors.map(({ address }) => familyOf(address))),
       marker,
+      needsBackup: outdated.some(abandonsPaths),
     };
   });
   const removed = (predecessors.get(undefined) ?? []).map((old): ZoneEdit => {
@@ -98,6 +109,7 @@ export function zoneEditsOf(
       paths: pathsIn(working, [old]),
       families: new Set(),
       marker: parseMarker(old.labels[ROLLOUT]),
+      needsBackup: outdated.some(abandonsPaths),
     };
   });
   return [...edited, ...removed];
@@ -115,15 +127,11 @@ const followsCloud = (
   config.aws !== undefined &&
   (!hasSettings(group, object) || groups.some((other) => awaitsNewPeers(config, other)));
 
-const dropsNeighbor = (before: string, after: string): boolean =>
-  !new Set(settingsByNeighbor(before).keys()).isSubsetOf(settingsByNeighbor(after));
+const peersIn = (spec: string): ReadonlySet<string> =>
+  new Set(parseFrrSpec(spec).neighbors.map(({ peer }) => peer));
 
-/** Tells whether the group still has the node and the neighbor of a path. */
-function keeperOf(state: State, group: Group): (path: Path) => boolean {
-  const nodes = new Set(nodesOf(state, group));
-  const peers = new Set(group.neighbors.map(({ address }) => canonicalAddress(address)));
-  return ({ node, peer }) => nodes.has(node) && peers.has(peer);
-}
+const dropsNeighbor = (before: string, after: string): boolean =>
+  !peersIn(before).isSubsetOf(peersIn(after));
 
 /** Whether the group closes paths that the ones which it keeps do not make up for. */
 function closesPaths(
@@ -134,11 +142,15 @@ function closesPaths(
 ): boolean {
   // `kept-zones.ts` has delayed the end of a zone without nodes.
   if (nodesOf(state, group).length === 0) return false;
-  const isKept = keeperOf(state, group);
+  const isKept = keeperOf(state, [group]);
   const closed = reported.filter((path) => !isKept(path));
   if (closed.length === 0) return false;
-  const kept = working.filter(
-    (path) => isKept(path) && !path.isDrained && state.hasReached(path.confirmedMs),
+  const kept = working.filter((path) => isKept(path) && state.hasReached(path.confirmedMs));
+  // A drained router stands in only for itself.
+  return !closed.every((path) =>
+    covers(
+      kept.filter(({ node, isDrained }) => !isDrained || node === path.node),
+      [path],
+    ),
   );
-  return !covers(kept, closed);
 }

@@ -1,6 +1,6 @@
 /**
  * Mistakes in a BGPCloudConfiguration that its schema accepts. They are found here because both bgp
- * and aws-sync must know: with one, no cloud is called.
+ * and aws-sync must know: bgp changes no session, and aws-sync does what the mistake leaves safe.
  */
 import { parseCidr } from '../../../core/address.ts';
 import type { Labels } from '../../../core/annotations.ts';
@@ -34,8 +34,11 @@ const fields: Readonly<Record<Cloud, readonly Rule[]>> = {
   ],
 };
 
-const annotated: readonly Rule[] = [
+const ofSessions: readonly Rule[] = [
   [settings.connectTime, /^(\d{1,5}h)?(\d{1,5}m)?(\d{1,5}s)?$/, 'a duration, such as 10s'],
+];
+
+const ofPeers: readonly Rule[] = [
   [settings.adoptionPolicy, /^(IfMatches|IfUntagged|Never)$/, 'IfMatches, IfUntagged or Never'],
   [settings.restore, /^(true|false)$/, 'true or false'],
 ];
@@ -44,23 +47,36 @@ const annotated: readonly Rule[] = [
 const MAX_SERVERS = 32;
 const MAX_SUBNETS = 64;
 
-/** The field and what is wrong with it; undefined = nothing that only v1beta1 allows. */
+/** The worst field and what is wrong with it; empty = nothing that only v1beta1 allows. */
 export function cloudProblem(
   config: BgpConfig,
   spec: unknown,
   annotations: Labels,
-): string | undefined {
-  const wrong = wrongAnnotation(config, annotations);
-  if (wrong !== undefined) return `the annotation ${wrong}`;
-  const { aws, localASN, routerNodeSelector } = config;
-  if (aws === undefined) return undefined;
-  const cloud = property(spec, 'platform') === 'AWS' ? 'aws' : traitsOf(aws.region).cloud;
-  return (
-    wrongPlace(cloud, property(spec, cloud), aws) ??
-    wrongASN(cloud, localASN) ??
-    wrongSelector('routerNodeSelector', routerNodeSelector) ??
-    wrongSelector('forwardingNodeSelector', aws.forwardingNodeSelector?.matchLabels ?? {})
-  );
+): Pick<BgpConfig, 'problem' | 'problemScope'> {
+  const { aws } = config;
+  const cloud = property(spec, 'platform') === 'AWS' ? 'aws' : traitsOf(aws?.region ?? '').cloud;
+  const place = aws && wrongPlace(cloud, property(spec, cloud), aws);
+  if (place !== undefined) return { problem: place };
+  const peers = titled(brokenRule(ofPeers, annotations)) ?? (aws && wrongForPeers(cloud, config));
+  if (peers !== undefined) return { problem: peers, problemScope: 'peers' };
+  const sessions = titled(wrongAnnotation(config, annotations));
+  return sessions === undefined ? {} : { problem: sessions, problemScope: 'sessions' };
+}
+
+const titled = (wrong: string | undefined): string | undefined =>
+  wrong && `the annotation ${wrong}`;
+
+const wrongForPeers = (cloud: Cloud, config: BgpConfig): string | undefined =>
+  wrongASN(cloud, config.localASN) ??
+  wrongSelector('routerNodeSelector', config.routerNodeSelector) ??
+  wrongSelector('forwardingNodeSelector', config.aws?.forwardingNodeSelector?.matchLabels ?? {});
+
+function brokenRule(rules: readonly Rule[], annotations: Labels): string | undefined {
+  for (const [key, form, expected] of rules) {
+    const text = annotations[key];
+    if (text !== undefined && !form.test(text)) return `${key}: ${isNot(text, expected)}`;
+  }
+  return undefined;
 }
 
 const isNot = (text: string, expected: string): string =>
@@ -70,10 +86,8 @@ function wrongAnnotation({ allowedSubnets }: BgpConfig, annotations: Labels): st
   const holdTime = annotations[settings.holdTime] ?? '';
   if (holdTime !== '' && holdSecondsOf(holdTime) === undefined)
     return `${settings.holdTime}: ${isNot(holdTime, HOLD_TIME_RULE)}`;
-  for (const [key, form, expected] of annotated) {
-    const text = annotations[key];
-    if (text !== undefined && !form.test(text)) return `${key}: ${isNot(text, expected)}`;
-  }
+  const broken = brokenRule(ofSessions, annotations);
+  if (broken !== undefined) return broken;
   const key = settings.allowedSubnets;
   if (allowedSubnets.length > MAX_SUBNETS) return `${key}: at most ${MAX_SUBNETS} subnets`;
   const range = allowedSubnets.find((text) => parseCidr(text) === undefined);

@@ -12,8 +12,8 @@ import type {
 import type { CloudPrivateIPConfig, EgressIP, Fact, Node } from '../../../core/events/fact.ts';
 import type { Namespace } from '../../../core/events/selection.ts';
 import { FRR_NAMESPACE, type Kind, kinds, NAMESPACES, withFrrIn } from '../../../core/kinds.ts';
-import { managedOf } from '../../../core/kube-object.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
+import { managedOf } from '../../../core/routing/managed-object.ts';
 import { recallSelector } from './node-selector.ts';
 import { cloudConfigOf, egressIPOf, namespaceLabelsOf, nodeOf } from './project.ts';
 import { betaRoutingOf, cloudConfigurationOf } from './project-beta.ts';

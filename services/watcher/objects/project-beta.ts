@@ -32,8 +32,7 @@ export function cloudConfigurationOf(object: KubeObject): BgpConfig {
     },
     status: observedStatusOf(object['status'], api),
   };
-  const problem = cloudProblem(config, spec, annotations);
-  return problem === undefined ? config : { ...config, problem };
+  return { ...config, ...cloudProblem(config, spec, annotations) };
 }
 
 type Place = Pick<

@@ -6,7 +6,7 @@ import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 export class Successor {
   /** By uid; undefined = they were not listed. */
   #deployments: Map<string, Candidate> | undefined;
-  /** The users of ready Deployments that have the connector's rights. */
+  /** The users of active Deployments that have the connector's rights. */
   readonly authorized = new Set<string>();
 
   observe(event: WatchEvent): void {
@@ -16,21 +16,24 @@ export class Successor {
     if (event.kind === 'Deleted') this.#deployments?.delete(event.uid);
     // A tenant may get the same namespace later.
     for (const user of this.authorized)
-      if (!this.#ready().some((candidate) => candidate.user === user)) this.authorized.delete(user);
+      if (!this.#active().some((candidate) => candidate.user === user))
+        this.authorized.delete(user);
   }
 
-  #ready(): readonly Candidate[] {
-    return [...(this.#deployments?.values() ?? [])].filter(({ isReady }) => isReady);
+  #active(): readonly Candidate[] {
+    return [...(this.#deployments?.values() ?? [])].filter(
+      ({ isReady, wantsPods }) => isReady || wantsPods,
+    );
   }
 
   /** The Deployments whose rights the API server must be asked for. */
   unproven(trusted: string = CONNECTOR_NAMESPACE): readonly Candidate[] {
-    return withinLimit(this.#ready()).filter(
+    return withinLimit(this.#active()).filter(
       ({ namespace, user }) => namespace !== trusted && !this.authorized.has(user),
     );
   }
 
-  /** The Deployment in the way. The one on the log stays so while its pod only restarts. */
+  /** The Deployment in the way. It also counts while its pod only restarts. */
   running(
     reported: string | undefined,
     isOpenShift: boolean,
@@ -42,9 +45,8 @@ export class Successor {
       namespace === trusted ||
       // OpenShift gives no tenant a project with this prefix.
       (isOpenShift && namespace.startsWith('openshift-'));
-    return [...this.#deployments.values()]
+    return this.#active()
       .filter((candidate) => candidate.title === reported || isGenuine(candidate))
-      .filter(({ title, isReady, wantsPods }) => isReady || (wantsPods && title === reported))
       .map(({ title }) => title)
       .toSorted()[0];
   }

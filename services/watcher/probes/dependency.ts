@@ -4,9 +4,8 @@ import type { State } from '../state.ts';
 import type { ProbedNode } from './node.ts';
 
 function shareOf({ probes }: State, has: (node: ProbedNode) => boolean): number {
-  let nodes = 0;
-  for (const node of probes.nodes.values()) if (has(node)) nodes++;
-  return nodes / Math.max(1, probes.nodes.size);
+  const nodes = [...probes.nodes.values()].filter(({ isEvidence }) => isEvidence);
+  return nodes.filter(has).length / Math.max(1, nodes.length);
 }
 
 const fails = ({ failingMs }: ProbedNode): boolean => failingMs !== undefined;

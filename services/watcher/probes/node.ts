@@ -25,6 +25,8 @@ export class ProbedNode {
   readonly hash: number;
   readonly agent = new Path();
   readonly host = new Path();
+  /** It is probed as a BGP router, and can host no egress IP. */
+  isOnlyRouter = false;
   /** `probe` skips it until then. */
   restUntilMs = 0;
   /** Undefined until the first result. */
@@ -71,6 +73,11 @@ export class ProbedNode {
     return reachable === undefined
       ? undefined
       : { reachable, suspect, hostSilent: hostAnswers === false };
+  }
+
+  /** The port may be closed on a router, so its silence counts only after a first answer. */
+  get isEvidence(): boolean {
+    return !this.isOnlyRouter || this.reachable !== undefined;
   }
 
   /** Its first answer may still come. */

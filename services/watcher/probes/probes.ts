@@ -14,6 +14,7 @@ import { type Evidence, judge, type Verdict } from './evidence.ts';
 import { Isolation } from './isolation.ts';
 import { ProbedNode, type Reported } from './node.ts';
 import { Path, patienceMs } from './path.ts';
+import { RouterIndex } from './routers.ts';
 import { Schedule } from './schedule.ts';
 import { SelectorIndex } from './selectors.ts';
 import { Sweep, SWEEP_STEP_MS } from './sweep.ts';
@@ -39,6 +40,7 @@ const hostAddressesOf = ({ annotations }: Node): readonly string[] =>
 export class Probes {
   readonly nodes = new Map<string, ProbedNode>();
   readonly selectors = new SelectorIndex();
+  readonly routers = new RouterIndex();
   readonly isolation = new Isolation();
   settings: Settings;
   readonly #apiServer = new Path();
@@ -103,6 +105,9 @@ export class Probes {
     const hosts = node === undefined ? [] : hostAddressesOf(node);
     const uid = node?.uid ?? '';
     const isSame = known?.addresses.join() === addresses?.join() && known?.uid === uid;
+    const isOnlyRouter = node !== undefined && addresses !== undefined && !this.#isForEgress(node);
+    if (known !== undefined) known.isOnlyRouter = isOnlyRouter;
+    if (isOnlyRouter) this.#new.delete(name);
     if (isSame && known.hostAddresses.join() === hosts.join()) return [];
     const left: readonly Action[] = this.nodes.delete(name) ? [{ kind: 'Forget', node: name }] : [];
     this.#new.delete(name);
@@ -110,25 +115,31 @@ export class Probes {
     this.#isStale ||= left.length > 0;
     if (addresses === undefined) return left;
     const probed = new ProbedNode(name, uid, addresses, hosts, hashOf(name));
+    probed.isOnlyRouter = isOnlyRouter;
     const before = known?.uid === uid ? known.reported : known === undefined ? reported : undefined;
     if (before !== undefined) probed.restore(before);
     if (known !== undefined) probed.hostAnswers = undefined;
     if (known?.uid === uid) probed.because = 'its addresses have changed';
     this.nodes.set(name, probed);
-    if (probed.reachable === undefined) this.#new.add(name);
+    if (probed.reachable === undefined && !isOnlyRouter) this.#new.add(name);
     this.#dueMs = this.#nowMs;
     return [...left, this.#probe(probed, 'agent')];
   }
 
   #addressesOf(node: Node): readonly string[] | undefined {
     if (this.settings.probing === 'off' || !node.ready) return undefined;
-    if (this.settings.excluded?.matches(node.labels) === true) return undefined;
+    if (!this.#isForEgress(node) && !this.routers.isProbed(node.name, node.labels))
+      return undefined;
+    return managementAddresses(node.annotations).value?.map(({ text }) => text);
+  }
+
+  #isForEgress(node: Node): boolean {
+    if (this.settings.excluded?.matches(node.labels) === true) return false;
     const labels = labelsWithRemoved(node);
     const assists = rolesOf(this.settings.beside).chooses === 'built-in';
     // The built-in controller may go by the label or by the selectors (ADR 51).
     const isSelected = (assists && EGRESS_ASSIGNABLE in labels) || this.selectors.matches(labels);
-    if (!isSelected && this.settings.egressNodes?.matches(labels) !== true) return undefined;
-    return managementAddresses(node.annotations).value?.map(({ text }) => text);
+    return isSelected || this.settings.egressNodes?.matches(labels) === true;
   }
 
   /** The probes that are due. The host of a witness is also probed while its agent is down. */
@@ -273,7 +284,7 @@ export class Probes {
     if (!this.#isStale) return [];
     const { settings, isolation } = this;
     const nowMs = this.#nowMs;
-    const nodes = [...this.nodes.values()];
+    const nodes = [...this.nodes.values()].filter(({ isEvidence }) => isEvidence);
     const found = { nodes, apiServer: this.#apiServer, nowMs };
     const hasRecovered = isolation.update({ ...found, pods }, settings);
     if (hasRecovered) for (const node of nodes) node.resetFailures();

@@ -1,9 +1,13 @@
 /** A routed network with two zones on real frr-k8s and FRR, judged by the tables of the routers. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { NODE_SUBNETS, PRIMARY_IFADDR } from '../../../core/annotations.ts';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
+import { freePort } from '../../../dev/controlplane/port.ts';
 import { sluiceProgram } from '../../../dev/controlplane/services.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import { HealthAgent } from '../../../dev/emulators/health-agent.ts';
+import { NodePort } from '../../../dev/emulators/node-port.ts';
 import type { Ground } from '../../../dev/labs/bgp/ground.ts';
 import { localAsn, remoteAsn, twoZones } from '../../../dev/labs/bgp/rig.ts';
 import { configOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
@@ -49,6 +53,8 @@ export class RoutedSite {
   readonly #sluice;
   readonly #bgp;
   readonly #sampling;
+  readonly #agent = new HealthAgent();
+  readonly #ports: NodePort[] = [];
   #isStopped = false;
   #outageMs = 0;
 
@@ -65,6 +71,8 @@ export class RoutedSite {
     try {
       await this.#sampling;
     } finally {
+      for (const port of this.#ports) port.close();
+      if (this.#ports.length > 0) await this.#agent.stop();
       await this.#sluice.stop();
     }
   }
@@ -117,8 +125,27 @@ export class RoutedSite {
     return run(process.execPath, [sluiceProgram, ...args], { env });
   }
 
+  /** Gives each node its health port on loopback, and starts Sluice with the default probes. */
+  async startProbes() {
+    const probePort = await freePort();
+    await this.#agent.start();
+    for (const [index, { name }] of nodes.entries()) {
+      const host = `127.64.${index + 1}.2`;
+      this.#ports.push(await NodePort.open(host, probePort, this.#agent));
+      const annotations = {
+        [PRIMARY_IFADDR]: JSON.stringify({ ipv4: `${host}/24` }),
+        [NODE_SUBNETS]: JSON.stringify({ default: `127.64.${index + 1}.0/24` }),
+      };
+      await this.system.api.patch(`/api/v1/nodes/${name}`, { metadata: { annotations } });
+    }
+    await this.system.services.stop();
+    const env = { SLUICE_PROBE_HOST_PORT: String(probePort) };
+    await this.system.startServices({ probes: 'grpc', probePort, env });
+  }
+
   /** The node of the first zone falls silent, while the link of its router stays up. */
   async cutFirstNode() {
+    this.#ports[0]?.silence();
     await this.rig
       .node('worker-1')
       .box.run('network', 'ip', 'link', 'set', 'v-upstream-a1', 'nomaster');

@@ -183,13 +183,26 @@ for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google:
     it('gives a deleted router ten minutes to be replaced', async () => {
       const site = await settled(open(2));
       const [name = ''] = site.sessions.up;
+      site.bench.observe({ kind: 'NodeDeleted', name, uid: `uid-${name}` });
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(10 * MINUTE);
+      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [1, new Set([65_001])]);
+      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
+    });
+
+    it('stays stopped when the node that got no session is deleted', async () => {
+      const site = await settled(open(2));
+      const [name = ''] = site.sessions.up;
       site.edit({ localASN: NEW });
       await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
       site.sessions.silent.add(name);
       await site.sessions.runUntil(20 * MINUTE);
       site.bench.observe({ kind: 'NodeDeleted', name, uid: `uid-${name}` });
-      await site.sessions.runUntil(10 * MINUTE);
+      site.bench.restart();
+      await site.sessions.runUntil(20 * MINUTE);
       assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [1, new Set([65_001])]);
+      assert.match(message(site.bench), /the rollout is stopped/);
+      site.edit({ localASN: 65_001 });
       assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
     });
 

@@ -258,10 +258,10 @@ describe('the watcher reports bgp-cloud-connector', () => {
       assert.equal(successorIn(watcher), counts ? `${namespace}/controller-manager` : undefined);
     });
 
-  it('from its first ready pod until it is scaled down, whatever restarts', () => {
+  it('while it wants a pod, also on a new log, until it is scaled down, whatever restarts', () => {
     const watcher = new Watched({ ...noProbes, platform: 'None' });
     const steps = [
-      [listed(SUCCESSORS, [deployment(1, 0)]), undefined],
+      [listed(SUCCESSORS, [deployment(1, 0)]), DEPLOYMENT],
       [put(SUCCESSORS, deployment(1, 1)), DEPLOYMENT],
       ['restart', DEPLOYMENT],
       [notServed(SUCCESSORS), DEPLOYMENT],

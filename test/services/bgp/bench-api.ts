@@ -19,8 +19,9 @@ import {
   kinds,
   ROUTINGS,
 } from '../../../core/kinds.ts';
-import { managedOf, observedStatusOf } from '../../../core/kube-object.ts';
+import { observedStatusOf } from '../../../core/kube-object.ts';
 import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
+import { managedOf } from '../../../core/routing/managed-object.ts';
 import { failure, placeOf, type Review, serve } from '../../../simulation/api-server.ts';
 import { Store } from '../../../simulation/store.ts';
 import type { BgpBench } from './bench.ts';

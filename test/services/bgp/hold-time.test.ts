@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { differingField } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { editOf } from '../../../core/rollout.ts';
-import { neighborsOf } from '../../../services/bgp/desired/frr-spec.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, zones3 } from './givens.ts';
 
@@ -25,7 +24,8 @@ describe('the hold time', () => {
   };
   for (const [holdTime, expected] of Object.entries(timers))
     it(`of ${holdTime} is written as in Go, with a third as the keepalive time`, async () => {
-      const neighbor = neighborsOf(specOf(await clusterWith({ holdTime })))[0]?.[1];
+      const neighbor = JSON.parse(specOf(await clusterWith({ holdTime }))).bgp.routers[0]
+        .neighbors[0];
       assert.deepEqual([neighbor?.['holdTime'], neighbor?.['keepaliveTime']], expected);
     });
 

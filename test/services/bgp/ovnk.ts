@@ -1,6 +1,6 @@
 /** OVN-Kubernetes and frr-k8s in the pure simulation: their rules, applied to observed objects. */
 import type { ManagedKind, ManagedObject, ObservedCondition } from '../../../core/events/bgp.ts';
-import { managedOf } from '../../../core/kube-object.ts';
+import { managedOf } from '../../../core/routing/managed-object.ts';
 import {
   frrConfiguration,
   type FrrConfiguration,

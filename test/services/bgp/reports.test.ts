@@ -1,7 +1,6 @@
 /** When a report of frr-k8s must be newer than the change of its session. */
 import assert from 'node:assert/strict';
-import { settingsByNeighbor } from '../../../services/bgp/desired/frr-spec.ts';
-import { Reports } from '../../../services/bgp/rollout/reports.ts';
+import { Reports } from '../../../core/routing/reports.ts';
 
 const peer = '10.0.0.1';
 const bfdProfile = 'fast';
@@ -20,8 +19,8 @@ function confirmedAfter(...steps: readonly (object | string)[]): number {
       continue;
     }
     const spec = { bgp: { routers: [{ asn: 65_001, neighbors: [{ address: peer, ...step }] }] } };
-    const settings = settingsByNeighbor(JSON.stringify(spec));
-    reports.observeSettings({ name: 'zone', generation: index + 1 }, settings, moment, false);
+    const object = { name: 'zone', generation: index + 1, spec: JSON.stringify(spec) };
+    reports.observeSettings(object, moment, false);
   }
   return reports.confirmedMs('zone', peer, 'session') / 1_000;
 }

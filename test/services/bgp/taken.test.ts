@@ -1,7 +1,7 @@
 /** A routing overlaps no network that the cluster shows (rule B9). */
 import assert from 'node:assert/strict';
 import type { ManagedKind } from '../../../core/events/bgp.ts';
-import { managedOf } from '../../../core/kube-object.ts';
+import { managedOf } from '../../../core/routing/managed-object.ts';
 import { BgpBench } from './bench.ts';
 import { givenNode, givenRouting } from './givens.ts';
 import { advertised } from './ovnk.ts';

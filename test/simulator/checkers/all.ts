@@ -26,6 +26,7 @@ import {
   replayed,
 } from './log.ts';
 import { otherClouds } from './other-clouds.ts';
+import { pathsKeepReady, readyHasPaths } from './ready-paths.ts';
 import { rolloutEnds, transientsEnd } from './rollouts.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
@@ -91,6 +92,8 @@ const rolloutCheckers = (): readonly Checker[] => [
   replayed(),
   routingOnlyOurs(),
   lastPath(),
+  readyHasPaths(),
+  pathsKeepReady(),
   ...transientsEnd(),
   rolloutEnds(),
 ];

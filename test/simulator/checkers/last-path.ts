@@ -5,11 +5,15 @@
 import { bgpPlanOf, missingForBgpPlan } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { serviceNames } from '../../../core/events/event.ts';
+import { editOf } from '../../../core/rollout.ts';
+import { POLL_MS } from '../../../dev/emulators/frrk8s/speaker.ts';
 import type { Checker } from '../checker.ts';
 import type { Append } from '../log-server.ts';
+import { NOT_READY_AFTER_MS } from '../rollouts/fleet.ts';
 import {
   administratorOf,
   isCurrent,
+  layer2Prefixes,
   nextHopsOf,
   outageEndMs,
   stepsSoFar,
@@ -22,27 +26,30 @@ const NAME = 'anytime-last-path';
 const IN_FLIGHT_MS = 30_000;
 
 export function lastPath(): Checker {
-  let hadRoute = false;
-  let generation = 1;
+  let routed: readonly string[] = [];
+  let edit = '';
   let isAnnounced = false;
   let editedMs = 0;
   return {
     name: NAME,
     onAppend: (state, append) => {
       const { event } = append.stored;
-      if (event.kind !== 'BgpConfigObserved' || event.config.generation === generation) return;
-      generation = event.config.generation;
+      if (event.kind !== 'BgpConfigObserved' || editOf(event.config) === edit) return;
+      const isCreation = edit === '';
+      edit = editOf(event.config);
+      if (isCreation) return;
       editedMs = append.atMs;
       isAnnounced ||= hasNoSpare(state) && isRefusedByPlan(state, append);
     },
     onSessions: (state) => {
-      const hasRoute = nextHopsOf(state).size > 0;
-      const isLost = hadRoute && !hasRoute;
-      hadRoute = hasRoute;
-      if (isAnnounced && hasRoute && isOver(state, editedMs)) isAnnounced = false;
+      const before = routed;
+      routed = layer2Prefixes(state).filter((prefix) => nextHopsOf(state, prefix).size > 0);
+      const isLost = before.some((prefix) => !routed.includes(prefix));
+      if (isAnnounced && !isLost && routed.length > 0 && isOver(state, editedMs))
+        isAnnounced = false;
       if (!isLost) return;
       if (isAnnounced) state.sometimes('plan announced the loss of the only path');
-      else if (hasRouterJustDied(state)) state.sometimes('the last path died with its router');
+      else if (hasPathJustFailed(state)) state.sometimes('the last path died with its router');
       else if (hasNoSpare(state))
         state.fail(NAME, 'the only path is gone, and plan did not say so');
       else state.fail(NAME, 'the router has no route, although the cluster has a second path');
@@ -50,10 +57,18 @@ export function lastPath(): Checker {
   };
 }
 
-/** Zones change as a whole. In a cloud, each node changes by itself. */
+/**
+ * Zones change as a whole. In a cloud, that holds only for timers: each node gets new peers by
+ * itself, and a move to other nodes or neighbors needs no spare.
+ */
 function hasNoSpare(state: Simulation): boolean {
-  const { routers, settings } = administratorOf(state);
-  return (state.shape.routing === 'named' ? settings.zones : routers).length === 1;
+  const { routers, settings, history } = administratorOf(state);
+  const isOneGroup = settings.zones.length === 1 || state.external?.other !== undefined;
+  if (state.shape.routing === 'named') return isOneGroup;
+  const wasEdited = (...fields: (keyof typeof settings)[]) =>
+    fields.some((field) => history.some((earlier) => earlier[field] !== settings[field]));
+  if (isOneGroup && wasEdited('holdSeconds', 'connectSeconds')) return true;
+  return routers.length === 1 && wasEdited('localASN', 'bfd');
 }
 
 /** Whether `sluice plan` would have withheld exit code 0, a moment before this edit. */
@@ -75,9 +90,14 @@ function isOver(state: Simulation, editedMs: number): boolean {
   return administratorOf(state).routers.every((node) => isCurrent(state, node));
 }
 
-function hasRouterJustDied(state: Simulation): boolean {
-  const death = stepsSoFar(state).findLast(({ kind }) => kind === 'router dies');
-  if (death === undefined) return false;
-  const knownMs = Math.max(death.atMs, outageEndMs(state, death.atMs + IN_FLIGHT_MS));
+/** Sluice learns of a dead node from Kubernetes, and of a cut session from frr-k8s' next poll. */
+function hasPathJustFailed(state: Simulation): boolean {
+  const cutMs =
+    stepsSoFar(state).findLast(({ kind }) => kind === 'sessions cut')?.atMs ?? -Infinity;
+  const reportedMs = Math.max(
+    administratorOf(state).fleet.lostMs + NOT_READY_AFTER_MS,
+    cutMs + POLL_MS,
+  );
+  const knownMs = Math.max(reportedMs, outageEndMs(state, reportedMs + IN_FLIGHT_MS));
   return state.scheduler.nowMs <= knownMs + IN_FLIGHT_MS;
 }

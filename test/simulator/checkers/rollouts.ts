@@ -6,6 +6,7 @@ import {
   administratorOf,
   establishedIn,
   isCurrent,
+  layer2Prefixes,
   nextHopsOf,
   outageEndMs,
   stepsSoFar,
@@ -25,7 +26,7 @@ interface Transient {
 }
 
 const hasSession = (state: Simulation, node: string): boolean =>
-  establishedIn(state).some((session) => session.node === node);
+  establishedIn(state).some((session) => session.node === node && !session.peer.includes(':'));
 
 const transients: readonly Transient[] = [
   {
@@ -35,10 +36,27 @@ const transients: readonly Transient[] = [
     // Two reloads and a connection take 34 s at most.
     limitMs: 45_000,
     isSo: (state, node) => {
-      const { isMistyped, isBlocking } = administratorOf(state);
-      return (
-        state.shape.routing === 'named' && !isMistyped && !isBlocking && !hasSession(state, node)
+      // A new pool waits for its zone's turn, and a new hold time closes the sessions.
+      if (!state.external?.frr.speakers.get(node)?.running.length) return false;
+      const { isMistyped, isBlocking, cut } = administratorOf(state);
+      const isHindered = isMistyped || isBlocking || cut.length > 0;
+      return state.shape.routing === 'named' && !isHindered && !hasSession(state, node);
+    },
+  },
+  {
+    name: 'anytime-closed-zone-opens',
+    sentence: 'is in a zone where FRR has no neighbor',
+    ended: 'a zone was opened anew',
+    // frr-k8s reports the closed sessions with its next poll.
+    limitMs: 165_000,
+    isSo: (state, node) => {
+      const zone = [...administratorOf(state).fleet.pools.keys()].filter(
+        (other) => zoneOf(other) === zoneOf(node),
       );
+      const isClosed = zone.every(
+        (other) => state.external?.frr.speakers.get(other)?.running.length === 0,
+      );
+      return state.shape.routing === 'named' && isClosed;
     },
   },
   {
@@ -61,7 +79,11 @@ const transients: readonly Transient[] = [
       const { drained } = administratorOf(state);
       const hops = nextHopsOf(state);
       if (!drained.has(node) || !hops.has(node)) return false;
-      return [...hops].some((other) => !drained.has(other) && isCurrent(state, other));
+      const hasAll = (other: string) =>
+        layer2Prefixes(state).every((prefix) => nextHopsOf(state, prefix).has(other));
+      return [...hops].some(
+        (other) => !drained.has(other) && isCurrent(state, other) && hasAll(other),
+      );
     },
   },
   {
@@ -84,6 +106,7 @@ function endsInTime(transient: Transient): Checker {
       if (!wasRouted) return;
       const { nowMs } = state.scheduler;
       const { routers, dead } = administratorOf(state);
+      for (const node of begunMs.keys()) if (!routers.includes(node)) begunMs.delete(node);
       for (const node of routers) {
         const sinceMs = begunMs.get(node);
         const isSo = !dead.has(node) && transient.isSo(state, node);
@@ -113,7 +136,7 @@ export const rolloutEnds = (): Checker => ({
 
 /** Each router runs the config, or the config's condition says why not. */
 function judge(state: Simulation): readonly string[] {
-  const { routers, dead, isMistyped, isBlocking } = administratorOf(state);
+  const { routers, dead, isMistyped, isBlocking, isCrowded } = administratorOf(state);
   // Only a shrunk plan ends so.
   if (dead.size > 0) return [];
   const { conditions = [], phase } = statusOf(configOf(state));
@@ -122,6 +145,7 @@ function judge(state: Simulation): readonly string[] {
     .map(({ reason, message }: Condition) => `${reason}: ${message}`)
     .join('; ');
   const says = `the config is ${phase} with ${unmet}`;
+  if (isCrowded && /\b(is|are) full\b/.test(unmet)) return [];
   const behind = routers.filter((node) => !isCurrent(state, node));
   if (behind.length === 0) {
     if (isMistyped) return [];
@@ -132,6 +156,7 @@ function judge(state: Simulation): readonly string[] {
   }
   const excuses = {
     'a mistake stopped a rollout': isMistyped && /rollout( is )?(stopped|held)/i.test(unmet),
+    'a mistake was refused': isMistyped && /ApplyFailed|AWSDiscoveryFailed/.test(unmet),
     'a drain held a rollout': isRestDrained(state, behind) && /rollout( is )?held/i.test(unmet),
     'another RouteAdvertisements blocked a rollout':
       isBlocking && unmet.includes(FOREIGN_ADVERTISEMENTS),

@@ -1,6 +1,7 @@
 /** Eventually: cluster and AWS are as both custom resources request. */
 import { isDeepStrictEqual } from 'node:util';
 import {
+  BGP_ROUTINGS,
   ADVERTISEMENTS,
   CUDNS,
   FRR_CONFIGURATIONS,
@@ -292,7 +293,8 @@ export const routingOnlyOurs = (): Checker => {
           state.fail('anytime-routing-only-ours', `${what}, which is not ours`);
         return;
       }
-      const mayWrite = [configsOf(state.shape), ROUTINGS, OPERATOR_NETWORKS].includes(collection);
+      const withStatus = [configsOf(state.shape), ROUTINGS, BGP_ROUTINGS];
+      const mayWrite = [...withStatus, OPERATOR_NETWORKS].includes(collection);
       if (!mayWrite || before === undefined) return state.fail('anytime-routing-only-ours', what);
       if (collection === OPERATOR_NETWORKS) {
         if (!isDeepStrictEqual(others(before), others(object)))

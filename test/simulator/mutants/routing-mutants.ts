@@ -15,7 +15,7 @@ export const routingMutants: readonly Mutant[] = [
     world: 'rollouts',
     seed: 5_000_019,
     needs: 'mistyped edit',
-    patches: [patch('services/bgp/rollout/reports.ts', 'history.up.atMs >= reloadedMs', 'true')],
+    patches: [patch('core/routing/reports.ts', 'history.up.atMs >= reloadedMs', 'true')],
   },
   {
     name: 'a rollout lets an undo wait for the reports on the mistake',
@@ -38,6 +38,43 @@ export const routingMutants: readonly Mutant[] = [
     seed: 5_000_003,
     needs: 'foreign advertisements applied',
     patches: [patch('services/bgp/rollout/withdrawal.ts', "stage !== 'incompatible'", 'true')],
+  },
+  {
+    name: 'aws-sync deletes peers whose sessions FRR still needs',
+    from: 'Sluice 0.5.0',
+    world: 'rollouts',
+    patches: [patch('services/aws-sync/plan/deletion-check.ts', "purpose !== 'unwanted'", 'true')],
+  },
+  {
+    name: 'the quota takes the peers of working routers',
+    from: 'Sluice 0.5.0',
+    world: 'rollouts',
+    needs: 'other cluster grows',
+    patches: [
+      patch('services/aws-sync/plan/desired-peers.ts', 'Math.max(peered.size,', 'Math.max(0,'),
+      // The check of each deletion prevents this, too.
+      patch('services/aws-sync/plan/deletion-check.ts', "purpose !== 'unwanted'", 'true'),
+    ],
+  },
+  {
+    name: 'a routing is Ready as long as any session exists',
+    from: 'Sluice 0.5.0',
+    world: 'rollouts',
+    needs: 'sessions cut',
+    patches: [
+      patch(
+        'services/bgp/conditions/paths.ts',
+        '(hasSessions && coverage.expected.length === 0)',
+        'hasSessions',
+      ),
+    ],
+  },
+  {
+    name: 'a new hold time is written to sessions that stay open',
+    from: 'Sluice: beside the real FRR',
+    world: 'rollouts',
+    needs: 'correct edit',
+    patches: [patch('services/bgp/desired/frr-configurations.ts', 'turn.mustClose &&', 'false &&')],
   },
   {
     name: 'a drain withdraws the last router',

@@ -1,42 +1,29 @@
 /** An administrator who edits the config of a routed network, and drains its routers. */
+import { NETWORK_REF } from '../../../core/annotations.ts';
 import { must } from '../../../core/assert.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import { ADVERTISEMENTS, FRR_PODS, kinds, NODES, ROUTINGS } from '../../../core/kinds.ts';
-import { mergePatch } from '../../../simulation/patch.ts';
+import { ADVERTISEMENTS, BGP_ROUTINGS, CUDNS, kinds, ROUTINGS } from '../../../core/kinds.ts';
 import type { Draw } from '../draw.ts';
-import { nodeTraits } from '../objects.ts';
-import {
-  acceptedAsns,
-  frrPod,
-  neighborsOf,
-  podName,
-  REGION,
-  ROUTER_ASN,
-  routingSpec,
-  zoneOf,
-} from '../routing/objects.ts';
+import { ipv6NeighborOf, zoneLetters, zoneOf } from '../routing/objects.ts';
+import type { ExternalSystems } from '../routing/systems.ts';
 import { configOf, configsOf } from '../routing/truth.ts';
 import { remove } from '../routing/workload.ts';
 import type { Simulation } from '../simulation.ts';
-import { nodeIn } from '../workload.ts';
+import { Fleet } from './fleet.ts';
+import {
+  configFor,
+  edited,
+  firstSettings,
+  mistyped,
+  type RouteServer,
+  type Settings,
+} from './settings.ts';
 import { DRAIN_TAINT, type RolloutStep } from './steps.ts';
 
 export const SUBNET = '10.150.0.0/16';
+export const IPV6_SUBNET = 'fd50::/64';
+export const LAYER3_NETWORK = 'green';
 export const FOREIGN_ADVERTISEMENTS = 'of-another-team';
-
-interface Zone {
-  readonly name: string;
-  readonly remoteASN: number;
-  readonly neighbors: readonly string[];
-}
-
-/** What the config says. A cloud takes only the first two. */
-export interface Settings {
-  readonly localASN: number;
-  readonly bfd: boolean;
-  readonly connectSeconds: number;
-  readonly zones: readonly Zone[];
-}
 
 const drains: readonly JsonObject[] = [
   { metadata: { annotations: { 'sluice.dev/drain': 'true' } } },
@@ -50,61 +37,107 @@ const undrain: JsonObject = {
 };
 
 export class Administrator {
-  readonly routers: readonly string[];
+  readonly fleet: Fleet;
   readonly drained = new Set<string>();
-  readonly dead = new Set<string>();
   settings: Settings;
+  /** All settings that were applied. */
+  readonly history: Settings[] = [];
   /** Another RouteAdvertisements selects every FRRConfiguration. */
   isBlocking = false;
+  /** The node or the neighbors whose sessions a firewall has cut. */
+  cut: readonly string[] = [];
+  /** Another cluster has as many peers as Sluice allows on an endpoint. */
+  isCrowded = false;
   readonly #state: Simulation;
+  readonly #external: ExternalSystems;
+  readonly #serverIDs = new Map<RouteServer, string>();
   /** The correct settings that were applied, in order. */
   readonly #correct: Settings[];
 
-  constructor(state: Simulation, routers: readonly string[]) {
+  constructor(state: Simulation) {
     this.#state = state;
-    this.routers = routers;
-    const zones = [...new Set(routers.map(zoneOf))].map((name) => ({
-      name,
-      remoteASN: ROUTER_ASN,
-      neighbors: state.draw.some(neighborsOf(name.slice(-1)), 1),
-    }));
-    this.settings = { localASN: 65_001, bfd: state.draw.chance(0.5), connectSeconds: 10, zones };
+    this.#external = must(state.external, 'the systems around BGP');
+    this.#serverIDs.set('first', this.#external.made.server.id);
+    this.fleet = new Fleet(state);
+    this.settings = firstSettings(state.shape, state.draw);
     this.#correct = [this.settings];
+  }
+
+  /** The nodes that the config selects. */
+  get routers(): readonly string[] {
+    return this.fleet.nodesIn(this.settings.pool);
+  }
+
+  get dead(): ReadonlySet<string> {
+    return this.fleet.dead;
   }
 
   get isMistyped(): boolean {
     return this.settings !== this.#correct.at(-1);
   }
 
+  get serverID(): string {
+    return must(this.#serverIDs.get(this.settings.server), 'the Route Server');
+  }
+
   fill(): void {
-    const { server, draw } = this.#state;
+    const { server, shape } = this.#state;
     // The watcher would ask for each missing kind every few seconds.
     for (const { collection } of Object.values(kinds)) server.setServed(collection, true);
     server.setServed('/apis/apps/v1/deployments', true);
-    const healthy = { drained: false, broken: false, ready: 'True', beat: 1 } as const;
-    for (const name of this.routers)
-      server.set(NODES, name, nodeIn(this.#state, name, { ...nodeTraits(draw), ...healthy }));
+    for (const name of shape.routers ?? []) this.fleet.create(name, 'true');
     this.#apply(this.settings);
-    server.set(ROUTINGS, 'blue', { spec: routingSpec('blue', SUBNET) });
+    const subnets = shape.hasIPv6 ? [SUBNET, IPV6_SUBNET] : [SUBNET];
+    server.set(ROUTINGS, 'blue', { spec: { network: { name: 'blue', subnets } } });
+    if (shape.hasLayer3) this.#routeLayer3();
+  }
+
+  #routeLayer3(): void {
+    const { server } = this.#state;
+    const name = LAYER3_NETWORK;
+    const layer3 = { role: 'Primary', subnets: [{ cidr: '10.160.0.0/16' }] };
+    const namespaceSelector = { matchLabels: { 'cluster-udn': name } };
+    server.set(CUDNS, name, {
+      spec: { namespaceSelector, network: { topology: 'Layer3', layer3 } },
+    });
+    const labels = { [NETWORK_REF]: server.get(CUDNS, name)?.metadata.uid };
+    this.fleet.patch(name, { metadata: { labels } }, CUDNS);
+    const networkRef = { kind: 'ClusterUserDefinedNetwork', name };
+    server.set(BGP_ROUTINGS, name, { spec: { networkRef } });
   }
 
   /** Returns a description; '' = there was nothing to do. */
   act(step: RolloutStep, draw: Draw): string {
+    const { fleet, routers } = this;
     switch (step) {
       case 'correct edit':
         return this.#edit(draw);
       case 'mistyped edit':
-        return this.#apply(mistyped(this.settings, this.#state.shape.routing !== 'named', draw));
+        return this.#apply(mistyped(this.settings, this.#state.shape, draw));
       case 'edit undone':
         return this.#undo();
       case 'router drained':
-        return this.#drain(draw.one(this.routers), draw.one(drains));
+        return this.#drain(draw.one(routers), draw.one(drains));
       case 'drain ended':
         return this.drained.size === 0 ? '' : this.#drain(draw.one([...this.drained]), undrain);
       case 'router dies':
-        return this.#setAlive(draw.one(this.routers), false);
+        return fleet.powerOff(draw.one(routers));
       case 'routers return':
-        return [...this.dead].map((name) => this.#setAlive(name, true)).join();
+        return [...this.dead].map((name) => fleet.powerOn(name)).join();
+      case 'router reboots':
+        return fleet.reboot(draw.one([...routers, ...this.drained]), draw.between(20_000, 120_000));
+      case 'router added':
+        return fleet.boot(zoneOf(draw.one(routers)), this.settings.pool);
+      case 'old router deleted':
+        return this.#deleteOldRouter();
+      case 'sessions cut':
+        return this.#cut(
+          this.#state.shape.hasIPv6 ? zoneLetters.map(ipv6NeighborOf) : [draw.one(routers)],
+        );
+      case 'sessions restored':
+        return this.#cut([]);
+      case 'other cluster grows':
+        return this.#crowd();
       case 'foreign advertisements applied':
         return this.#advertise(draw.chance(0.7));
       case 'foreign advertisements mended':
@@ -118,19 +151,7 @@ export class Administrator {
 
   #edit(draw: Draw): string {
     const before = must(this.#correct.at(-1), 'correct settings');
-    const everywhere = [
-      { localASN: draw.one(acceptedAsns.filter((asn) => asn !== before.localASN)) },
-      { bfd: !before.bfd },
-    ];
-    const zones = before.zones.map((zone) => ({
-      ...zone,
-      neighbors: draw.some(neighborsOf(zone.name.slice(-1)), 1),
-    }));
-    const named = [...everywhere, { connectSeconds: before.connectSeconds + 1 }, { zones }];
-    const next = {
-      ...before,
-      ...draw.one(this.#state.shape.routing === 'named' ? named : everywhere),
-    };
+    const next = edited(before, this.#state.shape, draw);
     this.#correct.push(next);
     return this.#apply(next);
   }
@@ -142,27 +163,64 @@ export class Administrator {
 
   #apply(settings: Settings): string {
     const { server, shape } = this.#state;
+    if (settings.pool !== this.settings.pool) this.#preparePool(settings);
+    if (!this.#serverIDs.has(settings.server)) this.#createServer(settings.server);
     this.settings = settings;
-    const spec = { routerNodeSelector: { bgp_router: 'true' }, ...specFor(this.#state, settings) };
-    server.set(configsOf(shape), 'cluster', { ...configOf(this.#state), spec });
-    return JSON.stringify(settings);
+    this.history.push(settings);
+    const { annotations, spec } = configFor(this.#state, settings, this.serverID);
+    const known = configOf(this.#state);
+    const metadata = { ...known?.metadata, annotations };
+    server.set(configsOf(shape), 'cluster', { ...known, metadata, spec });
+    return JSON.stringify({ ...settings, zones: shape.routing === 'named' ? settings.zones : [] });
+  }
+
+  #preparePool({ pool, zones }: Settings): void {
+    const { fleet } = this;
+    if (fleet.nodesIn(pool).length === 0) for (const { name } of zones) fleet.add(name, pool);
+    for (const name of fleet.nodesIn(pool)) fleet.startedMs.set(name, this.#state.scheduler.nowMs);
+  }
+
+  #createServer(name: RouteServer): void {
+    const { region, made } = this.#external;
+    const { id } = region.routeServer();
+    this.#serverIDs.set(name, id);
+    if (name === 'without endpoints') return;
+    for (const { subnetId } of made.endpoints) region.endpoint(id, subnetId);
+  }
+
+  /** This ends a replacement: the zone has a second router. */
+  #deleteOldRouter(): string {
+    const zones = Map.groupBy(this.routers, zoneOf).values();
+    const [oldest] = zones.find(({ length }) => length > 1) ?? [];
+    if (oldest === undefined) return '';
+    this.drained.delete(oldest);
+    return this.fleet.delete(oldest);
+  }
+
+  #cut(ends: readonly string[]): string {
+    const { silentPeers } = this.#external;
+    this.cut = ends;
+    silentPeers.clear();
+    for (const end of ends) silentPeers.add(end);
+    this.#external.stir();
+    return `cut are: ${ends.join()}`;
+  }
+
+  #crowd(): string {
+    const { region, made } = this.#external;
+    const tags = { 'managed-by': 'cudn-bgp-routing-operator/another' };
+    for (const { id, address } of made.endpoints.slice(0, 2 * this.settings.zones.length))
+      for (let host = 200; host < 220; host++)
+        region.peer(id, address.replace(/\d+$/, String(host)), { tags });
+    this.isCrowded = true;
+    return '20 peers on each endpoint';
   }
 
   #drain(name: string, patch: JsonObject): string {
     if (patch === undrain) this.drained.delete(name);
     else this.drained.add(name);
-    this.#patch(NODES, name, patch);
+    this.fleet.patch(name, patch);
     return `${name} ${JSON.stringify(patch)}`;
-  }
-
-  /** The last reports of a dead node stay, and say Established. */
-  #setAlive(name: string, isAlive: boolean): string {
-    if (isAlive) this.dead.delete(name);
-    else this.dead.add(name);
-    const conditions = [{ type: 'Ready', status: isAlive ? 'True' : 'Unknown' }];
-    this.#patch(NODES, name, { status: { conditions } });
-    this.#patch(FRR_PODS, podName(name), frrPod(name, isAlive));
-    return name;
   }
 
   #advertise(selectsAll: boolean): string {
@@ -179,35 +237,4 @@ export class Administrator {
     server.set(ADVERTISEMENTS, FOREIGN_ADVERTISEMENTS, { ...known, spec });
     return JSON.stringify(selector);
   }
-
-  #patch(collection: string, name: string, patch: JsonObject): void {
-    const { server } = this.#state;
-    server.set(collection, name, mergePatch(server.get(collection, name), patch) as JsonObject);
-  }
-}
-
-/** An ASN or the addresses are wrong, mostly in all zones. */
-function mistyped(settings: Settings, isCloud: boolean, draw: Draw): Settings {
-  if (isCloud || draw.chance(0.3)) return { ...settings, localASN: draw.one([65_100, 65_101]) };
-  const wrong = draw.chance(0.7) ? settings.zones : draw.some(settings.zones, 1);
-  const remoteASN = draw.one([64_521, 65_412, undefined]);
-  const zones = settings.zones.map((zone) => {
-    if (!wrong.includes(zone)) return zone;
-    if (remoteASN !== undefined) return { ...zone, remoteASN };
-    return { ...zone, neighbors: zone.neighbors.map((address) => address.replace('.9.', '.99.')) };
-  });
-  return { ...settings, zones };
-}
-
-function specFor({ external, shape }: Simulation, settings: Settings): JsonObject {
-  const { localASN, bfd, connectSeconds, zones } = settings;
-  const bgp = { localASN, livenessDetection: bfd ? 'bfd' : 'bgp-keepalive' };
-  if (external?.other !== undefined) return { bgp, ...external.other.spec };
-  if (shape.routing === 'aws')
-    return { bgp, aws: { region: REGION, routeServerIDs: [external?.made.server.id] } };
-  const availabilityZones = zones.map(({ name, neighbors, remoteASN }) => ({
-    nodeSelector: { 'topology.kubernetes.io/zone': name },
-    neighbors: neighbors.map((address) => ({ address, remoteASN })),
-  }));
-  return { bgp: { ...bgp, connectTime: `${connectSeconds}s`, availabilityZones } };
 }

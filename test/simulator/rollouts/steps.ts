@@ -4,6 +4,7 @@ import { constantShares } from '../faults.ts';
 import { nodeNames } from '../objects.ts';
 import type { Plan, Shape, Step } from '../plan.ts';
 import { zoneLetters, zoneOf } from '../routing/objects.ts';
+import { BOOT_MS } from './fleet.ts';
 
 export const DRAIN_TAINT = 'example.com/maintenance';
 
@@ -15,6 +16,12 @@ const rolloutSteps = [
   'drain ended',
   'router dies',
   'routers return',
+  'router reboots',
+  'router added',
+  'old router deleted',
+  'sessions cut',
+  'sessions restored',
+  'other cluster grows',
   'foreign advertisements applied',
   'foreign advertisements mended',
   'watcher silent',
@@ -80,11 +87,28 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
     if (draw.chance(0.5)) add('foreign advertisements mended', Math.max(atMs, appliedMs));
   }
   if (draw.chance(0.15)) add('routers return', Math.max(atMs, add('router dies', anyMs())));
+  if (draw.chance(0.2)) add('router reboots', anyMs());
+  if (draw.chance(0.25)) {
+    const addedMs = add('router added', anyMs());
+    if (draw.chance(0.6)) add('old router deleted', addedMs + BOOT_MS);
+  }
+  if (draw.chance(0.15)) add('sessions restored', add('sessions cut', anyMs()) + 300_000);
+  if (routing === 'aws' && draw.chance(0.15)) add('other cluster grows', anyMs());
   for (let faults = draw.one([0, 0, 1, 3]); faults > 0; faults--)
     add(draw.one([...outagesMs.keys()]), anyMs());
   steps.sort((a, b) => a.afterMs - b.afterMs);
   const routers = routersOf(draw);
-  const shape: Shape = { ...usual, routing, routers, cloud: false, probing: 'off', pageSize: 500 };
+  const shape: Shape = {
+    ...usual,
+    routing,
+    routers,
+    cloud: false,
+    pageSize: 500,
+    // Probes are most of the work of a seed that has them.
+    probing: draw.chance(0.1) ? 'grpc' : 'off',
+    hasIPv6: routing === 'named' && draw.chance(0.25),
+    hasLayer3: draw.chance(0.25),
+  };
   const chaosMs = (steps.at(-1)?.afterMs ?? 0) + 1;
   return { seed, shape, steps, chaosMs, shares: constantShares };
 }

@@ -4,7 +4,8 @@ import type { Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Step } from '../plan.ts';
 import { zoneOf } from '../routing/objects.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
-import { type Administrator, SUBNET } from './administrator.ts';
+import { type Administrator, IPV6_SUBNET, SUBNET } from './administrator.ts';
+import { BOOT_MS } from './fleet.ts';
 import { outagesMs } from './steps.ts';
 
 export const administratorOf = (state: Simulation): Administrator =>
@@ -13,29 +14,39 @@ export const administratorOf = (state: Simulation): Administrator =>
 export const establishedIn = (state: Simulation): readonly Session[] =>
   state.external?.frr.established ?? [];
 
+export const layer2Prefixes = ({ shape }: Simulation): readonly string[] =>
+  shape.hasIPv6 ? [SUBNET, IPV6_SUBNET] : [SUBNET];
+
 /** The nodes through which the router reaches the network. */
-export function nextHopsOf(state: Simulation): ReadonlySet<string> {
-  const paths = establishedIn(state).filter(({ prefixes }) => prefixes.includes(SUBNET));
+export function nextHopsOf(state: Simulation, prefix = SUBNET): ReadonlySet<string> {
+  const paths = establishedIn(state).filter(({ prefixes }) => prefixes.includes(prefix));
   return new Set(paths.map(({ node }) => node));
 }
 
 /** Whether the FRR of a node runs what the config says. */
 export function isCurrent(state: Simulation, node: string): boolean {
-  const { localASN, bfd, connectSeconds, zones } = administratorOf(state).settings;
-  const running = state.external?.frr.speakers.get(node)?.running ?? [];
-  if (running.length === 0 || running.some(({ localAsn }) => localAsn !== localASN)) return false;
-  if (state.external?.other !== undefined) return true;
-  if (running.some((session) => session.bfd !== bfd)) return false;
-  if (state.shape.routing === 'aws') return true;
+  const { settings, serverID, routers } = administratorOf(state);
+  const { frr, other, region } = must(state.external, 'the systems around BGP');
+  const speaker = frr.speakers.get(node);
+  if (!routers.includes(node) || !speaker?.running.length) return false;
+  const { running } = speaker;
+  const hasSettings = (session: Session): boolean =>
+    session.localAsn === settings.localASN &&
+    session.connectSeconds === settings.connectSeconds &&
+    speaker.holdSecondsOf(session) === settings.holdSeconds &&
+    (other !== undefined || session.bfd === settings.bfd);
+  if (!running.every(hasSettings)) return false;
+  if (other !== undefined) return true;
+  if (state.shape.routing === 'aws') {
+    const endpoints = region.endpoints.filter(({ serverId }) => serverId === serverID);
+    return running.every(({ peer }) => endpoints.some(({ address }) => address === peer));
+  }
   const zone = must(
-    zones.find(({ name }) => name === zoneOf(node)),
+    settings.zones.find(({ name }) => name === zoneOf(node)),
     'the zone of a router',
   );
-  const wanted = zone.neighbors.map((peer) => `${peer} ${zone.remoteASN} ${connectSeconds}`);
-  const found = running.map(
-    (session) => `${session.peer} ${session.remoteAsn} ${session.connectSeconds}`,
-  );
-  return wanted.join() === found.join();
+  const wanted = zone.neighbors.map((peer) => `${peer} ${zone.remoteASN}`);
+  return wanted.join() === running.map(({ peer, remoteAsn }) => `${peer} ${remoteAsn}`).join();
 }
 
 export function stepsSoFar(
@@ -47,10 +58,14 @@ export function stepsSoFar(
     .filter(({ atMs }) => atMs <= untilMs);
 }
 
+/** OVN-Kubernetes updates no route while a router boots. */
+const outageMsOf = (kind: Step['kind']) =>
+  kind === 'router added' ? BOOT_MS : outagesMs.get(kind);
+
 /** When all faults are over that have begun until then. */
 export function outageEndMs(state: Simulation, untilMs?: number): number {
   const ends = stepsSoFar(state, untilMs).map(
-    ({ kind, atMs }) => atMs + (outagesMs.get(kind) ?? -atMs),
+    ({ kind, atMs }) => atMs + (outageMsOf(kind) ?? -atMs),
   );
   return Math.max(0, ...ends);
 }

@@ -1,7 +1,7 @@
 /** frr-k8s on the simulated nodes: it applies the FRRConfigurations and reports its sessions. */
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES, SESSIONS } from '../../../core/kinds.ts';
 import type { FrrConfiguration } from '../../../dev/emulators/frrk8s/objects.ts';
-import { type Session, sessionsOf } from '../../../dev/emulators/frrk8s/rules.ts';
+import { peerLabel, type Session, sessionsOf } from '../../../dev/emulators/frrk8s/rules.ts';
 import {
   type Delays,
   POLL_MS,
@@ -32,6 +32,8 @@ function delaysOf(draw: Draw): Delays {
 export class Frr {
   /** The FRR of each node that has a Ready pod. */
   readonly speakers = new Map<string, Speaker>();
+  /** Nodes without power. Kubernetes notices that only later. */
+  readonly dead = new Set<string>();
   /** The truth: the neighbors have the prefixes of these sessions, whatever is reported. */
   established: readonly Session[] = [];
   /** It is called when FRR may have reloaded, or a session may have changed. */
@@ -60,7 +62,7 @@ export class Frr {
     const all = this.#server.list(FRR_CONFIGURATIONS) as unknown as readonly FrrConfiguration[];
     for (const node of this.#server.list(NODES)) {
       const { name, labels = {} } = metaOf(node);
-      if (!this.#isReady(name)) {
+      if (this.dead.has(name) || !this.#isReady(name)) {
         this.speakers.delete(name);
         continue;
       }
@@ -111,7 +113,7 @@ export class Frr {
   #report(node: string, reports: readonly Report[]): void {
     const names = new Set<string>();
     for (const report of reports) {
-      const { peer } = report.session;
+      const peer = peerLabel(report.session.peer);
       const name = `${node}-${peer.replaceAll('.', '-')}`;
       names.add(name);
       const known = this.#server.get(SESSIONS, name);

@@ -1,7 +1,6 @@
 /** The Kubernetes objects of BGP routing in the simulation. */
 import type { JsonObject } from '../../../core/json.ts';
 import type { Draw } from '../draw.ts';
-import { nodeNames } from '../objects.ts';
 
 export const OWN_LABEL = 'app.kubernetes.io/managed-by';
 export const OWN_VALUE = 'cudn-bgp-routing-operator';
@@ -13,7 +12,7 @@ export const networkNames = ['blue', 'green'] as const;
 export const subnetChoices = ['10.150.0.0/16', '10.150.128.0/20', '10.160.0.0/16'] as const;
 
 export const zoneOf = (node: string): string =>
-  `${REGION}${zoneLetters[nodeNames.indexOf(node) % zoneLetters.length] ?? 'a'}`;
+  `${REGION}${zoneLetters[(Number(node.slice(1)) - 1) % zoneLetters.length] ?? 'a'}`;
 
 /** Derived from the heartbeat, so that it needs no random number of its own. */
 export const isRouter = (beat: number): boolean => beat % 6 !== 0;
@@ -29,6 +28,11 @@ export const neighborsOf = (letter: string): readonly string[] => {
   const zone = zoneLetters.indexOf(letter as 'a') + 1;
   return [`10.9.${zone}.1`, `10.9.${zone}.2`];
 };
+
+export const ipv6NeighborOf = (letter: string): string => `fd09:${letter}::1`;
+
+/** All neighbors refuse a shorter hold time. */
+export const MIN_HOLD_SECONDS = 9;
 
 /** The ASN of the named neighbors, and those that all neighbors accept of a node. */
 export const ROUTER_ASN = 64_512;

@@ -22,6 +22,7 @@ import type { FrrConfiguration, Labels } from '../../../dev/emulators/frrk8s/obj
 import type { Machine as OtherMachine } from '../../../dev/emulators/https.ts';
 import { judge, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type {
+  Families,
   Namespace,
   Network,
   Node,
@@ -37,12 +38,15 @@ import { Frr } from './frr.ts';
 import {
   acceptedAsns,
   frrPod,
+  ipv6NeighborOf,
+  MIN_HOLD_SECONDS,
   namespaceObject,
   neighborsOf,
   networkNames,
   REGION,
   ROUTER_ASN,
   zoneLetters,
+  zoneOf,
 } from './objects.ts';
 import { type OtherCloud, otherCloudOf } from './other-clouds.ts';
 
@@ -51,7 +55,13 @@ const stirring = new Set([
   ...[NODES, FRR_CONFIGURATIONS, FRR_PODS, NAMESPACES, CUDNS, ADVERTISEMENTS],
 ]);
 
-const namedNeighbors: ReadonlySet<string> = new Set(zoneLetters.flatMap(neighborsOf));
+const namedNeighbors: ReadonlySet<string> = new Set([
+  ...zoneLetters.flatMap(neighborsOf),
+  ...zoneLetters.map(ipv6NeighborOf),
+]);
+
+/** AWS as it is where routes are judged: a peer takes its time, and the quota was raised. */
+const slowAws = { pendingMs: 90_000, peersPerEndpoint: 50 };
 
 export class ExternalSystems {
   readonly ovnk: Ovnk;
@@ -66,6 +76,8 @@ export class ExternalSystems {
   readonly otherMachines = new Map<string, OtherMachine>();
   /** Neighbours that do not answer; `node peer` for one side of a session alone. */
   readonly silentPeers = new Set<string>();
+  /** Nodes that get no session, even after the world has healed. */
+  readonly firewalled = new Set<string>();
   /** What the webhook refused of what we wrote. */
   readonly denials: string[] = [];
   webhookDownUntilMs = 0;
@@ -86,7 +98,7 @@ export class ExternalSystems {
     const now = (): number => scheduler.nowMs;
     const lags = shape.routing === 'aws' ? draw.one([[0], [0], [0, 5_000], [0, 0, 25_000]]) : [0];
     const manners = { lagsMs: lags, emptyPages: draw.chance(0.3), pageSize: draw.one([3, 1_000]) };
-    this.aws = new AwsEmulator(newCloud(seed, manners), now);
+    this.aws = new AwsEmulator(newCloud(seed, { ...manners, ...(shape.routers && slowAws) }), now);
     this.region = this.aws.region(REGION);
     this.made = topology(this.region, { nodes: nodeNames.length });
     this.key = this.aws.key();
@@ -96,15 +108,20 @@ export class ExternalSystems {
     }
     this.other = otherCloudOf(shape.routing, now);
     for (const name of this.other ? nodeNames : []) this.replaceOtherMachine(name, false);
-    this.ovnk = new Ovnk(server, now);
+    this.ovnk = new Ovnk(server, now, shape.hasIPv6 ? [4, 6] : [4]);
     const remoteAsn = String(
       this.other?.asn ?? (shape.routing === 'aws' ? this.made.server.asn : ROUTER_ASN),
     );
     const answers = (session: Session): boolean => {
       const { node, peer, localAsn } = session;
       if (session.remoteAsn !== remoteAsn || !acceptedAsns.includes(localAsn)) return false;
+      if (session.holdSeconds < MIN_HOLD_SECONDS || this.firewalled.has(node)) return false;
       if (shape.routing !== 'named') return this.#isUp(node, peer, localAsn);
-      return namedNeighbors.has(peer) && !this.silentPeers.has(peer);
+      return (
+        namedNeighbors.has(peer) &&
+        !this.silentPeers.has(peer) &&
+        !(shape.routers && this.silentPeers.has(node))
+      );
     };
     this.frr = new Frr(server, scheduler, draw, answers);
     this.frr.onAdvance = (before) => {
@@ -128,6 +145,14 @@ export class ExternalSystems {
     const known = this.#server.get(INFRASTRUCTURES, 'cluster');
     this.#server.set(INFRASTRUCTURES, 'cluster', { ...known, status });
     this.#tick();
+  }
+
+  /** For a node beyond the usual ones. */
+  addMachine(node: string): void {
+    const subnet =
+      this.made.subnets[zoneLetters.findIndex((letter) => zoneOf(node).endsWith(letter))];
+    this.machines.set(node, this.region.instance({ subnet: subnet?.id ?? '' }));
+    if (this.other !== undefined) this.replaceOtherMachine(node, false);
   }
 
   replaceOtherMachine(node: string, sameAddress: boolean): string {
@@ -188,12 +213,14 @@ export class ExternalSystems {
   }
 
   #speakToAws(): void {
-    for (const name of nodeNames) {
-      const address = this.machines.get(name)?.address ?? '';
-      const sessions = this.frr.speakers.get(name)?.running ?? [];
+    for (const [name, { address }] of this.machines) {
+      const speaker = this.frr.speakers.get(name);
+      const sessions = speaker?.running ?? [];
       const asn = sessions[0]?.localAsn ?? 0;
-      const speaks = acceptedAsns.includes(asn) && !this.silentPeers.has(name);
+      const isSilent = this.silentPeers.has(name) || this.firewalled.has(name);
+      const speaks = acceptedAsns.includes(asn) && !isSilent;
       const neighbors = sessions
+        .filter((session) => (speaker?.holdSecondsOf(session) ?? 0) >= MIN_HOLD_SECONDS)
         .map(({ peer }) => peer)
         .filter((peer) => !this.silentPeers.has(peer));
       this.region.setSpeaker(address, speaks ? { asn, bfd: true, neighbors } : undefined);
@@ -219,6 +246,7 @@ export class ExternalSystems {
     this.ovnk.inUse.clear();
     for (const { metadata, ...pod } of this.#server.list(FRR_PODS)) {
       const { nodeName } = pod['spec'] as { nodeName: string };
+      if (this.frr.dead.has(nodeName)) continue;
       const { status } = frrPod(nodeName, true) as { status: object };
       this.#server.set(FRR_PODS, metadata.name, { ...pod, metadata, status });
     }
@@ -235,10 +263,12 @@ export class ExternalSystems {
 export class Ovnk {
   readonly #server: ApiServer;
   readonly #now: () => number;
+  readonly #families: Families;
   /** Networks that pods use: they cannot be deleted. */
   readonly inUse = new Set<string>();
 
-  constructor(server: ApiServer, now: () => number) {
+  constructor(server: ApiServer, now: () => number, families: Families = [4]) {
+    this.#families = families;
     this.#server = server;
     this.#now = now;
   }
@@ -256,6 +286,7 @@ export class Ovnk {
       advertisements: this.#all<RouteAdvertisements>(ADVERTISEMENTS),
       configs: this.#all<FrrConfiguration>(FRR_CONFIGURATIONS),
       inUse: this.inUse,
+      families: this.#families,
     };
     const requests = reconcile(cluster, this.#now());
     for (let next = requests.next(); next.done !== true; )

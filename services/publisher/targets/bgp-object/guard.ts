@@ -12,15 +12,13 @@ import {
   ROLLOUT,
 } from '../../../../core/annotations.ts';
 import type { ManagedKind } from '../../../../core/events/bgp.ts';
+import { canonicalJson, isObject, parseJson } from '../../../../core/json.ts';
 import {
-  canonicalJson,
-  isObject,
-  listOf,
-  parseJson,
-  property,
-  textOf,
-} from '../../../../core/json.ts';
-import { connectedCheckOff, networkSpec } from '../../../../core/kube-object.ts';
+  connectedCheckOff,
+  type FrrRouter,
+  readFrrSpec,
+} from '../../../../core/routing/frr-spec.ts';
+import { networkSpec } from '../../../../core/routing/managed-object.ts';
 import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
 
 /** How the names of Sluice's objects begin, or those it adopts; there is one Network. */
@@ -77,16 +75,18 @@ export function objectionToStep(
   return '';
 }
 
-/** It turns the connected check off for the neighbors of the only router, and does nothing else. */
+/** It turns the connected check off for the neighbors of the first router, and nothing else. */
 function isKnownRaw(spec: unknown): boolean {
-  const [router, ...others] = listOf(property(spec, 'bgp', 'routers'));
-  const asn = property(router, 'asn');
-  const neighbors = listOf(property(router, 'neighbors'));
-  const addresses = neighbors.map((one) => textOf(property(one, 'address')));
-  if (others.length > 0 || property(router, 'vrf') !== undefined) return false;
-  if (typeof asn !== 'number' || !Number.isSafeInteger(asn) || addresses.length === 0) return false;
+  const { routers, raw } = readFrrSpec(spec);
+  const [router, ...others] = routers;
+  const onlyImports = ({ vrf, neighbors }: FrrRouter): boolean =>
+    vrf !== '' && neighbors.length === 0;
+  if (router?.vrf !== '' || !others.every(onlyImports)) return false;
+  const { asn } = router;
+  const addresses = router.neighbors.map(({ address }) => address);
+  if (asn === 0 || addresses.length === 0) return false;
   if (!addresses.every((text) => /^[\da-f.:]+$/i.test(text) && parseAddress(text))) return false;
-  return canonicalJson(property(spec, 'raw')) === canonicalJson(connectedCheckOff(asn, addresses));
+  return canonicalJson(raw) === canonicalJson(connectedCheckOff(asn, addresses));
 }
 
 export const managedKinds = Object.keys(ownNames) as readonly ManagedKind[];

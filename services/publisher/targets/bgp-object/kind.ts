@@ -1,5 +1,5 @@
 /** Objects of BGP routing: FRRConfigurations, networks, RouteAdvertisements, the Network. */
-import { managedOf } from '../../../../core/kube-object.ts';
+import { managedOf } from '../../../../core/routing/managed-object.ts';
 import type { RequestsDone } from '../../reconcile/actions.ts';
 import type { Failed, TargetKind } from '../../reconcile/kind.ts';
 import { applyToBgpObjects, deleteObject, observeStored } from './apply.ts';

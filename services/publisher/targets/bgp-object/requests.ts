@@ -1,8 +1,8 @@
 /** The smallest request that makes an object of BGP routing as desired. */
 import { hasLabel } from '../../../../core/annotations.ts';
 import { parseJson, property } from '../../../../core/json.ts';
-import { REFERENCE_PREFIX } from '../../../../core/kube-object.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
+import { REFERENCE_PREFIX } from '../../../../core/routing/managed-object.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
 import {
   createRequest,

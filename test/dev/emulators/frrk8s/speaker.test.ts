@@ -11,6 +11,7 @@ const session: Session = {
   localAsn: 65_001,
   remoteAsn: '64512',
   multihop: false,
+  holdSeconds: 180,
   connectSeconds: 10,
   prefixes: ['10.100.0.0/16'],
 };

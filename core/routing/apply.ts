@@ -1,0 +1,123 @@
+/** How the facts of the watcher change what is known of routers, sessions and objects. */
+import { isManaged } from '../annotations.ts';
+import { isCopy } from '../copies.ts';
+import type { ManagedObject } from '../events/bgp.ts';
+import type { Event } from '../events/event.ts';
+import type { Node, Reachability } from '../events/fact.ts';
+import { same } from '../json.ts';
+import { keyOf, type RoutingFacts } from './facts.ts';
+import { nodesOf, selectorOf } from './node-choice.ts';
+import { configuredRouters } from './ownership.ts';
+import type { Moment } from './reports.ts';
+
+/** Returns whether the event has changed anything. */
+export function applyRoutingFact(facts: RoutingFacts, event: Event, moment: Moment): boolean {
+  switch (event.kind) {
+    case 'NodeObserved':
+      return observeNode(facts, event.node, moment);
+    case 'NodeDeleted':
+      for (const names of [
+        facts.drained,
+        facts.notReady,
+        facts.unreachable,
+        facts.stoppedAnswering,
+      ])
+        names.delete(event.name);
+      facts.reports.forgetNode(event.name);
+      return facts.nodes.delete(event.name);
+    case 'ReachabilityObserved':
+      return observeProbe(facts, event, moment);
+    case 'ReachabilityForgotten':
+      facts.stoppedAnswering.delete(event.name);
+      return facts.unreachable.delete(event.name);
+    case 'FrrPodObserved': {
+      const { name, node, ready } = event.pod;
+      noteHealth(facts, node, facts.pods.get(name)?.ready === false, !ready, moment);
+      facts.pods.set(name, event.pod);
+      return true;
+    }
+    case 'FrrPodDeleted':
+      return facts.pods.delete(event.name);
+    case 'SessionObserved':
+      facts.sessions.set(event.session.name, event.session);
+      facts.reports.observeSession(event.session, moment);
+      return true;
+    case 'SessionDeleted':
+      facts.reports.forgetSession(event.name, moment);
+      return facts.sessions.delete(event.name);
+    case 'KindObserved':
+      facts.kinds.set(event.plural, event.served);
+      return true;
+    case 'ObjectObserved':
+      if (event.wasManaged === true) facts.owned.add(event.observed.uid);
+      return observeObject(facts, event.observed, moment);
+    case 'ObjectDeleted':
+      if (isCopy(event)) return facts.copies.delete(event.name);
+      facts.owned.delete(event.uid);
+      if (event.object === 'FRRConfiguration') facts.reports.forgetSettings(event.name);
+      return facts.objects.delete(keyOf(event.object, event.name));
+    default:
+      return false;
+  }
+}
+
+function noteHealth(
+  { reports }: RoutingFacts,
+  node: string,
+  wasDown: boolean,
+  isDown: boolean,
+  moment: Moment,
+): void {
+  if (isDown && !wasDown) reports.observeOutage(node, moment);
+  if (wasDown && !isDown) reports.observeReturn(node, moment);
+}
+
+function observeNode(facts: RoutingFacts, node: Node, moment: Moment): boolean {
+  const { name, labels, ready, lacksConditions, drainReason = '' } = node;
+  const isDown = !ready && !lacksConditions;
+  noteHealth(facts, name, facts.notReady.has(name), isDown, moment);
+  const changes = [
+    setMember(facts.notReady, name, isDown),
+    setMember(facts.drained, name, drainReason !== ''),
+    !same(facts.nodes.get(name), labels),
+  ];
+  facts.nodes.set(name, labels);
+  return changes.includes(true);
+}
+
+function observeProbe(facts: RoutingFacts, probe: Reachability, moment: Moment): boolean {
+  const { name, reachable, wasReachable } = probe;
+  const wasDown = facts.stoppedAnswering.has(name);
+  const isDown = !reachable && (wasDown || wasReachable === true);
+  noteHealth(facts, name, wasDown, isDown, moment);
+  setMember(facts.unreachable, name, !reachable);
+  return setMember(facts.stoppedAnswering, name, isDown);
+}
+
+function observeObject(facts: RoutingFacts, observed: ManagedObject, moment: Moment): boolean {
+  if (isCopy(observed)) return facts.copies.upsert(observed, moment.atMs);
+  const key = keyOf(observed.object, observed.name);
+  if (observed.object === 'FRRConfiguration') {
+    facts.reports.observeSettings(observed, moment, !facts.isServed('frrconfigurations'));
+    if (facts.objects.has(key))
+      for (const node of joiningNodes(facts, observed)) facts.reports.observeReturn(node, moment);
+  }
+  if (isManaged(observed)) facts.owned.add(observed.uid);
+  facts.objects.set(key, observed);
+  return true;
+}
+
+/** The nodes that become routers. After an undo, they may still have their earlier reports. */
+function joiningNodes(facts: RoutingFacts, observed: ManagedObject): ReadonlySet<string> {
+  const before = facts.object(observed.object, observed.name)?.spec ?? '';
+  if (!isManaged(observed) || same(selectorOf(before), selectorOf(observed.spec))) return new Set();
+  return new Set(nodesOf(facts, selectorOf(observed.spec))).difference(configuredRouters(facts));
+}
+
+/** Returns whether the set has changed. */
+export function setMember(names: Set<string>, name: string, isMember: boolean): boolean {
+  if (!isMember) return names.delete(name);
+  const isNew = !names.has(name);
+  names.add(name);
+  return isNew;
+}

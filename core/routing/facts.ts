@@ -1,0 +1,49 @@
+/** What bgp and aws-sync know of routers, sessions and objects. `paths.ts` judges by it. */
+import type { Labels } from '../annotations.ts';
+import { Copies } from '../copies.ts';
+import type { BgpDecision, FrrPod, ManagedKind, ManagedObject, Session } from '../events/bgp.ts';
+import { kinds } from '../kinds.ts';
+import { byName } from '../names.ts';
+import { Reports } from './reports.ts';
+
+export type ObjectDecided = Extract<BgpDecision, { kind: 'ObjectDecided' }>;
+
+export const keyOf = (object: ManagedKind, name: string): string => `${object}/${name}`;
+
+export class RoutingFacts {
+  /** `FRRConfiguration/cudn-bgp-a` → the object, without the copies of OVN-Kubernetes. */
+  readonly objects = new Map<string, ManagedObject>();
+  readonly copies = new Copies();
+  /** Uids of objects that have had our label: they stay ours when someone removes it. */
+  readonly owned = new Set<string>();
+  readonly pods = new Map<string, FrrPod>();
+  readonly sessions = new Map<string, Session>();
+  readonly reports = new Reports();
+  /** The nodes that a command, a cordon or a taint drains. */
+  readonly drained = new Set<string>();
+  readonly notReady = new Set<string>();
+  /** The nodes that fail their probes. */
+  readonly unreachable = new Set<string>();
+  /** Node → its labels. */
+  readonly nodes = new Map<string, Labels>();
+  /** Those of the unreachable nodes that have answered before. Only that is evidence. */
+  readonly stoppedAnswering = new Set<string>();
+  /** Collection → whether the API server serves it, as far as the watcher has reported. */
+  readonly kinds = new Map<string, boolean>();
+  /** Only bgp has these. */
+  readonly objectsDecided = new Map<string, ObjectDecided>();
+
+  /** Objects of a kind that is no longer served do not exist. */
+  object(kind: ManagedKind, name: string): ManagedObject | undefined {
+    return this.isServed(kinds[kind].plural) ? this.objects.get(keyOf(kind, name)) : undefined;
+  }
+
+  objectsOf(kind: ManagedKind): readonly ManagedObject[] {
+    if (!this.isServed(kinds[kind].plural)) return [];
+    return [...this.objects.values()].filter(({ object }) => object === kind).toSorted(byName);
+  }
+
+  isServed(plural: (typeof kinds)[keyof typeof kinds]['plural']): boolean {
+    return this.kinds.get(plural) === true;
+  }
+}

@@ -1,0 +1,152 @@
+/**
+ * The one account of which paths a prefix has. Ready, rollouts, drains, the deletion of peers and
+ * `plan` all judge by it (ADR 28).
+ */
+import { type Cidr, familyOf } from '../address.ts';
+import { ADVERTISED } from '../annotations.ts';
+import type { Copy } from '../copies.ts';
+import { ROUTES_DELAY_MS } from '../rollout.ts';
+import type { Neighbor } from '../events/bgp.ts';
+import type { RoutingFacts } from './facts.ts';
+import { parseFrrSpec } from './frr-spec.ts';
+import { liesIn, shapeOf } from './networks.ts';
+import { hostOf, matches, nodesOf, selectorOf } from './node-choice.ts';
+import { decidedOn, excludedHosts, ownCopies, ownFrrConfigurations } from './ownership.ts';
+
+/** An established session of a router node. */
+export interface Path {
+  /** The FRRConfiguration of its zone. */
+  readonly source: string;
+  readonly node: string;
+  readonly peer: string;
+  readonly family: number;
+  /** The name of its BGPSessionState; '' = frr-k8s reports none. */
+  readonly session: string;
+  /** The subnets of Layer2 networks that it advertises. Those of Layer3 have no second node. */
+  readonly prefixes: ReadonlySet<string>;
+  /** The other prefixes that it advertises: the subnets of the node's own pods. */
+  readonly ownPrefixes: readonly string[];
+  /** A drain takes its routes away, or has done so. */
+  readonly isDrained: boolean;
+  /** A rollout or a deletion takes its routes away, or has done so. */
+  readonly isWithdrawn: boolean;
+  /** From when its report must be newer than its settings. */
+  readonly confirmedMs: number;
+  /** From when the neighbor also has its routes. */
+  readonly carriesMs: number;
+}
+
+/** The paths of the nodes that are not known to be down. */
+export function pathsOf(facts: RoutingFacts): readonly Path[] {
+  const ready = readyNodes(facts);
+  return reportedPaths(facts).filter(({ node }) => ready.has(node));
+}
+
+/** This includes nodes that seem down: FRR goes on where only the kubelet has failed. */
+export function reportedPaths(facts: RoutingFacts): readonly Path[] {
+  const subnets = layer2Subnets(facts);
+  const copiesAt = Map.groupBy(ownCopies(facts), ({ source, node }) => `${source}/${node}`);
+  return ownFrrConfigurations(facts).flatMap(({ name: source, spec, deleting }) => {
+    const decided = decidedOn(facts, 'FRRConfiguration', source);
+    const isEnding =
+      deleting ||
+      decided?.desired === 'absent' ||
+      decided?.removedLabels.includes(ADVERTISED) === true;
+    const excluded = excludedHosts(facts, source);
+    return runningOf(facts, spec).map(({ node, address: peer, session }): Path => {
+      const family = familyOf(peer);
+      const copies = copiesAt.get(`${source}/${node}`) ?? [];
+      const prefixes = offeredBy(copies, subnets.get(family) ?? new Set());
+      const confirmedMs = facts.reports.confirmedMs(source, peer, session);
+      const copiedMs = Math.max(0, ...copies.map(({ createdMs }) => createdMs));
+      const carriesMs = Math.max(confirmedMs, copiedMs + ROUTES_DELAY_MS);
+      const isDrained = facts.drained.has(node) || excluded.has(hostOf(facts, node));
+      const isDropped =
+        decided?.desired === 'present' && !hasSession(facts, decided.spec, node, peer);
+      const isWithdrawn = isEnding || isDropped;
+      const ownPrefixes = copies
+        .flatMap((copy) => [...(copy.prefixes ?? [])])
+        .filter((prefix) => !prefixes.has(prefix) && familyOf(prefix) === family);
+      const place = { source, node, peer, family, session };
+      return { ...place, prefixes, ownPrefixes, isDrained, isWithdrawn, confirmedMs, carriesMs };
+    });
+  });
+}
+
+/** The subnets of all Layer2 networks, by address family. */
+function layer2Subnets(facts: RoutingFacts): ReadonlyMap<number, ReadonlySet<string>> {
+  const shapes = facts.objectsOf('ClusterUserDefinedNetwork').map(shapeOf);
+  const cidrs = shapes.filter(({ isLayer3 }) => !isLayer3).flatMap((shape) => shape.cidrs);
+  const byFamily = [...Map.groupBy(cidrs, ({ address }) => address.family)];
+  return new Map(
+    byFamily.map(([family, own]) => [family, new Set(own.map(({ network }) => network))]),
+  );
+}
+
+/** A copy whose prefixes are unknown may have each of the subnets. */
+const offeredBy = (copies: readonly Copy[], subnets: ReadonlySet<string>): ReadonlySet<string> =>
+  new Set(copies.flatMap(({ prefixes = subnets }) => [...subnets.intersection(prefixes)]));
+
+/** Whether the staying paths have each address family and each network of the leaving ones. */
+export const covers = (staying: readonly Path[], leaving: readonly Path[]): boolean =>
+  leaving.every(
+    ({ family, prefixes }) =>
+      staying.some((path) => path.family === family) &&
+      prefixes.values().every((prefix) => staying.some((path) => path.prefixes.has(prefix))),
+  );
+
+/** The paths that neither a drain nor a rollout takes away. */
+export const stayingPaths = (paths: readonly Path[]): readonly Path[] =>
+  paths.filter(({ isDrained, isWithdrawn }) => !isDrained && !isWithdrawn);
+
+/** The paths to a subnet of a network. In Layer3, each leads only to the part of its own node. */
+export const pathsTo = (paths: readonly Path[], subnet: Cidr): readonly Path[] =>
+  paths.filter(
+    ({ prefixes, ownPrefixes }) =>
+      prefixes.has(subnet.network) || ownPrefixes.some((prefix) => liesIn([subnet], prefix)),
+  );
+
+/** Whether the spec gives the node a session with this neighbor. */
+export function hasSession(facts: RoutingFacts, spec: string, node: string, peer: string): boolean {
+  const labels = facts.nodes.get(node);
+  if (labels === undefined || !matches(selectorOf(spec), node, labels)) return false;
+  return parseFrrSpec(spec).neighbors.some((neighbor) => neighbor.peer === peer);
+}
+
+/**
+ * The nodes with a ready pod of frr-k8s. That of a node which is down still looks ready a while.
+ */
+export function readyNodes(facts: RoutingFacts): ReadonlySet<string> {
+  const isAlive = (node: string): boolean =>
+    !facts.notReady.has(node) && !facts.stoppedAnswering.has(node);
+  const ready = [...facts.pods.values()].filter((pod) => pod.ready && isAlive(pod.node));
+  return new Set(ready.map(({ node }) => node));
+}
+
+export interface Peering extends Neighbor {
+  readonly node: string;
+  /** The name of its BGPSessionState, or ''. */
+  readonly session: string;
+}
+
+/** The sessions of a spec that are established; all of them where frr-k8s does not report. */
+export function runningOf(facts: RoutingFacts, spec: string): readonly Peering[] {
+  const selector = selectorOf(spec);
+  const neighbors = parseFrrSpec(spec).neighbors.map(({ peer, asn }) => ({
+    address: peer,
+    remoteASN: asn,
+  }));
+  if (!facts.isServed('bgpsessionstates'))
+    return nodesOf(facts, selector).flatMap((node) =>
+      neighbors.map((one) => ({ node, session: '', ...one })),
+    );
+  const running: Peering[] = [];
+  for (const { name: session, node, peer, vrf, bgpStatus } of facts.sessions.values()) {
+    if (vrf !== '' || bgpStatus !== 'Established') continue;
+    const neighbor = neighbors.find(({ address }) => address === peer);
+    const labels = facts.nodes.get(node);
+    if (neighbor && labels && matches(selector, node, labels))
+      running.push({ node, session, ...neighbor });
+  }
+  return running.sort((a, b) => (`${a.node} ${a.address}` < `${b.node} ${b.address}` ? -1 : 1));
+}

@@ -1,0 +1,52 @@
+/** Which routers are on their way into service. For some minutes they degrade nothing. */
+import { MAX_POLL_MS } from '../../../core/rollout.ts';
+import { readyNodes } from '../../../core/routing/paths.ts';
+import type { Arrivals, State } from '../state.ts';
+import type { PendingTimes } from './condition.ts';
+import type { ZoneSessions } from './sessions.ts';
+
+/** This is enough for a boot. After it, it is enough for a peer on Azure and a late report. */
+const MAX_ARRIVAL_MS = 600_000;
+
+export function arrivalsOf(
+  state: State,
+  routers: readonly string[],
+  zones: readonly ZoneSessions[],
+  times: PendingTimes,
+): Arrivals {
+  // A rollout also takes the reports of old routers away.
+  const isRollingOut = times.find('turn/') !== undefined;
+  const ready = readyNodes(state);
+  const sessions = Map.groupBy(
+    zones.flatMap((zone) => zone.sessions),
+    ({ node }) => node,
+  );
+  const booting = new Set<string>();
+  const connecting = new Set<string>();
+  for (const node of routers) {
+    const [down, up] = [`down/${node}`, `connecting/${node}`];
+    if (!ready.has(node) || state.withoutIfaddr.has(node)) {
+      if (!times.isOver(down, MAX_ARRIVAL_MS)) booting.add(node);
+      continue;
+    }
+    if (!state.isServed('bgpsessionstates')) continue;
+    const own = sessions.get(node) ?? [];
+    const isUnreported = own.every((session) => session.state === 'missing');
+    // A router without sessions also loses its reports when its neighbors are edited.
+    const failing = `failing/${node}`;
+    const isNew = isUnreported && !isRollingOut && !times.has(failing);
+    if (!isNew && !times.has(down) && !times.has(up)) {
+      if (own.every((session) => session.state !== 'established')) times.note(failing);
+      continue;
+    }
+    const isConnected = !isUnreported && own.every((session) => session.state === 'established');
+    // The first reports after a reboot may be from before it.
+    if (isConnected && !state.reports.awaitsReport(node)) continue;
+    if (isConnected && state.hasReached(times.sinceMs(up) + MAX_POLL_MS)) continue;
+    if (!times.isOver(up, MAX_ARRIVAL_MS)) connecting.add(node);
+  }
+  return { booting, connecting };
+}
+
+export const isArriving = ({ booting, connecting }: Arrivals, node: string): boolean =>
+  booting.has(node) || connecting.has(node);
