@@ -4,7 +4,11 @@ import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
 import { blockedText, editOf } from '../../../core/rollout.ts';
-import { blockersOf, foreignAdvertisements } from '../../../core/routing/ownership.ts';
+import {
+  blockersOf,
+  configuredRouters,
+  foreignAdvertisements,
+} from '../../../core/routing/ownership.ts';
 import { list } from '../../../core/sentences.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
 import type { ZoneObject } from '../desired/zone-objects.ts';
@@ -28,7 +32,9 @@ export function obstacleOf(
   if (blockers.length > 0) return blockedText(blockers);
   // The attempts begin anew when an administrator changes something that may help.
   const foreignSpecs = foreignAdvertisements(state).map(({ spec }) => spec);
-  const circumstances = [editOf(config), config.annotations, foreignSpecs];
+  // They also do when a router has booted, because OVN-Kubernetes updates no copy until then.
+  const booting = [...state.withoutIfaddr.intersection(configuredRouters(state))].toSorted();
+  const circumstances = [editOf(config), config.annotations, foreignSpecs, ...booting];
   const wait = `withdrawal/${name}/${hashOf(canonicalJson(circumstances)).toString(16)}`;
   // A withdrawal that was taken back in time has not failed.
   const hasFailed = state.nowMs >= times.sinceMs(wait) + MAX_WITHDRAWAL_MS;
