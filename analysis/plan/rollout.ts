@@ -5,7 +5,7 @@ import { same } from '../../core/json.ts';
 import { blockedText } from '../../core/rollout.ts';
 import { nodesOf } from '../../core/routing/node-choice.ts';
 import { blockersOf, ownCopies, ownFrrConfigurations } from '../../core/routing/ownership.ts';
-import { covers, type Path, pathsOf } from '../../core/routing/paths.ts';
+import { covers, hasSession, type Path, pathsOf } from '../../core/routing/paths.ts';
 import { list } from '../../core/sentences.ts';
 import { PendingTimes } from '../../services/bgp/conditions/condition.ts';
 import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
@@ -109,7 +109,7 @@ function costOfZones(before: State, after: State, config: BgpConfig): Reset | un
   const blockers = objects.targets.flatMap(({ state, observed }) =>
     state === 'incompatible' && observed !== undefined ? blockersOf(after, observed) : [],
   );
-  return blocked(blockers) ?? costOfTurns(before, zones);
+  return blocked(blockers) ?? costOfLostFamily(before, zones) ?? costOfTurns(before, zones);
 }
 
 /** New timers wait for the new peers. A node that keeps its ASN then gets them with its zone. */
@@ -133,6 +133,23 @@ function blocked(blockers: readonly string[]): Reset | undefined {
   if (blockers.length === 0) return undefined;
   const because = `the edit would not begin: ${blockedText([...new Set(blockers)])}`;
   return { because, isCutOff: true, remedy: 'change that selector first' };
+}
+
+/** A zone keeps some sessions, but loses the last ones of an address family. */
+function costOfLostFamily(before: State, zones: readonly ZoneEdit[]): Reset | undefined {
+  const keptBy = ({ target, paths }: ZoneEdit): readonly Path[] =>
+    paths.filter(({ node, peer }) => target && hasSession(before, target.spec, node, peer));
+  const kept = zones.flatMap(keptBy);
+  const lost = zones
+    .filter((zone) => keptBy(zone).length > 0)
+    .flatMap(({ interrupted }) => interrupted)
+    .find((path) => !kept.some(({ family }) => family === path.family));
+  if (lost === undefined) return undefined;
+  return {
+    because: `the edit closes every BGP session for IPv${lost.family}`,
+    isCutOff: true,
+    remedy: 'add the new neighbors first, and remove the old ones afterwards',
+  };
 }
 
 function costOfTurns(before: State, zones: readonly ZoneEdit[]): Reset | undefined {

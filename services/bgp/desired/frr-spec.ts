@@ -78,7 +78,7 @@ function inOrderOf(takenOver: string, { neighbors, traits }: Group): Group['neig
 export function areIncompatible(a: string, b: string): boolean {
   const [first, second] = [parseFrrSpec(a), parseFrrSpec(b)];
   const asns = [...first.routers, ...second.routers].map(({ asn }) => asn);
-  if (new Set(asns).size > 1 || sessionsDiffer(a, b, 'settings')) return true;
+  if (new Set(asns).size > 1 || sessionsDiffer(a, b)) return true;
   return first.bfdProfiles.some((own) =>
     second.bfdProfiles.some(
       (other) => own.name === other.name && profileText(own) !== profileText(other),
@@ -86,12 +86,18 @@ export function areIncompatible(a: string, b: string): boolean {
   );
 }
 
-/** Whether a neighbor that both specs have differs in this field. */
-export function sessionsDiffer(a: string, b: string, field: 'settings' | 'holdSeconds'): boolean {
-  const known = new Map(parseFrrSpec(a).neighbors.map((own) => [own.peer, own[field]]));
+/** Whether a neighbor that both specs have differs in its settings. */
+function sessionsDiffer(a: string, b: string): boolean {
+  const known = new Map(parseFrrSpec(a).neighbors.map((own) => [own.peer, own.settings]));
   return parseFrrSpec(b).neighbors.some(
-    (other) => known.has(other.peer) && known.get(other.peer) !== other[field],
+    (other) => known.has(other.peer) && known.get(other.peer) !== other.settings,
   );
+}
+
+/** Other neighbors count too: if the old ones return before a reload, their sessions go on. */
+export function holdTimesDiffer(a: string, b: string): boolean {
+  const [old, wanted] = [parseFrrSpec(a).neighbors, parseFrrSpec(b).neighbors];
+  return old.some((own) => wanted.every((other) => own.holdSeconds !== other.holdSeconds));
 }
 
 const profileText = (profile: JsonObject): string => {

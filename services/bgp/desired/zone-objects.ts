@@ -11,7 +11,7 @@ import {
   ownFrrConfigurations,
 } from '../../../core/routing/ownership.ts';
 import type { State } from '../state.ts';
-import { areIncompatible, frrSpecOf } from './frr-spec.ts';
+import { areIncompatible, frrSpecOf, holdTimesDiffer } from './frr-spec.ts';
 import { FRR_PREFIX, frrLabels, isAsDesired, notOursText } from './object.ts';
 import { sharesNode } from './running.ts';
 import {
@@ -135,7 +135,8 @@ function zoneObjectOf(
     return { ...zone, state: 'blocked', text, blocker: other.name };
   }
   if (ours !== undefined) {
-    if (areIncompatible(ours.spec, spec)) return { ...zone, state: 'incompatible' };
+    if (areIncompatible(ours.spec, spec) || holdTimesDiffer(ours.spec, spec))
+      return { ...zone, state: 'incompatible' };
     // The server may add fields, but one more term in the selector selects other nodes.
     const isApplied =
       isAsDesired({ labels: frrLabels, removedLabels: [], spec }, ours) && sameNodes(group, ours);

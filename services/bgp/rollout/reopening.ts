@@ -8,7 +8,7 @@ import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { isClosed, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { hasSession, pathsOf } from '../../../core/routing/paths.ts';
 import type { PendingTimes } from '../conditions/condition.ts';
-import { sessionsDiffer } from '../desired/frr-spec.ts';
+import { holdTimesDiffer } from '../desired/frr-spec.ts';
 import type { ZoneObject } from '../desired/zone-objects.ts';
 import { hasSettings } from '../desired/zones.ts';
 import type { State } from '../state.ts';
@@ -19,7 +19,7 @@ export const changesHoldTime = (
   { group, observed, spec }: ZoneObject,
 ): boolean =>
   observed !== undefined &&
-  sessionsDiffer(observed.spec, spec, 'holdSeconds') &&
+  holdTimesDiffer(observed.spec, spec) &&
   (config.aws === undefined || hasSettings(group, observed));
 
 /** Whether no FRRConfiguration gives the nodes of the zone their sessions any longer. */
