@@ -17,9 +17,35 @@ type DecodedEnvelope = Required<Omit<EnvelopeContent, 'event'>> & { readonly eve
 
 const { Envelope } = sluice.v1;
 
-/**
- * `EgressIPObserved` -> `egressIPSeen`. Does not compile while a kind has no arm in the envelope.
- */
+/** The paths of the fields that `Ours` has and its message lacks. The encoder would drop them. */
+type Dropped<Ours, Message, Path extends string> = Ours extends readonly (infer Item)[]
+  ? Dropped<Item, Message extends readonly (infer Other)[] ? Other : never, Path>
+  : Ours extends object
+    ? { [Key in keyof Ours & string]-?: DroppedAt<Ours, Message, Key, Path> }[keyof Ours & string]
+    : never;
+
+type DroppedAt<
+  Ours,
+  Message,
+  Key extends keyof Ours & string,
+  Path extends string,
+> = Key extends keyof Message
+  ? Dropped<Ours[Key], NonNullable<Message[Key]>, `${Path}.${Key}`>
+  : `${Path}.${Key}`;
+
+/** The same for each kind of event. */
+export type DroppedFields<Of extends Event> = Of extends unknown
+  ? Dropped<
+      Omit<Of, 'kind'>,
+      NonNullable<sluice.v1.Envelope.$Properties[Uncapitalize<Of['kind']> & Arm]>,
+      Of['kind']
+    >
+  : never;
+
+/** The compiler names here each field of an event that is missing in `proto/`. */
+void ({} satisfies Record<DroppedFields<Event>, never>);
+
+/** `NodeObserved` -> `nodeObserved`. Does not compile while a kind has no arm in the envelope. */
 function armOf<Kind extends Event['kind']>(kind: Kind): Uncapitalize<Kind> & Arm {
   return `${kind.charAt(0).toLowerCase()}${kind.slice(1)}` as Uncapitalize<Kind> & Arm;
 }

@@ -49,7 +49,7 @@ export const connectionOptions: readonly OptionSpec[] = [
 
 export const excludedOption: OptionSpec = {
   flags: '--excluded-nodes <selector>',
-  description: 'nodes that never host addresses; same value as for the assigner',
+  description: 'nodes that never host addresses; only for dumps and logs before 0.6.0',
   env: 'SLUICE_NO_HOSTSUBNET_NODES',
 };
 

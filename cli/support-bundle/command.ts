@@ -1,6 +1,6 @@
 /** The options and the help of `sluice support-bundle`. */
 import type { CommandSpec, Options } from '../../adapters/command-line.ts';
-import { connectionOptions, readingCluster, withLog } from '../shared/connection.ts';
+import { connectionOptions, readingCluster, settingsOf, withLog } from '../shared/connection.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
 import { redactText } from './redact.ts';
@@ -77,7 +77,8 @@ async function runningVersions(options: Options, terminal: Terminal): Promise<ob
 async function logOf(options: Options, terminal: Terminal): Promise<readonly Piece[]> {
   const { logPieces } = await import('./log.ts');
   const sinceMs = sinceOf(options['since'], terminal.nowMs()) ?? 0;
-  return logPieces((group) => withLog(options, terminal, group), sinceMs, terminal);
+  const settings = settingsOf({ excludedNodes: terminal.env['SLUICE_NO_HOSTSUBNET_NODES'] });
+  return logPieces((group) => withLog(options, terminal, group), sinceMs, settings, terminal);
 }
 
 const checked = (options: Options, terminal: Terminal): Piece => ({

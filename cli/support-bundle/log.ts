@@ -1,4 +1,5 @@
 /** The files of a support bundle from the event log: the status and recent events. */
+import type { Settings } from '../../analysis/snapshot.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { status } from '../status/status.ts';
@@ -10,9 +11,9 @@ import type { Piece } from './support-bundle.ts';
 export function logPieces(
   withLog: (group: (log: NatsLog) => Promise<number>) => Promise<number>,
   sinceMs: number,
+  settings: Settings,
   terminal: Terminal,
 ): readonly Piece[] {
-  const settings = { excluded: undefined };
   const statusAsk = { watch: false, headers: true, settings, place: 'log' } as const;
   const filter = { services: [], topics: [] };
   const fromLog = (command: (log: NatsLog, to: Terminal) => Promise<number>): Promise<string> =>

@@ -172,6 +172,8 @@ export type Fact =
       readonly bgp?: BgpLimit;
       /** Assist: the selector of the nodes that Sluice makes egress nodes. */
       readonly egressNodes?: string;
+      /** The selector of the nodes that never host addresses. */
+      readonly excludedNodes?: string;
     }
   /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
   | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }

@@ -220,7 +220,7 @@ function observeNode(
   cause: Cause,
   atMs?: number,
 ): void {
-  const excluded = node !== undefined && state.settings.excluded?.matches(node.labels) === true;
+  const excluded = node !== undefined && state.excluded?.matches(node.labels) === true;
   changeNode(state, name, cause, (nodeState) => {
     const { hostAddresses, reserved, observed } = nodeState;
     if (atMs !== undefined && !same(observed?.labels, node?.labels))
@@ -324,15 +324,19 @@ function sync(state: State, probing: Probing, kinds: readonly string[]): void {
 
 function observePlatform(
   state: State,
-  { platform, beside, egressNodes }: Extract<Fact, { readonly kind: 'PlatformObserved' }>,
+  fact: Extract<Fact, { readonly kind: 'PlatformObserved' }>,
   cause: Cause,
 ): void {
+  const { platform, beside, egressNodes, excludedNodes = '' } = fact;
   if (egressNodes !== state.egressNodes?.text) {
     state.egressNodes = readSelector(egressNodes ?? '');
     for (const node of state.nodes.values()) trackLabel(state, node, cause);
   }
   const cloud = isCloud(platform);
-  if (state.cloud === cloud && state.beside === beside) return;
+  const excluded = readSelector(excludedNodes) ?? state.settings.excluded;
+  const excludesSame = state.excluded?.text === excluded?.text;
+  if (state.cloud === cloud && state.beside === beside && excludesSame) return;
+  state.excluded = excluded;
   state.cloud = cloud;
   state.beside = beside;
   for (const node of state.nodes.values()) observeNode(state, node.name, node.observed, cause);

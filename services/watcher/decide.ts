@@ -194,12 +194,14 @@ function platformChange(state: State): NewEvent | undefined {
     connectorNamespace,
   );
   const egressNodes = state.settings.egressNodes?.text;
+  const excludedNodes = state.settings.excluded?.text;
   const isReported =
     platform === reported?.platform &&
     infrastructureName === reported.infrastructureName &&
     successor === reported.successor &&
     bgp === reported.bgp &&
     egressNodes === reported.egressNodes &&
+    excludedNodes === reported.excludedNodes &&
     beside === reported.beside;
   if (isReported) return undefined;
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
@@ -210,10 +212,12 @@ function platformChange(state: State): NewEvent | undefined {
     ...(successor !== undefined && { successor }),
     ...(bgp !== undefined && { bgp }),
     ...(egressNodes !== undefined && { egressNodes }),
+    ...(excludedNodes !== undefined && { excludedNodes }),
   };
   const left = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
   const limit = bgp === undefined ? '' : `; ${bgpLimits[bgp]}`;
-  const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : left}${limit}`;
+  const never = excludedNodes === undefined ? '' : `; nodes with ${excludedNodes} host no address`;
+  const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : left}${limit}${never}`;
   const pool = egressNodes === undefined ? '' : `, with the egress nodes ${egressNodes}`;
   return beside === undefined
     ? emit(state, fact, summary)

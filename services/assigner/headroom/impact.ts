@@ -99,7 +99,7 @@ function* planned(
   lost: ReadonlySet<NodeState>,
   few: number,
 ): Steps<readonly UnassignedAddress[]> {
-  const small = new State(state.settings);
+  const small = new State({ ...state.settings, excluded: state.excluded });
   small.predict();
   small.reading = state.reading;
   small.advanceTime(state.nowMs);

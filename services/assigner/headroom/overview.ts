@@ -25,6 +25,6 @@ export function overviewOf(state: State, mismatches: readonly Mismatch[]): Overv
     samples,
     loads: [...state.nodes.values()].flatMap(({ name, load }) => (load > 0 ? [[name, load]] : [])),
     isPartlyMarked: marked.length > 0 && marked.length < all.length,
-    excluded: state.settings.excluded?.text ?? '',
+    excluded: state.excluded?.text ?? '',
   };
 }

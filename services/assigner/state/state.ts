@@ -16,7 +16,7 @@ import { Ranks } from './ranks.ts';
 import { SelectorGroups } from './selector-groups.ts';
 
 export interface Settings {
-  /** Nodes that never host (`--no-hostsubnet-nodes`), or undefined. */
+  /** Stands in for `State.excluded` where the log has none, as in that of an earlier release. */
   readonly excluded: Selector | undefined;
   /**
    * For commands that cannot probe: a node whose label Sluice has removed counts as unreachable.
@@ -55,6 +55,8 @@ export class State {
   beside: Beside | undefined = undefined;
   /** Assist: the nodes that Sluice makes egress nodes. */
   egressNodes: Selector | undefined = undefined;
+  /** Nodes that never host (`--no-hostsubnet-nodes`), or undefined. */
+  excluded: Selector | undefined;
   /** For plans: Sluice's rules stand in for those of the built-in controller. */
   predicts = false;
   /** Assist: nodes whose label is removed, or may have to be removed or added. */
@@ -86,6 +88,7 @@ export class State {
 
   constructor(settings: Settings) {
     this.settings = settings;
+    this.excluded = settings.excluded;
   }
 
   get roles(): Roles {
