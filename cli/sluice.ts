@@ -12,7 +12,12 @@ stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code ===
 process.once('SIGINT', () => stop.abort());
 process.once('SIGTERM', () => stop.abort());
 
+// After an error it stays pending, and the handler above ends the process.
+const flush = (): Promise<void> =>
+  new Promise((resolve) => stdout.write('', (error) => error ?? resolve()));
+
 const terminal: Terminal = {
+  flush,
   out: (text) => void stdout.write(text),
   err: (text) => void stderr.write(text),
   colours: stdout.isTTY === true && !env['NO_COLOR'] && env['TERM'] !== 'dumb',
@@ -25,6 +30,6 @@ const terminal: Terminal = {
 
 const code = await main(process.argv.slice(2), terminal);
 // `exit` alone would cut off output that a pipe has not taken yet.
-await new Promise<void>((resolve) => stdout.write('', () => resolve()));
+await flush();
 // Not `exitCode`: an abandoned connection attempt would keep the program running.
 process.exit(code);

@@ -1,9 +1,11 @@
 /** The leading publisher measures the log, and removes deleted objects from it (ADR 4). */
 import { sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
+import { streamFaults } from '../adapters/nats/streams.ts';
 import { type ServiceName, serviceNames, type StoredEvent } from '../core/events/event.ts';
-import { expiredOf, isOfTenant, KEPT_MS } from '../core/events/expiry.ts';
+import { expiredOf, expiryMs, isOfTenant } from '../core/events/expiry.ts';
 import { subjectOf } from '../core/events/subject.ts';
+import { same } from '../core/json.ts';
 import { StaleWriter } from '../core/ports.ts';
 import type { Metric } from '../core/service.ts';
 import type { Logger } from './logger.ts';
@@ -20,6 +22,7 @@ export class LogUpkeep {
   readonly #log: NatsLog;
   readonly #logger: Logger;
   #bytes: number | undefined;
+  #faults: readonly string[] | undefined;
 
   constructor(log: NatsLog, logger: Logger) {
     this.#log = log;
@@ -27,9 +30,12 @@ export class LogUpkeep {
   }
 
   metrics(): readonly Metric[] {
-    const value = this.#bytes;
-    const help = 'The size of all streams on each NATS server.';
-    return value === undefined ? [] : [{ kind: 'gauge', name: 'log_stored_bytes', help, value }];
+    const gauge = (name: string, help: string, value?: number): readonly Metric[] =>
+      value === undefined ? [] : [{ kind: 'gauge', name, help, value }];
+    return [
+      ...gauge('log_stored_bytes', 'The size of all streams on each NATS server.', this.#bytes),
+      ...gauge('log_faulty_streams', 'Streams with wrong settings.', this.#faults?.length),
+    ];
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -40,8 +46,22 @@ export class LogUpkeep {
   async #measure(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#bytes = await this.#log.storedBytes().catch(() => this.#bytes);
+      if (this.#bytes) await this.#inspect();
       await sleep(this.#bytes === undefined ? RETRY_MS : MEASURE_MS, signal);
     }
+  }
+
+  async #inspect(): Promise<void> {
+    const refusals = await this.#log.keepHistory().then(
+      () => [],
+      (error: unknown) => [`the history cannot be created or changed: ${String(error)}`],
+    );
+    const streams = await this.#log.streamHealth().catch(() => undefined);
+    if (streams === undefined || streams.some(({ state }) => state === 'no leader')) return;
+    const faults = [...streamFaults(streams), ...refusals];
+    if (faults.length > 0 && !same(faults, this.#faults))
+      this.#logger.warn('the streams have wrong settings', { because: faults.join('; ') });
+    this.#faults = faults;
   }
 
   async #remove(signal: AbortSignal): Promise<void> {
@@ -62,7 +82,9 @@ export async function removeExpired(
   nowMs: number,
   signal: AbortSignal,
 ): Promise<number> {
-  const expired = expiredOf(await latestOf(log, signal), nowMs);
+  const latest = await latestOf(log, signal);
+  const untilMs = expiryMs(nowMs, (await log.history.state()).maxAgeMs);
+  const expired = expiredOf(latest, untilMs);
   const purge = async (all: Iterable<StoredEvent>): Promise<void> => {
     for (const stored of all) {
       signal.throwIfAborted();
@@ -70,8 +92,7 @@ export async function removeExpired(
     }
   };
   await purge(expired);
-  for (const stream of serviceNames)
-    await purge(await replacedBy(nowMs - KEPT_MS, log, stream, signal));
+  for (const stream of serviceNames) await purge(await replacedBy(untilMs, log, stream, signal));
   return expired.length;
 }
 

@@ -146,16 +146,20 @@ async function connected(options: LogOptions, logger: Logger): Promise<NatsLog> 
 }
 
 function logOptionsOf(config: Config, name: ServiceName): LogOptions {
-  const { natsUser: user, natsPassword: password, natsCaFile: caFile } = config;
+  const { natsUser: user, natsPassword: password, natsCredentials: credentials } = config;
+  const { natsCaFile: caFile, natsCertFile: certFile, natsKeyFile: keyFile } = config;
+  const tls = { ...(caFile !== '' && { caFile }), ...(certFile !== '' && { certFile, keyFile }) };
   return {
     servers: config.natsUrl.split(','),
     name: `sluice-${name}`,
     prefix: config.prefix,
     replicas: config.logReplicas,
     makes: config.logStreams === 'make',
+    limits: config,
     hasLease: true,
     ...(user !== '' && { user, password }),
-    ...(caFile !== '' && { tls: { caFile } }),
+    ...(credentials !== '' && { credentials }),
+    ...(Object.keys(tls).length > 0 && { tls }),
   };
 }
 

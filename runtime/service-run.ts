@@ -1,6 +1,7 @@
 /** Runs a service: applies events and inputs, decides, appends its events, starts its actions. */
+import { datedBy, MAX_SKEW_MS } from '../core/clock-skew.ts';
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
-import type { Clock, EventBatch, Log } from '../core/ports.ts';
+import { type Clock, type EventBatch, type Log, StaleWriter } from '../core/ports.ts';
 import type { Output, Service } from '../core/service.ts';
 import { Actions } from './cycle/actions.ts';
 import { Inbox } from './cycle/inbox.ts';
@@ -73,6 +74,8 @@ class ServiceRun<State, Input, Action> {
   readonly #actions: Actions<Input, Action>;
   /** The current cycle took more than one call of `decide`, or depended on its time. */
   #needsReplay = false;
+  /** When the last cycle began. */
+  #cycleMs = 0;
 
   constructor(
     service: Service<State, Input, Action>,
@@ -153,7 +156,7 @@ class ServiceRun<State, Input, Action> {
     this.#stats.eventsRead++;
     this.#stats.processed.set(stored.stream, stored.sequence);
     this.#cycles.advance(stored.stream, stored.sequence);
-    this.#service.apply(this.#state, stored);
+    this.#service.apply(this.#state, datedBy(stored, this.#adapters.clock.nowMs()));
   }
 
   /**
@@ -178,6 +181,9 @@ class ServiceRun<State, Input, Action> {
 
   #beginCycle(): void {
     const nowMs = this.#adapters.clock.nowMs();
+    // The time of a service never goes back, so it would stand still meanwhile.
+    if (nowMs < this.#cycleMs - MAX_SKEW_MS) throw new StaleWriter('the clock was put back');
+    this.#cycleMs = nowMs;
     this.#service.advanceTime(this.#state, nowMs);
     this.#cycles.begin(nowMs);
     this.#needsReplay = false;

@@ -23,10 +23,31 @@ interface RawError {
   readonly description: string;
 }
 
+/** A limit of 0 or -1 is none. */
+export interface StreamConfig {
+  /** In nanoseconds. */
+  readonly max_age: number;
+  readonly max_bytes: number;
+  readonly max_msgs: number;
+  readonly retention: string;
+  readonly discard: string;
+  readonly discard_new_per_subject?: boolean;
+  readonly allow_atomic?: boolean;
+  readonly allow_direct: boolean;
+}
+
 interface StreamInfo {
+  readonly config: StreamConfig;
+  /** The streams that it copies, each with the nanoseconds since their last contact. */
+  readonly sources?: readonly { readonly name: string; readonly active: number }[];
   /** When it was created; distinguishes a stream from a later one of the same name. */
   readonly created: string;
-  readonly state: { readonly messages: number; readonly bytes: number; readonly last_seq: number };
+  readonly state: {
+    readonly messages: number;
+    readonly bytes: number;
+    readonly first_seq: number;
+    readonly last_seq: number;
+  };
   /** Only in a cluster of servers. */
   readonly cluster?: {
     /** '' while there is no majority. */

@@ -74,8 +74,8 @@ export async function openLog(options: LogOptions): Promise<NatsLog> {
     throw new Error(`nats-server ${version} is too old: atomic batches need 2.12`);
   }
   if (options.servers.length > 1) refreshAddresses(connection, options.servers);
-  const { prefix = 'sluice', replicas = 1, makes = true, trace, onIgnored } = options;
-  const place = { prefix, replicas, makes, trace, onIgnored };
+  const { prefix = 'sluice', replicas = 1, makes = true, limits, trace, onIgnored } = options;
+  const place = { prefix, replicas, makes, limits, trace, onIgnored };
   const log = logOn(wireOver(connection, inboxPrefixOf(options)), place, () => connection.close());
   const changeServer = (): void => void connection.reconnect().catch(() => {});
   return options.servers.length > 1 ? { ...log, changeServer } : log;
@@ -172,7 +172,8 @@ function connectionOptions(options: LogOptions): ConnectionOptions {
   const { servers, name, user, password, token, credentials } = options;
   const tls = encryptionOf(servers, options.tls);
   // The client would say that TLS failed, not which file is missing.
-  for (const file of [tls?.caFile, tls?.certFile, tls?.keyFile]) if (file) accessSync(file);
+  for (const file of [tls?.caFile, tls?.certFile, tls?.keyFile, credentials])
+    if (file) accessSync(file);
   return {
     ...patience,
     servers: [...servers],
@@ -184,7 +185,8 @@ function connectionOptions(options: LogOptions): ConnectionOptions {
     ...(password !== undefined && { pass: password }),
     ...(token !== undefined && { token }),
     ...(credentials !== undefined && {
-      authenticator: credsAuthenticator(readFileSync(credentials)),
+      // Each connection reads the file, so that it can be renewed.
+      authenticator: credsAuthenticator(() => readFileSync(credentials)),
     }),
     ...(tls !== undefined && { tls: { ...tls } }),
   };

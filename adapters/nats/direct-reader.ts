@@ -231,7 +231,7 @@ const SILENCE_MS = 2_000;
 const SEARCH_SILENCE_MS = 10_000;
 
 /** The query as JetStream expects it; without `batch`, there is one message at most. */
-type Query =
+export type Query =
   | { readonly last_by_subj: string }
   | { readonly seq: number; readonly next_by_subj?: string }
   | { readonly multi_last: readonly string[]; readonly up_to_seq?: number }
@@ -242,7 +242,11 @@ type Query =
 const busy = new WeakMap<Connection, Delivery>();
 
 /** Rejects with Unanswered when the batch is incomplete, or there is no such stream. */
-function directGet(reading: StreamReading, query: Query, searches: boolean): Promise<Batch> {
+export function directGet(
+  reading: Pick<StreamReading, 'connection' | 'stream' | 'onProgress'>,
+  query: Query,
+  searches: boolean,
+): Promise<Batch> {
   const { connection, stream, onProgress } = reading;
   return new Promise((resolve, reject) => {
     const messages: Delivered[] = [];

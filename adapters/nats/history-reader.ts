@@ -1,5 +1,11 @@
 /** Reads the log for people: from any point, several streams in the order of time. */
-import { type ServiceName, serviceNames, type StoredEvent } from '../../core/events/event.ts';
+import { MAX_SKEW_MS } from '../../core/clock-skew.ts';
+import {
+  type Cause,
+  type ServiceName,
+  serviceNames,
+  type StoredEvent,
+} from '../../core/events/event.ts';
 import type { Start } from './consumer.ts';
 import { DirectReader } from './direct-reader.ts';
 import type { Delivered, StreamReading } from './stream-reader.ts';
@@ -7,7 +13,7 @@ import { originSequence, type StreamName } from './streams.ts';
 import { storedOf, type Scope, startReaders } from './subscribe.ts';
 
 export interface ReadOptions {
-  /** `history` has all events of 30 days; the others have the last 64 of each subject. */
+  /** `history` has all recent events; the others have the last 64 of each subject. */
   readonly streams: readonly StreamName[];
   /** The subject behind the service: `egressip.web`, `egressip.*`, `node.>`. */
   readonly filter?: string;
@@ -36,7 +42,15 @@ export interface ReadOptions {
   readonly egressIPs?: (stream: StreamName, end: number) => Promise<readonly string[] | undefined>;
 }
 
-export type Read = StoredEvent & { readonly subject: string };
+export interface Read extends StoredEvent {
+  readonly subject: string;
+  /** The header `ce-id`. No other event has it, even after a lost log. */
+  readonly id?: string | undefined;
+  /** When NATS stored this copy of it. */
+  readonly storedMs?: number;
+  /** The clock of its writer was so far ahead, and `atMs` is the time of NATS instead. */
+  readonly aheadMs?: number;
+}
 
 /** Where a read starts. */
 export function startOf({ from, sinceMs, after }: ReadOptions, stream: StreamName): Start {
@@ -93,14 +107,27 @@ function timeOf(waiting: readonly Read[]): number {
 }
 
 /** The service is the second token of the subject; on the history, a header has the sequence. */
-function readOf({ delivery, sequence }: Delivered, { skip }: Pick<Scope, 'skip'>): Read[] {
+export function originOf({ delivery, sequence }: Delivered): Cause | undefined {
   const { subject } = delivery;
   const start = subject.indexOf('.') + 1;
   const token = subject.slice(start, subject.indexOf('.', start));
-  const service = serviceNames.find((name) => name === token);
-  if (service === undefined) return [];
+  const stream = serviceNames.find((name) => name === token);
   const source = delivery.header('Nats-Stream-Source');
-  const own = source === '' ? sequence : originSequence(source);
-  const [stored] = storedOf(service, { delivery, sequence: own }, { skip });
-  return stored === undefined ? [] : [Object.assign(stored, { subject })];
+  return stream && { stream, sequence: source === '' ? sequence : originSequence(source) };
+}
+
+export function readOf(message: Delivered, { skip }: Pick<Scope, 'skip'>): Read[] {
+  const origin = originOf(message);
+  if (origin === undefined) return [];
+  const { delivery } = message;
+  const [stored] = storedOf(origin.stream, { delivery, sequence: origin.sequence }, { skip });
+  if (stored === undefined) return [];
+  // A part of a text would keep all the headers in memory.
+  const id = Buffer.from(delivery.header('ce-id')).toString();
+  const storedMs = Date.parse(delivery.header('Nats-Time-Stamp'));
+  const read = Object.assign(stored, { subject: delivery.subject, id, storedMs });
+  const aheadMs = stored.atMs - storedMs;
+  // A decision keeps its time, with which `verify` repeats it.
+  const isMisdated = aheadMs > MAX_SKEW_MS && origin.stream === 'watcher';
+  return [isMisdated ? { ...read, atMs: storedMs, aheadMs } : read];
 }

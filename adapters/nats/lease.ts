@@ -1,7 +1,7 @@
 /** A service's lease as the last message of its subject, in a small stream beside the log. */
 import type { ServiceName } from '../../core/events/event.ts';
 import type { LeaseStore, Renewal, StoredLease } from '../../core/ports.ts';
-import { ApiError, answerOf, ask, json, storedMessage, streamInfo } from './api.ts';
+import { answerOf, ApiError, json, storedMessage, streamInfo } from './api.ts';
 import {
   type Connection,
   type Delivery,
@@ -9,13 +9,14 @@ import {
   Unanswered,
   unanswered,
 } from './connection.ts';
+import { createStream } from './stream-limits.ts';
 import type { Place } from './streams.ts';
 import { hedged } from './wait.ts';
 import { asciiLine } from './writer.ts';
 
 /** The revision has changed; in a cluster also: two writers at the same time. */
 const refusals: ReadonlySet<number> = new Set([10071, 10164]);
-const nameInUse = 10058;
+const MAX_LEASE_BYTES = 1024 ** 2;
 
 /** `SLUICE_LEASE`, with the subjects `sluice-lease.<service>`; it is not part of the log. */
 export const leaseStream = (prefix: string): string => `${prefix}_lease`.toUpperCase();
@@ -108,12 +109,7 @@ async function ensure(connection: Connection, place: Place): Promise<void> {
     retention: 'limits',
     discard: 'old',
   };
-  try {
-    await ask(connection, `STREAM.CREATE.${name}`, config);
-  } catch (error) {
-    // Another process was faster.
-    if (!(error instanceof ApiError && error.errCode === nameInUse)) throw error;
-  }
+  await createStream(connection, config, MAX_LEASE_BYTES);
 }
 
 /** Like `Connection.request`. The listeners get `label`, which is one token, with the answer. */

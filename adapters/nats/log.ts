@@ -4,18 +4,20 @@ import type { TopicKind } from '../../core/kinds.ts';
 import type { LeaseStore, Log } from '../../core/ports.ts';
 import { type Checkpoints, checkpointsOf, contradiction, endOf, resetLog } from './checkpoint.ts';
 import type { Connection } from './connection.ts';
+import { historyPages, type HistoryPages } from './history-pages.ts';
 import { type Read, read, type ReadOptions, startOf } from './history-reader.ts';
 import { leaseStore } from './lease.ts';
 import { answerFor, type CopyStatus, type ServiceNow, servicesNow } from './services.ts';
 import type { StreamReading } from './stream-reader.ts';
 import {
   ensureStreams,
+  keepHistory,
   type Place,
-  type StreamIdentity,
-  type StreamHealth,
   streamHealth,
-  type StreamName,
+  type StreamHealth,
+  type StreamIdentity,
   streamName,
+  type StreamName,
   subjectsOf,
 } from './streams.ts';
 import { subscribe } from './subscribe.ts';
@@ -36,6 +38,10 @@ export interface NatsLog extends Log, CheckpointLog {
   unreadable(): number;
   /** For people. A stream that does not exist is waited for when following. */
   read(options: ReadOptions, signal: AbortSignal): AsyncIterable<Read>;
+  /** For readers that must miss nothing. */
+  readonly history: HistoryPages;
+  /** Creates a lost history, and gives it the chosen limits. */
+  keepHistory(): Promise<void>;
   /** Like `subscribe`, but with all events that the stream has. */
   replay(service: ServiceName, signal: AbortSignal): ReturnType<Log['subscribe']>;
   /** The lease by which the replicas of a service elect their leader. */
@@ -155,6 +161,7 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
     },
     read: (options, signal) =>
       read(readingsFor(connection, place, options), options.follow, scope(signal)),
+    history: historyPages(connection, place.prefix, skip),
     ...others(connection, place, known),
     connected: () => connection.connected() && appends.refusal === '',
     refusal: () => (connection.connected() ? appends.refusal : ''),
@@ -190,7 +197,7 @@ export function others(
   connection: Connection,
   place: Place,
   stored: Checkpoints,
-): Omit<NatsLog, keyof Log | 'connected' | 'unreadable' | 'read' | 'replay' | 'close'> {
+): Omit<NatsLog, keyof Log | 'connected' | 'unreadable' | 'read' | 'history' | 'replay' | 'close'> {
   return {
     checkpoints: () => checkpointsOf(connection, place),
     contradiction: async (checkpoints) =>
@@ -200,6 +207,7 @@ export function others(
     endOf: (service) => endOf(connection, place, service),
     gatherLeaders: (server) => gatherLeaders(connection, place.prefix, server),
     purge: (stored) => purge(connection, place.prefix, stored),
+    keepHistory: () => keepHistory(connection, place),
     storedBytes: () => storedBytes(connection, place.prefix),
     leaseOf: (service) => leaseStore(connection, place, service),
     answerFor: (service, status) => answerFor(connection, place.prefix, service, status),

@@ -1,6 +1,7 @@
 /** How to connect to the log. */
 import type { Duplex } from 'node:stream';
 import type { TraceHook } from '../otlp/tracing.ts';
+import type { Limits } from './stream-limits.ts';
 
 export interface LogOptions {
   /** `nats://host:4222`, one or several of the same cluster. */
@@ -15,6 +16,7 @@ export interface LogOptions {
   readonly replicas?: 1 | 3;
   /** Whether missing streams are created, or waited for. */
   readonly makes?: boolean;
+  readonly limits?: Limits | undefined;
   /** Whether a lease is answered on this connection each second, which saves the pings. */
   readonly hasLease?: boolean;
   /** Adds the header `traceparent` to messages, and reads it. */

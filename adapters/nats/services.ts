@@ -2,6 +2,7 @@
  * Which services run now. Each replica answers a request on plain NATS, and nothing of it is
  * stored. A dead or frozen process does not answer.
  */
+import { MAX_SKEW_MS } from '../../core/clock-skew.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
 import type { Assurance, Overview } from '../../core/service.ts';
@@ -23,6 +24,8 @@ export interface CopyStatus {
   readonly processed: Readonly<Record<string, number>>;
   /** For how long the Kubernetes API has not answered, in milliseconds; the watcher knows. */
   readonly apiSilentMs?: number | undefined;
+  /** How far its clock is ahead of the caller's; negative = behind. Absent = they agree. */
+  readonly skewMs?: number | undefined;
   /** Of a leader that works, as of `processed`. Earlier releases assure nothing. */
   readonly assured?: Assurance | undefined;
 }
@@ -74,7 +77,7 @@ export function answerFor(
   const answer = ({ reply, data }: Delivery): void => {
     // The request chooses the subject of the answer, which must not belong to a stream.
     if (!reply.startsWith(allowed)) return;
-    const brief = { ...status(), id };
+    const brief = { ...status(), id, nowMs: Date.now() };
     const overview = new TextDecoder().decode(data) === OVERVIEW && brief.assured?.overview?.();
     const whole = json(overview ? { ...brief, overview } : brief);
     const fits = whole.length <= Math.min(MOST_OVERVIEW_BYTES, connection.maxPayload());
@@ -179,6 +182,7 @@ function statusOf(data: Uint8Array): { id: string; status: CopyStatus } | undefi
   const processed = Object.entries(property(value, 'processed') ?? {});
   const apiSilentMs = property(value, 'apiSilentMs');
   const assured = property(value, 'assured');
+  const skewMs = Number(property(value, 'nowMs')) - Date.now();
   const status = {
     name,
     version: textOf(property(value, 'version')),
@@ -186,6 +190,7 @@ function statusOf(data: Uint8Array): { id: string; status: CopyStatus } | undefi
     problems: listOf(property(value, 'problems')).map(textOf),
     processed: Object.fromEntries(processed.map(([stream, last]) => [stream, Number(last) || 0])),
     ...(typeof apiSilentMs === 'number' && { apiSilentMs }),
+    ...(Math.abs(skewMs) > MAX_SKEW_MS && { skewMs }),
     ...(assured !== undefined && { assured: assuranceOf(assured, property(value, OVERVIEW)) }),
   };
   return { id: textOf(property(value, 'id')) || name, status };

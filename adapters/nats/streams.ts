@@ -1,7 +1,7 @@
 /** The streams of the log: one per service, and the history that sources them all. */
 import { assert } from '../../core/assert.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
-import { property } from '../../core/json.ts';
+import { property, same } from '../../core/json.ts';
 import { SKIPPED_SEQUENCES, StaleWriter } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
 import type { TraceHook } from '../otlp/tracing.ts';
@@ -15,6 +15,13 @@ import {
   streamInfo,
 } from './api.ts';
 import type { Connection } from './connection.ts';
+import {
+  chosenLimits,
+  createStream,
+  faultsOf,
+  type Limits,
+  MAX_EVENTS_PER_SUBJECT,
+} from './stream-limits.ts';
 
 export type StreamName = ServiceName | 'history';
 
@@ -26,20 +33,19 @@ export interface Place {
   readonly replicas: 1 | 3;
   /** Whether this client creates missing streams; it may lack the permission. */
   readonly makes: boolean;
+  readonly limits?: Limits | undefined;
   readonly trace?: TraceHook | undefined;
   /** Called with the reason for each message that is ignored. */
   readonly onIgnored?: ((why: string) => void) | undefined;
 }
 
-/** The history may lag by minutes without missing one. */
-const keptPerSubject = 64;
 const historyNs = 30 * 24 * 3_600 * 1e9;
 /**
  * Beyond this size the history drops its oldest events: otherwise a flood of changes would use up
  * the storage of the server, and then no component could write an event.
  */
 const historyBytes = 2 * 1024 ** 3;
-const nameInUse = 10058;
+const DEFAULT_STREAM_BYTES = 128 * 1024 ** 2;
 const noPeers = 10005;
 /** The server has less storage than the stream may use. */
 const lacksStorage: ReadonlySet<number> = new Set([10002, noPeers, 10047]);
@@ -63,7 +69,13 @@ export interface StreamHealth {
   readonly state: 'ok' | 'missing' | 'no leader';
   readonly copies: number;
   readonly current: number;
+  /** Its settings that harm Sluice; absent = none. */
+  readonly faults?: readonly string[];
 }
+
+/** `SLUICE_WATCHER: max_age drops current facts`, for each stream that has faults. */
+export const streamFaults = (all: readonly StreamHealth[]): readonly string[] =>
+  all.flatMap(({ stream, faults }) => (faults ? `${stream}: ${faults.join(', ')}` : []));
 
 /** The state of each stream. @throws Unanswered when JetStream does not answer. */
 export function streamHealth(connection: Connection, prefix: string): Promise<StreamHealth[]> {
@@ -76,7 +88,9 @@ export function streamHealth(connection: Connection, prefix: string): Promise<St
       const { replicas = [] } = info.cluster ?? {};
       const others = replicas.filter(({ current, offline }) => current && offline !== true);
       const state = isOfLeader(info) ? 'ok' : 'no leader';
-      return { stream, state, copies: replicas.length + 1, current: others.length + 1 };
+      const faults = one === 'history' ? [] : faultsOf(info.config);
+      const counts = { copies: replicas.length + 1, current: others.length + 1 };
+      return { stream, state, ...counts, ...(faults.length > 0 && { faults }) };
     }),
   );
 }
@@ -96,31 +110,38 @@ export async function ensureStreams(connection: Connection, place: Place): Promi
   }
 }
 
+/** Creates a lost history, and gives it the chosen limits. @throws when NATS refuses. */
+export async function keepHistory(connection: Connection, place: Place): Promise<void> {
+  if (!place.makes) return;
+  const name = streamName(place.prefix, 'history');
+  const info = await streamInfo(connection, name);
+  if (info === undefined) return ensure(connection, place, 'history');
+  const config = { ...info.config, ...chosenLimits(place.limits) };
+  if (!same(config, info.config)) await ask(connection, `STREAM.UPDATE.${name}`, config);
+}
+
 async function ensure(
   connection: Connection,
   place: Place,
   stream: StreamName,
-  bytes = historyBytes,
+  bytes = place.limits?.historyBytes ?? historyBytes,
 ): Promise<void> {
   const name = streamName(place.prefix, stream);
   const info = await streamInfo(connection, name);
   if (info && stream !== 'history' && lacksRepublish(info))
     void addRepublish(connection, name, republishOf(place.prefix, stream));
   if (info) return;
-  const shape =
-    stream === 'history' ? history(place.prefix, bytes) : await own(connection, place, stream);
+  const shape = stream === 'history' ? history(place, bytes) : await own(connection, place, stream);
   // No compression: nats-server 2.15 may corrupt a compressed block when servers are killed. As
   // leader, it then cannot read it, and serves nobody (docs/reference/limits.md).
   const common = { storage: 'file', allow_direct: true, discard: 'old' };
   const config = { name, num_replicas: place.replicas, retention: 'limits', ...common, ...shape };
   try {
-    await ask(connection, `STREAM.CREATE.${name}`, config);
+    await createStream(connection, config, place.limits?.streamBytes ?? DEFAULT_STREAM_BYTES);
   } catch (error) {
-    // Another process was faster, with other settings: the stream exists, which is enough.
-    if (error instanceof ApiError && error.errCode === nameInUse) return;
     const isTooLarge = error instanceof ApiError && lacksStorage.has(error.errCode);
     if (stream !== 'history' || !isTooLarge || bytes < 1024 ** 2) throw error;
-    await ensure(connection, place, stream, bytes / 4);
+    await ensure(connection, place, stream, Math.floor(bytes / 4));
   }
 }
 
@@ -173,9 +194,9 @@ async function addRepublish(
   names.delete(name);
 }
 
-function history(prefix: string, max_bytes: number): object {
+function history({ prefix, limits }: Place, max_bytes: number): object {
   const sources = serviceNames.map((service) => ({ name: streamName(prefix, service) }));
-  return { sources, max_age: historyNs, max_bytes };
+  return { sources, max_age: historyNs, ...chosenLimits(limits), max_bytes };
 }
 
 async function own(connection: Connection, place: Place, service: ServiceName): Promise<object> {
@@ -183,7 +204,7 @@ async function own(connection: Connection, place: Place, service: ServiceName): 
   const last = await lastInHistory(connection, place.prefix, service);
   return {
     subjects,
-    max_msgs_per_subject: keptPerSubject,
+    max_msgs_per_subject: MAX_EVENTS_PER_SUBJECT,
     allow_atomic: true,
     republish: republishOf(place.prefix, service),
     ...(last > 0 && { first_seq: last + SKIPPED_SEQUENCES + 1 }),

@@ -78,8 +78,7 @@ export function storedOf(
   const { delivery, sequence } = message;
   const summary = decode(delivery.data);
   const stored = summary && { stream, sequence, ...summary };
-  const why =
-    stored === undefined ? `unreadable bytes from ${stream}` : whyIgnored(stored, Date.now());
+  const why = stored === undefined ? `unreadable bytes from ${stream}` : whyIgnored(stored);
   if (stored === undefined || why !== '') {
     skip(why);
     return [];

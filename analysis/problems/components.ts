@@ -18,6 +18,8 @@ export interface Health {
   readonly all?: readonly ComponentHealth[];
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string | undefined;
+  /** Each stream whose settings harm Sluice, with those settings. */
+  readonly faultyStreams?: readonly string[];
 }
 
 const DOWN: Kind = {
@@ -35,12 +37,19 @@ const UNCONFIRMED: Kind = {
   concernsAll: true,
 };
 
+const FAULTY_STREAM: Kind = {
+  reason: 'FaultyStream',
+  severity: 'problem',
+  topic: 'CLUSTER',
+  headline: (number) => `${count(number, 'stream')} with wrong settings`,
+};
+
 const PROBER_ISOLATED: Kind = { ...UNCONFIRMED, reason: 'ProberIsolated', topic: 'PROBER' };
 
 export function componentProblems(
   snapshot: Snapshot,
   nowMs: number,
-  { all = [], unconfirmed: given = '' }: Health,
+  { all = [], unconfirmed: given = '', faultyStreams = [] }: Health,
 ): readonly Problem[] {
   const remedy = 'see sluice check';
   const unconfirmed = given || unconfirmedOf(snapshot);
@@ -52,6 +61,8 @@ export function componentProblems(
       ? []
       : [{ kind: DOWN, object: `component/${one.component}`, cause, remedy }];
   });
+  for (const cause of faultyStreams)
+    problems.push({ kind: FAULTY_STREAM, object: 'component/nats', cause, remedy });
   const object = 'component/watcher';
   if (unconfirmed !== '' && unconfirmed !== ISOLATED)
     problems.push({ kind: UNCONFIRMED, object, cause: unconfirmed, remedy });

@@ -1,4 +1,5 @@
 /** Runs a service again on the events that it had read, and compares its decisions with the log. */
+import { datedBy } from '../../core/clock-skew.ts';
 import type { Cause, NewEvent, ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { EVENTS_PER_PART, type Service } from '../../core/service.ts';
 import {
@@ -36,6 +37,7 @@ class Replay<State, Input, Action> {
     cursors: Cursors,
     start: Positions,
     ownIsNew: boolean,
+    startMs: number,
   ) {
     this.#service = service;
     this.#cursors = cursors;
@@ -44,7 +46,8 @@ class Replay<State, Input, Action> {
     for (const stream of service.subscribes) {
       const isEmpty = stream === service.name ? ownIsNew : start.get(stream) === 0;
       if (isEmpty) continue;
-      for (const stored of cursors.get(stream)?.latest() ?? []) service.apply(this.#state, stored);
+      for (const stored of cursors.get(stream)?.latest() ?? [])
+        service.apply(this.#state, datedBy(stored, startMs));
     }
   }
 
@@ -53,7 +56,7 @@ class Replay<State, Input, Action> {
     for (const [stream, sequence] of positions)
       this.#cursors
         .get(stream)
-        ?.advance(sequence, (stored) => this.#service.apply(this.#state, stored));
+        ?.advance(sequence, (stored) => this.#service.apply(this.#state, datedBy(stored, atMs)));
     this.#service.advanceTime(this.#state, atMs);
     for (let more = true; more && this.unsent.length < EVENTS_PER_PART; ) {
       const output = this.#service.decide(this.#state);
@@ -146,7 +149,7 @@ export class Comparison<State, Input, Action> {
     const [first] = stored.emptyCycles ?? [];
     const positions = positionsOf(stored);
     const from = first === undefined ? positions : withSequences(positions, first.positions);
-    const replay = new Replay(this.#service, this.#cursors, from, ownIsNew);
+    const replay = new Replay(this.#service, this.#cursors, from, ownIsNew, (first ?? stored).atMs);
     this.#replay = replay;
     this.#decide(replay, stored);
     return replay;

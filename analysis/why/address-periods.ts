@@ -1,16 +1,26 @@
 /** Which EgressIP had an address when, on which node, and for which namespaces. */
 import { parseAddress } from '../../core/address.ts';
-import type { StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
-import type { Namespace } from '../../core/events/selection.ts';
-import { topicOf } from '../../core/events/subject.ts';
 import { same } from '../../core/json.ts';
 import { podSelectionOf, selectsNamespace } from './selections.ts';
+import {
+  type Covered,
+  type Doubt,
+  gapsIn,
+  openDoubts,
+  overlaps,
+  type Sighting,
+  type Span,
+  type Version,
+  versionsOf,
+  within,
+} from './coverage.ts';
 
-interface Span {
-  readonly fromMs: number;
-  /** Infinity = it lasts. */
-  untilMs: number;
+/** What the log or its archives have about an address. */
+export interface AddressPast {
+  /** Those of all namespaces, and of the EgressIPs that have listed the address. */
+  readonly sightings: readonly Sighting[];
+  readonly covered: readonly Covered[];
 }
 
 /** A time in which an EgressIP listed the address, with the same node and selectors. */
@@ -18,41 +28,59 @@ export interface Period extends Span {
   readonly egressIP: EgressIP;
   /** The node in its status, or ''. */
   readonly node: string;
+  /** It may have lasted longer. */
+  readonly isCutOff: boolean;
   /** When the EgressIP was deleted or replaced, which may be later than the period. */
-  deletedMs: number | undefined;
+  readonly deletedMs: number | undefined;
 }
 
 /** `address` is canonical. Only IPv6 has several spellings. */
 export const isAddress = (text: string, address: string): boolean =>
   text === address || (text.includes(':') && parseAddress(text)?.text === address);
 
-/** `events` = those about EgressIPs, in order. */
-export function periodsOf(address: string, events: readonly StoredEvent[]): readonly Period[] {
-  const periods: Period[] = [];
-  const byName = new Map<string, Period[]>();
-  for (const { event, atMs } of events) {
-    if (event.kind !== 'EgressIPObserved' && event.kind !== 'EgressIPDeleted') continue;
-    const egressIP = event.kind === 'EgressIPObserved' ? event.egressIP : undefined;
-    const { name } = topicOf(event);
-    const own = byName.get(name) ?? [];
-    byName.set(name, own);
-    const now = egressIP && periodFrom(egressIP, address, atMs);
-    const open = own.at(-1)?.untilMs === Infinity ? own.at(-1) : undefined;
-    if (open !== undefined && now !== undefined && same(keyOf(open), keyOf(now))) continue;
-    if (open !== undefined) open.untilMs = atMs;
-    if (own[0]?.egressIP.uid !== egressIP?.uid)
-      for (const one of own.splice(0)) one.deletedMs = atMs;
-    if (now === undefined) continue;
-    own.push(now);
-    periods.push(now);
-  }
-  return periods;
+/** Oldest first. A period is split where the namespaces become known or unknown. */
+export function periodsOf(address: string, { sightings, covered }: AddressPast): readonly Period[] {
+  const unknown = gapsIn(covered);
+  const parts = [...unknown, ...gapsIn(unknown)];
+  return versionsOf(sightings.filter(({ object }) => isEgressIP(object)))
+    .flatMap((versions) => periodsIn(address, versions))
+    .flatMap((period) => splitAt(period, parts))
+    .sort((a, b) => a.fromMs - b.fromMs);
 }
 
-function periodFrom(egressIP: EgressIP, address: string, fromMs: number): Period | undefined {
+export const isEgressIP = (object: string): boolean => object.startsWith('egressip/');
+
+function splitAt(period: Period, spans: readonly Span[]): readonly Period[] {
+  if (period.fromMs === period.untilMs) return [period];
+  return spans
+    .flatMap((span) => within(period, span))
+    .map((part) => (part.untilMs < period.untilMs ? { ...part, isCutOff: false } : part));
+}
+
+function periodsIn(address: string, versions: readonly Version[]): readonly Period[] {
+  const deletedMs = new Map<string, number>();
+  const periods: Period[] = [];
+  for (const [index, version] of versions.entries()) {
+    const next = versions[index + 1];
+    if (next !== undefined && next.uid !== version.uid && !version.isCutOff)
+      deletedMs.set(version.uid, next.fromMs);
+    const now = periodOf(address, version);
+    if (now === undefined) continue;
+    const last = periods.at(-1);
+    if (last?.untilMs === now.fromMs && same(keyOf(last), keyOf(now)))
+      periods.splice(-1, 1, { ...now, fromMs: last.fromMs });
+    else periods.push(now);
+  }
+  return periods.map((period) => ({ ...period, deletedMs: deletedMs.get(period.egressIP.uid) }));
+}
+
+function periodOf(address: string, version: Version): Period | undefined {
+  const { event, fromMs, untilMs, isCutOff } = version;
+  if (event?.kind !== 'EgressIPObserved') return undefined;
+  const { egressIP } = event;
   const node = egressIP.items.find((item) => isAddress(item.egressIP, address))?.node ?? '';
   const isListed = node !== '' || egressIP.addresses.some((text) => isAddress(text, address));
-  return isListed ? { egressIP, node, fromMs, untilMs: Infinity, deletedMs: undefined } : undefined;
+  return isListed ? { egressIP, node, fromMs, untilMs, isCutOff, deletedMs: undefined } : undefined;
 }
 
 const keyOf = ({ node, egressIP }: Period): readonly unknown[] => [
@@ -63,32 +91,37 @@ const keyOf = ({ node, egressIP }: Period): readonly unknown[] => [
   egressIP.trafficSelector,
 ];
 
+const LABELS = 'namespacelabels/';
+
 /** The labels that each namespace had at each time. */
 export class NamespaceHistory {
-  readonly #versions: (Span & { readonly namespace: Namespace })[] = [];
-  readonly #listed: Span[] = [];
-  readonly #open = new Map<string, Span>();
+  readonly #versions: readonly Version[];
+  readonly #unknown: readonly Span[];
+  readonly #doubts: readonly Doubt[];
 
-  /** Takes the watcher's events on each subject in order. */
-  add({ event, atMs }: StoredEvent): void {
-    const { kind, name } = topicOf(event);
-    const open = this.#open.get(`${kind}/${name}`);
-    if (open?.untilMs === Infinity) open.untilMs = atMs;
-    const span = { fromMs: atMs, untilMs: Infinity };
-    if (event.kind === 'NamespaceLabelsObserved')
-      this.#versions.push(Object.assign(span, { namespace: event.namespace }));
-    else if (event.kind === 'NamespaceListObserved' && event.listed) this.#listed.push(span);
-    this.#open.set(`${kind}/${name}`, span);
+  constructor({ sightings, covered }: AddressPast) {
+    this.#versions = versionsOf(sightings.filter(({ object }) => !isEgressIP(object))).flat();
+    this.#unknown = gapsIn(covered);
+    this.#doubts = openDoubts(covered).filter(({ object }) => object.startsWith(LABELS));
   }
 
   /** Those that the EgressIP selected at any time of the span; undefined = not known. */
-  selectedBy(egressIP: EgressIP, { fromMs, untilMs }: Span): readonly string[] | undefined {
-    const isDuring = (span: Span): boolean => span.fromMs < untilMs && span.untilMs > fromMs;
+  selectedBy(egressIP: EgressIP, span: Span): readonly string[] | undefined {
     const selection = podSelectionOf(egressIP);
-    if (selection === undefined || !this.#listed.some(isDuring)) return undefined;
-    const selected = this.#versions.filter(
-      (one) => isDuring(one) && selectsNamespace(selection, one.namespace.labels),
-    );
-    return [...new Set(selected.map(({ namespace }) => namespace.name))].sort();
+    if (selection === undefined || this.#unknown.some((gap) => overlaps(gap, span)))
+      return undefined;
+    const events = this.#versions.filter((one) => overlaps(one, span)).map(({ event }) => event);
+    if (!events.some((event) => event?.kind === 'NamespaceListObserved' && event.listed))
+      return undefined;
+    const selected = events
+      .flatMap((event) => (event?.kind === 'NamespaceLabelsObserved' ? event.namespace : []))
+      .filter(({ labels }) => selectsNamespace(selection, labels));
+    return [...new Set(selected.map(({ name }) => name))].sort();
+  }
+
+  /** The namespaces whose labels are not known for all of the span. */
+  doubtedIn(span: Span): readonly string[] {
+    const doubts = this.#doubts.filter((doubt) => overlaps(doubt, span));
+    return [...new Set(doubts.map(({ object }) => object.slice(LABELS.length)))].sort();
   }
 }

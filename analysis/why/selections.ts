@@ -108,7 +108,7 @@ export function namespacesText(names: readonly string[]): string {
 /** `namespace shop (namespaces: tenant=shop; pods: every pod)`. */
 export function selectedText(selected: Selected): string {
   const { namespaceSelector, podSelector, trafficSelector = '', namespaces } = selected;
-  const names = namespaces ? namespacesText(namespaces) : 'namespaces that are not on the log';
+  const names = namespaces ? namespacesText(namespaces) : 'unknown namespaces';
   const pods = podSelector + trafficText(trafficSelector);
   return `${names} (namespaces: ${namespaceSelector}; pods: ${pods})`;
 }

@@ -1,4 +1,5 @@
 /** What the event log and the components tell about themselves. */
+import { streamFaults } from '../../adapters/nats/streams.ts';
 import {
   type Finding,
   markFindings,
@@ -18,7 +19,7 @@ import {
 } from '../shared/components.ts';
 import { readLatest } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
-import { SKEW_MS } from '../shared/time.ts';
+import { clockFinding } from './clocks.ts';
 import { connectorFindings } from './connector.ts';
 
 export async function logFindings(
@@ -46,7 +47,7 @@ export async function logFindings(
     streams,
     ...all.map(componentFinding),
     versionFinding(all),
-    clockFinding(Math.max(...renewals), nowMs()),
+    clockFinding({ renewedMs: Math.max(...renewals), components: all, facts }, nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
     ...(isCurrent ? [placementFinding(snapshot), ...markFindings(snapshot, nowMs())] : []),
     ...connectorFindings(snapshot),
@@ -64,6 +65,11 @@ async function streamFinding(log: NatsLog): Promise<Finding> {
     const advice =
       'missing streams are created by the publisher; without a leader, start NATS pods';
     return { check, state: 'problem', detail, advice };
+  }
+  const faults = streamFaults(all);
+  if (faults.length > 0) {
+    const advice = 'change them with: nats stream edit (docs/install/own-nats.md)';
+    return { check, state: 'problem', detail: faults.join('; '), advice };
   }
   if (late.length > 0) {
     const detail = list(late.map((one) => `${one.stream}: ${one.current} of ${one.copies} copies`));
@@ -99,14 +105,4 @@ function versionFinding(all: readonly ComponentNow[]): Finding {
     };
   const advice = running.has(version) ? '' : 'use the program of the same version';
   return { check, state: advice === '' ? 'ok' : 'problem', detail, advice };
-}
-
-function clockFinding(renewedMs: number, nowMs: number): Finding {
-  const check = 'clocks';
-  if (!Number.isFinite(renewedMs))
-    return { check, state: 'unknown', detail: 'no component renews its lease', advice: '' };
-  const apartMs = Math.abs(nowMs - renewedMs);
-  const detail = `this machine and NATS are ${Math.round(apartMs / 1000)} s apart at most`;
-  if (apartMs <= SKEW_MS) return { check, state: 'ok', detail, advice: '' };
-  return { check, state: 'problem', detail, advice: 'synchronize the clocks (NTP)' };
 }

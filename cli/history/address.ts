@@ -8,87 +8,103 @@ import {
   selectedOf,
   selectedText,
 } from '../../analysis/why.ts';
-import type { StoredEvent } from '../../core/events/event.ts';
-import { token } from '../../core/events/subject.ts';
-import { NONE, printable } from '../../core/sentences.ts';
+import { type AddressPast, isEgressIP } from '../../analysis/why/address-periods.ts';
+import { list, NONE, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
-import { AddressEvents } from '../tail/address.ts';
-import { ownersOf } from './owners.ts';
-import { beforeRetained, everyEvent, retainedSince } from './retained.ts';
+import { beforeRetained } from './retained.ts';
+import { contains, gapsIn, openDoubts, type Span } from '../../analysis/why/coverage.ts';
 
-/** A period with what its EgressIP selected; undefined = that is not known. */
-type Owner = Period & { readonly selects: Selected | undefined };
+interface Owner extends Period {
+  /** Undefined = its selectors are not known. */
+  readonly selects: Selected | undefined;
+  /** Namespaces that it may have served, too. */
+  readonly doubted: readonly string[];
+}
+
+/** A time in which any EgressIP, or this object, may have listed the address without a trace. */
+type Unknown = Span & { readonly object?: string };
 
 export interface AddressHistory {
   readonly address: string;
   readonly retainedMs: number;
   /** Oldest first. */
   readonly owners: readonly Owner[];
-  readonly events: readonly StoredEvent[];
+  readonly unknown: readonly Unknown[];
+  /** Whether the address has an owner at any time. */
+  readonly isEverListed: boolean;
 }
 
-/** With `atMs`, only the periods and namespaces of that time. Without any, throws Failure 1. */
-export async function addressHistoryOf(
-  log: Readable,
+/** With `atMs`, only the periods and namespaces of that time. */
+export function addressHistoryOf(
+  past: AddressPast,
   address: string,
   atMs: number | undefined,
-  signal: AbortSignal,
-): Promise<AddressHistory> {
-  const retainedMs = await retainedSince(log, signal);
-  const read = (filter: string): AsyncIterable<StoredEvent> =>
-    everyEvent(log, filter, retainedMs, signal);
-  const names = await ownersOf(log, address, retainedMs, signal);
-  const events: StoredEvent[] = [];
-  for (const name of names)
-    for await (const stored of read(`egressip.${token(name)}`)) events.push(stored);
-  const all = periodsOf(address, events).toSorted((a, b) => a.fromMs - b.fromMs);
-  const periods = all.filter(
-    ({ fromMs, untilMs }) => atMs === undefined || (fromMs <= atMs && atMs < untilMs),
-  );
-  if (periods.length === 0) throw noOwner(address, all, atMs, retainedMs);
-  const namespaces = new NamespaceHistory();
-  for (const filter of ['namespacelabels.*', 'namespacelist.*'])
-    for await (const stored of read(filter)) namespaces.add(stored);
-  const owners = periods.map((period) => {
+): AddressHistory {
+  const isAsked = (span: Span): boolean => atMs === undefined || contains(span, atMs);
+  const periods = periodsOf(address, past);
+  const namespaces = new NamespaceHistory(past);
+  const owners = periods.filter(isAsked).map((period) => {
     const span = atMs === undefined ? period : { fromMs: atMs, untilMs: atMs + 1 };
-    const selects = selectedOf(period.egressIP, namespaces.selectedBy(period.egressIP, span));
-    return { ...period, selects };
+    const selected = namespaces.selectedBy(period.egressIP, span);
+    const doubted = namespaces.doubtedIn(span).filter((name) => selected?.includes(name) === false);
+    return { ...period, selects: selectedOf(period.egressIP, selected), doubted };
   });
-  const own = new AddressEvents([address]);
-  return { address, retainedMs, owners, events: events.filter((stored) => own.passes(stored)) };
+  const gaps = gapsIn(past.covered);
+  const doubts = openDoubts(past.covered).filter(({ object }) => isEgressIP(object));
+  const unknown = [...gaps, ...doubts].filter(isAsked);
+  const retainedMs = gaps[0]?.untilMs ?? Infinity;
+  return { address, retainedMs, owners, unknown, isEverListed: periods.length > 0 };
 }
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
 /** `2026-11-29 10:14:20`: people compare it with the times of another log. */
 const dateOf = (ms: number): string => timeOf(ms).slice(0, 19).replace('T', ' ');
 
-function noOwner(
-  address: string,
-  all: readonly Period[],
-  atMs: number | undefined,
-  retainedMs: number,
-): Failure {
+/** One sentence. `atMs` is the time that was asked about. */
+export function unknownText({ fromMs, untilMs, object }: Unknown, atMs?: number): string {
+  if (fromMs === -Infinity && untilMs === Infinity)
+    return 'Objects that did not change are unknown at all times.';
+  if (fromMs === -Infinity && atMs !== undefined) return beforeRetained(atMs, untilMs);
+  const what = object === undefined ? 'What happened' : `The state of ${object}`;
+  if (fromMs === -Infinity) return `${what} before ${timeOf(untilMs)} is partly unknown.`;
+  if (untilMs === Infinity) return `${what} since ${timeOf(fromMs)} is unknown.`;
+  return `${what} from ${timeOf(fromMs)} until ${timeOf(untilMs)} is unknown.`;
+}
+
+export function noOwner(history: AddressHistory, atMs: number | undefined): Failure {
+  const { address, retainedMs, unknown, isEverListed } = history;
   const since = retainedMs === Infinity ? '' : ` since ${timeOf(retainedMs)}`;
   if (atMs === undefined)
     return new Failure(exit.notFine, `no EgressIP on the log has listed ${address}${since}`);
-  const before = beforeRetained(atMs, retainedMs);
+  const [gap] = unknown;
   const problem =
-    before === ''
+    gap === undefined
       ? `no EgressIP listed ${address} at ${timeOf(atMs)}.`
-      : `the owner of ${address} is not known. ${before}`;
-  const other = all.length === 0 ? '' : ` For other times: sluice history ${address}`;
+      : `the owner of ${address} is not known. ${unknownText(gap, atMs)}`;
+  const other = isEverListed ? ` For other times: sluice history ${address}` : '';
   return new Failure(exit.notFine, `${problem}${other}`);
 }
 
+function endOf({ untilMs, isCutOff }: Owner): string {
+  if (untilMs === Infinity) return 'now';
+  return isCutOff ? `${dateOf(untilMs)}, then unknown` : dateOf(untilMs);
+}
+
+function servedBy({ node, selects, doubted }: Owner): string {
+  if (node === '') return NONE;
+  if (selects?.namespaces === undefined) return 'unknown';
+  const others = doubted.length === 0 ? '' : `; unknown: ${list(doubted)}`;
+  return namespacesText(selects.namespaces) + others;
+}
+
 export function ownersTable(owners: readonly Owner[]): string {
-  const rows = owners.map(({ fromMs, untilMs, egressIP, deletedMs, node, selects }) => [
-    dateOf(fromMs),
-    untilMs === Infinity ? 'now' : dateOf(untilMs),
-    deletedMs === undefined ? egressIP.name : `${egressIP.name} (deleted)`,
-    node || NONE,
-    node === '' ? NONE : selects?.namespaces ? namespacesText(selects.namespaces) : 'unknown',
+  const rows = owners.map((owner) => [
+    dateOf(owner.fromMs),
+    endOf(owner),
+    owner.deletedMs === undefined ? owner.egressIP.name : `${owner.egressIP.name} (deleted)`,
+    owner.node || NONE,
+    servedBy(owner),
   ]);
   return table(['FROM', 'UNTIL', 'EGRESSIP', 'NODE', 'SERVED'], rows);
 }
@@ -101,9 +117,9 @@ export function textAt({ address, owners }: AddressHistory, atMs: number): strin
 }
 
 function sentencesOf(address: string, owner: Owner, atMs: number): readonly string[] {
-  const { egressIP, node, fromMs, untilMs, deletedMs, selects } = owner;
+  const { egressIP, node, fromMs, deletedMs, selects, doubted } = owner;
   const who = `EgressIP ${egressIP.name}`;
-  const span = `from ${dateOf(fromMs)} until ${untilMs === Infinity ? 'now' : dateOf(untilMs)}`;
+  const span = `from ${dateOf(fromMs)} until ${endOf(owner)}`;
   const deleted = deletedMs === undefined ? [] : [`${who} was deleted at ${dateOf(deletedMs)}.`];
   if (node === '')
     return [`At ${timeOf(atMs)}, ${who} listed ${address} without a node (${span}).`, ...deleted];
@@ -112,20 +128,41 @@ function sentencesOf(address: string, owner: Owner, atMs: number): readonly stri
     selects
       ? `It served ${selectedText(selects)}.`
       : 'The log does not have its selectors of then.',
+    ...(doubted.length === 0 ? [] : [`Whether it served ${list(doubted)} is unknown.`]),
     ...deleted,
   ];
 }
 
-export const addressRecord = ({ address, retainedMs, owners }: AddressHistory): object => ({
-  address,
-  ...(retainedMs !== Infinity && { retainedSince: timeOf(retainedMs) }),
-  owners: owners.map(({ egressIP, node, fromMs, untilMs, deletedMs, selects }) => ({
+const spanRecord = ({ fromMs, untilMs }: Span): object => ({
+  ...(fromMs !== -Infinity && { from: timeOf(fromMs) }),
+  ...(untilMs !== Infinity && { until: timeOf(untilMs) }),
+});
+
+function ownerRecord(owner: Owner): object {
+  const { egressIP, node, deletedMs, selects, doubted, isCutOff } = owner;
+  const unknown = [...(isCutOff ? ['end'] : []), ...(selects?.namespaces ? [] : ['namespaces'])];
+  return {
     egressIP: egressIP.name,
     uid: egressIP.uid,
     node,
-    from: timeOf(fromMs),
-    ...(untilMs !== Infinity && { until: timeOf(untilMs) }),
+    ...spanRecord(owner),
     ...(deletedMs !== undefined && { deleted: timeOf(deletedMs) }),
     ...selects,
-  })),
+    ...(unknown.length > 0 && { unknown }),
+    ...(doubted.length > 0 && { unknownNamespaces: doubted }),
+  };
+}
+
+export const addressRecord = ({
+  address,
+  retainedMs,
+  owners,
+  unknown,
+}: AddressHistory): object => ({
+  address,
+  ...(retainedMs !== Infinity && { retainedSince: timeOf(retainedMs) }),
+  owners: owners.map(ownerRecord),
+  ...(unknown.length > 0 && {
+    unknown: unknown.map((span) => ({ object: span.object, ...spanRecord(span) })),
+  }),
 });

@@ -1,4 +1,5 @@
 /** `sluice history --at`: the state of an object at a given time, and why. */
+import { contains, type Covered, gapsIn } from '../../analysis/why/coverage.ts';
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { addressesOn } from '../../analysis/status.ts';
@@ -9,9 +10,12 @@ import { exit, Failure } from '../shared/failure.ts';
 import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
-import { eventsOf, recordOf } from '../tail/tail.ts';
+import { eventsOf } from '../shared/past-events.ts';
+import { recordOf } from '../tail/record.ts';
 import { why } from '../why/why.ts';
-import { beforeRetained, everyEvent, retainedSince } from './retained.ts';
+import { unknownText } from './address.ts';
+import { beginningOf } from './beginning.ts';
+import { everyEvent, retainedSince } from './retained.ts';
 import { type Target, unknownObject } from './target.ts';
 import { SKEW_MS } from '../shared/time.ts';
 
@@ -23,6 +27,8 @@ export interface HistoryAsk {
   readonly atMs: number | undefined;
   readonly output: 'text' | 'json';
   readonly settings: Settings;
+  /** What archives cover; absent = the events are those of the log. */
+  readonly covered?: readonly Covered[];
 }
 
 /** The facts of existing objects that `sluice why` can explain. */
@@ -46,7 +52,11 @@ export async function historyAt(
     const topic = topicOf(event);
     return kinds.includes(topic.kind) && topic.name === name;
   });
-  const before = beforeRetained(atMs, past.retainedMs);
+  const covered = ask.covered ?? [
+    { fromMs: (await beginningOf(log, terminal.signal)).atMs, untilMs: Infinity },
+  ];
+  const gap = gapsIn(covered).find((span) => contains(span, atMs));
+  const before = gap === undefined ? '' : unknownText(gap, atMs);
   if (last.length === 0) {
     const failure = await unknownObject(past, ask.target, terminal.signal);
     throw new Failure(
@@ -54,7 +64,14 @@ export async function historyAt(
       `${failure.message} ${before || `Searched until ${new Date(atMs).toISOString()}`}`,
     );
   }
-  if (before !== '') terminal.err(`${before}\n`);
+  if (gap !== undefined) {
+    // The other objects of that time are missing, so nothing follows from these events.
+    terminal.err(`${before}\n`);
+    const record = { ...recordAt(ask, atMs, last, '', undefined), unknown: ['state'] };
+    if (ask.output === 'json') writeJson(terminal, record, 2);
+    else terminal.out(textOf(`${kind}/${name}`, atMs, last, 'Its state is unknown.\n', []));
+    return exit.fine;
+  }
   const canExplain = last.some(({ event }) => explained.has(event.kind));
   const because = canExplain ? await whyAt(past, ask, atMs, terminal) : '';
   const hosted = kind === 'node' ? hostedBy(past, ask) : [];
@@ -107,7 +124,7 @@ function recordAt(
   atMs: number,
   last: readonly StoredEvent[],
   because: string,
-  hosted: readonly string[],
+  hosted: readonly string[] | undefined,
 ): object {
   return {
     object: `${target.kind}/${target.name}`,
@@ -121,7 +138,6 @@ function recordAt(
 interface Past extends Readable {
   /** The last event on each subject by then, in order of time. */
   readonly last: readonly Read[];
-  readonly retainedMs: number;
 }
 
 /** The log as it was at `atMs`, for commands that do not follow it. */
@@ -137,7 +153,6 @@ export async function pastOf(log: Readable, atMs: number, signal: AbortSignal): 
   const last = [...subjects.values()].sort((a, b) => a.atMs - b.atMs);
   return {
     last,
-    retainedMs,
     read: (options, until) =>
       options.from === 'last-per-subject' && options.filter === undefined
         ? some(last, servicesOf(options))
@@ -164,7 +179,7 @@ async function* eventsUntil(
 ): AsyncGenerator<Read> {
   const streams = servicesOf(options);
   const { filter, sinceMs } = options;
-  for await (const read of eventsOf(log, { streams, filter, sinceMs, follow: false }, signal)) {
+  for await (const read of eventsOf(log, { streams, filter, sinceMs }, signal)) {
     if (read.atMs > atMs + SKEW_MS) return;
     if (read.atMs <= atMs && streams.includes(read.stream)) yield read;
   }

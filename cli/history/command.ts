@@ -1,5 +1,6 @@
 /** The options and the help of `sluice history`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
+import { listOf, textOf } from '../../core/json.ts';
 import {
   connectionOptions,
   excludedOption,
@@ -28,6 +29,10 @@ export const history = (terminal: Terminal): CommandSpec => ({
   options: [
     { flags: '--since <time>', description: 'start at: 90s, 1h30m, 2d (ago) or a time (UTC)' },
     { flags: '--at <time>', description: 'show the state at this time; same forms as --since' },
+    {
+      flags: '--from <file...>',
+      description: 'read these files of "tail --archive" or "tail -o json" instead of the log',
+    },
     output('text', 'json'),
     excludedOption,
     ...connectionOptions,
@@ -37,6 +42,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
     ['sluice history node/worker-1 --since 2d', 'what happened to a node in the last two days'],
     ["sluice history egressip/prod-web --at '2026-11-29 10:14'", 'where it was then, and why'],
     ['sluice history 203.0.113.10 --at 07:07', 'whose address it was then'],
+    ['sluice history 203.0.113.10 --at 2026-03-14 --from *.jsonl.gz', 'the same from archives'],
   ],
   run: async ([word = ''], given) => {
     const [operand, options] = withNamespace(word, given);
@@ -52,6 +58,11 @@ export const history = (terminal: Terminal): CommandSpec => ({
       output: options['output'] === 'json' ? 'json' : 'text',
       settings: settingsOf(options),
     } as const;
+    const files = listOf(options['from']).map(textOf);
+    if (files.length > 0) {
+      const { historyFrom } = await import('./archive/read.ts');
+      return historyFrom(files, ask, terminal);
+    }
     return withCurrentLog(options, terminal, (log, to) => run(log, ask, to));
   },
 });

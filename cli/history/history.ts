@@ -5,17 +5,27 @@ import { printable, timeOfDay } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
 import { type Readable, readAt, readLatest } from '../shared/read.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
-import { eventsOf, lineOf, recordOf as eventRecordOf } from '../tail/tail.ts';
-import { addressHistoryOf, addressRecord, ownersTable, textAt } from './address.ts';
+import { byTime, eventsOf } from '../shared/past-events.ts';
+import { lineOf, recordOf as eventRecordOf } from '../tail/record.ts';
+import { type AddressEvidence, addressOnLog } from './address-on-log.ts';
+import {
+  type AddressHistory,
+  addressHistoryOf,
+  addressRecord,
+  noOwner,
+  ownersTable,
+  textAt,
+  unknownText,
+} from './address.ts';
 import { type HistoryAsk, historyAt } from './at.ts';
-import { beforeRetained, everyEvent, retainedSince } from './retained.ts';
+import { everyEvent, retainedSince } from './retained.ts';
 import { subjectsOf, type Target, unknownObject } from './target.ts';
 
 /** Exit code 0. Throws Failure 1 when there is no event about the object. */
 export async function history(log: Readable, ask: HistoryAsk, terminal: Terminal): Promise<number> {
   const { address } = ask.target;
   if (address !== undefined && !(await isName(log, ask.target, terminal.signal)))
-    return addressHistory(log, address, ask, terminal);
+    return addressHistory(log, await addressOnLog(log, address, terminal.signal), ask, terminal);
   if (ask.atMs !== undefined) return historyAt(log, ask, ask.atMs, terminal);
   const events = await eventsAbout(log, ask.target, terminal.signal);
   if (events.length === 0) throw await unknownObject(log, ask.target, terminal.signal);
@@ -35,24 +45,23 @@ async function isName(log: Readable, target: Target, signal: AbortSignal): Promi
   return filter !== undefined && (await readLatest(log, ['watcher'], signal, filter)).length > 0;
 }
 
-async function addressHistory(
+/** `log` has the causes of the events. */
+export async function addressHistory(
   log: Readable,
-  address: string,
-  { atMs, sinceMs, output }: HistoryAsk,
+  evidence: AddressEvidence,
+  { target, atMs, sinceMs, output }: HistoryAsk,
   terminal: Terminal,
 ): Promise<number> {
-  const all = await addressHistoryOf(log, address, atMs, terminal.signal);
-  const before = beforeRetained(atMs ?? sinceMs ?? Infinity, all.retainedMs);
-  if (before !== '') terminal.err(`${before}\n`);
-  if (atMs !== undefined) {
-    const at = new Date(atMs).toISOString();
-    if (output === 'json') writeJson(terminal, { at, ...addressRecord(all) }, 2);
-    else terminal.out(textAt(all, atMs));
-    return exit.fine;
-  }
+  const all = addressHistoryOf(evidence, target.address ?? '', atMs);
+  if (atMs !== undefined) return addressAt(all, atMs, output, terminal);
+  const fromMs = sinceMs ?? all.owners[0]?.fromMs ?? all.retainedMs;
+  for (const span of all.unknown)
+    if (span.untilMs > fromMs || span.untilMs === Infinity)
+      terminal.err(`${unknownText(span, sinceMs)}\n`);
+  if (!all.isEverListed) throw noOwner(all, atMs);
   const owners = all.owners.filter(({ untilMs }) => untilMs >= (sinceMs ?? 0));
-  const shown = all.events.filter((stored) => stored.atMs >= (sinceMs ?? 0)).sort(byTime);
-  const causes = await causesOf(log, shown, all.events, terminal.signal);
+  const shown = evidence.events.filter((stored) => stored.atMs >= (sinceMs ?? 0)).sort(byTime);
+  const causes = await causesOf(log, shown, evidence.events, terminal.signal);
   if (output === 'json') {
     const events = shown.map((stored) => recordOf(stored, causes));
     writeJson(terminal, { ...addressRecord({ ...all, owners }), events });
@@ -63,6 +72,21 @@ async function addressHistory(
     return linesOf(stored, causes, last === undefined ? '' : dayOf(last.atMs), terminal);
   });
   terminal.out(`${lines.join('')}\n${ownersTable(owners)}`);
+  return exit.fine;
+}
+
+function addressAt(
+  all: AddressHistory,
+  atMs: number,
+  output: HistoryAsk['output'],
+  terminal: Terminal,
+): number {
+  const at = new Date(atMs).toISOString();
+  const hasAnswer = all.owners.length > 0 || all.unknown.length > 0;
+  if (output === 'json' && hasAnswer) writeJson(terminal, { at, ...addressRecord(all) }, 2);
+  if (all.owners.length === 0) throw noOwner(all, atMs);
+  for (const span of all.unknown) terminal.err(`${unknownText(span, atMs)}\n`);
+  if (output === 'text') terminal.out(textAt(all, atMs));
   return exit.fine;
 }
 
@@ -78,10 +102,6 @@ async function eventsAbout(
     for await (const stored of everyEvent(log, filter, retainedMs, signal)) events.push(stored);
   return events.sort(byTime);
 }
-
-const rank = ({ stream }: StoredEvent): number => serviceNames.indexOf(stream);
-const byTime = (a: StoredEvent, b: StoredEvent): number =>
-  a.atMs - b.atMs || rank(a) - rank(b) || a.sequence - b.sequence;
 
 export const keyOf = ({ stream, sequence }: Cause): string => `${stream} ${sequence}`;
 
@@ -105,7 +125,7 @@ async function causesOf(
   const [first, last] = [open[0], open.at(-1)];
   if (first === undefined || last === undefined) return found;
   const sinceMs = Math.max(0, first.atMs - BEFORE_MS);
-  const extent = { streams: serviceNames, filter: undefined, sinceMs, follow: false };
+  const extent = { streams: serviceNames, filter: undefined, sinceMs };
   for await (const stored of eventsOf(log, extent, signal)) {
     if (missing.delete(keyOf(stored))) found.set(keyOf(stored), stored);
     if (missing.size === 0 || stored.atMs > last.atMs + BEFORE_MS) break;

@@ -3,11 +3,22 @@ import type { Read } from '../../adapters/nats/history-reader.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { firstOf, type Readable, readToEnd } from '../shared/read.ts';
 import { SKEW_MS } from '../shared/time.ts';
-import { eventsOf } from '../tail/tail.ts';
+import { eventsOf } from '../shared/past-events.ts';
 
 /** Since when the log has all events; Infinity = its history is empty. */
 export async function retainedSince(log: Readable, signal: AbortSignal): Promise<number> {
   return (await firstOf(log, 'history', signal))?.atMs ?? Infinity;
+}
+
+/** The oldest event of a component in the history. */
+export async function firstCopyOf(
+  log: Readable,
+  writer: ServiceName,
+  signal: AbortSignal,
+): Promise<Read | undefined> {
+  const oldest = { streams: ['history'], writer, from: 'all', isBrief: true } as const;
+  for await (const read of readToEnd(log, oldest, signal)) if (read.stream === writer) return read;
+  return undefined;
 }
 
 /** A sentence if the time is before that, else ''. */
@@ -29,14 +40,21 @@ export async function* everyEvent(
   streams: readonly ServiceName[] = serviceNames,
 ): AsyncGenerator<Read> {
   const last = new Map<string, number>();
+  const firsts = new Map<ServiceName, number>();
+  const firstCopy = async (stream: ServiceName): Promise<number> => {
+    const sequence = firsts.get(stream) ?? (await firstCopyOf(log, stream, signal))?.sequence ?? 0;
+    firsts.set(stream, sequence);
+    return sequence;
+  };
   const old = { streams, from: 'all', isBrief: true, ...(filter && { filter }) } as const;
   for await (const read of readToEnd(log, old, signal)) {
     if (read.atMs > retainedMs + SKEW_MS) break;
-    if (read.atMs >= retainedMs) continue;
+    // The history may begin in the middle of a cycle, and a moment later for another stream.
+    if (read.atMs >= retainedMs && read.sequence >= (await firstCopy(read.stream))) continue;
     last.set(read.subject, read.sequence);
     yield read;
   }
-  const extent = { streams, filter, sinceMs: undefined, follow: false };
+  const extent = { streams, filter, sinceMs: undefined };
   for await (const read of eventsOf(log, extent, signal))
     if (read.sequence > (last.get(read.subject) ?? 0)) yield read;
 }

@@ -1,6 +1,8 @@
 /** Which components run now, and what an answer is worth if one does not. */
+import type { Health } from '../../analysis/problems.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { CopyStatus, ServiceNow } from '../../adapters/nats/services.ts';
+import { streamFaults } from '../../adapters/nats/streams.ts';
 import { ISOLATED, isolationIn } from '../../analysis/account.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { moment, printable } from '../../core/sentences.ts';
@@ -9,7 +11,10 @@ import { type Readable, readLatest, readToEnd } from './read.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A log that also knows which components run. */
-export interface Answering extends Readable, Pick<NatsLog, 'servicesNow'> {
+export interface Answering
+  extends Readable,
+    Pick<NatsLog, 'servicesNow'>,
+    Partial<Pick<NatsLog, 'streamHealth'>> {
   /** It was made from objects alone: no component answers, and this is what it cannot know. */
   readonly direct?: Pick<Components, 'warnings' | 'unconfirmed' | 'note'>;
 }
@@ -27,7 +32,7 @@ export interface ComponentNow {
   readonly warning?: string;
 }
 
-export interface Components {
+export interface Components extends Pick<Health, 'faultyStreams'> {
   /** The one of `warnings` that only says what a snapshot cannot know. */
   readonly note?: string | undefined;
   /** All that should run, and others that do. */
@@ -57,6 +62,8 @@ export async function componentsNow(
   onAnswered?: () => void,
 ): Promise<Components> {
   if (log.direct) return { ...log.direct, all: [], checkedMs: nowMs(), canMove: true };
+  // The command reports a log that does not answer when it reads it.
+  const streams = log.streamHealth?.().catch(() => []);
   const services = await log.servicesNow(signal, withOverview);
   onAnswered?.();
   const { needed, disabled } = await expectationOf(log, services, signal);
@@ -72,7 +79,9 @@ export async function componentsNow(
     !isRead && (services.some(({ copies }) => copies.length > 0) || (await hasSynced(log, signal)));
   const unleased = hasRun ? 'no answer' : 'never started';
   const all = relevant.map((service) => componentOf(service, checkedMs, unleased));
-  return judged(all, checkedMs);
+  // Without a leader of the leases, the streams would not answer either.
+  const faultyStreams = isRead ? streamFaults((await streams) ?? []) : [];
+  return { ...judged(all, checkedMs), ...(faultyStreams.length > 0 && { faultyStreams }) };
 }
 
 /**

@@ -1,10 +1,10 @@
 /** A copy of the event log in memory, which can be read as it was at any time. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
-import { serviceNames } from '../../core/events/event.ts';
+import { byTime } from './past-events.ts';
 import type { Readable } from './read.ts';
 
 /** An event takes one or two kilobytes. */
-const MOST_EVENTS = 200_000;
+export const MOST_EVENTS = 200_000;
 
 export class LogCopy {
   #events: Read[] = [];
@@ -76,13 +76,9 @@ export class LogCopy {
   }
 }
 
-const keyOf = ({ stream, sequence }: Read): string => `${stream} ${sequence}`;
-
-/** Within a millisecond the components come in their order: observe, decide, write. */
-const byTime = (a: Read, b: Read): number =>
-  a.atMs - b.atMs ||
-  serviceNames.indexOf(a.stream) - serviceNames.indexOf(b.stream) ||
-  a.sequence - b.sequence;
+/** After a lost log, the sequences begin again. */
+const keyOf = ({ id, stream, sequence, atMs }: Read): string =>
+  id || `${stream} ${sequence} ${atMs}`;
 
 /** The last event on each subject. */
 export function lastOfEach(reads: readonly Read[]): readonly Read[] {

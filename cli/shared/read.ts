@@ -65,13 +65,19 @@ export async function readLatest(
   return events;
 }
 
-/** The oldest event of a stream. */
+/** The oldest event of a stream, behind the sequence `after`. */
 export async function firstOf(
   log: Readable,
   stream: StreamName,
   signal: AbortSignal,
+  after: number = 0,
 ): Promise<Read | undefined> {
-  const oldest = { streams: [stream], from: 'all', isBrief: true } as const;
+  const oldest = {
+    streams: [stream],
+    from: 'all',
+    isBrief: true,
+    after: { [stream]: after },
+  } as const;
   for await (const read of readToEnd(log, oldest, signal)) return read;
   return undefined;
 }

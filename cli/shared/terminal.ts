@@ -7,6 +7,8 @@ import { deceptive, escapeOf } from '../../core/sentences.ts';
 export interface Terminal {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Resolves when all that `out` was given has left the process. */
+  readonly flush?: () => Promise<void>;
   /** Whether `out` shows colours: a terminal, and NO_COLOR is not set. */
   readonly colours: boolean;
   /** Whether `out` is a screen that can be cleared. */

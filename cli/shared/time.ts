@@ -1,9 +1,10 @@
 /** Durations in the style of kubectl (`12s`, `4m`, `3d`, `1h30m`) and points in time. */
+import { MAX_SKEW_MS } from '../../core/clock-skew.ts';
 import { parseDuration } from '../../core/kube-object.ts';
 import { exit, Failure } from './failure.ts';
 
 /** The clocks of components may differ by this much. */
-export const SKEW_MS = 60_000;
+export const SKEW_MS: number = MAX_SKEW_MS;
 
 const second = 1_000;
 const minute = 60 * second;

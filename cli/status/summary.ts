@@ -97,8 +97,8 @@ function linesOf(report: Report, place: string, nowMs: number): readonly Summary
 }
 
 /** Components, addresses and sessions have tables of their own. */
-const isInTable = ({ kind: { topic }, address, egressIPs }: Problem): boolean =>
-  topic === 'CLUSTER' ||
+const isInTable = ({ kind: { topic }, object, address, egressIPs }: Problem): boolean =>
+  (topic === 'CLUSTER' && object !== 'component/nats') ||
   (address !== undefined &&
     (topic === 'ADDRESSES' || (topic === 'BGP' && egressIPs === undefined)));
 

@@ -1,7 +1,9 @@
 /** The options and the help of `sluice tail`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
+import { textOf } from '../../core/json.ts';
 import { warnOf } from '../shared/components.ts';
 import { connectionOptions, withLog } from '../shared/connection.ts';
+import { exit, Failure } from '../shared/failure.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
 
@@ -18,6 +20,14 @@ export const tail = (terminal: Terminal): CommandSpec => ({
   options: [
     { flags: '--since <time>', description: 'start at: 90s, 1h30m, 2d (ago) or a time (UTC)' },
     { flags: '--no-follow', description: 'print the log and exit; without --since, all of it' },
+    {
+      flags: '--cursor-file <file>',
+      description: 'keep the position in this file, and continue there if it exists',
+    },
+    {
+      flags: '--archive',
+      description: 'print all that "history --from" needs, as JSON lines, and exit',
+    },
     output('text', 'json'),
     ...connectionOptions,
   ],
@@ -30,6 +40,8 @@ export const tail = (terminal: Terminal): CommandSpec => ({
       'sluice tail --since 5m --no-follow -o json',
       'the last five minutes, one JSON object per line',
     ],
+    ['sluice tail -o json --cursor-file cursor >> events.jsonl', 'ship the log, across restarts'],
+    ['sluice tail --archive | gzip > 2026-11.jsonl.gz', 'keep the history beyond its age'],
   ],
   run: async (operands, options) => {
     const [{ tail: run }, { parseFilter }] = await Promise.all([
@@ -39,11 +51,23 @@ export const tail = (terminal: Terminal): CommandSpec => ({
     const filter = parseFilter(operands);
     const sinceMs = sinceOf(options['since'], terminal.nowMs());
     const form = options['output'] === 'json' ? 'json' : 'text';
-    const ask = { filter, sinceMs, follow: options['follow'] !== false, output: form } as const;
-    return withLog(options, terminal, (log) => {
+    const cursorFile =
+      options['cursorFile'] === undefined ? undefined : textOf(options['cursorFile']);
+    if (cursorFile === '') throw new Failure(exit.usage, '--cursor-file needs the name of a file');
+    if (options['archive'] === true) {
+      if (operands.length > 0 || cursorFile !== undefined || terminal.write !== undefined)
+        throw new Failure(exit.usage, '--archive takes no filter, cursor file or other format');
+      const { writeArchive } = await import('../history/archive/write.ts');
+      return withLog(options, terminal, (log) => writeArchive(log, sinceMs, terminal));
+    }
+    const isFollowing = options['follow'] !== false;
+    const ask = { filter, sinceMs, follow: isFollowing, output: form, cursorFile } as const;
+    return withLog(options, terminal, async (log) => {
+      if (!isFollowing && cursorFile === undefined) return run(log, ask, terminal);
       // If no component runs, no events will come. The tail does not wait for this check.
-      if (ask.follow) void warnOf(log, terminal);
-      return run(log, ask, terminal);
+      if (isFollowing) void warnOf(log, terminal);
+      const { follow } = await import('./follow.ts');
+      return follow(log, ask, terminal);
     });
   },
 });

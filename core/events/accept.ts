@@ -102,11 +102,9 @@ const closedLists = new Map<string, ReadonlySet<unknown>>([
 
 /** A date cannot be later, in milliseconds since 1970. */
 const LAST_MS = 8_640_000_000_000_000;
-/** Clocks differ, but not by more than this. */
-const AHEAD_MS = 24 * 3_600_000;
 
 /** Why an event is not accepted, for people; '' when it is. */
-export function whyIgnored(stored: Omit<StoredEvent, 'sequence'>, nowMs: number): string {
+export function whyIgnored(stored: Omit<StoredEvent, 'sequence'>): string {
   const { stream, event, atMs, causes } = stored;
   if (event.kind !== 'TooLarge' && sources[event.kind] !== stream)
     return `${stream} may not write ${event.kind}`;
@@ -118,8 +116,7 @@ export function whyIgnored(stored: Omit<StoredEvent, 'sequence'>, nowMs: number)
   if (wrong !== undefined) return `${event.kind} has an invalid ${wrong}`;
   const { name } = topicOf(event);
   if (!isToken(name)) return `${event.kind} has an invalid name`;
-  if (atMs > nowMs + AHEAD_MS) return `${event.kind} is dated more than a day ahead of this clock`;
-  if (atMs < 0) return `${event.kind} has an invalid time`;
+  if (atMs < 0 || atMs > LAST_MS) return `${event.kind} has an invalid time`;
   if (!causes.every((cause) => serviceNames.includes(cause.stream)))
     return `${event.kind} has an unknown cause`;
   return areDates(event) ? '' : `${event.kind} has an invalid number`;

@@ -2,20 +2,27 @@
 import type { Event, StoredEvent } from './event.ts';
 import { topicOf } from './subject.ts';
 
-/** Longer than the history, because `sluice verify` needs all objects that existed at its start. */
-export const KEPT_MS = 31 * 24 * 3_600_000;
+const DAY_MS = 24 * 3_600_000;
+export const KEPT_MS: number = 31 * DAY_MS;
+
+/**
+ * What was gone by this time may leave. It lies before the history begins, because `verify` and
+ * `history` need all objects that existed then.
+ */
+export const expiryMs = (nowMs: number, historyAgeMs: number): number =>
+  nowMs - Math.max(KEPT_MS, historyAgeMs + DAY_MS);
 
 /**
  * `latest` = the last event of each subject, in the order of each stream. In the result, the
  * watcher's come last: if the removal is interrupted, they still show that their objects are gone.
  */
-export function expiredOf(latest: readonly StoredEvent[], nowMs: number): readonly StoredEvent[] {
+export function expiredOf(latest: readonly StoredEvent[], untilMs: number): readonly StoredEvent[] {
   // Writers, standbys and checkpoints compare the last event of a stream.
   const ends = new Map(latest.map((stored) => [stored.stream, stored]));
   // The next mark follows the last one that was given (rule E17).
   const lastSerial = latest.reduce((most, { event }) => Math.max(most, serialOf(event)), 1);
   const isNeeded = (stored: StoredEvent): boolean =>
-    stored.atMs > nowMs - KEPT_MS ||
+    stored.atMs > untilMs ||
     ends.get(stored.stream) === stored ||
     serialOf(stored.event) === lastSerial ||
     !(isDeletion(stored.event) || leftovers.has(stored.event.kind));

@@ -153,6 +153,15 @@ nats:
   externalReplicas: 3
   # -- Secret with the CA of your own NATS (key `ca.crt`). Empty: the CAs of the system.
   externalCaSecret: ""
+  # -- What your own NATS asks of its clients: any of `password`, `creds` and `certificate`
+  # (`docs/install/own-nats.md`).
+  externalAuth: [password]
+  history:
+    # -- How long the history keeps events, such as `90d`. Empty: it keeps its limit; a new one has 30 days.
+    maxAge: ""
+    # -- How large the history may grow, such as `4GB`; leave 2 GB of `storage.maxFileStore` free. Empty: it
+    # keeps its limit; a new one has 2 GB.
+    maxSize: ""
   # -- Number of NATS servers: 3, or 1 for a trial.
   replicas: 3
   # -- `separate`: an account for each user. `shared`: one for all. `auto`: what the installation has, or

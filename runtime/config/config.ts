@@ -74,10 +74,15 @@ const isSetting = (name: string, value: string): boolean =>
 
 /** Settings that do not fit together. */
 function contradictions(settings: Environment): string[] {
-  const { probeCaFile: caFile, probeServerName: serverName } = settings;
-  if ((caFile === '') === (serverName === '')) return [];
-  const [given, missing] = caFile === '' ? ['SERVER_NAME', 'CA_FILE'] : ['CA_FILE', 'SERVER_NAME'];
-  return [`SLUICE_PROBE_${given} needs SLUICE_PROBE_${missing}: TLS needs both`];
+  const pairs = [
+    ['probeCaFile', 'probeServerName'],
+    ['natsCertFile', 'natsKeyFile'],
+  ] as const;
+  return pairs.flatMap(([one, other]) => {
+    if ((settings[one] === '') === (settings[other] === '')) return [];
+    const [given, missing] = settings[one] === '' ? [other, one] : [one, other];
+    return `${environment[given].name} needs ${environment[missing].name}: TLS needs both`;
+  });
 }
 
 /**

@@ -5,11 +5,13 @@ import { CONNECTOR_NAMESPACE, FRR_NAMESPACE } from '../../core/kinds.ts';
 import { readSelector } from '../../core/selector.ts';
 import { wayNames } from '../../core/ways.ts';
 import {
+  byteSize,
   cidrs,
   count,
   countText,
   drainCauses,
   file,
+  longDuration,
   mapped,
   matching,
   name,
@@ -89,6 +91,24 @@ export const environment = {
     'NATS_CA',
     'The authority of the certificate of NATS; without it, those of the system.',
     file,
+  ),
+  natsCredentials: setting('NATS_CREDS', 'A creds file for NATS, instead of a password.', file),
+  natsCertFile: setting('NATS_CERT', 'A client certificate for NATS; needs NATS_KEY.', file),
+  natsKeyFile: setting('NATS_KEY', 'The key of that certificate; needs NATS_CERT.', file),
+  historyMs: setting(
+    'SLUICE_HISTORY_MAX_AGE',
+    'How long the history keeps events; without it, as long as before, or 30 days if it is new.',
+    longDuration,
+  ),
+  historyBytes: setting(
+    'SLUICE_HISTORY_MAX_SIZE',
+    'How large the history may grow; without it, as large as before, or 2 GB if it is new.',
+    byteSize,
+  ),
+  streamBytes: setting(
+    'SLUICE_STREAM_MAX_SIZE',
+    'The size of a new stream of a component, if the account requires one; without it, 128 MB.',
+    byteSize,
   ),
   logReplicas: setting(
     'SLUICE_LOG_REPLICAS',

@@ -1,6 +1,7 @@
 /** The forms of values that settings have. The description of each says what it allows. */
 import { z } from 'zod';
 import { type Cidr, parseCidr } from '../../core/address.ts';
+import { parseDuration } from '../../core/kube-object.ts';
 import { DOMAIN, readSelector } from '../../core/selector.ts';
 
 /** Reads the text of a variable. */
@@ -98,3 +99,19 @@ export const platform: Value<string> = z
     platforms.every((one) => one === type || one.toLowerCase() !== type.toLowerCase()),
   )
   .describe(`${platforms.join(', ')} or another type, spelled as in Infrastructure/cluster`);
+
+/** Hours or days, as milliseconds. */
+export const longDuration: Value<number | undefined> = z
+  .string()
+  .regex(/^([1-9]\d{0,3}[hd])?$/)
+  .transform(parseDuration)
+  .describe('1 to 9999 hours or days, such as 12h or 90d');
+
+/** As in NATS, a GB is 1,024 MB. */
+export const byteSize: Value<number | undefined> = z
+  .string()
+  .regex(/^([1-9]\d{0,3}[MG]B)?$/)
+  .transform(
+    (size) => Number.parseInt(size, 10) * 1024 ** (size.endsWith('GB') ? 3 : 2) || undefined,
+  )
+  .describe('1 to 9999 MB or GB, such as 500MB');

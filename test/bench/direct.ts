@@ -58,12 +58,17 @@ async function fill({ api, builtIn }: ControlPlane, size: Size): Promise<void> {
       await Promise.all(range(20).map((index) => make(from + index)));
 }
 
-export async function run(programs: string, words: readonly string[], expected: RegExp) {
+export async function run(
+  programs: string,
+  words: readonly string[],
+  expected: RegExp,
+  codes = [1, 3],
+) {
   const args = ['--import', PEAK, join(programs, 'bin', 'sluice.mjs'), ...words];
   const startMs = performance.now();
   const { code, out, err } = await finish(spawn(process.execPath, args));
   assert.ok(
-    (code === 1 || code === 3) && expected.test(out),
+    codes.includes(code ?? -1) && expected.test(out),
     `${words.join(' ')}: ${err}${out.slice(0, 2_000)}`,
   );
   return { ms: performance.now() - startMs, mib: Number(err.trim().split('\n').at(-1)) / 1_024 };

@@ -1,5 +1,6 @@
 /** The parts of `make bench`. A new part needs only a line in `parts`. */
 import { clusterParts } from '../e2e/bench.ts';
+import { benchArchive } from './archive.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
 import { benchBeside } from './beside.ts';
@@ -39,6 +40,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'status-long': computing(benchLongLog),
   direct: computing(benchDirect),
   northbound: computing(benchNorthbound),
+  archive: computing(benchArchive),
   sizing: benchSizing,
   year: benchYear,
   'move-500': computing(() => benchLargeMove(500)),

@@ -155,9 +155,9 @@ export async function newNats(
   const mapped = await mount({ ...place, here }, pod, folder);
   const [container] = pod.containers;
   const env = mapValues(await environment(place, container, name), mapped);
-  const [, ...args] = container.command;
+  const command = container.command.map((word) => (word === 'nats-server' ? server : mapped(word)));
   const url = `http://127.0.0.1:${monitor}${container.startupProbe.httpGet.path}`;
-  const child = process_(place, name, pod, [server, ...args.map(mapped)], env, () => answers(url));
+  const child = process_(place, name, pod, command, env, () => answers(url));
   return { child, url: `tls://127.0.0.1:${client}`, folder, env };
 }
 

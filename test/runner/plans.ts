@@ -79,13 +79,13 @@ const features: readonly string[] = [
   'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/clouds/moves.test.ts',
-  'servers/cli/{sluice,support-bundle-process}.test.ts',
+  'servers/cli/{sluice,support-bundle-process,tail-follow}.test.ts',
 ];
 
 /** The faults for which Sluice has its own clients of NATS and Kubernetes (ADR 5, ADR 17). */
 const clientFaults: readonly string[] = [
   'servers/adapters/kubernetes-{silence,storm}.test.ts',
-  'servers/adapters/nats-{faults,header,loss,read,silence,storage,tls}.test.ts',
+  'servers/adapters/nats-{company,faults,header,loss,read,silence,storage,tls}.test.ts',
 ];
 
 export const plans: Readonly<Record<string, Plan>> = {

@@ -6,6 +6,7 @@ import {
   type Headers,
   Unanswered,
 } from '../../adapters/nats/connection.ts';
+import { historyPages } from '../../adapters/nats/history-pages.ts';
 import { type NatsLog, others } from '../../adapters/nats/log.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { endOf } from '../../simulation/streams.ts';
@@ -36,6 +37,7 @@ export function markedLog(
 ): Omit<NatsLog, 'subscribe' | 'append'> {
   return {
     ...others(wireOf(system, process), place, stored),
+    history: historyPages(wireOf(system, process), place.prefix, () => {}),
     connected: () => true,
     unreadable: () => 0,
     read: () => nothing(),

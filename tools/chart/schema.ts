@@ -1,4 +1,5 @@
 /** Makes the JSON schema of the chart values from the settings that the components accept. */
+import { property } from '../../core/json.ts';
 import { jsonSchemas } from '../../runtime/config/schema.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
@@ -9,6 +10,11 @@ const owned = new Set([
   'NATS_USER',
   'NATS_PASSWORD',
   'NATS_CA',
+  'NATS_CREDS',
+  'NATS_CERT',
+  'NATS_KEY',
+  'SLUICE_HISTORY_MAX_AGE',
+  'SLUICE_HISTORY_MAX_SIZE',
   'KUBECONFIG',
   'SLUICE_BGP',
   'SLUICE_CLAIMS',
@@ -50,6 +56,9 @@ const image = closed({
 /** A third replica would have no use. */
 const service = { replicas: oneOf(1, 2), resources: free, env: list };
 
+const settingOf = (name: string): Schema =>
+  property(jsonSchemas().environment, 'properties', name) as Schema;
+
 /** The settings of the components. Numbers may be written without quotes. */
 function config(): Schema {
   const { properties } = jsonSchemas().environment as { properties: Record<string, Schema> };
@@ -72,6 +81,11 @@ const nats = closed({
   url: matching(String.raw`^((nats|tls)://[^\s,/]+(,(nats|tls)://[^\s,/]+)*)?$`),
   externalReplicas: oneOf(1, 3),
   externalCaSecret: text,
+  externalAuth: { type: 'array', items: oneOf('password', 'creds', 'certificate'), minItems: 1 },
+  history: closed({
+    maxAge: settingOf('SLUICE_HISTORY_MAX_AGE'),
+    maxSize: settingOf('SLUICE_HISTORY_MAX_SIZE'),
+  }),
   replicas: oneOf(1, 3),
   accounts: oneOf('auto', 'separate', 'shared'),
   image,

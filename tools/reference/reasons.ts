@@ -59,6 +59,7 @@ const addresses: Remedies = {
 
 const controllers: Remedies = {
   ComponentDown: 'Run `sluice check`.',
+  FaultyStream: 'Correct [the settings of the stream](../install/own-nats.md#streams).',
   Unconfirmed: 'Run `sluice check`.',
   SelectorsNotChecked: 'Run `sluice check`.',
   ProberIsolated: 'Check the network between the watcher and the nodes.',

@@ -83,7 +83,12 @@ function metricsOf<State, Input, Action>(
 
 /** It is stopped after its first measurement, so it needs no more of the log. */
 async function upkeepMetrics(): Promise<readonly Metric[]> {
-  const upkeep = new LogUpkeep({ storedBytes: () => Promise.resolve(0) } as never, console);
+  const log = {
+    storedBytes: async () => 1,
+    keepHistory: async () => {},
+    streamHealth: async () => [],
+  };
+  const upkeep = new LogUpkeep(log as never, console);
   const stop = new AbortController();
   const running = upkeep.run(stop.signal);
   await setImmediate();

@@ -1,18 +1,7 @@
 {{/* Environment of a component; the chart's own settings cannot be overridden by the ConfigMap. */}}
 {{- define "sluice.componentEnv" -}}
 {{- $full := include "sluice.fullname" .root -}}
-- name: NATS_URL
-  value: {{ include "sluice.natsUrl" .root | quote }}
-- name: NATS_USER
-  valueFrom:
-    secretKeyRef: { name: {{ $full }}-nats-{{ .component }}, key: username }
-- name: NATS_PASSWORD
-  valueFrom:
-    secretKeyRef: { name: {{ $full }}-nats-{{ .component }}, key: password }
-{{- if include "sluice.natsCaSecret" .root }}
-- name: NATS_CA
-  value: /etc/sluice/nats/ca.crt
-{{- end }}
+{{ include "sluice.natsEnv" . }}
 {{- $nats := .root.Values.nats }}
 - name: SLUICE_LOG_REPLICAS
   value: {{ ternary (include "sluice.nats.replicas" .root) $nats.externalReplicas $nats.enabled | toString | quote }}
@@ -25,6 +14,14 @@
 {{- if eq .component "publisher" }}
 - name: SLUICE_LOG_RECORD
   value: {{ .root.Release.Namespace }}/{{ $full }}-log
+{{- with ($nats.history).maxAge }}
+- name: SLUICE_HISTORY_MAX_AGE
+  value: {{ . | quote }}
+{{- end }}
+{{- with ($nats.history).maxSize }}
+- name: SLUICE_HISTORY_MAX_SIZE
+  value: {{ . | quote }}
+{{- end }}
 # In the other ways it has no right on nodes, and a hook restores the labels (ADR 53).
 - name: SLUICE_RESTORE_LABELS
   value: in-assist
@@ -107,16 +104,39 @@
 
 {{/* How people and `helm test` reach the event log: with a login that can only read. */}}
 {{- define "sluice.readerEnv" -}}
-{{- $full := include "sluice.fullname" . -}}
+{{ include "sluice.natsEnv" (dict "root" . "component" "sre") }}
+{{- end -}}
+
+{{/* What NATS asks of its clients, separated by commas. */}}
+{{- define "sluice.natsAuth" -}}
+{{ ternary (list) .Values.nats.externalAuth .Values.nats.enabled | join "," | default "password" }}
+{{- end -}}
+
+{{/* The address of NATS and the credentials of a user; takes root and component. */}}
+{{- define "sluice.natsEnv" -}}
+{{- $secret := printf "%s-nats-%s" (include "sluice.fullname" .root) .component -}}
+{{- $auth := include "sluice.natsAuth" .root -}}
 - name: NATS_URL
-  value: {{ include "sluice.natsUrl" . | quote }}
+  value: {{ include "sluice.natsUrl" .root | quote }}
+{{- if contains "password" $auth }}
 - name: NATS_USER
   valueFrom:
-    secretKeyRef: { name: {{ $full }}-nats-sre, key: username }
+    secretKeyRef: { name: {{ $secret }}, key: username }
 - name: NATS_PASSWORD
   valueFrom:
-    secretKeyRef: { name: {{ $full }}-nats-sre, key: password }
-{{- if include "sluice.natsCaSecret" . }}
+    secretKeyRef: { name: {{ $secret }}, key: password }
+{{- end }}
+{{- if contains "creds" $auth }}
+- name: NATS_CREDS
+  value: /etc/sluice/credentials/user.creds
+{{- end }}
+{{- if contains "certificate" $auth }}
+- name: NATS_CERT
+  value: /etc/sluice/credentials/tls.crt
+- name: NATS_KEY
+  value: /etc/sluice/credentials/tls.key
+{{- end }}
+{{- if include "sluice.natsCaSecret" .root }}
 - name: NATS_CA
   value: /etc/sluice/nats/ca.crt
 {{- end }}
@@ -135,6 +155,11 @@
 {{- end -}}
 
 {{- define "sluice.componentMounts" -}}
+{{- if ne (include "sluice.natsAuth" .root) "password" }}
+- name: nats-credentials
+  mountPath: /etc/sluice/credentials
+  readOnly: true
+{{- end }}
 {{- if include "sluice.natsCaSecret" .root }}
 - name: nats-ca
   mountPath: /etc/sluice/nats
@@ -184,6 +209,12 @@
 
 {{/* No emptyDir: `kubectl drain` refuses pods that have one. */}}
 {{- define "sluice.componentVolumes" -}}
+{{- if ne (include "sluice.natsAuth" .root) "password" }}
+{{- $isReader := has .component (list "ui" "test") }}
+- name: nats-credentials
+  secret:
+    secretName: {{ include "sluice.fullname" .root }}-nats-{{ ternary "sre" .component $isReader }}
+{{- end }}
 {{- with include "sluice.natsCaSecret" .root }}
 - name: nats-ca
   secret:

@@ -63,6 +63,10 @@ publisher: [watcher, assigner, bgp, aws-sync, publisher]
 - $JS.API.STREAM.INFO.{{ $upper }}_HISTORY
 - $JS.API.STREAM.MSG.GET.{{ $upper }}_HISTORY
 - $JS.API.STREAM.CREATE.{{ $upper }}_HISTORY
+{{- if or (.root.Values.nats.history).maxAge (.root.Values.nats.history).maxSize }}
+# To change its limits. That could also empty it, so it is allowed only where it is needed.
+- $JS.API.STREAM.UPDATE.{{ $upper }}_HISTORY
+{{- end }}
 - $JS.API.STREAM.INFO.{{ $upper }}_LEASE
 - $JS.API.STREAM.CREATE.{{ $upper }}_LEASE
 # To move the leaders of the streams to another server.

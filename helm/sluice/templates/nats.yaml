@@ -20,6 +20,8 @@ metadata:
 data:
   nats.conf: |
     {{- include "sluice.nats.conf" . | nindent 4 }}
+  start.sh: |
+    {{- .Files.Get "files/start-nats.sh" | trim | nindent 4 }}
   stop.sh: |
     {{- .Files.Get "files/stop-nats.sh" | trim | nindent 4 }}
 ---
@@ -134,7 +136,9 @@ spec:
         - name: nats
           image: {{ include "sluice.nats.image" . }}
           imagePullPolicy: {{ .Values.nats.image.pullPolicy }}
-          command: [nats-server, --config, /etc/nats/nats.conf]
+          {{- /* A digest may stand for an image without a shell, whatever the tag says. */}}
+          {{- $hasShell := and (contains "alpine" (toString .Values.nats.image.tag)) (not .Values.nats.image.digest) }}
+          command: [{{ if $hasShell }}sh, /etc/nats/start.sh, {{ end }}nats-server, --config, /etc/nats/nats.conf]
           env:
             - name: POD_NAME
               valueFrom:
@@ -142,9 +146,15 @@ spec:
             - name: GOMEMLIMIT
               value: {{ .Values.nats.goMemoryLimit }}
             {{- range include "sluice.nats.users" . | fromJsonArray }}
-            - name: {{ include "sluice.nats.passwordVariable" . }}
+            {{- $variable := include "sluice.nats.passwordVariable" . }}
+            - name: {{ if not $hasShell }}RAW_{{ end }}{{ $variable }}
               valueFrom:
                 secretKeyRef: { name: {{ $full }}-nats-{{ . }}, key: password }
+            {{- if not $hasShell }}
+            # The kubelet adds the quotes, which suit every password without an apostrophe.
+            - name: {{ $variable }}
+              value: "'$(RAW_{{ $variable }})'"
+            {{- end }}
             {{- end }}
           ports:
             - { name: nats, containerPort: 4222 }

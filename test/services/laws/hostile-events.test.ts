@@ -77,7 +77,7 @@ function* accepted(seed: number): Generator<Given> {
         const event = { ...made } as Event & Record<string, unknown>;
         for (const [key, all] of Object.entries(valid)) if (key in event) event[key] = one(all);
         const stored = { stream, event, atMs: NOW_MS, causes: [], summary: '' };
-        if (whyIgnored(stored, NOW_MS) === '') yield { stream, event };
+        if (whyIgnored(stored) === '') yield { stream, event };
       }
 }
 
@@ -123,7 +123,7 @@ describe('an event on the log', () => {
   it('is accepted from one component only', () => {
     for (const event of Object.values(oneOfEach({ ...hostile(1), text: () => 'web' }))) {
       const from = serviceNames.filter((stream) => {
-        const why = whyIgnored({ stream, event, atMs: 0, causes: [], summary: '' }, NOW_MS);
+        const why = whyIgnored({ stream, event, atMs: 0, causes: [], summary: '' });
         return !why.includes('may not write');
       });
       assert.deepEqual(from, event.kind === 'TooLarge' ? serviceNames : [sources[event.kind]]);
@@ -132,7 +132,7 @@ describe('an event on the log', () => {
 
   it('is refused with an invalid name, kind of object, time or number', () => {
     const why = (event: Exclude<Event, TooLarge>, atMs = NOW_MS): string =>
-      whyIgnored({ stream: sources[event.kind], event, atMs, causes: [], summary: '' }, NOW_MS);
+      whyIgnored({ stream: sources[event.kind], event, atMs, causes: [], summary: '' });
     const gone = { kind: 'ObjectDeleted', object: 'Network', name: 'cluster', uid: '' } as const;
     assert.equal(why(gone), '');
     assert.equal(why({ ...gone, name: '../secrets/x' }), 'ObjectDeleted has an invalid name');
@@ -140,7 +140,7 @@ describe('an event on the log', () => {
       why({ ...gone, object: 'Secret' as 'Network' }),
       'ObjectDeleted has an invalid object',
     );
-    assert.equal(why(gone, 9e15), 'ObjectDeleted is dated more than a day ahead of this clock');
+    assert.equal(why(gone, 9e15), 'ObjectDeleted has an invalid time');
     const forgotten = { kind: 'EgressIPForgotten', name: 'web', uid: '', mark: 9e15 } as const;
     assert.match(why({ ...forgotten, markSerial: 0 }), /invalid number/);
   });

@@ -36,7 +36,7 @@ export const causesKnown = (): Checker => ({
 export const accepted = (): Checker => ({
   name: 'anytime-accepted',
   onAppend: (state, { stored }) => {
-    const why = whyIgnored(stored, state.scheduler.nowMs);
+    const why = whyIgnored(stored);
     if (why !== '') state.fail('anytime-accepted', why);
   },
 });

@@ -1,0 +1,105 @@
+/** For which times the facts are known. The log and its archives are both judged by this. */
+import type { Event, StoredEvent } from '../../core/events/event.ts';
+import { topicOf } from '../../core/events/subject.ts';
+
+/** A log is not lost and rebuilt within this time. */
+const MAX_SWAP_MS = 2_000;
+
+/** It includes its beginning, and not its end. */
+export interface Span {
+  readonly fromMs: number;
+  /** Infinity = it lasts. */
+  readonly untilMs: number;
+}
+
+/** The facts about this object are missing: `egressip/web`. */
+export interface Doubt extends Span {
+  readonly object: string;
+}
+
+/** A time of which all facts are known, except its doubts. */
+export interface Covered extends Span {
+  readonly doubts: readonly Doubt[];
+}
+
+export const contains = ({ fromMs, untilMs }: Span, atMs: number): boolean =>
+  fromMs <= atMs && atMs < untilMs;
+
+export const overlaps = (a: Span, b: Span): boolean => a.fromMs < b.untilMs && b.fromMs < a.untilMs;
+
+/** The times that lie in none of the spans, oldest first. */
+export function gapsIn(spans: readonly Span[]): readonly Span[] {
+  const gaps: Span[] = [];
+  let fromMs = -Infinity;
+  for (const span of spans.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    if (span.untilMs <= span.fromMs) continue;
+    if (span.fromMs > fromMs) gaps.push({ fromMs, untilMs: span.fromMs });
+    fromMs = Math.max(fromMs, span.untilMs);
+  }
+  return fromMs === Infinity ? gaps : [...gaps, { fromMs, untilMs: Infinity }];
+}
+
+/** What is left of the doubts, where several sources cover the same time. */
+export function openDoubts(covered: readonly Covered[]): readonly Doubt[] {
+  return covered
+    .flatMap(({ doubts }) => doubts)
+    .flatMap((doubt) => {
+      const known = covered.flatMap((span) => {
+        const own = span.doubts.filter(({ object }) => object === doubt.object);
+        return gapsIn(own).flatMap((gap) => within(span, gap));
+      });
+      return gapsIn(known).flatMap((gap) => within(doubt, gap));
+    });
+}
+
+/** The part of `one` that lies in the span, if any. */
+export function within<One extends Span>(one: One, span: Span): readonly One[] {
+  const fromMs = Math.max(one.fromMs, span.fromMs);
+  const untilMs = Math.min(one.untilMs, span.untilMs);
+  return fromMs < untilMs ? [{ ...one, fromMs, untilMs }] : [];
+}
+
+/** A fact of the watcher. */
+export interface Sighting extends Pick<StoredEvent, 'atMs' | 'sequence'> {
+  readonly object: string;
+  /** '' = the object is gone. */
+  readonly uid: string;
+  /** Undefined = it matters only because it ends the fact before it. */
+  readonly event: Event | undefined;
+  /** No fact about the object is missing until then. */
+  readonly knownUntilMs: number;
+}
+
+/** `egressip/web`. */
+export function objectName(event: Event): string {
+  const { kind, name } = topicOf(event);
+  return `${kind}/${name}`;
+}
+
+export function sightingOf({ event, atMs, sequence }: StoredEvent, knownUntilMs: number): Sighting {
+  const uid = event.kind === 'EgressIPObserved' ? event.egressIP.uid : '';
+  return { object: objectName(event), uid, event, atMs, sequence, knownUntilMs };
+}
+
+/** The time in which a fact is known to have been true. */
+export interface Version extends Span, Pick<Sighting, 'uid' | 'event'> {
+  /** What came after its end is not known. */
+  readonly isCutOff: boolean;
+}
+
+/** The versions of each object, oldest first. The sightings may come in any order. */
+export function versionsOf(sightings: readonly Sighting[]): readonly (readonly Version[])[] {
+  return [...Map.groupBy(sightings, ({ object }) => object).values()].map((own) =>
+    own.sort(inOrder).map(({ uid, event, atMs, knownUntilMs }, index) => {
+      const nextMs = own[index + 1]?.atMs ?? Infinity;
+      const untilMs = Math.max(atMs, Math.min(nextMs, knownUntilMs));
+      return { uid, event, fromMs: atMs, untilMs, isCutOff: knownUntilMs < nextMs };
+    }),
+  );
+}
+
+/** The clocks of two leaders differ a little, and a lost log begins its sequences again. */
+function inOrder(a: Sighting, b: Sighting): number {
+  const isClose = Math.abs(a.atMs - b.atMs) <= MAX_SWAP_MS;
+  return (isClose && a.sequence - b.sequence) || a.atMs - b.atMs;
+}

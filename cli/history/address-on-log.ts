@@ -1,0 +1,50 @@
+/** Reads from the event log what it has about an address. */
+import type { Read } from '../../adapters/nats/history-reader.ts';
+import type { AddressPast } from '../../analysis/why/address-periods.ts';
+import { type Sighting, sightingOf } from '../../analysis/why/coverage.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
+import { token } from '../../core/events/subject.ts';
+import { firstOf, type Readable } from '../shared/read.ts';
+import { AddressEvents } from '../tail/address.ts';
+import { beginningOf, BusyObjects } from './beginning.ts';
+import { ownersOf } from './owners.ts';
+import { everyEvent, retainedSince } from './retained.ts';
+
+/** With the events about the address, of all components. */
+export interface AddressEvidence extends AddressPast {
+  readonly events: readonly StoredEvent[];
+}
+
+export async function addressOnLog(
+  log: Readable,
+  address: string,
+  signal: AbortSignal,
+): Promise<AddressEvidence> {
+  const retainedMs = await retainedSince(log, signal);
+  const beginning = await beginningOf(log, signal);
+  const names = [...(await ownersOf(log, address, retainedMs, signal))];
+  const filters = names.map((name) => `egressip.${token(name)}`);
+  if (names.length > 0) filters.push('namespacelabels.*', 'namespacelist.*');
+  const reads: Read[] = [];
+  for (const filter of filters)
+    for await (const read of everyEvent(log, filter, retainedMs, signal)) reads.push(read);
+  const facts = reads.filter(({ stream }) => stream === 'watcher');
+  const busy = new BusyObjects(beginning);
+  for (const fact of facts) busy.add(fact);
+  const own = new AddressEvents([address]);
+  return {
+    sightings: sightingsOf(facts, await firstOf(log, 'watcher', signal)),
+    covered: [{ fromMs: beginning.atMs, untilMs: Infinity, doubts: busy.doubts }],
+    events: reads.filter((read) => own.passes(read)),
+  };
+}
+
+/** An object that went while the watcher's stream was lost has no fact about its end. */
+function sightingsOf(facts: readonly Read[], oldest: Read | undefined): readonly Sighting[] {
+  const last = new Map(facts.map((fact) => [fact.subject, fact]));
+  return facts.map((fact) => {
+    const isOrphan =
+      last.get(fact.subject) === fact && fact.sequence < (oldest?.sequence ?? Infinity);
+    return sightingOf(fact, isOrphan ? (oldest ?? fact).atMs : Infinity);
+  });
+}

@@ -1,0 +1,86 @@
+/** The events of the history and of the components' streams together, in the order of time. */
+import type { Read } from '../../adapters/nats/history-reader.ts';
+import type { StreamName } from '../../adapters/nats/streams.ts';
+import {
+  serviceNames as order,
+  type ServiceName,
+  type StoredEvent,
+} from '../../core/events/event.ts';
+import { type Readable, readToEnd } from './read.ts';
+import { SKEW_MS } from './time.ts';
+
+/** The part of the log to read. */
+interface Extent {
+  /** The history is always read for all services. */
+  readonly streams: readonly StreamName[];
+  /** A subject without the service; undefined = all. */
+  readonly filter: string | undefined;
+  readonly sinceMs: number | undefined;
+  /** Gets each event in the order of its stream, before they are sorted by time. */
+  readonly onRead?: (read: Read) => void;
+}
+
+/** How many events are held back to sort them. */
+const WINDOW = 2_000;
+
+/**
+ * Past events come from the history. It is a little behind, so the newest events come from the
+ * streams of the services.
+ */
+export async function* eventsOf(
+  log: Readable,
+  { streams, filter, sinceMs, onRead }: Extent,
+  signal: AbortSignal,
+): AsyncGenerator<Read> {
+  const filtered = filter === undefined ? {} : { filter };
+  const start = sinceMs === undefined ? {} : { sinceMs };
+  const known = new Map<ServiceName, StoredEvent>();
+  const writer = streams.length === 1 ? order.find((one) => one === streams[0]) : undefined;
+  const wanted = { ...filtered, ...start, ...(writer && { writer }) };
+  const past = { streams: ['history' as const], ...wanted, from: 'all' as const };
+  const isNew = (read: Read): boolean => read.sequence > (known.get(read.stream)?.sequence ?? 0);
+  async function* newest(): AsyncGenerator<Read> {
+    const live = { streams, ...filtered, ...laterStart(known, streams.length, sinceMs) };
+    const after = Object.fromEntries(known.values().map((one) => [one.stream, one.sequence]));
+    const coming = readToEnd(log, { ...live, after, from: 'all' }, signal);
+    for await (const read of coming) if (isNew(read)) yield read;
+  }
+  async function* untilNow(): AsyncGenerator<Read> {
+    for await (const read of readToEnd(log, past, signal)) {
+      if (isNew(read)) known.set(read.stream, read);
+      yield read;
+    }
+    yield* newest();
+  }
+  yield* sorted(untilNow(), onRead);
+}
+
+/** The history mixes the streams: an event can come before its cause. */
+async function* sorted(reads: AsyncIterable<Read>, onRead: Extent['onRead']): AsyncGenerator<Read> {
+  const waiting: Read[] = [];
+  for await (const read of reads) {
+    onRead?.(read);
+    waiting.push(read);
+    if (waiting.length < 2 * WINDOW) continue;
+    yield* waiting.sort(byTime).splice(0, WINDOW);
+  }
+  yield* waiting.sort(byTime);
+}
+
+/** Events that the history does not have yet are newer than its last event of each service. */
+function laterStart(
+  known: ReadonlyMap<ServiceName, StoredEvent>,
+  services: number,
+  sinceMs: number | undefined,
+): { readonly sinceMs?: number } {
+  if (known.size < services) return sinceMs === undefined ? {} : { sinceMs };
+  const last = Math.min(...[...known.values()].map(({ atMs }) => atMs));
+  return { sinceMs: Math.max(0, last - SKEW_MS) };
+}
+
+/** Within a millisecond the services come in their order: observe, decide, write. */
+export function byTime(a: StoredEvent, b: StoredEvent): number {
+  return (
+    a.atMs - b.atMs || order.indexOf(a.stream) - order.indexOf(b.stream) || a.sequence - b.sequence
+  );
+}

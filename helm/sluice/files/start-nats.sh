@@ -1,0 +1,9 @@
+# Runs its arguments with quoted passwords. It needs only BusyBox.
+# NATS reads a variable as a part of its configuration, where `;` or `}` would end the value.
+for user in WATCHER ASSIGNER BGP AWS_SYNC PUBLISHER SRE; do
+  eval "password=\$NATS_PASSWORD_$user"
+  escaped=$(printf %s "$password" | od -An -v -tx1 | tr -d '\n' | sed 's/ /\\x/g')
+  # NATS takes an empty password for none, so a failure here must not lead to one.
+  [ -n "$escaped" ] && export "NATS_PASSWORD_$user=\"$escaped\""
+done
+exec "$@"

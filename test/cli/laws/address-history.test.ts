@@ -1,0 +1,159 @@
+/** Each answer of `history ADDRESS --at` is the truth or unknown. With archives it is the truth. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { historyFrom } from '../../../cli/history/archive/read.ts';
+import { writeArchive } from '../../../cli/history/archive/write.ts';
+import type { HistoryAsk } from '../../../cli/history/at.ts';
+import { history } from '../../../cli/history/history.ts';
+import { targetOf } from '../../../cli/history/target.ts';
+import { Failure } from '../../../cli/shared/failure.ts';
+import { tail } from '../../../cli/tail/tail.ts';
+import { written } from '../../../cli/support-bundle/log.ts';
+import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
+import { seeded } from '../../../dev/every.ts';
+import { range } from '../../bench/measure.ts';
+import { seeds } from '../../seeds.ts';
+import { screenAt } from '../stage.ts';
+import { ADDRESS, DAY_MS, RandomPast, START_MS, type TrueOwner } from './address-past.ts';
+
+interface Answer {
+  owners: (TrueOwner & { unknown?: string[]; unknownNamespaces?: string[] })[];
+  unknown?: { object?: string }[];
+  warnings?: string[];
+}
+
+const askAt = (atMs: number | undefined, target = ADDRESS): HistoryAsk => ({
+  target: targetOf(target),
+  sinceMs: undefined,
+  atMs,
+  output: 'json',
+  settings: { excluded: undefined },
+});
+
+async function answerOf(from: RandomPast | string[], atMs: number): Promise<Answer> {
+  const screen = screenAt(0, { err: () => {} });
+  const ask = askAt(atMs);
+  try {
+    await (Array.isArray(from) ? historyFrom(from, ask, screen) : history(from.log, ask, screen));
+  } catch (error) {
+    if (!(error instanceof Failure) || error.exitCode !== 1) throw error;
+  }
+  return JSON.parse(screen.text() || '{"owners":[]}');
+}
+
+/** Returns whether the answer calls anything unknown. */
+function assertHonest({ owners, unknown = [] }: Answer, truth: TrueOwner[], about: string) {
+  for (const owner of owners) {
+    const real = truth.find(({ egressIP }) => egressIP === owner.egressIP);
+    assert.equal(owner.node, real?.node, about);
+    if (owner.unknown?.includes('namespaces')) continue;
+    const certain = real?.namespaces.filter((name) => !owner.unknownNamespaces?.includes(name));
+    assert.deepEqual(owner.namespaces, certain, about);
+  }
+  for (const { egressIP } of truth) {
+    const isDoubted = unknown.some(({ object }) => !object || object === `egressip/${egressIP}`);
+    assert.ok(isDoubted || owners.some((owner) => owner.egressIP === egressIP), about);
+  }
+  return unknown.length > 0 || owners.some((owner) => !owner.namespaces || owner.unknownNamespaces);
+}
+
+describe('the history of an address', () => {
+  let folder = '';
+  before(() => void (folder = temporaryFolder()));
+  after(() => removeFolder(folder));
+
+  function save(name: string, content: string | Buffer) {
+    writeFileSync(join(folder, name), content);
+    return join(folder, name);
+  }
+
+  const archiveOf = (past: RandomPast, sinceMs?: number) =>
+    written(screenAt(past.nowMs), (to) => writeArchive(past.log, sinceMs, to));
+
+  /** Four months, with an archive every 20 days. */
+  async function live(seed: number, isRough: boolean) {
+    const draw = seeded(seed);
+    const past = new RandomPast(draw);
+    const rate = draw.one([0.05, 0.5, 1]);
+    const maxEvents = isRough ? draw.one([3, 20, 1e6]) : 1e6;
+    const archives: string[] = [];
+    for (const day of range(120)) {
+      if (isRough && draw.next() < 0.01) past.lose(draw.one(['stream', 'log'] as const));
+      if (draw.next() < rate) past.change();
+      past.wait(DAY_MS, maxEvents);
+      const sinceMs = draw.one([undefined, past.nowMs - 21 * DAY_MS]);
+      if (day % 20 === 19) archives.push(await archiveOf(past, sinceMs));
+    }
+    const times = range(12).map(() => Math.floor(START_MS + draw.next() * 120 * DAY_MS));
+    return { draw, past, archives, times };
+  }
+
+  it('is the truth or unknown, from a log that forgets and from damaged archives', async () => {
+    const outcomes = new Set<boolean>();
+    for (const seed of range(seeds(200, 10))) {
+      const { draw, past, archives, times } = await live(seed, true);
+      const damaged = (text: string) =>
+        text.replaceAll(/(?<=\n).+/g, (line) => (draw.next() < 0.02 ? line.slice(9) : line));
+      const files = archives
+        .filter(() => draw.next() < 0.7)
+        .map((text, index) => save(`${index}`, damaged(text)));
+      for (const atMs of times)
+        for (const [name, from] of Object.entries({ past, files })) {
+          const about = `seed ${seed}, day ${(atMs - START_MS) / DAY_MS}, from the ${name}`;
+          outcomes.add(assertHonest(await answerOf(from, atMs), past.ownersAt(atMs), about));
+        }
+    }
+    assert.equal(outcomes.size, 2);
+  });
+
+  it('is the truth from overlapping archives in any order, gzipped or not', async () => {
+    for (const seed of range(seeds(100, 5))) {
+      const { draw, past, archives, times } = await live(seed, false);
+      const files = archives
+        .map((text, index) => save(`${index}`, draw.next() < 0.5 ? gzipSync(text) : text))
+        .sort(() => draw.next() - 0.5);
+      for (const atMs of times) {
+        const about = `seed ${seed}, day ${(atMs - START_MS) / DAY_MS}`;
+        assert.ok(!assertHonest(await answerOf(files, atMs), past.ownersAt(atMs), about), about);
+      }
+    }
+  });
+
+  async function shipped() {
+    const past = new RandomPast(seeded(1));
+    for (const _ of range(40)) past.change();
+    const filter = { services: [], topics: [] };
+    const ask = { filter, sinceMs: undefined, follow: false, output: 'json' } as const;
+    return { past, text: await written(screenAt(0), (to) => tail(past.log, ask, to)) };
+  }
+
+  it('is read from the output of tail, as far as that goes', async () => {
+    const { past, text } = await shipped();
+    const files = [save('shipped', text)];
+    const atMs = past.nowMs - 1;
+    assert.ok(!assertHonest(await answerOf(files, atMs), past.ownersAt(atMs), 'before its end'));
+    const { owners, unknown } = await answerOf(files, past.nowMs + 1);
+    assert.deepEqual([owners, unknown], [[], [{ from: new Date(past.nowMs).toISOString() }]]);
+    const [ofLog, ofFile] = [screenAt(0), screenAt(0)];
+    await history(past.log, askAt(undefined, 'egressip/a'), ofLog);
+    await historyFrom(files, askAt(undefined, 'egressip/a'), ofFile);
+    const sequencesOf = (output: string) => output.match(/"sequence":\d+/g);
+    assert.deepEqual(sequencesOf(ofFile.text()), sequencesOf(ofLog.text()));
+  });
+
+  it('names damaged and foreign lines, and refuses a file without events', async () => {
+    const { past, text } = await shipped();
+    const odd = save('odd', `{"level":"info"}\n{"time\n${'x'.repeat(9e6)}\n${text}`);
+    const cut = save('cut', gzipSync(text).subarray(0, -20));
+    const { warnings = [] } = await answerOf([odd, cut], past.nowMs);
+    assert.deepEqual(warnings.slice(0, 3), [
+      `${odd}, line 1 is left out: it is no event of Sluice`,
+      `${odd}, line 2 is left out: it is damaged, or no JSON`,
+      `${odd}, line 3 is left out: it has more than 8388608 characters`,
+    ]);
+    assert.match(warnings[3] ?? '', /cut cannot be read beyond line \d+/);
+    await assert.rejects(answerOf([save('yaml', 'kind: Node\n')], 0), /found no event/);
+  });
+});
