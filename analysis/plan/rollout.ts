@@ -10,9 +10,15 @@ import { list } from '../../core/sentences.ts';
 import { PendingTimes } from '../../services/bgp/conditions/condition.ts';
 import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
 import { objectsOf } from '../../services/bgp/desired/frr-configurations.ts';
-import { areIncompatible } from '../../services/bgp/desired/frr-spec.ts';
+import { areIncompatible, frrSpecOf } from '../../services/bgp/desired/frr-spec.ts';
 import { keptOf } from '../../services/bgp/desired/kept-zones.ts';
-import { awaitsNewPeers, type Group, groupsOf } from '../../services/bgp/desired/zones.ts';
+import {
+  awaitsNewPeers,
+  type Group,
+  groupsOf,
+  hasSettings,
+  isTakenOver,
+} from '../../services/bgp/desired/zones.ts';
 import { isUndo } from '../../services/bgp/rollout/turns.ts';
 import { type ZoneEdit, zoneEditsOf } from '../../services/bgp/rollout/zones.ts';
 import { layer3NetworksOf } from '../../services/bgp/router-drain.ts';
@@ -119,7 +125,16 @@ function costOfLaterTimers(
   groups: readonly Group[],
 ): Reset | undefined {
   const old = before.config;
-  if (old?.holdTime === now.holdTime && old?.connectTime === now.connectTime) return undefined;
+  // The timers of an earlier edit may still be waiting, too.
+  const arePending = groups.some((group) =>
+    ownFrrConfigurations(before).some(
+      (own) =>
+        hasSettings(group, own) &&
+        areIncompatible(own.spec, frrSpecOf(now, group, isTakenOver(group, own) ? own.spec : '')),
+    ),
+  );
+  const areEdited = old?.holdTime !== now.holdTime || old?.connectTime !== now.connectTime;
+  if (!areEdited && !arePending) return undefined;
   if (!groups.some(({ localASN }) => localASN === now.localASN)) return undefined;
   const served = groups.filter((group) => nodesOf(before, group).length > 0);
   if (new Set(served.map(({ title }) => title)).size > 1) return undefined;

@@ -1,5 +1,6 @@
 /** What edits, drains and a dead router cost a routed network, by the tables of real routers. */
 import assert from 'node:assert/strict';
+import { FRR_NAMESPACE } from '../../core/kinds.ts';
 import { MAX_POLL_MS } from '../../core/rollout.ts';
 import { findGround } from '../../dev/labs/bgp/ground.ts';
 import { openRoutedSite, type RoutedSite } from '../real/bgp/routed-site.ts';
@@ -36,8 +37,12 @@ export async function benchRouting(): Promise<readonly Row[]> {
     measure({}, newHoldTime),
     measure({ livenessDetection: 'bfd' }, async (site) => [
       await rebootAll(site),
-      await losePartner(site),
+      row('a drained router steps in for a dead one', await stepInMs(site), 15_000),
     ]),
+    measure({ livenessDetection: 'bfd' }, async (site) => {
+      await shortenRouteMapDelay(site);
+      return [row('the same with a route-map delay of 1 s', await stepInMs(site), 10_000)];
+    }),
   ]);
   return rows.flat();
 }
@@ -77,11 +82,20 @@ async function rebootAll(site: RoutedSite) {
   return row('no route while all routers reboot in turn', site.takeOutageMs(), 0);
 }
 
-async function losePartner(site: RoutedSite) {
+function shortenRouteMapDelay({ system }: RoutedSite) {
+  return system.api.apply({
+    apiVersion: 'frrk8s.metallb.io/v1beta1',
+    kind: 'FRRConfiguration',
+    metadata: { name: 'route-map-delay', namespace: FRR_NAMESPACE },
+    spec: { raw: { rawConfig: 'bgp route-map delay-timer 1' } },
+  });
+}
+
+async function stepInMs(site: RoutedSite) {
   await site.startProbes();
   await drainAndWait(site, 'worker-2', 'a');
   await site.cutFirstNode();
-  return row('a drained router steps in for a dead one', await site.untilRoutes('b'), 10_000);
+  return await site.untilRoutes('b');
 }
 
 async function mistype(site: RoutedSite) {

@@ -27,6 +27,8 @@ export interface Group {
   readonly livenessDetection: string;
   /** Only in a cloud where all router nodes have the same neighbors. */
   readonly traits?: Traits;
+  /** It has the nodes of a former pool, with their old settings, until a move has ended. */
+  readonly isFormer?: true;
 }
 
 /** Undefined until aws-sync has reported the neighbors. */
@@ -165,10 +167,16 @@ export function namesOf(
     (fits: Fits): Fits =>
     (group, object) =>
       fits(group, object) && !isSuperseded(group, object, [...free.values()]);
+  const formers = groups.filter(({ isFormer }) => isFormer);
+  // The sessions of a former pool stay in their object.
+  const mayUse: Fits = (group, object) =>
+    hasSettings(group, object) || !formers.some((former) => hasSettings(former, object));
   for (const fits of [sameNodes, sameName, ...[sameZone, sameNeighbors].map(unlessSuperseded)])
     for (const group of groups) {
       if (names.has(group)) continue;
-      const found = [...free.values()].find((object) => fits(group, object));
+      const found = [...free.values()].find(
+        (object) => fits(group, object) && mayUse(group, object),
+      );
       if (found === undefined) continue;
       names.set(group, found.name);
       free.delete(found.name);

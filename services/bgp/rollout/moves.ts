@@ -42,7 +42,7 @@ export function movesOf(state: State, config: BgpConfig, groups: readonly Group[
   const widened = groups.map((group) => {
     const members = new Set(nodesOf(state, group));
     const old = (objects.get(group) ?? [])
-      // FRR on a node has one ASN, so sessions with other settings must go first, in a turn.
+      // FRR on a node has one ASN, so it cannot keep sessions with other settings.
       .filter((object) => hasSettings(group, object))
       .flatMap((object) => configuredIn(state, object))
       // aws-sync has its reason if it leaves a selected node out, such as a deleted Machine.
@@ -54,8 +54,35 @@ export function movesOf(state: State, config: BgpConfig, groups: readonly Group[
       ? group
       : withSessions(state, group, members, old);
   });
-  const waiting = widened.filter((group) => !groups.includes(group)).map(({ title }) => title);
-  return { groups: widened, waiting };
+  const formers = groups.flatMap((group) =>
+    (objects.get(group) ?? []).flatMap((object) => {
+      if (groups.some((other) => other.title === group.title && hasSettings(other, object)))
+        return [];
+      const old = configuredIn(state, object).filter(({ node }) => !selected.has(node));
+      const members = new Set(nodesOf(state, group));
+      if (old.length === 0 || areReplaced(state, members, old, isWanted)) return [];
+      return formerPool(state, group, object, old);
+    }),
+  );
+  const all = [...widened, ...formers];
+  const waiting = all.filter((group) => !groups.includes(group)).map(({ title }) => title);
+  return { groups: all, waiting: [...new Set(waiting)] };
+}
+
+/** A pool that leaves together with its ASN or its BFD cannot share an object with the new one. */
+function formerPool(
+  state: State,
+  group: Group,
+  { spec }: Named,
+  old: readonly Configured[],
+): Group {
+  const { routers, bfdProfiles } = parseFrrSpec(spec);
+  return {
+    ...withSessions(state, { ...group, neighbors: [] }, new Set(), old),
+    localASN: routers[0]?.asn ?? group.localASN,
+    livenessDetection: bfdProfiles.length > 0 ? 'bfd' : 'bgp-keepalive',
+    isFormer: true,
+  };
 }
 
 function configuredIn(state: State, { spec }: Named): readonly Configured[] {
