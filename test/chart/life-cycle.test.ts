@@ -184,6 +184,25 @@ describe('the life of the chart', function () {
         assert.match(err, /would replace the CRD bgpcloudconfigurations\S+ of another operator/);
       });
 
+      const adopt = [...upgrade, '--set=crds.managed=own', '--take-ownership'];
+
+      for (const managed of ['none', 'own'])
+        it(`refuses an upgrade from crds.managed=${managed} over an operator's CRDs`, async () => {
+          await succeed(...install(), '--skip-crds', `--set=crds.managed=${managed}`);
+          await applyForeignCrds('catalog');
+          const before = await readForeignCrds();
+          assert.match((await attempt(adopt)).err, /would replace the CRD \S+ of another operator/);
+          assert.deepEqual(await readForeignCrds(), before);
+        });
+
+      it('adopts the CRDs that it has installed, and upgrades again', async () => {
+        await succeed(...install());
+        await succeed(...adopt);
+        await succeed(...upgrade);
+        const { metadata } = await system.plane.api.get(`${CRDS}/egressipclaims.sluice.dev`);
+        assert.equal(metadata.annotations['meta.helm.sh/release-name'], 'sluice');
+      });
+
       for (const size of ['default', 'small'])
         it(`fails with --wait if the pods of the ${size} size never start`, () =>
           assertWaitFails(...install(), `--set=size=${size}`));

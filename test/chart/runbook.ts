@@ -9,7 +9,12 @@ import { type Ran, run } from '../../dev/controlplane/helm.ts';
 import { type Installed, namespace } from './installed.ts';
 import { type PodSpec, runPod } from './pods.ts';
 
-const pages = ['operate/troubleshooting.md', 'operate/alerts.md', 'install/upgrade.md'];
+const pages = [
+  'operate/troubleshooting.md',
+  'operate/alerts.md',
+  'install/upgrade.md',
+  'install/gitops.md',
+];
 
 /** The first block of commands that contains a text. */
 export function commandsWith(text: string): string {

@@ -11,8 +11,15 @@
 {{- /* Helm refuses to adopt an operator's CRD, but Flux would replace it. */}}
 {{- $existing := dig "metadata" "annotations" dict $found }}
 {{- $isOfOperator := and (eq $crd.spec.group "networking.openshift.io") (hasKey $existing "controller-gen.kubebuilder.io/version") }}
-{{- if and $isLiveInstall $isOfOperator (ne (get $existing "meta.helm.sh/release-name") $.Release.Name) }}
-{{- fail (printf "crds.managed=%s would replace the CRD %s of another operator. Set crds.managed=none (docs/install/gitops.md)." $managed $crd.metadata.name) }}
+{{- /* An operator that came later has kept the annotations of this release, but has written the schema. */}}
+{{- $isOurs := false }}
+{{- range dig "metadata" "managedFields" list $found }}
+{{- if and (hasPrefix "helm" .manager) (hasKey (dig "fieldsV1" "f:spec" dict .) "f:versions") }}
+{{- $isOurs = eq (get $existing "meta.helm.sh/release-name") $.Release.Name }}
+{{- end }}
+{{- end }}
+{{- if and $isOfOperator (not $isOurs) }}
+{{- fail (printf "crds.managed=%s would replace the CRD %s of another operator. Set crds.managed=none (docs/install/upgrade.md)." $managed $crd.metadata.name) }}
 {{- end }}
 {{- $annotations = dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" }}
 {{- else if and $isLiveInstall (not $found) (hasPrefix "files/" $path) }}
