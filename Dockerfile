@@ -13,7 +13,9 @@ COPY tools/node/package.json tools/node/
 RUN --mount=type=secret,id=npmrc \
   NPM_CONFIG_USERCONFIG=/run/secrets/npmrc npm ci --ignore-scripts
 COPY . ./
-RUN sh proto/generate.sh && sh tools/page.sh && sh tools/bundle.sh dist
+# A mirror's base image may lack the licence of Node. npm has installed the same version.
+RUN sh proto/generate.sh && sh tools/page.sh && \
+  NODE_LICENCE=$(echo node_modules/node-linux-*/LICENSE) sh tools/bundle.sh dist
 
 FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS runtime
 ARG TARGETARCH

@@ -117,7 +117,8 @@ async function replacedBy(
   return replaced.values();
 }
 
-async function latestOf(log: NatsLog, signal: AbortSignal): Promise<readonly StoredEvent[]> {
+/** The last event on each subject. */
+export async function latestOf(log: NatsLog, signal: AbortSignal): Promise<readonly StoredEvent[]> {
   const follower = new Follower(log, { subscribes: serviceNames });
   const end = new AbortController();
   const within = AbortSignal.any([signal, end.signal]);

@@ -42,7 +42,8 @@ export function metricsOf(
     async page(): Promise<Page> {
       const untilMs = performance.now() + REFRESH_MS;
       while (stats.refreshMetrics() && performance.now() < untilMs) await setImmediate();
-      current = Map.groupBy(stats.metrics(), ({ name }) => name);
+      const all = [...stats.metrics(), ...(stats.otherMetrics?.(stats) ?? [])];
+      current = Map.groupBy(all, ({ name }) => name);
       for (const [name, [metric]] of current) {
         if (metric === undefined || known.has(name)) continue;
         known.add(name);
@@ -80,6 +81,7 @@ function registerRuntime(
   gauge('caught_up', 'Whether the component has read the whole event log.', () =>
     Number(stats.caughtUp),
   );
+  gauge('ready', 'Whether /readyz succeeds.', () => Number(stats.isReady?.() === true));
   gauge('events_read', 'Events read since the start.', () => stats.eventsRead);
   gauge('events_written', 'Events written to the log since the start.', () => stats.eventsWritten);
   gauge('log_last_sequence', "The last sequence on the component's own stream.", () => stats.last);
@@ -123,6 +125,8 @@ function register(
       ...options,
       collect(): void {
         this.reset();
+        // Without labels, the library would show 0 for a count that is not known.
+        if (options.labelNames.length === 0) this.remove();
         for (const [value, values = {}] of read()) this.set(values, value);
       },
     });

@@ -5,7 +5,7 @@ import type { LogOptions } from '../adapters/nats/options.ts';
 import { openTracing } from '../adapters/otlp/open.ts';
 import type { Tracing } from '../adapters/otlp/tracing.ts';
 import type { ServiceName } from '../core/events/event.ts';
-import type { Check, Dependency, Service } from '../core/service.ts';
+import type { Check, Dependency, Metric, Service } from '../core/service.ts';
 import { type Config, ConfigError, deprecationsOf, readConfig } from './config/config.ts';
 import {
   apiDependency,
@@ -15,6 +15,7 @@ import {
 } from './dependency-health.ts';
 import { type Health, openHealth } from './health.ts';
 import { Lease } from './lease.ts';
+import { logOptionsOf } from './log-options.ts';
 import { LogUpkeep } from './log-upkeep.ts';
 import { bufferedOutput, type Logger, openLogger } from './logger.ts';
 import { metricsOf } from './metrics.ts';
@@ -22,7 +23,14 @@ import { eventPrinter } from './print-events.ts';
 import type { Adapters } from './service-run.ts';
 import { Placement } from './standby/placement.ts';
 import { keepRefreshed } from './refresh.ts';
-import { checksOf, copyStatus, initialStats, natsCheck, podName } from './stats.ts';
+import {
+  checksOf,
+  copyStatus,
+  initialStats,
+  natsCheck,
+  podName,
+  type RuntimeStats,
+} from './stats.ts';
 import { type Replica, supervise } from './supervisor.ts';
 
 /** What a service's `main.ts` builds on. */
@@ -45,6 +53,8 @@ interface ServiceSetup<State, Input, Action> {
   readonly checkLog?: (log: NatsLog, signal: AbortSignal) => Promise<number>;
   /** Checks besides those of NATS, for `/readyz`. */
   readonly checks?: () => readonly Check[];
+  /** Metrics that do not come from the state of the service. */
+  readonly metrics?: ((stats: RuntimeStats) => readonly Metric[]) | undefined;
   /** What another replica may reach while this one does not, besides the Kubernetes API. */
   readonly dependencies?: readonly Dependency<State>[];
   /** For how long the Kubernetes API has not answered, in milliseconds. */
@@ -87,6 +97,8 @@ export async function serve<State, Input, Action>(
     const opened = await open({ config, logger, signal: stop.signal, mayWrite, trace });
     more = opened.checks ?? more;
     stats.apiSilentMs = opened.apiSilentMs;
+    stats.isReady = () => checks().every(({ ok }) => ok);
+    stats.otherMetrics = opened.metrics;
     log = await connected({ ...logOptionsOf(config, name), trace, signal: stop.signal }, logger);
     if (opened.service.refreshMetrics !== undefined) void keepRefreshed(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
@@ -143,24 +155,6 @@ async function connected(options: LogOptions, logger: Logger): Promise<NatsLog> 
   const log = await openLog({ ...options, onFailure, onIgnored });
   logger.info('connected to NATS', { nats });
   return log;
-}
-
-function logOptionsOf(config: Config, name: ServiceName): LogOptions {
-  const { natsUser: user, natsPassword: password, natsCredentials: credentials } = config;
-  const { natsCaFile: caFile, natsCertFile: certFile, natsKeyFile: keyFile } = config;
-  const tls = { ...(caFile !== '' && { caFile }), ...(certFile !== '' && { certFile, keyFile }) };
-  return {
-    servers: config.natsUrl.split(','),
-    name: `sluice-${name}`,
-    prefix: config.prefix,
-    replicas: config.logReplicas,
-    makes: config.logStreams === 'make',
-    limits: config,
-    hasLease: true,
-    ...(user !== '' && { user, password }),
-    ...(credentials !== '' && { credentials }),
-    ...(Object.keys(tls).length > 0 && { tls }),
-  };
 }
 
 function settings(): Config {

@@ -104,7 +104,8 @@ class ServiceRun<State, Input, Action> {
     });
     const { perform } = adapters;
     this.#actions = new Actions({ name: service.name, perform, inbox, stats, signal });
-    stats.metrics = () => service.metrics?.(this.#state) ?? [];
+    // A count from a part of the log would be too low.
+    stats.metrics = () => (this.#behind.size === 0 && service.metrics?.(this.#state)) || [];
     stats.refreshMetrics = () => service.refreshMetrics?.(this.#state) ?? false;
     stats.checks = () => service.checks?.(this.#state) ?? [];
     stats.assures = () => (this.#outbox.isStored ? service.assures?.(this.#state) : undefined);

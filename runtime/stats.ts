@@ -33,6 +33,9 @@ export interface RuntimeStats {
   coldReason: () => string;
   /** The metrics of the service itself; replaced at each start from the log. */
   metrics: () => Iterable<Metric>;
+  otherMetrics?: ((stats: RuntimeStats) => readonly Metric[]) | undefined;
+  /** What `/readyz` answers; absent = it is still starting. */
+  isReady?: () => boolean;
   refreshMetrics: () => boolean;
   assures: () => Assurance | undefined;
   /** The checks of the service itself, while it runs. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { mismatchVerbs } from '../core/events/mismatch.ts';
-import { remedies } from '../tools/reference/reasons.ts';
+import { alertText, remedies } from '../tools/reference/reasons.ts';
 
 /** A reason is the value of `reason`, or the first argument of a function that makes a kind. */
 const reasonsIn = (source: string): readonly string[] =>
@@ -30,6 +30,11 @@ describe('the page of reasons', () => {
     const reasons: readonly string[] = cells?.join().match(/\w+/g) ?? [];
     assert.ok(reasons.includes('ZoneDown'));
     assert.deepEqual(lacking(reasons), []);
+  });
+
+  it('names the alert of each reason, or says why it needs none', () => {
+    const silent = [...remedies.keys(), 'Flooded'].filter((reason) => !alertText(reason));
+    assert.deepEqual(silent, ['Flooded']);
   });
 
   it('notices a new reason', () => {

@@ -13,11 +13,14 @@ for main in services/*/main.ts; do
 done
 needs=$(sed -n 's/.*"node": ">=\(.*\)".*/\1/p' package.json)
 rm -rf "$out"
+metafile=$out/inputs.tmp
+for option; do case $option in --metafile=*) metafile=${option#*=} ;; esac; done
 # CommonJS packages load Node's modules with `require`. Splitting keeps code for kubeconfig files in
 # separate chunks, which a pod never loads. A CommonJS package that is loaded on demand has only its
 # default export there, so packages are taken as ES modules where they have both forms.
 # shellcheck disable=SC2086
-esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts "$@" \
+esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts problems=cli/problems/main.ts \
+  --metafile="$metafile" "$@" \
   --bundle --splitting --platform=node --target=node24 --main-fields=module,main \
   --format=esm --outdir="$out/bin" --out-extension:.js=.mjs --chunk-names=part-[hash] \
   --legal-comments=external --log-level=warning \
@@ -26,3 +29,5 @@ const require = requireOf(import.meta.url); \
 if (process.versions.node.localeCompare('$needs', 'en', { numeric: true }) < 0) { \
 process.stderr.write('Node $needs or newer is needed; this is ' + process.version + '\\n'); \
 process.exit(64); }"
+node --disable-warning=ExperimentalWarning tools/notices/main.ts "$out" "$metafile"
+rm -f "$out/inputs.tmp"

@@ -6,7 +6,8 @@ out=cli/ui/gen
 PATH="$PWD/node_modules/.bin:$PATH"
 rm -rf "$out"
 esbuild page=cli/ui/page/main.tsx page=cli/ui/page/page.css --bundle --minify --format=esm --target=es2023 --jsx=automatic \
-  --jsx-import-source=preact --legal-comments=none --log-level=warning --outdir="$out/files"
+  --jsx-import-source=preact --legal-comments=none --log-level=warning --outdir="$out/files" \
+  --metafile="$out/inputs.json"
 cp cli/ui/page/page.html "$out/files/"
 cat > "$out/files/all.ts" <<'END'
 import html from './page.html';

@@ -148,6 +148,12 @@ export const environment = {
     countText(0, 65_535, ', 0 = any'),
     '8080',
   ),
+  problemsIntervalMs: setting(
+    'SLUICE_PROBLEMS_INTERVAL',
+    'How often the publisher counts the problems for sluice_problems, while it is scraped.',
+    secondsText(0, 3600, ', 0 = never'),
+    '60',
+  ),
   probes: setting(
     'SLUICE_PROBES',
     'How the agents of the nodes are probed.',

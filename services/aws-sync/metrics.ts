@@ -8,10 +8,36 @@ const peerStates: readonly string[] = ['pending', 'available', 'deleting', 'fail
 
 export function* awsMetrics(state: State): Generator<Metric> {
   const { counters } = state;
+  // Before the cloud has answered, its peers are unknown.
+  if (state.regions.values().every(({ discoveredMs }) => discoveredMs > 0))
+    yield* peerMetrics(state);
+  for (const { action, code, count: value } of counters.calls.values())
+    yield {
+      name: 'aws_calls_total',
+      kind: 'counter',
+      value,
+      labels: { action, code },
+      help: 'Calls to AWS by action and error code; no code = success.',
+    };
+  yield {
+    name: 'aws_rate_limited_seconds_total',
+    kind: 'counter',
+    value: counters.queuedMs / 1000,
+    help: 'How long calls to AWS waited for the rate limit.',
+  };
+  yield {
+    name: 'aws_source_dest_check_reverts_total',
+    kind: 'counter',
+    value: counters.reverts,
+    help: 'Source/destination checks turned off again after something else turned them on.',
+  };
+}
+
+function* peerMetrics(state: State): Generator<Metric> {
   yield {
     name: 'aws_peers_desired',
     kind: 'gauge',
-    value: counters.desiredPeers,
+    value: state.counters.desiredPeers,
     help: 'Route Server peers that should exist.',
   };
   // A state without peers is shown as 0.
@@ -36,25 +62,5 @@ export function* awsMetrics(state: State): Generator<Metric> {
     kind: 'gauge',
     value: up,
     help: 'Route Server peers managed by Sluice whose BGP session AWS reports as up.',
-  };
-  for (const { action, code, count: value } of counters.calls.values())
-    yield {
-      name: 'aws_calls_total',
-      kind: 'counter',
-      value,
-      labels: { action, code },
-      help: 'Calls to AWS by action and error code; no code = success.',
-    };
-  yield {
-    name: 'aws_rate_limited_seconds_total',
-    kind: 'counter',
-    value: counters.queuedMs / 1000,
-    help: 'How long calls to AWS waited for the rate limit.',
-  };
-  yield {
-    name: 'aws_source_dest_check_reverts_total',
-    kind: 'counter',
-    value: counters.reverts,
-    help: 'Source/destination checks turned off again after something else turned them on.',
   };
 }

@@ -27,7 +27,9 @@ function sessionMetrics(state: State): readonly Metric[] {
     const closing = kept ? sessions.length : 0;
     return [
       gauge('bgp_sessions_desired', 'BGP sessions that should be established.', sessions.length),
-      gauge('bgp_sessions_established', 'BGP sessions that are established.', established),
+      ...(state.isServed('bgpsessionstates')
+        ? [gauge('bgp_sessions_established', 'BGP sessions that are established.', established)]
+        : []),
       gauge('bgp_sessions_closing', 'BGP sessions of nodes no longer selected.', closing),
     ];
   });

@@ -1,10 +1,13 @@
 /** The publisher as a process: the only one that may write to the cluster. */
+import { join } from 'node:path';
+import { isSea } from 'node:sea';
 import { randomUUID } from 'node:crypto';
 import { openClock } from '../../adapters/clock.ts';
 import { CheckpointWriter, configMapPath } from './adapters/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { withWayLog } from './adapters/way-log.ts';
+import { countWith, ProblemCounts } from '../../runtime/problem-counts.ts';
 import { serve } from '../../runtime/serve.ts';
 import { publisherPerform, publisherSources } from './adapter.ts';
 import type { Action } from './reconcile/actions.ts';
@@ -13,6 +16,12 @@ import { FailureLog } from './report/failures.ts';
 import { publisher } from './service.ts';
 import { readSelector } from '../../core/selector.ts';
 import { wayOf } from '../../core/ways.ts';
+
+/** It lies beside this file in a bundle. A single-file program does not have it. */
+const counter: string = join(
+  import.meta.dirname ?? '',
+  import.meta.url.endsWith('.ts') ? '../../cli/problems/main.ts' : 'problems.mjs',
+);
 
 await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => {
   const answers = async (within: AbortSignal): Promise<boolean> =>
@@ -35,7 +44,11 @@ await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => 
   );
   const failures = new FailureLog();
   const apiSilentMs = silenceOf(answers, signal, config.standby);
+  const { problemsIntervalMs } = config;
+  const problems = new ProblemCounts(() => countWith(counter, signal), problemsIntervalMs, logger);
+  const countsProblems = problemsIntervalMs > 0 && !isSea();
   return {
+    metrics: (stats) => (countsProblems ? problems.metrics(stats) : []),
     service: withWayLog(
       publisher({
         way,

@@ -6,6 +6,7 @@ import { stringifyYaml } from '../../adapters/yaml.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { toolAtHand } from '../../dev/controlplane/tools.ts';
+import { countedReasons } from '../../tools/reference/reason-alerts.ts';
 import { lacks } from '../lacks.ts';
 import { type Helm, helm3, run } from '../../dev/controlplane/helm.ts';
 
@@ -26,9 +27,12 @@ const services = ['watcher', 'assigner', 'publisher', 'bgp', 'aws-sync'] as cons
 type ServiceProcess = (typeof services)[number];
 
 const of = (service: ServiceProcess, metric: string, values: string, labels = ''): Series => ({
-  series: `${metric}{namespace="sluice",job="sluice-${service}"${labels && `,${labels}`}}`,
+  series: `${metric}{namespace="sluice",job="sluice-${service}",pod="a"${labels && `,${labels}`}}`,
   values,
 });
+
+const problem = (reason: string, severity = 'problem') =>
+  of('publisher', 'sluice_problems', '1x120', `severity="${severity}",reason="${reason}"`);
 
 /** The metrics of a healthy installation, for two hours. */
 const well: readonly Series[] = [
@@ -37,11 +41,15 @@ const well: readonly Series[] = [
     of(service, 'process_start_time_seconds', '1000x120'),
     of(service, 'sluice_log_connected', '1x120'),
     of(service, 'sluice_caught_up', '1x120'),
+    of(service, 'sluice_ready', '1x120'),
+    of(service, 'sluice_leader', '1x120'),
     of(service, 'sluice_log_unreadable_events', '0x120'),
     of(service, 'nodejs_eventloop_lag_p99_seconds', '0.3x120'),
   ]),
   of('publisher', 'sluice_log_stored_bytes', '6800000000x120'),
   of('publisher', 'sluice_log_rollbacks_total', '2x120'),
+  of('publisher', 'sluice_problems_known', '1x120'),
+  problem('ClaimNotReady', 'warning'),
   of('watcher', 'sluice_kubernetes_silent_seconds', '5x120'),
   of('watcher', 'sluice_prober_isolated', '0x120'),
   of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="zone/a"'),
@@ -93,6 +101,8 @@ const troubles: Readonly<Record<string, readonly Series[]>> = {
   SluiceAddressesUnassigned: [
     of('publisher', 'sluice_unassigned_addresses', '4x120', 'reason="NoMatch"'),
   ],
+  SluiceAddressesNotWorking: [problem('OnNodeThatIsDown')],
+  SluiceProblemPersists: [of('publisher', 'sluice_problems_known', '0x120')],
   SluiceOneLossFromStopping: [of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="node/a"')],
   SluiceNoHeadroom: [
     of('assigner', 'sluice_headroom_unassigned_addresses', '1x120', 'lost="node",selector="a=b"'),
@@ -146,9 +156,12 @@ function firing(trouble: readonly Series[], names: readonly string[]): object {
     input_series: houseWith(trouble),
     promql_expr_test: [
       {
-        expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+        expr: 'count by (alertname, namespace, pod) (ALERTS{alertstate="firing"})',
         eval_time: '90m',
-        exp_samples: names.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
+        exp_samples: names.map((name) => ({
+          labels: `{alertname="${name}",namespace="sluice"}`,
+          value: 1,
+        })),
       },
     ],
   };
@@ -214,6 +227,10 @@ describe('the alerts', function () {
     const tests = [
       firing([], []),
       ...Object.entries(troubles).map(([name, trouble]) => firing(trouble, [name])),
+      ...Object.entries(countedReasons).flatMap(([name, reasons]) =>
+        reasons.map((reason) => firing([problem(reason)], [name])),
+      ),
+      firing([problem('SomethingNew')], ['SluiceProblemPersists']),
     ];
     const file = join(folder, 'tests.yaml');
     const text = { rule_files: ['rules.yaml'], evaluation_interval: '1m', tests };
@@ -239,6 +256,12 @@ describe('the dashboard', function () {
     const without = await dashboard('');
     assert.doesNotMatch(without, /"links"|RUNBOOKS|#sluice/);
     assert.equal(JSON.parse(without).panels.length, JSON.parse(text).panels.length);
+  });
+
+  it('shows one series for one fact, whichever pod reports it', async () => {
+    for (const { targets } of JSON.parse(await dashboard('')).panels)
+      for (const { expr } of targets)
+        assert.match(expr, /^(sum|max|min|count|histogram_quantile)\b/);
   });
 
   it('asks Prometheus only what it understands', async function () {

@@ -15,6 +15,7 @@ import { run } from '../../dev/controlplane/helm.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
+import { NOTICES } from '../../tools/notices/packages.ts';
 import { assertAssigns, contained } from './running.ts';
 
 const node = dirname(process.execPath);
@@ -68,6 +69,15 @@ describe('the npm package', function () {
   it('has no sources, tests or dependencies', () => {
     const entries = readdirSync(at('packed/lib/node_modules/sluice')).sort();
     assert.deepEqual(entries, ['README.md', 'build', 'package.json']);
+  });
+
+  it('has the notices, and the manifests for scanners', () => {
+    const build = at('packed/lib/node_modules/sluice/build');
+    const manifests = [
+      'third-party/package-lock.json',
+      'third-party/node_modules/nats/package.json',
+    ];
+    for (const file of [NOTICES, ...manifests]) assert.ok(existsSync(join(build, file)), file);
   });
 
   it('assigns an egress IP when installed from its tarball', () =>

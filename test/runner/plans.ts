@@ -129,7 +129,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     patterns: [
       'chart/upgrade.test.ts',
       '{real/bgp,real/ovsdb,compatibility,e2e}/**',
-      'release/{image,package}.test.ts',
+      'release/{image,notices,package}.test.ts',
     ],
     tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),
     maySkip: true,

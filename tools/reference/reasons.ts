@@ -1,6 +1,7 @@
 /** Every reason in the list of problems, with its remedy. Equal remedies share a row. */
 import { advice } from '../../analysis/bgp.ts';
 import type { RefusalReason } from '../../core/events/decision.ts';
+import { alertOf } from './reason-alerts.ts';
 
 type Remedies = Readonly<Record<string, string>>;
 
@@ -103,12 +104,17 @@ const routing: Remedies = {
   NodesNotForwarding: 'Select the nodes with `spec.forwardingNodeSelector`.',
   Outdated: 'Check that the operator runs.',
   KeepingSessions: 'Correct the spec, or the labels of the routers.',
-  InvalidSpec: 'Correct the spec, or the labels of the routers.',
   NotServed: 'Upgrade frr-k8s to see the sessions.',
+};
+
+/** The reasons of conditions, which are specific reasons of `Degraded` or `NotReady`. */
+const conditions: Remedies = {
+  InvalidSpec: 'Correct the spec, or the labels of the routers.',
   Reconciling: 'Wait; if it lasts, follow the message.',
   NotJudged: 'Wait; if it lasts, follow the message.',
   WaitingForAcceptance: 'Wait; if it lasts, follow the message.',
   Withdrawing: 'Wait; if it lasts, follow the message.',
+  ...advice,
 };
 
 const plans: Remedies = {
@@ -131,7 +137,7 @@ const sections: Readonly<Record<string, Remedies>> = {
   'Addresses and nodes': addresses,
   'Sluice and OVN-Kubernetes': controllers,
   Claims: claims,
-  BGP: { ...routing, ...advice },
+  BGP: { ...routing, ...conditions },
   'Only in plans': plans,
 };
 
@@ -139,11 +145,18 @@ export const remedies: ReadonlyMap<string, string> = new Map(
   Object.values(sections).flatMap((section) => Object.entries(section)),
 );
 
+/** Undefined = nobody has said which alert the reason raises. */
+export function alertText(reason: string): string | undefined {
+  if (reason in plans) return 'none: it has not happened';
+  if (reason in refusals) return alertOf('NoNode');
+  return alertOf(reason) ?? (reason in conditions ? 'that of the phase' : undefined);
+}
+
 export const reasonSections = (): string[] =>
   Object.entries(sections).map(([title, section]) => {
-    const byRemedy = Map.groupBy(Object.keys(section), (reason) => section[reason]);
-    const rows = [...byRemedy].map(
-      ([remedy, reasons]) => `| \`${reasons.join('`, `')}\` | ${remedy} |`,
+    const cellsOf = (reason: string): string => `${section[reason]} | ${alertText(reason)}`;
+    const rows = [...Map.groupBy(Object.keys(section), cellsOf)].map(
+      ([cells, reasons]) => `| \`${reasons.join('`, `')}\` | ${cells} |`,
     );
-    return [`## ${title}`, '', '| reason | remedy |', '|---|---|', ...rows].join('\n');
+    return [`## ${title}`, '', '| reason | remedy | alert |', '|---|---|---|', ...rows].join('\n');
   });

@@ -3,6 +3,8 @@
  * in a certain situation needs that situation here.
  */
 import { setImmediate } from 'node:timers/promises';
+import { ProblemCounts } from '../../runtime/problem-counts.ts';
+import { initialStats } from '../../runtime/stats.ts';
 import { withHeadroom } from '../../services/assigner/headroom/metrics.ts';
 import type { Event, ServiceName } from '../../core/events/event.ts';
 import type { Metric, Service } from '../../core/service.ts';
@@ -29,6 +31,7 @@ const facts: readonly Event[] = [
     egressIP: egressIPOf({ metadata, spec: { egressIPs: [address] }, status }),
   },
   { kind: 'BgpConfigObserved', config: configOf({ metadata, spec: config }) },
+  { kind: 'KindObserved', plural: 'bgpsessionstates', served: true },
   { kind: 'InstallationObserved', pods: [pod] },
 ];
 
@@ -58,7 +61,7 @@ export async function sampleMetrics(): Promise<Record<ServiceName, readonly Metr
     'aws-sync': metricsOf(awsSync(), ({ counters }) => {
       counters.calls.set('', { action: 'DescribeSubnets', code: '', count: 1 });
     }),
-    publisher: [...published, ...(await upkeepMetrics())],
+    publisher: [...published, ...(await upkeepMetrics()), ...(await problemMetrics())],
   };
 }
 
@@ -95,4 +98,13 @@ async function upkeepMetrics(): Promise<readonly Metric[]> {
   stop.abort();
   await running;
   return upkeep.metrics();
+}
+
+async function problemMetrics(): Promise<readonly Metric[]> {
+  const labels = { severity: '', reason: '', specific_reason: '' };
+  const counts = new ProblemCounts(async () => [{ labels, value: 1 }], 60_000, console);
+  const stats = { ...initialStats(), leads: true, caughtUp: true };
+  counts.metrics(stats);
+  await setImmediate();
+  return counts.metrics(stats);
 }

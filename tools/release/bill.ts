@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { repository } from '../../dev/controlplane/go-module.ts';
+import type { Bundled } from '../notices/packages.ts';
 import { nodeVersion } from './runtimes.ts';
 
 interface Component {
@@ -23,7 +24,7 @@ interface Bill {
  * What npm knows of the packages, and the two versions of Node. Without time and serial number, so
  * that the same release has the same bill.
  */
-export function billOfMaterials(): string {
+export function billOfMaterials(bundled: readonly Bundled[]): string {
   const args = ['sbom', '--sbom-format=cyclonedx', '--sbom-type=application'];
   const text = execFileSync('npm', [...args, '--package-lock-only'], {
     cwd: repository,
@@ -31,7 +32,7 @@ export function billOfMaterials(): string {
     maxBuffer: 64e6,
   });
   const bill = JSON.parse(text) as Bill;
-  keepCompiledIn(bill);
+  keepCompiledIn(bill, bundled);
   delete bill.serialNumber;
   delete bill.metadata.timestamp;
   bill.metadata.component.name = 'sluice';
@@ -40,13 +41,14 @@ export function billOfMaterials(): string {
 }
 
 /** To npm all packages are for development, since the bundle needs none installed. */
-function keepCompiledIn(bill: Bill): void {
+function keepCompiledIn(bill: Bill, bundled: readonly Bundled[]): void {
   const needs = new Map(bill.dependencies.map(({ ref, dependsOn }) => [ref, dependsOn]));
   const root = bill.metadata.component['bom-ref'];
   const isListed = (ref: string): boolean =>
     manifest.compiledIn.some((name) => ref.startsWith(`${name}@`));
   needs.set(root, needs.get(root)?.filter(isListed) ?? []);
-  const kept = new Set([root]);
+  // A package may use another one that is installed, without depending on it.
+  const kept = new Set([root, ...bundled.map(({ name, version }) => `${name}@${version}`)]);
   for (const ref of kept) for (const next of needs.get(ref) ?? []) kept.add(next);
   bill.dependencies = [...kept].map((ref) => ({ ref, dependsOn: needs.get(ref) ?? [] }));
   bill.components = bill.components

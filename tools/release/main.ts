@@ -19,10 +19,11 @@ import { join } from 'node:path';
 import { version } from '../../adapters/version.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeIgnoredCrds } from '../chart/crds.ts';
+import { type Bundled, NOTICES, noticesOf } from '../notices/packages.ts';
 import { billOfMaterials } from './bill.ts';
 import { buildImage, containerEngine, saveImage } from './image.ts';
 import { buildProgram, bundleCommandLine } from './programs.ts';
-import type { Platform } from './runtimes.ts';
+import { nodeLicence, type Platform } from './runtimes.ts';
 import { settingsOf } from './settings.ts';
 
 const target = join(repository, 'dist');
@@ -35,13 +36,13 @@ try {
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target);
   step('the chart', () => packChart(registry));
-  step('the bill of materials', () => {
-    writeFileSync(join(target, `sluice-${version}.cdx.json`), billOfMaterials());
-  });
   const bundle = join(scratch, 'sluice.mjs');
-  step('the code of the command line', () => bundleCommandLine(bundle));
+  const bundled = step('the code of the command line', () => bundleCommandLine(bundle));
+  step('the bill of materials', () => {
+    writeFileSync(join(target, `sluice-${version}.cdx.json`), billOfMaterials(bundled));
+  });
   for (const platform of wanted)
-    step(`the command line for ${platform.name}`, () => packProgram(platform, bundle));
+    step(`the command line for ${platform.name}`, () => packProgram(platform, bundle, bundled));
   if (engine !== undefined)
     for (const platform of images)
       step(`the image for ${platform}, with ${engine}`, () => packImage(engine, platform));
@@ -53,11 +54,12 @@ try {
   rmSync(scratch, { recursive: true, force: true });
 }
 
-function step(what: string, act: () => void): void {
+function step<Result>(what: string, act: () => Result): Result {
   const startMs = Date.now();
   process.stderr.write(`${what} … `);
-  act();
+  const result = act();
   process.stderr.write(`${((Date.now() - startMs) / 1000).toFixed(1)} s\n`);
+  return result;
 }
 
 /** Packs the entries of a folder; the same files give the same archive. */
@@ -92,7 +94,7 @@ function packImage(engine: string, platform: string): void {
 }
 
 /** `kubectl sluice` runs the program under its second name. */
-function packProgram(platform: Platform, bundle: string): void {
+function packProgram(platform: Platform, bundle: string, bundled: readonly Bundled[]): void {
   const folder = join(scratch, platform.name);
   mkdirSync(folder);
   const windows = platform.name.startsWith('windows');
@@ -100,6 +102,7 @@ function packProgram(platform: Platform, bundle: string): void {
   // On Windows, only administrators may unpack a symbolic link.
   if (windows) linkSync(join(folder, 'sluice.exe'), join(folder, 'kubectl-sluice.exe'));
   else symlinkSync('sluice', join(folder, 'kubectl-sluice'));
+  writeFileSync(join(folder, NOTICES), noticesOf(bundled, nodeLicence()));
   pack(folder, `sluice-${version}-${platform.name}.tar.gz`);
   rmSync(folder, { recursive: true });
 }

@@ -4,20 +4,23 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repository } from '../../dev/controlplane/go-module.ts';
+import { type Bundled, bundledIn } from '../notices/packages.ts';
 import { nodeFor, type Platform, platformOf } from './runtimes.ts';
 import { renewSignature } from './signature.ts';
 
 /** Bundles `cli/` into one file. Lines stay short, because Node prints the line of an error. */
-export function bundleCommandLine(file: string): void {
+export function bundleCommandLine(file: string): readonly Bundled[] {
   const require = 'const require = requireOf(process.execPath);';
   const options = [
     ...['--bundle', '--platform=node', '--target=node26', '--format=esm', '--log-level=warning'],
     ...['--minify-whitespace', '--minify-syntax', '--line-limit=160', '--legal-comments=none'],
+    `--metafile=${file}.json`,
     // CommonJS packages load Node's modules with `require`.
     `--banner:js=import { createRequire as requireOf } from 'node:module'; ${require}`,
   ];
   const esbuild = join(repository, 'node_modules', '.bin', 'esbuild');
   execFileSync(esbuild, ['cli/sluice.ts', `--outfile=${file}`, ...options], { cwd: repository });
+  return bundledIn(`${file}.json`);
 }
 
 /** Adds the bundled code to Node for a platform. */

@@ -61,8 +61,8 @@ export function platformOf(name: string): Platform {
 
 /** The path of Node for a platform. It is downloaded once; its checksum must be the pinned one. */
 export function nodeFor(platform: Platform): string {
-  const folder = join(toolCache(), `node-${nodeVersion}-${platform.name}`);
-  const program = join(folder, platform.name.startsWith('windows') ? 'node.exe' : 'node');
+  const folder = join(toolCache(), `node-package-${nodeVersion}-${platform.name}`);
+  const program = join(folder, 'bin', platform.name.startsWith('windows') ? 'node.exe' : 'node');
   if (existsSync(program)) return program;
   mkdirSync(toolCache(), { recursive: true });
   const draft = mkdtempSync(`${folder}.`);
@@ -73,7 +73,9 @@ export function nodeFor(platform: Platform): string {
     const sha512 = createHash('sha512').update(readFileSync(archive)).digest('base64');
     if (sha512 !== platform.sha512)
       throw new Error(`${name} has an unexpected checksum: ${sha512}`);
-    execFileSync('tar', ['-xzf', archive, '--strip-components=2', 'package/bin'], { cwd: draft });
+    execFileSync('tar', ['-xzf', archive, '--strip-components=1', '--exclude=include'], {
+      cwd: draft,
+    });
     rmSync(archive);
     // Another run may have been faster.
     if (!existsSync(program)) renameSync(draft, folder);
@@ -82,3 +84,6 @@ export function nodeFor(platform: Platform): string {
   }
   return program;
 }
+
+/** The licence is the same for all platforms, but not each package has it. */
+export const nodeLicence = (): string => join(nodeFor(platformOf('linux-x64')), '../../LICENSE');

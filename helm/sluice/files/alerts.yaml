@@ -1,5 +1,10 @@
-# The alerts. `docs/operate/alerts.md` has a runbook for each. SCOPE = the labels of this release's
-# components. COMPONENTS_DOWN = an expression with a row for each component that Prometheus does not see up.
+# The alerts. `docs/operate/alerts.md` has a runbook for each. `templates/monitoring.yaml` fills in these words:
+#   SCOPE            the labels of this release's components
+#   COMPONENTS_DOWN  a row for each component that Prometheus does not see up
+#   NO_LOG, NO_API   a row for each component of which no replica reaches NATS, or the Kubernetes API
+#   UNWRITTEN        a row for each kind whose decisions have not reached the cluster for a minute
+# With `merged`, the rows of several components become one alert without a job, because they have one cause.
+# No alert has the label of a pod, so a new leader continues the same alert.
 - alert: SluiceComponentDown
   expr: COMPONENTS_DOWN
   for: 5m
@@ -9,7 +14,7 @@
     Prometheus has not seen it up for 5 minutes. Sluice may not react to a failed node.
     Where the built-in controller assigns, that one still fails over.
 - alert: SluiceComponentRestarts
-  expr: changes(process_start_time_seconds{SCOPE}[1h]) > 3
+  expr: max by (namespace, job) (changes(process_start_time_seconds{SCOPE}[1h])) > 3
   for: 0m
   severity: warning
   summary: "{{ $labels.job }} keeps restarting"
@@ -17,10 +22,11 @@
     It restarted {{ $value }} times within an hour. The last log line of the previous container
     gives the reason.
 - alert: SluiceLogUnreachable
-  expr: sluice_log_connected{SCOPE} == 0
+  expr: min by (namespace, job) (sluice_log_connected{SCOPE}) == 0
+  merged: true
   for: 2m
   severity: critical
-  summary: "{{ $labels.job }} cannot use NATS"
+  summary: "{{ or $labels.job \"Sluice\" }} cannot use NATS"
   description: >-
     It has no connection, or its server has no majority. It makes no decisions until that ends.
     Sluice moves no address meanwhile.
@@ -39,20 +45,25 @@
   summary: "The event log uses {{ $value | humanizePercentage }} of the store of NATS"
   description: When the store is full, Sluice no longer reacts to failed nodes. Enlarge it.
 - alert: SluiceKubernetesUnreachable
-  expr: sluice_kubernetes_silent_seconds{SCOPE} > 30
+  expr: max by (namespace, job) (sluice_kubernetes_silent_seconds{SCOPE}) > 30
+  merged: true
   for: 1m
   severity: critical
-  summary: "{{ $labels.job }} gets no answer from the Kubernetes API"
+  summary: "{{ or $labels.job \"Sluice\" }} gets no answer from the Kubernetes API"
   description: If this is the active replica, Sluice may not react to a failed node.
 - alert: SluiceNotCaughtUp
   # Only the active replica decides, so the best replica counts.
-  expr: max by (namespace, job) (sluice_caught_up{SCOPE}) == 0
+  expr: >-
+    (max by (namespace, job) (sluice_caught_up{SCOPE}) == 0
+    or max by (namespace, job) (sluice_ready{SCOPE} * sluice_leader{SCOPE}) == 0)
+    unless NO_LOG unless NO_API
+  merged: true
   for: 5m
   severity: critical
-  summary: "{{ $labels.job }} cannot finish reading the event log"
-  description: It makes no decisions until it has read the whole log. Its /readyz gives the reason.
+  summary: "{{ or $labels.job \"Sluice\" }} runs, but cannot work"
+  description: No active replica is ready, so Sluice may not react to a failed node. `sluice status` gives the reason.
 - alert: SluiceLogUnreadable
-  expr: sluice_log_unreadable_events{SCOPE} > 0
+  expr: max by (namespace, job) (sluice_log_unreadable_events{SCOPE}) > 0
   for: 5m
   severity: warning
   summary: "{{ $labels.job }} ignored events on the log ({{ $value }})"
@@ -71,7 +82,7 @@
     restored the copy.
 - alert: SluiceEventLoopBlocked
   # The metric includes the 100 ms between two samples.
-  expr: nodejs_eventloop_lag_p99_seconds{SCOPE} - 0.1 > 0.25
+  expr: max by (namespace, job) (nodejs_eventloop_lag_p99_seconds{SCOPE}) - 0.1 > 0.25
   for: 10m
   severity: warning
   summary: "{{ $labels.job }} is slow"
@@ -79,7 +90,7 @@
     Its event loop is blocked for {{ $value | humanizeDuration }} (99th percentile). Check the
     CPU of its node.
 - alert: SluiceProberIsolated
-  expr: sluice_prober_isolated{SCOPE} == 1
+  expr: max by (namespace, job) (sluice_prober_isolated{SCOPE}) == 1
   for: 2m
   severity: critical
   summary: Most health probes fail at once; nodes are not marked unreachable
@@ -87,19 +98,44 @@
     Kubernetes reports the nodes as Ready, so the prober is probably cut off. Until this is
     over, Sluice reacts only to nodes that become NotReady. Check port 9107 of the nodes.
 - alert: SluiceNodesUnreachable
-  expr: sluice_unreachable_nodes{SCOPE} > 0
+  expr: max by (namespace, job) (sluice_unreachable_nodes{SCOPE}) > 0
   for: 10m
   severity: warning
   summary: "Ready nodes do not answer health probes ({{ $value }})"
   description: They host no egress IPs until they answer. Check ovnkube-node on these nodes.
 - alert: SluiceAddressesUnassigned
-  expr: sum by (namespace, reason) (sluice_unassigned_addresses{SCOPE}) > 0
+  expr: >-
+    max by (namespace, reason) (sluice_unassigned_addresses{SCOPE}) > 0
+    or max by (namespace, reason)
+    (label_replace(sluice_problems{reason="NoNode",SCOPE}, "reason", "$1", "specific_reason", "(.+)"))
   for: 10m
   severity: warning
   summary: "Egress IPs have no node ({{ $value }}): {{ $labels.reason }}"
   description: >-
     Their traffic leaves with the IP address of a node, or is dropped. `sluice why` shows what
     would help.
+- alert: SluiceAddressesNotWorking
+  expr: >-
+    sum by (namespace) (max by (namespace, reason, specific_reason)
+    (sluice_problems{severity="problem",reason=~"OnNodeThatIsDown|CloudDisagrees|NotAdvertised",SCOPE}))
+    unless on (namespace) UNWRITTEN
+    unless on (namespace) sluice_egressip_writes_held{until="repair",SCOPE} > 0
+  for: 5m
+  severity: critical
+  summary: "Egress IPs have a node, but do not work ({{ $value }})"
+  description: Their node is down, the cloud has not assigned them, or they have no BGP route. `sluice status` names them.
+- alert: SluiceProblemPersists
+  # It has every problem that no other alert has, so a new reason cannot be forgotten.
+  expr: >-
+    max by (namespace, reason) (sluice_problems{severity="problem",
+    reason!~"NoNode|OnNodeThatIsDown|CloudDisagrees|NotAdvertised|Degraded|DuplicateMark|StillHeld|ProberIsolated",SCOPE})
+    or label_replace(max by (namespace) (sluice_log_faulty_streams{SCOPE}) > 0, "reason", "FaultyStream", "", "")
+    or (label_replace(max by (namespace) (sluice_problems_known{SCOPE}) == 0, "reason", "NotCounted", "", "")
+    unless on (namespace) NO_LOG)
+  for: 30m
+  severity: warning
+  summary: "Sluice has had a problem for 30 minutes: {{ $labels.reason }}"
+  description: "`sluice status` names the objects and the remedy."
 - alert: SluiceNoHeadroom
   expr: max by (namespace, selector) (sluice_headroom_unassigned_addresses{lost="node",SCOPE}) > 0
   for: 30m
@@ -158,7 +194,9 @@
   summary: "The CRD of EgressIP has lost egressNodeSelector ({{ $value }} objects)"
   description: Sluice does not write these objects, so it moves none of their addresses. Apply the CRD of Sluice again.
 - alert: SluiceWritesStopped
-  expr: max by (namespace) (sluice_egressip_writes_held{until="repair",SCOPE}) > 0
+  expr: >-
+    max by (namespace) (sluice_egressip_writes_held{until="repair",SCOPE}) > 0
+    unless on (namespace) sluice_egressip_selectors_hidden{SCOPE} > 0
   for: 1m
   severity: critical
   summary: Sluice writes no EgressIP or label, because another controller may, or a policy is missing
@@ -175,6 +213,7 @@
   expr: >-
     sum by (namespace) (increase(sluice_writes_total{result=~"failed|stale",SCOPE}[10m]))
     > 0.2 * sum by (namespace) (increase(sluice_writes_total{SCOPE}[10m])) > 5
+    unless on (namespace) UNWRITTEN unless on (namespace) NO_API
   for: 10m
   severity: critical
   summary: More than a fifth of the writes to the cluster fail
@@ -186,9 +225,7 @@
   summary: The API server rejects writes of the publisher
   description: Often an admission policy is the cause. Sluice tries again at least every 30 s.
 - alert: SluiceDecisionNotWritten
-  expr: >-
-    time() - sluice_unwritten_since_seconds{SCOPE} > 60
-    and sluice_unwritten_since_seconds{SCOPE} > 0
+  expr: UNWRITTEN unless on (namespace, job) NO_API
   for: 0m
   severity: critical
   summary: "Changes to {{ $labels.kind }} objects have not reached the cluster for {{ $value | humanizeDuration }}"
@@ -212,7 +249,7 @@
     Sluice restored its values {{ printf "%.0f" $value }} times within 15 minutes. Stop one of
     the two controllers.
 - alert: SluiceShadowDiffers
-  expr: sluice_shadow_differences{SCOPE} > 0
+  expr: max by (namespace, job) (sluice_shadow_differences{SCOPE}) > 0
   for: 30m
   severity: info
   summary: "Shadow mode: Sluice would write {{ $value }} values differently"
@@ -242,11 +279,13 @@
   summary: "Some BGP sessions of zone {{ $labels.zone }} are down"
   description: The zone still has at least one session. The next failure may cut it off.
 - alert: SluiceRoutingDegraded
-  expr: max by (namespace) (sluice_bgp_routings{phase="Degraded",SCOPE}) > 0
+  expr: >-
+    max by (namespace) (sluice_bgp_routings{phase="Degraded",SCOPE}) > 0
+    or max by (namespace) (sluice_problems{reason="Degraded",SCOPE})
   for: 15m
   severity: warning
-  summary: "Routed pod networks are Degraded ({{ $value }})"
-  description: The conditions of the CUDNBgpRoutings say what is wrong and what to do.
+  summary: "Routed pod networks or their config are Degraded ({{ $value }})"
+  description: Their conditions say what is wrong and what to do.
 - alert: SluicePeersMissing
   expr: >-
     max by (namespace) (sluice_aws_peers_desired{SCOPE})

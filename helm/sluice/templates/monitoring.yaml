@@ -32,8 +32,14 @@ spec:
 {{- if has (include "sluice.way" .) (list "assist" "never") }}{{ $disabled = append $disabled "SluiceShadowDiffers" }}{{ end }}
 {{- $down := list }}
 {{- range $components }}
-{{- $down = append $down (printf "absent(up{namespace=%q,job=%q} == 1)" $root.Release.Namespace (printf "%s-%s" $full .)) }}
+{{- /* `absent` takes its labels only from a bare selector. */}}
+{{- $up := printf "up{namespace=%q,job=\"%s-%s\"}" $root.Release.Namespace $full . }}
+{{- $down = append $down (printf "absent(%s) or max by (namespace, job) (%s) == 0" $up $up) }}
 {{- end }}
+{{- $words := dict "COMPONENTS_DOWN" (join " or " $down) "STORE_BYTES" (include "sluice.storage.maxBytes" .) }}
+{{- $_ := set $words "NO_LOG" "(max by (namespace, job) (sluice_log_connected{SCOPE}) == 0)" }}
+{{- $_ := set $words "NO_API" "(min by (namespace, job) (sluice_kubernetes_silent_seconds{SCOPE}) > 30)" }}
+{{- $_ := set $words "UNWRITTEN" "(time() - min by (namespace, job, kind) (sluice_unwritten_since_seconds{SCOPE} > 0) > 60)" }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -51,7 +57,14 @@ spec:
         {{- $old := get (include "sluice.oldAlertNames" $root | fromYaml) $alert | default $alert }}
         {{- if not (or (has $alert $disabled) (has $old $disabled)) }}
         - alert: {{ if $root.Values.prometheusRule.oldNames }}{{ $old }}{{ else }}{{ $alert }}{{ end }}
-          expr: {{ .expr | replace "SCOPE" $scope | replace "STORE_BYTES" (include "sluice.storage.maxBytes" $root) | replace "COMPONENTS_DOWN" (join " or " $down) | toJson }}
+          {{- $expr := .expr }}
+          {{- if .merged }}
+          {{- $expr = printf "count by (namespace) (%s) > 1 or on (namespace) (%s)" $expr $expr }}
+          {{- end }}
+          {{- range $word, $meaning := $words }}{{ $expr = replace $word $meaning $expr }}{{ end }}
+          expr: {{ $expr | replace "SCOPE" $scope | toJson }}
+          {{- /* A new leader needs a while to find the same problem. */}}
+          keep_firing_for: 3m
           {{- if ne (index . "for") "0m" }}
           for: {{ index . "for" }}
           {{- end }}

@@ -1,0 +1,133 @@
+/** With a real Prometheus and standbys, each outage pages once, and a healthy cluster never. */
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { same } from '../../core/json.ts';
+import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { assignable, Site } from '../cluster/beside-site.ts';
+import { patientProbes } from '../cluster/beside-steps.ts';
+import { steps } from '../hooks.ts';
+import { lacks } from '../lacks.ts';
+import { trial } from './installed.ts';
+import { PROMETHEUS, startPrometheus, WAIT_SECONDS } from './prometheus.ts';
+
+const values = {
+  ...patientProbes,
+  'bgp.enabled': true,
+  'awsSync.enabled': true,
+  'config.SLUICE_PROBLEMS_INTERVAL': 3,
+  // These count over real hours, or measure how busy the test's machine is.
+  'prometheusRule.disabled': [
+    'SluiceComponentRestarts',
+    'SluiceEventLoopBlocked',
+    'SluiceWritesSlow',
+  ],
+};
+
+describe('the alerts of an installation', () => {
+  steps();
+  let site: Site;
+  let prometheus: Awaited<ReturnType<typeof startPrometheus>>;
+
+  before(async function () {
+    if (!existsSync(PROMETHEUS)) return lacks(this, 'install the Debian package prometheus');
+    const workers = { n1: assignable, n2: assignable, n3: assignable };
+    site = await Site.open({
+      way: 'assist',
+      nodes: workers,
+      builtInProbes: false,
+      allReplicas: true,
+      values,
+    });
+    await site.request('web', ['10.0.1.1']);
+    await site.untilPlaced();
+    await site.install();
+    prometheus = await startPrometheus(site.chart, { ...trial, ...site.valuesOf('assist') });
+  });
+  after(async () => {
+    await prometheus?.stop();
+    await site?.stop();
+  });
+
+  const replicasOf = (...names: string[]) =>
+    [...site.chart.components]
+      .filter(([pod]) => names.includes(pod.replace(/-2$/, '')))
+      .map(([, { child }]) => child);
+
+  async function assertFiring(expected: string[], { seconds = 5, only = /./ } = {}) {
+    let found: string[] = [];
+    const read = async () => (found = (await prometheus.firing()).filter((one) => only.test(one)));
+    const waiting = { withinMs: 150_000, everyMs: 500, detail: () => `: ${found.join('; ')}` };
+    await eventually(`[${expected.join()}] fire`, waiting, async () =>
+      same(await read(), expected),
+    );
+    for (let left = seconds; left > 0; left--, await sleep(1_000))
+      assert.deepEqual(await read(), expected);
+  }
+
+  it('are silent at rest and in a rollout', async () => {
+    for (const { child } of site.chart.components.values()) {
+      await child.stop();
+      await child.start();
+      await site.chart.ready();
+    }
+    await assertFiring([], { seconds: WAIT_SECONDS + 5 });
+    assert.deepEqual(await prometheus.query('last_over_time(ALERTS{alertstate="firing"}[1h])'), []);
+    assert.equal((await prometheus.query('sluice_problems_known == 1')).length, 1);
+    assert.equal((await prometheus.query('ovnkube_clustermanager_num_egress_ips')).length, 1);
+  });
+
+  it('keep an address without a node firing while the leaders are killed', async () => {
+    await site.request('lost', ['192.0.2.1']);
+    const alert = 'SluiceAddressesUnassigned sluice NoNetwork warning';
+    const expected = [`${alert}: Egress IPs have no node (1): NoNetwork`];
+    await assertFiring(expected, { seconds: 0 });
+    const leaders = (await prometheus.query('sluice_leader == 1')).flatMap(
+      ({ metric }) => site.chart.components.get(metric['pod'] ?? '')?.child ?? [],
+    );
+    const watching = assertFiring(expected, { seconds: WAIT_SECONDS + 5 });
+    await Promise.all([watching, ...leaders.map((child) => child.kill())]);
+    for (const child of leaders) await child.start();
+    await site.api.delete(`${egressIPs}/lost`);
+  });
+
+  it('name each component that is down', async () => {
+    for (const child of replicasOf('aws-sync', 'bgp')) await child.stop();
+    const jobs = ['sluice-aws-sync', 'sluice-bgp'];
+    await assertFiring(
+      jobs.map((job) => `SluiceComponentDown ${job} sluice critical: ${job} is down`),
+    );
+    for (const child of replicasOf('aws-sync', 'bgp')) await child.start();
+    await site.chart.ready();
+  });
+
+  it('page once for an outage of NATS', async () => {
+    await site.chart.nats.child.kill();
+    await assertFiring(['SluiceLogUnreachable sluice critical: Sluice cannot use NATS']);
+    await site.chart.nats.child.start();
+    await site.chart.ready();
+  });
+
+  it('page for an address that stays on a dead node', async () => {
+    await site.manager.stop();
+    const node = site.placements.get('10.0.1.1') ?? '';
+    site.port(node).silence();
+    const status = { conditions: [{ type: 'Ready', status: 'Unknown' }] };
+    await site.api.patch(`${nodes}/${node}/status`, { status });
+    const summary = 'Egress IPs have a node, but do not work (1)';
+    await assertFiring([`SluiceAddressesNotWorking sluice critical: ${summary}`], {
+      only: /critical/,
+    });
+    await site.api.delete(`${egressIPs}/web`);
+    await site.untilAtRest();
+  });
+
+  it('page for a watcher that runs without its permissions', async () => {
+    site.plane.expectRefusal(/:sluice-watcher .* is forbidden/);
+    await site.api.delete('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/sluice-watcher');
+    await Promise.all(replicasOf('watcher').map((child) => child.restart()));
+    const alert = 'SluiceNotCaughtUp sluice-watcher sluice critical';
+    await assertFiring([`${alert}: sluice-watcher runs, but cannot work`], { only: /critical/ });
+  });
+});
