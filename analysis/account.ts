@@ -53,7 +53,7 @@ export function statusesOf(
   egressIP: EgressIPState,
   outcome: Published | undefined,
   decidedMs: number,
-  knowsCloud: boolean = false,
+  knowsCloud: boolean,
 ): ReadonlyMap<string, AddressStatus> {
   const placements = egressIP.decided?.placements ?? [];
   const decided = new Map(placements.map(({ address, node }) => [address, node]));

@@ -12,9 +12,13 @@ import {
   advertisementsIn,
   labelsOf,
   nameOf,
+  type NodeCopy,
 } from './advertisements/objects.ts';
+import { isVrfOf, routeName } from './advertisements/vrf.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { HostWarning } from './why/host-settings.ts';
+
+export { describeDownSessions } from './advertisements/frr-reports.ts';
 
 const failures = {
   accepted: 'is not accepted',
@@ -33,7 +37,8 @@ export interface Chain {
   readonly isManaged: boolean;
   /** The ClusterUserDefinedNetworks whose pods it advertises. */
   readonly networks: readonly string[];
-  readonly prefixes: ReadonlySet<string>;
+  readonly spec: unknown;
+  readonly copies: readonly NodeCopy[];
   /** Those after the first broken one are skipped. */
   readonly links: readonly Link[];
 }
@@ -56,7 +61,8 @@ export function chainsOf(snapshot: Snapshot): readonly Chain[] {
       name: nameOf(object),
       isManaged: [BGP_MANAGER, SUCCESSOR].includes(labelsOf(object)[MANAGED_BY] ?? ''),
       networks: advertisesPods ? networks.map(nameOf) : [],
-      prefixes: new Set(copies.flatMap(({ prefixes }) => prefixes)),
+      spec: object.spec,
+      copies,
       links: linksOf(advertisements, reports, egressIPGapOf(snapshot, advertisements, uncopied)),
     };
   });
@@ -123,8 +129,12 @@ export function outageOf(snapshot: Snapshot, name: string): string {
     .map((chain) => {
       const broken = faultsOf(chain).find(({ state }) => state === 'broken');
       if (broken === undefined) return '';
-      const left = chain.prefixes.difference(new Set(broken.lost ?? chain.prefixes));
-      return left.values().some(isOwn) ? '' : faultText(chain, broken);
+      const lost = broken.lostRoutes ?? broken.lost;
+      const hasRoute = chain.copies
+        .filter(({ vrf }) => isVrfOf(vrf, name, chain.spec))
+        .flatMap(({ vrf, prefixes }) => prefixes.filter(isOwn).map((own) => routeName(own, vrf)))
+        .some((route) => lost?.includes(route) === false);
+      return hasRoute ? '' : faultText(chain, broken);
     });
   return causes.includes('') ? '' : (causes[0] ?? '');
 }

@@ -27,6 +27,8 @@ export interface EgressRoute {
 interface Missing {
   readonly because: string;
   readonly remedy: string;
+  /** Each RouteAdvertisements leaves the node out, which may be on purpose. */
+  readonly isLeftOut?: true;
 }
 
 export const ROUTER_REMEDY: string =
@@ -56,6 +58,8 @@ export function egressRoutesOf(
       const labels = assigner.nodes.get(node)?.labels ?? {};
       const neighbors = [...new Set(neighborsFor(asking, labels, address))];
       const route = { egressIP, address, prefix, node, advertisements, neighbors };
+      if (!asking.some(({ nodes }) => nodes.matches(labels)))
+        return { ...route, missing: { ...whyNotCopied(route, asking), isLeftOut: true as const } };
       const missing = evidence.isCopied(route)
         ? evidence.withoutSession(route)
         : whyNotCopied(route, asking);

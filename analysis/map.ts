@@ -9,6 +9,7 @@ import type { InstallationPod } from '../core/events/fact.ts';
 import { type Selection, warningOf } from '../core/events/selection.ts';
 import { topicOf } from '../core/events/subject.ts';
 import type { DrainReason } from '../core/node-annotations.ts';
+import { failuresIn } from '../core/node-conditions.ts';
 import { apply } from '../services/assigner/apply.ts';
 import type { NodeCondition } from '../services/assigner/placement/node-condition.ts';
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
@@ -92,12 +93,15 @@ export class EgressMap {
   readonly #touchedNodes = new Set<string>();
   readonly #touchedEgressIPs = new Set<string>();
   #pods: readonly InstallationPod[] = [];
+  /** Whether the events have all CloudPrivateIPConfigs. */
+  readonly #knowsCloud: boolean;
   /** What was reported last. */
   readonly #nodes = new Map<string, MapNode>();
   readonly #egressIPs = new Map<string, MapEgressIP>();
 
   /** `events` in the order of time; only the last one of each subject counts for the map. */
-  constructor(settings: Settings, events: Iterable<StoredEvent>) {
+  constructor(settings: Settings, events: Iterable<StoredEvent>, knowsCloud: boolean = true) {
+    this.#knowsCloud = knowsCloud;
     this.#state = new State(settings);
     const last = new Map<string, StoredEvent>();
     for (const stored of events) {
@@ -119,14 +123,11 @@ export class EgressMap {
     this.#history.add(stored);
     const { event } = stored;
     const atMs = stored.isUndated ? 0 : stored.atMs;
-    const note = (complaint: string, isSo: boolean): void => {
-      if (!isSo) this.#downMs.delete(complaint);
-      else if (!this.#downMs.has(complaint)) this.#downMs.set(complaint, atMs);
-    };
-    if (event.kind === 'NodeObserved') note(`not ready ${event.node.name}`, !event.node.ready);
-    if (event.kind === 'ReachabilityObserved') note(`unreachable ${event.name}`, !event.reachable);
-    if (event.kind === 'ReachabilityForgotten') note(`unreachable ${event.name}`, false);
-    if (event.kind === 'NodeDeleted') note(`not ready ${event.name}`, false);
+    for (const { node, condition, isSo } of failuresIn(event)) {
+      const key = `${condition} ${node}`;
+      if (!isSo) this.#downMs.delete(key);
+      else if (!this.#downMs.has(key)) this.#downMs.set(key, atMs);
+    }
   }
 
   #apply(stored: StoredEvent): void {
@@ -204,6 +205,7 @@ export class EgressMap {
       egressIP,
       this.#outcomes.get(name),
       this.#decidedMs.get(name) ?? 0,
+      this.#knowsCloud,
     );
     const addresses = [...statuses].map(([address, status]): MapAddress => {
       const assignment = this.#history.of(name, address);

@@ -23,12 +23,24 @@ type Check = readonly [subject: string, isDone: boolean];
 
 function egressChecks(snapshot: Snapshot): readonly Check[] {
   const synced = snapshot.latest('watcher', 'sync', 'cluster')?.event;
-  const databases = snapshot.northbound?.copies.length ?? 0;
   return [
     ['assignments', true],
     ['probes', synced?.kind === 'Synced' && synced.probing !== 'off'],
-    [databases > 0 ? `OVN's rules on ${count(databases, 'node')}` : "OVN's rules", databases > 0],
   ];
+}
+
+function ruleChecks({ northbound }: Snapshot, { pod }: Scope): readonly Check[] {
+  if (northbound === undefined) return [["OVN's rules", false]];
+  const { copies, objects, hasAllPods } = northbound;
+  const hasPods = hasAllPods || pod !== undefined;
+  const unread = objects.nodes.length - copies.length;
+  const gaps = [
+    ...(hasPods ? [] : ['whether pods that are not in the files have the right rules']),
+    ...(unread > 0 ? [`OVN's rules on ${count(unread, 'other node')}`] : []),
+    "OVN's flows",
+  ];
+  const checked = `${hasPods ? '' : 'a part of '}OVN's rules on ${count(copies.length, 'node')}`;
+  return [[checked, true], ...gaps.map((gap): Check => [gap, false])];
 }
 
 const routingChecks = (snapshot: Snapshot): readonly Check[] => [
@@ -44,7 +56,7 @@ export function nextStepsOf(snapshot: Snapshot, scope: Scope): NextSteps | undef
   const checks: Check[] = [];
   const steps: string[] = [];
   if (reach !== undefined) {
-    checks.push(...egressChecks(snapshot));
+    checks.push(...egressChecks(snapshot), ...ruleChecks(snapshot, scope));
     steps.push(`run sluice reach ${reach} --echo URL`);
     if (snapshot.northbound === undefined) steps.push('give --from a must-gather');
   }

@@ -11,6 +11,7 @@ import { compareNames } from './status.ts';
 export { type Cause, causesOf } from './problems/causes.ts';
 export { type Health, type LastEvents, lastEventsOf, unprocessed } from './problems/components.ts';
 export { type Unchecked, uncheckedIn } from './problems/diagnostics.ts';
+export { UNSUPPORTED_TRANSPORT } from './problems/transports.ts';
 export type { Problem, Severity, Topic };
 
 /** Problems come before warnings; within each, the order is that of diagnostics and objects. */
@@ -58,6 +59,13 @@ export function nodeVerdicts(problems: readonly Problem[]): (node: string) => bo
 export function headlineOf(problems: readonly Problem[]): string {
   const groups = Map.groupBy(problems, ({ kind }) => kind.headline(1)).values();
   return [...groups].map((own) => own[0]?.kind.headline(own.length)).join(', ');
+}
+
+/** The verdict without probes. A fault or a doubt in the rules of OVN is no good news. */
+export function unprobedVerdict(problems: readonly Problem[]): string {
+  const headline = headlineOf(problems);
+  const isClear = isWell(problems) && problems.every(({ pods }) => pods === undefined);
+  return isClear ? `no problem found${headline && `; ${headline}`}` : headline;
 }
 
 /** A problem for programs. */

@@ -2,7 +2,6 @@
 import { familyOf, parseCidr } from '../core/address.ts';
 import { routingTopic } from '../core/events/apis.ts';
 import type { ManagedObject, ObservedCondition } from '../core/events/bgp.ts';
-import { parseJson, property } from '../core/json.ts';
 import { list } from '../core/sentences.ts';
 import { cudnOf } from '../services/bgp/network-owners.ts';
 import { showsDynamic } from '../services/bgp/routes.ts';
@@ -12,10 +11,10 @@ import type { Severity } from './problems/problem.ts';
 import { type Forwarding, forwardingOf } from './routed/forwarding.ts';
 import { isIn, type Network } from './routed/networks.ts';
 import { areSessionsKnown, type Offer, offersOf } from './routed/offers.ts';
+import { type Transport, transportOf } from './routed/transport.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export { advertisedNetworkOf, advertisedNetworksWith } from './routed/networks.ts';
-export { advertisesEgressIPs } from './why/egress-advertisements.ts';
 export type { Forwarding };
 
 export interface Route {
@@ -32,7 +31,7 @@ export interface Finding {
   readonly remedy: string;
 }
 
-export interface RoutedNetwork {
+export interface RoutedNetwork extends Transport {
   /** The name of the ClusterUserDefinedNetwork, or `default`. */
   readonly name: string;
   readonly topology: 'Layer2' | 'Layer3';
@@ -64,26 +63,30 @@ export function routedNetwork(
 ): RoutedNetwork {
   const { object, advertisements } = network;
   const offers = offersOf(snapshot, network);
-  const routes = offers && routesOf(network, offers, addresses);
+  const transport = transportOf(snapshot, object);
+  const isEvpn = transport.transport === 'EVPN';
+  const routes = isEvpn ? undefined : offers && routesOf(network, offers, addresses);
   const routers = (routes ?? []).flatMap(({ nodes }) => nodes);
   const forwarding = forwardingOf(snapshot, [...new Set([node, ...routers])].filter(Boolean));
   const routings = [...snapshot.bgp.routings.values()]
     .filter((routing) => (routing.networkRef ?? cudnOf(routing)) === object?.name)
     .map((routing) => `${routingTopic(routing)}/${routing.name}`);
   const isAccepted = advertisements.some((own) => acceptanceOf(own)?.status === 'True');
-  const nat = property(parseJson(object?.spec ?? ''), 'network', 'noOverlay', 'outboundSNAT');
   const isWhole = addresses.length === 0;
   return {
     name: object?.name ?? 'default',
     topology: network.isLayer3 ? 'Layer3' : 'Layer2',
     routings,
     advertisements: advertisements.map(({ name }) => name),
-    keepsAddress: (isAccepted || routers.length > 0) && nat !== 'Enabled',
+    keepsAddress: (isAccepted || routers.length > 0) && !transport.outboundSNAT,
+    ...transport,
     routes,
     sessionsReported: areSessionsKnown(snapshot),
     forwarding,
     findings: [
-      ...routeFindings(snapshot, network, routes ?? [], isWhole),
+      ...(isEvpn && offers?.length
+        ? underlayFindings(snapshot, network, offers, node)
+        : routeFindings(snapshot, network, routes ?? [], isWhole)),
       ...forwardingFindings(forwarding),
       ...(isWhole ? nodeFindings(snapshot, routings) : []),
     ],
@@ -143,6 +146,19 @@ function routeFindings(
       }),
     );
   return [...uncopied, ...(failing.length > 0 ? [silent] : [])];
+}
+
+/** With EVPN the copies offer only the addresses of the tunnels. `node` may be ''. */
+function underlayFindings(
+  snapshot: Snapshot,
+  network: Network,
+  offers: readonly Offer[],
+  node: string,
+): readonly Finding[] {
+  const needed = offers.filter((offer) => node === '' || offer.node === node);
+  if (needed.length === 0 || needed.some(({ isSent }) => isSent)) return [];
+  const cause = `the underlay of EVPN has no BGP session${node && ` on ${node}`}`;
+  return [{ severity: 'problem', cause, remedy: chainAdvice(snapshot, network) }];
 }
 
 const chainAdvice = (snapshot: Snapshot, { advertisements }: Network): string =>

@@ -20,6 +20,7 @@ import {
   type WatchedKind,
 } from '../services/watcher/objects/kinds.ts';
 import { egressIPOf, namespaceLabelsOf, nodeOf } from '../services/watcher/objects/project.ts';
+import { lastHandWrittenRouters } from './plan/hand-written.ts';
 import { Snapshot, supposed } from './snapshot.ts';
 
 /** Whether a network has no path left without these nodes. A drained router is none. */
@@ -30,11 +31,12 @@ function cutsOff(paths: readonly Path[], isLost: (node: string) => boolean): boo
 }
 
 /** The deleted nodes of a plan, if they are the last routers of a network. */
-export function lastRoutersIn({ bgp }: Snapshot, facts: readonly Fact[]): readonly string[] {
+export function lastRoutersIn(snapshot: Snapshot, facts: readonly Fact[]): readonly string[] {
   const lost = new Set(facts.flatMap((fact) => (fact.kind === 'NodeDeleted' ? fact.name : [])));
-  const paths = pathsOf(bgp);
-  if (!cutsOff(paths, (node) => lost.has(node))) return [];
-  return [...lost.intersection(new Set(paths.map(({ node }) => node)))].toSorted();
+  const paths = pathsOf(snapshot.bgp);
+  const own = cutsOff(paths, (node) => lost.has(node)) ? paths.map(({ node }) => node) : [];
+  const routers = new Set([...own, ...lastHandWrittenRouters(snapshot, lost)]);
+  return [...lost.intersection(routers)].toSorted();
 }
 
 /** The nodes and zones whose loss leaves a network without a router. */

@@ -1,7 +1,7 @@
 /** The last event on each subject of the log, and what assigner and bgp know from these events. */
 import type { ServiceName, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
-import type { TopicKind } from '../core/kinds.ts';
+import { kinds, type TopicKind } from '../core/kinds.ts';
 import type { Knowledge, Need, Plural } from '../core/knowledge.ts';
 import type { NorthboundEvidence } from '../core/northbound.ts';
 import type { KubeObject } from '../core/ports.ts';
@@ -15,6 +15,18 @@ import { State as BgpState } from '../services/bgp/state.ts';
 export type { Settings };
 export { supposed } from '../services/assigner/headroom/settle.ts';
 
+/** The events of all components about an object, or without a name about a whole kind. */
+export interface Subject {
+  readonly kind: TopicKind;
+  readonly name?: string;
+}
+
+const topicsByPlural: ReadonlyMap<string, string> = new Map(
+  Object.values(kinds).flatMap((kind) =>
+    'topic' in kind && kind.topic ? [[kind.plural, kind.topic]] : [],
+  ),
+);
+
 /** The states of the services are for `analysis/` alone; `test/tidy.test.ts` checks that. */
 export class Snapshot {
   readonly #settings: Settings;
@@ -27,6 +39,8 @@ export class Snapshot {
   #bgp: BgpState | undefined = undefined;
   /** How many addresses belong to EgressIPs that were not read; undefined = all were read. */
   unread: number | undefined = undefined;
+  /** The names that were read of each kind, with '*' for all; undefined = it is no excerpt. */
+  #read: Map<string, Set<string>> | undefined = undefined;
   /** Undefined = the events are from the log of an installation. */
   #knowledge: Knowledge | undefined = undefined;
   /**
@@ -39,6 +53,23 @@ export class Snapshot {
     for (const stored of events) this.add(stored);
   }
 
+  /** A snapshot that knows only the subjects which `addRead` gives it. */
+  static excerpt(settings: Settings): Snapshot {
+    const snapshot = new Snapshot(settings);
+    snapshot.#read = new Map();
+    return snapshot;
+  }
+
+  addRead({ kind, name = '*' }: Subject, events: readonly StoredEvent[]): void {
+    this.#read?.set(kind, (this.#read.get(kind) ?? new Set<string>()).add(name));
+    for (const stored of events) this.add(stored);
+  }
+
+  hasRead({ kind, name = '*' }: Subject): boolean {
+    const names = this.#read?.get(kind);
+    return this.#read === undefined || (names !== undefined && (names.has('*') || names.has(name)));
+  }
+
   get settings(): Settings {
     return this.knows('probes') ? this.#settings : { ...this.#settings, presumesFailures: true };
   }
@@ -47,11 +78,11 @@ export class Snapshot {
   add(stored: StoredEvent): void {
     this.#knowledge ??= stored.knowledge;
     const { kind, name } = topicOf(stored.event);
-    const kinds = (this.#index[stored.stream] ??= new Map());
-    const names: Map<string, number> = kinds.get(kind) ?? new Map();
+    const byKind = (this.#index[stored.stream] ??= new Map());
+    const names: Map<string, number> = byKind.get(kind) ?? new Map();
     const position = names.get(name) ?? this.#events.length;
     if ((this.#events[position]?.sequence ?? -1) >= stored.sequence) return;
-    kinds.set(kind, names.set(name, position));
+    byKind.set(kind, names.set(name, position));
     this.#events[position] = stored;
     // Neither service reads outcomes.
     if (stored.stream === 'publisher') return;
@@ -64,7 +95,11 @@ export class Snapshot {
   /** What is not known is never taken for absent. An installation reports its gaps as problems. */
   knows(need: Need): boolean {
     if (need === 'northbound') return this.northbound !== undefined;
-    if (need !== 'namespaces') return this.#knowledge?.known.has(need) ?? true;
+    if (need !== 'namespaces') {
+      const topic = topicsByPlural.get(need);
+      if (topic !== undefined && this.#read?.has(topic) === false) return false;
+      return this.#knowledge?.known.has(need) ?? true;
+    }
     const event = this.latest('watcher', 'namespacelist', 'cluster')?.event;
     return event?.kind === 'NamespaceListObserved' && event.listed;
   }
@@ -75,6 +110,11 @@ export class Snapshot {
    */
   rawObjects(plural: Plural): readonly KubeObject[] | undefined {
     return this.#knowledge?.objects?.get(plural);
+  }
+
+  /** The pods in the files, which may be only some. */
+  get dumpedPods(): readonly KubeObject[] {
+    return this.#knowledge?.pods ?? [];
   }
 
   get northbound(): NorthboundEvidence | undefined {

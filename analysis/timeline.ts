@@ -1,6 +1,7 @@
 /** How much trouble there was at each time, and which events mattered. */
 import type { Decision } from '../core/events/decision.ts';
 import type { StoredEvent } from '../core/events/event.ts';
+import { failuresIn } from '../core/node-conditions.ts';
 
 /** How many there are at a time. */
 export interface Trouble {
@@ -52,18 +53,6 @@ export class Timeline {
         this.#nodes.delete(event.name);
         this.#count('unassigned', event.name, 0);
         break;
-      case 'NodeObserved':
-        this.#complain(event.node.name, 'not ready', !event.node.ready);
-        break;
-      case 'ReachabilityObserved':
-        this.#complain(event.name, 'unreachable', !event.reachable);
-        break;
-      case 'NodeDeleted':
-        this.#complain(event.name, 'not ready', false);
-        break;
-      case 'ReachabilityForgotten':
-        this.#complain(event.name, 'unreachable', false);
-        break;
       case 'ProberObserved':
         // How many nodes are down is not known, but the time must be marked.
         this.#count('nodesDown', 'prober/cluster', event.isolated ? 1 : 0);
@@ -80,6 +69,8 @@ export class Timeline {
       default:
         break;
     }
+    for (const { node, condition, isSo } of failuresIn(event))
+      this.#complain(node, condition, isSo);
     const effect = effectOf(before, this.#now, moves);
     if (effect !== 'changed' || matters(stored))
       this.#moments.push({ ...this.#now, stored, effect, moves });

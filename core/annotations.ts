@@ -163,3 +163,6 @@ export function sharedMarks<T extends Marked>(all: readonly T[]): readonly [numb
     mark === undefined || sharing.length < 2 ? [] : [[mark, sharing]],
   );
 }
+
+/** kubectl keeps here the manifest that it has applied last. */
+export const LAST_APPLIED: string = 'kubectl.kubernetes.io/last-applied-configuration';

@@ -27,6 +27,8 @@ export interface Knowledge {
   readonly known: ReadonlySet<string>;
   /** The objects as they were listed, by plural. The pods are those of frr-k8s. */
   readonly objects?: ReadonlyMap<string, readonly KubeObject[]>;
+  /** The pods of any namespace that the files have. */
+  readonly pods?: readonly KubeObject[] | undefined;
   readonly northbound?: NorthboundEvidence | undefined;
   /** Where frr-k8s runs; absent = nothing proves it. */
   readonly frrNamespace?: string;

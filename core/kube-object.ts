@@ -152,3 +152,7 @@ export function parseDuration(text: string): number | undefined {
 
 export const namespaceNameOf = ({ metadata }: KubeObject): string =>
   textOf(property(metadata, 'namespace'));
+
+/** When each client has last written the object. */
+export const writeTimesOf = (metadata: unknown): readonly unknown[] =>
+  listOf(property(metadata, 'managedFields')).map((write) => property(write, 'time'));

@@ -28,10 +28,19 @@ export interface Reroute extends PodRule {
   readonly nextHops: readonly NextHop[];
 }
 
+/** A policy of another feature that sends a pod's traffic elsewhere, before an egress IP can. */
+export interface Override {
+  readonly podAddress: string;
+  /** For people: `the EgressService shop/web (priority 101)`. */
+  readonly owner: string;
+}
+
 export interface Northbound {
   readonly node: string;
   readonly nats: readonly Nat[];
   readonly reroutes: readonly Reroute[];
+  /** Only those for pods with a reroute. */
+  readonly overrides: readonly Override[];
   /** By the address of a pod, when a rule for it was last removed. */
   readonly removedMs: ReadonlyMap<string, number>;
   /** The file has no history before this time. */
@@ -65,6 +74,8 @@ export interface NorthboundEvidence {
   readonly period: Period;
   /** False = an EgressIP may exist that is not here. */
   readonly hasAllEgressIPs: boolean;
+  /** The pods were listed across namespaces, so a namespace without any is taken for empty. */
+  readonly hasAllPods: boolean;
 }
 
 /** The commands that show the rules on a node. */

@@ -3,7 +3,14 @@
  * releases 1.0 to 1.3 with one zone for each node.
  */
 import { type Address, type Cidr, contains, parseAddress, parseCidr } from '../../core/address.ts';
-import type { Nat, NextHop, Northbound, PodRule, Reroute } from '../../core/northbound.ts';
+import type {
+  Nat,
+  NextHop,
+  Northbound,
+  Override,
+  PodRule,
+  Reroute,
+} from '../../core/northbound.ts';
 import { readDatabase, type Row } from './ovsdb.ts';
 import { OvsdbError } from './records.ts';
 
@@ -12,9 +19,12 @@ const columns = {
   NAT: ['external_ip', 'logical_ip', 'external_ids'],
   Logical_Router_Policy: ['priority', 'action', 'match', 'nexthops', 'external_ids'],
   Logical_Router_Port: ['name', 'networks'],
+  Address_Set: ['name', 'addresses'],
 } as const;
 
 const REROUTE_PRIORITY = '100';
+/** An AdminPolicyBasedExternalRoute has this one in local gateway mode. */
+const GATEWAY_PRIORITY = 501;
 /** Each different next hop is compared with the ports of its network. */
 const MAX_NEXT_HOPS = 10_000;
 const MAX_PORTS_OF_NETWORK = 12_000;
@@ -44,6 +54,7 @@ export async function readNorthbound(chunks: AsyncIterable<Buffer>): Promise<Nor
   const { tables, ...extent } = await readDatabase(chunks, {
     schema: 'OVN_Northbound',
     columns,
+    optional: ['Address_Set'],
     onDeleted(_table, row, atMs) {
       const rule = ruleOf(row);
       if (rule !== undefined) removedMs.set(rule.podAddress, atMs);
@@ -61,7 +72,41 @@ export async function readNorthbound(chunks: AsyncIterable<Buffer>): Promise<Nor
   if (reroutes.length === 0 && policies.length > 0)
     throw new OvsdbError('its policies have a form that Sluice does not know');
   const nats = rowsOf('NAT').flatMap((row) => natOf(row) ?? []);
-  return { node, nats, reroutes, removedMs, ...extent };
+  const overrides = overridesOf(reroutes, rowsOf('Logical_Router_Policy'), rowsOf('Address_Set'));
+  return { node, nats, reroutes, overrides, removedMs, ...extent };
+}
+
+/** The policies of the default network that win, and that are not limited to some destinations. */
+function overridesOf(
+  reroutes: readonly Reroute[],
+  policies: readonly Row[],
+  addressSets: readonly Row[],
+): readonly Override[] {
+  const owners = new Map<string, string>();
+  for (const row of policies) {
+    const priority = Number(valueOf(row, 'priority'));
+    if (priority <= Number(REROUTE_PRIORITY) || valueOf(row, 'action') !== 'reroute') continue;
+    const ids = row.columns.get('external_ids');
+    const match = valueOf(row, 'match');
+    const source = /\bip[46]\.src == (\S+)/.exec(match)?.[1];
+    if (source === undefined || match.includes('.dst == ') || ids?.has('k8s.ovn.org/network'))
+      continue;
+    const service = ids?.get('EgressSVC')?.slice(0, 130);
+    const feature = priority === GATEWAY_PRIORITY ? 'an external gateway' : 'another policy';
+    owners.set(
+      source,
+      `${service ? `the EgressService ${service}` : feature} (priority ${priority})`,
+    );
+  }
+  for (const set of addressSets) {
+    const owner = owners.get(`$${valueOf(set, 'name')}`);
+    if (owner === undefined) continue;
+    for (const address of membersOf(set, 'addresses')) owners.set(address, owner);
+  }
+  return reroutes.flatMap(({ podAddress, isDefaultNetwork }) => {
+    const owner = owners.get(podAddress);
+    return isDefaultNetwork && owner !== undefined ? { podAddress, owner } : [];
+  });
 }
 
 const isReroute = (row: Row): boolean =>

@@ -15,6 +15,8 @@ export interface Row {
 export interface Query {
   readonly schema: string;
   readonly columns: Readonly<Record<string, readonly string[]>>;
+  /** The tables that a schema may lack. */
+  readonly optional?: readonly string[];
   readonly onDeleted?: (table: string, row: Row, atMs: number) => void;
 }
 
@@ -83,7 +85,8 @@ function tablesOf(schema: unknown, query: Query): ReadonlyMap<string, Table> {
     throw new OvsdbError(`its schema is not ${query.schema}`);
   const tables = new Map<string, Table>();
   for (const [table, names] of Object.entries(query.columns)) {
-    const columns = names.map((name) => {
+    const isAbsent = query.optional?.includes(table) && !property(schema, 'tables', table);
+    const columns = (isAbsent ? [] : names).map((name) => {
       const type = property(schema, 'tables', table, 'columns', name, 'type');
       if (type === undefined) throw new OvsdbError(`its schema has no ${table}.${name}`);
       return { name, isComposite: (property(type, 'max') ?? 1) !== 1 };

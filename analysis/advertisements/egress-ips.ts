@@ -42,9 +42,11 @@ export function uncopiedIn(
 export function egressIPGapOf(
   snapshot: Snapshot,
   advertisements: Advertisements,
-  uncopied: readonly Uncopied[] | undefined,
+  all: readonly Uncopied[] | undefined,
 ): Result | undefined {
   const { object, networks, selectsDefaultNetwork } = advertisements;
+  const nodes = new Set(advertisements.nodes.map(({ metadata }) => metadata.name));
+  const uncopied = all?.filter(({ node }) => nodes.has(node));
   if (!asksForEgressIPs(object.spec) || uncopied?.length === 0) return undefined;
   if (uncopied === undefined) return unknownWithout('egressips');
   const namespaces = snapshot.rawObjects('namespaces');

@@ -1,22 +1,24 @@
 /** What frr-k8s reports about the copies: whether it has loaded them, and their sessions. */
 import { HOSTNAME } from '../../core/annotations.ts';
-import { property, textOf } from '../../core/json.ts';
+import { property, same, textOf } from '../../core/json.ts';
 import { conditionsOf } from '../../core/kube-object.ts';
 import { cut } from '../../core/limits.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { count, list } from '../../core/sentences.ts';
 import { frrPodOf, sessionOf } from '../../services/watcher/objects/project-bgp.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { idleSubnetsOf } from './idle-subnets.ts';
 import { type Fault, MAX_MESSAGE, type Result, unknownWithout } from './link.ts';
 import { labelsOf, nameOf, type NodeCopy } from './objects.ts';
+import { routeName, vrfName } from './vrf.ts';
 
 type Obstacle = Pick<Fault, 'reason' | 'detail' | 'remedy'>;
-type Path = Pick<NodeCopy, 'node' | 'prefixes'>;
+type Path = Pick<NodeCopy, 'node' | 'vrf' | 'prefixes'>;
 
 interface NodeReport {
   /** Why the last conversion or reload has failed, or ''. */
   readonly failure: string;
-  /** The prefixes in the running configuration; undefined = it is not reported. */
+  /** The routes in the running configuration; undefined = it is not reported. */
   readonly prefixes: ReadonlySet<string> | undefined;
 }
 
@@ -27,19 +29,38 @@ function nodeReportOf({ status }: KubeObject): NodeReport {
   const running = textOf(property(status, 'runningConfig'));
   return {
     failure: cut((failure ?? '').replace(/\s+/g, ' ').trim(), MAX_MESSAGE),
-    prefixes: running === '' ? undefined : new Set(running.match(/(?<= network )\S+/g)),
+    prefixes: running === '' ? undefined : routesOf(routersIn(running)),
   };
 }
+
+const routersIn = (config: string): readonly Omit<Path, 'node'>[] =>
+  config.split(/^router bgp /m).map((section) => ({
+    vrf: vrfName(/^\d+ vrf (\S+)/.exec(section)?.[1] ?? ''),
+    prefixes: section.match(/(?<= network )\S+/g) ?? [],
+  }));
 
 const nodesOf = (paths: readonly Path[]): readonly string[] =>
   [...new Set(paths.map(({ node }) => node))].toSorted();
 
-const prefixesOf = (paths: readonly Path[]): ReadonlySet<string> =>
-  new Set(paths.flatMap(({ prefixes }) => prefixes));
+const routesOf = (paths: readonly Omit<Path, 'node'>[]): ReadonlySet<string> =>
+  new Set(paths.flatMap(({ vrf, prefixes }) => prefixes.map((prefix) => routeName(prefix, vrf))));
+
+/** The fields of a fault for those routes of the paths that are lost. */
+function lossOf(
+  paths: readonly Path[],
+  routes: ReadonlySet<string>,
+): Pick<Fault, 'lost' | 'lostRoutes'> {
+  const prefixes = paths.flatMap((path) =>
+    path.prefixes.filter((prefix) => routes.has(routeName(prefix, path.vrf))),
+  );
+  const lost = [...new Set(prefixes)];
+  return same(lost, [...routes]) ? { lost } : { lost, lostRoutes: [...routes] };
+}
 
 export class FrrReports {
   readonly #namespace: string | undefined;
   readonly #nodes: ReadonlyMap<string, KubeObject>;
+  readonly #pods: readonly KubeObject[];
   readonly #reports: ReadonlyMap<string, NodeReport>;
   /** The nodes with a ready pod of frr-k8s; undefined = unknown. */
   readonly #running: ReadonlySet<string> | undefined;
@@ -48,6 +69,7 @@ export class FrrReports {
 
   constructor(snapshot: Snapshot) {
     this.#namespace = snapshot.frrNamespace;
+    this.#pods = snapshot.dumpedPods;
     this.#nodes = new Map(snapshot.rawObjects('nodes')?.map((node) => [nameOf(node), node]));
     const states = snapshot.rawObjects('frrnodestates');
     this.#reports = new Map(states?.map((state) => [nameOf(state), nodeReportOf(state)]));
@@ -69,18 +91,24 @@ export class FrrReports {
       const obstacle = this.#obstacleOf(copy) ?? this.#reportedObstacleOf(copy);
       return obstacle === undefined ? [] : { ...copy, obstacle };
     });
-    const loaded = prefixesOf(copies.map((copy) => this.#loadedPartOf(copy)));
-    const lost = prefixesOf(failing).difference(loaded);
+    const loaded = routesOf(copies.map((copy) => this.#loadedPartOf(copy)));
+    const lost = routesOf(failing.map((copy) => this.#usedPartOf(copy))).difference(loaded);
     // FRR keeps its last configuration after a refusal, but takes no further change.
     const worst =
       failing.find(({ obstacle }) => obstacle.reason === 'FRRRefuses') ??
-      failing.find(({ prefixes }) => prefixes.some((prefix) => lost.has(prefix)));
+      failing.find((copy) => !routesOf([copy]).isDisjointFrom(lost));
     const obstacle = (worst ?? failing[0])?.obstacle;
     if (obstacle !== undefined) {
       const nodes = nodesOf(failing.filter((copy) => copy.obstacle.reason === obstacle.reason));
       const more = nodes.length > 1 ? ` (${nodes.length} nodes are affected)` : '';
       const state = worst === undefined ? 'degraded' : 'broken';
-      return { ...obstacle, state, detail: obstacle.detail + more, nodes, lost: [...lost] };
+      return {
+        ...obstacle,
+        state,
+        detail: obstacle.detail + more,
+        nodes,
+        ...lossOf(failing, lost),
+      };
     }
     if (copies.length === 0) return { state: 'unknown', detail: 'none of its nodes is ready' };
     return copies.every(({ node }) => this.#reports.get(node)?.prefixes !== undefined)
@@ -93,12 +121,12 @@ export class FrrReports {
       return unknownWithout('bgpsessionstates');
     const paths = copies
       .filter((copy) => !this.#isReady(copy.node) || this.#obstacleOf(copy) === undefined)
-      .flatMap(({ node, neighbors }) =>
-        neighbors.map(({ peer, vrf, prefixes }) => {
+      .flatMap(({ node, vrf, neighbors }) =>
+        neighbors.map(({ peer, prefixes }) => {
           const key = `${node} ${vrf} ${peer}`;
           const reported = this.#sessions?.get(key) || 'not reported';
           const state = this.#isReady(node) ? reported : 'the node is not ready';
-          return { key, node, peer, prefixes, state };
+          return { key, node, vrf, peer, prefixes, state };
         }),
       );
     const up = paths.filter(({ state }) => state === 'Established');
@@ -106,10 +134,10 @@ export class FrrReports {
     const numberOf = (some: typeof paths): number => new Set(some.map(({ key }) => key)).size;
     const counted = `${numberOf(up)} of ${count(numberOf(paths), 'session')} established`;
     if (down.length === 0) return { state: 'ok', detail: counted };
-    const routed = prefixesOf(up.map((path) => this.#runningPartOf(path)));
+    const routed = routesOf(up.map((path) => this.#runningPartOf(path)));
     // The pods of a node that is down need no route.
     const needed = up.length === 0 ? down : down.filter(({ node }) => this.#isReady(node));
-    const lost = [...prefixesOf(needed).difference(routed)];
+    const lost = [...routesOf(needed.map((path) => this.#usedPartOf(path))).difference(routed)];
     const texts = new Set(
       down.map(({ node, peer, state }) => cut(`${node} with ${peer} (${state})`, MAX_MESSAGE)),
     );
@@ -124,16 +152,16 @@ export class FrrReports {
         `, and run: kubectl -n ${this.#namespace ?? 'NAMESPACE'} exec POD -c frr -- ` +
         "vtysh -c 'show bgp vrf all summary'",
       nodes: nodesOf(down),
-      lost,
+      ...lossOf(down, new Set(lost)),
     };
   }
 
   /** The prefixes that are loaded and have a session, unless a report says otherwise. */
   sentBy(copy: NodeCopy): ReadonlySet<string> {
-    const { node, neighbors } = copy;
+    const { node, vrf, neighbors } = copy;
     if (!this.#isReady(node)) return new Set();
     const up = neighbors.filter(
-      ({ vrf, peer }) =>
+      ({ peer }) =>
         this.#sessions === undefined ||
         this.#sessions.get(`${node} ${vrf} ${peer}`) === 'Established',
     );
@@ -146,15 +174,24 @@ export class FrrReports {
     return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   }
 
-  #runningPartOf({ node, prefixes }: Path): Path {
+  #usedPartOf(path: Path): Path {
+    const idle = idleSubnetsOf(this.#nodes.get(path.node), this.#pods);
+    return { ...path, prefixes: path.prefixes.filter((prefix) => !idle.includes(prefix)) };
+  }
+
+  #runningPartOf({ node, vrf, prefixes }: Path): Path {
     const running = this.#reports.get(node)?.prefixes;
-    return { node, prefixes: prefixes.filter((prefix) => running?.has(prefix) ?? true) };
+    return {
+      node,
+      vrf,
+      prefixes: prefixes.filter((prefix) => running?.has(routeName(prefix, vrf)) ?? true),
+    };
   }
 
   #loadedPartOf(copy: NodeCopy): Path {
     return this.#obstacleOf(copy) === undefined
       ? this.#runningPartOf(copy)
-      : { node: copy.node, prefixes: [] };
+      : { ...copy, prefixes: [] };
   }
 
   /** What keeps the copy from reaching FRR at all. */
@@ -180,7 +217,7 @@ export class FrrReports {
     };
   }
 
-  #reportedObstacleOf({ namespace, node, prefixes }: NodeCopy): Obstacle | undefined {
+  #reportedObstacleOf({ namespace, node, vrf, prefixes }: NodeCopy): Obstacle | undefined {
     const report = this.#reports.get(node);
     if (report?.failure)
       return {
@@ -188,7 +225,9 @@ export class FrrReports {
         detail: `${node} reports "${report.failure}"`,
         remedy: "correct that; all FRRConfigurations of a node must agree, also MetalLB's",
       };
-    const absent = prefixes.filter((prefix) => report?.prefixes?.has(prefix) === false);
+    const absent = [...routesOf([{ vrf, prefixes }])].filter(
+      (route) => report?.prefixes?.has(route) === false,
+    );
     if (absent.length === 0) return undefined;
     return {
       reason: 'PrefixNotLoaded',
@@ -196,4 +235,12 @@ export class FrrReports {
       remedy: `check that frr-k8s runs in the namespace ${namespace}, and read its log on ${node}`,
     };
   }
+}
+
+/** Names each of the BGPSessionStates that is not established. */
+export function describeDownSessions(states: readonly KubeObject[]): readonly string[] {
+  return states
+    .map(sessionOf)
+    .filter(({ bgpStatus }) => bgpStatus !== 'Established')
+    .map(({ node, peer, bgpStatus }) => `${node} with ${peer} (${bgpStatus})`);
 }

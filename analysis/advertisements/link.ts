@@ -12,6 +12,8 @@ export interface Fault {
   readonly nodes?: readonly string[];
   /** The prefixes that are known to have no path left; absent = the fault concerns all. */
   readonly lost?: readonly string[];
+  /** The same with their VRFs; absent = all are in the default one. */
+  readonly lostRoutes?: readonly string[];
 }
 
 export type Result =

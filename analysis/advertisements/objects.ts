@@ -7,15 +7,17 @@ import { readFrrSpec } from '../../core/routing/frr-spec.ts';
 import { GENERATED } from '../../core/routing/managed-object.ts';
 import { compile } from '../../core/selector.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { vrfName } from './vrf.ts';
 
 export interface Neighbor {
   /** An address, or the interface of an unnumbered session. */
   readonly peer: string;
-  readonly vrf: string;
   readonly prefixes: readonly string[];
 }
 
+/** The part of a copy for one VRF. */
 export interface NodeCopy {
+  readonly vrf: string;
   readonly namespace: string;
   readonly source: string;
   readonly node: string;
@@ -87,18 +89,17 @@ export function advertisementsIn(snapshot: Snapshot): readonly Advertisements[] 
       networks: networks && selectors.flatMap((selector) => matching(networks, selector)),
       nodes: matching(snapshot.rawObjects('nodes') ?? [], property(spec, 'nodeSelector')),
       sources: sources && matching(sources, property(spec, 'frrConfigurationSelector')),
-      copies: (copies.get(nameOf(object)) ?? []).map(copyOf),
+      copies: (copies.get(nameOf(object)) ?? []).flatMap(copiesOf),
     };
   });
 }
 
-function copyOf(object: KubeObject): NodeCopy {
+function copiesOf(object: KubeObject): readonly NodeCopy[] {
   const [, source = '', node = ''] = originOf(object);
-  const neighbors = readFrrSpec(object['spec']).routers.flatMap((router) => {
-    // frr-k8s reports the default VRF without a name.
-    const vrf = router.vrf.replace(/^default$/, '');
-    return router.neighbors.map(({ peer, prefixes }) => ({ peer, vrf, prefixes }));
+  const origin = { namespace: namespaceNameOf(object), source, node };
+  const parts = readFrrSpec(object['spec']).routers.map(({ vrf, neighbors }) => {
+    const prefixes = [...new Set(neighbors.flatMap((neighbor) => neighbor.prefixes))];
+    return { ...origin, vrf: vrfName(vrf), neighbors, prefixes };
   });
-  const prefixes = [...new Set(neighbors.flatMap((neighbor) => neighbor.prefixes))];
-  return { namespace: namespaceNameOf(object), source, node, neighbors, prefixes };
+  return parts.length > 0 ? parts : [{ ...origin, vrf: '', neighbors: [], prefixes: [] }];
 }

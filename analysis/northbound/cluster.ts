@@ -9,6 +9,7 @@ import {
   labelSelectorOf,
   parseTimeMs,
   textsOf,
+  writeTimesOf,
 } from '../../core/kube-object.ts';
 import { parseAnnotation, primaryIfaddr } from '../../core/node-annotations.ts';
 import type { ApiObjects, NextHop, PodRule } from '../../core/northbound.ts';
@@ -43,7 +44,9 @@ export interface Pod {
   readonly isDefaultNetwork: boolean;
   /** It runs on the pod network, and is not being deleted. */
   readonly isRunning: boolean;
-  readonly startedMs: number;
+  readonly hasFinished: boolean;
+  /** When it was created, scheduled or last written. */
+  readonly changedMs: number;
 }
 
 const annotationsOf = (object: KubeObject | undefined): Labels =>
@@ -62,13 +65,12 @@ function statusOf(object: KubeObject): Status {
     address: canonicalAddress(textOf(property(item, 'egressIP'))),
     node: textOf(property(item, 'node')),
   }));
-  const writes = listOf(property(object.metadata, 'managedFields'));
   const namespaces = compile(labelSelectorOf(property(object, 'spec', 'namespaceSelector')));
   const pods = compile(labelSelectorOf(property(object, 'spec', 'podSelector')));
   return {
     name: object.metadata.name,
     items,
-    writtenMs: latestMs(writes.map((write) => property(write, 'time'))) || Infinity,
+    writtenMs: latestMs(writeTimesOf(object.metadata)) || Infinity,
     selectsNamespace: (labels) => namespaces.matches(labels),
     selectsPod: (labels) => pods.matches(labels),
   };
@@ -94,7 +96,9 @@ function podOf(object: KubeObject): Pod {
       property(status, 'phase') === 'Running' &&
       property(spec, 'hostNetwork') !== true &&
       !isDeleting(metadata),
-    startedMs: latestMs([
+    hasFinished: ['Succeeded', 'Failed'].includes(textOf(property(status, 'phase'))),
+    changedMs: latestMs([
+      ...writeTimesOf(metadata),
       property(metadata, 'creationTimestamp'),
       property(scheduled, 'lastTransitionTime'),
     ]),
@@ -112,8 +116,11 @@ export class Cluster {
   readonly #transitNodes = new Map<string, string>();
   readonly #primary = new Map<Assignment, boolean>();
   readonly #knowsTransit: boolean;
+  readonly #hasAllPods: boolean;
+  readonly #selecting = new Map<string, readonly Status[]>();
 
-  constructor({ nodes, egressIPs, namespaces, pods }: ApiObjects) {
+  constructor({ nodes, egressIPs, namespaces, pods }: ApiObjects, hasAllPods: boolean) {
+    this.#hasAllPods = hasAllPods;
     this.statuses = new Map(egressIPs.map(statusOf).map((status) => [status.name, status]));
     this.pods = new Map(pods.map(podOf).map((pod) => [pod.name, pod]));
     this.podsByNamespace = Map.groupBy(this.pods.values(), ({ namespace }) => namespace);
@@ -136,8 +143,38 @@ export class Cluster {
     return this.#transitNodes.get(hop.address) ?? (this.#knowsTransit ? '' : undefined);
   }
 
-  podOf({ pod, podAddress }: PodRule): Pod | undefined {
+  podOf({ pod, podAddress }: Pick<PodRule, 'pod' | 'podAddress'>): Pod | undefined {
     return pod === '' ? this.podsByAddress.get(podAddress) : this.pods.get(pod);
+  }
+
+  /** The assigned EgressIPs that are known to select the pod. */
+  selecting({ namespace, labels }: Pod): readonly Status[] {
+    const own = this.namespaces.get(namespace);
+    if (own === undefined) return [];
+    const statuses =
+      this.#selecting.get(namespace) ??
+      [...this.statuses.values()].filter(
+        (one) => one.items.length > 0 && one.selectsNamespace(own),
+      );
+    this.#selecting.set(namespace, statuses);
+    return statuses.filter((status) => status.selectsPod(labels));
+  }
+
+  /** Why the rule should not exist; undefined = it should, or the files cannot tell. */
+  whyUnwanted(rule: PodRule): 'gone' | 'finished' | 'unselected' | undefined {
+    const pod = this.podOf(rule);
+    const namespace = pod?.namespace ?? rule.pod.split('/')[0] ?? '';
+    const arePodsKnown = this.#hasAllPods || this.podsByNamespace.has(namespace);
+    if (pod === undefined && rule.pod !== '' && arePodsKnown) return 'gone';
+    if (pod?.hasFinished) return 'finished';
+    const addresses = pod?.addresses.length
+      ? [...pod.addresses, ...pod.statusAddresses]
+      : undefined;
+    if (addresses?.includes(rule.podAddress) === false) return 'gone';
+    const status = this.statuses.get(rule.egressIP);
+    const labels = this.namespaces.get(namespace);
+    if (labels !== undefined && status?.selectsNamespace(labels) === false) return 'unselected';
+    return pod !== undefined && status?.selectsPod(pod.labels) === false ? 'unselected' : undefined;
   }
 
   /** Only there does OVN itself translate the address. */

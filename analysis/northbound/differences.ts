@@ -11,13 +11,17 @@ export interface Difference {
     | 'DeadReroute'
     | 'MissingNAT'
     | 'MissingReroute'
-    | 'StalePodRules';
+    | 'StalePodRules'
+    | 'UnwantedRules'
+    | 'OverriddenReroute';
   readonly table: 'nats' | 'reroutes';
   /** The node whose database is wrong. */
   readonly node: string;
   readonly rule: Pick<PodRule, 'egressIP' | 'pod' | 'podAddress'>;
-  /** The egress IP of a NAT row, or where a policy leads; else ''. */
+  /** The egress IP of a NAT row, where a policy leads, or why it is unwanted; else ''. */
   readonly target: string;
+  /** Another pod that has the address now. */
+  readonly successor?: string | undefined;
   /** The pod's packets do not pass this rule. */
   readonly isBypassed?: boolean;
   /** Why it may not be real, or ''. */
@@ -30,8 +34,10 @@ interface Comparison {
   readonly databases: ReadonlyMap<string, NorthboundCopy>;
   /** For each EgressIP and pod, the nodes to which another node sends its packets. */
   readonly sentTo: ReadonlyMap<string, ReadonlySet<string>>;
-  /** `NODE ADDRESS POD_ADDRESS` of each NAT row. */
-  readonly nats: ReadonlySet<string>;
+  /** `NODE ADDRESS POD_ADDRESS` of each NAT row, and of those that were reported as missing. */
+  readonly nats: Set<string>;
+  /** The EgressIP of each wanted reroute, by `NODE POD POD_ADDRESS`. */
+  readonly served: ReadonlyMap<string, string>;
 }
 
 const keyOf = ({ egressIP, pod, podAddress }: PodRule): string =>
@@ -44,22 +50,27 @@ export function* differencesOf(
 ): Generator<Difference> {
   const sentTo = new Map<string, Set<string>>();
   const nats = new Set<string>();
+  const served = new Map<string, string>();
   for (const { node, ...rules } of copies) {
     for (const { address, podAddress } of rules.nats) nats.add(`${node} ${address} ${podAddress}`);
+    for (const rule of rules.reroutes)
+      if (!cluster.whyUnwanted(rule))
+        served.set(`${node} ${rule.pod} ${rule.podAddress}`, rule.egressIP);
     for (const rule of rules.reroutes)
       for (const target of rule.nextHops.map((hop) => cluster.nodeAt(hop)))
         if (target && target !== node)
           sentTo.set(keyOf(rule), (sentTo.get(keyOf(rule)) ?? new Set<string>()).add(target));
   }
   const databases = new Map(copies.map((copy) => [copy.node, copy]));
-  const comparison = { cluster, timing, databases, sentTo, nats };
+  const comparison = { cluster, timing, databases, sentTo, nats, served };
   for (const database of copies) {
     yield* staleNats(comparison, database);
     for (const rule of database.reroutes)
-      if (!isGone(cluster, rule)) yield* badReroutes(comparison, database, rule);
-    yield* stalePodRules(comparison, database);
+      if (!cluster.whyUnwanted(rule)) yield* badReroutes(comparison, database, rule);
+    yield* unwantedRules(comparison, database);
+    yield* overridden(comparison, database);
   }
-  yield* missingReroutes(comparison);
+  for (const pod of cluster.pods.values()) if (pod.isRunning) yield* missingFor(comparison, pod);
 }
 
 function itemsFor(cluster: Cluster, egressIP: string, podAddress: string): readonly Assignment[] {
@@ -70,15 +81,6 @@ function itemsFor(cluster: Cluster, egressIP: string, podAddress: string): reado
 /** A compaction hides all earlier removals. */
 const absentSinceMs = ({ removedMs, firstMs }: NorthboundCopy, podAddress: string): number =>
   removedMs.get(podAddress) ?? firstMs;
-
-/** The pods of a namespace count as known if the files have one of them. */
-function isGone(cluster: Cluster, { pod, podAddress }: PodRule): boolean {
-  if (!cluster.podsByNamespace.has(pod.split('/')[0] ?? '')) return false;
-  const found = cluster.pods.get(pod);
-  if (found === undefined) return true;
-  const { addresses, statusAddresses } = found;
-  return addresses.length > 0 && ![...addresses, ...statusAddresses].includes(podAddress);
-}
 
 function* staleNats(
   { cluster, timing, sentTo }: Comparison,
@@ -123,36 +125,86 @@ function* badReroutes(
     const target = cluster.nodeAt(hop);
     if (target === undefined) continue;
     const item = items.find((assignment) => assignment.node === target);
-    if (item !== undefined) yield* missingNat(comparison, rule, item);
+    if (item !== undefined) yield* missingOnHost(comparison, rule, item, node);
     else if (target === '')
       yield { reason: 'DeadReroute', table: 'reroutes', node, rule, target: hop.address, doubt };
     else yield { reason: 'WrongReroute', table: 'reroutes', node, rule, target, doubt };
   }
 }
 
-function* missingNat(
-  { cluster, timing, databases, nats }: Comparison,
-  rule: Reroute,
+/** A rule without the name of a pod serves each pod of that node with the address. */
+const servedBy = (
+  { served }: Comparison,
+  node: string,
+  pod: string,
+  address: string,
+): string | undefined =>
+  served.get(`${node} ${pod} ${address}`) ?? served.get(`${node}  ${address}`);
+
+/** The host needs NAT for a pod of the node `from`, or on a secondary host network a policy. */
+function* missingOnHost(
+  comparison: Comparison,
+  rule: Omit<Reroute, 'nextHops'>,
   item: Assignment,
+  from: string,
 ): Generator<Difference> {
+  const { cluster, timing, databases, nats } = comparison;
   const { node, address } = item;
+  const { egressIP, pod, podAddress } = rule;
   const host = databases.get(node);
-  if (host === undefined || !rule.isDefaultNetwork || !cluster.isOnPrimaryNetwork(item)) return;
-  if (nats.has(`${node} ${address} ${rule.podAddress}`)) return;
-  const dueMs = Math.max(rule.changedMs, timing.assignedMs(rule.egressIP, rule.podAddress));
-  const doubt = timing.doubt(host, absentSinceMs(host, rule.podAddress), dueMs);
-  yield { reason: 'MissingNAT', table: 'nats', node, rule, target: address, doubt };
+  const key = `${node} ${address} ${podAddress}`;
+  if (host === undefined || !rule.isDefaultNetwork || nats.has(key)) return;
+  const isPrimary = cluster.isOnPrimaryNetwork(item);
+  if (!isPrimary && (from === node || servedBy(comparison, node, pod, podAddress))) return;
+  nats.add(key);
+  const dueMs = Math.max(rule.changedMs, timing.assignedMs(egressIP, podAddress));
+  const mayHaveGone =
+    cluster.podOf(rule) === undefined && (host.removedMs.get(podAddress) ?? 0) > rule.changedMs;
+  const doubt = mayHaveGone
+    ? `the pod is not in the files; if it has gone, ${from} is at fault`
+    : timing.doubt(host, absentSinceMs(host, podAddress), dueMs);
+  if (isPrimary) yield { reason: 'MissingNAT', table: 'nats', node, rule, target: address, doubt };
+  else yield { reason: 'MissingReroute', table: 'reroutes', node, rule, target: '', doubt };
 }
 
-function* stalePodRules(
+const unwantedTexts = {
+  gone: 'the files have no such pod with that address',
+  finished: 'that pod has finished',
+  unselected: 'that EgressIP does not select it',
+} as const;
+
+function* unwantedRules(
   { cluster, timing }: Comparison,
   database: NorthboundCopy,
 ): Generator<Difference> {
   for (const rule of [...database.nats, ...database.reroutes]) {
-    if (!isGone(cluster, rule)) continue;
-    const doubt = timing.doubt(database, rule.changedMs, timing.objects.atMs);
-    const table = 'nextHops' in rule ? 'reroutes' : 'nats';
-    yield { reason: 'StalePodRules', table, node: database.node, rule, target: '', doubt };
+    const why = cluster.whyUnwanted(rule);
+    if (why === undefined) continue;
+    const isDefaultNetwork = !('nextHops' in rule) || rule.isDefaultNetwork;
+    const mayBeReused = why !== 'unselected' && isDefaultNetwork;
+    const successor = mayBeReused ? cluster.podsByAddress.get(rule.podAddress)?.name : undefined;
+    const dueMs = Math.max(timing.objects.atMs, cluster.podOf(rule)?.changedMs ?? 0);
+    yield {
+      reason: why === 'unselected' || successor ? 'UnwantedRules' : 'StalePodRules',
+      table: 'nextHops' in rule ? 'reroutes' : 'nats',
+      node: database.node,
+      rule,
+      target: unwantedTexts[why] + (successor ? `, and ${successor} has its address` : ''),
+      successor,
+      doubt: timing.doubt(database, rule.changedMs, dueMs),
+    };
+  }
+}
+
+function* overridden(
+  { cluster }: Comparison,
+  { node, reroutes, overrides }: NorthboundCopy,
+): Generator<Difference> {
+  const owners = new Map(overrides.map(({ podAddress, owner }) => [podAddress, owner]));
+  for (const rule of reroutes) {
+    const target = owners.get(rule.podAddress);
+    if (target !== undefined && rule.isDefaultNetwork && !cluster.whyUnwanted(rule))
+      yield { reason: 'OverriddenReroute', table: 'reroutes', node, rule, target, doubt: '' };
   }
 }
 
@@ -162,46 +214,30 @@ const needsRule = (cluster: Cluster, egressIP: string, pod: Pod, podAddress: str
   );
 
 /** Of several EgressIPs that select a pod, OVN-Kubernetes serves any one. */
-function* missingReroutes({ cluster, timing, databases }: Comparison): Generator<Difference> {
-  const served = new Map<string, string>();
-  for (const { node, reroutes } of databases.values())
-    for (const rule of reroutes)
-      served.set(`${node} ${rule.pod} ${rule.podAddress}`, rule.egressIP);
-  // A rule without the name of a pod serves each pod of that node with the address.
-  const servedBy = (node: string, pod: string, address: string): string | undefined =>
-    served.get(`${node} ${pod} ${address}`) ?? served.get(`${node}  ${address}`);
-  for (const [namespace, pods] of cluster.podsByNamespace) {
-    const labels = cluster.namespaces.get(namespace);
-    if (labels === undefined) continue;
-    const statuses = [...cluster.statuses.values()].filter((status) =>
-      status.selectsNamespace(labels),
-    );
-    for (const pod of pods) {
-      const { node, name, addresses } = pod;
-      const database = databases.get(node);
-      if (database === undefined || !pod.isRunning) continue;
-      const isServedOnDefault = pod.statusAddresses.some((address) =>
-        servedBy(node, name, address),
-      );
-      // The annotation is wrong about the primary network.
-      if (isServedOnDefault && !pod.isDefaultNetwork) continue;
-      const serving = addresses.map((address) => servedBy(node, name, address));
-      const selecting = statuses.filter(
-        (status) => status.items.length > 0 && status.selectsPod(pod.labels),
-      );
-      const mayNeedNone = selecting.some(
-        (status) => !addresses.some((address) => needsRule(cluster, status.name, pod, address)),
-      );
-      if (mayNeedNone && !serving.some(Boolean)) continue;
-      const egressIP = serving.find(Boolean) ?? selecting[0]?.name;
-      if (egressIP === undefined) continue;
-      for (const podAddress of addresses.filter((_, index) => serving[index] === undefined)) {
-        if (!needsRule(cluster, egressIP, pod, podAddress)) continue;
-        const dueMs = Math.max(pod.startedMs, timing.assignedMs(egressIP, podAddress));
-        const doubt = timing.doubt(database, absentSinceMs(database, podAddress), dueMs);
-        const rule = { egressIP, pod: name, podAddress };
-        yield { reason: 'MissingReroute', table: 'reroutes', node, rule, target: '', doubt };
-      }
-    }
+function* missingFor(comparison: Comparison, pod: Pod): Generator<Difference> {
+  const { cluster, timing, databases } = comparison;
+  const { node, name, addresses, isDefaultNetwork, changedMs } = pod;
+  const selecting = cluster.selecting(pod);
+  const serverOf = (address: string): string | undefined =>
+    servedBy(comparison, node, name, address);
+  // The annotation is wrong about the primary network.
+  if (!isDefaultNetwork && pod.statusAddresses.some(serverOf)) return;
+  const serving = addresses.map(serverOf).find(Boolean);
+  const mayNeedNone = selecting.some(
+    (status) => !addresses.some((address) => needsRule(cluster, status.name, pod, address)),
+  );
+  const egressIP = serving ?? (mayNeedNone ? undefined : selecting[0]?.name);
+  if (egressIP === undefined || selecting.length === 0) return;
+  const database = databases.get(node);
+  for (const podAddress of addresses) {
+    if (!needsRule(cluster, egressIP, pod, podAddress)) continue;
+    const rule = { egressIP, pod: name, podAddress, isDefaultNetwork, changedMs };
+    if (selecting.length === 1)
+      for (const item of itemsFor(cluster, egressIP, podAddress))
+        yield* missingOnHost(comparison, rule, item, node);
+    if (database === undefined || serverOf(podAddress) !== undefined) continue;
+    const dueMs = Math.max(changedMs, timing.assignedMs(egressIP, podAddress));
+    const doubt = timing.doubt(database, absentSinceMs(database, podAddress), dueMs);
+    yield { reason: 'MissingReroute', table: 'reroutes', node, rule, target: '', doubt };
   }
 }

@@ -11,6 +11,9 @@ const HEARTBEAT_MS = 300_000;
 /** Collecting the objects, or the databases, takes at most this long. */
 const MAX_COLLECTION_MS = 900_000;
 
+/** A node that works writes a time stamp into its database this often. */
+const STAMP_MS = 30_000;
+
 const keyOf = (egressIP: string, address: string, node: string): string =>
   `${egressIP} ${familyOf(address)} ${node}`;
 
@@ -18,6 +21,8 @@ export class Timing {
   readonly objects: Period;
   readonly #cluster: Cluster;
   readonly #latestMs: number;
+  /** Whether the files have the times at which they were read from the nodes. */
+  readonly #hasFileTimes: boolean;
   /** Since when some database has an address of an EgressIP on a node. */
   readonly #followedMs = new Map<string, number>();
 
@@ -25,6 +30,9 @@ export class Timing {
     this.objects = objects;
     this.#cluster = cluster;
     this.#latestMs = databases.reduce((ms, { lastMs }) => Math.max(ms, lastMs), 0);
+    this.#hasFileTimes = databases.some(
+      ({ lastMs, modifiedMs }) => Math.abs(modifiedMs - lastMs) <= STAMP_MS + SKEW_MS,
+    );
     for (const { node, nats, reroutes } of databases) {
       for (const nat of nats) {
         const items = cluster.statuses.get(nat.egressIP)?.items ?? [];
@@ -53,8 +61,7 @@ export class Timing {
 
   /** A node that hangs writes nothing, so its last transaction does not tell this. */
   #copiedMs({ cutOff, lastMs, modifiedMs }: NorthboundCopy): number {
-    if (cutOff !== '') return lastMs;
-    if (modifiedMs < lastMs - SKEW_MS) return this.#latestMs;
+    if (cutOff !== '' || !this.#hasFileTimes || modifiedMs < lastMs) return lastMs;
     return Math.max(Math.min(modifiedMs, this.#latestMs), this.#latestMs - MAX_COLLECTION_MS);
   }
 
@@ -68,6 +75,9 @@ export class Timing {
     if (changedMs >= fromMs - SKEW_MS)
       return 'the rules may have changed after the objects were read';
     if (database.cutOff !== '' && copiedMs < fromMs) return 'the end of the database is missing';
+    const isEarly = copiedMs < Math.max(dueMs + GRACE_MS, fromMs - MAX_COLLECTION_MS);
+    if (isEarly && !this.#hasFileTimes && database.lastMs < this.#latestMs)
+      return 'the files have lost their times, so this may be an earlier copy';
     if (copiedMs < fromMs - MAX_COLLECTION_MS) return 'the database is older than the objects';
     if (copiedMs < dueMs + GRACE_MS) return 'the database may have been copied during a change';
     return '';

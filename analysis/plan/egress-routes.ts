@@ -15,6 +15,7 @@ import { egressAdvertisementsOf, neighborsFor } from '../why/egress-advertisemen
 export function lostRoutes(
   before: readonly EgressRoute[],
   after: readonly EgressRoute[],
+  restarting: ReadonlySet<string>,
 ): readonly Problem[] {
   const earlier = new Map(before.map((route) => [route.address, route]));
   return after.flatMap((route): readonly Problem[] => {
@@ -22,6 +23,8 @@ export function lostRoutes(
     const old = earlier.get(address);
     const hadRouter = old !== undefined && old.neighbors.length > 0;
     if (neighbors.length > 0 || (!hadRouter && old?.node === node)) return [];
+    // A router has no neighbors while its sessions are closed for a new hold time.
+    if (old?.node === node && restarting.has(node)) return [];
     return [
       {
         kind: { ...NOT_ADVERTISED, severity: hadRouter ? 'problem' : 'warning' },
@@ -34,18 +37,20 @@ export function lostRoutes(
   });
 }
 
-/** No other zone can stand in for a host route while the sessions of its node restart. */
-export function interruptedRoutes(
-  routes: readonly EgressRoute[],
-  before: State,
-  after: State,
-): readonly Problem[] {
-  if (routes.length === 0) return [];
+export function restartingRouters(before: State, after: State): ReadonlySet<string> {
   const oldSpecs = specsByNode(before);
   const restarting = new Set<string>();
   for (const [node, specs] of specsByNode(after))
     if (oldSpecs.get(node)?.some((old) => specs.some((spec) => areIncompatible(old, spec))))
       restarting.add(node);
+  return restarting;
+}
+
+/** No other zone can stand in for a host route while the sessions of its node restart. */
+export function interruptedRoutes(
+  routes: readonly EgressRoute[],
+  restarting: ReadonlySet<string>,
+): readonly Problem[] {
   return routes
     .filter(({ node, missing }) => missing === undefined && restarting.has(node))
     .map(({ egressIP, address, node }) => ({

@@ -15,7 +15,7 @@ import { Snapshot, supposed } from '../snapshot.ts';
 import { type Plan, planSteps, publish } from './addresses.ts';
 import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
 import { type ClaimChange, claimPlanOf } from './claims.ts';
-import { interruptedRoutes, lostRoutes } from './egress-routes.ts';
+import { interruptedRoutes, lostRoutes, restartingRouters } from './egress-routes.ts';
 import { lossesOf } from './losses.ts';
 import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
 import { ignoredSelectors } from './node-selectors.ts';
@@ -71,10 +71,12 @@ export function forecastOf(
     .filter(({ kind }) => !kind.passes && kind !== CLOUD_DISAGREES)
     .filter(isNew)
     .map((one) => judged(one, isStrict || hadTraffic(snapshot, lost, one)));
+  const restarting =
+    routes.length > 0 ? restartingRouters(present.bgp, future.bgp) : new Set<string>();
   const losses = [
     ...lossesOf(snapshot, facts, { plan, bgp, tenants }),
-    ...lostRoutes(routes, egressRoutesOf(future)),
-    ...interruptedRoutes(routes, present.bgp, future.bgp),
+    ...lostRoutes(routes, egressRoutesOf(future), restarting),
+    ...interruptedRoutes(routes, restarting),
     ...ignoredSelectors(snapshot, given, plan),
   ];
   const lasting = claimProblems(snapshot, nowMs)

@@ -21,6 +21,7 @@ import { managerProblems, namespaceListProblems, selectorProblems } from './obje
 import { outgoingProblems } from './outgoing.ts';
 import type { Problem } from './problem.ts';
 import { routingProblems } from './routing.ts';
+import { transportProblems, untunnelledIn } from './transports.ts';
 
 export interface Diagnostic {
   /** What it checks. The words follow "not checked:". */
@@ -85,6 +86,12 @@ export const diagnostics: readonly Diagnostic[] = [
     needs: ['egressips', 'routeadvertisements'],
     applies: (snapshot) => egressAdvertisementsOf(snapshot).length > 0,
     find: egressRouteProblems,
+  },
+  {
+    subject: 'the transports of selected networks',
+    needs: ['egressips', 'namespaces'],
+    applies: (snapshot) => untunnelledIn(snapshot).length > 0,
+    find: transportProblems,
   },
   {
     subject: 'the cluster manager',

@@ -13,11 +13,13 @@ export const NOT_ADVERTISED: Kind = {
   passes: true,
 };
 
+const LEFT_OUT: Kind = { ...NOT_ADVERTISED, severity: 'warning' };
+
 export const egressRouteProblems = (snapshot: Snapshot): readonly Problem[] =>
   egressRoutesOf(snapshot).flatMap(({ egressIP, address, node, missing }) => {
     if (missing === undefined) return [];
     return {
-      kind: NOT_ADVERTISED,
+      kind: missing.isLeftOut ? LEFT_OUT : NOT_ADVERTISED,
       object: `egressip/${egressIP}`,
       address,
       cause: `${address} of ${egressIP} has no BGP route: ${missing.because}`,

@@ -1,4 +1,5 @@
 /** Nodes that cannot host addresses, that are about to go down, or that are hard to probe. */
+import { meanings } from '../../core/node-conditions.ts';
 import { count } from '../../core/sentences.ts';
 import { impairedNodes, maintenanceOf } from '../nodes.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -26,6 +27,14 @@ const LABEL_FAILS = kindOf('LabelFails', 'with the wrong label', {
   severity: 'problem',
 });
 
+const kindsByMeaning = {
+  failed: DOWN,
+  gone: DOWN,
+  unconfirmed: UNDECIDED,
+  unusable: UNUSABLE,
+  working: UNUSABLE,
+} as const;
+
 const about = (kind: Kind, node: string, cause: string, remedy?: string): Problem => ({
   kind,
   object: `node/${node}`,
@@ -44,9 +53,7 @@ export const nodeProblems = (snapshot: Snapshot): readonly Problem[] => [
 
 function conditionProblems(snapshot: Snapshot): readonly Problem[] {
   return impairedNodes(snapshot).map(({ node, condition, problem }) => {
-    const isDown = ['not ready', 'unreachable', 'gone'].includes(condition);
-    const isOpen = condition === 'not probed yet' || condition === 'not answering';
-    const kind = isDown ? DOWN : isOpen ? UNDECIDED : UNUSABLE;
+    const kind = kindsByMeaning[meanings[condition].is];
     return { ...about(kind, node, `${node} ${problem}`), root: `node/${node}` };
   });
 }

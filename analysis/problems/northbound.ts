@@ -12,7 +12,11 @@ interface Finding {
   /** What the node does, for several findings at once. */
   readonly general: string;
   readonly effect: string;
+  readonly isWarning?: true;
 }
+
+const describeUnwanted: Finding['describe'] = ({ node, rule, target }, pods) =>
+  `${node} has rules of ${rule.egressIP} for ${pods}, but ${target}`;
 
 const findings: Readonly<Record<Difference['reason'], Finding>> = {
   StaleNAT: {
@@ -46,11 +50,22 @@ const findings: Readonly<Record<Difference['reason'], Finding>> = {
     effect: 'that traffic leaves without the egress IP',
   },
   StalePodRules: {
-    describe: ({ node, rule }, pods) =>
-      `${node} has rules of ${rule.egressIP} for ${pods}, ` +
-      `but the files have no such pod with that address`,
-    general: 'has rules for pods that are not in the files',
+    describe: describeUnwanted,
+    general: 'has rules for pods that have finished or are not in the files',
     effect: 'the next pod with that address may get the egress IP',
+    // A dump may have only some pods of a namespace.
+    isWarning: true,
+  },
+  UnwantedRules: {
+    describe: describeUnwanted,
+    general: 'has rules for pods that their EgressIP does not select',
+    effect: 'that traffic leaves with an address that is not its own',
+  },
+  OverriddenReroute: {
+    describe: ({ node, target }, pods) => `on ${node}, ${target} reroutes ${pods} first`,
+    general: 'has reroutes that win over an egress IP',
+    effect: 'that traffic does not leave with the egress IP',
+    isWarning: true,
   },
 };
 
@@ -71,8 +86,9 @@ function compare({
   objects,
   period,
   hasAllEgressIPs,
+  hasAllPods,
 }: NorthboundEvidence): readonly Problem[] {
-  const cluster = new Cluster(objects);
+  const cluster = new Cluster(objects, hasAllPods);
   const timing = new Timing(cluster, copies, period);
   const differences = differencesOf(cluster, timing, copies).map((difference) =>
     hasAllEgressIPs || cluster.statuses.has(difference.rule.egressIP)
@@ -92,17 +108,26 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
   const [first] = group;
   if (first === undefined) return undefined;
   const { reason, node, rule, doubt, table } = first;
-  const { describe, general, effect } = findings[reason];
+  const { describe, general, effect, isWarning } = findings[reason];
   const names = group.map((difference) => nameOf(cluster, difference));
   const pods = [...new Set(names)].sort();
   const finding = describe(first, list(pods, 5));
   const confirm = `confirm it on ${node} with: ${nbctl[table](rule.podAddress)}`;
   const lookUp = `run kubectl get egressip ${rule.egressIP}; if that is gone, `;
-  const about = { object: `node/${node}`, nodes: [node], egressIPs: [rule.egressIP], pods };
+  const concerned = [...pods, ...(first.successor ? [first.successor] : [])];
+  const about = {
+    object: `node/${node}`,
+    nodes: [node],
+    egressIPs: [rule.egressIP],
+    pods: concerned,
+  };
+  // A second owner also takes replies from the pods that do not pass it.
+  const reach = reason === 'StaleNAT' && { concernsAllPods: true as const };
   if (doubt !== '')
     return {
       kind: {
         reason: 'NorthboundDoubt',
+        ...reach,
         severity: 'warning',
         topic: 'NODES',
         headline: (number) => `${count(number, 'doubt')} about the rules of OVN`,
@@ -115,16 +140,30 @@ function problemOf(cluster: Cluster, group: readonly Difference[]): Problem | un
   return {
     kind: {
       reason,
-      // A dump may have only some pods of a namespace.
-      severity: reason === 'StalePodRules' ? 'warning' : 'problem',
+      ...reach,
+      severity: isWarning ? 'warning' : 'problem',
       topic: 'NODES',
-      headline: (number) => `${count(number, 'fault')} in the rules of OVN`,
+      headline: (number) =>
+        reason === 'OverriddenReroute'
+          ? `${count(number, 'rule')} of OVN overriding an egress IP`
+          : `${count(number, 'fault')} in the rules of OVN`,
     },
     ...about,
     cause: `${finding}: ${effect}`,
-    sharedCause: `${node} ${general} (${effect})`,
-    remedy: `${confirm}; then restart the pod of ovnkube-node there`,
+    sharedCause: `${node} ${general} (${reason === 'OverriddenReroute' ? first.target : effect})`,
+    remedy: remedyOf(cluster, first, confirm),
   };
+}
+
+function remedyOf(cluster: Cluster, { reason, rule }: Difference, confirm: string): string {
+  if (reason === 'OverriddenReroute')
+    return 'select the pod with the EgressIP, or with an EgressService or external route, not both';
+  const pod = cluster.podOf(rule);
+  const rivals = pod === undefined ? [] : cluster.selecting(pod).map(({ name }) => name);
+  // Each node chooses for itself, also after a restart.
+  if (reason === 'MissingNAT' && rivals.length > 1)
+    return `let only one of ${list(rivals)} select the pod, because the nodes may disagree`;
+  return `${confirm}; then restart the pod of ovnkube-node there`;
 }
 
 const nameOf = (cluster: Cluster, { rule }: Difference): string =>

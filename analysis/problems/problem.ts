@@ -28,6 +28,8 @@ export interface Kind {
   readonly disablesNode?: true;
   /** The log may be wrong about any object, so each question fails. */
   readonly concernsAll?: true;
+  /** It also harms those pods of its EgressIP that it does not name. */
+  readonly concernsAllPods?: true;
   /** A plan that causes it is not safe, even if it is a warning or its object is new. */
   readonly isUnsafe?: true;
   /** A plan causes it also where it only adds a node to it. */

@@ -15,7 +15,7 @@ export interface Network {
   readonly advertisements: readonly ManagedObject[];
 }
 
-function advertisedNetworks({ bgp: state }: Snapshot): readonly Network[] {
+export function advertisedNetworks({ bgp: state }: Snapshot): readonly Network[] {
   const selections = state.objectsOf('RouteAdvertisements').flatMap((object) => {
     const spec = parseJson(object.spec);
     if (!listOf(property(spec, 'advertisements')).includes('PodNetwork')) return [];

@@ -1,13 +1,15 @@
 /** Which node offers which prefix to a neighbor. */
 import { familyOf } from '../../core/address.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
-import { parseJson, property, textOf } from '../../core/json.ts';
+import { parseJson } from '../../core/json.ts';
 import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { readyNodes } from '../../core/routing/paths.ts';
 import { FrrReports } from '../advertisements/frr-reports.ts';
 import { advertisementsIn, nameOf } from '../advertisements/objects.ts';
+import { isVrfOf, vrfName } from '../advertisements/vrf.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Network } from './networks.ts';
+import { transportOf } from './transport.ts';
 
 export interface Offer {
   readonly node: string;
@@ -24,14 +26,24 @@ export const areSessionsKnown = (snapshot: Snapshot): boolean =>
   snapshot.bgp.isServed('bgpsessionstates') ||
   snapshot.rawObjects('bgpsessionstates') !== undefined;
 
+/** Tells whether a VRF has the routes of the network. EVPN sends them through the default one. */
+function vrfTestFor(
+  snapshot: Snapshot,
+  { object }: Network,
+): (vrf: string, spec: unknown) => boolean {
+  if (transportOf(snapshot, object).transport === 'EVPN') return (vrf) => vrf === '';
+  return (vrf, spec) => isVrfOf(vrf, object?.name ?? '', spec);
+}
+
 function listedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | undefined {
   const names = new Set(network.advertisements.map(({ name }) => name));
   const own = advertisementsIn(snapshot).filter(({ object }) => names.has(nameOf(object)));
   if (own.every(({ sources = [], copies }) => sources.length + copies.length === 0))
     return undefined;
   const reports = new FrrReports(snapshot);
+  const carries = vrfTestFor(snapshot, network);
   return own
-    .flatMap(({ copies }) => copies)
+    .flatMap(({ object, copies }) => copies.filter(({ vrf }) => carries(vrf, object.spec)))
     .flatMap((copy) => {
       const sent = reports.sentBy(copy);
       return copy.prefixes.map((prefix) => ({ node: copy.node, prefix, isSent: sent.has(prefix) }));
@@ -50,17 +62,16 @@ function loggedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | 
       .filter(({ bgpStatus }) => bgpStatus === 'Established')
       .map(({ node, vrf, peer }) => `${node} ${vrf} ${peer}`),
   );
-  const targets = new Map(
-    network.advertisements.map(({ name, spec }) => [name, property(parseJson(spec), 'targetVRF')]),
-  );
+  const targets = new Map(network.advertisements.map(({ name, spec }) => [name, parseJson(spec)]));
+  const carries = vrfTestFor(snapshot, network);
   const copies = [...state.copies.all()].filter((copy) => targets.has(copy.advertisements));
   if (copies.some(({ prefixes }) => prefixes === undefined)) return undefined;
   return copies.flatMap(({ advertisements, source, node, prefixes = [] }) => {
-    const target = textOf(targets.get(advertisements));
-    const vrf = target === 'auto' ? (network.object?.name ?? '') : target;
-    const up = neighborsIn(state.object('FRRConfiguration', source), vrf).filter(
-      ({ peer }) => !areSessionsKnown(snapshot) || established.has(`${node} ${vrf} ${peer}`),
-    );
+    const up = neighborsIn(state.object('FRRConfiguration', source))
+      .filter(({ vrf }) => carries(vrf, targets.get(advertisements)))
+      .filter(
+        ({ vrf, peer }) => !areSessionsKnown(snapshot) || established.has(`${node} ${vrf} ${peer}`),
+      );
     return [...prefixes].map((prefix) => ({
       node,
       prefix,
@@ -69,12 +80,17 @@ function loggedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | 
   });
 }
 
-function neighborsIn(
-  source: ManagedObject | undefined,
-  vrf: string,
-): readonly { readonly peer: string; readonly families: readonly number[] }[] {
-  return parseFrrSpec(source?.spec ?? '')
-    .routers.filter((router) => router.vrf === vrf)
-    .flatMap(({ neighbors }) => neighbors)
-    .map(({ address, peer }) => ({ peer, families: address === '' ? [4, 6] : [familyOf(peer)] }));
+interface Neighbor {
+  readonly vrf: string;
+  readonly peer: string;
+  readonly families: readonly number[];
 }
+
+const neighborsIn = (source: ManagedObject | undefined): readonly Neighbor[] =>
+  parseFrrSpec(source?.spec ?? '').routers.flatMap(({ vrf, neighbors }) =>
+    neighbors.map(({ address, peer }) => ({
+      vrf: vrfName(vrf),
+      peer,
+      families: address === '' ? [4, 6] : [familyOf(peer)],
+    })),
+  );

@@ -9,17 +9,17 @@ import {
   gapsIn,
   openDoubts,
   overlaps,
-  type Sighting,
+  type Observation,
   type Span,
   type Version,
   versionsOf,
   within,
-} from './coverage.ts';
+} from '../coverage.ts';
 
 /** What the log or its archives have about an address. */
 export interface AddressPast {
   /** Those of all namespaces, and of the EgressIPs that have listed the address. */
-  readonly sightings: readonly Sighting[];
+  readonly observations: readonly Observation[];
   readonly covered: readonly Covered[];
 }
 
@@ -39,10 +39,13 @@ export const isAddress = (text: string, address: string): boolean =>
   text === address || (text.includes(':') && parseAddress(text)?.text === address);
 
 /** Oldest first. A period is split where the namespaces become known or unknown. */
-export function periodsOf(address: string, { sightings, covered }: AddressPast): readonly Period[] {
+export function periodsOf(
+  address: string,
+  { observations, covered }: AddressPast,
+): readonly Period[] {
   const unknown = gapsIn(covered);
   const parts = [...unknown, ...gapsIn(unknown)];
-  return versionsOf(sightings.filter(({ object }) => isEgressIP(object)))
+  return versionsOf(observations.filter(({ object }) => isEgressIP(object)))
     .flatMap((versions) => periodsIn(address, versions))
     .flatMap((period) => splitAt(period, parts))
     .sort((a, b) => a.fromMs - b.fromMs);
@@ -99,8 +102,8 @@ export class NamespaceHistory {
   readonly #unknown: readonly Span[];
   readonly #doubts: readonly Doubt[];
 
-  constructor({ sightings, covered }: AddressPast) {
-    this.#versions = versionsOf(sightings.filter(({ object }) => !isEgressIP(object))).flat();
+  constructor({ observations, covered }: AddressPast) {
+    this.#versions = versionsOf(observations.filter(({ object }) => !isEgressIP(object))).flat();
     this.#unknown = gapsIn(covered);
     this.#doubts = openDoubts(covered).filter(({ object }) => object.startsWith(LABELS));
   }

@@ -28,9 +28,6 @@ type Source = Pick<ManagedObject, 'labels' | 'spec'>;
 export const asksForEgressIPs = (spec: unknown): boolean =>
   listOf(property(spec, 'advertisements')).includes('EgressIP');
 
-export const advertisesEgressIPs = ({ bgp }: Snapshot): boolean =>
-  bgp.objectsOf('RouteAdvertisements').some(({ spec }) => asksForEgressIPs(parseJson(spec)));
-
 export const selectorAt = (json: unknown, ...path: string[]): Selector =>
   compile(labelSelectorOf(property(json, ...path)));
 

@@ -1,5 +1,6 @@
 /** `sluice convert`: the BGP objects of files, as manifests of one API. */
 import { stringifyYaml } from '../../adapters/yaml.ts';
+import { LAST_APPLIED } from '../../core/annotations.ts';
 import { resourceKinds, settings } from '../../core/events/apis.ts';
 import { type JsonObject, property } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
@@ -26,9 +27,6 @@ const twins: Readonly<Record<Version, Partial<Record<Kind, Kind>>>> = {
   v1beta1: { CUDNBgpConfig: 'BGPCloudConfiguration', CUDNBgpRouting: 'BGPRouting' },
   v1alpha1: { BGPCloudConfiguration: 'CUDNBgpConfig', BGPRouting: 'CUDNBgpRouting' },
 };
-
-/** It describes the old object, and kubectl writes a new one. */
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 export async function convertFiles(
   { files, recursive, to }: Ask,

@@ -10,6 +10,7 @@ import {
   textOf,
 } from '../../core/json.ts';
 import { textsOf } from '../../core/kube-object.ts';
+import { alphaFields, betaFields, untranslated } from './fields.ts';
 
 export interface Converted {
   readonly spec: JsonObject;
@@ -23,6 +24,8 @@ const MOST_NEIGHBORS = 8;
 export const lacking = (what: string): string => `v1alpha1 has no ${what}`;
 
 export function betaConfigOf(alpha: JsonObject, others: Labels): Converted | string {
+  const [dropped] = untranslated(alpha, alphaFields);
+  if (dropped !== undefined) return `v1beta1 has no ${dropped}`;
   const { bgp, aws } = alpha;
   const peerGroups = listOf(property(bgp, 'availabilityZones')).flatMap(groupsOf);
   if (peerGroups.length > MOST_GROUPS) {
@@ -52,6 +55,8 @@ export function alphaConfigOf(beta: JsonObject, annotations: Labels): JsonObject
   const { bgp, aws, forwardingNodeSelector: forwarding } = beta;
   const platform = textOf(beta['platform']);
   if (platform !== 'AWS' && platform !== 'Manual') return lacking(`platform ${platform}`);
+  const [dropped] = untranslated(beta, betaFields);
+  if (dropped !== undefined) return lacking(dropped);
   const groups = listOf(property(bgp, 'peerGroups'));
   if (groups.flatMap(neighborsOf).some((one) => property(one, 'ebgpMultiHop') === true))
     return lacking('ebgpMultiHop');

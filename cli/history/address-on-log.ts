@@ -1,7 +1,7 @@
 /** Reads from the event log what it has about an address. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
-import type { AddressPast } from '../../analysis/why/address-periods.ts';
-import { type Sighting, sightingOf } from '../../analysis/why/coverage.ts';
+import type { AddressPast } from '../../analysis/why.ts';
+import { type Observation, observationOf } from '../../analysis/coverage.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { token } from '../../core/events/subject.ts';
 import { firstOf, type Readable } from '../shared/read.ts';
@@ -33,18 +33,18 @@ export async function addressOnLog(
   for (const fact of facts) busy.add(fact);
   const own = new AddressEvents([address]);
   return {
-    sightings: sightingsOf(facts, await firstOf(log, 'watcher', signal)),
+    observations: observationsOf(facts, await firstOf(log, 'watcher', signal)),
     covered: [{ fromMs: beginning.atMs, untilMs: Infinity, doubts: busy.doubts }],
     events: reads.filter((read) => own.passes(read)),
   };
 }
 
 /** An object that went while the watcher's stream was lost has no fact about its end. */
-function sightingsOf(facts: readonly Read[], oldest: Read | undefined): readonly Sighting[] {
+function observationsOf(facts: readonly Read[], oldest: Read | undefined): readonly Observation[] {
   const last = new Map(facts.map((fact) => [fact.subject, fact]));
   return facts.map((fact) => {
     const isOrphan =
       last.get(fact.subject) === fact && fact.sequence < (oldest?.sequence ?? Infinity);
-    return sightingOf(fact, isOrphan ? (oldest ?? fact).atMs : Infinity);
+    return observationOf(fact, isOrphan ? (oldest ?? fact).atMs : Infinity);
   });
 }

@@ -7,13 +7,14 @@ import {
   type Selected,
   selectedOf,
   selectedText,
+  type AddressPast,
+  isEgressIP,
 } from '../../analysis/why.ts';
-import { type AddressPast, isEgressIP } from '../../analysis/why/address-periods.ts';
 import { list, NONE, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { table } from '../shared/table.ts';
 import { beforeRetained } from './retained.ts';
-import { contains, gapsIn, openDoubts, type Span } from '../../analysis/why/coverage.ts';
+import { contains, gapsIn, openDoubts, type Span } from '../../analysis/coverage.ts';
 
 interface Owner extends Period {
   /** Undefined = its selectors are not known. */

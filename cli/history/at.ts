@@ -1,5 +1,5 @@
 /** `sluice history --at`: the state of an object at a given time, and why. */
-import { contains, type Covered, gapsIn } from '../../analysis/why/coverage.ts';
+import { contains, type Covered, gapsIn } from '../../analysis/coverage.ts';
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { addressesOn } from '../../analysis/status.ts';

@@ -1,7 +1,7 @@
 /** From when on the log has every fact, although its history and its streams drop old events. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import { MAX_EVENTS_PER_SUBJECT } from '../../adapters/nats/stream-limits.ts';
-import { type Doubt, objectName } from '../../analysis/why/coverage.ts';
+import { type Doubt, objectName } from '../../analysis/coverage.ts';
 import { firstOf, type Readable, readAt, readLatest, readToEnd } from '../shared/read.ts';
 import { firstCopyOf } from './retained.ts';
 

@@ -160,19 +160,23 @@ function put(draft: Draft, kind: Planned['kind'], object: KubeObject, nowMs: num
   draft.putRouting({ ...routing, ...keptFields(draft.knownRouting(id), id, nowMs) });
 }
 
-/** A new node is Ready unless its status says otherwise. */
+/** A new node is Ready unless its status says otherwise. A file cannot change a known status. */
 function nodeAfter(known: Node | undefined, object: KubeObject): Node {
-  const isReady = known?.ready ?? true;
-  const conditions = (known === undefined
-    ? property(object['status'], 'conditions')
-    : undefined) ?? [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
-  const given = nodeOf({ ...object, status: { ...objectOf(object['status']), conditions } });
+  const status = known === undefined ? objectOf(object['status']) : {};
+  const conditions = status['conditions'] ?? [{ type: 'Ready', status: 'True' }];
+  const given = nodeOf({ ...object, status: { ...status, conditions } });
   if (known === undefined) return given;
-  const drainReason = given.drainReason || observedDrain(known);
-  if (object['status'] !== undefined) return { ...given, drainReason };
-  // Without the object from the cluster.
-  const { internalIPs, providerID } = known;
-  return { ...given, drainReason, internalIPs, providerID };
+  const { cordoned: _, ...kept } = known;
+  return {
+    ...kept,
+    labels: given.labels,
+    annotations: given.annotations,
+    providerID: given.providerID || known.providerID,
+    // A taint can declare a node unreachable.
+    ready: known.ready && given.ready,
+    drainReason: given.drainReason || observedDrain(known),
+    ...(given.cordoned && { cordoned: true }),
+  };
 }
 
 /** Whether a cordon or a taint drains a node is a setting of the watcher, unknown here. */

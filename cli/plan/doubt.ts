@@ -32,10 +32,11 @@ export function doubtOf(
     lost.length === 0 && harm.length > 0
       ? list(harm.map(({ cause }) => cause))
       : `the result for ${named} is ${lost.length > 0 ? 'no node' : 'another'}`;
+  const source = snapshot.knows('components') ? 'a kubeconfig for this cluster' : '--direct';
   return {
     isUnsafe: harm.length > 0,
     sentence:
       `this plan assumes that ${list(assumed, 10)}. kubectl may do the opposite, depending on ` +
-      `what was applied before; then ${result}. With a kubeconfig for this cluster, plan knows`,
+      `what was applied before; then ${result}. With ${source}, plan knows`,
   };
 }

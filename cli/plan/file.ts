@@ -3,7 +3,7 @@ import type { Input } from '../shared/files/input.ts';
 import type { Manifest } from '../shared/files/objects.ts';
 import { type Parsed, parseObjects } from '../shared/files/parse.ts';
 
-const planned = [
+export const planned = [
   'Node',
   'EgressIP',
   'CUDNBgpConfig',

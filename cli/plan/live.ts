@@ -1,7 +1,17 @@
 /** Reads the objects that a file changes: only the cluster knows what was applied before. */
+import type { Snapshot } from '../../analysis/snapshot.ts';
 import type { Options } from '../../adapters/command-line.ts';
-import { isObject, type JsonObject, property, textOf } from '../../core/json.ts';
+import { LAST_APPLIED } from '../../core/annotations.ts';
+import {
+  isObject,
+  type JsonObject,
+  type KubeObject,
+  parseJson,
+  property,
+  textOf,
+} from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
+import { namespaceNameOf } from '../../core/kube-object.ts';
 import { Failure } from '../shared/failure.ts';
 import { claimPath } from '../shared/object-name.ts';
 import type { Planned } from './file.ts';
@@ -10,6 +20,24 @@ import type { Planned } from './file.ts';
 export type ReadLive = (wanted: readonly Planned[]) => Promise<ReadonlyMap<string, JsonObject>>;
 
 export const keyOf = ({ kind, name }: Pick<Planned, 'kind' | 'name'>): string => `${kind}/${name}`;
+
+function listedKey(kind: Planned['kind'], object: KubeObject): string {
+  const namespace = kind === 'EgressIPClaim' ? `${namespaceNameOf(object)}/` : '';
+  return keyOf({ kind, name: namespace + object.metadata.name });
+}
+
+/** The objects of a dump that say what was applied. Some tools remove that from the others. */
+export const dumpedLive = (
+  snapshot: Snapshot,
+  wanted: readonly Planned[],
+): readonly (readonly [string, JsonObject])[] =>
+  [...new Set(wanted.map(({ kind }) => kind))].flatMap((kind) =>
+    (snapshot.rawObjects(kinds[kind].plural) ?? [])
+      .filter(({ metadata }) =>
+        isObject(parseJson(textOf(property(metadata, 'annotations', LAST_APPLIED)))),
+      )
+      .map((object) => [listedKey(kind, object), object] as const),
+  );
 
 /** For more objects of a kind, one list is faster. */
 const MOST_SINGLE = 50;
@@ -32,10 +60,8 @@ export const liveReader =
       const { collection } = kinds[kind];
       const isClaim = kind === 'EgressIPClaim';
       if (objects.length > MOST_SINGLE) {
-        for (const one of await cluster.list(collection, signal).catch(() => [])) {
-          const namespace = isClaim ? `${textOf(property(one.metadata, 'namespace'))}/` : '';
-          found.set(keyOf({ kind, name: namespace + one.metadata.name }), one);
-        }
+        for (const one of await cluster.list(collection, signal).catch(() => []))
+          found.set(listedKey(kind, one), one);
         return;
       }
       const get = async (one: Planned): Promise<void> => {

@@ -1,7 +1,6 @@
 /** What `kubectl apply` makes of an object that exists. */
 import { isObject, type JsonObject, parseJson, property, textOf } from '../../core/json.ts';
-
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+import { LAST_APPLIED } from '../../core/annotations.ts';
 
 /** An object in the cluster, and the file that was last applied to it. */
 export interface Existing {

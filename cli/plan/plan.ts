@@ -8,6 +8,7 @@ import {
   isolatesProber,
   missingForBgpPlan,
   stoppedBy,
+  unjudgedRouters,
 } from '../../analysis/plan.ts';
 import { isWell, problemRecord } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
@@ -26,7 +27,8 @@ import { type Changes, makeChanges } from './changes.ts';
 import { type Doubt, doubtOf } from './doubt.ts';
 import { Draft } from './draft.ts';
 import { type Files, parseFiles } from './file.ts';
-import type { ReadLive } from './live.ts';
+import { leftOut } from './left-out.ts';
+import { dumpedLive, type ReadLive } from './live.ts';
 import { namespaceFields, namespaceText } from './namespaces.ts';
 import {
   ASSIST_TEXT,
@@ -52,6 +54,7 @@ export interface PlanAsk extends Changes {
 
 /** The change would cause a problem for traffic that works. */
 const UNSAFE = 2;
+const MAX_LEFT_OUT = 20;
 
 /**
  * Exit code 2 when the change is not safe, 3 when that cannot be told, else 0. Throws Failure 64
@@ -60,7 +63,7 @@ const UNSAFE = 2;
 export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Promise<number> {
   const { output } = ask;
   requireChange(ask);
-  const files = await filesOf(ask);
+  const { names, ...files } = await filesOf(ask);
   const events = await eventsOf(log, terminal.signal);
   const snapshot = new Snapshot(ask.settings, terminal.current?.(events) ?? events);
   // A plan for a part of the cluster could call a dangerous change safe.
@@ -82,9 +85,14 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const doubt = doubtAbout(forecast);
   const notes = [...files.notes, ...(doubt === undefined ? [] : [doubt.sentence])];
   if (tenants.unjudged !== '') notes.push(`the selectors are not judged: ${tenants.unjudged}`);
-  if (draft.hasBgpConfig && !withBgp) notes.push('the effect on BGP routing is unknown');
+  const mayChangeRoutes = unjudgedRouters(snapshot, facts).length > 0;
+  if (mayChangeRoutes || (draft.hasBgpConfig && !withBgp))
+    notes.push('the effect on BGP routing is unknown');
+  const unjudged = leftOut(snapshot, files, names);
+  notes.push(...unjudged.slice(0, MAX_LEFT_OUT));
+  const hasGaps = files.hasGaps || mayChangeRoutes || unjudged.length > 0;
   for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
-  const code = doubt?.isUnsafe === true ? UNSAFE : exitCodeOf(forecast, files, ask, terminal);
+  const code = doubt?.isUnsafe === true ? UNSAFE : exitCodeOf(forecast, hasGaps, ask, terminal);
   if (output === 'json') {
     const own = {
       problems: problems.map(problemRecord),
@@ -124,23 +132,27 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
 
 function exitCodeOf(
   { problems, tenants }: Forecast,
-  files: Files,
+  hasGaps: boolean,
   { failOn }: PlanAsk,
   terminal: Terminal,
 ): number {
   if (!isWell(problems) || (failOn === 'warning' && problems.length > 0)) return UNSAFE;
-  if (failOn !== undefined && files.hasGaps) return exit.outdated;
+  if (failOn !== undefined && hasGaps) return exit.outdated;
   const isKnown = tenants.unjudged === '' && (terminal.warnings ?? []).length === 0;
   return isKnown || terminal.acceptsUnknown === true ? exit.fine : exit.outdated;
 }
 
-async function filesOf({ files, recursive, failOn }: PlanAsk): Promise<Files> {
+async function filesOf({
+  files,
+  recursive,
+  failOn,
+}: PlanAsk): Promise<Files & { readonly names: readonly string[] }> {
   const inputs: Input[] = [];
   const folders: string[] = [];
   // kubectl takes `-f a,b`, too.
   for (const path of files.flatMap((one) => (existsSync(one) ? [one] : one.split(','))))
     inputs.push(...(await readInputs(path, recursive, folders)));
-  const parsed = parseFiles(inputs);
+  const parsed = { ...parseFiles(inputs), names: inputs.map(({ file }) => file) };
   if (failOn === undefined || folders.length === 0) return parsed;
   return {
     ...parsed,
@@ -161,7 +173,8 @@ async function draftOf(
     throw claimsAreOff(exit.unavailable, snapshot);
   const draft = new Draft(snapshot);
   const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
-  const live = (existing.length > 0 && (await ask.readLive?.(existing))) || new Map();
+  const read = (existing.length > 0 && (await ask.readLive?.(existing))) || [];
+  const live = new Map([...dumpedLive(snapshot, existing), ...read]);
   const assumed = applyObjects(draft, objects, { nowMs, live });
   makeChanges(draft, ask);
   const doubtAbout = (found: Forecast): Doubt | undefined => {

@@ -3,8 +3,10 @@ import { sleep } from '../../adapters/clock.ts';
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { abridge, warnedNames } from '../../analysis/abridged.ts';
-import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
-import type { ServiceName } from '../../core/events/event.ts';
+import { type Focus, unreadFor } from '../../analysis/excerpt.ts';
+import { type Settings, Snapshot, type Subject } from '../../analysis/snapshot.ts';
+import { serviceNames } from '../../core/events/event.ts';
+import { token } from '../../core/events/subject.ts';
 import { type Readable, readLatest, readToEnd } from './read.ts';
 import { MAX_ROWS } from './rows.ts';
 
@@ -22,7 +24,6 @@ export interface Shortcut {
 }
 
 interface Wanted {
-  readonly streams: readonly ServiceName[];
   readonly settings: Settings;
   /** The EgressIPs that were asked about. */
   readonly names?: readonly string[] | undefined;
@@ -36,7 +37,7 @@ export async function readSnapshot(
   wanted: Wanted,
   signal: AbortSignal,
 ): Promise<Snapshot> {
-  const { streams, settings, names: asked = [], amend } = wanted;
+  const { settings, names: asked = [], amend } = wanted;
   const ofWatcher = Promise.withResolvers<readonly string[] | undefined>();
   let found: Promise<readonly string[] | undefined> | undefined;
   let short: readonly string[] | undefined;
@@ -51,7 +52,7 @@ export async function readSnapshot(
     return names;
   };
   const events: Read[] = [];
-  const last = { streams, from: 'last-per-subject', egressIPs } as const;
+  const last = { streams: serviceNames, from: 'last-per-subject', egressIPs } as const;
   for await (const read of readToEnd(log, last, signal)) events.push(read);
   const snapshot = new Snapshot(settings, (await amend?.(events)) ?? events);
   if (short === undefined) return snapshot;
@@ -88,9 +89,20 @@ export function readAboutNodes(
   signal: AbortSignal,
   assigner?: CopyStatus,
 ): Promise<Snapshot> {
-  const streams = ['watcher', 'assigner', 'aws-sync', 'bgp'] as const;
-  const amend: Wanted['amend'] = async (events) =>
-    events.concat(await readLatest(log, ['publisher'], signal, 'node.*'));
-  const shortcut = { assigner, outcomes: [] };
-  return readSnapshot(log, { streams, settings, shortcut, amend }, signal);
+  return readSnapshot(log, { settings, shortcut: { assigner, outcomes: [] } }, signal);
+}
+
+/** Adds to an excerpt all that a question about a namespace needs. */
+export async function readExcerpt(
+  log: Readable,
+  snapshot: Snapshot,
+  focus: Focus,
+  signal: AbortSignal,
+): Promise<void> {
+  const read = async (subject: Subject): Promise<void> => {
+    const filter = `${subject.kind}.${subject.name === undefined ? '*' : token(subject.name)}`;
+    snapshot.addRead(subject, await readLatest(log, serviceNames, signal, filter));
+  };
+  for (let next = unreadFor(snapshot, focus); next.length > 0; next = unreadFor(snapshot, focus))
+    await Promise.all(next.map(read));
 }

@@ -49,7 +49,7 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
     withoutOldPods(events, (await known) ?? { all: [] });
   const shortcut = shortcutOf(known, answered.promise, ask, terminal);
   const [reading, asked] = await Promise.allSettled([
-    readSnapshot(log, { ...ask, streams: serviceNames, shortcut, amend }, terminal.signal),
+    readSnapshot(log, { ...ask, shortcut, amend }, terminal.signal),
     answers,
   ]);
   if (reading.status === 'rejected') {

@@ -6,6 +6,7 @@ import {
   headlineOf,
   type Problem,
   type Topic,
+  unprobedVerdict,
 } from '../../analysis/problems.ts';
 import type { AddressReport } from '../../analysis/status.ts';
 import { isMismatch } from '../../core/events/mismatch.ts';
@@ -56,8 +57,7 @@ function snapshotLines(
   note: string,
   lines: readonly SummaryLine[],
 ): readonly SummaryLine[] {
-  const headline = headlineOf(problems);
-  const verdict = fine ? `no problem found${headline && `; ${headline}`}` : headline;
+  const verdict = fine ? unprobedVerdict(problems) : headlineOf(problems);
   return [
     { topic: 'VERDICT', text: verdict, state: fine ? 'neutral' : 'problem' },
     ...warnings

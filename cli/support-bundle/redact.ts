@@ -11,13 +11,14 @@ import {
 } from '../../core/annotations.ts';
 import { settings } from '../../core/events/apis.ts';
 import { isObject } from '../../core/json.ts';
+import { LAST_APPLIED } from '../../core/annotations.ts';
 
 const HIDDEN = '[redacted]';
 /** Fields and variables that contain a secret; not those that only name a Secret. */
 const secretName =
   /pass(word|wd)?$|token$|secret$|credentials?$|authorization$|(access|private)_?key/i;
 /** Servers and clients keep copies of the object here, secrets included. */
-const copies = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-configuration']);
+const copies = new Set(['managedFields', LAST_APPLIED]);
 
 /** Other annotations may contain private notes. */
 const keptAnnotations: ReadonlySet<string> = new Set([

@@ -1,7 +1,7 @@
 /** The cluster at one time, as the page shows it, and what changes from there. */
 import { isolationOf } from '../../analysis/account.ts';
 import { EgressMap } from '../../analysis/map.ts';
-import { type Health, problemsOf } from '../../analysis/problems.ts';
+import { type Health, problemsOf, unprobedVerdict } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpReportOf } from '../status/bgp.ts';
@@ -15,11 +15,11 @@ const PAUSE = 5;
 
 const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
 
-const unprobed = (found: VerdictUpdate): VerdictUpdate => ({
+const unprobed = (found: VerdictUpdate, headline: string): VerdictUpdate => ({
   ...found,
   fine: false,
   unprobed: true,
-  headline: `no problem found${found.headline && `; ${found.headline}`}`,
+  headline,
 });
 
 export class View {
@@ -43,7 +43,11 @@ export class View {
   ) {
     this.#health = health;
     this.#snapshot = new Snapshot(settings, events);
-    this.#map = new EgressMap(this.#snapshot.settings, events);
+    this.#map = new EgressMap(
+      this.#snapshot.settings,
+      events,
+      this.#snapshot.knows('cloudprivateipconfigs'),
+    );
     this.changes(atMs, true);
   }
 
@@ -103,8 +107,12 @@ export class View {
     const isDoubted = isChanged || this.#health.all?.some(({ warning }) => warning !== undefined);
     if (startMs < this.#pauseEndMs)
       return last.fine && (isDoubted || this.#health.unconfirmed) ? { ...last, ...CHECKING } : last;
-    const found = verdictFor(problemsOf(this.#snapshot, atMs, this.#health), atMs);
-    const verdict = found.fine && !this.#snapshot.knows('probes') ? unprobed(found) : found;
+    const problems = problemsOf(this.#snapshot, atMs, this.#health);
+    const found = verdictFor(problems, atMs);
+    const verdict =
+      found.fine && !this.#snapshot.knows('probes')
+        ? unprobed(found, unprobedVerdict(problems))
+        : found;
     const tookMs = performance.now() - startMs;
     const { nodes, egressIPs } = this.#map.all;
     const isLarge = nodes.length + egressIPs.length > FEW_OBJECTS;

@@ -8,7 +8,7 @@ import {
   routingViews,
 } from '../../analysis/bgp.ts';
 import { aboutObject, isWell, type Problem, problemsOf } from '../../analysis/problems.ts';
-import { Snapshot } from '../../analysis/snapshot.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
 import {
   apiOfTopic,
   idOf,
@@ -23,7 +23,8 @@ import { didYouMean } from '../../core/names.ts';
 import { printable } from '../../core/sentences.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
-import { type Readable, readLatest } from '../shared/read.ts';
+import { readSnapshot } from '../shared/read-snapshot.ts';
+import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
@@ -51,8 +52,11 @@ export async function whyBgp(
   terminal: Terminal,
 ): Promise<number> {
   const { kind, name } = target;
-  const streams = ['watcher', 'aws-sync', 'bgp', 'publisher'] as const;
-  const snapshot = new Snapshot(settings, await readLatest(log, streams, terminal.signal));
+  const snapshot = await readSnapshot(
+    log,
+    { settings, shortcut: { outcomes: [] } },
+    terminal.signal,
+  );
   if (snapshot.isBgpOff) throw bgpIsOff(exit.notFine);
   const view = isRoutingTopic(kind)
     ? routingNamed(snapshot, target)

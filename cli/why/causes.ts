@@ -1,6 +1,7 @@
 /** Follows an event back through the log to the events that caused it. */
 import type { Cause, ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { topicOf } from '../../core/events/subject.ts';
+import { takesNodeDown } from '../../core/node-conditions.ts';
 import { type Readable, readAt, readToEnd } from '../shared/read.ts';
 import { SKEW_MS } from '../shared/time.ts';
 
@@ -55,16 +56,13 @@ export function triggerOf(links: readonly Link[], previous: string): StoredEvent
     .slice(1, end < 0 ? undefined : end)
     .flatMap(({ stored }) => (stored?.stream === 'watcher' ? stored : []));
   const about = direct.filter((fact) => isAbout(fact, previous) && !isSideEffect(fact));
-  return about.find(takesDown) ?? about.at(-1) ?? direct.findLast(changesSpec);
+  return (
+    about.find(({ event }) => takesNodeDown(event)) ?? about.at(-1) ?? direct.findLast(changesSpec)
+  );
 }
 
 /** Probes end because the node is not ready, gone, or not selected. */
 const isSideEffect = ({ event }: StoredEvent): boolean => event.kind === 'ReachabilityForgotten';
-
-const takesDown = ({ event }: StoredEvent): boolean =>
-  event.kind === 'NodeDeleted' ||
-  (event.kind === 'NodeObserved' && !event.node.ready) ||
-  (event.kind === 'ReachabilityObserved' && !event.reachable);
 
 /** Whether the event is about this node or its probes. */
 export function isAbout({ event }: StoredEvent, node: string): boolean {

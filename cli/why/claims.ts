@@ -1,7 +1,7 @@
 /** `sluice why` about a claim, a range, or an address that a range holds. */
 import { addressStatuses } from '../../analysis/account.ts';
 import { aboutEgressIPs, isWell, problemRecord, problemsOf } from '../../analysis/problems.ts';
-import { Snapshot } from '../../analysis/snapshot.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
 import {
   CLAIMS_OFF,
   claimTitle,
@@ -17,7 +17,8 @@ import { didYouMean } from '../../core/names.ts';
 import { moment, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { addressIn, type ObjectName } from '../shared/object-name.ts';
-import { type Readable, readLatest } from '../shared/read.ts';
+import { readSnapshot } from '../shared/read-snapshot.ts';
+import type { Readable } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { conditionTable } from './bgp.ts';
 import { causesOf, MAX_CAUSES } from './causes.ts';
@@ -39,8 +40,7 @@ export async function whyClaim(
   { output, settings }: WhyAsk,
   terminal: Terminal,
 ): Promise<number> {
-  const events = await readLatest(log, ['watcher', 'assigner', 'publisher'], terminal.signal);
-  const snapshot = new Snapshot(settings, events);
+  const snapshot = await readSnapshot(log, { settings, shortcut: {} }, terminal.signal);
   const kind = target.kind === 'egressipclaim' ? 'egressipclaim' : 'egressiprange';
   const all = problemsOf(snapshot, terminal.nowMs(), terminal);
   const egressIP = kind === 'egressipclaim' ? egressIPNameOf(claimOfKey(target.name)) : '';

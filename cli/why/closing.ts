@@ -1,6 +1,11 @@
 /** The end of an answer: the faults that its other parts do not show, or where to look next. */
 import { checksText, type NextSteps, stepsText } from '../../analysis/next-steps.ts';
-import { type Problem, type ProblemRecord, problemRecord } from '../../analysis/problems.ts';
+import {
+  type Problem,
+  type ProblemRecord,
+  problemRecord,
+  UNSUPPORTED_TRANSPORT,
+} from '../../analysis/problems.ts';
 import type { Finding } from '../../analysis/routed.ts';
 import { count, printable } from '../../core/sentences.ts';
 
@@ -12,8 +17,8 @@ export interface Closing {
   readonly next?: NextSteps;
 }
 
-const isShownNowhereElse = ({ pods, object }: Problem): boolean =>
-  pods !== undefined || object.startsWith('routeadvertisements/');
+const isShownNowhereElse = ({ kind, pods, object }: Problem): boolean =>
+  pods !== undefined || kind === UNSUPPORTED_TRANSPORT || object.startsWith('routeadvertisements/');
 
 export function closingOf(problems: readonly Problem[], next: NextSteps | undefined): Closing {
   const findings = problems.filter(isShownNowhereElse).map(problemRecord);

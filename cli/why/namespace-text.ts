@@ -39,6 +39,8 @@ export interface NamespaceAnswer {
   readonly overlapping: readonly string[];
   /** Those whose selectors are not on the log. */
   readonly unknown: readonly string[];
+  /** False if the source lacks that whole kind. */
+  readonly knowsEgressIPs: boolean;
   readonly nearMisses: readonly NearMiss[];
   readonly routed: RoutedNetwork | undefined;
   readonly closing: Closing;
@@ -82,6 +84,7 @@ function summaryOf(answer: NamespaceAnswer): string {
   const who = pod ? `Pod ${namespace.name}/${pod.name}` : `Namespace ${namespace.name}`;
   if (pod !== undefined && pod.skipped !== '')
     return `${who} uses no egress IP: ${skips[pod.skipped]}.`;
+  if (!answer.knowsEgressIPs) return `${who} may have an egress IP: the EgressIPs are unknown.`;
   const doubt =
     unknown.length === 0
       ? ''

@@ -2,9 +2,16 @@
  * `sluice why pod/…` and `namespace/…`: the EgressIP, address and node. It reads only the subjects
  * that it needs, because people ask this first.
  */
-import { addressStatuses, unconfirmedOf } from '../../analysis/account.ts';
+import { unconfirmedOf } from '../../analysis/account.ts';
+import { withRelated } from '../../analysis/excerpt.ts';
 import { nextStepsOf } from '../../analysis/next-steps.ts';
-import { aboutEgressIPs, isWell, type Problem, problemsOf } from '../../analysis/problems.ts';
+import {
+  aboutEgressIPs,
+  isWell,
+  type Problem,
+  problemsOf,
+  UNSUPPORTED_TRANSPORT,
+} from '../../analysis/problems.ts';
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import {
@@ -27,17 +34,18 @@ import { PRIMARY_UDN } from '../../core/annotations.ts';
 import { egressIPNameOf } from '../../core/events/claims.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Namespace } from '../../core/events/selection.ts';
-import { isToken, token, topicOf } from '../../core/events/subject.ts';
+import { isToken, token } from '../../core/events/subject.ts';
 import { didYouMean } from '../../core/names.ts';
 import { namespaceAdvice } from '../shared/direct/advice.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { readExcerpt } from '../shared/read-snapshot.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { closingOf } from './closing.ts';
 import { type NamespaceAnswer, recordOf, type Serving, textOf } from './namespace-text.ts';
 import type { Pod } from './pod.ts';
 import type { WhyAsk } from './question.ts';
-import { hasNoProblem, readRoutedNetwork } from './routed.ts';
+import { hasNoProblem, routedNetworkOf } from './routed.ts';
 import type { Answer } from './text.ts';
 
 /** How many EgressIPs are explained without `all`, and how many addresses of each. */
@@ -60,14 +68,11 @@ export async function whyNamespace(
   return answer.fine ? exit.fine : exit.notFine;
 }
 
-async function readFacts(
+const readFacts = (
   log: Readable,
-  filters: readonly string[],
+  filter: string,
   signal: AbortSignal,
-): Promise<readonly StoredEvent[]> {
-  const reads = filters.map((filter) => readLatest(log, ['watcher'], signal, filter));
-  return (await Promise.all(reads)).flat();
-}
+): Promise<readonly StoredEvent[]> => readLatest(log, ['watcher'], signal, filter);
 
 async function answerOf(
   log: Readable,
@@ -75,23 +80,29 @@ async function answerOf(
   ask: WhyAsk,
   terminal: Terminal,
 ): Promise<NamespaceAnswer & { readonly knowsProbes: boolean }> {
-  const ownNode = [ask.pod?.node ?? ''].filter(isToken).map((node) => `node.${token(node)}`);
-  const [general, specs] = await Promise.all([
-    readFacts(log, ['*.cluster', `namespacelabels.${token(name)}`, ...ownNode], terminal.signal),
-    readFacts(log, ['egressip.*'], terminal.signal),
+  const snapshot = Snapshot.excerpt(ask.settings);
+  const focus = { namespace: name, node: ask.pod?.node ?? '', egressIPs: [] };
+  const [specs] = await Promise.all([
+    readFacts(log, 'egressip.*', terminal.signal).then(egressIPsIn),
+    readExcerpt(log, snapshot, focus, terminal.signal),
   ]);
-  const snapshot = new Snapshot(ask.settings, general.filter(isNeededFor(name)));
   const namespace = await namespaceOf(log, snapshot, name, terminal.signal);
   const pod = ask.pod && {
     ...ask.pod,
     skipped: ask.pod.skipped || unservedNode(snapshot, ask.pod.node),
   };
-  const { matching, others, unknown } = matchesOf(egressIPsIn(specs), namespace, pod?.labels);
+  const { matching, others, unknown } = matchesOf(specs, namespace, pod?.labels);
   const shown = ask.all ? matching : matching.slice(0, MOST);
   const names = new Set(shown.map(({ egressIP }) => egressIP.name));
-  for (const fact of specs) if (names.has(topicOf(fact.event).name)) snapshot.add(fact);
-  const routed = await readRoutedNetwork(log, snapshot, { namespace, pod }, terminal.signal);
-  const history = await complete(log, snapshot, shown, terminal.signal);
+  const egressIPs = withRelated(
+    shown.map(({ egressIP }) => egressIP),
+    specs,
+  );
+  const [history] = await Promise.all([
+    historyOf(log, snapshot, names, terminal.signal),
+    readExcerpt(log, snapshot, { ...focus, egressIPs }, terminal.signal),
+  ]);
+  const routed = routedNetworkOf(snapshot, namespace, pod);
   const problems = problemsOf(snapshot, terminal.nowMs(), terminal).filter((problem) =>
     mayConcern(problem, name, pod, names),
   );
@@ -105,19 +116,26 @@ async function answerOf(
   const isSkipped = (pod?.skipped ?? '') !== '';
   const isClear = matching.length > 0 && overlapping.length + unknown.length === 0;
   const ofPods = problems.filter(({ pods }) => pods !== undefined);
+  const ofNetwork = aboutEgressIPs(problems, names).filter(
+    ({ kind }) => kind === UNSUPPORTED_TRANSPORT,
+  );
   const isSound = isWell(ofPods) && (routed === undefined || hasNoProblem(routed));
   const fine = isClear && !isSkipped && isSound && serving.every((own) => own.fine);
   const hasNext = !ask.isPast && (fine || (isSound && matching.length === 0));
   const scope = { reach: fine ? `namespace/${name}` : undefined, isRouted: Boolean(routed), pod };
   return {
     routed,
-    closing: closingOf(ofPods, hasNext ? nextStepsOf(snapshot, scope) : undefined),
+    closing: closingOf(
+      [...ofPods, ...ofNetwork],
+      hasNext ? nextStepsOf(snapshot, scope) : undefined,
+    ),
     namespace,
     pod,
     serving,
     more: matching.length - shown.length,
     overlapping,
     unknown,
+    knowsEgressIPs: snapshot.knows('components') || snapshot.rawObjects('egressips') !== undefined,
     knowsProbes: snapshot.knows('probes'),
     nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
     fine,
@@ -126,14 +144,15 @@ async function answerOf(
 
 /** A problem that names pods concerns no others. Where a name is unknown, it has the address. */
 function mayConcern(
-  { pods, egressIPs = [] }: Problem,
+  { kind, pods, egressIPs = [] }: Problem,
   namespace: string,
   pod: Pod | undefined,
   selecting: ReadonlySet<string>,
 ): boolean {
   if (pods === undefined) return true;
-  if (pod !== undefined) return pods.includes(`${namespace}/${pod.name}`);
   const isSelected = egressIPs.some((name) => selecting.has(name));
+  if (isSelected && kind.concernsAllPods) return true;
+  if (pod !== undefined) return pods.includes(`${namespace}/${pod.name}`);
   return pods.some((name) => (name.includes('/') ? name.startsWith(`${namespace}/`) : isSelected));
 }
 
@@ -143,14 +162,6 @@ function networkOf({ labels }: Namespace, pod: Pod | undefined): PodNetwork {
   const isLabelled = families.length === 0 && Object.hasOwn(labels, PRIMARY_UDN);
   return { isUserDefined: isUserDefined || isLabelled, families };
 }
-
-/** `*.cluster` also finds objects of that name. */
-const isNeededFor =
-  (namespace: string) =>
-  ({ event }: StoredEvent): boolean => {
-    const { kind, name } = topicOf(event);
-    return kind === 'namespacelabels' ? name === namespace : kind !== 'egressip';
-  };
 
 async function namespaceOf(
   log: Readable,
@@ -168,7 +179,7 @@ async function namespaceOf(
     throw new Failure(exit.unavailable, NO_NAMESPACES, 'See: sluice check');
   const [namespace] = namespacesIn(snapshot);
   if (namespace !== undefined) return namespace;
-  const all = namespacesIn(await readFacts(log, ['namespacelabels.*'], signal));
+  const all = namespacesIn(await readFacts(log, 'namespacelabels.*', signal));
   const names = all.map((one) => one.name);
   const none = snapshot.knows('components') ? 'the log has no' : 'there is no';
   throw new Failure(exit.notFine, `${none} namespace "${name}".${didYouMean(name, names)}`);
@@ -188,11 +199,11 @@ async function missesOf(
   { pod }: WhyAsk,
   { signal }: Terminal,
 ): Promise<readonly NearMiss[]> {
-  const unused = (await readFacts(log, ['selection.*'], signal)).flatMap(({ event }) =>
+  const unused = (await readFacts(log, 'selection.*', signal)).flatMap(({ event }) =>
     event.kind === 'SelectionObserved' && event.selection.unmatched ? event.selection.name : [],
   );
   const misses = nearMissesOf(others, namespace, pod?.labels, new Set(unused));
-  const waiting = (await readFacts(log, ['egressipclaim.*'], signal)).flatMap(({ event }) => {
+  const waiting = (await readFacts(log, 'egressipclaim.*', signal)).flatMap(({ event }) => {
     if (event.kind !== 'ClaimObserved' || event.claim.namespace !== namespace.name) return [];
     if (event.claim.status?.egressIP) return [];
     const because = `does not exist: see sluice why claim/${namespace.name}/${event.claim.name}`;
@@ -201,32 +212,18 @@ async function missesOf(
   return [...waiting.slice(0, MOST), ...misses];
 }
 
-/** Adds the decisions, outcomes and nodes of these EgressIPs to the snapshot. */
-async function complete(
+async function historyOf(
   log: Readable,
   snapshot: Snapshot,
-  matches: readonly Match[],
+  egressIPs: Iterable<string>,
   signal: AbortSignal,
 ): Promise<AssignmentHistory> {
   const history = new AssignmentHistory();
-  for (const { egressIP } of matches) {
-    const filter = `egressip.${token(egressIP.name)}`;
-    const from = snapshot.knows('history') ? 'all' : 'last-per-subject';
-    const past = { streams: ['assigner', 'publisher'], filter, from } as const;
-    for await (const read of readToEnd(log, past, signal)) {
-      history.add(read);
-      snapshot.add(read);
-    }
+  const from = snapshot.knows('history') ? 'all' : 'last-per-subject';
+  for (const name of egressIPs) {
+    const past = { streams: ['assigner'], filter: `egressip.${token(name)}`, from } as const;
+    for await (const read of readToEnd(log, past, signal)) history.add(read);
   }
-  const statuses = matches.flatMap(({ egressIP }) => [
-    ...addressStatuses(snapshot, egressIP.name).values(),
-  ]);
-  const nodes = new Set(statuses.flatMap(({ decided, actual }) => [decided, actual]));
-  // Why an address has no node depends on all of them.
-  const needsAll = nodes.size > 2 * MOST || statuses.some(({ decided }) => decided === '');
-  const tokens = needsAll ? ['*'] : [...nodes].filter(isToken).map(token);
-  const filters = ['mismatch.*', ...tokens.flatMap((one) => [`node.${one}`, `probe.${one}`])];
-  for (const fact of await readFacts(log, filters, signal)) snapshot.add(fact);
   return history;
 }
 

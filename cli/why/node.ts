@@ -48,8 +48,7 @@ export async function whyNode(
   const { signal, nowMs } = terminal;
   const snapshot = await readAboutNodes(log, settings, signal);
   const report = requireNode(nodeReports(snapshot), name);
-  const { node, ready, reachable } = report;
-  const histories = await nodeHistoryOf(log, [{ node, ready, reachable, matches: true }], signal);
+  const histories = await nodeHistoryOf(log, snapshot, [name], signal);
   const fact = snapshot.latest('watcher', 'node', name)?.event;
   const uid = fact?.kind === 'NodeObserved' ? fact.node.uid : '';
   const { addresses: changes } = planOf(snapshot, [{ kind: 'NodeDeleted', name, uid }], nowMs());

@@ -4,19 +4,15 @@ import { nextStepsOf } from '../../analysis/next-steps.ts';
 import {
   advertisedNetworkOf,
   advertisedNetworksWith,
-  advertisesEgressIPs,
   type Forwarding,
   type Route,
   type RoutedNetwork,
   routedNetwork,
 } from '../../analysis/routed.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
-import type { ServiceName } from '../../core/events/event.ts';
 import type { Namespace } from '../../core/events/selection.ts';
-import type { TopicKind } from '../../core/kinds.ts';
 import { list, printable } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
-import { type Readable, readLatest } from '../shared/read.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { closingOf, closingText, findingLine, paragraph } from './closing.ts';
 import type { Pod } from './pod.ts';
@@ -24,29 +20,12 @@ import type { WhyAsk } from './question.ts';
 
 const MAX_NAMED = 6;
 
-/** Adds to the snapshot what routes depend on. Most questions end after the first small read. */
-export async function readRoutedNetwork(
-  log: Readable,
+export function routedNetworkOf(
   snapshot: Snapshot,
-  { namespace, pod }: { readonly namespace: Namespace; readonly pod: Pod | undefined },
-  signal: AbortSignal,
-): Promise<RoutedNetwork | undefined> {
-  const add = async (stream: ServiceName, ...kinds: TopicKind[]): Promise<number> => {
-    const reads = kinds.map((kind) => readLatest(log, [stream], signal, `${kind}.*`));
-    const events = (await Promise.all(reads)).flat();
-    for (const stored of events) snapshot.add(stored);
-    return events.length;
-  };
-  if (pod?.skipped || (await add('watcher', 'routeadvertisements')) === 0) return undefined;
-  await add('watcher', 'kind', 'clusteruserdefinednetwork');
-  const isRouted = advertisedNetworkOf(snapshot, namespace.labels, pod?.network.name) !== undefined;
-  if (!isRouted && !advertisesEgressIPs(snapshot)) return undefined;
-  await Promise.all([
-    add('watcher', 'node', 'probe', 'frrconfiguration', 'frrpod', 'bgpsession'),
-    add('watcher', 'bgprouting', 'cudnbgprouting'),
-    add('aws-sync', 'interface'),
-  ]);
-  // The subnets of the default network come from the nodes.
+  namespace: Namespace,
+  pod: Pod | undefined,
+): RoutedNetwork | undefined {
+  if (pod?.skipped) return undefined;
   const network = advertisedNetworkOf(snapshot, namespace.labels, pod?.network.name);
   const endpoint = pod && { node: pod.node, addresses: pod.network.addresses };
   return network && routedNetwork(snapshot, network, endpoint);
@@ -56,23 +35,23 @@ export const hasNoProblem = ({ findings }: RoutedNetwork): boolean =>
   findings.every(({ severity }) => severity !== 'problem');
 
 /** The exit code, or undefined if no routed network has the address. */
-export async function whyRoutedAddress(
-  log: Readable,
+export function whyRoutedAddress(
   snapshot: Snapshot,
   address: string,
   ask: WhyAsk,
   terminal: Terminal,
-): Promise<number | undefined> {
+): number | undefined {
   const networks = advertisedNetworksWith(snapshot, address);
   if (networks.length === 0) return undefined;
-  for (const stored of await readLatest(log, ['aws-sync'], terminal.signal, 'interface.*'))
-    snapshot.add(stored);
   const all = networks.map((network) => routedNetwork(snapshot, network, { addresses: [address] }));
-  const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
+  // Without components, only the EgressIPs can be unconfirmed, and no route depends on them.
+  const unconfirmed =
+    (snapshot.knows('components') && terminal.unconfirmed) || unconfirmedOf(snapshot);
   const isFine = unconfirmed === '' && all.every(hasNoProblem);
   const closing = closingOf([], isFine ? nextStepsOf(snapshot, { isRouted: true }) : undefined);
   const doubt = unconfirmed && ` Its route is unconfirmed: ${unconfirmed}.`;
-  const summary = `${address} is no egress IP, but an address for pods.${doubt}`;
+  const other = snapshot.knows('egressips') ? 'no egress IP, but ' : '';
+  const summary = `${address} is ${other}an address for pods.${doubt}`;
   if (ask.output === 'json') {
     const records = all.map((routed) => ({ address, summary, routedNetwork: routed, ...closing }));
     writeJson(terminal, records, 2);
@@ -105,9 +84,14 @@ export function routedLines(routed: RoutedNetwork, all: boolean): readonly strin
       ? `Over ${destination}, pods on ${named(nodes)} are reached through their nodes${doubt}.`
       : `${destination} is reached through ${named(nodes)}${doubt}.`;
   };
+  const unknown =
+    routed.transport === 'EVPN'
+      ? ', because Sluice does not follow EVPN'
+      : ' without the FRRConfigurations';
   const details = [
     ...(routed.keepsAddress ? ['A pod keeps its own address where no egress IP applies.'] : []),
-    ...(routes?.map(routeLine) ?? ['Its routes are unknown without the FRRConfigurations.']),
+    ...(routed.outboundSNAT ? ['A pod leaves with the address of its node (outboundSNAT).'] : []),
+    ...(routes?.map(routeLine) ?? [`Its routes are unknown${unknown}.`]),
     ...[...Map.groupBy(forwarding, ({ state }) => state)].map(
       ([state, group]) =>
         `Forwarding of ${named(group.map(({ node }) => node))} is ${forwardingTexts[state]}.`,

@@ -51,13 +51,12 @@ export async function why(log: Readable, ask: WhyAsk, terminal: Terminal): Promi
 }
 
 async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Promise<number> {
-  const streams = ['watcher', 'assigner', 'publisher'] as const;
   const { signal } = terminal;
   const pastOf = pastsFor(log, ask.target, signal);
   // Any EgressIP may list an address.
   const assigner = addressIn(ask.target) === undefined ? terminal.assignerAnswer : undefined;
   const [names, shortcut] = [[parseObjectName(ask.target).name], { assigner, outcomes: [] }];
-  const wanted = { streams, settings: ask.settings, names, shortcut };
+  const wanted = { settings: ask.settings, names, shortcut };
   const snapshot = await readSnapshot(log, wanted, signal);
   if (isAssured(terminal.assignerAnswer, lastEventsOf(snapshot))) snapshot.markDecided();
   await refuseDeleted(log, snapshot, ask.target, terminal);
@@ -65,7 +64,7 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
   const listed = listedAddresses(snapshot);
   refuseHeld(snapshot, listed, ask.target, terminal.nowMs());
   const unlisted = unlistedAddress(listed, ask);
-  const code = unlisted && (await whyRoutedAddress(log, snapshot, unlisted, ask, terminal));
+  const code = unlisted && whyRoutedAddress(snapshot, unlisted, ask, terminal);
   if (typeof code === 'number') return code;
   const questions = questionsOf(listed, ask.target, ask.address);
   for (const { egressIP } of questions)
@@ -169,7 +168,8 @@ async function answersTo(
     const assignment = history.of(egressIP, address);
     const causes = await assignmentCauses(log, snapshot, assignment, signal);
     const explanation = explain(snapshot, egressIP, address);
-    const nodeHistory = await nodeHistoryOf(log, explanation.nodes, signal);
+    const selected = explanation.nodes.filter(({ matches }) => matches).map(({ node }) => node);
+    const nodeHistory = await nodeHistoryOf(log, snapshot, selected, signal);
     answers.push({ assignment, causes, nodeHistory, ...explanation });
   }
   return answers;

@@ -70,10 +70,12 @@ function specOf(kind: ManagedKind, name: string, spec: unknown): string {
 function clusterNetworks(spec: unknown): object {
   const clusterNetwork = property(spec, 'clusterNetwork');
   const serviceNetwork = property(spec, 'serviceNetwork');
+  const ovn = property(spec, 'defaultNetwork', 'ovnKubernetesConfig');
   return {
     ...(clusterNetwork !== undefined && { clusterNetwork }),
     ...(serviceNetwork !== undefined && { serviceNetwork }),
-    ...internalSubnets(property(spec, 'defaultNetwork', 'ovnKubernetesConfig')),
+    ...internalSubnets(ovn),
+    ...transportIn(ovn),
   };
 }
 
@@ -115,4 +117,12 @@ function withoutPasswords(value: unknown): unknown {
     key === 'password' && typeof one === 'string' ? HIDDEN : withoutPasswords(one),
   ]);
   return Object.fromEntries(entries);
+}
+
+/** The transport of the default network, in the form that a ClusterUserDefinedNetwork has. */
+function transportIn(ovn: unknown): object {
+  if (property(ovn, 'transport') !== 'NoOverlay') return {};
+  const isEnabled = property(ovn, 'noOverlayConfig', 'outboundSNAT') === 'Enabled';
+  const outboundSNAT = isEnabled ? 'Enabled' : 'Disabled';
+  return { network: { transport: 'NoOverlay', noOverlay: { outboundSNAT } } };
 }

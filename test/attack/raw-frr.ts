@@ -30,6 +30,10 @@ export const hostileRaw: Readonly<Record<string, object>> = {
   'a peer group as address': specOf(head + line('beef'), [router(['beef'])]),
   'a router in a VRF': specOf(text, [router(addresses, { vrf: 'red' })]),
   'a second router': specOf(text, [router(addresses), router([], { vrf: 'red' })]),
+  'a second router with sessions': specOf(text, [
+    router(addresses),
+    router(addresses, { vrf: 'red', imports: [{ vrf: 'default' }] }),
+  ]),
   'no neighbor': specOf(head, [router([])]),
   'no router': specOf(text, []),
 };

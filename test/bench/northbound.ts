@@ -92,7 +92,13 @@ async function writeMustGather(folder: string, nodes: number): Promise<void> {
     const end = endOf(number, numbers);
     const size = start.length + end.length;
     const pack = tar.pack();
-    pack.entry({ name: `ovnk_database_store/ovnkube-node-${number}_nbdb`, size }).write('x');
+    pack
+      .entry({
+        name: `ovnk_database_store/ovnkube-node-${number}_nbdb`,
+        size,
+        mtime: new Date(DUMPED_MS + 120_000),
+      })
+      .write('x');
     const [header] = await once(pack, 'data');
     const padded = end + '\0'.repeat(-size & 511);
     appendFileSync(

@@ -30,10 +30,12 @@ describe('the chart without a release of Helm', () => {
   afterEach(() => system?.stop());
 
   it('loses no CRD to pruning after the step of the manual', async () => {
+    // An ApplySet keeps to one namespace, so the Role for Events moves there.
     const apply = (from: string, flags = '') =>
       succeed(
         `helm template sluice ${from} -n sluice --include-crds --no-hooks \\
         --set image.repository=x,bgp.enabled=false,awsSync.enabled=false |
+        sed 's/^  namespace: default$/  namespace: sluice/' |
         KUBECTL_APPLYSET=true kubectl apply -n sluice --prune --applyset=sluice ${flags} -f -`,
       );
     const prunedIn = (out: string) => out.match(/^customresourcedefinition.* pruned/gm) ?? [];

@@ -44,6 +44,15 @@ async function run(objects: readonly object[], ...args: string[]): ReturnType<ty
 }
 
 describe('sluice convert', () => {
+  it('refuses a field that it would drop', () => {
+    const neighbors = [{ address: '10.0.0.1', remoteASN: 64_512, sourceIP: '10.0.0.9' }];
+    const groups = [{ nodeSelector: { rack: 'a' }, neighbors }];
+    const newer = beta({ platform: 'Manual', bgp: { ...bgp, peerGroups: groups } });
+    const older = alpha({ bgp: { ...bgp, availabilityZones: groups } });
+    assert.throws(() => to('v1alpha1', newer), /peerGroups.neighbors.sourceIP/);
+    assert.throws(() => to('v1beta1', older), /availabilityZones.neighbors.sourceIP/);
+  });
+
   it('keeps a label or an annotation without a value empty', () => {
     const given = alpha({ aws }, { labels: { seen: null }, annotations: { note: null } });
     const { labels, annotations } = to('v1beta1', given).metadata;

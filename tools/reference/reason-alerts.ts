@@ -70,6 +70,8 @@ const excusedReasons: Reasons = {
     'MissingReroute',
     'StalePodRules',
     'NorthboundDoubt',
+    'UnwantedRules',
+    'OverriddenReroute',
     'ForwardingOff',
     'NoGateway',
     'ReportedAsNodeAddress',
@@ -77,6 +79,7 @@ const excusedReasons: Reasons = {
   ],
   'it may be intended': [
     'NoMatchingNamespace',
+    'UnsupportedTransport',
     'OverlappingSelectors',
     'NoIPv4Neighbor',
     'NoIPv6Neighbor',

@@ -48,6 +48,9 @@ const addresses: Remedies = {
   MissingNAT: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
   MissingReroute: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
   StalePodRules: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  UnwantedRules: 'The rules of OVN contradict the status: restart `ovnkube-node` on the node.',
+  OverriddenReroute: 'An EgressService or an external route wins: select the pod only once.',
+  UnsupportedTransport: 'Use egress IPs only in networks with the default transport.',
   NorthboundDoubt: 'A change or a partial dump may explain it: run the named `ovn-nbctl` command.',
   ForwardingOff:
     'Correct the [settings of the node](../operate/troubleshooting.md#settings-of-nodes).',

@@ -1,7 +1,7 @@
 /** Keeps of the events of archives only those that one question needs. */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
-import { isAddress, isEgressIP } from '../../../analysis/why/address-periods.ts';
-import type { Sighting } from '../../../analysis/why/coverage.ts';
+import { isAddress, isEgressIP } from '../../../analysis/why.ts';
+import type { Observation } from '../../../analysis/coverage.ts';
 import type { Cause, ServiceName } from '../../../core/events/event.ts';
 import { property, textOf } from '../../../core/json.ts';
 import { exit, Failure } from '../../shared/failure.ts';
@@ -22,7 +22,7 @@ const RECENT_EVENTS = 256;
 const MAX_RECENT_LENGTH = 16_384;
 
 interface Kept {
-  readonly sighting: Sighting;
+  readonly observation: Observation;
   /** Overlapping archives have a fact several times. */
   readonly runs: Run[];
 }
@@ -105,8 +105,8 @@ export class Excerpt {
       this.#bytes += 8;
       return;
     }
-    const sighting = { object, uid, atMs, sequence, event: read?.event, knownUntilMs: atMs };
-    this.#facts.set(keyOf(line), { sighting, runs: [run] });
+    const observation = { object, uid, atMs, sequence, event: read?.event, knownUntilMs: atMs };
+    this.#facts.set(keyOf(line), { observation, runs: [run] });
     this.#bytes += read === undefined ? 2 * SMALL_BYTES : bytes;
   }
 
@@ -137,15 +137,15 @@ export class Excerpt {
   /** Call it once, after the last line. */
   finish(): AddressEvidence & { readonly log: Readable } {
     const covered = this.runs.join();
-    const sightings = [...this.#facts.values()].map(({ sighting, runs }) => ({
-      ...sighting,
-      knownUntilMs: runs.reduce((most, run) => Math.max(most, run.untilMs), sighting.atMs),
+    const observations = [...this.#facts.values()].map(({ observation, runs }) => ({
+      ...observation,
+      knownUntilMs: runs.reduce((most, run) => Math.max(most, run.untilMs), observation.atMs),
     }));
     const events = [...this.#events.values()];
     const causes = [...this.#causes].flatMap(([key, read]) => (this.#events.has(key) ? [] : read));
     const copy = new LogCopy();
     copy.load([...events, ...causes]);
-    return { covered, sightings, events, log: copy.at(Infinity) };
+    return { covered, observations, events, log: copy.at(Infinity) };
   }
 }
 

@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import { decode, encode } from '../../../adapters/nats/envelope.ts';
 import type { Read } from '../../../adapters/nats/history-reader.ts';
-import { isEgressIP } from '../../../analysis/why/address-periods.ts';
-import { type Covered, objectName } from '../../../analysis/why/coverage.ts';
+import { isEgressIP } from '../../../analysis/why.ts';
+import { type Covered, objectName } from '../../../analysis/coverage.ts';
 import { sources, whyIgnored } from '../../../core/events/accept.ts';
 import { serviceNames } from '../../../core/events/event.ts';
 import { subjectOf } from '../../../core/events/subject.ts';

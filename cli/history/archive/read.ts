@@ -1,5 +1,5 @@
 /** `sluice history --from`: answers from archives, and from the output of `tail -o json`. */
-import { gapsIn } from '../../../analysis/why/coverage.ts';
+import { gapsIn } from '../../../analysis/coverage.ts';
 import { warningLines } from '../../shared/components.ts';
 import { exit, Failure } from '../../shared/failure.ts';
 import { refuseUrl, unreadable } from '../../shared/files/input.ts';

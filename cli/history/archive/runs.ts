@@ -1,5 +1,5 @@
 /** Finds the times in which archives lack no fact, by the sequences of the watcher's events. */
-import type { Covered } from '../../../analysis/why/coverage.ts';
+import type { Covered } from '../../../analysis/coverage.ts';
 import type { ArchiveSummary, EventLine } from './format.ts';
 
 /** Events with consecutive sequences. Between two events it is empty, and `last` is lower. */

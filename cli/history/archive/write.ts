@@ -1,6 +1,6 @@
 /** `sluice tail --archive`: the history, and the state of all objects at its beginning. */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
-import type { Doubt } from '../../../analysis/why/coverage.ts';
+import type { Doubt } from '../../../analysis/coverage.ts';
 import { SKIPPED_SEQUENCES } from '../../../core/ports.ts';
 import { exit } from '../../shared/failure.ts';
 import { firstOf, type Readable } from '../../shared/read.ts';

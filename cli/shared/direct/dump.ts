@@ -1,6 +1,6 @@
 /** The objects in a dump, a must-gather or a support bundle. */
 import { listOf, property } from '../../../core/json.ts';
-import { parseTimeMs, textsOf } from '../../../core/kube-object.ts';
+import { namespaceNameOf, parseTimeMs, textsOf, writeTimesOf } from '../../../core/kube-object.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { readSelector } from '../../../core/selector.ts';
 import { count } from '../../../core/sentences.ts';
@@ -76,6 +76,7 @@ async function read(
   // A list of kubectl does not show whether names or labels have narrowed it.
   const gathered = gather?.found.get(EGRESSIP_RESOURCE) ?? [];
   const hasAllEgressIPs = isMustGather && !isDamaged && gathered.length >= objects.egressIPs.length;
+  const hasAllPods = !isDamaged && parts.some(spansNamespaces);
   const { copies, ...unread } = reader.databases.of(
     objects.nodes.map(({ metadata }) => metadata.name),
   );
@@ -89,7 +90,10 @@ async function read(
   return {
     place,
     atMs,
-    ...(copies.length > 0 && { northbound: { copies, objects, period, hasAllEgressIPs } }),
+    ...(copies.length > 0 && {
+      northbound: { copies, objects, period, hasAllEgressIPs, hasAllPods },
+    }),
+    pods: objects.pods,
     isLive: false,
     unusedKinds: [...otherKinds],
     hasGaps: gaps.length > 0,
@@ -105,6 +109,12 @@ async function read(
     },
     close: async () => {},
   };
+}
+
+/** Only `-A` gives a list with the pods of several namespaces. */
+function spansNamespaces({ form, found }: Source['parts'][number]): boolean {
+  const pods = found.get('core/pods') ?? [];
+  return form === 'list' && new Set(pods.map(({ object }) => namespaceNameOf(object))).size > 1;
 }
 
 /** Beside a must-gather, a file may add single namespaces. A list of all has kube-system. */
@@ -149,4 +159,6 @@ const lastChangeMs = ({ metadata, spec, status }: KubeObject): number =>
   listOf(property(status, 'conditions'))
     .flatMap((one) => [property(one, 'lastHeartbeatTime'), property(one, 'lastTransitionTime')])
     .concat(property(metadata, 'creationTimestamp'), property(spec, 'renewTime'))
+    // A tenant can set any time in the objects of a namespace.
+    .concat(property(metadata, 'namespace') ? [] : writeTimesOf(metadata))
     .reduce((ms: number, time) => Math.max(ms, parseTimeMs(time)), 0);

@@ -23,6 +23,8 @@ export interface Objects {
   /** The kinds in the files that no answer needs. */
   readonly unusedKinds?: readonly string[];
   readonly northbound?: NorthboundEvidence;
+  /** Only files have the pods of tenants. */
+  readonly pods?: readonly KubeObject[];
   list(collection: Collection): Promise<Listing>;
   /** Undefined = it does not exist, or is unknown. */
   get(path: string): Promise<unknown>;

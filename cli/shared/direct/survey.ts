@@ -1,4 +1,5 @@
 /** Reads what the watcher and the publisher would read, and notes what stays unknown. */
+import { describeDownSessions } from '../../../analysis/advertisements.ts';
 import { resourceKinds, routingKindsWith, wayPaths, wayShownBy } from '../../../analysis/check.ts';
 import { contains, parseAddress } from '../../../core/address.ts';
 import { REMOVED_LABEL } from '../../../core/annotations.ts';
@@ -60,7 +61,12 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
       ...resourceKinds.map((one) => one.collection),
     ].map(reader.read),
   );
-  const isRouted = routed.some((one) => one !== undefined && one.length > 0);
+  const advertises = routed.some((one) => one !== undefined && one.length > 0);
+  const onlyPeers =
+    !advertises &&
+    egressIPs === undefined &&
+    Boolean((await findFrr(objects, frrIn)).configurations?.length);
+  const isRouted = advertises || onlyPeers;
   await requireSupported(objects, nodes ?? [], egressIPs ?? []);
   if (nodes === undefined) throw reader.lacks(NODES);
   if (egressIPs === undefined && !isRouted) throw reader.lacks(EGRESSIPS);
@@ -101,6 +107,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
   const notes = [
     ...sentences,
     ...wayNotes,
+    ...(onlyPeers ? [peeringNote(reader)] : []),
     ...objects.notes,
     ...(objects.isLive ? [] : missingNodes(nodes, egressIPs ?? [])),
   ];
@@ -115,6 +122,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
       known: new Set([...reader.known, ...(wayNotes.length === 0 ? ['way'] : [])]),
       objects: reader.raw,
       northbound: objects.northbound,
+      pods: objects.pods,
       ...(frr?.isCertain && { frrNamespace: frr.namespace }),
     },
     unknown: notes,
@@ -184,6 +192,12 @@ async function readRouting(reader: Reader, given: string | undefined): Promise<F
   if (reader.unknown.has('pods') && states?.includes('Established'))
     reader.lists.delete(collection);
   return frr;
+}
+
+function peeringNote({ raw }: Reader): string {
+  const down = describeDownSessions(raw.get(kinds.BGPSessionState.plural) ?? []);
+  const sessions = down.length === 0 ? '' : `; sessions that are down: ${list(down)}`;
+  return `no RouteAdvertisements was found to advertise a pod network${sessions}`;
 }
 
 /** NodeNetworkStates are large, and matter only for an address outside the primary network. */

@@ -25,7 +25,15 @@ export interface Manifest<Kind extends KindName = KindName> {
   readonly path: Path;
 }
 
+export interface OtherObject {
+  readonly kind: string;
+  readonly apiVersion: string;
+  readonly object: JsonObject;
+}
+
 export class ObjectReader<Kind extends KindName> {
+  /** The objects of other kinds. */
+  readonly others: OtherObject[] = [];
   readonly #kinds: readonly Kind[];
   readonly #isRehearsal: boolean;
   readonly #skipped: string[] = [];
@@ -90,6 +98,7 @@ export class ObjectReader<Kind extends KindName> {
     if (kind === undefined) {
       if (!/^[a-z][-a-z\d]*$/i.test(given)) fail(`"${cut(given, 60)}" is not a kind`, 'kind');
       this.#skipped.push(cut(given, 60));
+      this.others.push({ kind: given, apiVersion, object });
       return [];
     }
     const name = textOf(property(object, 'metadata', 'name'));

@@ -3,10 +3,11 @@ import { DRAIN_FAILED, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/an
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
 import type { Node } from '../../../core/events/fact.ts';
+import type { NodeCondition } from '../../../core/node-conditions.ts';
 
 export interface LabelState {
   /** Why the node's addresses should leave it; '' = they need not. */
-  trouble: '' | 'unreachable' | 'not ready' | 'drained';
+  trouble: '' | NodeCondition | 'drained';
   /** The fact that last changed `trouble`, or has made the label due. */
   cause: Cause | undefined;
   /** When `trouble` last changed. */

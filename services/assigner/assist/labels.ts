@@ -7,6 +7,7 @@ import type { Cause } from '../../../core/events/event.ts';
 import type { Reachability } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import { describeDrain } from '../../../core/node-annotations.ts';
+import { failureOf } from '../../../core/node-conditions.ts';
 import { conditionTexts } from '../placement/node-condition.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
@@ -89,12 +90,8 @@ export function hasLabelNews(node: NodeState): boolean {
 export const hasAssistNews = (node: NodeState): boolean =>
   hasLabelNews(node) || node.label.nextFailure !== node.label.decidedFailure;
 
-function troubleOf({ exists, ready, reachable, draining }: NodeState): LabelState['trouble'] {
-  if (!exists) return '';
-  if (!ready) return 'not ready';
-  if (reachable === false) return 'unreachable';
-  return draining ? 'drained' : '';
-}
+const troubleOf = (node: NodeState): LabelState['trouble'] =>
+  failureOf(node) ?? (node.exists && node.draining ? 'drained' : '');
 
 /** Decides on the labels. Returns when that is due again; Infinity = after the next change. */
 export function steerLabels(state: State): number {

@@ -1,6 +1,7 @@
 /** Sluice runs on the nodes that it guards: which losses would stop it, too. */
 import { ZONE } from '../../../core/annotations.ts';
 import type { InstallationPod } from '../../../core/events/fact.ts';
+import { failureOf } from '../../../core/node-conditions.ts';
 import { conditionTexts } from '../placement/node-condition.ts';
 import type { State } from '../state/state.ts';
 import type { Target } from './targets.ts';
@@ -19,9 +20,8 @@ export const needed: readonly string[] = ['watcher', 'assigner', 'publisher', 'n
 export function whyDown({ nodes }: State, name: string): string {
   if (name === '') return '';
   const node = nodes.get(name);
-  if (node?.exists !== true) return conditionTexts.gone.predicate;
-  if (!node.ready) return conditionTexts['not ready'].predicate;
-  return node.reachable === false ? conditionTexts.unreachable.predicate : '';
+  const condition = node?.exists === true ? failureOf(node) : 'gone';
+  return condition === undefined ? '' : conditionTexts[condition].predicate;
 }
 
 /** The components that the loss of these nodes would stop. */

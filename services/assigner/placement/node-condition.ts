@@ -1,25 +1,14 @@
 /** The condition of a node as a host of egress IPs, whatever the address (rules E3, E5 and E8). */
+import { failureOf, type NodeCondition, type NodeHealth } from '../../../core/node-conditions.ts';
 
-/** The first one that applies counts. */
-export type NodeCondition =
-  | 'gone'
-  | 'excluded'
-  | 'not infrastructure-ready'
-  | 'not ready'
-  | 'unreachable'
-  | 'not probed yet'
-  | 'not answering'
-  | 'available';
+export type { NodeCondition };
 
-interface ObservedNode {
+interface ObservedNode extends NodeHealth {
   readonly exists: boolean;
   /** It matches `--no-hostsubnet-nodes`. */
   readonly excluded: boolean;
   /** Undefined while an annotation is missing or invalid. */
   readonly infrastructure: object | undefined;
-  readonly ready: boolean;
-  /** Undefined before the first probe. */
-  readonly reachable: boolean | undefined;
   /** It is reachable, but its last probe failed. */
   readonly suspect: boolean;
 }
@@ -28,9 +17,9 @@ export function conditionOf(node: ObservedNode): NodeCondition {
   if (!node.exists) return 'gone';
   if (node.excluded) return 'excluded';
   if (node.infrastructure === undefined) return 'not infrastructure-ready';
-  if (!node.ready) return 'not ready';
+  const failure = failureOf(node);
+  if (failure !== undefined) return failure;
   if (node.reachable === undefined) return 'not probed yet';
-  if (!node.reachable) return 'unreachable';
   return node.suspect ? 'not answering' : 'available';
 }
 

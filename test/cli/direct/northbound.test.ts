@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
-import { recordOf, schema, type TableRow, transactionOf } from '../../northbound/file.ts';
+import { mapOf, recordOf, schema, type TableRow, transactionOf } from '../../northbound/file.ts';
 import {
   dumpAt,
   joinAddress,
@@ -47,7 +47,8 @@ function podOn(
 ) {
   const networks = { [network]: { ip_addresses: [`${address}/24`], role: 'primary' } };
   const annotations = { 'k8s.ovn.org/pod-networks': JSON.stringify(networks) };
-  const metadata = { namespace: 'shop', name: pod.split('/')[1], annotations };
+  const [namespace, name] = pod.split('/');
+  const metadata = { namespace, name, annotations };
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { nodeName }, status: { phase } };
 }
 const pods = [podOn('n1', cart), podOn('n2', till)];
@@ -74,6 +75,7 @@ describe('the northbound databases', () => {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);
+      utimesSync(join(folder, name), 0, new Date(COPIED_MS));
     }
   }
 
@@ -103,6 +105,23 @@ describe('the northbound databases', () => {
   const laterMs = DUMPED_MS + MINUTE_MS;
   const stale = ['StaleNAT node/n1 shop/cart', 'WrongReroute node/n1 shop/cart'];
   const doubt = 'NorthboundDoubt node/n1 shop/cart';
+
+  const heir = { ...cart, pod: 'bank/safe' };
+  const labels = { app: 'till' };
+  const onlyTill = {
+    ...web,
+    spec: { egressIPs: [ADDRESS], podSelector: { matchLabels: labels }, namespaceSelector: {} },
+  };
+  const tillPod = podOn('n2', till);
+  const labelledTill = { ...tillPod, metadata: { ...tillPod.metadata, labels } };
+  const ofEgressService: TableRow = [
+    'Logical_Router_Policy',
+    { ...toHost[1], priority: 101, external_ids: mapOf({ EgressSVC: 'shop/front' }) },
+  ];
+  const renewed = { spec: { renewTime: new Date(laterMs).toISOString() } };
+  const lease = objectOf('coordination.k8s.io/v1', 'Lease', 'n1', renewed, {
+    namespace: 'kube-node-lease',
+  });
 
   const cases: readonly [
     title: string,
@@ -173,6 +192,61 @@ describe('the northbound databases', () => {
       3,
       [],
     ],
+    [
+      'only the node that keeps the reroute of a pod which is no longer selected',
+      {
+        'dump.json': dump(onlyTill, podOn('n1', cart), labelledTill),
+        'n2.db': database(2, ofTill),
+      },
+      1,
+      ['UnwantedRules node/n1 shop/cart'],
+    ],
+    [
+      'only the node that keeps the reroute of a finished pod',
+      {
+        'dump.json': dump(web, podOn('n1', cart, 'Succeeded'), podOn('n2', till)),
+        'n2.db': database(2, ofTill),
+      },
+      3,
+      ['StalePodRules node/n1 shop/cart'],
+    ],
+    [
+      'the pod that has inherited the address of a finished one',
+      {
+        'dump.json': dump(
+          web,
+          podOn('n1', cart, 'Succeeded'),
+          podOn('n2', till),
+          podOn('n1', heir),
+        ),
+      },
+      1,
+      ['UnwantedRules node/n1 shop/cart,bank/safe', 'UnwantedRules node/n2 shop/cart,bank/safe'],
+    ],
+    [
+      'the host of a secondary address that lacks its policy for a remote pod',
+      {
+        'dump.json': dump(webOn('n2', '172.20.9.1', EARLY_MS), ...pods),
+        'n2.db': database(2, [reroute(till, '10.128.2.2')]),
+      },
+      1,
+      ['MissingReroute node/n2 shop/cart'],
+    ],
+    [
+      'a reroute of higher priority',
+      { 'n1.db': database(1, [toHost, ofEgressService]) },
+      3,
+      ['OverriddenReroute node/n1 shop/cart'],
+    ],
+    [
+      'a fresh fault, if a Lease dates the dump',
+      {
+        'dump.json': dump(web, ...pods, lease),
+        'n1.db': database(1, [toHost], transactionOf(DUMPED_MS + 10_000, [], [toHost])),
+      },
+      1,
+      ['MissingReroute node/n1 shop/cart'],
+    ],
     ['nothing in a user-defined network, which has no NAT', blue, 3, []],
     [
       'only the local pod of a Layer2 network',
@@ -241,7 +315,29 @@ describe('the northbound databases', () => {
       write({ ...healthy, ...files });
       const { out, ...verdict } = await judge();
       assert.deepEqual(verdict, { code, found }, out);
+      const screen = await ask(['status', '--from', folder]);
+      assert.equal(/^VERDICT +no problem found/.test(screen.out), found.length === 0, screen.out);
     });
+
+  it('show doubts if the files have lost their times', async () => {
+    write({ ...healthy, 'n1.db': frozen(1, ofOldHost) });
+    const copied = new Date(COPIED_MS + 30 * MINUTE_MS);
+    for (const name of Object.keys(healthy)) utimesSync(join(folder, name), 0, copied);
+    assert.deepEqual((await judge()).found, [doubt, doubt]);
+  });
+
+  it('name a second owner to each pod of its address', async () => {
+    write({ ...healthy, 'n1.db': frozen(1, ofOldHost) });
+    const { code, out } = await ask(['why', 'pod/shop/till', '--from', folder]);
+    assert.match(out, /n1 has NAT .* which it does not host/);
+    assert.equal(code, 1);
+  });
+
+  it('count as checked in part without the pods', async () => {
+    write({ ...healthy, 'dump.json': dump(web) });
+    const { out } = await ask(['status', '--from', folder]);
+    assert.match(out, /^CHECKED .*a part of OVN's rules/m);
+  });
 
   it('show a doubt for a file that was copied before the others saw a move', async () => {
     write({
@@ -277,7 +373,7 @@ describe('the northbound databases', () => {
     });
 
   it('blame no pod and no node that works', async () => {
-    write({ ...healthy, 'n1.db': frozen(1, ofOldHost) });
+    write({ ...healthy, 'n1.db': frozen(1, [reroute(cart, joinAddress(1))]) });
     for (const target of ['pod/shop/till', 'node/n2']) {
       const { code, out } = await ask(['why', target, '--from', folder]);
       assert.equal(code, 3, out);

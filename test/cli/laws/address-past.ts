@@ -3,7 +3,7 @@ import type { StoredEvent } from '../../../core/events/event.ts';
 import { expiredOf, expiryMs, isOfTenant } from '../../../core/events/expiry.ts';
 import type { Fact } from '../../../core/events/fact.ts';
 import { SKIPPED_SEQUENCES } from '../../../core/ports.ts';
-import { seeded } from '../../../dev/every.ts';
+import type { seeded } from '../../../dev/every.ts';
 import { egressIP, synced, where } from '../../facts.ts';
 import { logOf } from '../stage.ts';
 import { subjectOf } from '../../../core/events/subject.ts';

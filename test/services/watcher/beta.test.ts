@@ -105,7 +105,7 @@ describe('a BGPCloudConfiguration', () => {
     ],
   ];
 
-  it('that is wrong names the field, and no cloud is called, nor for its deletion', async () => {
+  it('that is wrong names the field, and its deletion waits only for a clean-up', async () => {
     for (const [field, config] of wrong) {
       assert.ok(config.problem?.startsWith(field), `${field}: ${config.problem}`);
       const { bench } = scene();
@@ -113,7 +113,17 @@ describe('a BGPCloudConfiguration', () => {
       await bench.run(60_000);
       bench.observe(seen({ ...config, deleting: true }));
       await bench.run(1_000);
-      assert.deepEqual([bench.aws.calls(), bench.last('AwsDecided')?.released], [[], true]);
+      // In a valid place, aws-sync looks for peers to clean up.
+      const hasPlace = /localASN|Selector|annotation/.test(field);
+      const calls = bench.aws
+        .calls()
+        .filter(({ action }) => !hasPlace || !/^(Get|Describe)/.test(action));
+      // Only AWS answers here.
+      const isUnanswered = /localASN: [1-9]/.test(field);
+      assert.deepEqual(
+        [field, calls, bench.last('AwsDecided')?.released],
+        [field, [], !isUnanswered],
+      );
     }
   });
 

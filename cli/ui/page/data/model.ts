@@ -1,4 +1,5 @@
 /** What the page knows of the cluster, and how an update changes it. */
+import { hasFailed } from '../../../../core/node-conditions.ts';
 import type {
   BgpReport,
   ComponentsUpdate,
@@ -116,8 +117,7 @@ export const keyOf = (egressIP: string, address: string): string =>
 /** The objects were read once, so there is neither a present nor a past. */
 export const isSnapshot = ({ components }: Model): boolean => components.note !== undefined;
 
-export const isDown = ({ condition }: MapNode): boolean =>
-  condition === 'not ready' || condition === 'unreachable';
+export const isDown = ({ condition }: MapNode): boolean => hasFailed(condition);
 
 /** An address that has another node than before. */
 export interface Move {

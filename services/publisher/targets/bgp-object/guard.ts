@@ -79,8 +79,8 @@ export function objectionToStep(
 function isKnownRaw(spec: unknown): boolean {
   const { routers, raw } = readFrrSpec(spec);
   const [router, ...others] = routers;
-  const onlyImports = ({ vrf, neighbors }: FrrRouter): boolean =>
-    vrf !== '' && neighbors.length === 0;
+  const onlyImports = ({ vrf, imports, neighbors }: FrrRouter): boolean =>
+    vrf !== '' && imports.length > 0 && neighbors.length === 0;
   if (router?.vrf !== '' || !others.every(onlyImports)) return false;
   const { asn } = router;
   const addresses = router.neighbors.map(({ address }) => address);

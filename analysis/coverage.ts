@@ -1,6 +1,6 @@
 /** For which times the facts are known. The log and its archives are both judged by this. */
-import type { Event, StoredEvent } from '../../core/events/event.ts';
-import { topicOf } from '../../core/events/subject.ts';
+import type { Event, StoredEvent } from '../core/events/event.ts';
+import { topicOf } from '../core/events/subject.ts';
 
 /** A log is not lost and rebuilt within this time. */
 const MAX_SWAP_MS = 2_000;
@@ -60,7 +60,7 @@ export function within<One extends Span>(one: One, span: Span): readonly One[] {
 }
 
 /** A fact of the watcher. */
-export interface Sighting extends Pick<StoredEvent, 'atMs' | 'sequence'> {
+export interface Observation extends Pick<StoredEvent, 'atMs' | 'sequence'> {
   readonly object: string;
   /** '' = the object is gone. */
   readonly uid: string;
@@ -76,20 +76,23 @@ export function objectName(event: Event): string {
   return `${kind}/${name}`;
 }
 
-export function sightingOf({ event, atMs, sequence }: StoredEvent, knownUntilMs: number): Sighting {
+export function observationOf(
+  { event, atMs, sequence }: StoredEvent,
+  knownUntilMs: number,
+): Observation {
   const uid = event.kind === 'EgressIPObserved' ? event.egressIP.uid : '';
   return { object: objectName(event), uid, event, atMs, sequence, knownUntilMs };
 }
 
 /** The time in which a fact is known to have been true. */
-export interface Version extends Span, Pick<Sighting, 'uid' | 'event'> {
+export interface Version extends Span, Pick<Observation, 'uid' | 'event'> {
   /** What came after its end is not known. */
   readonly isCutOff: boolean;
 }
 
-/** The versions of each object, oldest first. The sightings may come in any order. */
-export function versionsOf(sightings: readonly Sighting[]): readonly (readonly Version[])[] {
-  return [...Map.groupBy(sightings, ({ object }) => object).values()].map((own) =>
+/** The versions of each object, oldest first. The observations may come in any order. */
+export function versionsOf(observations: readonly Observation[]): readonly (readonly Version[])[] {
+  return [...Map.groupBy(observations, ({ object }) => object).values()].map((own) =>
     own.sort(inOrder).map(({ uid, event, atMs, knownUntilMs }, index) => {
       const nextMs = own[index + 1]?.atMs ?? Infinity;
       const untilMs = Math.max(atMs, Math.min(nextMs, knownUntilMs));
@@ -99,7 +102,7 @@ export function versionsOf(sightings: readonly Sighting[]): readonly (readonly V
 }
 
 /** The clocks of two leaders differ a little, and a lost log begins its sequences again. */
-function inOrder(a: Sighting, b: Sighting): number {
+function inOrder(a: Observation, b: Observation): number {
   const isClose = Math.abs(a.atMs - b.atMs) <= MAX_SWAP_MS;
   return (isClose && a.sequence - b.sequence) || a.atMs - b.atMs;
 }

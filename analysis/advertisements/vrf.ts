@@ -1,0 +1,19 @@
+/** A route belongs to its VRF: two tenants may have the same subnet. */
+import { property, textOf } from '../../core/json.ts';
+
+/** The longest name of an interface in Linux. */
+const MAX_VRF_NAME = 15;
+
+/** frr-k8s reports the default VRF without a name. */
+export const vrfName = (vrf: string): string => (vrf === 'default' ? '' : vrf);
+
+export const routeName = (prefix: string, vrf: string): string =>
+  vrf === '' ? prefix : `${prefix} in VRF ${vrf}`;
+
+/** Whether a RouteAdvertisements with this spec may put the network there; '' = the default one. */
+export function isVrfOf(vrf: string, network: string, spec: unknown): boolean {
+  const target = textOf(property(spec, 'targetVRF'));
+  if (target !== 'auto') return vrf === vrfName(target);
+  // A longer name is replaced by a number that these objects do not have.
+  return network.length > MAX_VRF_NAME ? /^mp\d+-udn-vrf$/.test(vrf) : vrf === network;
+}

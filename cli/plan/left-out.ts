@@ -1,0 +1,90 @@
+/** The parts of the files that could change the result, but that a plan does not judge. */
+import { dirname, resolve, sep } from 'node:path';
+import { changesHandWritten, handWrittenKinds } from '../../analysis/plan.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
+import { listOf, property, textOf } from '../../core/json.ts';
+import { type Files, planned } from './file.ts';
+
+type Other = Files['others'][number];
+
+const watched: readonly string[] = [...planned, ...handWrittenKinds];
+const inText = new RegExp(`\\bkind"?: *["']?(${watched.join('|')})\\b`);
+
+/** These fields of a kustomization leave our kinds as they are. */
+const harmless: ReadonlySet<string> = new Set([
+  'apiVersion',
+  'kind',
+  'metadata',
+  'resources',
+  'images',
+  'replicas',
+  'configMapGenerator',
+  'secretGenerator',
+  'generatorOptions',
+  'sortOptions',
+]);
+
+/** A sentence each. `read` are the names of the files. */
+export function leftOut(
+  snapshot: Snapshot,
+  { others }: Files,
+  read: readonly string[],
+): readonly string[] {
+  const paths = read.map((file) => resolve(file));
+  return others.flatMap((other) => {
+    const title = `${other.kind} in ${other.file} is left out`;
+    if (changesHandWritten(snapshot, other.kind, other.object))
+      return `${title}: a plan cannot judge hand-written BGP`;
+    const command = renderingOf(other, paths);
+    return command === undefined ? [] : `${title}; ${command}`;
+  });
+}
+
+/** The name of a file as one word for a shell. */
+const quoted = (path: string): string =>
+  /^[\w./][\w./-]*$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
+
+/** How to get the objects that this one stands for; undefined = none of them is ours. */
+function renderingOf(other: Other, paths: readonly string[]): string | undefined {
+  const { kind, apiVersion, object, file } = other;
+  const render = (command: string): string => `render it: ${command} | sluice plan -f -`;
+  if (apiVersion.startsWith('kustomize.config.k8s.io/'))
+    return isPlain(other, paths) ? undefined : render(`kubectl kustomize ${quoted(dirname(file))}`);
+  if (apiVersion.startsWith('kustomize.toolkit.fluxcd.io/')) {
+    const alters = ['patches', 'postBuild', 'components'].some((key) =>
+      property(object, 'spec', key),
+    );
+    return alters ? render('flux build kustomization NAME --path FOLDER') : undefined;
+  }
+  const { metadata: _, ...content } = object;
+  if (!wrapsOurs(Object.values(content))) return undefined;
+  if (kind === 'Template') return render(`oc process --local -f ${quoted(file)}`);
+  if (apiVersion.startsWith('policy.open-cluster-management.io/'))
+    return 'render it with policytools template-resolver, and plan each objectDefinition';
+  return 'render the objects that it contains, and plan those';
+}
+
+/** Whether a kustomization only lists files that were read. */
+function isPlain({ object, file }: Other, paths: readonly string[]): boolean {
+  const isRead = (resource: unknown): boolean => {
+    const wanted = resolve(dirname(file), textOf(resource));
+    return paths.some((path) => path === wanted || path.startsWith(wanted + sep));
+  };
+  return (
+    Object.keys(object).every((key) => harmless.has(key)) &&
+    listOf(object['resources']).every(isRead)
+  );
+}
+
+/** A reference has a kind too, but no content. Aliases of YAML may repeat a value many times. */
+function wrapsOurs(values: readonly unknown[]): boolean {
+  const seen = new Set(values);
+  for (const value of seen) {
+    if (typeof value === 'string' && inText.test(value) && value.includes('metadata')) return true;
+    if (typeof value !== 'object' || value === null) continue;
+    const hasContent = ['metadata', 'spec', 'data'].some((key) => key in value);
+    if (hasContent && watched.includes(textOf(property(value, 'kind')))) return true;
+    for (const inner of Object.values(value)) seen.add(inner);
+  }
+  return false;
+}
