@@ -38,6 +38,6 @@ export function ignoredSelectors(
   const cause =
     `${BUILT_IN} ${ignores} the egressNodeSelector of ${list(egressIPs)}, ` +
     'so any node with the egress label may be chosen';
-  const remedy = 'use pools or a takeover if the selector must hold (docs/guide/pools.md)';
+  const remedy = 'use pools or a takeover if the selector must hold (docs/guide/node-selector.md)';
   return [{ kind, object: `egressip/${egressIPs[0]}`, egressIPs, cause, remedy }];
 }

@@ -174,7 +174,6 @@ export type AwsDecision =
   | ({ readonly kind: 'PeerIntended'; readonly because: string } & PeerChange)
   | ({ readonly kind: 'InterfaceIntended'; readonly because: string } & InterfaceChange);
 
-/** The result of a call that changes something. */
 /** The failures of one change since it last succeeded. */
 export interface Streak {
   readonly failures: number;
@@ -184,6 +183,7 @@ export interface Streak {
   readonly isReported: boolean;
 }
 
+/** The result of a call that changes something. */
 export interface CallResult {
   /** `gone`: the resource does not exist. `unknown`: the change may have been made. */
   readonly result: 'done' | 'gone' | 'refused' | 'unknown';

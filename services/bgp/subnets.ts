@@ -1,6 +1,6 @@
 /**
  * The subnets that a network may have: private and global IPv6 ones, or those that the
- * CUDNBgpConfig allows, without what the cluster or its neighbors use (`docs/guide/bgp.md`).
+ * CUDNBgpConfig allows, without what the cluster or its neighbors use (`docs/reference/bgp.md`).
  */
 import { parseAddress } from '../../core/address.ts';
 import { type BgpRouting, failureReasons } from '../../core/events/bgp.ts';

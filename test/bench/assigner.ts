@@ -1,4 +1,4 @@
-/** The assigner at scale: 10,000 EgressIPs with 20,000 addresses on 5,000 nodes (goal P3). */
+/** The assigner at scale: 10,000 EgressIPs with 20,000 addresses on 5,000 nodes. */
 import { execFileSync } from 'node:child_process';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { openClock } from '../../adapters/clock.ts';

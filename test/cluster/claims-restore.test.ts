@@ -23,7 +23,7 @@ import { assignable, Site } from './beside-site.ts';
 import { patientProbes } from './beside-steps.ts';
 import { addLongHolds } from './tenants.ts';
 
-const guide = readFileSync(new URL('../../docs/guide/claims.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../docs/operate/claims-backup.md', import.meta.url), 'utf8');
 
 describe('a restore by the guide', function () {
   this.timeout(180_000);

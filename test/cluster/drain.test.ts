@@ -1,4 +1,4 @@
-/** The commands for a drain in docs/guide/egress-ip.md, run as people copy them. */
+/** The commands for a drain in docs/reference/egress-ips.md, run as people copy them. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,9 +20,9 @@ import {
 
 const ADDRESSES = ['10.0.9.1', '10.0.9.2'];
 
-/** The commands under "Draining a node", as people copy them. */
+/** The commands under "Drains", as people copy them. */
 function documented(): string {
-  const text = readFileSync(join(repository, 'docs/guide/egress-ip.md'), 'utf8');
+  const text = readFileSync(join(repository, 'docs/reference/egress-ips.md'), 'utf8');
   const [, block = ''] = /Without `sluice`.*:\n+```sh\n([^`]+)```/.exec(text) ?? [];
   assert.ok(block.includes('kubectl drain worker-3'), 'the guide has a block of commands');
   return block;

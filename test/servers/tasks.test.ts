@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import type { FrrSpec } from '../../dev/emulators/frrk8s/objects.ts';
-import { documented, documentedBlock } from '../e2e/documented.ts';
+import { documented } from '../e2e/documented.ts';
 import { SHELL, UpSession } from './dev/up-session.ts';
 
 describe('a task of the manual', function () {
@@ -27,27 +27,6 @@ describe('a task of the manual', function () {
       isDeepStrictEqual(await advertisers(), nodes),
     );
   }
-
-  it('gives a tenant its own nodes', async () => {
-    up = await UpSession.open('SAMPLE=1', 'WAY=confirmed');
-    const egressIP = {
-      apiVersion: 'k8s.ovn.org/v1',
-      kind: 'EgressIP',
-      metadata: { name: 'prod-web' },
-      spec: { egressIPs: ['203.0.113.200'], namespaceSelector: {} },
-    };
-    const untilOn = (node: string): Promise<string> =>
-      up.sh(`kubectl wait egressip/prod-web --for=jsonpath='{.status.items[0].node}'=${node}`);
-    await up.sh('kubectl delete egressip --all');
-    await up.sh('kubectl label node worker-4 k8s.ovn.org/egress-assignable=');
-    await up.sh(`echo '${JSON.stringify(egressIP)}' | kubectl apply -f -`);
-    await untilOn('worker-4');
-
-    await up.sh(`${SHELL}\n${documentedBlock('docs/guide/egress-ip.md', 'egress-pool=dmz')}`);
-
-    await untilOn('worker-1');
-    assert.equal(await up.end(), 0, up.errors);
-  });
 
   it('drains a BGP router before its reboot, and brings its routes back', async () => {
     up = await UpSession.open('SAMPLE=1', 'WAY=assist', 'PLAY=frr-k8s,ovn-kubernetes');

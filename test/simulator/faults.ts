@@ -1,4 +1,4 @@
-/** The kinds of faults, and the mix of them that one seed draws (goal A4 of the design). */
+/** The kinds of faults, and the mix of them that one seed draws. */
 import { type Draw, draw } from './draw.ts';
 import { Points } from './points.ts';
 

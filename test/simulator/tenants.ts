@@ -120,7 +120,7 @@ export class Tenants {
     if (scheduler.nowMs < this.#busyMs) return;
     if (this.#oldBackup === undefined && server.list(EGRESSIPS).length > 0 && this.#isRecorded())
       this.#oldBackup = this.#backup();
-    // Holds whose range is gone are only on the log (docs/guide/claims.md).
+    // Holds whose range is gone are only on the log (docs/reference/claims.md).
     const keepsLog = !plan.steps.some(({ kind }) => /(tail|streams?) lost/.test(kind));
     const deeds: Record<string, () => unknown> = {
       'a claim was made': claim,

@@ -109,10 +109,11 @@ const seesNodePolicy: Rule = {
   verbs: ['get'],
 };
 
-/** The examples of these kinds in `docs/guide/bgp.md`. */
+/** The examples of these kinds in the manual. */
 function examples(): readonly unknown[] {
-  const text = readFileSync(join(repository, 'docs/guide/bgp.md'), 'utf8');
-  const blocks = [...text.matchAll(/^```(?:yaml)?\n(apiVersion: [\s\S]*?)^```/gm)];
+  const pages = ['docs/guide/bgp.md', 'docs/reference/bgp.md'];
+  const text = pages.map((page) => readFileSync(join(repository, page), 'utf8')).join('');
+  const blocks = [...text.matchAll(/^(apiVersion: [\s\S]*?)^(?:```|EOF)/gm)];
   const documents = blocks.flatMap(([, block = '']) => parseYamlDocuments(block));
   const kinds = new Map<string, unknown>();
   for (const { value } of documents) {

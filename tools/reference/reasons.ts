@@ -75,8 +75,8 @@ const controllers: Remedies = {
 };
 
 const claims: Remedies = {
-  ClaimNotReady: 'See the [specific reason](../guide/claims.md#when-it-is-not-ready).',
-  RangeNotReady: 'See the [specific reason](../guide/claims.md#when-it-is-not-ready).',
+  ClaimNotReady: 'See the [specific reason](claims.md#when-it-is-not-ready).',
+  RangeNotReady: 'See the [specific reason](claims.md#when-it-is-not-ready).',
   ClaimNotInRange: 'Follow the message of the condition.',
   EarlierNamespace: 'Follow the message of the condition.',
   RangeWarning: 'Follow the message of the condition.',
@@ -90,7 +90,7 @@ const routing: Remedies = {
   NotReady: 'See the specific reason below.',
   SessionDown: 'See `SessionsDown`.',
   SessionNotReported: 'See `SessionsDown`.',
-  NotAdvertised: 'Give the egress IP [a route](../guide/bgp.md#egress-ips-over-bgp).',
+  NotAdvertised: 'Give the egress IP [a route](bgp.md#egress-ips-over-bgp).',
   AdvertisementsRefused: 'Correct the selectors or `targetVRF`, as `sluice why ra/NAME` says.',
   NoNodeConfigured: 'Correct the selectors or `targetVRF`, as `sluice why ra/NAME` says.',
   SelectsMetalLB: 'Correct the selectors or `targetVRF`, as `sluice why ra/NAME` says.',

@@ -33,6 +33,17 @@ metadata:
                       "remoteASN": 64512
                     }
                   ]
+                },
+                {
+                  "nodeSelector": {
+                    "rack": "b"
+                  },
+                  "neighbors": [
+                    {
+                      "address": "203.0.113.2",
+                      "remoteASN": 64512
+                    }
+                  ]
                 }
               ]
             }

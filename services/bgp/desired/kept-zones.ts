@@ -1,6 +1,6 @@
 /**
  * A zone that loses its last router node by an edit of labels or selectors keeps its sessions for a
- * while, because such an edit is often a typo (`docs/guide/bgp.md`).
+ * while, because such an edit is often a typo (`docs/reference/bgp.md`).
  */
 import { canonicalAddress } from '../../../core/address.ts';
 import type { Labels } from '../../../core/annotations.ts';

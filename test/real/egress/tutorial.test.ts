@@ -1,14 +1,13 @@
 /**
- * The commands of docs/tutorial.md print what the page shows, in assist and with real packets. No
- * kubelet runs: the test reports the pod as Ready, and `kubectl exec` enters the pod of the lab.
+ * The commands of the tutorial, and of the guides in which a node dies, print what the pages show:
+ * in assist and with real packets. No kubelet runs: the test reports the pod as Ready, and
+ * `kubectl exec` enters the pod of the lab.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { openSystem, type System } from '../../../dev/cluster/system.ts';
-import { repository } from '../../../dev/controlplane/go-module.ts';
 import { sluiceProgram } from '../../../dev/controlplane/services.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -16,44 +15,20 @@ import { ClusterManager } from '../../../dev/emulators/built-in-controller.ts';
 import { NetworkOperator } from '../../../dev/emulators/network-operator.ts';
 import { type Lab, startLab } from '../../../dev/labs/egress/lab.ts';
 import { missingCommands } from '../../../dev/labs/namespaces.ts';
+import { documentedBlock } from '../../e2e/documented.ts';
+import { assertPrints, FAILED, stepsOf } from '../../e2e/transcript.ts';
 import { steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { describeRealEgress } from './describe.ts';
 import { playJobs } from './jobs.ts';
 
-const page = readFileSync(join(repository, 'docs/tutorial.md'), 'utf8');
-const blocks = (language: string): string[] =>
-  [...page.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)].flatMap(([, kind, text = '']) =>
-    kind === language ? [text] : [],
-  );
-
-/** The first block starts the server. Each other one has a block with its output. */
-const [serverCommand = '', ...commands] = blocks('sh');
-const outputs = blocks('text');
+const TUTORIAL = 'docs/tutorial.md';
+const serverCommand = documentedBlock(TUTORIAL, 'http.server');
 
 const POD = '/api/v1/namespaces/tutorial/pods/blue';
 const EXEC = 'kubectl -n tutorial exec blue --';
-const FAILED = 'failed with status';
 
-/** Without times, durations, counts and the widths of columns. */
-const timeless = (text: string): string =>
-  text
-    .replace(/(\d+\/\w+\/\d+ )?\d\d:\d\d:\d\d(\.\d+)?/g, 'TIME')
-    .replace(/\b(\d+(\.\d+)? ?(ms|s|m))+\b/g, 'DURATION')
-    .replace(/seen (\d+) times in \1 /, 'seen N times in N ')
-    .replace(/ +/g, ' ')
-    .trim();
-
-/** A line `…` of the page stands for any lines, except that of a failure. */
-function fits(printed: string, shown: string): boolean {
-  const lines = timeless(shown)
-    .split('\n')
-    .map((line) => (line === '…' ? '(.*\\n)*' : `${line.replace(/[^\w\s]/g, '\\$&')}\\n`));
-  const isSame = new RegExp(`^${lines.join('')}$`).test(`${timeless(printed)}\n`);
-  return isSame && !printed.includes(FAILED);
-}
-
-describeRealEgress('the tutorial', function (ground) {
+describeRealEgress('the manual', function (ground) {
   this.timeout(180_000);
   steps();
   let system: System;
@@ -137,23 +112,40 @@ describeRealEgress('the tutorial', function (ground) {
     return out;
   }
 
-  it('shows the output of each block of commands', () => {
-    assert.ok(commands.length > 5);
-    assert.equal(outputs.length, commands.length);
-  });
+  for (const [index, step] of stepsOf(TUTORIAL).entries())
+    it(`tutorial, block ${index + 1}: ${step.commands.split('\n')[0]}`, () =>
+      assertPrints(step, outputOf));
 
-  for (const [index, block] of commands.entries())
-    it(`block ${index + 1}: ${block.split('\n')[0]}`, async () => {
-      const shown = outputs[index] ?? '';
-      let printed = await outputOf(block);
-      // A person types more slowly than a change spreads, so what only reads may be repeated.
-      if (block.startsWith(EXEC) || /^sluice (status|why) /.test(block)) {
-        const waiting = { withinMs: 30_000, everyMs: 500, detail: () => `:\n${printed}` };
-        await eventually('it prints what the page shows', waiting, async () => {
-          if (!fits(printed, shown)) printed = await outputOf(block);
-          return fits(printed, shown);
-        });
+  /** The guides begin with two egress nodes that answer, and `web` on the first. */
+  async function placeWeb(): Promise<void> {
+    await lab.repair('worker-1');
+    const web = {
+      apiVersion: 'k8s.ovn.org/v1',
+      kind: 'EgressIP',
+      metadata: { name: 'web' },
+      spec: {
+        egressIPs: ['172.18.0.200'],
+        namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } },
+      },
+    };
+    const printed = await run(`
+      kubectl delete egressip --all
+      until kubectl get nodes -l k8s.ovn.org/egress-assignable | grep -q worker-1; do sleep 1; done
+      kubectl label node worker-2 k8s.ovn.org/egress-assignable-
+      echo '${JSON.stringify(web)}' | kubectl apply -f -
+      kubectl wait egressip/web --for=jsonpath='{.status.items[0].node}'=worker-1
+      kubectl label node worker-2 k8s.ovn.org/egress-assignable=
+      until sluice status | grep -q 'N+1 ok'; do sleep 1; done`);
+    assert.ok(!printed.includes(FAILED), printed);
+  }
+
+  for (const guide of ['assist', 'failover', 'event-log'])
+    it(`shows a failover in ${guide}.md`, async () => {
+      await placeWeb();
+      for (const step of stepsOf(`docs/guide/${guide}.md`)) {
+        if (step.prose.includes('`worker-1` loses power')) await lab.cut('worker-1');
+        if (step.prose.includes('`worker-1` is back')) await lab.repair('worker-1');
+        await assertPrints(step, run);
       }
-      assert.ok(fits(printed, shown), `it printed:\n${printed}`);
     });
 });

@@ -1,7 +1,7 @@
 /**
  * The history that may influence the final state: running networks stay as they are
- * (`docs/guide/bgp.md`), and valid assignments are kept (OKEP-6800). The fresh cluster starts with
- * these.
+ * (`docs/reference/bgp.md`), and valid assignments are kept (OKEP-6800). The fresh cluster starts
+ * with these.
  */
 import type { JsonObject } from '../../../core/json.ts';
 import {

@@ -124,13 +124,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a node that is not Ready keeps its addresses',
     from: 'rule E8',
     seed: 53,
-    patches: [
-      patch(
-        'services/assigner/placement/node-condition.ts',
-        "if (!node.ready) return 'not ready';",
-        '',
-      ),
-    ],
+    patches: [patch('core/node-conditions.ts', '({ ready }) => !ready', '() => false')],
   },
   {
     name: 'addresses of one EgressIP swap nodes for ever during a drain',

@@ -1,4 +1,4 @@
-/** What others have been bitten by, as far as it can be put back here (goal A11 of the design). */
+/** Known bugs of other controllers, as far as they can be put into this code. */
 import { type Mutant, patch } from './mutant.ts';
 
 export const knownMutants: readonly Mutant[] = [
