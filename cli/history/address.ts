@@ -73,11 +73,17 @@ export function unknownText({ fromMs, untilMs, object }: Unknown, atMs?: number)
   return `${what} from ${timeOf(fromMs)} until ${timeOf(untilMs)} is unknown.`;
 }
 
+function neverListedText({ address, retainedMs, unknown }: AddressHistory): string {
+  if (retainedMs === Infinity)
+    return `the owner of ${address} is not known: no event names it, and events may be missing`;
+  const finding = `no EgressIP on the log has listed ${address} since ${timeOf(retainedMs)}`;
+  const gap = unknown.find(({ untilMs }) => untilMs > retainedMs);
+  return gap === undefined ? finding : `${finding}. ${unknownText(gap)}`;
+}
+
 export function noOwner(history: AddressHistory, atMs: number | undefined): Failure {
-  const { address, retainedMs, unknown, isEverListed } = history;
-  const since = retainedMs === Infinity ? '' : ` since ${timeOf(retainedMs)}`;
-  if (atMs === undefined)
-    return new Failure(exit.notFine, `no EgressIP on the log has listed ${address}${since}`);
+  if (atMs === undefined) return new Failure(exit.notFine, neverListedText(history));
+  const { address, unknown, isEverListed } = history;
   const [gap] = unknown;
   const problem =
     gap === undefined

@@ -156,4 +156,10 @@ describe('the history of an address', () => {
     assert.match(warnings[3] ?? '', /cut cannot be read beyond line \d+/);
     await assert.rejects(answerOf([save('yaml', 'kind: Node\n')], 0), /found no event/);
   });
+
+  it('concludes nothing from an empty file', () =>
+    assert.rejects(
+      historyFrom([save('empty', '')], askAt(undefined), screenAt(0)),
+      /is not known/,
+    ));
 });
