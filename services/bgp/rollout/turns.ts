@@ -206,7 +206,9 @@ function isAtRest(state: State, zone: Judged, other: Judged): boolean {
 function markerAfter(zone: Judged, { state }: Turn): Marker | undefined {
   const [first] = zone.outdated;
   if (first !== undefined && state === 'Changing' && !hadSession(zone)) {
-    const working = zone.paths.filter(({ source }) => source === first.name);
+    // A zone whose new selector matches no node cannot get its sessions back.
+    const paths = zone.families.size === 0 ? [] : zone.paths;
+    const working = paths.filter(({ source }) => source === first.name);
     const families = [4, 6].filter((family) => working.some((path) => path.family === family));
     return { families, revision: revisionOf(first.spec) };
   }
