@@ -39,12 +39,25 @@ export async function addressOnLog(
   };
 }
 
-/** An object that went while the watcher's stream was lost has no fact about its end. */
+/** After the loss of its stream, the watcher has listed all objects again within this time. */
+const MAX_LISTING_MS = 60_000;
+
+/**
+ * An object that went while the watcher's stream was lost has no fact about its end. Its name may
+ * return much later.
+ */
 function observationsOf(facts: readonly Read[], oldest: Read | undefined): readonly Observation[] {
-  const last = new Map(facts.map((fact) => [fact.subject, fact]));
+  if (oldest === undefined) {
+    const lastMs = new Map(facts.map(({ subject, atMs }) => [subject, atMs]));
+    return facts.map((fact) => observationOf(fact, lastMs.get(fact.subject) ?? fact.atMs));
+  }
+  const isInStream = ({ sequence }: Read): boolean => sequence >= oldest.sequence;
+  const listed = facts.filter(
+    (fact) => isInStream(fact) && fact.atMs < oldest.atMs + MAX_LISTING_MS,
+  );
+  const survivors = new Set(listed.map(({ subject }) => subject));
   return facts.map((fact) => {
-    const isOrphan =
-      last.get(fact.subject) === fact && fact.sequence < (oldest?.sequence ?? Infinity);
-    return observationOf(fact, isOrphan ? (oldest ?? fact).atMs : Infinity);
+    const isFollowed = isInStream(fact) || survivors.has(fact.subject);
+    return observationOf(fact, isFollowed ? Infinity : oldest.atMs);
   });
 }

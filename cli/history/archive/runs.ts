@@ -8,6 +8,8 @@ export interface Run {
   last: number;
   fromMs: number;
   untilMs: number;
+  /** Of a baseline: the time of its newest fact. */
+  newestMs?: number;
 }
 
 const emptyRun = (before: number, atMs: number): Run => ({
@@ -46,6 +48,7 @@ export class Runs {
     const run = this.#continuedBy(line) ?? this.#begin(emptyRun(sequence, atMs));
     if (isBaseline) {
       this.#baseline.events++;
+      run.newestMs = Math.max(run.newestMs ?? 0, atMs);
       return run;
     }
     if (sequence === 1) this.#starts.push({ run, doubts: [] });
@@ -105,6 +108,8 @@ export class Runs {
 
 /** A lost log uses the same sequences again, but at other times. */
 function continues(whole: Run, run: Run): boolean {
+  // Between two archives, a new log may have reached the same sequence by chance.
+  if ((run.newestMs ?? 0) > whole.untilMs) return false;
   if (run.first === whole.last + 1) return true;
   return run.last + 1 >= whole.first && run.first <= whole.last && run.fromMs <= whole.untilMs;
 }

@@ -92,7 +92,8 @@ describe('the history of an address', () => {
 
   it('is the truth or unknown, from a log that forgets and from damaged archives', async () => {
     const outcomes = new Set<boolean>();
-    for (const seed of range(seeds(200, 10))) {
+    // In 51 a new log reaches the sequence of the lost one. In 171 a name returns after a loss.
+    for (const seed of new Set([51, 171, ...range(seeds(200, 10))])) {
       const { draw, past, archives, times } = await live(seed, true);
       const damaged = (text: string) =>
         text.replaceAll(/(?<=\n).+/g, (line) => (draw.next() < 0.02 ? line.slice(9) : line));
