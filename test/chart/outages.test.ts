@@ -3,7 +3,14 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { same } from '../../core/json.ts';
+import {
+  collections,
+  config,
+  networkOperator,
+  node as routerIn,
+} from '../../dev/cluster/bgp-objects.ts';
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
+import { applyPlatformCrds, platformKinds } from '../../dev/controlplane/crd.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { assignable, Site } from '../cluster/beside-site.ts';
 import { patientProbes } from '../cluster/beside-steps.ts';
@@ -42,6 +49,7 @@ describe('the alerts of an installation', () => {
     });
     await site.request('web', ['10.0.1.1']);
     await site.untilPlaced();
+    await applyPlatformCrds(site.api, platformKinds);
     await site.install();
     prometheus = await startPrometheus(site.chart, { ...trial, ...site.valuesOf('assist') });
   });
@@ -90,6 +98,22 @@ describe('the alerts of an installation', () => {
     await Promise.all([watching, ...leaders.map((child) => child.kill())]);
     for (const child of leaders) await child.start();
     await site.api.delete(`${egressIPs}/lost`);
+  });
+
+  it('page for a zone without a session, but not if nothing reports sessions', async () => {
+    const only = /Session/;
+    for (const object of [networkOperator, routerIn('a'), config(['a'])])
+      await site.api.apply(object);
+    const zone = 'us-east-1a bgp_router_subnet=1';
+    const summary = `Zone ${zone} has no BGP session`;
+    const alert = `SluiceZoneWithoutSession sluice critical ${zone}: ${summary}`;
+    await assertFiring([alert], { only, seconds: 0 });
+    const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+    await site.api.delete(`${crds}/bgpsessionstates.frrk8s.metallb.io`);
+    await assertFiring([], { only });
+    assert.equal((await prometheus.query('sluice_bgp_sessions_desired > 0')).length, 1);
+    await site.api.delete(`${collections.cudnbgpconfigs}/cluster`);
+    await site.api.delete(`${nodes}/a1`);
   });
 
   it('name each component that is down', async () => {
