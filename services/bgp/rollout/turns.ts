@@ -116,7 +116,12 @@ function outcomeOf(
   { needsPerson, isUnfinished }: Readonly<Record<'needsPerson' | 'isUnfinished', boolean>>,
 ): Outcome {
   const { marker, target, outdated, families } = zone;
-  if (marker === undefined || target === undefined) return 'Current';
+  if (target === undefined) return 'Current';
+  // Reports have the watcher's time, so the waits also run on bgp's own clock.
+  const written = `written/${target.name}`;
+  // A zone that gets another name has its new object before its turn.
+  if (outdated.length > 0 && target.state === 'applied') times.note(written);
+  if (marker === undefined) return 'Current';
   const isWritten = outdated.length === 0 && target.state === 'applied';
   // A stop belongs to the edit. It outlasts the last node of its zone, but not the next edit.
   if (families.size === 0 && (!isWritten || !isUnfinished || isUndo(zone))) return 'Current';
@@ -124,8 +129,6 @@ function outcomeOf(
   const settling = `settling/${target.name}`;
   // A router that goes down after the verification says nothing about the new settings.
   if (!times.has(settling)) {
-    // Reports have the watcher's time, so the waits also run on bgp's own clock.
-    const written = `written/${target.name}`;
     const isOverdue = times.isOver(written, MAX_REPORT_DELAY_MS);
     if (!hasSessionsAgain(state, zone, target, times.sinceMs(written))) {
       if (!isOverdue || isRecent(state, target)) return 'Verifying';
