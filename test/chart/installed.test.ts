@@ -108,17 +108,20 @@ describe('the installed chart', function () {
   });
 
   it('has the metrics that its alerts and its dashboard use', async () => {
-    const pages = await Promise.all(
-      [...system.components.values()].map(({ url }) => metricsOf(url)),
-    );
     const asked = ['alerts.yaml', 'dashboard.json']
       .map((file) => readFileSync(join(chart, 'files', file), 'utf8'))
       .flatMap((text) => text.match(/\b(sluice|ovnkube|process|nodejs)_[a-z0-9_]+/g) ?? []);
     assert.ok(asked.length > 25);
-    const missing = asked
-      .filter((name) => !ofOthers.test(name))
-      .filter((name) => !pages.some((page) => page.has(name)));
-    assert.deepEqual([...new Set(missing)], []);
+    let missing = [...new Set(asked)].filter((name) => !ofOthers.test(name));
+    // The streams are inspected once a minute.
+    const waiting = { withinMs: 90_000, everyMs: 1_000, detail: () => `: ${missing.join()}` };
+    await eventually('each metric is exported', waiting, async () => {
+      const pages = await Promise.all(
+        [...system.components.values()].map(({ url }) => metricsOf(url)),
+      );
+      missing = missing.filter((name) => !pages.some((page) => page.has(name)));
+      return missing.length === 0;
+    });
   });
 
   it('assigns addresses while any one of the NATS servers is down', async () => {
@@ -200,8 +203,8 @@ describe('the installed chart', function () {
   });
 });
 
-/** Metrics that exist only with BGP routing, a range or pods of Sluice; other tests check them. */
-const ofOthers = /^sluice_(bgp_sessions_|aws_|range_|stopped_if_lost$)/;
+/** These exist only with BGP routing, a range, a problem or pods of Sluice; other tests check them. */
+const ofOthers = /^sluice_(bgp_sessions_|aws_|range_|problems$|stopped_if_lost$)/;
 
 /** The names of the metrics on a page. */
 async function metricsOf(url: string): Promise<ReadonlySet<string>> {
