@@ -3,6 +3,7 @@ import { sleep } from '../../adapters/clock.ts';
 import type { Entry, HistoryPages, HistoryState } from '../../adapters/nats/history-pages.ts';
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
+import { serviceNames } from '../../core/events/event.ts';
 import { same } from '../../core/json.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import { count, list } from '../../core/sentences.ts';
@@ -33,7 +34,8 @@ export async function follow(log: Followed, ask: TailAsk, terminal: Terminal): P
   try {
     const state = await pages.state();
     const cursor = saved ?? (await startOf(pages, state, ask));
-    const times = Object.values(cursor.streams).map(({ atMs }) => atMs);
+    const ends = Object.values(cursor.streams).filter(({ sequence }) => sequence > 0);
+    const times = ends.map(({ atMs }) => atMs);
     const sinceMs = times.length > 0 ? Math.max(...times) : ask.sinceMs;
     const print = await printerOf(log, { ...ask, sinceMs }, terminal);
     await new Follower(pages, cursor, { ask, terminal, print }).run(state.last);
@@ -48,7 +50,10 @@ async function startOf(
   { created, first, last }: HistoryState,
   ask: TailAsk,
 ): Promise<Cursor> {
-  const cursorAt = (position: number): Cursor => ({ created, position, id: '', streams: {} });
+  // A history that has never had an event must begin with the first one of each component.
+  const start = { sequence: 0, atMs: Date.parse(created) || 0 };
+  const streams = last > 0 ? {} : Object.fromEntries(serviceNames.map((name) => [name, start]));
+  const cursorAt = (position: number): Cursor => ({ created, position, id: '', streams });
   if (ask.sinceMs !== undefined)
     return cursorAt(((await pages.positionAt(ask.sinceMs)) ?? last + 1) - 1);
   return cursorAt(ask.follow ? last : Math.max(0, first - 1));

@@ -104,6 +104,15 @@ describe('sluice tail with a cursor file', () => {
     assert.equal(printed.err.includes('gap'), all.length < last, printed.err);
   });
 
+  it('reports first events that a new history has missed', async () => {
+    follow();
+    await until('tail has begun', () => existsSync(cursor()));
+    await nats.ask('STREAM.PURGE.SLUICE_WATCHER', { seq: 4 });
+    last = 3;
+    await change(1);
+    await until('tail says so', () => printed.err.includes('3 events of watcher missing (1 to 3)'));
+  });
+
   it('says that the log does not answer, and goes on when it does', async () => {
     follow();
     await until('tail has begun', () => existsSync(cursor()));
