@@ -154,7 +154,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     },
     after: ['test', 'test-shipped'],
     maySkip: true,
-    seedShare: 1,
+    seedShare: 0.1,
   },
   // A new file that no other plan names is here.
   'test-scheduled': {
