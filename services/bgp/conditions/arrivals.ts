@@ -21,6 +21,7 @@ export function arrivalsOf(
     zones.flatMap((zone) => zone.sessions),
     ({ node }) => node,
   );
+  const reporting = new Set(state.sessions.values().map(({ node }) => node));
   const booting = new Set<string>();
   const connecting = new Set<string>();
   for (const node of routers) {
@@ -34,7 +35,9 @@ export function arrivalsOf(
     const isUnreported = own.every((session) => session.state === 'missing');
     // A router without sessions also loses its reports when its neighbors are edited.
     const failing = `failing/${node}`;
-    const isNew = isUnreported && !isRollingOut && !times.has(failing);
+    // An invalid config asks for no session, but the old ones go on.
+    const hasOldSessions = own.length === 0 && reporting.has(node);
+    const isNew = isUnreported && !hasOldSessions && !isRollingOut && !times.has(failing);
     if (!isNew && !times.has(down) && !times.has(up)) {
       if (own.every((session) => session.state !== 'established')) times.note(failing);
       continue;
