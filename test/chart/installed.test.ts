@@ -203,7 +203,7 @@ describe('the installed chart', function () {
   });
 });
 
-/** These exist only with BGP routing, a range, a problem or pods of Sluice; other tests check them. */
+/** These exist only with BGP, a range, a problem or pods of Sluice; other tests check them. */
 const ofOthers = /^sluice_(bgp_sessions_|aws_|range_|problems$|stopped_if_lost$)/;
 
 /** The names of the metrics on a page. */
