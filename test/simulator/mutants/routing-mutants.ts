@@ -41,12 +41,14 @@ export const routingMutants: readonly Mutant[] = [
   },
   {
     name: 'aws-sync deletes peers whose sessions FRR still needs',
+    seed: 5_000_040,
     from: 'Sluice 0.5.0',
     world: 'rollouts',
     patches: [patch('services/aws-sync/plan/deletion-check.ts', "purpose !== 'unwanted'", 'true')],
   },
   {
     name: 'the quota takes the peers of working routers',
+    seed: 5_000_256,
     from: 'Sluice 0.5.0',
     world: 'rollouts',
     needs: 'other cluster grows',
@@ -58,6 +60,7 @@ export const routingMutants: readonly Mutant[] = [
   },
   {
     name: 'a routing is Ready as long as any session exists',
+    seed: 5_000_003,
     from: 'Sluice 0.5.0',
     world: 'rollouts',
     needs: 'sessions cut',
@@ -71,6 +74,7 @@ export const routingMutants: readonly Mutant[] = [
   },
   {
     name: 'a new hold time is written to sessions that stay open',
+    seed: 5_000_018,
     from: 'Sluice: beside the real FRR',
     world: 'rollouts',
     needs: 'correct edit',
