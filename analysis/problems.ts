@@ -61,7 +61,7 @@ export function headlineOf(problems: readonly Problem[]): string {
   return [...groups].map((own) => own[0]?.kind.headline(own.length)).join(', ');
 }
 
-/** The verdict without probes. A fault or a doubt in the rules of OVN is no good news. */
+/** The verdict without probes. A fault or a doubt in the rules of OVN prevents the all-clear. */
 export function unprobedVerdict(problems: readonly Problem[]): string {
   const headline = headlineOf(problems);
   const isClear = isWell(problems) && problems.every(({ pods }) => pods === undefined);

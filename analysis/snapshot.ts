@@ -39,7 +39,7 @@ export class Snapshot {
   #bgp: BgpState | undefined = undefined;
   /** How many addresses belong to EgressIPs that were not read; undefined = all were read. */
   unread: number | undefined = undefined;
-  /** The names that were read of each kind, with '*' for all; undefined = it is no excerpt. */
+  /** The names that were read of each kind, with '*' for all; undefined = all was read. */
   #read: Map<string, Set<string>> | undefined = undefined;
   /** Undefined = the events are from the log of an installation. */
   #knowledge: Knowledge | undefined = undefined;

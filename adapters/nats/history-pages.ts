@@ -13,7 +13,7 @@ export interface Entry {
   readonly id: string;
   /** Its place in the stream of its component. */
   readonly origin: Cause | undefined;
-  /** Undefined = the message is no valid event. */
+  /** Undefined = the message is not a valid event. */
   readonly read: Read | undefined;
 }
 

@@ -79,7 +79,7 @@ class Part {
   end(untilMs: number, doubts: readonly Doubt[]): void {
     const fromMs = this.#fromMs;
     const earlier = [...this.#baseline.values()];
-    // The stream was lost before the part began, so its last events are no complete state.
+    // The stream was lost before the part began, so its last events are not a complete state.
     const isWhole = fromMs < untilMs;
     for (const read of earlier)
       writeJson(this.#terminal, { ...recordOf(read), ...(isWhole && { baseline: true }) });
