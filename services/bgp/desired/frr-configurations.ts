@@ -8,12 +8,7 @@ import { type BgpConfig, failureReasons, type ManagedObject } from '../../../cor
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { byName } from '../../../core/names.ts';
 import { withSessionsClosed } from '../../../core/routing/node-choice.ts';
-import {
-  decidedOn,
-  forWholeZone,
-  ownershipOf,
-  ownFrrConfigurations,
-} from '../../../core/routing/ownership.ts';
+import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { count, list } from '../../../core/sentences.ts';
 import {
   type ConditionResult,
@@ -79,9 +74,7 @@ export function planFrrConfigurations(
 ): FrrPlan {
   if (!state.isServed('frrconfigurations'))
     return { desired: [], result: inProgress(TYPE, FAILED, notServed(object)) };
-  // An invalid annotation is an edit without a new generation, and must end a withdrawal too.
-  const isWithdrawing = decidedZones(state).some(({ labels }) => labels[ADVERTISED] !== 'true');
-  const unchanged = isEdited || isWithdrawing ? keepRunning(state) : [];
+  const unchanged = keepRunning(state, isEdited);
   if (problem !== undefined) return { desired: unchanged, result: failed(TYPE, FAILED, problem) };
   const { groups } = moves;
   if (groups.length === 0) {
@@ -224,13 +217,24 @@ const decidedZones = (state: State): readonly DesiredObject[] =>
     .filter(({ name }) => !isDrainedName(name))
     .map(forWholeZone);
 
-/** The new spec cannot be applied yet: running objects stay, unfinished creations are cancelled. */
-function keepRunning(state: State): readonly DesiredObject[] {
-  return decidedZones(state).map(({ name }) => {
-    const because = 'the new spec cannot replace it yet';
-    const { ours } = ownershipOf(state, object, name);
-    if (ours === undefined) return deletion(state, name, because);
-    return asItIs(ours, because);
+/**
+ * The new spec cannot be applied yet. Existing objects stay, with their sessions and their routes,
+ * and unfinished creations are cancelled.
+ */
+function keepRunning(state: State, isEdited: boolean): readonly DesiredObject[] {
+  const own = ownFrrConfigurations(state);
+  // After the loss of the log, only the label shows that a zone was in its turn.
+  const forgotten = own
+    .filter(({ labels, deleting }) => labels[ROLLOUT] !== undefined && !deleting)
+    .filter(({ name }) => decidedOn(state, object, name) === undefined);
+  const zones = [...decidedZones(state), ...forgotten];
+  // An invalid annotation is an edit without a new generation, and must end a withdrawal too.
+  const isWithdrawing = zones.some(({ labels }) => labels[ADVERTISED] !== 'true');
+  if (!isEdited && !isWithdrawing) return [];
+  const because = 'the new spec cannot replace it yet';
+  return zones.map(({ name }) => {
+    const observed = own.find((other) => other.name === name);
+    return observed === undefined ? deletion(state, name, because) : asItIs(observed, because);
   });
 }
 

@@ -1,11 +1,13 @@
 /** Ready, stops and drains follow the paths of each prefix, while routers come and go. */
 import assert from 'node:assert/strict';
+import { CLOSED } from '../../../core/annotations.ts';
 import { probe } from '../../facts.ts';
 import { putNetwork, reference } from '../bgp-objects/networks.ts';
 import { givenAws } from './givens.ts';
 import {
   APPLIED,
   changeNode,
+  configIn,
   edit,
   MINUTE,
   nextHops,
@@ -131,6 +133,20 @@ describe('a rollout', () => {
       ['a', 'False RolloutStopped'],
     );
   });
+
+  for (const log of ['kept', 'lost'])
+    it(`opens a closed zone if the config becomes invalid, with the log ${log}`, async () => {
+      const cluster = await routed('ab');
+      cluster.reportsDelayed = true;
+      await edit(cluster, { holdTime: '9s' });
+      await cluster.pass(MINUTE);
+      assert.equal(zonesWith(cluster, CLOSED), 'a');
+      cluster.config({ ...configIn(cluster), holdTime: '9' });
+      if (log === 'lost') cluster.restart(cluster.log.filter(({ stream }) => stream === 'watcher'));
+      cluster.reportsDelayed = false;
+      await cluster.rest();
+      assert.deepEqual([zonesWith(cluster, CLOSED), nextHops(cluster)], ['', 'ab']);
+    });
 });
 
 describe('the prefixes on AWS', () => {
