@@ -1,6 +1,6 @@
 /** Which routers are on their way into service. For some minutes they degrade nothing. */
 import { MAX_POLL_MS } from '../../../core/rollout.ts';
-import { readyNodes } from '../../../core/routing/paths.ts';
+import { pathsOf, readyNodes } from '../../../core/routing/paths.ts';
 import type { Arrivals, State } from '../state.ts';
 import type { PendingTimes } from './condition.ts';
 import type { ZoneSessions } from './sessions.ts';
@@ -21,7 +21,7 @@ export function arrivalsOf(
     zones.flatMap((zone) => zone.sessions),
     ({ node }) => node,
   );
-  const reporting = new Set(state.sessions.values().map(({ node }) => node));
+  const withPath = new Set(pathsOf(state).map(({ node }) => node));
   const booting = new Set<string>();
   const connecting = new Set<string>();
   for (const node of routers) {
@@ -35,9 +35,7 @@ export function arrivalsOf(
     const isUnreported = own.every((session) => session.state === 'missing');
     // A router without sessions also loses its reports when its neighbors are edited.
     const failing = `failing/${node}`;
-    // An invalid config asks for no session, but the old ones go on.
-    const hasOldSessions = own.length === 0 && reporting.has(node);
-    const isNew = isUnreported && !hasOldSessions && !isRollingOut && !times.has(failing);
+    const isNew = isUnreported && !withPath.has(node) && !isRollingOut && !times.has(failing);
     if (!isNew && !times.has(down) && !times.has(up)) {
       if (own.every((session) => session.state !== 'established')) times.note(failing);
       continue;
