@@ -94,12 +94,15 @@ export class Snapshot {
 
   /** What is not known is never taken for absent. An installation reports its gaps as problems. */
   knows(need: Need): boolean {
+    const topic = need === 'namespaces' ? undefined : topicsByPlural.get(need);
+    const isUnread = topic !== undefined && this.#read?.has(topic) === false;
+    return !isUnread && this.sourceKnows(need);
+  }
+
+  /** Whether the log or the dump has it, even if none of it was read into this snapshot. */
+  sourceKnows(need: Need): boolean {
     if (need === 'northbound') return this.northbound !== undefined;
-    if (need !== 'namespaces') {
-      const topic = topicsByPlural.get(need);
-      if (topic !== undefined && this.#read?.has(topic) === false) return false;
-      return this.#knowledge?.known.has(need) ?? true;
-    }
+    if (need !== 'namespaces') return this.#knowledge?.known.has(need) ?? true;
     const event = this.latest('watcher', 'namespacelist', 'cluster')?.event;
     return event?.kind === 'NamespaceListObserved' && event.listed;
   }

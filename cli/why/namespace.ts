@@ -135,7 +135,7 @@ async function answerOf(
     more: matching.length - shown.length,
     overlapping,
     unknown,
-    knowsEgressIPs: snapshot.knows('components') || snapshot.rawObjects('egressips') !== undefined,
+    knowsEgressIPs: snapshot.sourceKnows('egressips'),
     knowsProbes: snapshot.knows('probes'),
     nearMisses: matching.length > 0 ? [] : await missesOf(log, others, namespace, ask, terminal),
     fine,
