@@ -31,13 +31,14 @@ const schema = z.object({
 export async function readCursor(file: string): Promise<Cursor | undefined> {
   const kind = await stat(file).catch(() => undefined);
   if (kind === undefined) return undefined;
-  if (!kind.isFile()) throw new Failure(exit.usage, `the cursor file ${file} is no regular file`);
+  if (!kind.isFile())
+    throw new Failure(exit.usage, `the cursor file ${file} is not a regular file`);
   const text = await readInput(resolve(file));
   if (text.trim() === '') return undefined;
   const { data } = schema.safeParse(parseJson(text));
   if (data !== undefined) return data;
   const advice = 'Name another file, or remove this one and choose the start with --since';
-  throw new Failure(exit.usage, `${file} is no cursor file of sluice tail`, advice);
+  throw new Failure(exit.usage, `${file} is not a cursor file of sluice tail`, advice);
 }
 
 /** A kill leaves the old cursor or the new one. Throws Failure 64. */

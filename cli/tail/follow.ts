@@ -170,7 +170,7 @@ class Follower {
     const { terminal, print } = this.#output;
     for (const { position, read } of entries)
       if (read === undefined)
-        terminal.err(`sluice: message ${position} of the history is no event that can be read\n`);
+        terminal.err(`sluice: message ${position} of the history is not a readable event\n`);
     for (const read of entries.flatMap((entry) => entry.read ?? []).sort(byTime)) print(read);
     await terminal.flush?.();
   }

@@ -49,13 +49,13 @@ export function parseLine(text: string): EventLine | ArchiveSummary | string {
   const record = parseJson(text);
   if (record === undefined) return 'it is damaged, or no JSON';
   if (property(record, 'archive') !== undefined)
-    return summarySchema.safeParse(record).data ?? 'it is no summary that this release can read';
+    return summarySchema.safeParse(record).data ?? 'this release cannot read this summary';
   const stream = serviceNames.find((name) => name === property(record, 'stream'));
   const sequence = Number(property(record, 'sequence'));
   const atMs = Date.parse(textOf(property(record, 'time')));
   const object = textOf(property(record, 'object'));
   if (stream === undefined || !Number.isSafeInteger(sequence) || !(atMs >= 0) || object === '')
-    return 'it is no event of Sluice';
+    return 'it is not a Sluice event';
   const kind = textOf(property(record, 'event', 'kind'));
   if (kind !== 'TooLarge' && property(sources, kind) !== stream)
     return `this release knows no such event of ${stream}`;
