@@ -77,6 +77,8 @@ class Follower {
   readonly #gaps: Gaps;
   #place: Omit<Cursor, 'streams'>;
   #stalled: readonly string[] = [];
+  /** The position at which a reader that does not follow stops. */
+  #end = 0;
 
   constructor(pages: HistoryPages, { streams, ...place }: Cursor, output: Output) {
     this.#pages = pages;
@@ -88,12 +90,13 @@ class Follower {
   /** `end` is the last position of the history at the start. */
   async run(end: number): Promise<void> {
     const { ask, terminal } = this.#output;
+    this.#end = end;
     await this.#save();
     if (ask.cursorFile === undefined) await this.#search(end);
     for (;;) {
       const entries = await this.#next();
       await this.#pass(entries);
-      if (!ask.follow && this.#place.position >= end) return;
+      if (!ask.follow && this.#place.position >= this.#end) return;
       if (entries.length >= PAGE - 1) continue;
       for (let polls = 1; !(await this.#hasMore()); polls++) {
         if (polls === CHECK_EVERY) break;
@@ -141,6 +144,7 @@ class Follower {
     if (isOther || created !== this.#place.created || last < position) {
       if (ask.cursorFile === undefined) throw new StaleWriter('the history is another one');
       terminal.err('sluice: gap: the history was replaced. Reading the new one from its start\n');
+      this.#end = last;
     } else if (first > position + 1) this.#reportRemoved(first - position - 1);
     else return true;
     this.#place = { created, position: Math.max(0, first - 1), id: '' };

@@ -47,7 +47,7 @@ export interface EventLine extends Pick<Read, 'stream' | 'sequence' | 'atMs'> {
 /** The content of a line, or why it has none. */
 export function parseLine(text: string): EventLine | ArchiveSummary | string {
   const record = parseJson(text);
-  if (record === undefined) return 'it is damaged, or no JSON';
+  if (record === undefined) return 'it is damaged, or is not JSON';
   if (property(record, 'archive') !== undefined)
     return summarySchema.safeParse(record).data ?? 'this release cannot read this summary';
   const stream = serviceNames.find((name) => name === property(record, 'stream'));

@@ -151,7 +151,7 @@ describe('the history of an address', () => {
     const { warnings = [] } = await answerOf([odd, cut], past.nowMs);
     assert.deepEqual(warnings.slice(0, 3), [
       `${odd}, line 1 is left out: it is not a Sluice event`,
-      `${odd}, line 2 is left out: it is damaged, or no JSON`,
+      `${odd}, line 2 is left out: it is damaged, or is not JSON`,
       `${odd}, line 3 is left out: it has more than 8388608 characters`,
     ]);
     assert.match(warnings[3] ?? '', /cut cannot be read beyond line \d+/);
