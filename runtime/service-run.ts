@@ -74,6 +74,8 @@ class ServiceRun<State, Input, Action> {
   readonly #actions: Actions<Input, Action>;
   /** The current cycle took more than one call of `decide`, or depended on its time. */
   #needsReplay = false;
+  /** An event has got the time of this clock since the last cycle. A replay must do the same. */
+  #hasRedated = false;
   /** When the last cycle began. */
   #cycleMs = 0;
 
@@ -157,7 +159,9 @@ class ServiceRun<State, Input, Action> {
     this.#stats.eventsRead++;
     this.#stats.processed.set(stored.stream, stored.sequence);
     this.#cycles.advance(stored.stream, stored.sequence);
-    this.#service.apply(this.#state, datedBy(stored, this.#adapters.clock.nowMs()));
+    const dated = datedBy(stored, this.#adapters.clock.nowMs());
+    this.#hasRedated ||= dated !== stored;
+    this.#service.apply(this.#state, dated);
   }
 
   /**
@@ -187,7 +191,8 @@ class ServiceRun<State, Input, Action> {
     this.#cycleMs = nowMs;
     this.#service.advanceTime(this.#state, nowMs);
     this.#cycles.begin(nowMs);
-    this.#needsReplay = false;
+    this.#needsReplay = this.#hasRedated;
+    this.#hasRedated = false;
   }
 
   /** One call of `decide`. The actions of an eager service do not wait for its events. */
