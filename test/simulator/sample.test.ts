@@ -23,6 +23,8 @@ const samples = {
   'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
   'with a second edit beside a drained zone': [5_001_575],
   'with an invalid config beside a closed zone or a lost subnet': [5_001_789, 5_001_377],
+  'with a clock that is behind by more than a minute': [196],
+  'with a router that is deleted in its turn': [211],
   'with a zone that has no nodes': [48],
   'with a hand-over that is written late': [4_000_096],
   'with a release that outlasts the first minute of its hold': [4_000_812],

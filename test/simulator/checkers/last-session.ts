@@ -110,9 +110,22 @@ const isRouter = (node: KubeObject | undefined): boolean =>
 export const isReady = (node: KubeObject): boolean =>
   statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
 
-/** The routers that keep their old peers, because no other one is Ready and undrained (ADR 75). */
+/** A router was deleted in its turn, and the config asks the administrator whether to go on. */
+function isStoppedAtDeletedRouter(state: Simulation): boolean {
+  const status = JSON.stringify(statusOf(configOf(state)));
+  const node = /a successor of (\S+) [^;]*; the rollout is stopped/.exec(status)?.[1];
+  return changedSince(
+    state,
+    NODES,
+    0,
+    ({ type, object }) => type === 'DELETED' && object.metadata.name === node,
+  );
+}
+
+/** The routers that keep old peers: the last one in service, or all after a stop (ADR 75). */
 export function heldRouters(state: Simulation): readonly string[] {
   const routers = routersOf(state);
+  if (isStoppedAtDeletedRouter(state)) return routers.map(({ metadata }) => metadata.name);
   if (routers.length === 1) return [];
   const inService = routers.filter((node) => isReady(node) && !isDrained(node));
   return routers
