@@ -110,24 +110,24 @@ const isRouter = (node: KubeObject | undefined): boolean =>
 export const isReady = (node: KubeObject): boolean =>
   statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
 
-/** A router was deleted in its turn, and the config asks the administrator whether to go on. */
-function isStoppedAtDeletedRouter(state: Simulation): boolean {
+/** The router with the new settings is deleted or NotReady, and the config reports the stop. */
+function isStoppedAtLostRouter(state: Simulation): boolean {
   const status = JSON.stringify(statusOf(configOf(state)));
-  const node = /a successor of (\S+) [^;]*; the rollout is stopped/.exec(status)?.[1];
-  return changedSince(
-    state,
-    NODES,
-    0,
-    ({ type, object }) => type === 'DELETED' && object.metadata.name === node,
-  );
+  const node = /(\S+) has a session with the new settings; the rollout is stopped/.exec(
+    status,
+  )?.[1];
+  const ready = state.server.list(NODES).filter(isReady);
+  return node !== undefined && ready.every(({ metadata }) => metadata.name !== node);
 }
 
 /** The routers that keep old peers: the last one in service, or all after a stop (ADR 75). */
 export function heldRouters(state: Simulation): readonly string[] {
   const routers = routersOf(state);
-  if (isStoppedAtDeletedRouter(state)) return routers.map(({ metadata }) => metadata.name);
+  if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);
   if (routers.length === 1) return [];
-  const inService = routers.filter((node) => isReady(node) && !isDrained(node));
+  const inService = routers
+    .filter((node) => isReady(node) && !isDrained(node))
+    .filter(({ metadata }) => state.shape.probing === 'off' || state.ports.answers(metadata.name));
   return routers
     .filter((node) => isReady(node) && inService.every((other) => other === node))
     .map(({ metadata }) => metadata.name);
