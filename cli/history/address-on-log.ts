@@ -21,22 +21,42 @@ export async function addressOnLog(
   signal: AbortSignal,
 ): Promise<AddressEvidence> {
   const retainedMs = await retainedSince(log, signal);
-  const beginning = await beginningOf(log, signal);
-  const names = [...(await ownersOf(log, address, retainedMs, signal))];
-  const filters = names.map((name) => `egressip.${token(name)}`);
-  if (names.length > 0) filters.push('namespacelabels.*', 'namespacelist.*');
-  const reads: Read[] = [];
-  for (const filter of filters)
-    for await (const read of everyEvent(log, filter, retainedMs, signal)) reads.push(read);
+  // Each round trip through a forwarded port is slow, so independent reads run side by side.
+  const [beginning, oldest, reads] = await Promise.all([
+    beginningOf(log, signal),
+    firstOf(log, 'watcher', signal),
+    readOwnersAndNamespaces(log, address, retainedMs, signal),
+  ]);
   const facts = reads.filter(({ stream }) => stream === 'watcher');
   const busy = new BusyObjects(beginning);
   for (const fact of facts) busy.add(fact);
   const own = new AddressEvents([address]);
   return {
-    observations: observationsOf(facts, await firstOf(log, 'watcher', signal)),
+    observations: observationsOf(facts, oldest),
     covered: [{ fromMs: beginning.atMs, untilMs: Infinity, doubts: busy.doubts }],
     events: reads.filter((read) => own.passes(read)),
   };
+}
+
+async function readOwnersAndNamespaces(
+  log: Readable,
+  address: string,
+  retainedMs: number,
+  signal: AbortSignal,
+): Promise<readonly Read[]> {
+  const names = [...(await ownersOf(log, address, retainedMs, signal))];
+  if (names.length === 0) return [];
+  const readEach = async (filters: readonly string[]): Promise<readonly Read[]> => {
+    const reads: Read[] = [];
+    for (const filter of filters)
+      for await (const read of everyEvent(log, filter, retainedMs, signal)) reads.push(read);
+    return reads;
+  };
+  const parts = await Promise.all([
+    readEach(names.map((name) => `egressip.${token(name)}`)),
+    readEach(['namespacelabels.*', 'namespacelist.*']),
+  ]);
+  return parts.flat();
 }
 
 /** After the loss of its stream, the watcher has listed all objects again within this time. */
