@@ -1,6 +1,6 @@
 /** Which routers are on their way into service. For some minutes they degrade nothing. */
 import { MAX_POLL_MS } from '../../../core/rollout.ts';
-import { pathsOf, readyNodes } from '../../../core/routing/paths.ts';
+import { type Path, readyNodes } from '../../../core/routing/paths.ts';
 import type { Arrivals, State } from '../state.ts';
 import type { PendingTimes } from './condition.ts';
 import type { ZoneSessions } from './sessions.ts';
@@ -10,6 +10,7 @@ const MAX_ARRIVAL_MS = 600_000;
 
 export function arrivalsOf(
   state: State,
+  paths: readonly Path[],
   routers: readonly string[],
   zones: readonly ZoneSessions[],
   times: PendingTimes,
@@ -21,7 +22,7 @@ export function arrivalsOf(
     zones.flatMap((zone) => zone.sessions),
     ({ node }) => node,
   );
-  const withPath = new Set(pathsOf(state).map(({ node }) => node));
+  const withPath = new Set(paths.map(({ node }) => node));
   const booting = new Set<string>();
   const connecting = new Set<string>();
   for (const node of routers) {

@@ -78,7 +78,7 @@ export function configConclusion(
   // Without reports, only a zone without nodes is known to have no session.
   const checked = isReported ? zones : zones.filter(({ nodes }) => nodes.length === 0);
   const routers = routerNodes(state, config, groups);
-  const arrivals = arrivalsOf(state, routers, zones, pendingTimes);
+  const arrivals = arrivalsOf(state, snapshot.paths, routers, zones, pendingTimes);
   const long = downZones(checked, arrivals, pendingTimes);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
   const frr = planFrrConfigurations(state, config, moves, {

@@ -74,20 +74,23 @@ export function planFrrConfigurations(
 ): FrrPlan {
   if (!state.isServed('frrconfigurations'))
     return { desired: [], result: inProgress(TYPE, FAILED, notServed(object)) };
-  const unchanged = keepRunning(state, isEdited);
-  if (problem !== undefined) return { desired: unchanged, result: failed(TYPE, FAILED, problem) };
+  if (problem !== undefined)
+    return { desired: keepRunning(state, isEdited), result: failed(TYPE, FAILED, problem) };
   const { groups } = moves;
   if (groups.length === 0) {
     const why =
       config.aws === undefined
         ? 'the spec names no zone'
         : `${traitsOf(config.aws.region).name} has not reported any neighbors yet`;
-    return { desired: unchanged, result: waiting(TYPE, 'WaitingForNeighbors', why) };
+    return {
+      desired: keepRunning(state, isEdited),
+      result: waiting(TYPE, 'WaitingForNeighbors', why),
+    };
   }
   const own = ownFrrConfigurations(state);
   if (!mayCreate && own.length === 0) {
     const result = waiting(TYPE, 'WaitingForFRR', 'FRR is not ready on any node');
-    return { desired: unchanged, result };
+    return { desired: keepRunning(state, isEdited), result };
   }
   const { objects, unused } = objectsOf(state, config, groups, kept);
   const edits = zoneEditsOf(state, config, objects, pendingTimes);
