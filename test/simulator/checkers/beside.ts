@@ -10,12 +10,10 @@ import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
 import { pastOf, readEgressIP, readNode, type SeenNode } from '../truth.ts';
 import { isService } from './egressips.ts';
+import { answers } from './probes.ts';
 
 const hasLabel = ({ labels }: SeenNode): boolean => Object.hasOwn(labels, ASSIGNABLE);
 const read = (object: KubeObject): SeenNode => readNode(object, false);
-
-const answers = ({ shape, ports }: Simulation, node: string): boolean =>
-  shape.probing === 'off' || ports.answers(node);
 
 /** What Sluice has done to the label in this change. */
 function steeringIn(change: Change): 'removed' | 'added' | undefined {

@@ -8,12 +8,13 @@ import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
 import { mayHost, readEgressIP, readNode, type SeenNode } from '../truth.ts';
 import { isService } from './egressips.ts';
+import { answers } from './probes.ts';
 
 const nodesOf = ({ server }: Simulation): readonly SeenNode[] =>
   server.list(NODES).map((one) => readNode(one, false));
 
-const works = ({ shape, ports }: Simulation, node: SeenNode): boolean =>
-  node.ready && node.networks.length > 0 && (shape.probing === 'off' || ports.answers(node.name));
+const works = (state: Simulation, node: SeenNode): boolean =>
+  node.ready && node.networks.length > 0 && answers(state, node.name);
 
 const isUser = (by: string): boolean => !isService(by) && !by.startsWith('built-in');
 

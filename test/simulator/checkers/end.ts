@@ -12,6 +12,7 @@ import {
   type SeenEgressIP,
   type SeenNode,
 } from '../truth.ts';
+import { answers } from './probes.ts';
 
 export const assigned = (): Checker => ({
   name: 'eventually-assigned',
@@ -55,9 +56,6 @@ function mayBeAnothers(
   );
 }
 
-const answers = (state: Simulation, { name: node }: SeenNode): boolean =>
-  state.shape.probing === 'off' || state.ports.answers(node);
-
 function wrongItems(
   state: Simulation,
   wants: SeenEgressIP,
@@ -68,7 +66,7 @@ function wrongItems(
   const wrong = wants.items.filter(({ egressIP, node }) => {
     const host = nodes.find((one) => one.name === node);
     if (host === undefined || !mayHost(host, wants, egressIP)) return true;
-    return !answers(state, host) && !isIsolated(state, nodes);
+    return !answers(state, host.name) && !isIsolated(state, nodes);
   });
   return [...together, ...wrong.map((item) => `${wants.name} has ${JSON.stringify(item)}`)];
 }
@@ -114,7 +112,7 @@ function openTo(
   const items = all.flatMap((one) => one.items);
   return nodes.filter((node) => {
     const load = items.filter((item) => item.node === node.name).length;
-    if (!mayHost(node, wants, address) || !answers(state, node)) return false;
+    if (!mayHost(node, wants, address) || !answers(state, node.name)) return false;
     if (state.shape.cloud && (node.drained || load >= node.capacity)) return false;
     return !wants.items.some((item) => item.node === node.name);
   });

@@ -18,6 +18,7 @@ import {
   statusOf,
 } from '../routing/truth.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
+import { answers } from './probes.ts';
 
 const NAME = 'anytime-last-session';
 
@@ -127,7 +128,7 @@ export function heldRouters(state: Simulation): readonly string[] {
   if (routers.length === 1) return [];
   const inService = routers
     .filter((node) => isReady(node) && !isDrained(node))
-    .filter(({ metadata }) => state.shape.probing === 'off' || state.ports.answers(metadata.name));
+    .filter(({ metadata }) => answers(state, metadata.name));
   return routers
     .filter((node) => isReady(node) && inService.every((other) => other === node))
     .map(({ metadata }) => metadata.name);
