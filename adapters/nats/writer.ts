@@ -66,16 +66,18 @@ async function appendAllEvents(
 /** The sequence of the batch's last message, however many attempts it takes. */
 async function append(writer: StreamWriter, batch: Batch, last: number): Promise<number> {
   let expected = last;
+  let rest = batch;
   for (let failures = 0; ; failures += 1) {
     await writer.connection.ready(writer.signal);
     try {
       if (failures > 0) {
-        const { base, landed } = await confirmAppend(writer, batch, expected);
-        if (landed) return base + batch.size;
-        expected = base;
+        const { end, stored } = await confirmAppend(writer, rest, expected);
+        if (stored === rest.size) return end;
+        expected = end;
+        if (stored > 0) rest = withoutFirst(rest, stored);
       }
-      const attempt = (): Promise<number> => post(writer.connection, batch, expected);
-      return await (batch.size <= hedgeLimit ? hedged(attempt) : attempt());
+      const attempt = (): Promise<number> => post(writer.connection, rest, expected);
+      return await (rest.size <= hedgeLimit ? hedged(attempt) : attempt());
     } catch (error) {
       if (!mayHaveLanded(error)) throw error;
       if (error instanceof ApiError) writer.onRefusal(error.message);
@@ -161,6 +163,12 @@ function batchOf(
   return { size: events.length, message, idOf };
 }
 
+const withoutFirst = (batch: Batch, count: number): Batch => ({
+  size: batch.size - count,
+  message: (index) => batch.message(index + count),
+  idOf: (index) => batch.idOf(index + count),
+});
+
 /** Replaces an event that the server would refuse. */
 function tooLarge({ event, causes }: NewEvent, bytes: number): NewEvent {
   const { kind: about, name } = topicOf(event);
@@ -177,28 +185,30 @@ function mayHaveLanded(error: unknown): boolean {
 }
 
 /**
- * Whether all messages were stored or none, and behind which sequence. @throws StaleWriter when
- * another writer has changed the stream.
+ * Where the stream ends, and how many messages of the batch it has. NATS stores a batch message by
+ * message, so it may report a part. The rest can be sent safely: the guard refuses it if NATS goes
+ * on. @throws StaleWriter when another writer has changed the stream.
  */
 async function confirmAppend(
   { connection, place, service }: StreamWriter,
   batch: Batch,
   base: number,
-): Promise<{ readonly base: number; readonly landed: boolean }> {
+): Promise<{ readonly end: number; readonly stored: number }> {
   const stream = streamName(place.prefix, service);
   const state = (await streamInfo(connection, stream))?.state;
   if (state === undefined) {
     await ensureStreams(connection, place);
     if (base > 0) throw new StaleWriter(`stream ${stream} was deleted`);
-    return { base, landed: false };
+    return { end: base, stored: 0 };
   }
   const { last_seq: end, messages } = state;
-  if (end === base) return { base, landed: false };
+  if (end === base) return { end, stored: 0 };
   // Nothing was known of an empty stream, and nothing was lost: it was purged, or continues.
-  if (base === 0 && messages === 0) return { base: end, landed: false };
-  if (end === base + batch.size) {
+  if (base === 0 && messages === 0) return { end, stored: 0 };
+  const stored = end - base;
+  if (stored > 0 && stored <= batch.size) {
     const top = await storedMessage(connection, stream, { seq: end });
-    if (top?.header('ce-id') === batch.idOf(batch.size - 1)) return { base, landed: true };
+    if (top?.header('ce-id') === batch.idOf(stored - 1)) return { end, stored };
   }
   throw new StaleWriter(`stream ${stream} is at ${end}, not at ${base}`);
 }
