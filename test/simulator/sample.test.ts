@@ -25,6 +25,7 @@ const samples = {
   'with an invalid config beside a closed zone or a lost subnet': [5_001_789, 5_001_377],
   'with a clock that is behind by more than a minute': [196],
   'with a router that is lost in its turn': [211, 297, 376],
+  'with a config that is deleted before it has its finalizer': [503],
   'with a zone that has no nodes': [48],
   'with a hand-over that is written late': [4_000_096],
   'with a release that outlasts the first minute of its hold': [4_000_812],

@@ -81,6 +81,12 @@ export class Draft {
     this.pending = true;
   }
 
+  /** Drops all steps. The reason comes first, because a status names few items. */
+  postpone(what: string, because: string): void {
+    const dropped = [...this.steps.splice(0), ...this.repairs.splice(0)];
+    if (dropped.length > 0) this.items.unshift({ what, state: 'pending', because });
+  }
+
   fail(what: string, because: string, untilMs = Infinity): void {
     this.items.push({ what, state: 'failed', because });
     this.at(untilMs);

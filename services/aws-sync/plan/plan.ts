@@ -1,9 +1,11 @@
 /** Plans the changes in one region: desired against observed. */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
+import { isOurFinalizer } from '../../../core/events/apis.ts';
 import type { Region } from '../discovery/region.ts';
 import { type RouterStatus, routersOf } from '../discovery/routers.ts';
 import { type Mode, missingServers } from '../discovery/scope.ts';
 import type { State } from '../state.ts';
+import { isPaused } from '../status/paused.ts';
 import { checkASN } from './asn-limits.ts';
 import { ownerOf } from './change-history.ts';
 import { DesiredPeerPlan } from './create-peers.ts';
@@ -55,6 +57,8 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   if (mode.kind !== 'keep' || mode.config.problemScope !== 'peers')
     planSourceDestChecks(state, mode, region, draft);
   if (isAssigned) reportUnreadable(state, region, draft);
+  if (awaitsFinalizer(state, mode))
+    draft.postpone('the config', 'waiting for the publisher to add its finalizer');
   draft.pending ||= mayBeUndone(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
   const steps = [...draft.steps, ...draft.repairs];
@@ -62,6 +66,13 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   const uncovered = isAssigned ? uncoveredOf(routers, desiredPeers, nodesOverCapacity) : [];
   const whole = { steps, items, pending, nextMs, desiredPeers: desiredPeers.length, ownPeers };
   return { ...whole, warnings, groups, stages, routers, uncovered, nodesOverCapacity };
+}
+
+/** A config without our finalizer can vanish at any time, and nothing would undo our changes. */
+function awaitsFinalizer(state: State, mode: Mode): boolean {
+  // In shadow mode and beside another operator, the publisher adds no finalizer.
+  if (state.settings.isShadow === true || isPaused(state)) return false;
+  return mode.kind === 'keep' && !mode.config.finalizers.some(isOurFinalizer);
 }
 
 /** Without the peers that the cloud would refuse, and those of nodes that restart first. */

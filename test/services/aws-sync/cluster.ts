@@ -10,7 +10,7 @@ import {
   type TopologySize,
 } from '../../../dev/emulators/aws/region.ts';
 import { bareNode } from '../../facts.ts';
-import { givenAws, givenConfig } from '../bgp/givens.ts';
+import { CONFIG_FINALIZER, givenAws, givenConfig } from '../bgp/givens.ts';
 import { AwsBench, type BenchOptions } from './bench.ts';
 import type { SyncBench } from './sync-bench.ts';
 
@@ -25,7 +25,8 @@ export function config(
   given: Partial<BgpConfig> = {},
 ): BgpConfig {
   const aws = { ...givenAws, routeServerIDs };
-  return givenConfig({ createdMs: BEGUN_MS, zones: [], aws, ...given });
+  const finalizers = [CONFIG_FINALIZER];
+  return givenConfig({ createdMs: BEGUN_MS, finalizers, zones: [], aws, ...given });
 }
 
 export const seen = (of: BgpConfig): Event => ({ kind: 'BgpConfigObserved', config: of });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { ORPHAN_AWS } from '../../../core/annotations.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { topology } from '../../../dev/emulators/aws/region.ts';
+import { CONFIG_FINALIZER } from '../bgp/givens.ts';
 import {
   calls,
   condition,
@@ -11,6 +12,7 @@ import {
   message,
   node,
   scene,
+  seen,
   standing,
 } from './cluster.ts';
 
@@ -51,6 +53,35 @@ const routing: Event = {
     status: { phase: '', observedGeneration: 0, conditions: [], aws: '' },
   },
 };
+
+describe('aws-sync, for a CUDNBgpConfig without its finalizer', () => {
+  it('changes nothing that a deletion would leave behind, and says why', async () => {
+    const s = scene({ config: { finalizers: ['example.com/other'] } });
+    await s.bench.run(MINUTE);
+    assert.deepEqual([living(s), calls(s, 'ModifyNetworkInterfaceAttribute')], [[], 0]);
+    assert.equal(standing(s.bench), 'False Reconciling');
+    assert.match(message(s.bench), /waiting for the publisher to add its finalizer/);
+    s.bench.observe(seen({ ...s.config, finalizers: [CONFIG_FINALIZER] }));
+    await s.bench.run(MINUTE);
+    assert.deepEqual([living(s).length, calls(s, 'ModifyNetworkInterfaceAttribute')], [6, 3]);
+    assert.equal(standing(s.bench), 'True Reconciled');
+  });
+
+  it('writes no event if a sync removes the finalizer at rest', async () => {
+    const s = scene();
+    await s.bench.run(5 * MINUTE);
+    const before = s.bench.events.length;
+    s.bench.observe(seen({ ...s.config, finalizers: [] }));
+    await s.bench.run(MINUTE);
+    assert.deepEqual(s.bench.events.slice(before), []);
+  });
+
+  it('does not wait in shadow mode, where the publisher adds none', async () => {
+    const s = scene({ config: { finalizers: [] }, settings: { isShadow: true } });
+    await s.bench.run(MINUTE);
+    assert.equal(living(s).length, 6);
+  });
+});
 
 describe('aws-sync, for a deleted CUDNBgpConfig', () => {
   it('deletes its peers after routings and FRRConfigurations, then is released', async () => {
