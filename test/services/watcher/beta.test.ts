@@ -1,5 +1,6 @@
 /** What the watcher makes of a BGPCloudConfiguration, and what aws-sync then does. */
 import assert from 'node:assert/strict';
+import { finalizerOf } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { gcpPlaceOf } from '../../../core/events/clouds.ts';
 import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS } from '../../../core/kinds.ts';
@@ -31,6 +32,7 @@ function projected(spec: object, localASN = 65_001, annotations: object = {}): B
     uid: 'beta',
     resourceVersion: '1',
     generation: 1,
+    finalizers: [finalizerOf('bgpcloudconfiguration')],
     annotations,
   };
   const base = { routerNodeSelector: { bgp_router: 'true' }, bgp: { localASN } };
