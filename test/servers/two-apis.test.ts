@@ -82,7 +82,9 @@ describe('the API v1beta1', function () {
     await remove('bgproutings', 'early');
     await remove(CONFIGS, 'prod');
     await remove(CONFIGS, 'cluster');
-    assert.deepEqual([aws.cloud.calls().length, system.names('frrconfigurations')], [0, []]);
+    // The place is valid, so aws-sync looks there for peers to clean up.
+    const writes = aws.cloud.calls().filter(({ action }) => !/^(Get|Describe)/.test(action));
+    assert.deepEqual([writes, system.names('frrconfigurations')], [[], []]);
   });
 
   it('takes over from v1alpha1 without a write to an object or a peer', async () => {
