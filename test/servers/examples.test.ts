@@ -53,7 +53,10 @@ describe('a runbook, in assist and with v1beta1,', function () {
 
   for (const command of commands)
     it(`can run ${command}`, async () => {
-      const typed = command.replace('NAME', 'shop').replace('NODE', 'worker-4');
+      const typed = command
+        .replace('NAME', 'shop')
+        .replace('NODE', 'worker-4')
+        .replace('ADDRESS', '203.0.113.100');
       // It judges the installation, and `make up` has no pods.
       if (typed === 'sluice check')
         assert.match(await up.sh(`${SHELL}; ${typed} || [ $? = 1 ]`), /NATS/);
