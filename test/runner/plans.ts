@@ -129,8 +129,9 @@ export const plans: Readonly<Record<string, Plan>> = {
     patterns: [
       'chart/upgrade.test.ts',
       '{real/bgp,real/ovsdb,compatibility,e2e}/**',
-      'release/{image,notices,package}.test.ts',
+      'release/{image,notices,package,programs}.test.ts',
     ],
+    titles: { 'test/release/programs.test.ts': /runs on Linux|runs the components/ },
     tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),
     maySkip: true,
     seedShare: 1,

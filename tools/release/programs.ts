@@ -10,13 +10,19 @@ import { renewSignature } from './signature.ts';
 
 /** Bundles `cli/` into one file. Lines stay short, because Node prints the line of an error. */
 export function bundleCommandLine(file: string): readonly Bundled[] {
-  const require = 'const require = requireOf(process.execPath);';
+  const banner = [
+    // CommonJS packages load Node's modules with `require`.
+    "import { createRequire as requireOf } from 'node:module';",
+    'const require = requireOf(process.execPath);',
+    // In a single-file program, Node may leave `import.meta.url` undefined.
+    "const programUrl = require('node:url').pathToFileURL(process.execPath).href;",
+  ];
   const options = [
     ...['--bundle', '--platform=node', '--target=node26', '--format=esm', '--log-level=warning'],
     ...['--minify-whitespace', '--minify-syntax', '--line-limit=160', '--legal-comments=none'],
     `--metafile=${file}.json`,
-    // CommonJS packages load Node's modules with `require`.
-    `--banner:js=import { createRequire as requireOf } from 'node:module'; ${require}`,
+    `--banner:js=${banner.join(' ')}`,
+    '--define:import.meta.url=programUrl',
   ];
   const esbuild = join(repository, 'node_modules', '.bin', 'esbuild');
   execFileSync(esbuild, ['cli/sluice.ts', `--outfile=${file}`, ...options], { cwd: repository });
