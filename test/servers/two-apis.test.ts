@@ -4,6 +4,7 @@ import { CLUSTER_UDN, NETWORK_REF } from '../../core/annotations.ts';
 import { namespace, type Plural, routing } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
+import { isRead } from '../../dev/emulators/aws/access.ts';
 import { type Aws, openAws } from '../../dev/emulators/aws/open.ts';
 import { topology } from '../../dev/emulators/aws/region.ts';
 import { nameCluster, startSample } from '../../dev/sample.ts';
@@ -83,7 +84,7 @@ describe('the API v1beta1', function () {
     await remove(CONFIGS, 'prod');
     await remove(CONFIGS, 'cluster');
     // The place is valid, so aws-sync looks there for peers to clean up.
-    const writes = aws.cloud.calls().filter(({ action }) => !/^(Get|Describe)/.test(action));
+    const writes = aws.cloud.calls().filter(({ action }) => !isRead(action));
     assert.deepEqual([writes, system.names('frrconfigurations')], [[], []]);
   });
 

@@ -11,6 +11,7 @@ import type {
 } from '../../core/ports.ts';
 import { CloudController } from '../../simulation/cloud-controller.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
+import { isRead } from '../../dev/emulators/aws/access.ts';
 import type { Answer } from '../../dev/emulators/aws/serve.ts';
 import type { Session } from '../../dev/emulators/frrk8s/rules.ts';
 import { clusterOf } from './api-port.ts';
@@ -259,9 +260,10 @@ export class Simulation {
   /** AWS answered a process. */
   answered(by: Process, answer: Answer, sentMs: number): void {
     const { action, code } = answer;
-    const isRead = /^(Describe|Get)/.test(action);
-    if (!isRead) this.note(by.name, `AWS ${action} → ${code || 'ok'} ${answer.delivery}`);
-    if (!isRead) this.writes.push({ atMs: this.scheduler.nowMs, by: by.name, what: action });
+    if (!isRead(action)) {
+      this.note(by.name, `AWS ${action} → ${code || 'ok'} ${answer.delivery}`);
+      this.writes.push({ atMs: this.scheduler.nowMs, by: by.name, what: action });
+    }
     for (const { onAnswer } of this.#checkers) onAnswer?.(this, by, answer, sentMs);
   }
 

@@ -92,11 +92,13 @@ const sts: Limit = { name: 'sts', size: 600, perSecond: 600 };
 /** Without filters and pages these calls have a smaller bucket. */
 const costly = ['DescribeInstances', 'DescribeNetworkInterfaces'];
 
+export const isRead = (action: string): boolean => /^(Describe|Get)/.test(action);
+
 export function limitOf(action: string, service: string, params: Params): Limit {
   if (service === 'sts') return sts;
   if (/^(Create|Delete)Tags$/.test(action)) return tagging;
   if (action === 'ModifyNetworkInterfaceAttribute') return attribute;
-  if (!/^(Describe|Get)/.test(action)) return mutating;
+  if (!isRead(action)) return mutating;
   return costly.includes(action) && isBare(params) ? bareReading : reading;
 }
 

@@ -4,6 +4,7 @@ import { finalizerOf } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { gcpPlaceOf } from '../../../core/events/clouds.ts';
 import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS } from '../../../core/kinds.ts';
+import { isRead } from '../../../dev/emulators/aws/access.ts';
 import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
 import {
   existingPeer,
@@ -117,9 +118,7 @@ describe('a BGPCloudConfiguration', () => {
       await bench.run(1_000);
       // In a valid place, aws-sync looks for peers to clean up.
       const hasPlace = /localASN|Selector|annotation/.test(field);
-      const calls = bench.aws
-        .calls()
-        .filter(({ action }) => !hasPlace || !/^(Get|Describe)/.test(action));
+      const calls = bench.aws.calls().filter(({ action }) => !hasPlace || !isRead(action));
       // Only AWS answers here.
       const isUnanswered = /localASN: [1-9]/.test(field);
       assert.deepEqual(

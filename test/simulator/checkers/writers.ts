@@ -4,6 +4,7 @@ import type { StoredEvent } from '../../../core/events/event.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS, NODES } from '../../../core/kinds.ts';
 import { routingCollections } from '../../../simulation/kinds.ts';
 import { mergePatch } from '../../../simulation/patch.ts';
+import { isRead } from '../../../dev/emulators/aws/access.ts';
 import type { Checker } from '../checker.ts';
 import { ASSIGNABLE, MARK, RECORD } from '../objects.ts';
 import { RECORDS, type Simulation } from '../simulation.ts';
@@ -63,8 +64,7 @@ export const staleWriter = (): Checker => {
       if (status < 300) sent(state, by.name, `${method} ${path.split('?')[0]}`, sentMs);
     },
     onAnswer: (state, by, { action, code }, sentMs) => {
-      const isRead = /^(Describe|Get)/.test(action);
-      if (!isRead && code === '') sent(state, by.name, action, sentMs);
+      if (!isRead(action) && code === '') sent(state, by.name, action, sentMs);
     },
     onRead: (_, by, { stream, events }) => {
       const last = events.at(-1);

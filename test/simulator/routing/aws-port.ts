@@ -6,6 +6,7 @@ import type { Ec2 } from '../../../adapters/aws/ec2.ts';
 import type { CloudProvider } from '../../../core/cloud-port.ts';
 import { isObject, type JsonObject } from '../../../core/json.ts';
 import { type Clock, StaleWriter } from '../../../core/ports.ts';
+import { isRead } from '../../../dev/emulators/aws/access.ts';
 import type { EmulatedCloud, Fault, Key } from '../../../dev/emulators/aws/model.ts';
 import { type Answer, serve } from '../../../dev/emulators/aws/serve.ts';
 import type { Faults } from '../faults.ts';
@@ -175,8 +176,6 @@ export function wireOf(state: Simulation, simulation: ExternalSystems, process: 
     },
   };
 }
-
-const isRead = (action: string): boolean => /^(Describe|Get)/.test(action);
 
 const lostReply = (): Fault => ({ action: '*', kind: 'lost-reply' });
 
