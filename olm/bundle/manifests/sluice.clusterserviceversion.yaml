@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.6.0
+  name: sluice.v0.7.0
   labels:
     operatorframework.io/os.linux: supported
   annotations:
@@ -104,8 +104,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.6.0
-    olm.skipRange: <0.6.0
+    containerImage: sluice:0.7.0
+    olm.skipRange: <0.7.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -124,8 +124,8 @@ spec:
 
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
-  version: 0.6.0
-  replaces: sluice.v0.5.0
+  version: 0.7.0
+  replaces: sluice.v0.6.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
@@ -174,7 +174,7 @@ spec:
       kind: EgressIP
   relatedImages:
     - name: sluice
-      image: sluice:0.6.0
+      image: sluice:0.7.0
   install:
     strategy: deployment
     spec:
@@ -204,7 +204,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.6.0
+                  app.kubernetes.io/version: 0.7.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
@@ -266,7 +266,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.6.0
+                    image: sluice:0.7.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -370,7 +370,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.6.0
+                  app.kubernetes.io/version: 0.7.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
@@ -432,7 +432,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.6.0
+                    image: sluice:0.7.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -535,7 +535,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.6.0
+                  app.kubernetes.io/version: 0.7.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
@@ -597,7 +597,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.6.0
+                    image: sluice:0.7.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -700,7 +700,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.6.0
+                  app.kubernetes.io/version: 0.7.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
@@ -762,7 +762,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.6.0
+                    image: sluice:0.7.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -874,7 +874,7 @@ spec:
                   app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.6.0
+                  app.kubernetes.io/version: 0.7.0
                   app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
@@ -936,7 +936,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.6.0
+                    image: sluice:0.7.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
