@@ -33,7 +33,8 @@ export const onlyOurs = (): Checker => ({
 });
 
 function withoutLabel(node: object): unknown {
-  const [labels, annotations] = [{ [ASSIGNABLE]: null }, { [RECORD]: null }];
+  const labels = { [ASSIGNABLE]: null };
+  const annotations = { [RECORD]: null, 'sluice.dev/drain-failed': null };
   return mergePatch(node, { metadata: { resourceVersion: null, labels, annotations } });
 }
 
