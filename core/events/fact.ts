@@ -122,6 +122,9 @@ export interface InstallationPod {
   readonly hostsAddresses: boolean;
 }
 
+/** `unknown`: the host is silent, but the probes did not see it stop together with its agent. */
+export type HostState = 'answers' | 'unknown';
+
 /** How the watcher probes: `off` means that every node counts as reachable. */
 export type Probing = 'off' | 'tcp' | 'grpc';
 
@@ -174,6 +177,8 @@ export type Fact =
       readonly egressNodes?: string;
       /** The selector of the nodes that never host addresses. */
       readonly excludedNodes?: string;
+      /** Assist: absent = the built-in controller probes the nodes, too. */
+      readonly builtInProbes?: 'off';
     }
   /** Where Sluice itself runs, sorted by name. No pods = it is not known. */
   | { readonly kind: 'InstallationObserved'; readonly pods: readonly InstallationPod[] }
@@ -189,7 +194,12 @@ export type Fact =
       readonly suspect?: boolean;
       /** Only its agent answers, not its own address: it takes longer to notice that it is down. */
       readonly hostSilent?: boolean;
-      /** What the fact before this one said. The first fact and earlier releases leave it out. */
+      /** An unreachable node with this is not known to be dead. */
+      readonly host?: HostState;
+      /**
+       * What the fact before this one said, or before the node became unreachable. The first fact
+       * and earlier releases leave it out.
+       */
       readonly wasReachable?: boolean;
       readonly because: string;
     }

@@ -131,6 +131,11 @@ export const environment = {
     'The release whose pods the watcher reports, to show which loss would stop Sluice.',
     matching(/^([a-z0-9-]{1,63}\/[a-z0-9.-]{1,63})?$/, 'namespace/name of a Helm release'),
   ),
+  nodeName: setting(
+    'SLUICE_NODE_NAME',
+    'The node of the watcher, whose answers say nothing about the pod network.',
+    name(253, 'the name of a node'),
+  ),
   logStreams: setting(
     'SLUICE_LOG_STREAMS',
     'Whether the component creates missing streams, or waits for them.',
@@ -291,6 +296,12 @@ export const environment = {
     'SLUICE_EGRESS_NODES',
     'In assist, nodes with all these labels get egress-assignable once they can host addresses.',
     requiredLabels,
+  ),
+  builtInProbes: setting(
+    'SLUICE_BUILT_IN_PROBES',
+    'Whether OVN-Kubernetes probes the nodes. With off, assist unlabels each unreachable node.',
+    oneOf('on', 'off'),
+    'on',
   ),
   noHostSubnetNodes: setting(
     'SLUICE_NO_HOSTSUBNET_NODES',

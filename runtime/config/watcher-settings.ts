@@ -17,6 +17,8 @@ interface WatcherSettings extends ProbeSettings {
   readonly hostPort: number;
   readonly excluded: Selector | undefined;
   readonly egressNodes: Selector | undefined;
+  readonly builtInProbes: 'off' | undefined;
+  readonly ownNode: string | undefined;
   readonly drainOn: readonly string[];
   readonly slotMs: number;
   readonly mostInOneGroup: number;
@@ -37,6 +39,8 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   hostPort: config.probeHostPort,
   excluded: readSelector(config.noHostSubnetNodes),
   egressNodes: config.takeOver === 'assist' ? readSelector(config.egressNodes) : undefined,
+  builtInProbes: config.takeOver === 'assist' && config.builtInProbes === 'off' ? 'off' : undefined,
+  ownNode: config.nodeName === '' ? undefined : config.nodeName,
   drainOn: config.drainOn,
   slotMs: SLOT_MS,
   mostInOneGroup: MOST_IN_ONE_GROUP,

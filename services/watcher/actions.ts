@@ -42,6 +42,10 @@ export interface Settings extends Tuning {
   readonly beside?: Beside | undefined;
   /** Assist: the nodes that Sluice makes egress nodes. */
   readonly egressNodes?: Selector | undefined;
+  /** Assist: absent = the built-in controller probes the nodes, too. */
+  readonly builtInProbes?: 'off' | undefined;
+  /** The watcher runs on this node; absent = that is not known. */
+  readonly ownNode?: string | undefined;
   /** With `off`, no kind of BGP routing is read, and the facts about them stay as they are. */
   readonly bgp?: BgpLimit | undefined;
   readonly watchesMachines?: boolean;

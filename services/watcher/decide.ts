@@ -37,7 +37,7 @@ export function decide(state: State): Output<Action> {
   if (state.dirty.size === 0 && state.checkAllNodes) checkAllNodes(state);
   if (state.dirty.size === 0) {
     events.push(...evaluateProbes(state));
-    state.actions.push(...state.probes.probe((name) => state.mismatches.hasList(name)));
+    state.actions.push(...state.probes.probe());
   }
   const more = state.dirty.size > 0;
   if (!more) events.push(...installationChange(state), ...syncedChange(state));
@@ -143,16 +143,28 @@ function reachabilityChange(state: State, name: string): NewEvent | undefined {
     if (node?.reachable !== undefined) state.dirty.add(`probe/${name}`);
     return emit(state, { kind: 'ReachabilityForgotten', name }, why);
   }
-  const { uid, because } = node;
+  const { uid } = node;
   const now = node.reported;
   if (now === undefined || isSame(reported, now)) return undefined;
-  const before = reported && { wasReachable: reported.reachable };
+  const because = withViewpoint(node.because, now, state.settings.ownNode);
+  // A component that starts reads only this fact, and must still learn that the node had answered.
+  const staysUnreachable = reported?.reachable === false && !now.reachable;
+  const wasReachable = staysUnreachable ? reported.wasReachable : reported?.reachable;
+  const before = wasReachable !== undefined && { wasReachable };
   const observed: Fact = { kind: 'ReachabilityObserved', name, uid, ...now, ...before, because };
   return emit(state, observed, describe(now, because));
 }
 
+/** Only the way from the watcher's node may be broken, so a failure names that node. */
+function withViewpoint(because: string, now: Reported, ownNode: string | undefined): string {
+  if (now.reachable) return because;
+  const asked = ownNode === undefined ? because : `${because}, asked from ${ownNode}`;
+  return now.host === 'answers' ? `${asked}; its host answers` : asked;
+}
+
 const isSame = (reported: Reported | undefined, now: Reported): boolean =>
   reported?.reachable === now.reachable &&
+  reported.host === now.host &&
   (reported.suspect ?? false) === now.suspect &&
   (reported.hostSilent ?? false) === now.hostSilent;
 
@@ -187,7 +199,7 @@ function platformChange(state: State): NewEvent | undefined {
   const reported = state.reportedPlatform();
   const infrastructureName = state.infrastructureName ?? reported?.infrastructureName ?? '';
   if (platform === undefined) return undefined;
-  const { beside, bgp, connectorNamespace } = state.settings;
+  const { beside, bgp, builtInProbes, connectorNamespace } = state.settings;
   const successor = state.successor.running(
     reported?.successor,
     infrastructureName !== '',
@@ -202,6 +214,7 @@ function platformChange(state: State): NewEvent | undefined {
     bgp === reported.bgp &&
     egressNodes === reported.egressNodes &&
     excludedNodes === reported.excludedNodes &&
+    builtInProbes === reported.builtInProbes &&
     beside === reported.beside;
   if (isReported) return undefined;
   const named = infrastructureName === '' ? '' : ` of cluster ${infrastructureName}`;
@@ -213,18 +226,20 @@ function platformChange(state: State): NewEvent | undefined {
     ...(bgp !== undefined && { bgp }),
     ...(egressNodes !== undefined && { egressNodes }),
     ...(excludedNodes !== undefined && { excludedNodes }),
+    ...(builtInProbes !== undefined && { builtInProbes }),
   };
   const left = successor === undefined ? '' : `; BGP routing is left to Deployment ${successor}`;
   const limit = bgp === undefined ? '' : `; ${bgpLimits[bgp]}`;
   const never = excludedNodes === undefined ? '' : `; nodes with ${excludedNodes} host no address`;
   const summary = `the platform${named} is ${platform}${bgp === 'off' ? '' : left}${limit}${never}`;
   const pool = egressNodes === undefined ? '' : `, with the egress nodes ${egressNodes}`;
+  const unprobed = builtInProbes === undefined ? '' : '; that controller does not probe';
   return beside === undefined
     ? emit(state, fact, summary)
     : emit(
         state,
         { ...fact, beside },
-        `${summary}; beside the built-in controller: ${beside}${pool}`,
+        `${summary}; beside the built-in controller: ${beside}${pool}${unprobed}`,
       );
 }
 

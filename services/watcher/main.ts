@@ -9,7 +9,7 @@ import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
 import { watcherPerform, watcherSources, watchOptional } from './adapter.ts';
 import { podsOfRelease } from './objects/installation.ts';
-import { theNodes } from './probes/dependency.ts';
+import { theNodes, thePodNetwork } from './probes/dependency.ts';
 import { watcher } from './service.ts';
 
 await serve('watcher', async ({ config, logger, signal }) => {
@@ -45,7 +45,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
       ],
       perform: watcherPerform(prober, cluster),
     },
-    dependencies: [theNodes],
+    dependencies: [theNodes, thePodNetwork],
     checks: () => [kubernetesHealth.check(apiSilentMs())],
     apiSilentMs,
     close: async () => {

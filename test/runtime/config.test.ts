@@ -45,6 +45,8 @@ describe('the settings', () => {
       probeHostCidrs: [],
       probeIntervalMs: 1000,
       probeGraceMs: 10_000,
+      builtInProbes: 'on',
+      nodeName: '',
       probeRecoveries: 1,
       probeIsolationShare: undefined,
       probeSettings: '',

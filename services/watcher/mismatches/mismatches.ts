@@ -104,10 +104,6 @@ export class Mismatches {
     this.#changed.add(metadata.name);
   }
 
-  hasList(name: string): boolean {
-    return this.#witnesses.has(name);
-  }
-
   /** The node or its probes may have changed. */
   observeNode(name: string, exists: boolean): void {
     if (!exists) this.#witnesses.delete(name);

@@ -1,7 +1,8 @@
 /**
  * Distinguishes an isolated prober from unreachable nodes: if most nodes fail together although
  * they are Ready in Kubernetes, the fault is in the network of the prober, unless the others and
- * the API server show that a rack is lost (ADR 38).
+ * the API server show that a rack is lost. The same holds if it reaches hosts, but no agent on
+ * another node (ADR 38).
  */
 import type { InstallationPod } from '../../../core/events/fact.ts';
 import { count, list } from '../../../core/sentences.ts';
@@ -12,6 +13,9 @@ import type { Path } from './path.ts';
 
 /** Two nodes may well fail together. */
 const MIN_NODES = 3;
+
+/** One host that answers without its agent shows no more than a dead agent. */
+const MIN_HOSTS: number = 2;
 
 /** In percent, unless a share is configured. */
 const USUAL_SHARE = 50;
@@ -55,12 +59,31 @@ export function isIsolatedBy(
   return exceeds(failing - down, probed - down, USUAL_SHARE, least);
 }
 
+/** A refusal has crossed the pod network, too. The watcher's own node needs no tunnel. */
+export const reachesOtherAgent = (nodes: readonly ProbedNode[], { ownNode }: Settings): boolean =>
+  nodes.some(({ name, agent }) => name !== ownNode && (agent.result ?? 'silent') !== 'silent');
+
+/** Returns the other nodes whose hosts answer, if the watcher reaches no agent but its own. */
+export function beyondPodNetwork(
+  nodes: readonly ProbedNode[],
+  settings: Settings,
+): readonly ProbedNode[] {
+  if (reachesOtherAgent(nodes, settings)) return [];
+  return nodes.filter((node) => node.name !== settings.ownNode && node.answersOnlyAsHost);
+}
+
 /** What the probes have found. */
 export interface Findings {
   readonly nodes: readonly ProbedNode[];
   readonly apiServer: Path;
   readonly pods: readonly InstallationPod[];
   readonly nowMs: number;
+}
+
+function describeHosts(hosts: readonly ProbedNode[], { ownNode }: Settings): string {
+  const watcher = ownNode === undefined ? 'the watcher' : `the watcher on ${ownNode}`;
+  const names = list(hosts.map(({ name }) => name).toSorted());
+  return `${watcher} reaches the hosts of ${names}, but no other node in the pod network`;
 }
 
 export class Isolation {
@@ -77,7 +100,9 @@ export class Isolation {
     const { failing, probed } = census;
     const share = fixedShareOf(settings);
     // It does not end because nodes are deleted and few are left, but when enough of them answer.
-    const isIsolated = isIsolatedBy(census, share, pods, this.isolated ? 1 : MIN_NODES);
+    const hasLostMost = isIsolatedBy(census, share, pods, this.isolated ? 1 : MIN_NODES);
+    const hosts = beyondPodNetwork(nodes, settings);
+    const isIsolated = hasLostMost || this.#lacksPodNetwork(hosts);
     this.needsApiServer = share === undefined && exceeds(failing, probed, USUAL_SHARE, MIN_NODES);
     if (isIsolated === this.isolated) return false;
     // Answers that are only late may be the fault of a busy watcher.
@@ -85,11 +110,17 @@ export class Isolation {
     // After a restart the reported isolation lasts until every node was probed.
     if (this.isolated && nodes.some(({ agent }) => agent.result === undefined)) return false;
     this.isolated = isIsolated;
-    this.because = isIsolated
-      ? `${failing} of ${count(probed, 'probed node')} stopped answering together: ` +
-        list(silent.toSorted())
-      : `${probed - failing} of ${count(probed, 'probed node')} answer`;
+    const all = count(probed, 'probed node');
+    if (hasLostMost)
+      this.because = `${failing} of ${all} stopped answering together: ${list(silent.toSorted())}`;
+    else if (isIsolated) this.because = describeHosts(hosts, settings);
+    else this.because = `${probed - failing} of ${all} answer`;
     return !isIsolated;
+  }
+
+  /** Nodes that are unreachable already have no address to lose, so alone they do not count. */
+  #lacksPodNetwork(hosts: readonly ProbedNode[]): boolean {
+    return hosts.length >= (this.isolated ? 1 : MIN_HOSTS) && hosts.some((node) => node.isFailing);
   }
 
   /** Nodes that have been unreachable for longer than one interval and one probe do not count. */

@@ -1,4 +1,5 @@
 /** One probed node: what its agent and its host answered, and whether it counts as reachable. */
+import type { HostState } from '../../../core/events/fact.ts';
 import type { ProbeAnswer, ProbePath } from '../../../core/ports.ts';
 import type { Settings } from '../actions.ts';
 import { Path, patienceMs } from './path.ts';
@@ -9,11 +10,15 @@ const BLOCKED = 2;
 /** A host that outlived its agent is down after so many silent probes in a row. */
 const HOST_SILENCES = 3;
 
+/** The host of a dead node is back after so many answers in a row; its agent may be just behind. */
+const HOST_ANSWERS: number = 3;
+
 /** What the log says about a node of the same uid. */
 export interface Reported {
   readonly reachable: boolean;
   readonly suspect?: boolean;
   readonly hostSilent?: boolean;
+  readonly host?: HostState;
 }
 
 export class ProbedNode {
@@ -47,6 +52,9 @@ export class ProbedNode {
   #recovering = 0;
   #blocked = 0;
   #hostSilences = 0;
+  #hostAnswersInRow: number = 0;
+  /** While the node is unreachable, this is undefined only if it was seen to die. */
+  #hostState: HostState | undefined;
 
   constructor(
     name: string,
@@ -62,17 +70,19 @@ export class ProbedNode {
     this.hash = hash;
   }
 
-  restore({ reachable, suspect = false, hostSilent = false }: Reported): void {
+  restore({ reachable, suspect = false, hostSilent = false, host }: Reported): void {
+    this.#hostState = host;
     this.reachable = reachable;
     this.suspect = suspect;
     this.hostAnswers = !hostSilent;
   }
 
-  get reported(): Required<Reported> | undefined {
+  get reported(): Reported | undefined {
     const { reachable, suspect, hostAnswers } = this;
+    const host = reachable === false ? this.#hostState : undefined;
     return reachable === undefined
       ? undefined
-      : { reachable, suspect, hostSilent: hostAnswers === false };
+      : { reachable, suspect, hostSilent: hostAnswers === false, ...(host && { host }) };
   }
 
   /** The port may be closed on a router, so its silence counts only after a first answer. */
@@ -111,9 +121,28 @@ export class ProbedNode {
     this.failingMs ??= startedMs;
     if (answer.result === 'silent' && !this.host.hasReplySince(startedMs))
       this.silentMs ??= startedMs;
-    if (this.reachable !== false) this.because = answer.because;
+    this.because = answer.because;
     this.#recovering = 0;
-    return false;
+    return this.reachable === false && this.#updateHostState();
+  }
+
+  /** Returns whether the host of this unreachable node has come or gone. */
+  #updateHostState(): boolean {
+    const before = this.#hostState;
+    if (this.#hostAnswersInRow >= HOST_ANSWERS) this.#hostState = 'answers';
+    if (before === 'answers' && this.#hostSilences >= HOST_SILENCES) this.#hostState = 'unknown';
+    return this.#hostState !== before;
+  }
+
+  /** Its host answers, and nothing does in the pod network. Either end may be at fault. */
+  get answersOnlyAsHost(): boolean {
+    // Before the agent's first result, the host is asked only if the agent is late.
+    if (this.agent.result === undefined) return this.host.replies.length > 0;
+    return this.agent.result === 'silent' && this.#hasHostAnswered;
+  }
+
+  get #hasHostAnswered(): boolean {
+    return this.host.result !== 'silent' && this.host.hasReplySince(this.failingMs ?? Infinity);
   }
 
   /**
@@ -129,6 +158,7 @@ export class ProbedNode {
   #observeHost({ result, because }: ProbeAnswer): boolean {
     const [before, wasUp] = [this.hostAnswers, this.isHostUp];
     this.#hostSilences = result === 'silent' ? this.#hostSilences + 1 : 0;
+    this.#hostAnswersInRow = result === 'silent' ? 0 : this.#hostAnswersInRow + 1;
     if (result !== 'silent') {
       this.hostAnswers = true;
       this.#blocked = 0;
@@ -137,7 +167,7 @@ export class ProbedNode {
       if (this.#blocked >= BLOCKED) this.hostAnswers = false;
     }
     const changed = this.hostAnswers !== before;
-    if (changed) this.because = because;
+    if (changed && (this.reachable !== false || this.because === '')) this.because = because;
     return changed || (this.reachable === false && this.isHostUp !== wasUp);
   }
 
@@ -171,7 +201,11 @@ export class ProbedNode {
     return !host.busy && host.result === 'silent' && host.startedMs >= silentMs;
   }
 
-  markUnreachable(nowMs: number): void {
+  markUnreachable(nowMs: number, { hostPort }: Settings): void {
+    const isAlive = this.agent.result === 'refused' || this.#hasHostAnswered;
+    // An administrator who switches off the probes of hosts lets the agent alone decide.
+    if (this.isSilent || hostPort === 0) this.#hostState = undefined;
+    else this.#hostState = isAlive && this.hostAnswers === true ? 'answers' : 'unknown';
     this.reachable = false;
     this.suspect = false;
     this.unreachableMs = nowMs;

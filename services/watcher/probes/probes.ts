@@ -142,11 +142,11 @@ export class Probes {
     return isSelected || this.settings.egressNodes?.matches(labels) === true;
   }
 
-  /** The probes that are due. The host of a witness is also probed while its agent is down. */
-  probe(isWitness: (name: string) => boolean = () => false): readonly Action[] {
+  /** The probes that are due. */
+  probe(): readonly Action[] {
     if (this.#nowMs < this.#dueMs) return [];
     const { isolated } = this.isolation;
-    const schedule = new Schedule(this.settings, this.nodes.size, isWitness, isolated);
+    const schedule = new Schedule(this.settings, this.nodes.size, isolated);
     const actions: Action[] = [];
     const active: ProbedNode[] = [];
     let firstHosts = 0;
@@ -196,12 +196,16 @@ export class Probes {
     const hostMs = hostPatienceMs(settings);
     let silentMs = -Infinity;
     for (const node of active) {
-      const sinceMs = node.reachable === true ? node.doubtMs(this.#nowMs, settings) : undefined;
+      if (node.reachable === false || !node.isEvidence) continue;
+      const sinceMs = node.doubtMs(this.#nowMs, settings);
       if (sinceMs === undefined || node.host.hasReplySince(sinceMs)) continue;
-      if (sinceMs > this.#apiServer.startedMs && !this.#apiServer.busy)
+      // Of a node that has never answered, only the host is asked: it may show an isolated prober.
+      const isNew = node.reachable === undefined;
+      if (!isNew && sinceMs > this.#apiServer.startedMs && !this.#apiServer.busy)
         actions.push(this.#askApiServer(node));
       if (node.hostAnswers === false || !schedule.hasHost(node)) continue;
       if (node.host.startedMs < sinceMs && !node.host.busy) actions.push(this.#probe(node, 'host'));
+      if (isNew) continue;
       if (node.host.busy) this.#wakeBy(node.host.startedMs + hostMs);
       if (!node.host.busy || this.#nowMs - node.host.startedMs >= hostMs)
         silentMs = Math.max(silentMs, sinceMs);
@@ -341,7 +345,7 @@ export class Probes {
 
   /** Returns whether the node has changed. */
   #apply(node: ProbedNode, verdict: Verdict | undefined): boolean {
-    if (verdict === 'unreachable') node.markUnreachable(this.#nowMs);
+    if (verdict === 'unreachable') node.markUnreachable(this.#nowMs, this.settings);
     else if (verdict !== 'suspect' || node.suspect || node.reachable !== true) return false;
     else node.suspect = true;
     this.#new.delete(node.name);

@@ -17,15 +17,8 @@ export class Schedule {
   readonly #settings: Settings;
   readonly #intervalMs: number;
   readonly #slotMs: number | undefined;
-  readonly #isWitness: (name: string) => boolean;
 
-  constructor(
-    settings: Settings,
-    nodes: number,
-    isWitness: (name: string) => boolean,
-    isIsolated: boolean,
-  ) {
-    this.#isWitness = isWitness;
+  constructor(settings: Settings, nodes: number, isIsolated: boolean) {
     this.#settings = settings;
     this.#intervalMs = Math.max(settings.intervalMs, nodes * NODE_MS);
     this.isThrottled = isIsolated && this.#intervalMs > settings.intervalMs;
@@ -48,7 +41,7 @@ export class Schedule {
   hostDueMs(node: ProbedNode): number {
     const { agent, host, failingMs, hostAnswers, hash } = node;
     const isWorking = agent.result === 'answered' && failingMs === undefined;
-    const isWatched = node.reachable === false && this.#isWitness(node.name);
+    const isWatched = node.reachable === false && !this.isThrottled;
     if (!(isWorking || isWatched) || !this.hasHost(node)) return Infinity;
     if (host.result === undefined) return -Infinity;
     const isUnclear = host.result === 'silent' && hostAnswers !== false;

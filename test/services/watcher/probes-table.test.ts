@@ -45,7 +45,16 @@ const failures: readonly Failure[] = [
     before: [{ from: 0, to: Infinity, path: 'host' }],
     outages: dies,
   },
-  { what: 'the watcher loses its network, for however long', outages: dies, isCutOff: true },
+  {
+    what: 'the watcher reaches neither the nodes nor the API server',
+    outages: dies,
+    isCutOff: true,
+  },
+  {
+    what: 'the tunnel from the watcher to one node breaks',
+    outages: (from) => [{ from, to: Infinity, path: 'agent' }],
+  },
+  { what: 'a firewall begins to hide one node from the watcher on both paths', outages: dies },
 ];
 
 /** From the failure until all failed nodes are unreachable, for each moment of the interval. */

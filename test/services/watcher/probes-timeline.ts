@@ -47,6 +47,8 @@ export class Timeline {
   probes = 0;
   /** The prober needs this long for each probe, so many at once wait in its queue. */
   costMs = 0;
+  /** The EgressIP has this status at the next start. */
+  status: object = {};
   #queueEndMs = 0;
   readonly #names: readonly string[];
   #pending: Pending[] = [];
@@ -67,7 +69,7 @@ export class Timeline {
         NODES,
         this.#names.map((name, index) => nodeObject(name, name, index)),
       ),
-      listed(EGRESSIPS, [egressIPObject('web', 'web', '10.0.0.100')]),
+      listed(EGRESSIPS, [{ ...egressIPObject('web', 'web', '10.0.0.100'), status: this.status }]),
       notServed(CLAIMS),
       notServed(INFRASTRUCTURES),
     );
