@@ -100,9 +100,11 @@ export interface LabelDecision {
   readonly because: string;
   /**
    * What ends a decision that answers an address without a node (ADR 51). Only version 0.3.0
-   * wrote the first two.
+   * wrote the first two. With `answer`, an unreachable node is left to the built-in controller.
    */
-  readonly awaits?: 'complete nodes' | 'retry' | 'assignment' | 'end of drain';
+  readonly awaits?: 'complete nodes' | 'retry' | 'assignment' | 'end of drain' | 'answer';
+  /** The label of a failed node is borrowed until then at most, and is removed only once. */
+  readonly untilMs?: number;
 }
 
 /** Assist: what the built-in controller does with `egressNodeSelector`. */

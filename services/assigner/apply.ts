@@ -33,6 +33,7 @@ export function apply(state: State, stored: StoredEvent): void {
   // A replay reads what the running assigner skips, and must have the same time.
   if (ignored.has(topicOf(event).kind)) return undefined;
   state.advanceTime(stored.atMs);
+  state.appliedMs = stored.atMs;
   applyToClaims(state, stored);
   switch (event.kind) {
     case 'NodeObserved':
@@ -243,6 +244,7 @@ function observeProbe(
   changeNode(state, name, cause, (node) => {
     node.probed = result?.reachable;
     node.suspect = result?.suspect ?? false;
+    node.host = result?.host;
     node.reachableBecause = result?.because ?? '';
   });
 }
@@ -328,6 +330,7 @@ function observePlatform(
   cause: Cause,
 ): void {
   const { platform, beside, egressNodes, excludedNodes = '' } = fact;
+  state.hasBuiltInProbes = fact.builtInProbes !== 'off';
   if (egressNodes !== state.egressNodes?.text) {
     state.egressNodes = readSelector(egressNodes ?? '');
     for (const node of state.nodes.values()) trackLabel(state, node, cause);

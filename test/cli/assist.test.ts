@@ -22,7 +22,7 @@ describe('the command line in assist', () => {
   afterEach(() => world.end());
 
   beforeEach(async () => {
-    world = assistWorld();
+    world = assistWorld({ settings: { beside: 'assist', ownNode: 'control' } });
     for (const node of ['a', 'b']) world.node(node);
     world.placed('web', 1, 'a');
     await startBoth(world);
@@ -122,8 +122,16 @@ describe('the command line in assist', () => {
     assert.match(text, /it should lose its label, but the write fails: no rights/);
   });
 
-  it('is not fine while a tool puts the label back', async () => {
-    await cut('a');
+  it('reports a silent agent that it leaves to the built-in controller', async () => {
+    world.prober.setReachable('a', 'host');
+    await world.advance(15_000);
+    const { text } = await statusNow();
+    assert.match(text, /NODES +a is unreachable: .*asked from control; its host answers/);
+  });
+
+  it('is not fine while a tool puts the label back on a drained node', async () => {
+    world.drain('a');
+    await world.advance(1_000);
     world.label('a', true);
     await world.advance(1_000);
     const { code, text } = await statusNow();

@@ -139,6 +139,7 @@ export class Site extends Cluster {
       'config.SLUICE_PROBES': 'grpc',
       'config.SLUICE_PROBE_PORT': this.#probePort,
       'config.SLUICE_PROBE_HOST_PORT': this.#probePort,
+      ...(!this.#options.builtInProbes && { 'config.SLUICE_BUILT_IN_PROBES': 'off' }),
       'bgp.enabled': false,
       'awsSync.enabled': false,
       ...this.#options.values,

@@ -60,4 +60,25 @@ describe(`the contract for probes, with ${whichManager}`, function () {
     await site.untilAssigned('e', '10.0.1.1 on a');
     await site.untilAssigned('e', '');
   });
+
+  it('8: avoids a node that is NotReady when its label returns', async () => {
+    health.revive();
+    await site.untilAssigned('e', '10.0.1.1 on a');
+    await site.setLabel('a', false);
+    for (const name of ['e', 'other']) await site.untilAssigned(name, '');
+    health.silence();
+    await site.setReady('a', false);
+    const { length } = site.egressIPs.history;
+    await site.setLabel('a', true);
+    await sleep(ROUND_MS + 1_000);
+    const later = site.egressIPs.history.slice(length);
+    const items = later.flatMap(({ object }) => object.status?.items ?? []);
+    assert.deepEqual(items, []);
+  });
+
+  it('8: uses that node as soon as it is Ready, before it has probed it', async () => {
+    await site.setReady('a', true);
+    await site.untilAssigned('e', '10.0.1.1 on a');
+    await site.untilAssigned('e', '');
+  });
 });

@@ -4,9 +4,8 @@ import { EGRESS_ASSIGNABLE, EGRESS_IPCONFIG, REMOVED_LABEL } from '../../core/an
 import { property } from '../../core/json.ts';
 import { INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
-import { readiness } from '../../dev/cluster/objects.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
-import { assistWorld, labelsIn, reasonsIn, startBoth } from '../worlds/assist.ts';
+import { assistWorld, labelsIn, notesIn, reasonsIn, startBoth } from '../worlds/assist.ts';
 import { assertVerified } from '../worlds/verify.ts';
 import { labelled, type World } from '../worlds/world.ts';
 
@@ -59,19 +58,6 @@ describe('assist', () => {
     assert.equal(labelsIn(world), '(a) (b) c d e');
     assert.ok(!seen.has('b') && !['a', 'b', ''].includes(world.nodesOf('web')));
     await assertVerified(world);
-  });
-
-  it('restores the label of a node that was not ready only after a good probe', async () => {
-    await begin('a', 'b');
-    await cut('a');
-    for (const ready of [false, true]) {
-      world.patch(`${NODES}/a/status`, { status: readiness(ready) });
-      await world.advance(5_000);
-      assert.equal(labelsIn(world), '(a) b');
-    }
-    world.prober.setReachable('a', true);
-    await world.advance(SOON_MS);
-    assert.deepEqual(world.writes, ['nodes/a', 'nodes/a']);
   });
 
   it('leaves the last label, until another node has one', async () => {
@@ -155,26 +141,11 @@ describe('assist', () => {
     world.cluster.hold(NODES);
     world.cluster.action({ method: 'DELETE', path: `${NODES}/a`, contentType: '', body: {} });
     world.node('a');
+    world.prober.setReachable('a', true);
     world.cluster.release(NODES, true);
     await world.advance(5_000);
-    assert.deepEqual(labelsIn(world).split(' ').sort(), ['(a)', 'b']);
-  });
-
-  it('reports a tool that puts the label back, and does not fight it without end', async () => {
-    await begin('a', 'b');
     await cut('a');
-    world.label('a', true);
-    await world.advance(1_000);
-    assert.equal(labelsIn(world), '(a) b');
-    assert.ok(reasonsIn(world).includes('ConflictingWriter'));
-    for (let seconds = 0; seconds < 30; seconds++) {
-      world.label('a', true);
-      await world.advance(1_000);
-    }
-    assert.ok(world.writes.length < 10, `${world.writes.length} writes`);
-    world.prober.setReachable('a', true);
-    await world.advance(SOON_MS);
-    assert.equal(labelsIn(world), 'a b');
+    assert.deepEqual(labelsIn(world).split(' ').sort(), ['(a)', 'b']);
   });
 
   it('leaves failover to the built-in controller where the label returns at once', async () => {
@@ -185,8 +156,8 @@ describe('assist', () => {
     await cut('a');
     await world.advance(60_000);
     assert.equal(world.nodesOf('web'), 'b');
-    assert.ok(world.writes.length < 10, `${world.writes.length} writes`);
-    assert.ok(reasonsIn(world).includes('ConflictingWriter'));
+    assert.deepEqual([labelsIn(world), world.writes], ['a b', ['nodes/a', 'nodes/a']]);
+    assert.match(notesIn(world, 'LabelKept'), /its label was put back/);
   });
 
   it('has a removal without a decision found by `sluice verify`', async () => {

@@ -3,6 +3,7 @@ import type { LabelDecision } from '../../../core/events/decision.ts';
 import { BUILT_IN } from '../../../core/sentences.ts';
 import type { EgressIPState, NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
+import type { Deadlines } from './deadlines.ts';
 import { hasLabel } from './label-state.ts';
 import { describeIncomplete } from './obstacles.ts';
 import type { Displaced, OtherNodes } from './other-nodes.ts';
@@ -28,14 +29,14 @@ export function failedDrain(drained: string, address: string): LabelDecision {
 
 /** For one pass over the nodes. */
 export class Arrivals {
-  /** When a verdict may change without any event. */
-  wakeAtMs = Infinity;
   readonly #state: State;
   readonly #others: OtherNodes;
+  readonly #deadlines: Deadlines;
 
-  constructor(state: State, others: OtherNodes) {
+  constructor(state: State, others: OtherNodes, deadlines: Deadlines) {
     this.#state = state;
     this.#others = others;
+    this.#deadlines = deadlines;
   }
 
   /** The label that a drained node keeps because an address has not arrived, or undefined. */
@@ -72,13 +73,7 @@ export class Arrivals {
     const isOwn = hasLeft(node, one);
     if (isOwn && incomplete.first !== '') return true;
     const sinceMs = Math.max(one.egressIP.observedMs, node.label.changedMs);
-    return this.#isPast(sinceMs + (isOwn && !cloud ? MOVE_MS : PATIENCE_MS));
-  }
-
-  #isPast(atMs: number): boolean {
-    if (atMs <= this.#state.nowMs) return true;
-    this.wakeAtMs = Math.min(this.wakeAtMs, atMs);
-    return false;
+    return this.#deadlines.isPast(sinceMs + (isOwn && !cloud ? MOVE_MS : PATIENCE_MS));
   }
 }
 

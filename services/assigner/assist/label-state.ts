@@ -53,3 +53,17 @@ export const hasRecord = ({ observed }: Observed): boolean =>
 
 export const hasFailedDrain = ({ observed }: Observed): boolean =>
   observed?.annotations[DRAIN_FAILED] !== undefined;
+
+/** `need` = why the label must stay, or ''. */
+export const removal = (because: string, need: string): LabelDecision =>
+  need === ''
+    ? { action: 'remove', because }
+    : { action: 'keep', because: `${because}, but ${need}` };
+
+export const restoration = (
+  node: Observed & { readonly label: LabelState },
+  because: string,
+): LabelDecision | undefined =>
+  hasRecord(node) || hasFailedDrain(node) || node.label.decided !== undefined
+    ? { action: 'restore', because }
+    : undefined;

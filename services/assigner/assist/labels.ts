@@ -8,11 +8,19 @@ import type { Reachability } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import { describeDrain } from '../../../core/node-annotations.ts';
 import { failureOf } from '../../../core/node-conditions.ts';
-import { conditionTexts } from '../placement/node-condition.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { Arrivals, failedDrain } from './arrivals.ts';
-import { hasFailedDrain, hasLabel, hasRecord, type LabelState } from './label-state.ts';
+import { Deadlines } from './deadlines.ts';
+import { FailedNodes } from './failed-nodes.ts';
+import {
+  hasFailedDrain,
+  hasLabel,
+  hasRecord,
+  type LabelState,
+  removal,
+  restoration,
+} from './label-state.ts';
 import { OtherNodes } from './other-nodes.ts';
 import { describeUnsteerable } from './selectors.ts';
 
@@ -36,9 +44,9 @@ export function trackLabel(state: State, node: NodeState, cause: Cause | undefin
   const { label } = node;
   const trouble = troubleOf(node);
   if (node.reachable !== false) label.hasAnswered = node.reachable === true;
-  if (isDown(label.trouble) && !isDown(trouble)) label.recoveredMs = state.nowMs;
-  if (trouble !== label.trouble) Object.assign(label, { trouble, cause, sinceMs: state.nowMs });
-  if (label.decided?.action === 'add' && hasLabel(node)) label.recoveredMs = state.nowMs;
+  if (isDown(label.trouble) && !isDown(trouble)) label.recoveredMs = state.appliedMs;
+  if (trouble !== label.trouble) Object.assign(label, { trouble, cause, sinceMs: state.appliedMs });
+  if (label.decided?.action === 'add' && hasLabel(node)) label.recoveredMs = state.appliedMs;
   if (isLabelDue(state, node)) label.cause = cause ?? label.cause;
   if (isSteered(state, node, label.decided) || label.decidedFailure !== '') state.steered.add(node);
 }
@@ -82,6 +90,7 @@ const isOpen = (decision: LabelDecision | undefined): boolean =>
 export function hasLabelNews(node: NodeState): boolean {
   const { next, decided, decidedUid } = node.label;
   if (next?.action !== decided?.action || next?.awaits !== decided?.awaits) return true;
+  if (next?.untilMs !== decided?.untilMs) return true;
   if (next?.action === 'keep' && next.because !== decided?.because) return true;
   return decidedUid !== node.uid && (isOpen(next) || (next !== undefined && hasRecord(node)));
 }
@@ -97,14 +106,15 @@ const troubleOf = (node: NodeState): LabelState['trouble'] =>
 export function steerLabels(state: State): number {
   if (state.steered.size === 0 || state.predicts) return Infinity;
   const others = new OtherNodes(state);
-  const arrivals = new Arrivals(state, others);
+  const deadlines = new Deadlines(state.nowMs);
+  const arrivals = new Arrivals(state, others, deadlines);
+  const failed = new FailedNodes(state, others, deadlines);
   const nodes = [...state.steered].sort(byName);
-  let wakeAtMs = Infinity;
   // Drained nodes come first: one that keeps its label can take the addresses of a dead one.
   const [drained, rest] = [nodes.filter(isDrainable), nodes.filter((node) => !isDrainable(node))];
   const isOff = (node: NodeState): number => Number(node.label.decided?.action === 'remove');
   const steps = [...drained.sort((a, b) => isOff(b) - isOff(a)), ...rest].map((node) => {
-    const next = decisionOn(state, node, others, arrivals);
+    const next = decisionOn(state, node, others, arrivals, failed);
     if (node.usable && hasLabel(node)) others.setGood(node, next?.action !== 'remove');
     return { node, next, isRemoval: next?.action === 'remove' && hasLabel(node) };
   });
@@ -116,13 +126,12 @@ export function steerLabels(state: State): number {
     const isNew = isRemoval && !isOff(node);
     const removalMs = isNew ? Math.max(turnMs, earliestRemovalMs(label, others)) : 0;
     const untilMs = next?.action === 'add' ? earliestAdditionMs(node) : removalMs;
-    if (untilMs > state.nowMs) wakeAtMs = Math.min(wakeAtMs, untilMs);
-    else label.next = next;
+    if (deadlines.isPast(untilMs)) label.next = next;
     label.nextFailure = drainFailureOf(state, node);
     if (hasAssistNews(node)) state.cycle.nodesToEmit.add(node);
     if (!isSteered(state, node, next)) state.steered.delete(node);
   }
-  return Math.min(wakeAtMs, arrivals.wakeAtMs);
+  return deadlines.nextMs;
 }
 
 function earliestAdditionMs({ label, uid }: NodeState): number {
@@ -158,6 +167,7 @@ function decisionOn(
   node: NodeState,
   others: OtherNodes,
   arrivals: Arrivals,
+  failed: FailedNodes,
 ): LabelDecision | undefined {
   if (isLabelDue(state, node)) {
     const because = `matches ${state.egressNodes?.description} and can host addresses`;
@@ -168,7 +178,9 @@ function decisionOn(
   // A failed drain is not forgotten while a new log lacks the first probe of the node.
   const isUnprobed = node.draining && node.ready && node.reachable === undefined && !node.usable;
   if (isUnprobed && hasFailedDrain(node)) return node.label.decided;
-  return isDrainable(node) ? onDrained(node, others, arrivals) : onOther(node, others);
+  if (isDrainable(node)) return onDrained(node, others, arrivals);
+  if (node.usable || node.excluded) return restoration(node, 'can host addresses again');
+  return failed.decisionOn(node);
 }
 
 function onDrained(node: NodeState, others: OtherNodes, arrivals: Arrivals): LabelDecision {
@@ -180,29 +192,3 @@ function onDrained(node: NodeState, others: OtherNodes, arrivals: Arrivals): Lab
   const need = others.needOfDrained(node);
   return (need === '' ? arrivals.missed(node, because) : undefined) ?? removal(because, need);
 }
-
-function onOther(node: NodeState, others: OtherNodes): LabelDecision | undefined {
-  const { condition, label } = node;
-  if (condition === 'available' || condition === 'excluded')
-    return restoration(node, 'can host addresses again');
-  const because =
-    condition === 'unreachable'
-      ? `is unreachable (${node.reachableBecause})`
-      : conditionTexts[condition].predicate;
-  // Only a good probe brings the label back.
-  if (!hasLabel(node)) return { action: 'remove', because };
-  if (condition === 'unreachable') return removal(because, others.needOfDead(node));
-  // The built-in controller sees by itself that a node is not ready.
-  return condition === 'not answering' ? label.decided : restoration(node, because);
-}
-
-/** `need` = why the label must stay, or ''. */
-const removal = (because: string, need: string): LabelDecision =>
-  need === ''
-    ? { action: 'remove', because }
-    : { action: 'keep', because: `${because}, but ${need}` };
-
-const restoration = (node: NodeState, because: string): LabelDecision | undefined =>
-  hasRecord(node) || hasFailedDrain(node) || node.label.decided !== undefined
-    ? { action: 'restore', because }
-    : undefined;

@@ -20,6 +20,10 @@ export interface Displaced {
   readonly address: Address;
 }
 
+/** Whether the node's label lets the address use it, whatever else the node hosts. */
+export const suits = (reading: Reading, node: NodeState, one: Displaced): boolean =>
+  usesLabelOf(reading, one.egressIP, node) && node.networkOf(one.address) !== undefined;
+
 /** The room that addresses would use under one reading. */
 class Room {
   readonly reading: Reading;
@@ -48,13 +52,9 @@ class Room {
     return this.#arrivals.get(node) ?? [];
   }
 
-  suits(node: NodeState, { egressIP, address }: Displaced): boolean {
-    return usesLabelOf(this.reading, egressIP, node) && node.networkOf(address) !== undefined;
-  }
-
   /** A node hosts one address of an EgressIP at most (rule E10). */
   fits(node: NodeState, one: Displaced): boolean {
-    if (!this.suits(node, one)) return false;
+    if (!suits(this.reading, node, one)) return false;
     const { egressIP, address } = one;
     const arrivals = this.arrivalsOn(node);
     const hasAnother =
@@ -87,8 +87,7 @@ export class OtherNodes {
   readonly #good: NodeState[];
   readonly #rooms: readonly Room[];
   #unassigned: readonly Displaced[] | undefined = undefined;
-  /** These, and the addresses on nodes that are down. */
-  #stranded: readonly Displaced[] | undefined = undefined;
+  #displaced: readonly Displaced[] | undefined = undefined;
 
   constructor(state: State) {
     const labelled = state.nodes.values().filter(hasLabel).toArray();
@@ -114,6 +113,13 @@ export class OtherNodes {
     if (!isGood && at >= 0) this.#good.splice(at, 1);
   }
 
+  /** These addresses have no node, or one that is down. */
+  get displaced(): readonly Displaced[] {
+    this.#unassigned ??= unassignedOf(this.#state);
+    this.#displaced ??= [...this.#unassigned, ...onNodesThatAreDown(this.#state)].sort(byAddress);
+    return this.#displaced;
+  }
+
   /** The addresses without a node that this one could host under some reading. */
   unassignedFor(node: NodeState): readonly Displaced[] {
     this.#unassigned ??= unassignedOf(this.#state);
@@ -129,7 +135,9 @@ export class OtherNodes {
         const leaving = room.leaving(node);
         if (leaving.length > 0 && this.#state.incomplete.first !== '')
           return describeIncomplete(this.#state);
-        const alone = leaving.find((one) => !this.#good.some((good) => room.suits(good, one)));
+        const alone = leaving.find(
+          (one) => !this.#good.some((good) => suits(room.reading, good, one)),
+        );
         return alone === undefined ? '' : `no other node can host ${this.#name(room, alone)}`;
       })
     );
@@ -185,9 +193,7 @@ export class OtherNodes {
   }
 
   #withoutRoom(room: Room, node: NodeState): string {
-    this.#unassigned ??= unassignedOf(this.#state);
-    this.#stranded ??= [...this.#unassigned, ...onNodesThatAreDown(this.#state)].sort(byAddress);
-    const fitting = this.#stranded.filter((one) => room.fits(node, one));
+    const fitting = this.displaced.filter((one) => room.fits(node, one));
     const leaving = room.leaving(node);
     const stuck = [...leaving, ...fitting].filter((one) => !room.take(this.#good, one));
     const [first] = [...stuck, ...room.arrivalsOn(node)];

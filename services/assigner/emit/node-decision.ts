@@ -78,16 +78,20 @@ function nodeEvent(node: NodeState, problems: readonly string[]): NewEvent {
 
 function describeRest(next: LabelDecision | undefined): string {
   if (next?.action === 'add') return `is due: it ${next.because}`;
+  if (next?.action === 'remove') return `stays off: it ${next.because}`;
   return next?.awaits === undefined
     ? 'is no longer steered'
     : 'is steered until all nodes are complete';
 }
 
 function labelEvent(
-  { action, because, awaits }: LabelDecision,
+  { action, because, awaits, untilMs }: LabelDecision,
   before: LabelDecision | undefined,
 ): KubeEvent | undefined {
   const note = (verb: string): string => `${verb} the label ${EGRESS_ASSIGNABLE}: it ${because}`;
+  if (action === 'remove' && before?.action === 'remove' && untilMs !== before.untilMs)
+    return undefined;
+  if (awaits === 'answer') return { reason: 'LabelKept', type: 'Warning', note: note('keeps') };
   if (action === 'remove') return { reason: 'LabelRemoved', type: 'Warning', note: note('loses') };
   const isRepeated = action === before?.action && awaits !== before.awaits;
   if (action === 'keep') return { reason: 'LabelKept', type: 'Warning', note: note('needs') };

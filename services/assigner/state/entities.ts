@@ -11,7 +11,7 @@ import type {
   Refusal,
 } from '../../../core/events/decision.ts';
 import type { Cause } from '../../../core/events/event.ts';
-import type { EgressIP, LabelSelector, Node } from '../../../core/events/fact.ts';
+import type { EgressIP, LabelSelector, Node, HostState } from '../../../core/events/fact.ts';
 import {
   type DrainReason,
   type HostCidr,
@@ -196,6 +196,8 @@ export class NodeState {
   probed: boolean | undefined = undefined;
   /** Its last probe failed. */
   suspect = false;
+  /** An unreachable node with this is not known to be dead. */
+  host: HostState | undefined = undefined;
   /** Probing is off: every node counts as reachable. */
   probingOff = false;
   isPresumedDown = false;

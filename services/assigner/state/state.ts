@@ -77,6 +77,10 @@ export class State {
   readonly failures = new Map<string, Failure>();
   /** In milliseconds since 1970. */
   nowMs = 0;
+  /** The time of the last applied event. Unlike `nowMs`, it is the same in each replay. */
+  appliedMs: number = 0;
+  /** Assist: the built-in controller probes the nodes, too. */
+  hasBuiltInProbes: boolean = true;
   /** The time that its next events get. `nowMs` is later if another component's clock is ahead. */
   cycleMs = 0;
   readonly timers = new Timers<string>();

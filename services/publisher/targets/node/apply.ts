@@ -54,10 +54,12 @@ function decideNode(
   const node = state.nodes.of(name);
   const before = node.desired;
   const hasFailedDrain = label?.awaits === 'end of drain';
+  const untilMs = label?.untilMs;
   const isSame =
     before?.action === label?.action && hasFailedDrain === (before?.hasFailedDrain ?? false);
-  if (!isSame || before?.uid !== uid) {
-    node.desired = label && { sequence, uid, action: label.action, hasFailedDrain };
+  if (!isSame || before?.uid !== uid || before.untilMs !== untilMs) {
+    node.desired = label && { sequence, uid, action: label.action, hasFailedDrain, untilMs };
+    node.wasRemoved = node.known.record !== undefined;
     // What an earlier decision announced will no longer happen.
     node.pendingEvents = node.pendingEvents.filter(({ events }) =>
       events.every((one) => node.isTrue(one)),

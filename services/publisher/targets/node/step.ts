@@ -17,6 +17,8 @@ export function labelStep(target: NodeTarget): LabelStep | undefined {
     return { uid, content: String(decision), verb: 'add', value: '', decision };
   }
   const verb = action === 'remove' ? 'remove' : 'restore';
+  // A borrowed label that is put back stays, even if the assigner is late or down.
+  if (verb === 'remove' && desired.untilMs !== undefined && target.wasRemoved) return undefined;
   const value = verb === 'remove' ? known.label : known.record;
   if (value === undefined) return undefined;
   // A restoration never counts as undone by another client.

@@ -36,6 +36,8 @@ interface DesiredLabel {
   readonly uid: string;
   readonly action: LabelDecision['action'];
   readonly hasFailedDrain: boolean;
+  /** With this, the label is only borrowed. */
+  readonly untilMs: number | undefined;
 }
 
 const regarding = { apiVersion: kinds.Node.apiVersion, kind: 'Node', action: 'ReadNode' };
@@ -52,6 +54,8 @@ export class NodeTarget extends EventSubject implements Target {
   desired: DesiredLabel | undefined = undefined;
   /** Last observed, or accepted from us since. */
   known = neither;
+  /** The node has shown the record since the decision, so a label there was put back. */
+  wasRemoved: boolean = false;
   hasLabels = false;
   /** It matches SLUICE_EGRESS_NODES, by the last fact. */
   isSelected: boolean = false;
@@ -80,6 +84,7 @@ export class NodeTarget extends EventSubject implements Target {
       record: annotations[REMOVED_LABEL],
       hasFailedDrain: DRAIN_FAILED in annotations,
     };
+    this.wasRemoved ||= this.known.record !== undefined;
     this.hasLabels = Object.keys(labels).length > 0;
   }
 

@@ -1,0 +1,82 @@
+/** Assist: finds an EgressIP that has no working node, and that a removed label might help. */
+import { hasFailed } from '../../../core/node-conditions.ts';
+import type { NodeState } from '../state/entities.ts';
+import type { State } from '../state/state.ts';
+import type { Deadlines } from './deadlines.ts';
+import { cloudDeadlineMs } from './arrivals.ts';
+import { hasLabel, hasRecord } from './label-state.ts';
+import { type Displaced, type OtherNodes, suits } from './other-nodes.ts';
+import { readingsOf } from './selectors.ts';
+
+/** Without a cloud, a status is empty only for some milliseconds of a move. */
+const EMPTY_STATUS_MS: number = 2_000;
+
+/**
+ * An instance serves one pass over the nodes. It ignores an address that only waits beside a
+ * working one: the built-in controller would send that to a relabelled node without probing it.
+ */
+export class Stranded {
+  readonly #state: State;
+  readonly #others: OtherNodes;
+  readonly #deadlines: Deadlines;
+  #addresses: readonly Displaced[] | undefined = undefined;
+  #candidates: readonly NodeState[] | undefined = undefined;
+
+  constructor(state: State, others: OtherNodes, deadlines: Deadlines) {
+    this.#state = state;
+    this.#others = others;
+    this.#deadlines = deadlines;
+  }
+
+  /** Returns an address that the node could host, and whose other nodes have all failed. */
+  withoutCandidate(node: NodeState): Displaced | undefined {
+    const candidates = (this.#candidates ??= [...this.#state.nodes.values()].filter(isCandidate));
+    return this.#all.find((one) =>
+      readingsOf(this.#state).some(
+        (reading) =>
+          !candidates.some((other) => suits(reading, other, one)) && suits(reading, node, one),
+      ),
+    );
+  }
+
+  /** Returns one that stays unassigned, as when the controller cannot reach the other nodes. */
+  leftUnassigned(node: NodeState): Displaced | undefined {
+    return this.#all.find(
+      (one) => this.#waitsFor(node, one) && this.#deadlines.isPast(this.#dueMs(node, one)),
+    );
+  }
+
+  get #all(): readonly Displaced[] {
+    this.#addresses ??= this.#others.displaced.filter((one) => !this.#hasWorkingSibling(one));
+    return this.#addresses;
+  }
+
+  #hasWorkingSibling({ egressIP, address }: Displaced): boolean {
+    return egressIP.assignments.entries().some(([text, { node }]) => {
+      const isOfFamily = egressIP.requested.get(text)?.family === address.family;
+      return isOfFamily && !hasFailed(this.#state.node(node).condition);
+    });
+  }
+
+  /** An address that never had a node may lack one because of its selector. */
+  #waitsFor(node: NodeState, one: Displaced): boolean {
+    const { egressIP, address } = one;
+    const refusal = egressIP.refusals.get(address.text);
+    const assigned = [...egressIP.assignments.keys()].map((text) => egressIP.requested.get(text));
+    if (refusal === undefined || assigned.some((other) => other?.family === address.family))
+      return false;
+    const verdicts = readingsOf(this.#state).map((reading) => suits(reading, node, one));
+    return refusal.previous === '' ? verdicts.every(Boolean) : verdicts.some(Boolean);
+  }
+
+  #dueMs({ label }: NodeState, { egressIP, address }: Displaced): number {
+    const { cloud, cloudConfigs } = this.#state;
+    const dueMs = Math.max(egressIP.observedMs, label.changedMs) + EMPTY_STATUS_MS;
+    if (!cloud) return dueMs;
+    return Math.max(dueMs, cloudDeadlineMs(egressIP, cloudConfigs.has(address.text)));
+  }
+}
+
+/** A drained node that works gets its label back when an address needs it. */
+const isCandidate = (node: NodeState): boolean =>
+  hasLabel(node) ? !hasFailed(node.condition) : node.usable && hasRecord(node);
