@@ -38,7 +38,7 @@ const computing: readonly string[] = [
 
 /** These compute too, but with Helm. A first run builds it while the others compute. */
 const rendering: readonly string[] = [
-  'chart/{alerts,olm,post-render,rights-by-way,sources,template,values}.test.ts',
+  'chart/{alerts,olm,post-render,restarts,rights-by-way,sources,template,values}.test.ts',
 ];
 
 /**
@@ -102,7 +102,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     hasChecks: true,
     patterns: [
       'chart/{olm,post-render,sources}.test.ts',
-      'simulator/sample.test.ts',
+      'simulator/{sample,twins/findings}.test.ts',
       ...endToEnd,
       ...withoutServers,
     ],
@@ -141,7 +141,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     isPinned: true,
     hasChecks: false,
     patterns: [
-      'simulator/{mutants,fuzz}/**',
+      'simulator/{mutants,fuzz,twins}/**',
       'simulator/sample.test.ts',
       ...longSearches,
       ...endToEnd,

@@ -25,21 +25,26 @@ export class BuiltIn {
     const { plan, scheduler, server } = this.#state;
     if (plan.shape.beside === 'pools') server.isNeutralised = (by) => by.startsWith('built-in');
     const random = draw(plan.seed, 'built-in');
-    const kill = (): void => void Object.assign(this.#process ?? {}, { dead: true });
-    if (plan.shape.looks) beginOutages(this.#state, kill, () => this.#restart());
+    const kill = (): void => this.kill();
+    if (plan.shape.looks) beginOutages(this.#state, kill, () => this.restart());
     for (let count = random.between(0, 3); count > 0; count--)
       scheduler.after(random.between(0, plan.chaosMs), undefined, 'built-in', () => {
         this.#state.sometimes('the built-in controller started again');
-        this.#restart();
+        this.restart();
       });
-    this.#restart();
+    this.restart();
   }
 
-  #restart(): void {
-    const { plan, scheduler, server, faults, network, ports, processes } = this.#state;
+  kill(): void {
     if (this.#process !== undefined) this.#process.dead = true;
+  }
+
+  restart(node: string = this.#process?.node ?? ''): void {
+    const { plan, scheduler, server, faults, network, ports, processes } = this.#state;
+    this.kill();
     const name = `built-in-${++this.#lives}`;
     const process = new Process(name, scheduler, draw(plan.seed, name));
+    process.node = node;
     this.#process = process;
     const listeners = { onServed: none, onSeen: none, onWatch: none };
     const { watches } = processes;
@@ -66,6 +71,6 @@ export class BuiltIn {
         server.serve({ method: 'DELETE', path, contentType: '', body: undefined }, 'user');
       marks.add(mark);
     }
-    this.#restart();
+    this.restart();
   }
 }

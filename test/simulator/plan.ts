@@ -16,6 +16,7 @@ import {
 import { type RolloutStep, rolloutsOf } from './rollouts/steps.ts';
 import { conflictingWritesOf, type Sequence, sequenceOf } from './routing/sequences.ts';
 import { type RoutingStep, routingWorkload } from './routing/workload.ts';
+import { type Layout, type TwinFault, twinsOf } from './twins/scenario.ts';
 import { type WorkloadStep, workloadSteps } from './workload.ts';
 
 /** The cluster that a seed begins with. */
@@ -44,12 +45,14 @@ export interface Shape {
   readonly hasIPv6?: boolean;
   /** They also route a Layer3 network. */
   readonly hasLayer3?: boolean;
+  /** Each process runs on a node, and the cluster has a twin without Sluice. */
+  readonly twins?: Layout;
 }
 
 /** Something that happens at a certain time; the details follow from its own seed. */
 export interface Step {
   readonly afterMs: number;
-  readonly kind: TimedFault | WorkloadStep | RoutingStep | RolloutStep;
+  readonly kind: TimedFault | WorkloadStep | RoutingStep | RolloutStep | TwinFault;
   readonly seed: number;
 }
 
@@ -92,6 +95,9 @@ export const FIRST_CLAIM_SEED = 4_000_000;
 /** From this seed on a routed network is edited and maintained, and the router's table judges. */
 export const FIRST_ROLLOUT_SEED = 5_000_000;
 
+/** From this seed on the traffic in assist is compared with that of a twin without Sluice. */
+export const FIRST_TWIN_SEED = 6_000_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
   (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
@@ -101,6 +107,7 @@ const besideOf = (seed: number): Partial<Shape> =>
 /** `keep` = which of the shares and steps remain, counted through; all without it. */
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
+  if (seed >= FIRST_TWIN_SEED) return only(keep, twinsOf(seed, random));
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
   if (seed >= FIRST_ROLLOUT_SEED) return only(keep, rolloutsOf(seed, shape, random));
   if (seed >= FIRST_CLAIM_SEED) return only(keep, claimsOf(seed, shape, random));

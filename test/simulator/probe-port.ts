@@ -58,6 +58,8 @@ export class Ports {
   /** When a probe of a dead node failed last. */
   readonly failedMs = new Map<string, number>();
   readonly hasFewNodes: () => boolean;
+  /** These outages depend on where the prober runs. */
+  outagesBetween: (prober: Process, node: string) => readonly Outage[] = () => [];
 
   constructor(hasFewNodes: () => boolean) {
     this.hasFewNodes = hasFewNodes;
@@ -117,7 +119,11 @@ async function probe(
 ): Promise<ProbeAnswer> {
   await network.go(process, `probe ${node}`);
   const { nowMs } = process.scheduler;
-  const outages = [...ports.outagesOf(node), { from: 0, to: nowMs + process.cutMs('nodes') }];
+  const outages = [
+    ...ports.outagesOf(node),
+    ...ports.outagesBetween(process, node),
+    { from: 0, to: nowMs + process.cutMs('nodes') },
+  ];
   // Never on the path that alone works: that would be the death of the node.
   const isHostUp = ask(outages, 'host', nowMs, deadlineMs).result === 'answered';
   const isLost = path === 'agent' && isHostUp && faults.happens('probe lost');

@@ -53,6 +53,13 @@ export class Processes {
     for (const row of rowsOf(this.#state.shape)) this.#start(row, false);
   }
 
+  /** Starts a replica of each service on this node. Nothing restarts them. */
+  startOn(node: string): readonly Process[] {
+    const started = rowsOf(this.#state.shape).map((row) => this.#start(row, true).process);
+    for (const process of started) process.node = node;
+    return started;
+  }
+
   #start(row: Row, isRival: boolean): SimulatedProcess {
     const { scheduler, plan, ports, faults, network } = this.#state;
     const serial = (this.#serials.get(row.name) ?? 0) + 1;
@@ -85,9 +92,9 @@ export class Processes {
   #reachOf({ process, row, stats, isRival }: SimulatedProcess): Omit<Reach, 'prober' | 'asked'> {
     const { faults, network, plan } = this.#state;
     const server = this.#state.log;
+    const handsOver = hasPartitions(plan.seed) || plan.shape.twins !== undefined;
     const contested =
-      hasPartitions(plan.seed) ||
-      plan.steps.some(({ kind }) => kind === 'rival process' || kind === NODE_LOSS);
+      handsOver || plan.steps.some(({ kind }) => kind === 'rival process' || kind === NODE_LOSS);
     const surroundings = { server, faults, network, readings: this.readings };
     const onRead = this.#state.read.bind(this.#state);
     const port = new LogPort({ ...surroundings, onRead }, process);
@@ -112,8 +119,8 @@ export class Processes {
       : wire && cloudOf(wire, clock, Math.random);
     const cluster: Cluster = clusterOf(this.#api, process);
     const logger = this.#loggerOf(process);
-    const handsOver = hasPartitions(plan.seed);
-    return { log, lease, logger, clock, cluster, cloud, shape: plan.shape, stats, handsOver };
+    const { node } = process;
+    return { log, lease, logger, clock, cluster, cloud, shape: plan.shape, stats, handsOver, node };
   }
 
   #loggerOf({ name }: Process): Logger {
@@ -288,6 +295,8 @@ export class Process {
   readonly draw: Draw;
   /** Ends the process in good order, as SIGTERM does. */
   readonly stop = new AbortController();
+  /** It runs on this node; '' = the simulation does not place it. */
+  node = '';
   /** Killed: nothing of it ever goes on. */
   dead = false;
   pausedUntilMs = 0;

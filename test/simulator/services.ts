@@ -24,7 +24,7 @@ import { publisherSources } from '../../services/publisher/adapter.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import type { Settings } from '../../services/watcher/actions.ts';
 import { watcherPerform, watcherSources } from '../../services/watcher/adapter.ts';
-import { theNodes } from '../../services/watcher/probes/dependency.ts';
+import { theNodes, thePodNetwork } from '../../services/watcher/probes/dependency.ts';
 import { watcher } from '../../services/watcher/service.ts';
 import type { Shape } from './plan.ts';
 import { DRAIN_TAINT } from './rollouts/steps.ts';
@@ -45,6 +45,8 @@ export interface Reach {
   readonly stats: RuntimeStats;
   /** A leader offers its lease when it lacks a peer. The checks for that cost many steps. */
   readonly handsOver: boolean;
+  /** The process runs on this node, or ''. */
+  readonly node: string;
 }
 
 /** Namespace and name of the ConfigMap in which the publisher keeps how far the log had come. */
@@ -57,14 +59,14 @@ export interface Row {
 }
 
 const rows: readonly Row[] = [
-  row('watcher', ({ cluster, clock, prober, asked, shape }) => {
-    const settings = settingsOf(shape);
+  row('watcher', ({ cluster, clock, prober, asked, shape, node }) => {
+    const settings = { ...settingsOf(shape), ...(node !== '' && { ownNode: node }) };
     return {
       service: watcher(settings),
       paceMs: 15,
       sources: watcherSources(cluster, clock, settings),
       perform: watcherPerform(prober, asked),
-      dependencies: (signal) => [...theApi(asked, signal), theNodes],
+      dependencies: (signal) => [...theApi(asked, signal), theNodes, thePodNetwork],
     };
   }),
   row('assigner', () => ({

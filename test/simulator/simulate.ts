@@ -6,6 +6,8 @@ import type { Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
 import { BEGINNING_MS, type Failure, Simulation, type Wrote } from './simulation.ts';
 import { HOLD_MS } from './tenants.ts';
+import { faultsOf } from './twins/scenario.ts';
+import { playTwins } from './twins/twins.ts';
 
 export interface Outcome {
   readonly failure: Failure | undefined;
@@ -31,6 +33,8 @@ export async function simulate(
   print: (line: string) => void = () => undefined,
   checkers: readonly Checker[] = checkersOf(plan.shape),
 ): Promise<Outcome> {
+  const { twins } = plan.shape;
+  if (twins !== undefined) return playTwins(plan, twins, faultsOf(plan.steps, twins), print);
   playGlobals();
   const state = new Simulation(plan, checkers, print);
   state.begin();

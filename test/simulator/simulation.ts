@@ -37,6 +37,7 @@ import { actRouting, isRoutingDeed, settleRouting } from './routing/workload.ts'
 import { Scheduler } from './scheduler.ts';
 import { RECORD } from './services.ts';
 import { Tenants } from './tenants.ts';
+import { isTwinFault } from './twins/scenario.ts';
 import { beginReturns } from './ways.ts';
 import { act, isDeed, settle } from './workload.ts';
 
@@ -156,13 +157,18 @@ export class Simulation {
       this.scheduler.after(step.afterMs, undefined, `step ${index}`, () => this.#step(index));
   }
 
-  /** Starts the cloud and the services in the initial cluster. */
-  open(fill: () => void): void {
+  /** Creates the initial cluster and its surroundings. */
+  prepare(fill: () => void): void {
     this.server.setServed(RECORDS, true);
     this.server.set(RECORDS, RECORD_NAME, { data: {} });
     if (this.plan.shape.cloud) this.#beginCloud();
     this.external?.begin(this.plan.shape.routing);
     fill();
+  }
+
+  /** Starts the cloud and the services in the initial cluster. */
+  open(fill: () => void): void {
+    this.prepare(fill);
     if (this.plan.shape.looks) beginReturns(this);
     if (this.plan.shape.beside !== undefined) new BuiltIn(this).begin();
     this.processes.start();
@@ -178,6 +184,7 @@ export class Simulation {
   }
 
   #act(kind: Step['kind'], random: Draw): string {
+    if (isTwinFault(kind)) throw new Error(`only twins have the fault: ${kind}`);
     if (isDeed(kind)) return act(kind, this, random);
     if (isRoutingDeed(kind)) return actRouting(kind, this, random);
     if (isRolloutStep(kind)) return this.administrator?.act(kind, random) ?? '';

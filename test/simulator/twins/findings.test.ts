@@ -1,0 +1,57 @@
+/** The faults with which assist did harm on the network of the real OVN-Kubernetes. */
+import assert from 'node:assert/strict';
+import { CONTROL_PLANE, type Fault, type Layout, type TwinFault, twinPlan } from './scenario.ts';
+import { playTwins } from './twins.ts';
+
+const usual: Layout = {
+  egressNodes: ['n1', 'n2', 'n3'],
+  secondary: [],
+  sluiceNodes: ['n7'],
+  managerNode: 'n9',
+  egressIPs: [['10.0.0.101'], ['10.0.0.102', '10.0.0.103']],
+};
+
+const at = (seconds: number, kind: TwinFault, node: string): Fault => ({
+  kind,
+  node,
+  fromMs: seconds * 1_000,
+  toMs: Infinity,
+});
+
+async function assertHarmless(differences: Partial<Layout>, ...faults: Fault[]): Promise<void> {
+  const layout = { ...usual, ...differences };
+  const plan = { ...twinPlan(1, layout), chaosMs: 90_000 };
+  const { failure } = await playTwins(plan, layout, faults);
+  assert.equal(failure?.sentence, undefined);
+}
+
+describe('assist is no worse than no Sluice', () => {
+  for (const egressNodes of [['n1', 'n2'], usual.egressNodes])
+    it(`when the small size loses its tunnels on one of ${egressNodes.length} egress nodes`, () =>
+      assertHarmless(
+        { egressNodes, sluiceNodes: ['n2'] },
+        at(20, 'all tunnels of a node break', 'n2'),
+      ));
+
+  it('when firewalls hide two nodes from Sluice, and the third one dies', () =>
+    assertHarmless(
+      { sluiceNodes: CONTROL_PLANE },
+      at(20, 'firewall hides a node from Sluice', 'n1'),
+      at(20, 'firewall hides a node from Sluice', 'n3'),
+      at(40, 'node dies', 'n2'),
+    ));
+
+  it('when the tunnel from Sluice to one node breaks, and the other node dies', () =>
+    assertHarmless(
+      { egressNodes: ['n1', 'n2'] },
+      { ...at(20, 'one tunnel breaks', 'n1'), peer: 'n7' },
+      at(40, 'node dies', 'n2'),
+    ));
+
+  it('when Sluice and the manager each see only the node that the other one does not', () =>
+    assertHarmless(
+      { egressNodes: ['n1', 'n2'] },
+      at(20, 'firewall hides a node from the manager', 'n2'),
+      at(40, 'firewall hides a node from Sluice', 'n1'),
+    ));
+});

@@ -1,0 +1,109 @@
+/** What both twins have in common: the nodes, who runs where, the EgressIPs and the faults. */
+import { type Draw, draw } from '../draw.ts';
+import type { Plan, Shape, Step } from '../plan.ts';
+
+export const twinFaults = [
+  'node dies',
+  'node loses its network but stays Ready',
+  'all tunnels of a node break',
+  'one tunnel breaks',
+  'agent hangs',
+  'firewall hides a node from Sluice',
+  'firewall hides a node from the manager',
+  'Sluice stops for good',
+] as const;
+export type TwinFault = (typeof twinFaults)[number];
+
+/** Its times count from the beginning of the run. */
+export interface Fault {
+  readonly kind: TwinFault;
+  readonly node: string;
+  /** This is the other end of a tunnel. */
+  readonly peer?: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface Layout {
+  readonly egressNodes: readonly string[];
+  /** These egress nodes also have the secondary network. */
+  readonly secondary: readonly string[];
+  /** Each runs a NATS server, and the first two run the components. The small size has one. */
+  readonly sluiceNodes: readonly string[];
+  readonly managerNode: string;
+  /** These are the addresses of each EgressIP. */
+  readonly egressIPs: readonly (readonly string[])[];
+}
+
+export const CONTROL_PLANE: readonly string[] = ['n7', 'n8', 'n9'];
+
+/** The faults begin when everything runs. */
+export const CALM_MS = 20_000;
+const CHAOS_MS = 150_000;
+/** This is longer than Sluice may borrow a label. */
+const AFTERMATH_MS = 130_000;
+
+export function twinPlan(seed: number, twins: Layout, steps: readonly Step[] = []): Plan {
+  const shape: Shape = {
+    cloud: false,
+    movesInPlace: false,
+    statusSubresource: false,
+    probing: 'grpc',
+    nodes: twins.egressNodes.length,
+    egressIPs: twins.egressIPs.length,
+    pageSize: 500,
+    routing: 'none',
+    beside: 'assist',
+    twins,
+  };
+  return { seed, shape, shares: [], steps, chaosMs: CALM_MS + CHAOS_MS + AFTERMATH_MS };
+}
+
+export function twinsOf(seed: number, random: Draw): Plan {
+  const layout = layoutOf(random);
+  const kinds = [...twinFaults, 'node dies', 'firewall hides a node from Sluice'] as const;
+  const withinMs = random.one([15_000, 60_000, CHAOS_MS]);
+  const steps = Array.from({ length: random.between(1, 6) }, () => ({
+    afterMs: CALM_MS + random.between(0, withinMs),
+    kind: random.one(kinds),
+    seed: random.between(1, 2 ** 31 - 1),
+  }));
+  steps.sort((a, b) => a.afterMs - b.afterMs);
+  return twinPlan(seed, layout, steps);
+}
+
+function layoutOf(random: Draw): Layout {
+  const length = random.one([1, 2, 2, 2, 3, 3, 4, 5, 6]);
+  const egressNodes = Array.from({ length }, (_, index) => `n${index + 1}`);
+  const all = [...egressNodes, ...CONTROL_PLANE];
+  const preferred = random.one([all, all, CONTROL_PLANE, ['n7', 'n1', 'n8']]);
+  const secondary = random.some(egressNodes);
+  const egressIPs = Array.from({ length: random.between(1, 4) }, (_, index) => {
+    const network = secondary.length > 0 && random.chance(0.25) ? '10.1.0' : '10.0.0';
+    const hosts = [0, 1, 2].slice(0, random.one([1, 1, 2, 3]));
+    return hosts.map((host) => `${network}.${100 + 10 * index + host}`);
+  });
+  return {
+    egressNodes,
+    secondary,
+    sluiceNodes: preferred.slice(0, random.one([1, 3])),
+    managerNode: random.one(random.chance(0.8) ? CONTROL_PLANE : egressNodes),
+    egressIPs,
+  };
+}
+
+export const isTwinFault = (kind: string): kind is TwinFault =>
+  twinFaults.some((one) => one === kind);
+
+export function faultsOf(steps: readonly Step[], layout: Layout): readonly Fault[] {
+  const probers = [...layout.sluiceNodes.slice(0, 2), layout.managerNode];
+  return steps.flatMap(({ kind, seed, afterMs }) => {
+    if (!isTwinFault(kind)) return [];
+    const random = draw(seed, kind);
+    const node = random.one(random.chance(0.85) ? layout.egressNodes : probers);
+    const isForGood = kind === 'Sluice stops for good' || random.chance(0.4);
+    const longestMs = random.one([20_000, 120_000]);
+    const toMs = isForGood ? Infinity : afterMs + random.between(500, longestMs);
+    return { kind, node, peer: random.one(probers), fromMs: afterMs, toMs };
+  });
+}
