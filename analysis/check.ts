@@ -165,6 +165,20 @@ export const problem = (check: string, detail: string, advice: string): Finding 
   return { check, state: 'problem', detail, advice };
 };
 
+export const warning = (check: string, detail: string, advice: string): Finding => ({
+  check,
+  state: 'warning',
+  detail,
+  advice,
+});
+
+export const unknown = (check: string, detail: string): Finding => ({
+  check,
+  state: 'unknown',
+  detail,
+  advice: '',
+});
+
 /** The API server did not answer, or the caller may not read this. */
 export const unread = (check: string, answer: KubeAnswer | undefined): Finding => {
   const advice = answer?.status === 403 ? 'ask a cluster administrator to run sluice check' : '';

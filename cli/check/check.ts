@@ -29,6 +29,7 @@ import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
 import { searchConnector } from './connector.ts';
+import { failoverFindings } from './failover.ts';
 import { inSmallSize, installFinding, installPaths, sizeFindings, wayFor } from './install.ts';
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
@@ -122,6 +123,7 @@ async function inCluster(
     return [
       ...clusterFindings(answers, setup, nowMs()),
       ...(await settingFindings(get, platform, setup)),
+      ...(await failoverFindings(get, answers, platform, setup)),
       ...routingFeatureFindings(answers),
       ...connector.findings,
       installFinding(platform, answers, connector.isFound),
@@ -144,12 +146,12 @@ async function inCluster(
         (one) => property(one, 'name') === 'SLUICE_CLAIMS' && property(one, 'value') === 'on',
       ) || setting('SLUICE_CLAIMS') === 'on';
   const frrNamespace = setting('SLUICE_FRR_NAMESPACE');
+  const watcher = settings?.status === 200 ? watcherSettings(release, settings) : undefined;
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
-    ...(settings?.status === 200
-      ? await settingFindings(get, platform, { ...setup, ...watcherSettings(release, settings) })
-      : []),
+    ...(watcher ? await settingFindings(get, platform, { ...setup, ...watcher }) : []),
+    ...(await failoverFindings(get, answers, platform, { ...setup, ...watcher, release })),
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
     ...(hasClaims ? await rangeFindings(get) : []),

@@ -1,4 +1,5 @@
 /** What the event log and the components tell about themselves. */
+import { ALMOST_FULL } from '../../adapters/nats/stream-limits.ts';
 import { streamFaults } from '../../adapters/nats/streams.ts';
 import {
   type Finding,
@@ -70,6 +71,14 @@ async function streamFinding(log: NatsLog): Promise<Finding> {
   if (faults.length > 0) {
     const advice = 'change them with: nats stream edit (docs/install/own-nats.md)';
     return { check, state: 'problem', detail: faults.join('; '), advice };
+  }
+  const full = all.filter(({ used = 0 }) => used > ALMOST_FULL);
+  if (full.length > 0) {
+    const detail = list(
+      full.map(({ stream, used = 0 }) => `${stream} uses ${Math.round(used * 100)} % of its limit`),
+    );
+    const advice = 'a full stream stops Sluice, so raise config.SLUICE_STREAM_MAX_SIZE, or its max_msgs';
+    return { check, state: 'problem', detail, advice };
   }
   if (late.length > 0) {
     const detail = list(late.map((one) => `${one.stream}: ${one.current} of ${one.copies} copies`));

@@ -10,9 +10,7 @@ import {
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
-import type { KubeAnswer } from '../../core/ports.ts';
-
-type Get = (path: string) => Promise<KubeAnswer>;
+import { type Get, listAll } from './list.ts';
 
 const CHECK = 'ranges';
 const SHOWN = 5;
@@ -64,18 +62,10 @@ export async function rangeFindings(get: Get): Promise<readonly Finding[]> {
 
 async function list(get: Get, kind: keyof typeof sources): Promise<Listed> {
   const { path, entries } = sources[kind];
-  const owners: Owner[] = [];
-  let next = '';
-  do {
-    const answer = await get(`${path}?limit=500&continue=${encodeURIComponent(next)}`);
-    if (answer.status === 404 && next === '') break;
-    if (answer.status !== 200) return { owners, failures: [unread(CHECK, answer)] };
-    for (const object of at(answer.body, 'items')) {
-      const names = ['namespace', 'name'].map((key) => textOf(property(object, 'metadata', key)));
-      const name = `${kind} ${names.filter(Boolean).join('/')}`;
-      owners.push(ownerOf(name, entries(object).map(textOf)));
-    }
-    next = textOf(property(answer.body, 'metadata', 'continue'));
-  } while (next !== '');
-  return { owners, failures: [] };
+  const { items, failure } = await listAll(get, path, (object) => {
+    const names = ['namespace', 'name'].map((key) => textOf(property(object, 'metadata', key)));
+    const name = `${kind} ${names.filter(Boolean).join('/')}`;
+    return ownerOf(name, entries(object).map(textOf));
+  });
+  return { owners: items, failures: failure === undefined ? [] : [unread(CHECK, failure)] };
 }

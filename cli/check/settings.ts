@@ -1,5 +1,5 @@
 /** Whether the settings for egress nodes and probes fit the cluster. */
-import { type Finding, ok, type Platform, unread } from '../../analysis/check.ts';
+import { type Finding, ok, type Platform, unread, warning } from '../../analysis/check.ts';
 import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annotations.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
@@ -36,13 +36,6 @@ export async function settingFindings(
   ]);
   return findings.filter((finding) => finding !== undefined);
 }
-
-const warning = (check: string, detail: string, advice: string): Finding => ({
-  check,
-  state: 'warning',
-  detail,
-  advice,
-});
 
 async function newNodesFinding(
   get: Get,
@@ -85,6 +78,14 @@ async function timeoutFinding(get: Get, settings: Settings): Promise<Finding | u
   const own = ownTimeout(settings.env ?? {}, textOf(property(probes?.body, 'data', 'probes.yaml')));
   const theirs = `${TIMEOUT_FIELD} is ${seconds}`;
   if (own === 0) return ok(check, `${theirs}, and Sluice does not probe`);
+  if (seconds === 0 && settings.way.name === 'assist') {
+    if (settings.env?.['SLUICE_BUILT_IN_PROBES'] === 'off')
+      return ok(check, `${theirs}, and Sluice alone probes`);
+    const risk = `${theirs}, but Sluice leaves a dead agent to the probes of OVN-Kubernetes`;
+    const remedy =
+      'set config.SLUICE_BUILT_IN_PROBES=off, or for no probes config.SLUICE_PROBES=off';
+    return warning(check, risk, remedy);
+  }
   if (seconds > 0 && own >= seconds) return ok(check, `${theirs}, and Sluice waits ${own} s`);
   const detail = `${theirs}, but Sluice moves the addresses of a node that is silent for ${own} s`;
   const canMatch = seconds > 0 && seconds <= MAX_TIMEOUT_SECONDS;

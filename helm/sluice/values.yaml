@@ -243,7 +243,8 @@ networkPolicies:
   apiServerCidrs: ["0.0.0.0/0", "::/0"]
   # -- Ports of the Kubernetes API server.
   apiServerPorts: [443, 6443]
-  # -- Addresses of the nodes' health servers.
+  # -- Networks that the watcher may probe. List both the pod network, where the agent of each node listens,
+  # and the network of the nodes.
   nodeCidrs: ["0.0.0.0/0", "::/0"]
   # -- Selector of the namespaces that may read metrics.
   monitoringNamespaces:

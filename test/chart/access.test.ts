@@ -70,6 +70,18 @@ describe('with nothing but a kubeconfig', function () {
     return ran;
   };
 
+  async function helmTest(): Promise<Ran> {
+    const hooks = ['get', 'hooks', 'sluice', '-n', namespace];
+    const { out } = await system.helm.run(hooks, { KUBECONFIG: system.plane.kubeconfig });
+    const objects = parseYamlDocuments(out).map(({ value }) => value as ApiObject);
+    const pod = objects.find(({ kind }) => kind === 'Pod');
+    assert.ok(pod);
+    const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
+    const nats = { 'sluice-nats.sluice.svc:4222': system.nats.url.replace('tls://', '') };
+    const place = { ...system.place, here: { ...here, ...nats } };
+    return runPod(place, 'test', pod['spec'] as PodSpec);
+  }
+
   it('shows the status and explains an address', async () => {
     const status = await sluice('status');
     assert.match(
@@ -87,18 +99,11 @@ describe('with nothing but a kubeconfig', function () {
     const found = await sluice('check');
     assert.equal(found.status, 0, found.out + found.err);
     assert.match(found.out, /^ok +event log /m);
-    const hooks = ['get', 'hooks', 'sluice', '-n', namespace];
-    const { out } = await system.helm.run(hooks, { KUBECONFIG: system.plane.kubeconfig });
-    const objects = parseYamlDocuments(out).map(({ value }) => value as ApiObject);
-    const pod = objects.find(({ kind }) => kind === 'Pod');
-    assert.ok(pod);
-    const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
-    const nats = { 'sluice-nats.sluice.svc:4222': system.nats.url.replace('tls://', '') };
-    const place = { ...system.place, here: { ...here, ...nats } };
-    const tested = await runPod(place, 'test', pod['spec'] as PodSpec);
+    const tested = await helmTest();
     assert.deepEqual([tested.status, tested.err], [0, ''], tested.out);
     assert.match(tested.out, /^ok +publisher /m);
     assert.match(tested.out, /^ok +ranges /m);
+    assert.match(tested.out, /^ok +Sluice's own traffic /m);
     assert.match(tested.out, /^No problem found\.$/m);
   });
 
@@ -141,6 +146,31 @@ describe('with nothing but a kubeconfig', function () {
     const { status, out } = await sluice('check');
     assert.match(out, /^WARNING +rights +the publisher may not withdraw a networkRef/m);
     assert.equal(status, 0);
+  });
+
+  it('warns of a policy against the probes, and of an EgressIP that selects Sluice', async () => {
+    // No component restarts here, so none begins to probe.
+    const narrow = {
+      'config.SLUICE_PROBES': 'grpc',
+      'networkPolicies.nodeCidrs': ['192.0.2.0/24'],
+    };
+    const upgraded = await system.upgrade({ ...withClaims, ...narrow });
+    assert.equal(upgraded.status, 0, upgraded.err);
+    await system.plane.api.apply({
+      apiVersion: 'k8s.ovn.org/v1',
+      kind: 'EgressIP',
+      metadata: { name: 'all' },
+      spec: { egressIPs: ['10.0.7.2'], namespaceSelector: {} },
+    });
+    const { out } = await helmTest();
+    assert.match(
+      out,
+      /^WARNING +network policies +the watcher may not probe the agent of worker-1/m,
+    );
+    assert.match(
+      out,
+      /^WARNING +Sluice's own traffic +Sluice's pods are selected by EgressIP all/m,
+    );
   });
 
   it('names a right that the publisher has lost', async () => {

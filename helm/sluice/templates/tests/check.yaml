@@ -27,6 +27,14 @@ rules:
     resources: [validatingadmissionpolicies]
     resourceNames: [egressip-mark-annotation-validation, sluice-egressip-mark]
     verbs: [get]
+  # The check looks for EgressIPs that select Sluice's own pods, or have IPv6 addresses.
+  - apiGroups: [k8s.ovn.org]
+    resources: [egressips]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [{{ .Release.Namespace | quote }}]
+    verbs: [get]
   # The timeout of the platform's probes.
   - apiGroups: [operator.openshift.io]
     resources: [networks]
@@ -78,6 +86,9 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ $full }}-config, {{ $full }}-probes]
     verbs: [get]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
