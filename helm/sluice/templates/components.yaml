@@ -43,6 +43,9 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: {{ $component }}
         sluice.dev/config: {{ include "sluice.configSum" $root }}
+        {{- if $root.Values.networkPolicies.enabled }}
+        sluice.dev/network-policies: {{ include "sluice.policySum" $names }}
+        {{- end }}
         {{- if and $isSmall $root.Values.nats.enabled }}
         # Helm 3 does not wait for the single pod of NATS, but for new components, which need it.
         sluice.dev/nats-config: {{ toJson $root.Values.nats | sha256sum | trunc 16 | quote }}

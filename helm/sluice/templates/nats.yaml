@@ -105,6 +105,10 @@ spec:
         sluice.dev/config: {{ include "sluice.nats.conf" . | replace "\r" "" | sha256sum | trunc 16 | quote }}
         # The command line looks for the event log under this prefix.
         sluice.dev/prefix: {{ include "sluice.prefix" . | quote }}
+        {{- /* A server without a volume would lose its history with its pod. */}}
+        {{- if and .Values.networkPolicies.enabled $isPersistent }}
+        sluice.dev/network-policies: {{ include "sluice.policySum" $names }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $full }}-nats

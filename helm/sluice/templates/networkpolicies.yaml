@@ -97,6 +97,23 @@ spec:
   egress:
     {{- include "sluice.natsEgress" . | nindent 4 }}
     {{- include "sluice.apiEgress" . | nindent 4 }}
+{{- if (.Values.ui).enabled }}
+{{- $names := dict "root" . "component" "ui" }}
+---
+# Only to NATS. Port-forwarding begins inside of the pod, and needs no rule.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $full }}-ui
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "sluice.labels" $names | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  egress:
+    {{- include "sluice.natsEgress" . | nindent 4 }}
+{{- end }}
 {{- if .Values.nats.enabled }}
 {{- $amongServers := "[{ protocol: TCP, port: 6222 }, { protocol: TCP, port: 8222 }, { protocol: TCP, port: 8223 }]" }}
 ---

@@ -23,6 +23,9 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: ui
         sluice.dev/config: {{ include "sluice.configSum" . }}
+        {{- if .Values.networkPolicies.enabled }}
+        sluice.dev/network-policies: {{ include "sluice.policySum" $names }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
@@ -52,20 +55,4 @@ spec:
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
           volumeMounts: {{- include "sluice.componentMounts" (dict "root" . "component" "ui" "values" .Values.ui) | nindent 12 }}
       volumes: {{- include "sluice.componentVolumes" (dict "root" . "component" "ui" "values" .Values.ui) | nindent 8 }}
-{{- if .Values.networkPolicies.enabled }}
----
-# Only to NATS. Port-forwarding begins inside of the pod, and needs no rule.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: {{ $full }}-ui
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-spec:
-  podSelector:
-    matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
-  policyTypes: [Ingress, Egress]
-  egress:
-    {{- include "sluice.natsEgress" . | nindent 4 }}
-{{- end }}
 {{- end }}
