@@ -122,6 +122,29 @@ describe('the placement of the chart', function () {
       assert.doesNotMatch(JSON.stringify(all), /node-role/);
   });
 
+  it('prefers nodes without egress IPs for the uninstall, but requires none', () => {
+    const { affinity }: Placed = usual.one('Job', 'sluice-uninstall').spec.template.spec;
+    assert.deepEqual(affinity, watcherOf(usual).affinity);
+    assert.match(JSON.stringify(affinity), /egress-assignable","operator":"DoesNotExist/);
+    assert.doesNotMatch(JSON.stringify(affinity), /required/);
+  });
+
+  it('does not leave the evicted pod of an uninstall Terminating on a dead node', async () => {
+    const { api } = system.plane;
+    const { spec } = usual.one('Job', 'sluice-uninstall').spec.template;
+    const metadata = { name: 'sluice-uninstall', namespace: 'default' };
+    await api.apply({ apiVersion: 'v1', kind: 'ServiceAccount', metadata });
+    await api.apply({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata,
+      spec: { ...spec, nodeName: 'dead' },
+    });
+    const path = '/api/v1/namespaces/default/pods/sluice-uninstall';
+    assert.equal((await api.call('DELETE', path)).status, 200);
+    assert.equal((await api.call('GET', path)).status, 404);
+  });
+
   it('leaves finalizers alone that may belong to another operator', async () => {
     for (const values of [{ 'bgp.enabled': false }, { 'config.SLUICE_MODE': 'shadow' }]) {
       const job = (await seen(values)).one('Job', 'sluice-uninstall');

@@ -136,6 +136,8 @@ spec:
       {{- end }}
     spec:
       restartPolicy: Never
+      # A Job does not complete while a pod is Terminating, and a dead node never confirms the end of its pod.
+      terminationGracePeriodSeconds: 0
       serviceAccountName: {{ $name }}
       enableServiceLinks: false
       securityContext: {{- include "sluice.podSecurity" . | nindent 8 }}
@@ -143,6 +145,7 @@ spec:
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- include "sluice.anyNode" . | nindent 6 }}
+      affinity: {{- include "sluice.affinity" (dict "placement" (include "sluice.placement" . | fromYaml)) | nindent 8 }}
       containers:
         - name: uninstall
           image: {{ include "sluice.image" . }}
