@@ -25,7 +25,15 @@ import {
 import { type Installed, namespace, openInstalled } from './installed.ts';
 import { type NatsPorts, natsPorts, newNats, podOf } from './pods.ts';
 
-const releases = ['d081064', '7d24fca', '2639ebb', '758a263', '291cde7', 'dbc25c0'] as const;
+const releases = [
+  'd081064',
+  '7d24fca',
+  '2639ebb',
+  '758a263',
+  '291cde7',
+  'dbc25c0',
+  '7f9ff4d',
+] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
 const markPolicy = [
@@ -199,6 +207,7 @@ describe('an upgrade of the chart', function () {
     ['758a263', 1],
     ['291cde7', 1],
     ['dbc25c0', 1],
+    ['7f9ff4d', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

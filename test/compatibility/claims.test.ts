@@ -24,6 +24,7 @@ const releases = [
   { commit: '758a263', version: '0.3.0', hasRecords: false },
   { commit: '291cde7', version: '0.4.0', hasRecords: true },
   { commit: 'dbc25c0', version: '0.5.0', hasRecords: true },
+  { commit: '7f9ff4d', version: '0.6.0', hasRecords: true },
 ] as const;
 
 const claimIn = (tenant: string, more = {}): ApiObject =>

@@ -16,6 +16,7 @@ const upgrades = [
   ['758a263', '--reset-then-reuse-values'],
   ['291cde7', '--reset-then-reuse-values'],
   ['dbc25c0', '--reset-then-reuse-values'],
+  ['7f9ff4d', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
