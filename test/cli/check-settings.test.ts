@@ -50,7 +50,12 @@ const egressNodes: readonly object[] = [
 const cases: Readonly<Record<string, readonly [Case, RegExp]>> = {
   'the defaults': [{}, /^$/],
   'a raised timeout': [{ seconds: 5 }, /^warning: .* is 5, .* 1 s; .*probeSettings.timeout=5$/],
-  'a platform that does not probe': [{ seconds: 0 }, /^warning: .*SLUICE_PROBES=off$/],
+  'a platform that does not probe': [
+    { seconds: 0, way: 'pools' },
+    /^warning: .*SLUICE_PROBES=off$/,
+  ],
+  'assist on such a platform': [{ seconds: 0 }, /^warning: .*SLUICE_BUILT_IN_PROBES=off/],
+  'assist that knows it': [{ seconds: 0, env: { SLUICE_BUILT_IN_PROBES: 'off' } }, /^ok/],
   'no probes at all': [{ seconds: 0, env: { SLUICE_PROBES: 'off' } }, /^ok/],
   'the same timeout in the environment': [{ seconds: 5, env: patient }, /^ok/],
   'the same timeout in the file': [{ seconds: 5, file: 'timeout: 5' }, /^ok/],
