@@ -1,7 +1,7 @@
 /** The leading publisher measures the log, and removes deleted objects from it (ADR 4). */
 import { sleep } from '../adapters/clock.ts';
 import type { NatsLog } from '../adapters/nats/log.ts';
-import { streamFaults } from '../adapters/nats/streams.ts';
+import { streamFaults, type StreamHealth } from '../adapters/nats/streams.ts';
 import { type ServiceName, serviceNames, type StoredEvent } from '../core/events/event.ts';
 import { expiredOf, expiryMs, isOfTenant } from '../core/events/expiry.ts';
 import { subjectOf } from '../core/events/subject.ts';
@@ -23,6 +23,7 @@ export class LogUpkeep {
   readonly #logger: Logger;
   #bytes: number | undefined;
   #faults: readonly string[] | undefined;
+  #streams: readonly StreamHealth[] = [];
 
   constructor(log: NatsLog, logger: Logger) {
     this.#log = log;
@@ -35,6 +36,13 @@ export class LogUpkeep {
     return [
       ...gauge('log_stored_bytes', 'The size of all streams on each NATS server.', this.#bytes),
       ...gauge('log_faulty_streams', 'Streams with wrong settings.', this.#faults?.length),
+      ...this.#streams.flatMap(({ stream, used }) =>
+        gauge(
+          'log_stream_used_ratio',
+          "The used share of a stream's limit; 0 = no limit.",
+          used,
+        ).map((metric) => ({ ...metric, labels: { stream } })),
+      ),
     ];
   }
 
@@ -52,9 +60,9 @@ export class LogUpkeep {
   }
 
   async #inspect(): Promise<void> {
-    const refusals = await this.#log.keepHistory().then(
+    const refusals = await this.#log.keepStreams().then(
       () => [],
-      (error: unknown) => [`the history cannot be created or changed: ${String(error)}`],
+      (error: unknown) => [`a stream cannot be created or changed: ${String(error)}`],
     );
     const streams = await this.#log.streamHealth().catch(() => undefined);
     if (streams === undefined || streams.some(({ state }) => state === 'no leader')) return;
@@ -62,6 +70,7 @@ export class LogUpkeep {
     if (faults.length > 0 && !same(faults, this.#faults))
       this.#logger.warn('the streams have wrong settings', { because: faults.join('; ') });
     this.#faults = faults;
+    this.#streams = streams;
   }
 
   async #remove(signal: AbortSignal): Promise<void> {

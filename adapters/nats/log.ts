@@ -10,8 +10,9 @@ import { leaseStore } from './lease.ts';
 import { answerFor, type CopyStatus, type ServiceNow, servicesNow } from './services.ts';
 import type { StreamReading } from './stream-reader.ts';
 import {
+  applyLimits,
   ensureStreams,
-  keepHistory,
+  keepStreams,
   type Place,
   streamHealth,
   type StreamHealth,
@@ -40,8 +41,8 @@ export interface NatsLog extends Log, CheckpointLog {
   read(options: ReadOptions, signal: AbortSignal): AsyncIterable<Read>;
   /** For readers that must miss nothing. */
   readonly history: HistoryPages;
-  /** Creates a lost history, and gives it the chosen limits. */
-  keepHistory(): Promise<void>;
+  /** Creates a lost history, and gives all streams the chosen limits. */
+  keepStreams(): Promise<void>;
   /** Like `subscribe`, but with all events that the stream has. */
   replay(service: ServiceName, signal: AbortSignal): ReturnType<Log['subscribe']>;
   /** The lease by which the replicas of a service elect their leader. */
@@ -207,9 +208,14 @@ export function others(
     endOf: (service) => endOf(connection, place, service),
     gatherLeaders: (server) => gatherLeaders(connection, place.prefix, server),
     purge: (stored) => purge(connection, place.prefix, stored),
-    keepHistory: () => keepHistory(connection, place),
+    keepStreams: () => keepStreams(connection, place),
     storedBytes: () => storedBytes(connection, place.prefix),
-    leaseOf: (service) => leaseStore(connection, place, service),
+    leaseOf: (service) => {
+      // A full store refuses the lease, so a new limit cannot wait for a leader. The leading
+      // publisher tries again, and reports a refusal.
+      if (service === 'publisher') applyLimits(connection, place).catch(() => undefined);
+      return leaseStore(connection, place, service);
+    },
     answerFor: (service, status) => answerFor(connection, place.prefix, service, status),
     servicesNow: (signal, more) => servicesNow(connection, place.prefix, signal, more),
     streamHealth: () => streamHealth(connection, place.prefix),

@@ -7,7 +7,7 @@ export interface Limits {
   readonly historyMs?: number | undefined;
   /** Without it, a new history takes up to 2 GB, and an existing one what it has. */
   readonly historyBytes?: number | undefined;
-  /** The size of each component's stream, in an account that requires one. */
+  /** The size of each component's stream, in an account that requires one. It never shrinks. */
   readonly streamBytes?: number | undefined;
 }
 
@@ -41,6 +41,18 @@ export async function createStream(
     if (!(error instanceof ApiError) || error.errCode !== sizeRequired) throw error;
     await create({ ...config, max_bytes: bytes, discard: 'new' });
   }
+}
+
+/** From this share of its limit on, a stream is reported. SluiceLogAlmostFull has the same. */
+export const ALMOST_FULL: number = 0.8;
+
+/** The share of its nearest limit that a stream uses; 0 if it has none. */
+export function usedShare(
+  { max_bytes, max_msgs }: StreamConfig,
+  { bytes, messages }: { readonly bytes: number; readonly messages: number },
+): number {
+  const share = (used: number, limit: number): number => (limit > 0 ? used / limit : 0);
+  return Math.max(share(bytes, max_bytes), share(messages, max_msgs));
 }
 
 /** What is wrong with the stream of a component, if someone else has made or changed it. */

@@ -21,6 +21,7 @@ import {
   faultsOf,
   type Limits,
   MAX_EVENTS_PER_SUBJECT,
+  usedShare,
 } from './stream-limits.ts';
 
 export type StreamName = ServiceName | 'history';
@@ -71,6 +72,8 @@ export interface StreamHealth {
   readonly current: number;
   /** Its settings that harm Sluice; absent = none. */
   readonly faults?: readonly string[];
+  /** The used share of its limit. The history has none, because it drops its oldest events. */
+  readonly used?: number;
 }
 
 /** `SLUICE_WATCHER: max_age drops current facts`, for each stream that has faults. */
@@ -90,7 +93,8 @@ export function streamHealth(connection: Connection, prefix: string): Promise<St
       const state = isOfLeader(info) ? 'ok' : 'no leader';
       const faults = one === 'history' ? [] : faultsOf(info.config);
       const counts = { copies: replicas.length + 1, current: others.length + 1 };
-      return { stream, state, ...counts, ...(faults.length > 0 && { faults }) };
+      const fill = one === 'history' ? {} : { used: usedShare(info.config, info.state) };
+      return { stream, state, ...counts, ...fill, ...(faults.length > 0 && { faults }) };
     }),
   );
 }
@@ -110,13 +114,38 @@ export async function ensureStreams(connection: Connection, place: Place): Promi
   }
 }
 
-/** Creates a lost history, and gives it the chosen limits. @throws when NATS refuses. */
-export async function keepHistory(connection: Connection, place: Place): Promise<void> {
+/** Creates a lost history, and gives all streams the chosen limits. @throws when NATS refuses. */
+export async function keepStreams(connection: Connection, place: Place): Promise<void> {
   if (!place.makes) return;
-  const name = streamName(place.prefix, 'history');
+  try {
+    await ensure(connection, place, 'history');
+  } finally {
+    await applyLimits(connection, place);
+  }
+}
+
+/** Gives the existing streams the chosen limits. @throws the first refusal, after trying all. */
+export async function applyLimits(connection: Connection, place: Place): Promise<void> {
+  if (!place.makes) return;
+  const refusals: unknown[] = [];
+  // A smaller history makes room for the others.
+  for (const stream of ['history', ...serviceNames] as const)
+    await applyLimit(connection, place, stream).catch((error: unknown) => refusals.push(error));
+  if (refusals.length > 0) throw refusals[0];
+}
+
+async function applyLimit(connection: Connection, place: Place, stream: StreamName): Promise<void> {
+  const bytes = place.limits?.streamBytes ?? 0;
+  const ofComponent = bytes > 0 ? { max_bytes: bytes } : {};
+  const chosen = stream === 'history' ? chosenLimits(place.limits) : ofComponent;
+  if (Object.keys(chosen).length === 0) return;
+  const name = streamName(place.prefix, stream);
   const info = await streamInfo(connection, name);
-  if (info === undefined) return ensure(connection, place, 'history');
-  const config = { ...info.config, ...chosenLimits(place.limits) };
+  if (info === undefined) return;
+  // A new or smaller limit would drop current facts.
+  const grows = info.config.max_bytes > 0 && bytes > info.config.max_bytes;
+  if (stream !== 'history' && !grows) return;
+  const config = { ...info.config, ...chosen };
   if (!same(config, info.config)) await ask(connection, `STREAM.UPDATE.${name}`, config);
 }
 

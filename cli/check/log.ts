@@ -77,7 +77,8 @@ async function streamFinding(log: NatsLog): Promise<Finding> {
     const detail = list(
       full.map(({ stream, used = 0 }) => `${stream} uses ${Math.round(used * 100)} % of its limit`),
     );
-    const advice = 'a full stream stops Sluice, so raise config.SLUICE_STREAM_MAX_SIZE, or its max_msgs';
+    const advice =
+      'a full stream stops Sluice, so raise config.SLUICE_STREAM_MAX_SIZE, or its max_msgs';
     return { check, state: 'problem', detail, advice };
   }
   if (late.length > 0) {

@@ -107,7 +107,7 @@ export const environment = {
   ),
   streamBytes: setting(
     'SLUICE_STREAM_MAX_SIZE',
-    'The size of a new stream of a component, if the account requires one; without it, 128 MB.',
+    'The size of each stream of a component, if NATS requires one; at first 128 MB. It only grows.',
     byteSize,
   ),
   logReplicas: setting(

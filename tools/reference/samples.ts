@@ -88,8 +88,8 @@ function metricsOf<State, Input, Action>(
 async function upkeepMetrics(): Promise<readonly Metric[]> {
   const log = {
     storedBytes: async () => 1,
-    keepHistory: async () => {},
-    streamHealth: async () => [],
+    keepStreams: async () => {},
+    streamHealth: async () => [{ stream: '', used: 0 }],
   };
   const upkeep = new LogUpkeep(log as never, console);
   const stop = new AbortController();

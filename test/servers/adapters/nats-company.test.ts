@@ -15,6 +15,7 @@ import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftove
 import { ask } from '../../../dev/controlplane/nats-by-hand.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { loopbackCertificate } from '../../../dev/emulators/frrk8s/webhook.ts';
 import { readConfig } from '../../../runtime/config/config.ts';
 import { forever, gone } from '../../adapters/nats-words.ts';
@@ -151,7 +152,7 @@ describe("a company's NATS", () => {
   it('changes the limits of the history only where they are chosen', async () => {
     await serve('');
     const limitsAfter = async (limits: Limits) => {
-      await (await open({ limits })).keepHistory();
+      await (await open({ limits })).keepStreams();
       const { max_age, max_bytes } = await configOf('SLUICE_HISTORY');
       return [max_age / 86_400e9, max_bytes / 2 ** 30];
     };
@@ -159,6 +160,42 @@ describe("a company's NATS", () => {
     assert.deepEqual(await limitsAfter(readConfig({ SLUICE_HISTORY_MAX_AGE: '90d' })), [90, 2]);
     assert.deepEqual(await limitsAfter(readConfig({ SLUICE_HISTORY_MAX_SIZE: '3GB' })), [90, 3]);
     assert.deepEqual(await limitsAfter({}), [90, 3]);
+  });
+
+  it('reports a stream near its limit, and enlarges it, but never limits or shrinks one', async () => {
+    await serve('');
+    const log = await open();
+    await allRun(log);
+    const { state } = await ask<{ state: { bytes: number } }>(
+      url,
+      '$JS.API.STREAM.INFO.SLUICE_WATCHER',
+    );
+    const limit = { max_bytes: Math.round(state.bytes / 0.9), discard: 'new' };
+    await ask(url, '$JS.API.STREAM.UPDATE.SLUICE_WATCHER', {
+      ...(await configOf('SLUICE_WATCHER')),
+      ...limit,
+    });
+    const finding = async () => (await logFindings(log, screenAt(Date.now())))[0];
+    assert.partialDeepStrictEqual(await finding(), {
+      state: 'problem',
+      detail: 'SLUICE_WATCHER uses 90 % of its limit',
+    });
+    for (const streamBytes of [2 ** 21, 2 ** 20]) {
+      const publisher = await openLog({ servers: [url], name: 'test', limits: { streamBytes } });
+      await publisher.keepStreams().finally(() => publisher.close());
+      assert.equal((await configOf('SLUICE_WATCHER')).max_bytes, 2 ** 21);
+    }
+    assert.equal((await configOf('SLUICE_ASSIGNER')).max_bytes, -1);
+    assert.equal((await finding())?.state, 'ok');
+  });
+
+  it('gets a smaller history from a publisher that has no lease', async () => {
+    await serve('');
+    await open();
+    const publisher = await open({ limits: { historyBytes: 2 ** 20 } });
+    publisher.leaseOf('publisher');
+    const isSmaller = async () => (await configOf('SLUICE_HISTORY')).max_bytes === 2 ** 20;
+    await eventually('the history is smaller', { withinMs: 30_000 }, isSmaller);
   });
 
   it('has check and status name a limit that drops facts, and check a wrong clock', async () => {
