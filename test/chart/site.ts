@@ -63,13 +63,13 @@ export class Site {
   }
 
   /** Runs the command line of the image, with the read-only login once NATS runs. */
-  async sluice(line: string): Promise<Ran> {
+  async sluice(line: string, node: string = process.execPath): Promise<Ran> {
     const { installed } = this;
     const { NATS_URL = '', NATS_CA = '' } = installed.components.get('assigner')?.env ?? {};
     const login = NATS_URL && { NATS_USER: 'sre', NATS_PASSWORD: await installed.password('sre') };
     const env = { KUBECONFIG: installed.plane.kubeconfig, NATS_URL, NATS_CA, ...login };
     const program = join(this.#programs, 'bin', 'sluice.mjs');
-    return run(process.execPath, [program, ...line.split(' ')], { env });
+    return run(node, [program, ...line.split(' ')], { env });
   }
 
   async untilAnswer(question: string, answer: RegExp): Promise<void> {

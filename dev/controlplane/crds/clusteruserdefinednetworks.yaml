@@ -82,7 +82,7 @@ spec:
                         - message: MTU should be at least 1280 when an IPv6 subnet is used
                           rule: >-
                             !has(self.subnets) || !has(self.mtu) || !self.subnets.exists(subnet,
-                            isCIDR(subnet) && cidr(subnet).ip().family() == 6) || self.mtu >= 1280
+                            subnet.contains(':')) || self.mtu >= 1280
                       properties:
                         role: { type: string, enum: [Primary, Secondary] }
                         mtu: { type: integer, format: int32, minimum: 576, maximum: 65536 }
@@ -104,13 +104,13 @@ spec:
                           x-kubernetes-validations:
                             - message: When 2 CIDRs are set, they must be from different IP families
                               rule: >-
-                                size(self) != 2 || !isCIDR(self[0]) || !isCIDR(self[1])
-                                || cidr(self[0]).ip().family() != cidr(self[1]).ip().family()
+                                size(self) != 2
+                                || self[0].contains(':') != self[1].contains(':')
                           items:
                             type: string
                             maxLength: 43
-                            x-kubernetes-validations:
-                              - { message: CIDR is invalid, rule: isCIDR(self) }
+                            # Kubernetes 1.30 has no isCIDR.
+                            format: cidr
                         joinSubnets: *subnets
                     layer3:
                       type: object

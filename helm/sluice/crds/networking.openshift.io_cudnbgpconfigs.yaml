@@ -108,7 +108,23 @@ spec:
                     maxLength: 43
                     description: A range with its prefix length, such as 10.96.0.0/11.
                     x-kubernetes-validations:
-                      - rule: isCIDR(self) && string(cidr(self).masked()) == self
+                      # This equals `string(cidr(self).masked()) == self`, which Kubernetes 1.30 lacks.
+                      # In IPv6, `gap` counts the groups that `::` stands for, which must be the first
+                      # longest run of zeros. The last sum counts the zero bits at the end.
+                      - rule: >-
+                          self.matches(r'^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\b[.]?){4}\b/(3[0-2]|[12]?[0-9])$')
+                          ? [0, 1, 2, 3].all(i, [8 * i + 8 - int(self.find('[0-9]+$'))].all(bits, bits <= 0
+                          || int(self.findAll('[0-9]+')[i]) % [1, 2, 4, 8, 16, 32, 64, 128, 256][bits > 8 ? 8 : bits] == 0))
+                          : self.matches(r'^(:{0,2}(0|[1-9a-f][0-9a-f]{0,3})\b)*(::)?/(12[0-8]|1[01][0-9]|[1-9]?[0-9])$')
+                          && !self.matches(r'^:\w|::.*::|\b0::|::0|^::ffff:\w+:\w+/')
+                          && [9 - size(self.findAll(r'\w+'))].all(gap,
+                          (!self.contains('::') ? gap == 0 && !self.matches(r'\b0:0')
+                          : gap == 2 ? !self.matches(r'\b0:0.*::|:0:0:0')
+                          : gap == 3 ? !self.matches(r'\b0:0:0.*::|:0:0:0:0') : gap > 3)
+                          && 128 - int(self.find('[0-9]+$'))
+                          <= 16 * (self.contains('::/') ? gap : size(self.find('(:0)*/')) / 2)
+                          + 4 * size(self.find('[0:]*/').find('^0*'))
+                          + (self.matches('8[0:]*/') ? 3 : self.matches('[4c][0:]*/') ? 2 : self.matches('[26ae][0:]*/') ? 1 : 0))
                         message: >-
                           an allowed subnet must be a network in canonical form, such as
                           10.96.0.0/11 or fd00::/8
@@ -216,7 +232,13 @@ spec:
                                   maxLength: 45
                                   description: Its IP address, IPv4 or IPv6.
                                   x-kubernetes-validations:
-                                    - rule: isIP(self)
+                                    # This equals isIP, which Kubernetes 1.30 lacks.
+                                    - rule: >-
+                                        (self.matches('(?i)^([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}$|^(([0-9a-f]{1,4}:){6})?[0-9]+[.][0-9.]+$')
+                                        || self.matches('(?i)^([0-9a-f]{1,4}(:[0-9a-f]{1,4})*)?::(([0-9a-f]{1,4}:)*([0-9a-f]{1,4}|[0-9]+[.][0-9.]+))?$')
+                                        && !self.matches('([^:]+:+){6}[^:]+(:+|[.])[^:]'))
+                                        && (!self.contains('.') || self.matches(r'(^|:)((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\b[.]?){4}\b$'))
+                                        && !self.matches('(?i)^[0:]*:ffff:([^:]+:[^:]+|[0-9]+[.].*)$|^(0+:){5}ffff:')
                                       message: the address of a neighbor must be an IP address
                                 remoteASN:
                                   type: integer

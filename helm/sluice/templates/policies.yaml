@@ -58,6 +58,12 @@
 {{- if semverCompare "<1.31-0" .Capabilities.KubeVersion.Version }}
 {{- /* Kubernetes 1.30 cannot compare IP addresses in expressions, so IPv6 addresses are not checked. */}}
 {{- $text = $text | replace "isIP(one) ? string(ip(one)) :" "" }}
+{{- /* The address of a neighbor must pass the rule that it has in the CRD. */}}
+{{- $crd := .Files.Get "files/crds/networking.openshift.io_cudnbgpconfigs.yaml" | fromYaml }}
+{{- $bgp := (first $crd.spec.versions).schema.openAPIV3Schema.properties.spec.properties.bgp }}
+{{- $address := $bgp.properties.availabilityZones.items.properties.neighbors.items.properties.address }}
+{{- $isIP := (first (get $address "x-kubernetes-validations")).rule | replace "self" "one.address" }}
+{{- $text = $text | replace "isIP(one.address)" $isIP }}
 {{- $text = $text | replace "item.egressIP in variables.addresses" "item.egressIP.contains(':') || item.egressIP in variables.addresses" }}
 {{- end }}
 {{- range $document := regexSplit "(?m)^---\\r?$" $text -1 }}

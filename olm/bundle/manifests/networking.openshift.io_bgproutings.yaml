@@ -108,8 +108,8 @@ spec:
                         both. They cannot be changed while the network exists.
                       x-kubernetes-validations:
                         - rule: >-
-                            size(self) != 2 || !self.all(subnet, isCIDR(subnet)) ||
-                            cidr(self[0]).ip().family() != cidr(self[1]).ip().family()
+                            size(self) != 2 || !self.all(subnet, subnet.contains('/')) ||
+                            self[0].contains(':') != self[1].contains(':')
                           message: list at most one IPv4 and one IPv6 subnet
                       items:
                         type: string
@@ -117,7 +117,23 @@ spec:
                         description: >-
                           A network with its prefix length, such as 10.100.0.0/16.
                         x-kubernetes-validations:
-                          - rule: isCIDR(self) && string(cidr(self).masked()) == self
+                          # This equals `string(cidr(self).masked()) == self`, which Kubernetes 1.30 lacks.
+                          # In IPv6, `gap` counts the groups that `::` stands for, which must be the first
+                          # longest run of zeros. The last sum counts the zero bits at the end.
+                          - rule: >-
+                              self.matches(r'^((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\b[.]?){4}\b/(3[0-2]|[12]?[0-9])$')
+                              ? [0, 1, 2, 3].all(i, [8 * i + 8 - int(self.find('[0-9]+$'))].all(bits, bits <= 0
+                              || int(self.findAll('[0-9]+')[i]) % [1, 2, 4, 8, 16, 32, 64, 128, 256][bits > 8 ? 8 : bits] == 0))
+                              : self.matches(r'^(:{0,2}(0|[1-9a-f][0-9a-f]{0,3})\b)*(::)?/(12[0-8]|1[01][0-9]|[1-9]?[0-9])$')
+                              && !self.matches(r'^:\w|::.*::|\b0::|::0|^::ffff:\w+:\w+/')
+                              && [9 - size(self.findAll(r'\w+'))].all(gap,
+                              (!self.contains('::') ? gap == 0 && !self.matches(r'\b0:0')
+                              : gap == 2 ? !self.matches(r'\b0:0.*::|:0:0:0')
+                              : gap == 3 ? !self.matches(r'\b0:0:0.*::|:0:0:0:0') : gap > 3)
+                              && 128 - int(self.find('[0-9]+$'))
+                              <= 16 * (self.contains('::/') ? gap : size(self.find('(:0)*/')) / 2)
+                              + 4 * size(self.find('[0:]*/').find('^0*'))
+                              + (self.matches('8[0:]*/') ? 3 : self.matches('[4c][0:]*/') ? 2 : self.matches('[26ae][0:]*/') ? 1 : 0))
                             message: >-
                               a subnet must be a network in canonical form, such as
                               10.100.0.0/16 or 2001:db8::/64

@@ -33,8 +33,8 @@ const rules: readonly (readonly [begins: string, rule: Rule])[] = [
     (self) => Object.keys(self as object).every((key) => key.length <= 317),
   ],
   ['self == oldSelf', (self, before) => before === undefined || isDeepStrictEqual(self, before)],
-  ['isIP(self)', (self) => isIP(String(self))],
-  ['isCIDR(self) && string', (self) => isMasked(String(self))],
+  ["(self.matches('(?i)^([0-9a-f]", (self) => isIP(String(self))],
+  ["self.matches(r'^((25[0-5]", (self) => isMasked(String(self))],
   ["duration(self) >= duration('1s')", isDurationFrom(1)],
   ["duration(self) >= duration('3s')", isDurationFrom(3)],
   [

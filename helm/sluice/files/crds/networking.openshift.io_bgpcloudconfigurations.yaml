@@ -174,7 +174,13 @@ spec:
                                   minLength: 2
                                   maxLength: 45
                                   x-kubernetes-validations:
-                                    - rule: isIP(self)
+                                    # This equals isIP, which Kubernetes 1.30 lacks.
+                                    - rule: >-
+                                        (self.matches('(?i)^([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}$|^(([0-9a-f]{1,4}:){6})?[0-9]+[.][0-9.]+$')
+                                        || self.matches('(?i)^([0-9a-f]{1,4}(:[0-9a-f]{1,4})*)?::(([0-9a-f]{1,4}:)*([0-9a-f]{1,4}|[0-9]+[.][0-9.]+))?$')
+                                        && !self.matches('([^:]+:+){6}[^:]+(:+|[.])[^:]'))
+                                        && (!self.contains('.') || self.matches(r'(^|:)((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\b[.]?){4}\b$'))
+                                        && !self.matches('(?i)^[0:]*:ffff:([^:]+:[^:]+|[0-9]+[.].*)$|^(0+:){5}ffff:')
                                       message: write an IP address, such as 10.0.1.47
                                 remoteASN:
                                   type: integer
@@ -400,7 +406,13 @@ spec:
                               minLength: 2
                               maxLength: 45
                               x-kubernetes-validations:
-                                - rule: isIP(self)
+                                # This equals isIP, which Kubernetes 1.30 lacks.
+                                - rule: >-
+                                    (self.matches('(?i)^([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}$|^(([0-9a-f]{1,4}:){6})?[0-9]+[.][0-9.]+$')
+                                    || self.matches('(?i)^([0-9a-f]{1,4}(:[0-9a-f]{1,4})*)?::(([0-9a-f]{1,4}:)*([0-9a-f]{1,4}|[0-9]+[.][0-9.]+))?$')
+                                    && !self.matches('([^:]+:+){6}[^:]+(:+|[.])[^:]'))
+                                    && (!self.contains('.') || self.matches(r'(^|:)((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\b[.]?){4}\b$'))
+                                    && !self.matches('(?i)^[0:]*:ffff:([^:]+:[^:]+|[0-9]+[.].*)$|^(0+:){5}ffff:')
                                   message: write an IP address, such as 10.0.1.47
                             remoteASN:
                               type: integer
