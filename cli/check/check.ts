@@ -33,6 +33,7 @@ import { failoverFindings } from './failover.ts';
 import { inSmallSize, installFinding, installPaths, sizeFindings, wayFor } from './install.ts';
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
+import { restartFindings } from './restart.ts';
 import { rightsFinding } from './rights.ts';
 import { settingFindings, type Settings } from './settings.ts';
 
@@ -155,6 +156,7 @@ async function inCluster(
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
     ...(hasClaims ? await rangeFindings(get) : []),
+    ...restartFindings(release, settings?.body),
     await rightsFinding(cluster, release, setup, frrNamespace, signal, hasClaims),
   ];
 }

@@ -159,9 +159,15 @@ nats:
   history:
     # -- How long the history keeps events, such as `90d`. Empty: it keeps its limit; a new one has 30 days.
     maxAge: ""
-    # -- How large the history may grow, such as `4GB`; leave 2 GB of `storage.maxFileStore` free. Empty: it
-    # keeps its limit; a new one has 2 GB.
+    # -- How large the history may grow, such as `4GB`; it must leave 2 GB, or a quarter, of `storage.maxFileStore`
+    # and `storage.size` free. Empty: it keeps its limit; a new one has 2 GB.
     maxSize: ""
+  # -- Lets an upgrade erase the history of a NATS without volumes: each new value once, such as the time, or
+  # `always` (`docs/install/upgrade.md`).
+  restart: ""
+  # -- With `size: small` and Argo CD or `helm template`: the pod of NATS that stays while its restart is due
+  # (`docs/install/gitops.md`).
+  keepPod: ""
   # -- Number of NATS servers: 3, or 1 for a trial.
   replicas: 3
   # -- `separate`: an account for each user. `shared`: one for all. `auto`: what the installation has, or
@@ -182,9 +188,9 @@ nats:
     # -- Whether the event log is on volumes: `true`, `false` or `auto`. With `auto` an installation keeps
     # what it has, and a new one has volumes unless Helm sees that the cluster cannot provide them.
     persistent: auto
-    # -- Size of each server's volume.
+    # -- Size of each server's volume, in the format of Kubernetes.
     size: 10Gi
-    # -- How much of the volume the streams may use, in the format of NATS.
+    # -- How much of the volume the streams may use: a whole number, in the format of NATS.
     maxFileStore: 8GB
     # -- Storage class. Empty: the default class of the cluster.
     className: ""
@@ -273,6 +279,8 @@ prometheusRule:
   disabled: []
   # -- Gives four alerts the names of the first release (`docs/reference/compatibility.md`).
   oldNames: false
+  # -- Alerts about a process also have the labels `pod` and `instance`. A new leader then begins a new alert.
+  perPod: false
 
 dashboard:
   # -- Creates a ConfigMap with a dashboard for Grafana.
@@ -292,6 +300,11 @@ placement:
   # node with another replica. `auto`: `Honor` if Helm sees too few nodes without lasting taints.
   nodeTaintsPolicy: auto
 
+# -- Resources of the hooks, the pod of `helm test` and the reloader of NATS, merged into their defaults.
+helperResources: {}
+
+# -- Additional labels of all objects and pods, except CRDs and the volumes of NATS.
+commonLabels: {}
 # -- Additional labels of all pods.
 podLabels: {}
 # -- Additional annotations of all pods.

@@ -9,144 +9,13 @@ import { toolAtHand } from '../../dev/controlplane/tools.ts';
 import { countedReasons } from '../../tools/reference/reason-alerts.ts';
 import { lacks } from '../lacks.ts';
 import { type Helm, helm3, run } from '../../dev/controlplane/helm.ts';
+import { houseWith, of, problem, type Series, troubles } from './alert-cases.ts';
 
 interface Rule {
   readonly alert: string;
   readonly expr: string;
   readonly labels: { readonly severity: string };
   readonly annotations: { readonly summary: string; readonly runbook_url: string };
-}
-
-interface Series {
-  readonly series: string;
-  /** In the notation of promtool: `0+1x60` = 0, 1, 2 … */
-  readonly values: string;
-}
-
-const services = ['watcher', 'assigner', 'publisher', 'bgp', 'aws-sync'] as const;
-type ServiceProcess = (typeof services)[number];
-
-const of = (service: ServiceProcess, metric: string, values: string, labels = ''): Series => ({
-  series: `${metric}{namespace="sluice",job="sluice-${service}",pod="a"${labels && `,${labels}`}}`,
-  values,
-});
-
-const problem = (reason: string, severity = 'problem') =>
-  of('publisher', 'sluice_problems', '1x120', `severity="${severity}",reason="${reason}"`);
-
-/** The metrics of a healthy installation, for two hours. */
-const well: readonly Series[] = [
-  ...services.flatMap((service) => [
-    of(service, 'up', '1x120'),
-    of(service, 'process_start_time_seconds', '1000x120'),
-    of(service, 'sluice_log_connected', '1x120'),
-    of(service, 'sluice_caught_up', '1x120'),
-    of(service, 'sluice_ready', '1x120'),
-    of(service, 'sluice_leader', '1x120'),
-    of(service, 'sluice_log_unreadable_events', '0x120'),
-    of(service, 'nodejs_eventloop_lag_p99_seconds', '0.3x120'),
-  ]),
-  of('publisher', 'sluice_log_stored_bytes', '6800000000x120'),
-  of('publisher', 'sluice_log_rollbacks_total', '2x120'),
-  of('publisher', 'sluice_problems_known', '1x120'),
-  problem('ClaimNotReady', 'warning'),
-  of('watcher', 'sluice_kubernetes_silent_seconds', '5x120'),
-  of('watcher', 'sluice_prober_isolated', '0x120'),
-  of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="zone/a"'),
-  of('watcher', 'sluice_unreachable_nodes', '0x120'),
-  of('assigner', 'sluice_headroom_unassigned_addresses', '0x120', 'lost="node",selector="a=b"'),
-  of('assigner', 'sluice_range_free_ratio', '0.11x120', 'range="dmz"'),
-  of('publisher', 'sluice_unassigned_addresses', '0x120', 'reason="NoMatch"'),
-  of('publisher', 'sluice_writes_total', '0+10x120', 'result="done"'),
-  of('publisher', 'sluice_writes_total', '0x120', 'result="failed"'),
-  of('publisher', 'sluice_writes_total', '0x120', 'result="refused"'),
-  of('publisher', 'sluice_write_seconds_bucket', '0+10x120', 'le="0.05"'),
-  of('publisher', 'sluice_write_seconds_bucket', '0+10x120', 'le="5"'),
-  of('publisher', 'sluice_write_seconds_bucket', '0+10x120', 'le="+Inf"'),
-  of('publisher', 'sluice_conflicting_writes_total', '0x120'),
-  of('publisher', 'sluice_shadow_differences', '0x120'),
-  of('publisher', 'sluice_node_labels_removed', '0x70 1x50'),
-  of('publisher', 'sluice_node_label_conflicts', '0x120'),
-  of('watcher', 'sluice_egressip_duplicate_marks', '0x120'),
-  of('watcher', 'sluice_egressip_selectors_hidden', '0x120'),
-  of('watcher', 'sluice_node_address_mismatches', '0x120', 'reason="StillHeld"'),
-  of('watcher', 'sluice_node_address_mismatches', '2x120', 'reason="NotInUse"'),
-  of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="repair"'),
-  of('publisher', 'sluice_egressip_writes_held', '0x120', 'until="confirmation"'),
-  of('bgp', 'sluice_bgp_sessions_desired', '4x120', 'zone="a"'),
-  of('bgp', 'sluice_bgp_sessions_established', '4x120', 'zone="a"'),
-  of('bgp', 'sluice_bgp_sessions_closing', '0x120', 'zone="a"'),
-  of('bgp', 'sluice_bgp_routings', '2x120', 'phase="Ready"'),
-  of('bgp', 'sluice_bgp_routings', '0x120', 'phase="Degraded"'),
-  of('aws-sync', 'sluice_aws_peers_desired', '6x120'),
-  of('aws-sync', 'sluice_aws_peers', '6x120', 'state="available"'),
-  of('aws-sync', 'sluice_aws_peers', '0x120', 'state="failed"'),
-  of('aws-sync', 'sluice_aws_calls_total', '0+9x120', 'action="DescribeSubnets",code=""'),
-  of('aws-sync', 'sluice_aws_source_dest_check_reverts_total', '0x120'),
-];
-
-/** The metrics that differ when an alert must fire. */
-const troubles: Readonly<Record<string, readonly Series[]>> = {
-  SluiceComponentDown: [of('bgp', 'up', '0x120')],
-  SluiceComponentRestarts: [of('assigner', 'process_start_time_seconds', '1000+300x120')],
-  SluiceLogUnreachable: [of('watcher', 'sluice_log_connected', '0x120')],
-  SluiceLogAlmostFull: [of('publisher', 'sluice_log_stored_bytes', '6900000000x120')],
-  SluiceKubernetesUnreachable: [of('watcher', 'sluice_kubernetes_silent_seconds', '0+60x120')],
-  SluiceNotCaughtUp: [of('publisher', 'sluice_caught_up', '0x120')],
-  SluiceLogUnreadable: [of('publisher', 'sluice_log_unreadable_events', '3x120')],
-  SluiceLogRolledBack: [of('publisher', 'sluice_log_rollbacks_total', '2x60 3x60')],
-  SluiceEventLoopBlocked: [of('assigner', 'nodejs_eventloop_lag_p99_seconds', '0.5x120')],
-  SluiceProberIsolated: [of('watcher', 'sluice_prober_isolated', '1x120')],
-  SluiceNodesUnreachable: [of('watcher', 'sluice_unreachable_nodes', '2x120')],
-  SluiceAddressesUnassigned: [
-    of('publisher', 'sluice_unassigned_addresses', '4x120', 'reason="NoMatch"'),
-  ],
-  SluiceAddressesNotWorking: [problem('OnNodeThatIsDown')],
-  SluiceProblemPersists: [of('publisher', 'sluice_problems_known', '0x120')],
-  SluiceOneLossFromStopping: [of('assigner', 'sluice_stopped_if_lost', '1x120', 'lost="node/a"')],
-  SluiceNoHeadroom: [
-    of('assigner', 'sluice_headroom_unassigned_addresses', '1x120', 'lost="node",selector="a=b"'),
-  ],
-  SluiceRangeAlmostFull: [of('assigner', 'sluice_range_free_ratio', '0.1x120', 'range="dmz"')],
-  SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
-  SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
-  SluiceLogBudgetExhausted: [
-    of('watcher', 'sluice_log_budget_used_ratio', '1x120', 'budget="claims"'),
-  ],
-  SluiceDuplicateMarks: [of('watcher', 'sluice_egressip_duplicate_marks', '1x120')],
-  SluiceNodeDiffers: [
-    of('watcher', 'sluice_node_address_mismatches', '1x120', 'reason="StillHeld"'),
-  ],
-  SluiceSelectorsHidden: [of('watcher', 'sluice_egressip_selectors_hidden', '3x120')],
-  SluiceWritesStopped: [of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="repair"')],
-  SluiceAwaitsConfirmation: [
-    of('publisher', 'sluice_egressip_writes_held', '1x120', 'until="confirmation"'),
-  ],
-  SluiceWritesFail: [of('publisher', 'sluice_writes_total', '0+10x120', 'result="failed"')],
-  SluiceWritesRefused: [of('publisher', 'sluice_writes_total', '0+1x120', 'result="refused"')],
-  SluiceDecisionNotWritten: [
-    of('publisher', 'sluice_unwritten_since_seconds', '60x120', 'kind="egressip"'),
-  ],
-  SluiceWritesSlow: [of('publisher', 'sluice_write_seconds_bucket', '0+5x120', 'le="0.05"')],
-  SluiceConflictingWriter: [of('publisher', 'sluice_conflicting_writes_total', '0+1x120')],
-  SluiceShadowDiffers: [of('publisher', 'sluice_shadow_differences', '7x120')],
-  SluiceSessionsClosing: [of('bgp', 'sluice_bgp_sessions_closing', '4x120', 'zone="a"')],
-  SluiceZoneWithoutSession: [of('bgp', 'sluice_bgp_sessions_established', '0x120', 'zone="a"')],
-  SluiceSessionsMissing: [of('bgp', 'sluice_bgp_sessions_established', '3x120', 'zone="a"')],
-  SluiceRoutingDegraded: [of('bgp', 'sluice_bgp_routings', '1x120', 'phase="Degraded"')],
-  SluicePeersMissing: [of('aws-sync', 'sluice_aws_peers', '5x120', 'state="available"')],
-  SluiceAwsCallsFail: [
-    of('aws-sync', 'sluice_aws_calls_total', '0+1x120', 'action="CreateTags",code="Unauthorized"'),
-  ],
-  SluiceSourceDestCheckReverted: [
-    of('aws-sync', 'sluice_aws_source_dest_check_reverts_total', '0+1x120'),
-  ],
-};
-
-/** The healthy metrics, with these series replaced. */
-function houseWith(trouble: readonly Series[]): readonly Series[] {
-  const changed = new Set(trouble.map(({ series }) => series));
-  return [...well.filter(({ series }) => !changed.has(series)), ...trouble];
 }
 
 /** A test for promtool: at minute 90 only these alerts fire. */
@@ -166,6 +35,16 @@ function firing(trouble: readonly Series[], names: readonly string[]): object {
     ],
   };
 }
+
+/** In each pair the problems have different causes, so neither alert may suppress the other. */
+const unrelated: readonly (readonly string[])[] = [
+  ['SluiceAddressesNotWorking', 'SluiceDecisionNotWritten'],
+  ['SluiceAddressesNotWorking', 'SluiceWritesStopped'],
+  ['SluiceWritesFail', 'SluiceDecisionNotWritten'],
+  ['SluiceWritesFail', 'SluiceKubernetesUnreachable'],
+  ['SluiceProblemPersists', 'SluiceLogUnreachable'],
+  ['SluiceNotCaughtUp', 'SluiceLogUnreachable'],
+];
 
 const runbooks = readFileSync(join(repository, 'docs/operate/alerts.md'), 'utf8');
 const sections = [...runbooks.matchAll(/^### (\w+)$/gm)].map(([, name = '']) => name.toLowerCase());
@@ -214,6 +93,12 @@ describe('the alerts', function () {
     assert.ok(!left.includes('SluiceComponentDown'));
   });
 
+  it('watch the streams, but not the store, of your own NATS', async () => {
+    const values = { 'prometheusRule.enabled': true, 'nats.enabled': false, 'nats.url': 'tls://a' };
+    const { spec } = (await helm.objects(values)).one('PrometheusRule', 'sluice');
+    assert.match(JSON.stringify(spec), /\/ Inf > 0.8 or [^"]*sluice_log_stream_used_ratio/);
+  });
+
   it('expect differences where the built-in controller assigns for good', async () => {
     const values = { 'prometheusRule.enabled': true, 'config.SLUICE_TAKE_OVER': 'never' };
     const { spec } = (await helm.objects(values)).one('PrometheusRule', 'sluice');
@@ -231,6 +116,16 @@ describe('the alerts', function () {
         reasons.map((reason) => firing([problem(reason)], [name])),
       ),
       firing([problem('SomethingNew')], ['SluiceProblemPersists']),
+      firing(
+        [of('publisher', 'sluice_log_stream_used_ratio', '0.81x120', 'stream="SLUICE_BGP"')],
+        ['SluiceLogAlmostFull'],
+      ),
+      ...unrelated.map((names) =>
+        firing(
+          names.flatMap((name) => troubles[name] ?? []),
+          names,
+        ),
+      ),
     ];
     const file = join(folder, 'tests.yaml');
     const text = { rule_files: ['rules.yaml'], evaluation_interval: '1m', tests };

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { serviceNames } from '../../core/events/event.ts';
 import { same } from '../../core/json.ts';
 import {
   collections,
@@ -14,6 +15,7 @@ import { applyPlatformCrds, platformKinds } from '../../dev/controlplane/crd.ts'
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { assignable, Site } from '../cluster/beside-site.ts';
 import { patientProbes } from '../cluster/beside-steps.ts';
+import { documented } from '../e2e/documented.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
 import { trial } from './installed.ts';
@@ -120,15 +122,29 @@ describe('the alerts of an installation', () => {
     for (const child of replicasOf('aws-sync', 'bgp')) await child.stop();
     const jobs = ['sluice-aws-sync', 'sluice-bgp'];
     await assertFiring(
-      jobs.map((job) => `SluiceComponentDown ${job} sluice critical: ${job} is down`),
+      jobs.map((job) => `SluiceComponentDown ${job} sluice ${job} critical: ${job} is down`),
     );
     for (const child of replicasOf('aws-sync', 'bgp')) await child.start();
     await site.chart.ready();
   });
 
-  it('page once for an outage of NATS', async () => {
+  it('page once for an outage of NATS, by a route that was written for 0.5.0', async () => {
     await site.chart.nats.child.kill();
-    await assertFiring(['SluiceLogUnreachable sluice critical: Sluice cannot use NATS']);
+    const jobs = serviceNames.map((name) => `sluice-${name}`).sort();
+    await assertFiring(
+      jobs.map(
+        (job) => `SluiceLogUnreachable ${job} sluice ${job} critical: ${job} cannot use NATS`,
+      ),
+    );
+    // The matchers of a route are those of PromQL, and Alertmanager sends one page for each group.
+    const route = 'job=~"sluice-.*",service="sluice-publisher",severity="critical"';
+    assert.equal((await prometheus.query(`ALERTS{alertstate="firing",${route}}`)).length, 1);
+    const [, group] = /\[(.*)\]/.exec(documented('docs/operate/alerts.md', 'group_by')) ?? [];
+    const pages = await prometheus.query(`count by (${group}) (ALERTS{alertstate="firing"})`);
+    assert.deepEqual(
+      pages.map(({ metric }) => metric['alertname']),
+      ['SluiceLogUnreachable'],
+    );
     await site.chart.nats.child.start();
     await site.chart.ready();
   });
@@ -151,7 +167,7 @@ describe('the alerts of an installation', () => {
     site.plane.expectRefusal(/:sluice-watcher .* is forbidden/);
     await site.api.delete('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/sluice-watcher');
     await Promise.all(replicasOf('watcher').map((child) => child.restart()));
-    const alert = 'SluiceNotCaughtUp sluice-watcher sluice critical';
+    const alert = 'SluiceNotCaughtUp sluice-watcher sluice sluice-watcher critical';
     await assertFiring([`${alert}: sluice-watcher runs, but cannot work`], { only: /critical/ });
   });
 });

@@ -19,10 +19,13 @@ export async function startPrometheus(chart: Installed, values: Values) {
   for (const rule of spec.groups[0].rules)
     for (const time of ['for', 'keep_firing_for']) rule[time] &&= `${WAIT_SECONDS}s`;
   writeFileSync(at('rules.json'), JSON.stringify(spec));
-  const static_configs = [...chart.components].map(([pod, { url }]) => ({
-    targets: [new URL(url).host],
-    labels: { namespace: 'sluice', job: `sluice-${pod.replace(/-2$/, '')}`, pod },
-  }));
+  const static_configs = [...chart.components].map(([pod, { url }]) => {
+    const job = `sluice-${pod.replace(/-2$/, '')}`;
+    return {
+      targets: [new URL(url).host],
+      labels: { namespace: 'sluice', job, service: job, pod },
+    };
+  });
   const config = {
     global: { scrape_interval: '2s', evaluation_interval: '1s' },
     rule_files: [at('rules.json')],

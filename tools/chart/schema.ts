@@ -37,9 +37,16 @@ const free: Schema = { type: 'object' };
 const list: Schema = { type: 'array' };
 const texts: Schema = { type: 'array', items: text };
 const texted: Schema = { type: 'object', additionalProperties: text };
-const size: Schema = { type: 'string', pattern: String.raw`^\d+(\.\d+)?[KMGT]i?B?$` };
 const oneOf = (...values: readonly unknown[]): Schema => ({ enum: values });
 const matching = (pattern: string): Schema => ({ type: 'string', pattern });
+
+const labelName: string = String.raw`[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?`;
+const labelKey: Schema = matching(`^([a-z0-9.-]{1,253}/)?${labelName}$`);
+const labels: Schema = {
+  type: 'object',
+  propertyNames: labelKey,
+  additionalProperties: matching(`^(${labelName})?$`),
+};
 
 /** An object with only these properties, so that typos are errors. */
 const closed = (properties: Readonly<Record<string, Schema>>): Schema => ({
@@ -87,20 +94,23 @@ const nats = closed({
     maxAge: settingOf('SLUICE_HISTORY_MAX_AGE'),
     maxSize: settingOf('SLUICE_HISTORY_MAX_SIZE'),
   }),
+  restart: { type: ['string', 'integer'], maxLength: 63 },
+  keepPod: matching('^(earlier|pod-[0-9a-f]{12})?$'),
   replicas: oneOf(1, 3),
   accounts: oneOf('auto', 'separate', 'shared'),
   image,
   clusterDomain: text,
   storage: closed({
     persistent: oneOf('auto', true, false),
-    size,
-    maxFileStore: size,
+    // Kubernetes, NATS and Go each have their own units.
+    size: matching(String.raw`^\d+(\.\d+)?(Ki|[MGT]i?)$`),
+    maxFileStore: matching(String.raw`^[1-9]\d*[KMGT]i?B?$`),
     className: text,
   }),
   tls: closed({ existingSecret: text }),
   createCredentials: flag,
   resources: free,
-  goMemoryLimit: size,
+  goMemoryLimit: matching(String.raw`^\d+[KMGT]iB$`),
 });
 
 const networkPolicies = closed({
@@ -116,7 +126,7 @@ const placement: Schema = closed({
   avoidLabels: {
     type: 'array',
     maxItems: 32,
-    items: matching(String.raw`^([a-z0-9.-]{1,253}/)?[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$`),
+    items: labelKey,
   },
   replaceAfterSeconds: { type: 'integer', minimum: 0, maximum: 86_400 },
   nodeTaintsPolicy: oneOf('auto', 'Honor', 'Ignore'),
@@ -183,27 +193,32 @@ export function valuesSchema(): Schema {
       serviceMonitor: closed({
         enabled: flag,
         interval: matching(String.raw`^\d+(s|m)$`),
-        labels: texted,
+        labels,
       }),
       prometheusRule: closed({
         enabled: flag,
-        labels: texted,
+        labels,
         disabled: texts,
         oldNames: flag,
+        perPod: flag,
         // Where the first release had `runbookUrl`.
         runbookUrl: text,
       }),
-      dashboard: closed({ enabled: flag, labels: texted }),
+      dashboard: closed({ enabled: flag, labels }),
       placement,
-      podLabels: texted,
+      helperResources: free,
+      commonLabels: labels,
+      podLabels: labels,
       podAnnotations: texted,
-      nodeSelector: texted,
+      nodeSelector: labels,
       tolerations: list,
       affinity: free,
       priorityClassName: text,
       runAsUser: { type: ['integer', 'string', 'null'], minimum: 1, pattern: '^(auto|platform)$' },
       // Helm adds these to every subchart.
       global: free,
+      // A parent chart has its `condition` here.
+      enabled: flag,
     }),
   };
 }

@@ -3,8 +3,8 @@
 #   COMPONENTS_DOWN  a row for each component that Prometheus does not see up
 #   NO_LOG, NO_API   a row for each component of which no replica reaches NATS, or the Kubernetes API
 #   UNWRITTEN        a row for each kind whose decisions have not reached the cluster for a minute
-# With `merged`, the rows of several components become one alert without a job, because they have one cause.
-# No alert has the label of a pod, so a new leader continues the same alert.
+#   REPLICA          the labels of a pod, which are dropped by default so that a new leader continues the same alert
+# An alert yields with `unless` only to the alert of its own cause.
 - alert: SluiceComponentDown
   expr: COMPONENTS_DOWN
   for: 5m
@@ -14,7 +14,7 @@
     Prometheus has not seen it up for 5 minutes. Sluice may not react to a failed node.
     Where the built-in controller assigns, that one still fails over.
 - alert: SluiceComponentRestarts
-  expr: max by (namespace, job) (changes(process_start_time_seconds{SCOPE}[1h])) > 3
+  expr: max without (REPLICA) (changes(process_start_time_seconds{SCOPE}[1h])) > 3
   for: 0m
   severity: warning
   summary: "{{ $labels.job }} keeps restarting"
@@ -22,11 +22,10 @@
     It restarted {{ $value }} times within an hour. The last log line of the previous container
     gives the reason.
 - alert: SluiceLogUnreachable
-  expr: min by (namespace, job) (sluice_log_connected{SCOPE}) == 0
-  merged: true
+  expr: min without (REPLICA) (sluice_log_connected{SCOPE}) == 0
   for: 2m
   severity: critical
-  summary: "{{ or $labels.job \"Sluice\" }} cannot use NATS"
+  summary: "{{ $labels.job }} cannot use NATS"
   description: >-
     It has no connection, or its server has no majority. It makes no decisions until that ends.
     Sluice moves no address meanwhile.
@@ -38,32 +37,32 @@
   description: >-
     NATS would lose its majority, or a component its last replica. `sluice status` names the nodes.
 - alert: SluiceLogAlmostFull
-  # STORE_BYTES = nats.storage.maxFileStore. Each server has a copy of every stream.
-  expr: max by (namespace) (sluice_log_stored_bytes{SCOPE}) / STORE_BYTES > 0.8
+  # STORE_BYTES = nats.storage.maxFileStore, or Inf on your own NATS. Each server has a copy of every stream.
+  expr: >-
+    max by (namespace) (sluice_log_stored_bytes{SCOPE}) / STORE_BYTES > 0.8
+    or max by (namespace, stream) (sluice_log_stream_used_ratio{SCOPE}) > 0.8
   for: 5m
   severity: warning
-  summary: "The event log uses {{ $value | humanizePercentage }} of the store of NATS"
-  description: When the store is full, Sluice no longer reacts to failed nodes. Enlarge it.
+  summary: "The event log uses {{ $value | humanizePercentage }} of {{ or $labels.stream \"the store of NATS\" }}"
+  description: When it is full, Sluice no longer reacts to failed nodes. Enlarge it.
 - alert: SluiceKubernetesUnreachable
-  expr: max by (namespace, job) (sluice_kubernetes_silent_seconds{SCOPE}) > 30
-  merged: true
+  expr: max without (REPLICA) (sluice_kubernetes_silent_seconds{SCOPE}) > 30
   for: 1m
   severity: critical
-  summary: "{{ or $labels.job \"Sluice\" }} gets no answer from the Kubernetes API"
+  summary: "{{ $labels.job }} gets no answer from the Kubernetes API"
   description: If this is the active replica, Sluice may not react to a failed node.
 - alert: SluiceNotCaughtUp
   # Only the active replica decides, so the best replica counts.
   expr: >-
-    (max by (namespace, job) (sluice_caught_up{SCOPE}) == 0
-    or max by (namespace, job) (sluice_ready{SCOPE} * sluice_leader{SCOPE}) == 0)
-    unless NO_LOG unless NO_API
-  merged: true
+    (max by (namespace, job, service) (sluice_caught_up{SCOPE}) == 0
+    or max by (namespace, job, service) (sluice_ready{SCOPE} * sluice_leader{SCOPE}) == 0)
+    unless on (namespace, job) NO_LOG unless on (namespace, job) NO_API
   for: 5m
   severity: critical
-  summary: "{{ or $labels.job \"Sluice\" }} runs, but cannot work"
+  summary: "{{ $labels.job }} runs, but cannot work"
   description: No active replica is ready, so Sluice may not react to a failed node. `sluice status` gives the reason.
 - alert: SluiceLogUnreadable
-  expr: max by (namespace, job) (sluice_log_unreadable_events{SCOPE}) > 0
+  expr: max without (REPLICA) (sluice_log_unreadable_events{SCOPE}) > 0
   for: 5m
   severity: warning
   summary: "{{ $labels.job }} ignored events on the log ({{ $value }})"
@@ -82,7 +81,7 @@
     restored the copy.
 - alert: SluiceEventLoopBlocked
   # The metric includes the 100 ms between two samples.
-  expr: max by (namespace, job) (nodejs_eventloop_lag_p99_seconds{SCOPE}) - 0.1 > 0.25
+  expr: max without (REPLICA) (nodejs_eventloop_lag_p99_seconds{SCOPE}) - 0.1 > 0.25
   for: 10m
   severity: warning
   summary: "{{ $labels.job }} is slow"
@@ -90,7 +89,7 @@
     Its event loop is blocked for {{ $value | humanizeDuration }} (99th percentile). Check the
     CPU of its node.
 - alert: SluiceProberIsolated
-  expr: max by (namespace, job) (sluice_prober_isolated{SCOPE}) == 1
+  expr: max without (REPLICA) (sluice_prober_isolated{SCOPE}) == 1
   for: 2m
   severity: critical
   summary: Most health probes fail at once; nodes are not marked unreachable
@@ -98,7 +97,7 @@
     Kubernetes reports the nodes as Ready, so the prober is probably cut off. Until this is
     over, Sluice reacts only to nodes that become NotReady. Check port 9107 of the nodes.
 - alert: SluiceNodesUnreachable
-  expr: max by (namespace, job) (sluice_unreachable_nodes{SCOPE}) > 0
+  expr: max without (REPLICA) (sluice_unreachable_nodes{SCOPE}) > 0
   for: 10m
   severity: warning
   summary: "Ready nodes do not answer health probes ({{ $value }})"
@@ -118,8 +117,6 @@
   expr: >-
     sum by (namespace) (max by (namespace, reason, specific_reason)
     (sluice_problems{severity="problem",reason=~"OnNodeThatIsDown|CloudDisagrees|NotAdvertised",SCOPE}))
-    unless on (namespace) UNWRITTEN
-    unless on (namespace) sluice_egressip_writes_held{until="repair",SCOPE} > 0
   for: 5m
   severity: critical
   summary: "Egress IPs have a node, but do not work ({{ $value }})"
@@ -130,8 +127,8 @@
     max by (namespace, reason) (sluice_problems{severity="problem",
     reason!~"NoNode|OnNodeThatIsDown|CloudDisagrees|NotAdvertised|Degraded|DuplicateMark|StillHeld|ProberIsolated",SCOPE})
     or label_replace(max by (namespace) (sluice_log_faulty_streams{SCOPE}) > 0, "reason", "FaultyStream", "", "")
-    or (label_replace(max by (namespace) (sluice_problems_known{SCOPE}) == 0, "reason", "NotCounted", "", "")
-    unless on (namespace) NO_LOG)
+    or label_replace(max by (namespace) (sluice_problems_known{SCOPE} unless on (namespace, job) NO_LOG) == 0,
+    "reason", "NotCounted", "", "")
   for: 30m
   severity: warning
   summary: "Sluice has had a problem for 30 minutes: {{ $labels.reason }}"
@@ -210,10 +207,11 @@
   summary: Sluice writes no EgressIP until you choose a way
   description: It has found another controller or an old CRD. Choose a way.
 - alert: SluiceWritesFail
+  # Where no write at all succeeds, SluiceDecisionNotWritten reports the outage.
   expr: >-
-    sum by (namespace) (increase(sluice_writes_total{result=~"failed|stale",SCOPE}[10m]))
+    sum by (namespace) (increase(sluice_writes_total{result=~"failed|stale",SCOPE}[10m]) unless on (namespace, job) NO_API)
     > 0.2 * sum by (namespace) (increase(sluice_writes_total{SCOPE}[10m])) > 5
-    unless on (namespace) UNWRITTEN unless on (namespace) NO_API
+    unless on (namespace) (UNWRITTEN unless on (namespace) increase(sluice_writes_total{result="done",SCOPE}[5m]) > 0)
   for: 10m
   severity: critical
   summary: More than a fifth of the writes to the cluster fail
@@ -249,7 +247,7 @@
     Sluice restored its values {{ printf "%.0f" $value }} times within 15 minutes. Stop one of
     the two controllers.
 - alert: SluiceShadowDiffers
-  expr: max by (namespace, job) (sluice_shadow_differences{SCOPE}) > 0
+  expr: max without (REPLICA) (sluice_shadow_differences{SCOPE}) > 0
   for: 30m
   severity: info
   summary: "Shadow mode: Sluice would write {{ $value }} values differently"

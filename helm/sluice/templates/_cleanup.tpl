@@ -129,8 +129,7 @@ spec:
   template:
     metadata:
       # Without `part-of`, by which the command line would take this pod for a release.
-      labels: {{- include "sluice.selector" $names | nindent 8 }}
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      labels: {{- include "sluice.podLabels" (dict "root" . "own" (include "sluice.selector" $names | fromYaml)) | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -173,9 +172,7 @@ spec:
             {{- if $work.labels }}
             - --labels
             {{- end }}
-          resources:
-            requests: { cpu: 10m, memory: 64Mi }
-            limits: { memory: 256Mi }
+          resources: {{- include "sluice.helperResources" (dict "root" . "cpu" "10m" "memory" "64Mi" "limit" "256Mi") | nindent 12 }}
           securityContext: {{- include "sluice.containerSecurity" . | nindent 12 }}
 {{- end }}
 {{- end -}}

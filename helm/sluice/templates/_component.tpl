@@ -43,6 +43,9 @@
 {{- if eq .component "watcher" }}
 - name: SLUICE_PODS
   value: {{ .root.Release.Namespace }}/{{ .root.Release.Name }}
+- name: SLUICE_NODE_NAME
+  valueFrom:
+    fieldRef: { fieldPath: spec.nodeName }
 - name: SLUICE_PROBE_SETTINGS
   value: /etc/sluice/probes/probes.yaml
 {{- if .values.probeCaSecret }}

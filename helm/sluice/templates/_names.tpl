@@ -16,6 +16,37 @@ app.kubernetes.io/part-of: sluice
 app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_." }}
+{{- with .root.Values.commonLabels }}
+{{- range $key, $_ := . }}
+{{- if regexMatch "^(sluice.dev/.*|helm.sh/chart|app.kubernetes.io/(name|instance|component|part-of|version|managed-by))$" $key }}
+{{- fail (printf "commonLabels cannot have %s, which the chart sets" $key) }}
+{{- end }}
+{{- end }}
+{{ toYaml . }}
+{{- end }}
+{{- end -}}
+
+{{/* Labels of a pod; takes root, and the chart's own labels as a map. */}}
+{{- define "sluice.podLabels" -}}
+{{- $more := .root.Values.podLabels | default dict -}}
+{{- $fixed := merge (dict) .own (dict "app.kubernetes.io/part-of" "sluice") -}}
+{{- range $key, $value := $more -}}
+{{- if and (regexMatch "^(sluice.dev/size|app.kubernetes.io/(name|instance|component|part-of))$" $key) (ne $value (get $fixed $key)) -}}
+{{- fail (printf "podLabels cannot replace %s, by which Sluice and its network policies find the pods" $key) -}}
+{{- end -}}
+{{- end -}}
+{{ mergeOverwrite (dict) (.root.Values.commonLabels | default dict) .own $more | toYaml }}
+{{- end -}}
+
+{{/* Labels of an object for monitoring; takes root, and more labels, which count before `commonLabels`. */}}
+{{- define "sluice.monitoringLabels" -}}
+{{ mergeOverwrite (include "sluice.labels" (dict "root" .root "component" "monitoring") | fromYaml) (.more | default dict) | toYaml }}
+{{- end -}}
+
+{{/* Resources of the reloader, a hook or the test; takes root, and the defaults cpu, memory and limit. */}}
+{{- define "sluice.helperResources" -}}
+{{- $usual := dict "requests" (pick . "cpu" "memory") "limits" (dict "memory" .limit) -}}
+{{ mergeOverwrite $usual (.root.Values.helperResources | default dict) | toYaml }}
 {{- end -}}
 
 {{/* Labels that select the pods of a component. */}}
@@ -45,16 +76,21 @@ aws-sync: {{ include "sluice.sized" (dict "root" . "values" .Values.awsSync) }}
 
 {{- define "sluice.image" -}}
 {{- $_ := required "image.repository is required: the image of Sluice in your registry, such as registry.example/network/sluice" .Values.image.repository -}}
-{{ include "sluice.imageName" (dict "root" . "image" .Values.image "tag" .Chart.AppVersion) }}
+{{ include "sluice.imageName" (dict "root" . "image" .Values.image "tag" .Chart.AppVersion "path" "image") }}
 {{- end -}}
 
 {{- define "sluice.nats.image" -}}
-{{ include "sluice.imageName" (dict "root" . "image" .Values.nats.image "tag" "") }}
+{{ include "sluice.imageName" (dict "root" . "image" .Values.nats.image "tag" "" "path" "nats.image") }}
 {{- end -}}
 
-{{/* Takes root, image, and the default tag. A mirror replaces the registry, and keeps the path. */}}
+{{/* Takes root, image, its path in the values, and the default tag. A mirror replaces the registry, and keeps the path. */}}
 {{- define "sluice.imageName" -}}
 {{- $name := .image.repository -}}
+{{- /* A tag before a digest is valid, and so is `NAME@sha256` with the digits as its tag. */ -}}
+{{- if regexMatch (ternary "@|://" ":[^/]*$|://" (not (empty .image.digest))) $name -}}
+{{- fail (printf "%s.repository must be a name without a scheme, tag or digest. Use %s.tag or %s.digest" .path .path .path) -}}
+{{- end -}}
+{{- if not (or .image.digest .image.tag .tag) }}{{ fail (printf "%s.tag is required without a digest" .path) }}{{ end -}}
 {{- $mirror := .root.Values.image.mirror | default "" | trimSuffix "/" -}}
 {{- if and $mirror (not (hasPrefix (printf "%s/" $mirror) $name)) -}}
 {{- /* --reuse-values keeps the short name of older releases. */ -}}

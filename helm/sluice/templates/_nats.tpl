@@ -9,7 +9,9 @@
 # The chart does not know the addresses of your own NATS.
 - ports:
     {{- range splitList "," .Values.nats.url }}
-    - { protocol: TCP, port: {{ regexFind "[0-9]+$" . | default "4222" }} }
+    {{- $port := regexFind ":[0-9]+$" . | trimPrefix ":" | default "4222" | atoi }}
+    {{- if or (lt $port 1) (gt $port 65535) }}{{ fail "nats.url has a port that is not from 1 to 65535" }}{{ end }}
+    - { protocol: TCP, port: {{ $port }} }
     {{- end }}
 {{- end }}
 {{- end -}}

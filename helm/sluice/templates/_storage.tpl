@@ -66,12 +66,29 @@ The scheduler does not check that, and a server there would never start.
 {{- end -}}
 {{- end -}}
 
-{{/* nats.storage.maxFileStore as NATS reads it: G is a power of 1000; GB, Gi and GiB are powers of 1024. */}}
-{{- define "sluice.storage.maxBytes" -}}
-{{- $size := .Values.nats.storage.maxFileStore -}}
+{{/* The bytes of a size as NATS and Kubernetes read it: G is a power of 1000; GB, Gi and GiB are powers of 1024. */}}
+{{- define "sluice.bytes" -}}
+{{- $size := . -}}
 {{- $bytes := regexFind "^[0-9.]+" $size | float64 -}}
 {{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4) (regexFind "[KMGT]" $size)) -}}
 {{- $bytes = mulf $bytes (ternary 1024 1000 (regexMatch "[iB]$" $size)) -}}
 {{- end -}}
 {{ printf "%.0f" $bytes }}
+{{- end -}}
+
+{{/* A full store stops Sluice, so the history must leave 2 GB to the other streams, or a quarter of a small store. */}}
+{{- define "sluice.storage.checkHistory" -}}
+{{- $usual := include "sluice.bytes" "2GB" | int64 -}}
+{{- $chosen := (.Values.nats.history).maxSize -}}
+{{- $history := include "sluice.bytes" ($chosen | default "2GB") | int64 -}}
+{{- $store := include "sluice.bytes" .Values.nats.storage.maxFileStore | int64 -}}
+{{- /* The publisher takes a quarter until NATS accepts the size. */ -}}
+{{- range until 6 }}{{ if and (not $chosen) (gt $history $store) }}{{ $history = div $history 4 }}{{ end }}{{ end -}}
+{{- range $name, $size := pick .Values.nats.storage "maxFileStore" "size" -}}
+{{- $bytes := include "sluice.bytes" $size | int64 -}}
+{{- $room := sub $bytes (min $usual (div $bytes 4)) -}}
+{{- if gt $history $room -}}
+{{- fail (printf "a history of %dMB does not fit nats.storage.%s=%s beside the other streams. Raise that value, or set nats.history.maxSize to at most %dMB" (div $history 1048576) $name $size (div $room 1048576)) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}

@@ -3,13 +3,13 @@
 {{/* `shared` or `separate`. Streams belong to an account, so an installation keeps what it has. */}}
 {{- define "sluice.nats.accounts" -}}
 {{- $wanted := .Values.nats.accounts | default "auto" -}}
-{{- if eq $wanted "auto" -}}
+{{- if eq $wanted "auto" }}{{ include "sluice.nats.installedAccounts" . }}{{ else }}{{ $wanted }}{{ end -}}
+{{- end -}}
+
+{{- define "sluice.nats.installedAccounts" -}}
 {{- $name := printf "%s-nats" (include "sluice.fullname" .) -}}
 {{- $conf := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" "nats.conf" "" -}}
 {{- if and $conf (not (regexMatch "(?m)^accounts " $conf)) }}shared{{ else }}separate{{ end -}}
-{{- else -}}
-{{ $wanted }}
-{{- end -}}
 {{- end -}}
 
 {{/* All logins in the default account of NATS. People keep the consumers that they had there. */}}

@@ -35,11 +35,9 @@ spec:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "sluice.labels" $names | nindent 8 }}
-        {{- if $isSmall }}
-        sluice.dev/size: small
-        {{- end }}
-        {{- with $root.Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- $labels := include "sluice.labels" $names | fromYaml }}
+      {{- if $isSmall }}{{ $_ := set $labels "sluice.dev/size" "small" }}{{ end }}
+      labels: {{- include "sluice.podLabels" (dict "root" $root "own" $labels) | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: {{ $component }}
         sluice.dev/config: {{ include "sluice.configSum" $root }}

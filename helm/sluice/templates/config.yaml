@@ -7,6 +7,10 @@ metadata:
   annotations:
     # For the next upgrade.
     sluice.dev/way: {{ include "sluice.way" . }}
+    {{- if include "sluice.nats.isOnlyCopy" . }}
+    # `sluice check` compares this with the pod of NATS.
+    sluice.dev/nats-pod: {{ include "sluice.nats.podSum" . }}
+    {{- end }}
 data:
   {{- range $name, $value := set (deepCopy .Values.config) "SLUICE_TAKE_OVER" (include "sluice.takeOver" .) }}
   {{ $name }}: {{ $value | toString | quote }}

@@ -19,5 +19,6 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged
     pod-security.kubernetes.io/audit: privileged
     pod-security.kubernetes.io/warn: privileged
+    {{- with .Values.commonLabels }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
 {{- end }}

@@ -6,8 +6,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ $full }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "monitoring") | nindent 4 }}
-    {{- with .Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  labels: {{- include "sluice.monitoringLabels" (dict "root" . "more" .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -22,8 +21,6 @@ spec:
 {{- $components := include "sluice.components" . | fromYaml | keys | sortAlpha }}
 {{- $scope := printf "namespace=%q,job=~%q" .Release.Namespace (printf "%s-(%s)" $full (join "|" $components)) }}
 {{- $disabled := .Values.prometheusRule.disabled | default list }}
-{{- /* The chart does not know the size of your own NATS. */}}
-{{- if not .Values.nats.enabled }}{{ $disabled = append $disabled "SluiceLogAlmostFull" }}{{ end }}
 {{- /* An installation with a single replica has chosen that. */}}
 {{- $replicas := list .Values.watcher.replicas .Values.assigner.replicas .Values.publisher.replicas (ternary .Values.nats.replicas 3 .Values.nats.enabled) }}
 {{- if include "sluice.isSmall" . }}{{ $replicas = list 1 }}{{ end }}
@@ -34,20 +31,23 @@ spec:
 {{- range $components }}
 {{- /* `absent` takes its labels only from a bare selector. */}}
 {{- $up := printf "up{namespace=%q,job=\"%s-%s\"}" $root.Release.Namespace $full . }}
-{{- $down = append $down (printf "absent(%s) or max by (namespace, job) (%s) == 0" $up $up) }}
+{{- $absent := printf `label_replace(absent(%s), "service", "$1", "job", "(.+)")` $up }}
+{{- $down = append $down (printf "%s or max by (namespace, job, service) (%s) == 0" $absent $up) }}
 {{- end }}
-{{- $words := dict "COMPONENTS_DOWN" (join " or " $down) "STORE_BYTES" (include "sluice.storage.maxBytes" .) }}
+{{- /* The chart does not know the store of your own NATS. */}}
+{{- $store := ternary (include "sluice.bytes" .Values.nats.storage.maxFileStore) "Inf" .Values.nats.enabled }}
+{{- $replica := ternary "" "pod, instance" (.Values.prometheusRule.perPod | default false) }}
+{{- $words := dict "COMPONENTS_DOWN" (join " or " $down) "STORE_BYTES" $store }}
 {{- $_ := set $words "NO_LOG" "(max by (namespace, job) (sluice_log_connected{SCOPE}) == 0)" }}
 {{- $_ := set $words "NO_API" "(min by (namespace, job) (sluice_kubernetes_silent_seconds{SCOPE}) > 30)" }}
-{{- $_ := set $words "UNWRITTEN" "(time() - min by (namespace, job, kind) (sluice_unwritten_since_seconds{SCOPE} > 0) > 60)" }}
+{{- $_ := set $words "UNWRITTEN" "(time() - min without (REPLICA) (sluice_unwritten_since_seconds{SCOPE} > 0) > 60)" }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $full }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "monitoring") | nindent 4 }}
-    {{- with .Values.prometheusRule.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  labels: {{- include "sluice.monitoringLabels" (dict "root" . "more" .Values.prometheusRule.labels) | nindent 4 }}
 spec:
   groups:
     - name: {{ $full }}
@@ -58,11 +58,8 @@ spec:
         {{- if not (or (has $alert $disabled) (has $old $disabled)) }}
         - alert: {{ if $root.Values.prometheusRule.oldNames }}{{ $old }}{{ else }}{{ $alert }}{{ end }}
           {{- $expr := .expr }}
-          {{- if .merged }}
-          {{- $expr = printf "count by (namespace) (%s) > 1 or on (namespace) (%s)" $expr $expr }}
-          {{- end }}
           {{- range $word, $meaning := $words }}{{ $expr = replace $word $meaning $expr }}{{ end }}
-          expr: {{ $expr | replace "SCOPE" $scope | toJson }}
+          expr: {{ $expr | replace "REPLICA" $replica | replace "SCOPE" $scope | toJson }}
           {{- /* A new leader needs a while to find the same problem. */}}
           keep_firing_for: 3m
           {{- if ne (index . "for") "0m" }}
@@ -86,8 +83,7 @@ kind: ConfigMap
 metadata:
   name: {{ $full }}-dashboard
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "monitoring") | nindent 4 }}
-    {{- with .Values.dashboard.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  labels: {{- include "sluice.monitoringLabels" (dict "root" . "more" .Values.dashboard.labels) | nindent 4 }}
 data:
   {{- $dashboard := .Files.Get "files/dashboard.json" | replace "RUNBOOKS" (.Values.runbookUrl | default "") }}
   {{- if not .Values.runbookUrl }}

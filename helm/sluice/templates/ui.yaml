@@ -18,8 +18,7 @@ spec:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "sluice.labels" $names | nindent 8 }}
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      labels: {{- include "sluice.podLabels" (dict "root" . "own" (include "sluice.labels" $names | fromYaml)) | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: ui
         sluice.dev/config: {{ include "sluice.configSum" . }}

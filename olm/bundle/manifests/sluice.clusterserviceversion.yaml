@@ -200,12 +200,12 @@ spec:
             template:
               metadata:
                 labels:
-                  app.kubernetes.io/name: sluice
-                  app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: assigner
+                  app.kubernetes.io/instance: sluice
+                  app.kubernetes.io/managed-by: olm
+                  app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
                   app.kubernetes.io/version: 0.7.0
-                  app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
                   sluice.dev/config: 04965c8bad0568c5
@@ -366,12 +366,12 @@ spec:
             template:
               metadata:
                 labels:
-                  app.kubernetes.io/name: sluice
-                  app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: aws-sync
+                  app.kubernetes.io/instance: sluice
+                  app.kubernetes.io/managed-by: olm
+                  app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
                   app.kubernetes.io/version: 0.7.0
-                  app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
                   sluice.dev/config: 04965c8bad0568c5
@@ -531,12 +531,12 @@ spec:
             template:
               metadata:
                 labels:
-                  app.kubernetes.io/name: sluice
-                  app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: bgp
+                  app.kubernetes.io/instance: sluice
+                  app.kubernetes.io/managed-by: olm
+                  app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
                   app.kubernetes.io/version: 0.7.0
-                  app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
                   sluice.dev/config: 04965c8bad0568c5
@@ -696,12 +696,12 @@ spec:
             template:
               metadata:
                 labels:
-                  app.kubernetes.io/name: sluice
-                  app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: publisher
+                  app.kubernetes.io/instance: sluice
+                  app.kubernetes.io/managed-by: olm
+                  app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
                   app.kubernetes.io/version: 0.7.0
-                  app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
                   sluice.dev/config: 04965c8bad0568c5
@@ -870,12 +870,12 @@ spec:
             template:
               metadata:
                 labels:
-                  app.kubernetes.io/name: sluice
-                  app.kubernetes.io/instance: sluice
                   app.kubernetes.io/component: watcher
+                  app.kubernetes.io/instance: sluice
+                  app.kubernetes.io/managed-by: olm
+                  app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
                   app.kubernetes.io/version: 0.7.0
-                  app.kubernetes.io/managed-by: olm
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
                   sluice.dev/config: 04965c8bad0568c5
@@ -977,6 +977,10 @@ spec:
                             fieldPath: metadata.namespace
                       - name: SLUICE_PODS
                         value: $(POD_NAMESPACE)/sluice
+                      - name: SLUICE_NODE_NAME
+                        valueFrom:
+                          fieldRef:
+                            fieldPath: spec.nodeName
                       - name: SLUICE_PROBE_SETTINGS
                         value: /etc/sluice/probes/probes.yaml
                     ports:

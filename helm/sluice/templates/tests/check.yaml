@@ -109,8 +109,8 @@ kind: Pod
 metadata:
   name: {{ $full }}-test
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-  annotations: {{- toYaml $hook | nindent 4 }}
+  labels: {{- include "sluice.podLabels" (dict "root" . "own" $metadata.labels) | nindent 4 }}
+  annotations: {{- merge $hook (.Values.podAnnotations | default dict) | toYaml | nindent 4 }}
 spec:
   restartPolicy: Never
   serviceAccountName: {{ $full }}-check
@@ -136,9 +136,7 @@ spec:
         - configMapRef:
             name: {{ $full }}-config
       env: {{- include "sluice.readerEnv" . | nindent 8 }}
-      resources:
-        requests: { cpu: 10m, memory: 64Mi }
-        limits: { memory: 256Mi }
+      resources: {{- include "sluice.helperResources" (dict "root" . "cpu" "10m" "memory" "64Mi" "limit" "256Mi") | nindent 8 }}
       securityContext: {{- include "sluice.containerSecurity" . | nindent 8 }}
       volumeMounts: {{- include "sluice.componentMounts" (dict "root" . "component" "test" "values" dict) | nindent 8 }}
   volumes: {{- include "sluice.componentVolumes" (dict "root" . "component" "test" "values" dict) | nindent 4 }}

@@ -1,0 +1,70 @@
+/** A value works, or is refused by its name. */
+import assert from 'node:assert/strict';
+import { helm3, type Values } from '../../dev/controlplane/helm.ts';
+
+const allPods: Values = { way: 'takeover', 'ui.enabled': true, 'nats.tls.existingSecret': 'own' };
+
+const refused: readonly (readonly [path: string, value: unknown, more?: Values])[] = [
+  ['nats.goMemoryLimit', '900Mi'],
+  ['nats.goMemoryLimit', '1.5GiB'],
+  ['nats.storage.maxFileStore', '7.5GB'],
+  ['nats.storage.maxFileStore', '2GB'],
+  ['nats.storage.size', '30GB'],
+  ['nats.storage.size', '1Gi'],
+  ['nats.history.maxSize', '7GB'],
+  ['nats.history.maxSize', '12GB', { 'nats.storage.maxFileStore': '16GB' }],
+  ['image.repository', 'registry.example:5000/sluice:1'],
+  ['nats.image.repository', `nats@sha256:${'0'.repeat(64)}`],
+  ['nats.image.tag', ''],
+  ['nats.url', 'tls://nats.example:70000', { 'nats.enabled': false }],
+  ['podLabels', { 'app.kubernetes.io/part-of': 'network' }],
+  ['podLabels', { team: 'two words' }],
+  ['commonLabels', { 'app.kubernetes.io/name': 'egress' }],
+  ['enabeld', true],
+];
+
+describe('the chart', () => {
+  for (const [path, value, more] of refused)
+    it(`refuses ${path}=${JSON.stringify(value)} by name`, async () => {
+      const { status, err } = await (await helm3()).template({ [path]: value, ...more });
+      assert.notEqual(status, 0);
+      // Helm separates the parts of a path with dots or slashes, depending on its version.
+      assert.match(err, new RegExp(path));
+    });
+
+  it('opens the port of each address of your own NATS', async () => {
+    const url = 'tls://192.0.2.7,tls://nats1,tls://[2001:db8::9],tls://[2001:db8::9]:4300';
+    const all = await (await helm3()).objects({ 'nats.enabled': false, 'nats.url': url });
+    const ports = [4222, 4222, 4222, 4300].map((port) => ({ protocol: 'TCP', port }));
+    assert.ok(JSON.stringify(all.of('NetworkPolicy')).includes(JSON.stringify(ports)));
+  });
+
+  it('gives labels, annotations and a CPU limit to every pod, also as a subchart', async () => {
+    const limited = ['watcher', 'assigner', 'publisher', 'bgp', 'awsSync', 'nats', 'ui'];
+    const all = await (await helm3()).objects({
+      ...allPods,
+      ...Object.fromEntries(limited.map((name) => [`${name}.resources.limits.cpu`, 2])),
+      enabled: true,
+      'nats.history.maxSize': '6GB',
+      'helperResources.limits.cpu': 2,
+      serviceMonitor: { enabled: true, labels: { tier: 'metrics' } },
+      commonLabels: { team: 'network', tier: 'any' },
+      podLabels: { tier: 'pod' },
+      podAnnotations: { mesh: 'off' },
+    });
+    for (const { kind, metadata } of all.all)
+      assert.equal(metadata.labels?.['team'], 'network', `${kind} ${metadata.name}`);
+    const pods = ['Deployment', 'StatefulSet', 'Job', 'Pod']
+      .flatMap((kind) => all.names(kind).map((name) => all.one(kind, name)))
+      .map((object) => object.spec.template ?? object);
+    assert.ok(pods.length > 8);
+    for (const { metadata, spec } of pods) {
+      const labels = { team: 'network', tier: 'pod' };
+      assert.partialDeepStrictEqual(metadata, { labels, annotations: { mesh: 'off' } });
+      for (const { name, resources } of spec.containers) {
+        assert.equal(resources.limits.cpu, 2, name);
+        assert.ok(resources.limits.memory, name);
+      }
+    }
+  });
+});
