@@ -9,6 +9,10 @@ export interface Terminal {
   readonly err: (text: string) => void;
   /** Resolves when all that `out` was given has left the process. */
   readonly flush?: () => Promise<void>;
+  /** Makes `out` continue an earlier run: it begins a new line, and a closed pipe fails. */
+  readonly resume?: () => void;
+  /** If `out` is a file, makes what was flushed survive a loss of power. */
+  readonly sync?: () => void;
   /** Whether `out` shows colours: a terminal, and NO_COLOR is not set. */
   readonly colours: boolean;
   /** Whether `out` is a screen that can be cleared. */

@@ -27,6 +27,7 @@ type Followed = Readable & Pick<NatsLog, 'history'>;
 /** Runs until Ctrl-C, or without `follow` until the end of the history. Exit code 0. */
 export async function follow(log: Followed, ask: TailAsk, terminal: Terminal): Promise<number> {
   const saved = ask.cursorFile === undefined ? undefined : await readCursor(ask.cursorFile);
+  if (ask.cursorFile !== undefined) terminal.resume?.();
   if (ask.follow) void reportMissingLog(log, terminal);
   if (saved === undefined && ask.sinceMs !== undefined)
     await reportExpired(log, ask.sinceMs, terminal);
@@ -182,6 +183,7 @@ class Follower {
   async #save(): Promise<void> {
     const { cursorFile } = this.#output.ask;
     if (cursorFile === undefined) return;
+    this.#output.terminal.sync?.();
     await writeCursor(cursorFile, { ...this.#place, streams: this.#gaps.ends });
   }
 }
