@@ -31,7 +31,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
     { flags: '--at <time>', description: 'show the state at this time; same forms as --since' },
     {
       flags: '--from <file...>',
-      description: 'read these files of "tail --archive" or "tail -o json" instead of the log',
+      description: 'read "tail --archive" or "tail -o json" from these files or folders',
     },
     output('text', 'json'),
     excludedOption,

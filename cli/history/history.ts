@@ -21,16 +21,40 @@ import { type HistoryAsk, historyAt } from './at.ts';
 import { everyEvent, retainedSince } from './retained.ts';
 import { subjectsOf, type Target, unknownObject } from './target.ts';
 
+/** It returns undefined for a cause that is no longer on the log. */
+export type CauseOf = (cause: Cause, effect: StoredEvent) => StoredEvent | undefined;
+
+type FindCauses = (
+  effects: readonly StoredEvent[],
+  known: readonly StoredEvent[],
+) => Promise<CauseOf>;
+
 /** Exit code 0. Throws Failure 1 when there is no event about the object. */
 export async function history(log: Readable, ask: HistoryAsk, terminal: Terminal): Promise<number> {
   const { address } = ask.target;
-  if (address !== undefined && !(await isName(log, ask.target, terminal.signal)))
-    return addressHistory(log, await addressOnLog(log, address, terminal.signal), ask, terminal);
+  const findCauses: FindCauses = async (effects, known) => {
+    const found = await causesOf(log, effects, known, terminal.signal);
+    return (cause) => found.get(keyOf(cause));
+  };
+  if (address !== undefined && !(await isName(log, ask.target, terminal.signal))) {
+    const evidence = await addressOnLog(log, address, terminal.signal);
+    return addressHistory(findCauses, evidence, ask, terminal);
+  }
   if (ask.atMs !== undefined) return historyAt(log, ask, ask.atMs, terminal);
   const events = await eventsAbout(log, ask.target, terminal.signal);
   if (events.length === 0) throw await unknownObject(log, ask.target, terminal.signal);
+  return printEvents(findCauses, events, ask, terminal);
+}
+
+/** The events are in the order of time. */
+export async function printEvents(
+  findCauses: FindCauses,
+  events: readonly StoredEvent[],
+  ask: HistoryAsk,
+  terminal: Terminal,
+): Promise<number> {
   const shown = events.filter(({ atMs }) => atMs >= (ask.sinceMs ?? 0));
-  const causes = await causesOf(log, shown, events, terminal.signal);
+  const causes = await findCauses(shown, events);
   let day = '';
   for (const stored of shown) {
     if (ask.output === 'json') writeJson(terminal, recordOf(stored, causes));
@@ -45,9 +69,8 @@ async function isName(log: Readable, target: Target, signal: AbortSignal): Promi
   return filter !== undefined && (await readLatest(log, ['watcher'], signal, filter)).length > 0;
 }
 
-/** `log` has the causes of the events. */
 export async function addressHistory(
-  log: Readable,
+  findCauses: FindCauses,
   evidence: AddressEvidence,
   { target, atMs, sinceMs, output }: HistoryAsk,
   terminal: Terminal,
@@ -61,7 +84,7 @@ export async function addressHistory(
   if (!all.isEverListed) throw noOwner(all, atMs);
   const owners = all.owners.filter(({ untilMs }) => untilMs >= (sinceMs ?? 0));
   const shown = evidence.events.filter((stored) => stored.atMs >= (sinceMs ?? 0)).sort(byTime);
-  const causes = await causesOf(log, shown, evidence.events, terminal.signal);
+  const causes = await findCauses(shown, evidence.events);
   if (output === 'json') {
     const events = shown.map((stored) => recordOf(stored, causes));
     writeJson(terminal, { ...addressRecord({ ...all, owners }), events });
@@ -133,16 +156,13 @@ async function causesOf(
   return found;
 }
 
-/** By `watcher 4812`. */
-type Known = ReadonlyMap<string, StoredEvent>;
-
 /** `2026-11-29`, in UTC. */
 const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
 
 /** The event as in the tail and its causes below it; first the date, if it is not `day`. */
 export function linesOf(
   stored: StoredEvent,
-  known: Known,
+  causeOf: CauseOf,
   day: string,
   terminal: Terminal,
 ): string {
@@ -152,7 +172,7 @@ export function linesOf(
   const line = lineOf({ ...stored, causes: [] }, terminal);
   const causes = stored.causes.map(({ stream, sequence }) => {
     const cause = `${stream} ${sequence}`;
-    const what = describeCause(known.get(cause), today);
+    const what = describeCause(causeOf({ stream, sequence }, stored), today);
     return dim(printable(`    ← ${cause.padEnd(15)}  ${what}`));
   });
   return [...head, line, ...causes].map((text) => `${text}\n`).join('');
@@ -167,9 +187,9 @@ function describeCause(cause: StoredEvent | undefined, today: string): string {
 }
 
 /** As in the tail, but each cause has its time, object and sentence. */
-export function recordOf(stored: StoredEvent, known: Known): object {
+export function recordOf(stored: StoredEvent, causeOf: CauseOf): object {
   const causes = stored.causes.map(({ stream, sequence }) => {
-    const cause = known.get(`${stream} ${sequence}`);
+    const cause = causeOf({ stream, sequence }, stored);
     if (cause === undefined) return { stream, sequence };
     const { kind, name } = topicOf(cause.event);
     const time = new Date(cause.atMs).toISOString();

@@ -38,6 +38,10 @@ export function parseSince(text: string, nowMs: number): number | undefined {
     const atMs = parseTime(`${new Date(nowMs + day).toISOString().slice(0, 10)} ${text}`);
     return atMs && atMs - Math.ceil((atMs - nowMs - SKEW_MS) / day) * day;
   }
+  // Flow logs have seconds since 1970, and log systems have up to nanoseconds.
+  const [, seconds, fraction = ''] = /^@?(\d{10})(\.\d{1,9}|(?:\d{3}){1,3})?$/.exec(text) ?? [];
+  const milliseconds = fraction.replace('.', '').padEnd(3, '0').slice(0, 3);
+  if (seconds !== undefined) return Number(seconds + milliseconds);
   // A line of a Kubernetes log starts with `I1129 10:14:00.123456`.
   const [, month, date, time] = /^[IWEF](\d\d)(\d\d) (.*)$/.exec(text) ?? [];
   if (time !== undefined) {
@@ -63,6 +67,7 @@ export function parseTime(given: string): number | undefined {
     `${year}-${String(months.indexOf(month) + 1).padStart(2, '0')}-${date.padStart(2, '0')}`;
   const text = given
     .trim()
+    .replace(/^(\d{4})\/(\d\d)\/(\d\d)/, '$1-$2-$3')
     .replace(/ m=[+-][\d.]+$/, '')
     .replace(/^\w{3}, (\d\d?) (\w{3}) (\d{4})/, (_, date, month, year) => dateOf(year, month, date))
     .replace(

@@ -85,6 +85,11 @@ describe('a duration', () => {
       'Sun Nov 29 07:03:00 UTC 2026',
       'I1129 07:03:00.000000',
       '4h57m',
+      '2026/11/29 07:03:00',
+      '1795935780',
+      '1795935780.000',
+      '1795935780000',
+      '1795935780000000000',
     ])
       assert.equal(sinceOf(text, nowMs), Date.parse('2026-11-29T07:03:00Z'), text);
     assert.equal(sinceOf('2y5d', nowMs), nowMs - 735 * 86_400_000);

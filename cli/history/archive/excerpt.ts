@@ -1,157 +1,181 @@
 /** Keeps of the events of archives only those that one question needs. */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
-import { isAddress, isEgressIP } from '../../../analysis/why.ts';
-import type { Observation } from '../../../analysis/coverage.ts';
-import type { Cause, ServiceName } from '../../../core/events/event.ts';
-import { property, textOf } from '../../../core/json.ts';
+import { contains, type Observation, objectName } from '../../../analysis/coverage.ts';
+import { isEgressIP } from '../../../analysis/why.ts';
+import type { Cause, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { exit, Failure } from '../../shared/failure.ts';
-import { byTime } from '../../shared/past-events.ts';
+import { MOST_EVENTS } from '../../shared/log-copy.ts';
+import { SKEW_MS } from '../../shared/time.ts';
 import { mentions } from '../../tail/address.ts';
-import type { AddressEvidence } from '../address-on-log.ts';
 import type { HistoryAsk } from '../at.ts';
-import { type ArchiveSummary, checkedEvent, type EventLine, isOfAddresses } from './format.ts';
-import { type Run, Runs } from './runs.ts';
-import { LogCopy, MOST_EVENTS } from '../../shared/log-copy.ts';
-import type { Readable } from '../../shared/read.ts';
+import { type CauseOf, keyOf } from '../history.ts';
+import { twoClusters } from './clusters.ts';
+import type { EventFiles, SortedLine } from './files.ts';
+import { checkedEvent, INVALID, isOfAddresses } from './format.ts';
+import { extend, type Run } from './runs.ts';
+import { Timeline } from './timeline.ts';
 
 /** What may be kept, by an estimate from the lengths of the lines. */
 const MAX_KEPT_MIB = 256;
 const SMALL_BYTES = 200;
-/** A cause is found if fewer events of its component lie between it and its effect. */
-const RECENT_EVENTS = 256;
-const MAX_RECENT_LENGTH = 16_384;
 
-interface Kept {
-  readonly observation: Observation;
-  /** Overlapping archives have a fact several times. */
-  readonly runs: Run[];
-}
+/** The run of a fact, and each baseline that has it, tell how long it is known to be the last. */
+type Sources = Pick<Run, 'knownUntilMs'>[];
 
-const keyOf = ({ stream, sequence, atMs }: EventLine): string => `${stream} ${sequence} ${atMs}`;
+const knownUntil = (sources: Sources, atMs: number): number =>
+  sources.reduce((most, { knownUntilMs }) => Math.max(most, knownUntilMs), atMs);
 
 export class Excerpt {
-  readonly runs: Runs = new Runs();
   readonly #ask: HistoryAsk;
+  readonly #files: EventFiles;
   readonly #objects: ReadonlySet<string>;
-  readonly #facts = new Map<string, Kept>();
-  readonly #events = new Map<string, Read>();
-  readonly #causes = new Map<string, Read>();
-  readonly #recent = new Map<ServiceName, (EventLine | undefined)[]>();
-  /** The EgressIPs whose last fact did not have the address. Their next one may end nothing. */
-  readonly #unrelated = new Map<string, { readonly run: Run; readonly uid: string }>();
+  readonly #runs = new Map<ServiceName, Run[]>();
+  readonly #facts: (Omit<Observation, 'knownUntilMs'> & { readonly sources: Sources })[] = [];
+  readonly #events = new Map<string, { readonly read: Read; readonly sources: Sources }>();
+  /** By name, the UID of each EgressIP that has had the address and still exists. */
+  readonly #owners = new Map<string, { readonly uid: string; readonly run: Run }>();
   /** The subjects whose last event had the address. */
   readonly #related = new Set<string>();
+  #last: { readonly line: SortedLine; readonly sources: Sources } | undefined;
   #bytes = 0;
 
-  constructor(ask: HistoryAsk) {
+  constructor(ask: HistoryAsk, files: EventFiles) {
     this.#ask = ask;
+    this.#files = files;
     this.#objects = new Set(ask.target.kinds.map((kind) => `${kind}/${ask.target.name}`));
   }
 
-  /** Returns false for an invalid event. Throws Failure 64 beyond the limit. */
-  add(line: EventLine, text: string): boolean {
-    const isNeeded = this.#needs(line, text);
-    const read = isNeeded ? checkedEvent(line) : undefined;
-    if (isNeeded && read === undefined) return false;
-    const run = line.stream === 'watcher' ? this.runs.add(line) : undefined;
-    const bytes = 2 * text.length;
-    const { address } = this.#ask.target;
-    if (address !== undefined && run && isOfAddresses(line.object))
-      this.#keepFact(line, run, read, bytes);
-    if (read !== undefined) this.#keepEvent(line, read, bytes);
-    const recent = this.#recent.get(line.stream) ?? [];
-    recent[line.sequence % RECENT_EVENTS] = text.length > MAX_RECENT_LENGTH ? undefined : line;
-    this.#recent.set(line.stream, recent);
-    this.#checkSize();
-    return true;
+  /** Call it first, and once. Throws Failure 64 beyond the limit, and for two clusters. */
+  async collect(): Promise<Timeline> {
+    await this.#files.forEach((line) => this.#add(line));
+    return new Timeline(this.#runs, this.#files.baselines.archives);
   }
 
-  /** Returns whether the baseline before it was whole. */
-  addSummary(summary: ArchiveSummary): boolean {
-    this.#bytes += SMALL_BYTES * summary.doubts.length;
-    this.#checkSize();
-    return this.runs.summarize(summary);
+  get events(): readonly Read[] {
+    return [...this.#events.values()].map(({ read }) => read);
   }
 
-  #checkSize(): void {
-    const bytes = this.#bytes + SMALL_BYTES * this.runs.size;
-    const events = this.#events.size + this.#causes.size;
-    if (bytes <= MAX_KEPT_MIB * 2 ** 20 && events <= MOST_EVENTS) return;
+  get observations(): readonly Observation[] {
+    return this.#facts.map(({ sources, ...fact }) => ({
+      ...fact,
+      knownUntilMs: knownUntil(sources, fact.atMs),
+    }));
+  }
+
+  isAboutTarget({ event }: Read): boolean {
+    return this.#objects.has(objectName(event));
+  }
+
+  /** Leaves out the events of a lost log, and the objects that went during a hole. */
+  eventsAt(atMs: number, timeline: Timeline): readonly Read[] {
+    const sinceMs = timeline.logSince(atMs);
+    const own = this.events.filter((read) => read.atMs >= sinceMs);
+    if (!timeline.covered.some((span) => contains(span, atMs))) return own;
+    const gone = new Set<string>();
+    for (const { read, sources } of this.#events.values())
+      if (read.stream === 'watcher' && knownUntil(sources, read.atMs) <= atMs)
+        gone.add(objectName(read.event));
+    return own.filter(({ event }) => !gone.has(objectName(event)));
+  }
+
+  /** A sequence names a cause only within the log of its effect. */
+  async causesOf(effects: readonly StoredEvent[], timeline: Timeline): Promise<CauseOf> {
+    const keyAt = (cause: Cause, atMs: number): string =>
+      `${timeline.logSince(atMs)} ${keyOf(cause)}`;
+    const wanted = new Set(effects.flatMap((one) => one.causes.map((to) => keyAt(to, one.atMs))));
+    const sequences = new Set(effects.flatMap(({ causes }) => causes.map((to) => to.sequence)));
+    const found = new Map<string, Read>();
+    const keep = (line: SortedLine): void => {
+      if (!sequences.has(line.sequence)) return;
+      const key = keyAt(line, line.atMs);
+      const read = wanted.has(key) ? checkedEvent(line, line.text()) : undefined;
+      if (read === undefined) return;
+      wanted.delete(key);
+      found.set(key, read);
+      this.#count(line.text().length);
+    };
+    if (wanted.size > 0) await this.#files.forEach(keep);
+    return (cause, { atMs }) => {
+      const read = found.get(keyAt(cause, atMs));
+      return read !== undefined && read.atMs <= atMs + SKEW_MS ? read : undefined;
+    };
+  }
+
+  #add(line: SortedLine): void {
+    const sources = this.#sourcesOfCopy(line) ?? this.#addNew(line);
+    if (sources === undefined) this.#files.leaveOut(line.file, line.line, INVALID);
+    else if (line.stream === 'watcher') sources.push(...this.#files.baselines.count(line));
+  }
+
+  #sourcesOfCopy({ stream, sequence, atMs, object, uid }: SortedLine): Sources | undefined {
+    if (this.#last === undefined) return undefined;
+    const { line, sources } = this.#last;
+    if (line.sequence !== sequence || line.atMs !== atMs || line.stream !== stream)
+      return undefined;
+    if (line.object !== object || line.uid !== uid) throw twoClusters(atMs);
+    return sources;
+  }
+
+  /** Returns undefined for an invalid event. */
+  #addNew(line: SortedLine): Sources | undefined {
+    const text = this.#needs(line) ? line.text() : '';
+    const read = text === '' ? undefined : checkedEvent(line, text);
+    if (text !== '' && read === undefined) return undefined;
+    const runs = this.#runs.get(line.stream) ?? [];
+    this.#runs.set(line.stream, runs);
+    const run = extend(runs, line);
+    if (run.first === line.sequence) this.#count(SMALL_BYTES);
+    const sources = [run];
+    this.#last = { line, sources };
+    if (this.#tellsOwner(line, run, read !== undefined)) {
+      const { object, uid, atMs, sequence } = line;
+      this.#facts.push({ object, uid, atMs, sequence, event: read?.event, sources });
+      this.#count(2 * Math.max(SMALL_BYTES, text.length));
+    }
+    if (read !== undefined && this.#isShown(line, read)) this.#keep(read, sources, text.length);
+    return sources;
+  }
+
+  #count(bytes: number): void {
+    this.#bytes += bytes;
+    if (this.#bytes <= MAX_KEPT_MIB * 2 ** 20 && this.#events.size <= MOST_EVENTS) return;
     const problem = `the answer needs more than ${MAX_KEPT_MIB} MiB or ${MOST_EVENTS} events`;
     throw new Failure(exit.usage, problem, 'Name fewer archives');
   }
 
-  #needs({ stream, object, atMs, record }: EventLine, text: string): boolean {
+  #needs({ stream, object, atMs, hasAddress }: SortedLine): boolean {
     const { target, atMs: askedMs } = this.#ask;
-    const { address } = target;
-    if (address === undefined)
+    if (target.address === undefined)
       return askedMs === undefined ? this.#objects.has(object) : atMs <= askedMs;
     if (!isEgressIP(object)) return isOfAddresses(object);
-    if (this.#related.has(`${stream} ${object}`)) return true;
-    if (!address.includes(':')) return text.includes(`"${address}"`);
-    return hasAddress(property(record, 'event'), address);
+    return hasAddress || this.#related.has(`${stream} ${object}`);
   }
 
-  #keepFact(line: EventLine, run: Run, read: Read | undefined, bytes: number): void {
-    const { object, atMs, sequence, record } = line;
-    const uid = textOf(property(record, 'event', 'egressIP', 'uid'));
-    const before = this.#unrelated.get(object);
-    if (read !== undefined) this.#unrelated.delete(object);
-    else if (before?.run === run && before.uid === uid) return;
-    else this.#unrelated.set(object, { run, uid });
-    const known = this.#facts.get(keyOf(line));
-    if (known !== undefined) {
-      known.runs.push(run);
-      this.#bytes += 8;
-      return;
-    }
-    const observation = { object, uid, atMs, sequence, event: read?.event, knownUntilMs: atMs };
-    this.#facts.set(keyOf(line), { observation, runs: [run] });
-    this.#bytes += read === undefined ? 2 * SMALL_BYTES : bytes;
+  /** A fact without the address matters if it shows when a former owner was deleted. */
+  #tellsOwner({ stream, object, uid }: SortedLine, run: Run, isNeeded: boolean): boolean {
+    if (this.#ask.target.address === undefined || stream !== 'watcher') return false;
+    if (!isEgressIP(object)) return isNeeded;
+    const before = this.#owners.get(object);
+    if (!isNeeded && before === undefined) return false;
+    if (isNeeded || before?.uid === uid) this.#owners.set(object, { uid, run });
+    else this.#owners.delete(object);
+    return isNeeded || before?.uid !== uid || before.run !== run || run.isBaseline;
   }
 
-  #keepEvent(line: EventLine, read: Read, bytes: number): void {
+  #isShown({ stream, object }: SortedLine, { event }: Read): boolean {
     const { target, atMs } = this.#ask;
-    if (target.address !== undefined) {
-      const subject = `${line.stream} ${line.object}`;
-      if (mentions(read.event, target.address)) this.#related.add(subject);
-      else if (!this.#related.delete(subject)) return;
-      if (atMs !== undefined) return;
-    }
+    if (target.address === undefined) return true;
+    const subject = `${stream} ${object}`;
+    if (mentions(event, target.address)) this.#related.add(subject);
+    else if (!this.#related.delete(subject)) return false;
+    return atMs === undefined;
+  }
+
+  #keep(read: Read, sources: Sources, length: number): void {
     // The state at one time needs only the last event of each object.
-    const key = atMs === undefined ? keyOf(line) : read.subject;
-    const known = this.#events.get(key);
-    if (known === undefined) this.#bytes += bytes;
-    if (known === undefined || byTime(known, read) < 0) this.#events.set(key, read);
-    if (atMs === undefined) for (const cause of read.causes) this.#keepCause(cause);
+    const key = this.#ask.atMs === undefined ? `${keyOf(read)} ${read.atMs}` : read.subject;
+    const isNew = !this.#events.has(key);
+    this.#events.set(key, { read, sources });
+    if (isNew) this.#count(2 * length);
   }
-
-  #keepCause({ stream, sequence }: Cause): void {
-    const line = this.#recent.get(stream)?.[sequence % RECENT_EVENTS];
-    if (line?.sequence !== sequence || this.#causes.has(keyOf(line))) return;
-    const read = checkedEvent(line);
-    if (read !== undefined) this.#causes.set(keyOf(line), read);
-    this.#bytes += JSON.stringify(line.record).length;
-  }
-
-  /** Call it once, after the last line. */
-  finish(): AddressEvidence & { readonly log: Readable } {
-    const covered = this.runs.join();
-    const observations = [...this.#facts.values()].map(({ observation, runs }) => ({
-      ...observation,
-      knownUntilMs: runs.reduce((most, run) => Math.max(most, run.untilMs), observation.atMs),
-    }));
-    const events = [...this.#events.values()];
-    const causes = [...this.#causes].flatMap(([key, read]) => (this.#events.has(key) ? [] : read));
-    const copy = new LogCopy();
-    copy.load([...events, ...causes]);
-    return { covered, observations, events, log: copy.at(Infinity) };
-  }
-}
-
-/** Whether any text near the top of the value is the address, in any spelling. */
-function hasAddress(value: unknown, address: string, depth: number = 4): boolean {
-  if (typeof value === 'string') return isAddress(value, address);
-  if (typeof value !== 'object' || value === null || depth === 0) return false;
-  return Object.values(value).some((inner) => hasAddress(inner, address, depth - 1));
 }

@@ -1,78 +1,109 @@
 /** `sluice history --from`: answers from archives, and from the output of `tail -o json`. */
-import { gapsIn } from '../../../analysis/coverage.ts';
+import { setFlagsFromString } from 'node:v8';
+import { contains, gapsIn, type Span, within } from '../../../analysis/coverage.ts';
+import type { StoredEvent } from '../../../core/events/event.ts';
 import { warningLines } from '../../shared/components.ts';
 import { exit, Failure } from '../../shared/failure.ts';
-import { refuseUrl, unreadable } from '../../shared/files/input.ts';
-import { interrupted } from '../../shared/read.ts';
+import { LogCopy } from '../../shared/log-copy.ts';
 import type { Terminal } from '../../shared/terminal.ts';
 import { unknownText } from '../address.ts';
-import type { HistoryAsk } from '../at.ts';
-import { addressHistory, history } from '../history.ts';
+import { type HistoryAsk, historyAt } from '../at.ts';
+import { addressHistory, type CauseOf, printEvents } from '../history.ts';
+import { unknownObject } from '../target.ts';
 import { Excerpt } from './excerpt.ts';
-import { parseLine } from './format.ts';
-import { MAX_LINE_LENGTH, readLines } from './lines.ts';
+import { EventFiles } from './files.ts';
+import type { Hole, Timeline } from './timeline.ts';
 
-/** Of each file, so many lines that are left out are named. */
-const MAX_NAMED_LINES = 10;
+const MAX_NAMED_HOLES = 10;
 
-/** Throws Failure 64 for a file that cannot be read, or that has lines but no event. */
+interface Question {
+  readonly ask: HistoryAsk;
+  readonly excerpt: Excerpt;
+  readonly timeline: Timeline;
+}
+
+/** Throws Failure 64 for a file that cannot be read or has no event, and for two clusters. */
 export async function historyFrom(
-  files: readonly string[],
+  paths: readonly string[],
   ask: HistoryAsk,
   terminal: Terminal,
 ): Promise<number> {
-  const excerpt = new Excerpt(ask);
-  const warnings: string[] = [];
-  for (const file of files) warnings.push(...(await readArchive(file, excerpt, terminal.signal)));
-  terminal.err(warningLines(warnings));
-  const warned = { ...terminal, warnings };
-  const { log, ...evidence } = excerpt.finish();
-  if (ask.target.address !== undefined) return addressHistory(log, evidence, ask, warned);
-  const { covered } = evidence;
-  if (ask.atMs === undefined)
-    for (const gap of gapsIn(covered).slice(1, -1)) terminal.err(`${unknownText(gap)}\n`);
-  return history(log, { ...ask, covered }, warned);
-}
-
-/** Returns what is wrong with the file. */
-async function readArchive(
-  file: string,
-  excerpt: Excerpt,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  refuseUrl(file);
-  const warnings: string[] = [];
-  const lines = { all: 0, good: 0, bad: 0 };
-  const take = (text: string | undefined): void => {
-    lines.all++;
-    if (text?.trim() === '') return;
-    const problem = addLine(text, excerpt);
-    if (problem === undefined) lines.good++;
-    else if (++lines.bad <= MAX_NAMED_LINES)
-      warnings.push(`${file}, line ${lines.all} is left out: ${problem}`);
-  };
+  const files = new EventFiles(ask.target.address, terminal.signal);
+  // During a long read, V8 would give 100 MB more to objects that live for one line.
+  setFlagsFromString('--semi-space-growth-factor=1');
   try {
-    await readLines(file, take, signal);
-  } catch (error) {
-    if (signal.aborted) throw interrupted();
-    if (error instanceof Failure) throw error;
-    if (lines.good === 0) unreadable(file)(error);
-    warnings.push(`${file} cannot be read beyond line ${lines.all} (${String(error)})`);
+    for (const path of paths) await files.read(path);
+    const excerpt = new Excerpt(ask, files);
+    const question = { ask, excerpt, timeline: await excerpt.collect() };
+    const warnings = [...files.warnings, ...files.baselines.warnings, ...warningsOf(question)];
+    terminal.err(warningLines(warnings));
+    return await answer(question, { ...terminal, warnings });
+  } finally {
+    setFlagsFromString('--semi-space-growth-factor=2');
+    files.close();
   }
-  if (lines.good === 0 && lines.bad > 0)
-    throw new Failure(exit.usage, `found no event (${warnings[0]})`, 'See: sluice tail --archive');
-  if (lines.good === 0) warnings.push(`${file} is empty`);
-  if (lines.bad > MAX_NAMED_LINES) warnings.push(`${file}: ${lines.bad} lines are left out in all`);
-  if (excerpt.runs.endFile()) warnings.push(`${file} is cut off: it lacks its summary`);
-  return warnings;
 }
 
-/** Returns why the line is left out, if it is. */
-function addLine(text: string | undefined, excerpt: Excerpt): string | undefined {
-  if (text === undefined) return `it has more than ${MAX_LINE_LENGTH} characters`;
-  const line = parseLine(text);
-  if (typeof line === 'string') return line;
-  if ('archive' in line)
-    return excerpt.addSummary(line) ? undefined : 'the baseline of this summary is not whole';
-  return excerpt.add(line, text) ? undefined : 'its event is invalid';
+const timeOf = (ms: number): string => new Date(ms).toISOString();
+const between = ({ fromMs, untilMs }: Span): string =>
+  `between ${timeOf(fromMs)} and ${timeOf(untilMs)}`;
+
+function warningsOf(question: Question): readonly string[] {
+  const holes = holesOf(question);
+  const named = holes.slice(0, MAX_NAMED_HOLES);
+  const disputed = question.timeline.disputed.slice(0, MAX_NAMED_HOLES);
+  return [
+    ...disputed.map((span) => `the events ${between(span)} may be of another cluster`),
+    ...named.map((hole) => `events of ${hole.stream} are missing ${between(hole)}`),
+    ...(holes.length > named.length ? [`events are missing at ${holes.length} times in all`] : []),
+  ];
+}
+
+/** Returns the holes that may change the answer. The owner of an address follows from facts. */
+function holesOf({ ask, timeline: { holes, covered } }: Question): readonly Hole[] {
+  const { atMs, sinceMs = 0, target } = ask;
+  if (atMs === undefined) return holes.filter(({ untilMs }) => untilMs > sinceMs);
+  if (target.address !== undefined) return [];
+  const around = covered.filter((span) => contains(span, atMs));
+  return holes.filter(
+    (hole) => hole.fromMs <= atMs && around.every(({ fromMs }) => hole.untilMs > fromMs),
+  );
+}
+
+async function answer(question: Question, terminal: Terminal): Promise<number> {
+  const { ask, excerpt, timeline } = question;
+  const { covered } = timeline;
+  const { events, observations } = excerpt;
+  const findCauses = (effects: readonly StoredEvent[]): Promise<CauseOf> =>
+    excerpt.causesOf(effects, timeline);
+  if (ask.target.address !== undefined)
+    return addressHistory(findCauses, { covered, events, observations }, ask, terminal);
+  if (ask.atMs !== undefined) return stateAt(question, ask.atMs, terminal);
+  const fromMs = ask.sinceMs ?? events[0]?.atMs ?? -Infinity;
+  for (const gap of gapsIn(covered))
+    if (gap.untilMs > fromMs) terminal.err(`${unknownText(gap, ask.sinceMs)}\n`);
+  if (covered.length === 0) terminal.err(`${unknownText(timeline.afterEnd)}\n`);
+  if (events.length > 0) return printEvents(findCauses, events, ask, terminal);
+  throw await unknownObject(new LogCopy().at(Infinity), ask.target, terminal.signal);
+}
+
+function stateAt(question: Question, atMs: number, terminal: Terminal): Promise<number> {
+  const { ask, excerpt, timeline } = question;
+  const current = excerpt.eventsAt(atMs, timeline);
+  const earlier = excerpt.events.find((read) => excerpt.isAboutTarget(read));
+  const gap = gapsIn(timeline.covered).findLast(({ fromMs }) => fromMs <= atMs);
+  const isKnown = gap !== undefined && !contains(gap, atMs);
+  if (isKnown && earlier !== undefined && !current.some((read) => excerpt.isAboutTarget(read))) {
+    const problem = `${ask.target.kind}/${ask.target.name} no longer existed at ${timeOf(atMs)}`;
+    throw new Failure(exit.notFine, problem, unknownText(gap));
+  }
+  const holes = holesOf(question).toSorted((a, b) => a.fromMs - b.fromMs);
+  const covered = timeline.covered.flatMap((span) => {
+    // A hole that begins before an archive may only lack events that its baseline replaces.
+    const hole = holes.find(({ fromMs }) => contains(span, fromMs));
+    return within(span, { fromMs: -Infinity, untilMs: hole?.fromMs ?? Infinity });
+  });
+  const copy = new LogCopy();
+  copy.load(current);
+  return historyAt(copy.at(Infinity), { ...ask, covered }, atMs, terminal);
 }

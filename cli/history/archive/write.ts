@@ -10,7 +10,7 @@ import { recordOf } from '../../tail/record.ts';
 import { reportExpired } from '../../tail/tail.ts';
 import { type Beginning, beginningOf, BusyObjects } from '../beginning.ts';
 import { everyEvent, retainedSince } from '../retained.ts';
-import { type ArchiveSummary, isOfAddresses } from './format.ts';
+import { type ArchiveSummary, baselineName, isOfAddresses } from './format.ts';
 
 /** Exit code 0. */
 export async function writeArchive(
@@ -81,8 +81,9 @@ class Part {
     const earlier = [...this.#baseline.values()];
     // The stream was lost before the part began, so its last events are not a complete state.
     const isWhole = fromMs < untilMs;
+    const mark = { baseline: true, baselineOf: baselineName({ fromMs, untilMs }) };
     for (const read of earlier)
-      writeJson(this.#terminal, { ...recordOf(read), ...(isWhole && { baseline: true }) });
+      writeJson(this.#terminal, { ...recordOf(read), ...(isWhole && mark) });
     if (!isWhole) return;
     const summary: ArchiveSummary = {
       archive: 1,

@@ -37,18 +37,20 @@ export function refuseUrl(path: string): void {
     throw new Failure(exit.usage, `${path} is not a file`, 'Download it, or pipe it and name -');
 }
 
-async function filesIn(
+export async function filesIn(
   folder: string,
   recursive: boolean,
   skipped: string[],
+  names: RegExp = /\.(yaml|yml|json)$/,
 ): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(unreadable(folder));
   const files: string[] = [];
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory() && recursive) files.push(...(await filesIn(path, true, skipped)));
+    if (entry.isDirectory() && recursive)
+      files.push(...(await filesIn(path, true, skipped, names)));
     else if (entry.isDirectory()) skipped.push(path);
-    else if (/\.(yaml|yml|json)$/.test(path)) files.push(path);
+    else if (names.test(path)) files.push(path);
   }
   return files;
 }

@@ -15,6 +15,7 @@ import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftove
 import { seeded } from '../../../dev/every.ts';
 import { range } from '../../bench/measure.ts';
 import { seeds } from '../../seeds.ts';
+import { askFiles, forms, plain } from '../shipped.ts';
 import { screenAt } from '../stage.ts';
 import { ADDRESS, DAY_MS, RandomPast, START_MS, type TrueOwner } from './address-past.ts';
 
@@ -122,12 +123,75 @@ describe('the history of an address', () => {
     }
   });
 
+  const tailOf = (past: RandomPast) => {
+    const filter = { services: [], topics: [] };
+    const ask = { filter, sinceMs: undefined, follow: false, output: 'json' } as const;
+    return written(screenAt(0), (to) => tail(past.log, ask, to));
+  };
+
+  /** Twelve days, shipped or in archives with gaps. The log may be lost on the way. */
+  async function returned(seed: number, offsetMs = 0) {
+    const draw = seeded(seed);
+    const past = new RandomPast(draw, START_MS + offsetMs);
+    const isShipped = draw.next() < 0.5;
+    let text = '';
+    for (const day of range(12)) {
+      if (day === 4 && draw.next() < 0.4) past.lose(draw.one(['stream', 'log'] as const));
+      past.change();
+      past.wait(DAY_MS, 1e6);
+      const sinceMs = past.nowMs - draw.one([2.5, 5]) * DAY_MS;
+      if (day % 4 === 3) text += await (isShipped ? tailOf(past) : archiveOf(past, sinceMs));
+    }
+    const times = range(3).map(() => Math.floor(START_MS + draw.next() * 12 * DAY_MS));
+    return { draw, past, times, lines: [...new Set(text.trimEnd().split('\n'))] };
+  }
+
+  /** Repeats some lines, shuffles all, and splits them into files of any form. */
+  function scrambled(lines: readonly string[], draw: ReturnType<typeof seeded>) {
+    const shuffled = [...lines, ...lines.filter(() => draw.next() < 0.2)]
+      .map((line) => ({ line, place: draw.next() }))
+      .sort((a, b) => a.place - b.place)
+      .map(({ line }) => line);
+    const parts = Map.groupBy(shuffled, () => draw.one([0, 1, 2]));
+    return [...parts.values()].map((part) => draw.one(Object.values(forms))(part));
+  }
+
+  it('is the same from shuffled, repeated, split and wrapped lines', async () => {
+    for (const seed of range(seeds(100, 8))) {
+      const { draw, lines, times } = await returned(seed);
+      const files = scrambled(lines, draw);
+      for (const words of [ADDRESS, 'a', `${ADDRESS} --at ${times[0]}`, `a --at ${times[1]}`]) {
+        const clean = await askFiles(words, plain(lines));
+        assert.doesNotMatch(clean.err, /two clusters|left out|invalid/, `seed ${seed}`);
+        assert.deepEqual(await askFiles(words, ...files), clean, `seed ${seed}: ${words}`);
+      }
+    }
+  });
+
+  it('is the truth, unknown or refused with lines removed, or of another cluster', async () => {
+    const outcomes = new Set<boolean | string>();
+    for (const seed of range(seeds(200, 16))) {
+      const { draw, past, lines, times } = await returned(seed);
+      const offsetMs = Math.floor((draw.next() - 0.5) * 4 * DAY_MS);
+      const changed =
+        seed % 2 === 0
+          ? lines.filter(() => draw.next() > 0.05)
+          : [...lines, ...(await returned(-seed, offsetMs)).lines];
+      const files = scrambled(changed, draw);
+      for (const atMs of times) {
+        const { out, err } = await askFiles(`${ADDRESS} -o json --at ${atMs}`, ...files);
+        const answer = JSON.parse(out || '{"owners":[]}');
+        if (err.includes('of two clusters')) outcomes.add('refused');
+        else outcomes.add(assertHonest(answer, past.ownersAt(atMs), `seed ${seed}: ${err}`));
+      }
+    }
+    assert.equal(outcomes.size, 3);
+  });
+
   async function shipped() {
     const past = new RandomPast(seeded(1));
     for (const _ of range(40)) past.change();
-    const filter = { services: [], topics: [] };
-    const ask = { filter, sinceMs: undefined, follow: false, output: 'json' } as const;
-    return { past, text: await written(screenAt(0), (to) => tail(past.log, ask, to)) };
+    return { past, text: await tailOf(past) };
   }
 
   it('is read from the output of tail, as far as that goes', async () => {

@@ -20,7 +20,7 @@ export interface TrueOwner {
 }
 
 export class RandomPast {
-  nowMs = START_MS;
+  nowMs: number;
   readonly #draw;
   #sequence = 0;
   #stream: StoredEvent[] = [];
@@ -29,7 +29,8 @@ export class RandomPast {
   readonly #teams = new Map<string, string>();
   readonly #truths: { atMs: number; owners: TrueOwner[] }[] = [];
 
-  constructor(draw: ReturnType<typeof seeded>) {
+  constructor(draw: ReturnType<typeof seeded>, startMs = START_MS) {
+    this.nowMs = startMs;
     this.#draw = draw;
     this.#listAll();
   }
