@@ -16,11 +16,12 @@ export function restartFindings(release: Release, settings: unknown): readonly F
     .some((pod) => digestOf(pod) !== wanted);
   if (wanted === '' || !isDue) return [];
   const tail = `sluice tail -n ${release.namespace} --release ${release.name}`;
+  const archive = `${tail} --archive > sluice-history.jsonl`;
   return [
     warning(
       'restart of NATS',
       'a restart is due, and will erase the history, because NATS has no volume',
-      `when it suits you, run ${tail} --archive > sluice-history.jsonl, then restart it (docs/install/upgrade.md)`,
+      `when it suits you, run ${archive}, then restart it (docs/install/upgrade.md)`,
     ),
   ];
 }

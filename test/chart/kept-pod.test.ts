@@ -43,12 +43,13 @@ for (const [kind, commit, shape] of [
         ...asArgs(shape),
       );
       const { metadata, spec } = await template();
-      await api.call('POST', pods, { metadata: { ...metadata, name: 'server' }, spec });
+      const labels = { ...metadata.labels, empty: '' };
+      await api.call('POST', pods, { metadata: { name: 'server', labels }, spec });
       await api.patch(`${pods}/server/status`, { status: { phase: 'Running' } });
     });
     after(() => installed?.stop());
 
-    it(`keeps its pod in an upgrade from ${commit} with new values, and in the rollback`, async () => {
+    it(`keeps its pod in an upgrade from ${commit} with new values, and a rollback`, async () => {
       const { api } = installed.plane;
       const before = await template();
       const notes = await upgrade({ 'nats.history.maxAge': '90d', 'commonLabels.team': 'a' });

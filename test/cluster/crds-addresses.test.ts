@@ -38,7 +38,7 @@ const spellings: readonly string[] = upTo(256).flatMap((bits) => {
 const typosOf = (text: string): string[] =>
   upTo(text.length + 1).flatMap((at) => [
     text.slice(0, at) + text.slice(at + 1),
-    ...[...'06F:./%\n'].map((more) => text.slice(0, at) + more + text.slice(at)),
+    ...'06F:./%\n'.split('').map((more) => text.slice(0, at) + more + text.slice(at)),
   ]);
 
 const samples: readonly string[] = [

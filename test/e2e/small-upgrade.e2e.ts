@@ -45,9 +45,7 @@ describeCluster(
 
     /** An edit of a pod makes its kubelet renew the files at once, and not within a minute. */
     const renewFiles = (): Promise<string> =>
-      shell(
-        'kubectl -n sluice annotate --overwrite pod -l app.kubernetes.io/component=nats at=$(date +%s)',
-      );
+      shell('kubectl -n sluice annotate --overwrite pods --all at=$(date +%s)');
 
     function itUpgradesFrom(commit: string): void {
       it(`keep the oldest event of ${commit}, and say that a restart is due`, async () => {
@@ -102,7 +100,8 @@ describeCluster(
     it('keep the pod where Helm sees no cluster', async () => {
       const apply = (more: string): Promise<string> =>
         shell(`helm get values sluice -n sluice -o yaml |
-        helm template sluice helm/sluice -n sluice -f - -s templates/nats.yaml --set podLabels.a=b ${more} |
+        helm template sluice helm/sluice -n sluice -f - -s templates/nats.yaml \
+          --set podLabels.a=b ${more} |
         kubectl apply --server-side --force-conflicts -f - 2>&1 || true`);
       assert.match(await apply(''), /erases-the-history/);
       assert.match(

@@ -54,7 +54,7 @@ describe('the oldest supported versions', function () {
     assert.equal(parseInt(minor, 10), Number(oldestVersions['kube-apiserver'].split('.')[1]));
   });
 
-  it('install the chart with its CRDs, and with the policies of assist and a takeover', async () => {
+  it('install the chart with its CRDs and the policies of assist and a takeover', async () => {
     const assist = { way: 'assist', 'config.SLUICE_EGRESS_NODES': 'pool=egress' };
     const { status, err } = await site.installed.upgrade({ ...assist, 'claims.enabled': true });
     assert.equal(status, 0, err);
@@ -92,7 +92,8 @@ describe('the oldest supported versions', function () {
       `--cache-dir=${files}`,
     ];
     const patch = (address: string): Promise<Ran> => {
-      const rawConfig = `      router bgp 65001\n       neighbor ${address} disable-connected-check\n`;
+      const line = `neighbor ${address} disable-connected-check`;
+      const rawConfig = `      router bgp 65001\n       ${line}\n`;
       const routers = [{ asn: 65_001, neighbors: [{ address, asn: 65_002 }] }];
       const body = JSON.stringify({ spec: { bgp: { routers }, raw: { priority: 20, rawConfig } } });
       const how = [

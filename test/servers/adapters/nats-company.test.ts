@@ -162,7 +162,7 @@ describe("a company's NATS", () => {
     assert.deepEqual(await limitsAfter({}), [90, 3]);
   });
 
-  it('reports a stream near its limit, and enlarges it, but never limits or shrinks one', async () => {
+  it('reports and enlarges a stream near its limit, but never limits or shrinks one', async () => {
     await serve('');
     const log = await open();
     await allRun(log);
@@ -182,7 +182,8 @@ describe("a company's NATS", () => {
     });
     for (const streamBytes of [2 ** 21, 2 ** 20]) {
       const publisher = await openLog({ servers: [url], name: 'test', limits: { streamBytes } });
-      await publisher.keepStreams().finally(() => publisher.close());
+      ends.push(() => publisher.close());
+      await publisher.keepStreams();
       assert.equal((await configOf('SLUICE_WATCHER')).max_bytes, 2 ** 21);
     }
     assert.equal((await configOf('SLUICE_ASSIGNER')).max_bytes, -1);
