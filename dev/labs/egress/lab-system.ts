@@ -111,6 +111,7 @@ export async function openLabSystem(
   ground: Entrance,
   natsServers: 1 | 3 = 1,
   env: NodeJS.ProcessEnv = {},
+  watcherNodes?: readonly NodeName[],
 ): Promise<LabSystem> {
   let lab: Lab | undefined;
   const labOf = (): Lab => {
@@ -123,7 +124,7 @@ export async function openLabSystem(
     probes: 'grpc',
     enter: (...service) => labOf().enter(...service),
     before: async (cluster) => {
-      lab = await startLab(ground, cluster);
+      lab = await startLab(ground, cluster, watcherNodes);
     },
   });
   return new LabSystem(labOf(), system);

@@ -8,7 +8,16 @@ import { nodes as nodePath, readiness } from '../../cluster/objects.ts';
 import type { ServicesOptions } from '../../controlplane/services.ts';
 import type { Box } from '../box.ts';
 import type { Entrance } from '../namespaces.ts';
-import { addressesOf, type NodeName, nodeNames, onNode, outside, workers } from './addresses.ts';
+import {
+  addressesOf,
+  type Dual,
+  type NodeName,
+  nodeNames,
+  onNode,
+  outside,
+  workers,
+} from './addresses.ts';
+import { Filters } from './filters.ts';
 import {
   keepConnections,
   restartSwitch,
@@ -25,7 +34,10 @@ import { Traffic } from './traffic.ts';
 
 export interface Lab {
   readonly traffic: Traffic;
-  /** Runs the watcher in a pod; all else stays in the host's network. */
+  readonly filters: Filters;
+  /** Runs the stand-in for the built-in controller on the host `control`. */
+  startClusterManager(): Promise<void>;
+  /** Runs each watcher in a pod; all else stays in the host's network. */
   readonly enter: NonNullable<ServicesOptions['enter']>;
   /** The command line that runs a program in the network of a pod, or of the outside host. */
   within(name: Talker | 'outside', command: readonly string[]): [string, ...string[]];
@@ -46,11 +58,27 @@ export interface Lab {
 const talkers = { blue: outside.ipv4, green: outside.ipv4, violet: outside.ipv6 } as const;
 export type Talker = keyof typeof talkers;
 
-const podNames = [...Object.keys(talkers), 'watcher'];
-const podAddress = (name: string) => onNode(1, 10 + podNames.indexOf(name));
+interface Pod {
+  readonly name: string;
+  readonly node: NodeName;
+  readonly address: Dual;
+}
+
+function podsOf(watcherNodes: readonly NodeName[]): readonly Pod[] {
+  const talking = Object.keys(talkers).map((name) => ({ name, node: 'control' as const }));
+  const watching = watcherNodes.map((node, index) => ({ name: `watcher-${index}`, node }));
+  return [...talking, ...watching].map((pod, index) => ({
+    ...pod,
+    address: onNode(addressesOf(pod.node).number, 10 + index),
+  }));
+}
 
 /** Starts the machines and creates the Nodes. Its files are in the folder of the control plane. */
-export async function startLab(ground: Entrance, cluster: Cluster): Promise<Lab> {
+export async function startLab(
+  ground: Entrance,
+  cluster: Cluster,
+  watcherNodes: readonly NodeName[] = ['control'],
+): Promise<Lab> {
   const folder = join(cluster.plane.folder, 'lab');
   const boxes = new Map<string, Box>();
   const programs = new Map<string, Program>();
@@ -72,11 +100,12 @@ export async function startLab(ground: Entrance, cluster: Cluster): Promise<Lab>
   const made = nodeNames.map((name) => startNode(ground, folder, name, router).then(keep));
   const [control] = (await Promise.all(made)) as [Box, ...Box[]];
   await startDatabases(control);
-  const pods = podNames.map((name) =>
-    startPod(ground, folder, control, name, podAddress(name)).then(keep),
+  const pods = podsOf(watcherNodes);
+  const starting = pods.map(({ name, node, address }) =>
+    startPod(ground, folder, boxOf(node), name, address).then(keep),
   );
-  await Promise.all(pods);
-  const ports = podNames.flatMap((name) => ['--', ...podPort('control', name, podAddress(name))]);
+  await Promise.all(starting);
+  const ports = pods.flatMap(({ name, node, address }) => ['--', ...podPort(node, name, address)]);
   const all = ['ovn-nbctl', '--wait=hv', '--timeout=60', ...logicalNetwork(), ...ports];
   await control.run('network', ...all);
   await Promise.all(nodeNames.map((name) => keepConnections(boxOf(name))));
@@ -85,10 +114,17 @@ export async function startLab(ground: Entrance, cluster: Cluster): Promise<Lab>
   for (const [name, address] of Object.entries(talkers))
     await traffic.send(boxOf(name), name, address);
   for (const name of nodeNames) await cluster.post(nodePath, nodeObject(name));
-  const addresses = new Map(podNames.map((name) => [name, podAddress(name)]));
+  const addresses = new Map(pods.map(({ name, address }) => [name, address]));
   const nodeSide = startNodeSide(cluster, boxes, addresses);
+  let watchers = 0;
   return {
     traffic,
+    filters: new Filters(boxOf),
+    startClusterManager: async () => {
+      await connected(control, cluster, [], programs);
+      const words = ['built-in.ts', cluster.plane.builtInKubeconfig] as const;
+      programs.set('cluster manager', await startProgram(control, words));
+    },
     startAgent: async (name) => {
       const { promise, resolve } = Promise.withResolvers<void>();
       await startAgent(name, resolve);
@@ -101,7 +137,9 @@ export async function startLab(ground: Entrance, cluster: Cluster): Promise<Lab>
     repair: (...names) => setCables(router, names, 'up'),
     restartOpenVSwitch: (name) => restartSwitch(boxOf(name), name),
     enter: async (name, healthPort) =>
-      name === 'watcher' ? connected(boxOf('watcher'), cluster, healthPort, programs) : [],
+      name === 'watcher'
+        ? connected(boxOf(`watcher-${watchers++}`), cluster, [String(healthPort)], programs)
+        : [],
     stop: async () => {
       await nodeSide.stop();
       await Promise.all([...programs.values(), traffic].map((part) => end(part)));
@@ -117,16 +155,17 @@ const end = (part: Program | Traffic): Promise<void> =>
 async function connected(
   pod: Box,
   { plane }: Cluster,
-  healthPort: number,
+  healthPorts: readonly string[],
   programs: Map<string, Program>,
 ): Promise<readonly string[]> {
   const servers = [plane.server, plane.natsUrl].map((url) => new URL(url).port);
   const socket = (port: string): string => join(pod.folder, port);
-  const health = String(healthPort);
-  const outer = [...servers.flatMap((port) => [socket(port), port]), health, socket(health)];
-  const inner = [...servers.flatMap((port) => [port, socket(port)]), socket(health), health];
-  programs.set('outer relay', await startProgram(undefined, ['relay.ts', ...outer]));
-  programs.set('inner relay', await startProgram(pod, ['relay.ts', ...inner]));
+  const fromSocket = (port: string): readonly string[] => [socket(port), port];
+  const toSocket = (port: string): readonly string[] => [port, socket(port)];
+  const outer = [...servers.flatMap(fromSocket), ...healthPorts.flatMap(toSocket)];
+  const inner = [...servers.flatMap(toSocket), ...healthPorts.flatMap(fromSocket)];
+  programs.set(`relay to ${pod.name}`, await startProgram(undefined, ['relay.ts', ...outer]));
+  programs.set(`relay in ${pod.name}`, await startProgram(pod, ['relay.ts', ...inner]));
   return pod.command('wire', []);
 }
 

@@ -192,7 +192,7 @@ export async function startDatabases(box: Box): Promise<void> {
   );
 }
 
-/** A pod on the node `control`, with its port in Open vSwitch. */
+/** A pod on a node, with its port in Open vSwitch. */
 export async function startPod(
   ground: Entrance,
   folder: string,
@@ -201,7 +201,7 @@ export async function startPod(
   address: Dual,
 ): Promise<Box> {
   const box = await newMachine(ground, folder, name);
-  const { number } = addressesOf('control');
+  const { number } = addressesOf(node.name as NodeName);
   await connect(node, `v-${name}`, box, 'eth0', macOf(address));
   await shell(
     box,

@@ -28,6 +28,8 @@ const UNDERWAY = 20;
 
 export class Traffic {
   readonly #packets = new Map<string, Packet[]>();
+  /** On a busy machine, the listener reports a packet before its sender does. */
+  readonly #early: Map<string, string> = new Map();
   readonly #programs: Program[] = [];
 
   async listen(box: Box): Promise<void> {
@@ -36,6 +38,7 @@ export class Traffic {
       const [name = '', sequence, source = ''] = line.split(' ');
       const packet = this.#packets.get(name)?.[Number(sequence)];
       if (packet !== undefined) packet.source = source;
+      else this.#early.set(`${name} ${sequence}`, source);
     });
     this.#programs.push(listener);
   }
@@ -47,7 +50,8 @@ export class Traffic {
     const sender = await startProgram(pod, ['sender.ts', name, address], (line) => {
       const [what, sequence, atMs] = line.split(' ');
       const packet = packets[Number(sequence)];
-      if (what === 'sent') packets.push({ sentMs: Number(atMs), source: '', isAnswered: false });
+      const source = this.#early.get(`${name} ${sequence}`) ?? '';
+      if (what === 'sent') packets.push({ sentMs: Number(atMs), source, isAnswered: false });
       else if (packet !== undefined) packet.isAnswered = true;
     });
     this.#programs.push(sender);
