@@ -19,11 +19,10 @@ describe('edits and drains of a routed network, in simulations', function () {
       'plan announced the loss of the only path',
       'a mistake stopped a rollout',
       'a drain held a rollout',
-      'another RouteAdvertisements blocked a rollout',
       'a zone got its session back',
       'a drained router left',
       'a withdrawal ended',
-      'a zone was opened anew',
+      'a router was opened anew',
       'a Layer3 network was Ready',
       'a routing stayed Ready while a router booted',
     ]);

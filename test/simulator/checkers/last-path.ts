@@ -57,18 +57,12 @@ export function lastPath(): Checker {
   };
 }
 
-/**
- * Zones change as a whole. In a cloud, that holds only for timers: each node gets new peers by
- * itself, and a move to other nodes or neighbors needs no spare.
- */
+/** An edit must interrupt the only router. A move to other nodes or neighbors needs no spare. */
 function hasNoSpare(state: Simulation): boolean {
   const { routers, settings, history } = administratorOf(state);
-  const isOneGroup = settings.zones.length === 1 || state.external?.other !== undefined;
-  if (state.shape.routing === 'named') return isOneGroup;
-  const wasEdited = (...fields: (keyof typeof settings)[]) =>
-    fields.some((field) => history.some((earlier) => earlier[field] !== settings[field]));
-  if (isOneGroup && wasEdited('holdSeconds', 'connectSeconds')) return true;
-  return routers.length === 1 && wasEdited('localASN', 'bfd');
+  const sessionsOf = ({ localASN, bfd, holdSeconds, connectSeconds, zones }: typeof settings) =>
+    [localASN, bfd, holdSeconds, connectSeconds, ...zones.map((zone) => zone.remoteASN)].join();
+  return routers.length === 1 && history.some((old) => sessionsOf(old) !== sessionsOf(settings));
 }
 
 /** Whether `sluice plan` would have withheld exit code 0, a moment before this edit. */

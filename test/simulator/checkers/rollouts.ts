@@ -1,7 +1,6 @@
 /** Edits end, undos restore, drained routers leave and return, and no withdrawal is endless. */
 import type { Condition } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
-import { FOREIGN_ADVERTISEMENTS } from '../rollouts/administrator.ts';
 import {
   administratorOf,
   establishedIn,
@@ -11,7 +10,6 @@ import {
   outageEndMs,
   stepsSoFar,
 } from '../rollouts/truth.ts';
-import { zoneOf } from '../routing/objects.ts';
 import { configOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 
@@ -36,28 +34,20 @@ const transients: readonly Transient[] = [
     // Two reloads and a connection take 34 s at most.
     limitMs: 45_000,
     isSo: (state, node) => {
-      // A new pool waits for its zone's turn, and a new hold time closes the sessions.
+      // The next rule limits how long a turn closes the sessions.
       if (!state.external?.frr.speakers.get(node)?.running.length) return false;
-      const { isMistyped, isBlocking, cut } = administratorOf(state);
-      const isHindered = isMistyped || isBlocking || cut.length > 0;
+      const { isMistyped, cut } = administratorOf(state);
+      const isHindered = isMistyped || cut.length > 0;
       return state.shape.routing === 'named' && !isHindered && !hasSession(state, node);
     },
   },
   {
-    name: 'anytime-closed-zone-opens',
-    sentence: 'is in a zone where FRR has no neighbor',
-    ended: 'a zone was opened anew',
+    name: 'anytime-closed-router-opens',
+    sentence: 'has no neighbor in FRR',
+    ended: 'a router was opened anew',
     // frr-k8s reports the closed sessions with its next poll.
     limitMs: 165_000,
-    isSo: (state, node) => {
-      const zone = [...administratorOf(state).fleet.pools.keys()].filter(
-        (other) => zoneOf(other) === zoneOf(node),
-      );
-      const isClosed = zone.every(
-        (other) => state.external?.frr.speakers.get(other)?.running.length === 0,
-      );
-      return state.shape.routing === 'named' && isClosed;
-    },
+    isSo: (state, node) => state.external?.frr.speakers.get(node)?.running.length === 0,
   },
   {
     name: 'anytime-withdrawal-ends',
@@ -134,9 +124,9 @@ export const rolloutEnds = (): Checker => ({
   finally: judge,
 });
 
-/** Each router runs the config, or the config's condition says why not. */
+/** A correct edit finishes by itself. What excuses an unfinished one is never a message. */
 function judge(state: Simulation): readonly string[] {
-  const { routers, dead, isMistyped, isBlocking, isCrowded } = administratorOf(state);
+  const { routers, dead, drained, isMistyped, isCrowded } = administratorOf(state);
   // Only a shrunk plan ends so.
   if (dead.size > 0) return [];
   const { conditions = [], phase } = statusOf(configOf(state));
@@ -145,33 +135,22 @@ function judge(state: Simulation): readonly string[] {
     .map(({ reason, message }: Condition) => `${reason}: ${message}`)
     .join('; ');
   const says = `the config is ${phase} with ${unmet}`;
-  if (isCrowded && /\b(is|are) full\b/.test(unmet)) return [];
-  const behind = routers.filter((node) => !isCurrent(state, node));
+  const behind = routers.filter((node) => !isCurrent(state, node) || !hasSession(state, node));
   if (behind.length === 0) {
-    if (isMistyped) return [];
+    if (isMistyped || isCrowded) return [];
     state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
-    const isWorking = routers.every((node) => hasSession(state, node));
-    if (!isWorking) return [`a router has no session, and ${says}`];
     return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
   }
+  const isLastInService = (node: string): boolean =>
+    routers.length > 1 && routers.every((other) => other === node || drained.has(other));
   const excuses = {
-    'a mistake stopped a rollout': isMistyped && /rollout( is )?(stopped|held)/i.test(unmet),
-    'a mistake was refused': isMistyped && /ApplyFailed|AWSDiscoveryFailed/.test(unmet),
-    'a drain held a rollout': isRestDrained(state, behind) && /rollout( is )?held/i.test(unmet),
-    'another RouteAdvertisements blocked a rollout':
-      isBlocking && unmet.includes(FOREIGN_ADVERTISEMENTS),
+    'a mistake stopped a rollout': isMistyped,
+    'a full endpoint blocked a rollout': isCrowded,
+    'a drain held a rollout': behind.every(isLastInService),
   };
   const [excuse] = Object.entries(excuses).find(([, applies]) => applies) ?? [];
   if (excuse === undefined) return [`${behind.join()} did not change, and ${says}`];
   state.sometimes(excuse);
-  return [];
-}
-
-/** Whether these routers change together, and each of the others is drained. */
-function isRestDrained(state: Simulation, behind: readonly string[]): boolean {
-  const { routers, drained } = administratorOf(state);
-  const units = new Set(state.shape.routing === 'named' ? behind.map(zoneOf) : behind);
-  const others = routers.filter((node) => !behind.includes(node));
-  const isAllDrained = routers.every((node) => drained.has(node));
-  return isAllDrained || (units.size === 1 && others.every((node) => drained.has(node)));
+  const isUnfinished = behind.some((node) => !isCurrent(state, node));
+  return isUnfinished && phase !== 'Degraded' ? [`${excuse}, but ${says}`] : [];
 }

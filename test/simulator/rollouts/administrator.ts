@@ -42,8 +42,6 @@ export class Administrator {
   settings: Settings;
   /** All settings that were applied. */
   readonly history: Settings[] = [];
-  /** Another RouteAdvertisements selects every FRRConfiguration. */
-  isBlocking = false;
   /** The node or the neighbors whose sessions a firewall has cut. */
   cut: readonly string[] = [];
   /** Another cluster has as many peers as Sluice allows on an endpoint. */
@@ -142,7 +140,6 @@ export class Administrator {
         return this.#advertise(draw.chance(0.7));
       case 'foreign advertisements mended':
         if (draw.chance(0.5)) return this.#advertise(false);
-        this.isBlocking = false;
         return remove(this.#state.server, ADVERTISEMENTS, FOREIGN_ADVERTISEMENTS);
       case 'watcher silent':
         return this.#state.processes.pause('watcher', draw.between(20, 300) * 1_000);
@@ -224,7 +221,6 @@ export class Administrator {
   }
 
   #advertise(selectsAll: boolean): string {
-    this.isBlocking = selectsAll;
     const selector = selectsAll ? {} : { matchLabels: { 'sluice.dev/advertised': 'true' } };
     const spec = {
       advertisements: ['PodNetwork'],
