@@ -2,14 +2,11 @@
  * OVN-Kubernetes copies each FRRConfiguration for every node, and adds the prefixes to advertise.
  * While a copy exists, frr-k8s refuses another setting of its sessions in the source (rule B6).
  */
-import { ADVERTISED, ROUTE_ADVERTISEMENTS } from './annotations.ts';
+import { ROUTE_ADVERTISEMENTS } from './annotations.ts';
 import { MultiMap } from './collections/multimap.ts';
 import type { ManagedObject } from './events/bgp.ts';
-import { parseJson, property } from './json.ts';
-import { labelSelectorOf } from './kube-object.ts';
 import { omittedCount } from './limits.ts';
 import { GENERATED } from './routing/managed-object.ts';
-import { compile } from './selector.ts';
 
 /** No name of a zone's FRRConfiguration has a dot. */
 const DRAINED_PREFIX = 'cudn-bgp-drained.';
@@ -79,18 +76,10 @@ export class Copies {
     return this.#bySource.has(source);
   }
 
-  /** The names of those RouteAdvertisements that would keep their copies without our label. */
-  keptBy(advertisements: readonly ManagedObject[], source: ManagedObject): readonly string[] {
-    const { [ADVERTISED]: _, ...labels } = source.labels;
-    const copies = this.#copies.values().filter((copy) => copy.source === source.name);
-    const owners = new Set(copies.map((copy) => copy.advertisements));
-    const selects = ({ spec }: ManagedObject): boolean =>
-      compile(labelSelectorOf(property(parseJson(spec), 'frrConfigurationSelector'))).matches(
-        labels,
-      );
-    return advertisements
-      .filter((other) => owners.has(other.name) && selects(other))
-      .map(({ name }) => name);
+  /** Returns the nodes that have a copy of this FRRConfiguration. */
+  nodesOf(source: string): ReadonlySet<string> {
+    const copies = this.#copies.values().filter((copy) => copy.source === source);
+    return new Set(copies.map(({ node }) => node));
   }
 
   all(): Iterable<Copy> {

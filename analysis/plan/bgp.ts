@@ -20,7 +20,7 @@ import { bgp } from '../../services/bgp/service.ts';
 import type { State } from '../../services/bgp/state.ts';
 import { differs, isDefault } from '../../services/publisher/targets/bgp-object/differences.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
-import { type Reset, rolloutCostOf } from './rollout.ts';
+import { type Reset, rolloutCostOf, rolloutIn, type SettledBgp, skipToEnd } from './rollout.ts';
 
 export interface ObjectChange {
   /** `frrconfiguration/cudn-bgp-az-1`. */
@@ -69,7 +69,7 @@ export function bgpPlanOf(snapshot: Snapshot, changes: readonly Fact[], nowMs: n
   return bgpPlanBetween(settledBgp(snapshot, [], nowMs), settledBgp(snapshot, changes, nowMs));
 }
 
-export function bgpPlanBetween(before: State, after: State): BgpPlan {
+export function bgpPlanBetween(before: State, after: SettledBgp): BgpPlan {
   const reset = rolloutCostOf(before, after);
   const nested = new Set(nestedNodes(before));
   const restarts = nestedNodes(after).filter((node) => !nested.has(node));
@@ -153,10 +153,15 @@ function zonesOf(state: State): readonly ZoneSessions[] | undefined {
 }
 
 /** The state of bgp after it has decided everything that follows from these changes. */
-export function settledBgp(snapshot: Snapshot, changes: readonly Fact[], nowMs: number): State {
+export function settledBgp(
+  snapshot: Snapshot,
+  changes: readonly Fact[],
+  nowMs: number,
+): SettledBgp {
   const events = [...snapshot, ...changes.map((fact) => supposed(fact, nowMs))];
   const { bgp: state } = new Snapshot(snapshot.settings, events);
   state.advanceTime(nowMs);
+  const rollout = rolloutIn(state);
   for (let more = true; more; ) {
     const output = service.decide(state);
     for (const event of output.events)
@@ -168,7 +173,8 @@ export function settledBgp(snapshot: Snapshot, changes: readonly Fact[], nowMs: 
       });
     ({ more } = output);
   }
-  return state;
+  if (rollout !== undefined) skipToEnd(state, rollout);
+  return Object.assign(state, { rollout });
 }
 
 const changeTo = {

@@ -1,26 +1,20 @@
 /** What the rollout of an edit would cost: whether it can begin, and whether a path remains. */
+import { isDrainedName } from '../../core/copies.ts';
 import type { BgpConfig } from '../../core/events/bgp.ts';
 import { traitsOf } from '../../core/events/clouds.ts';
 import { same } from '../../core/json.ts';
-import { blockedText } from '../../core/rollout.ts';
-import { nodesOf } from '../../core/routing/node-choice.ts';
-import { blockersOf, ownCopies, ownFrrConfigurations } from '../../core/routing/ownership.ts';
-import { covers, hasSession, type Path, pathsOf } from '../../core/routing/paths.ts';
+import { pick } from '../../core/kube-object.ts';
+import { excluding, exclusionOf } from '../../core/routing/node-choice.ts';
+import { ownCopies } from '../../core/routing/ownership.ts';
+import { hasSession, type Path, pathsOf } from '../../core/routing/paths.ts';
+import { isTurnLabel } from '../../core/routing/turn-labels.ts';
 import { list } from '../../core/sentences.ts';
 import { PendingTimes } from '../../services/bgp/conditions/condition.ts';
 import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
-import { objectsOf } from '../../services/bgp/desired/frr-configurations.ts';
-import { areIncompatible, frrSpecOf } from '../../services/bgp/desired/frr-spec.ts';
 import { keptOf } from '../../services/bgp/desired/kept-zones.ts';
-import {
-  awaitsNewPeers,
-  type Group,
-  groupsOf,
-  hasSettings,
-  isTakenOver,
-} from '../../services/bgp/desired/zones.ts';
-import { isUndo } from '../../services/bgp/rollout/turns.ts';
-import { type ZoneEdit, zoneEditsOf } from '../../services/bgp/rollout/zones.ts';
+import { groupsOf } from '../../services/bgp/desired/zones.ts';
+import { advanceRollout, type Rollout } from '../../services/bgp/rollout/rollout.ts';
+import { Scene } from '../../services/bgp/rollout/scene.ts';
 import { layer3NetworksOf } from '../../services/bgp/router-drain.ts';
 import type { State } from '../../services/bgp/state.ts';
 
@@ -33,57 +27,56 @@ export interface Reset {
   readonly remedy?: string;
 }
 
+/** The state of bgp after a change, with the rollout as it stood before bgp's next step. */
+export type SettledBgp = State & { readonly rollout: Rollout | undefined };
+
+/** Returns undefined where bgp would leave the objects as they are. */
+export function rolloutIn(state: State): Rollout | undefined {
+  const { config } = state;
+  if (config === undefined || config.deleting) return undefined;
+  const groups = configSpecProblem(config) === undefined ? groupsOf(state, config) : undefined;
+  if (groups === undefined || groups.length === 0) return undefined;
+  const scene = new Scene(state, config, new PendingTimes(state, undefined), keptOf(state, groups));
+  return advanceRollout(scene, groups);
+}
+
+/** A plan shows the objects as they are at the end of a rollout, and not after its first step. */
+export function skipToEnd(state: State, { targets, progress, moving }: Rollout): void {
+  if (progress.size + moving.length === 0) return;
+  for (const [key, decided] of state.objectsDecided) {
+    const { object, name, desired } = decided;
+    if (object !== 'FRRConfiguration' || desired !== 'present' || isDrainedName(name)) continue;
+    const target = targets.find(({ home }) => home === name);
+    const lasting = Object.keys(decided.labels).filter((label) => !isTurnLabel(label));
+    const end = target && {
+      labels: pick(decided.labels, lasting),
+      spec: excluding(target.spec, exclusionOf(decided.spec)),
+      because: `zone ${target.group.title}`,
+    };
+    state.objectsDecided.set(key, {
+      ...decided,
+      ...(end ?? { desired: 'absent', because: 'no zone uses it' }),
+    });
+  }
+}
+
 const settingsOf = (config: BgpConfig | undefined): unknown =>
   config && { ...config, generation: 0, status: undefined, finalizers: [] };
 
 /** Undefined = no zone is interrupted, or only by sessions that the plan lists as closed. */
-export function rolloutCostOf(before: State, after: State): Reset | undefined {
-  const { config } = after;
-  if (config === undefined || configSpecProblem(config) !== undefined) return undefined;
+export function rolloutCostOf(before: State, after: SettledBgp): Reset | undefined {
+  const { config, rollout } = after;
+  if (config === undefined || rollout === undefined) return undefined;
   if (same(settingsOf(before.config), settingsOf(config))) return undefined;
   const costs = [
-    costOfPeers(before, after, config),
-    costOfZones(before, after, config),
+    costOfObstacles(rollout),
+    costOfLostFamily(before, rollout),
+    costOfTurns(before, config, rollout),
     costOfServers(before, config),
   ].filter((cost) => cost !== undefined);
   // What blocks the edit has a remedy, and comes before what the edit would cost.
   const cutOffs = costs.filter(({ isCutOff }) => isCutOff);
   return cutOffs.find(({ remedy }) => remedy) ?? cutOffs[0] ?? costs[0];
-}
-
-/** Whether routers that are not drained carry all that these paths do. */
-const haveBackup = (interrupted: readonly Path[], others: readonly Path[]): boolean =>
-  covers(
-    others.filter(({ isDrained }) => !isDrained),
-    interrupted,
-  );
-
-/** In a cloud the nodes change one after the other, so a second one keeps a session (rule A3). */
-function costOfPeers(before: State, after: State, now: BgpConfig): Reset | undefined {
-  const old = before.config;
-  const paths = pathsOf(before);
-  if (old === undefined || paths.length === 0) return undefined;
-  const cloud = now.aws && traitsOf(now.aws.region);
-  const isNewAsn = old.localASN !== now.localASN;
-  if (!isNewAsn && (!cloud?.hasBfd || old.livenessDetection === now.livenessDetection))
-    return undefined;
-  const what = isNewAsn ? `the new localASN ${now.localASN}` : 'a new livenessDetection';
-  const ends = `${what} ends all BGP sessions`;
-  if (cloud === undefined)
-    return { because: `${ends}, until their neighbors expect it`, isCutOff: true };
-  const selected = new Set(nodesOf(after, { matchLabels: now.routerNodeSelector, hosts: [] }));
-  const staying = pathsOf(after).filter(({ node }) => selected.has(node));
-  if (
-    paths.every((path) =>
-      haveBackup(
-        [path],
-        staying.filter(({ node }) => node !== path.node),
-      ),
-    )
-  )
-    return { because: `${ends}, one node at a time`, isCutOff: false };
-  const until = `until their peers in ${cloud.name} are replaced`;
-  return { because: `${ends}, ${until}: no second node has a session`, isCutOff: true };
 }
 
 /** Only aws-sync can read the endpoints of a new server, and only after the edit. */
@@ -99,67 +92,21 @@ function costOfServers({ config: old }: State, { aws }: BgpConfig): Reset | unde
   };
 }
 
-function costOfZones(before: State, after: State, config: BgpConfig): Reset | undefined {
-  const groups = groupsOf(after, config) ?? [];
-  if (groups.some((group) => awaitsNewPeers(config, group))) {
-    const blockers = ownFrrConfigurations(after).flatMap((source) => blockersOf(after, source));
-    return (
-      blocked(blockers) ??
-      costOfLaterTimers(before, config, groups) ??
-      layer3Cost(before, pathsOf(before))
-    );
-  }
-  const { objects } = objectsOf(after, config, groups, keptOf(after, groups));
-  const due = new Set(objects.former.map(({ name }) => name));
-  const zones = zoneEditsOf(after, config, { ...objects, due }, new PendingTimes(after, undefined));
-  const blockers = objects.targets.flatMap(({ state, observed }) =>
-    state === 'incompatible' && observed !== undefined ? blockersOf(after, observed) : [],
+function costOfObstacles({ progress }: Rollout): Reset | undefined {
+  const blocked = progress.values().find(({ state }) => state === 'Blocked');
+  if (blocked === undefined) return undefined;
+  const because = `the edit would not begin: ${blocked.because}`;
+  return { because, isCutOff: true, remedy: 'change that first' };
+}
+
+/** The routers keep some sessions, but lose the last ones of an address family. */
+function costOfLostFamily(before: State, { targets }: Rollout): Reset | undefined {
+  const paths = pathsOf(before);
+  const kept = paths.filter(({ node, peer }) =>
+    targets.some(({ spec }) => hasSession(before, spec, node, peer)),
   );
-  return blocked(blockers) ?? costOfLostFamily(before, zones) ?? costOfTurns(before, zones);
-}
-
-/** New timers wait for the new peers. A node that keeps its ASN then gets them with its zone. */
-function costOfLaterTimers(
-  before: State,
-  now: BgpConfig,
-  groups: readonly Group[],
-): Reset | undefined {
-  const old = before.config;
-  // The timers of an earlier edit may still be waiting, too.
-  const arePending = groups.some((group) =>
-    ownFrrConfigurations(before).some(
-      (own) =>
-        hasSettings(group, own) &&
-        areIncompatible(own.spec, frrSpecOf(now, group, isTakenOver(group, own) ? own.spec : '')),
-    ),
-  );
-  const areEdited = old?.holdTime !== now.holdTime || old?.connectTime !== now.connectTime;
-  if (!areEdited && !arePending) return undefined;
-  if (!groups.some(({ localASN }) => localASN === now.localASN)) return undefined;
-  const served = groups.filter((group) => nodesOf(before, group).length > 0);
-  if (new Set(served.map(({ title }) => title)).size > 1) return undefined;
-  return {
-    because: 'the new timers end all BGP sessions, and no other zone has a path',
-    isCutOff: true,
-  };
-}
-
-function blocked(blockers: readonly string[]): Reset | undefined {
-  if (blockers.length === 0) return undefined;
-  const because = `the edit would not begin: ${blockedText([...new Set(blockers)])}`;
-  return { because, isCutOff: true, remedy: 'change that selector first' };
-}
-
-/** A zone keeps some sessions, but loses the last ones of an address family. */
-function costOfLostFamily(before: State, zones: readonly ZoneEdit[]): Reset | undefined {
-  const keptBy = ({ target, paths }: ZoneEdit): readonly Path[] =>
-    paths.filter(({ node, peer }) => target && hasSession(before, target.spec, node, peer));
-  const kept = zones.flatMap(keptBy);
-  const lost = zones
-    .filter((zone) => keptBy(zone).length > 0)
-    .flatMap(({ interrupted }) => interrupted)
-    .find((path) => !kept.some(({ family }) => family === path.family));
-  if (lost === undefined) return undefined;
+  const lost = paths.find((path) => !kept.some(({ family }) => family === path.family));
+  if (lost === undefined || kept.length === 0) return undefined;
   return {
     because: `the edit closes every BGP session for IPv${lost.family}`,
     isCutOff: true,
@@ -167,24 +114,20 @@ function costOfLostFamily(before: State, zones: readonly ZoneEdit[]): Reset | un
   };
 }
 
-function costOfTurns(before: State, zones: readonly ZoneEdit[]): Reset | undefined {
-  const restarted = zones.filter((zone) => restarts(zone) && !isUndo(zone));
-  if (restarted.length === 0) return undefined;
-  const ends = 'the new settings end all BGP sessions';
-  const pathsBeside = (zone: ZoneEdit): readonly Path[] =>
-    zones.filter((other) => other !== zone).flatMap(({ paths }) => paths);
-  const last = restarted.find((zone) => !haveBackup(zone.interrupted, pathsBeside(zone)));
+function costOfTurns(before: State, config: BgpConfig, { outdated }: Rollout): Reset | undefined {
+  const paths = pathsOf(before).filter(({ node }) => outdated.has(node));
+  if (outdated.size === 0) return undefined;
+  const isNewAsn = before.config?.localASN !== config.localASN;
+  const what = isNewAsn ? `the new localASN ${config.localASN} ends` : 'the new settings end';
+  const ends = `${what} all BGP sessions`;
+  if (isNewAsn && config.aws === undefined)
+    return { because: `${ends}, until their neighbors expect it`, isCutOff: true };
+  const [last] = outdated.entries().find(([, cover]) => ['expected', 'none'].includes(cover)) ?? [];
   if (last !== undefined)
-    return { because: `${ends} in ${last.name}, and no other zone has a path`, isCutOff: true };
-  const paths = restarted.flatMap(({ interrupted }) => interrupted);
-  const because = `${ends} in ${list(restarted.map(({ name }) => name))}, one zone at a time`;
+    return { because: `${ends} of ${last}, and no other router has a path`, isCutOff: true };
+  const because = `${ends} of ${list([...outdated.keys()])}, router by router`;
   return layer3Cost(before, paths) ?? { because, isCutOff: false };
 }
-
-const restarts = ({ target, outdated, interrupted }: ZoneEdit): boolean =>
-  target !== undefined &&
-  interrupted.length > 0 &&
-  outdated.some(({ spec }) => areIncompatible(spec, target.spec));
 
 /** In a Layer3 network a router is the only path to its own pods. */
 function layer3Cost(state: State, interrupted: readonly Path[]): Reset | undefined {
@@ -194,6 +137,6 @@ function layer3Cost(state: State, interrupted: readonly Path[]): Reset | undefin
   const networks = [...owners].flatMap((owner) => layer3NetworksOf(state, owner)).toSorted();
   if (networks.length === 0) return undefined;
   const pods = `its pods in the Layer3 network ${list(networks)}`;
-  const because = `while a router is changed, ${pods} have no route`;
+  const because = `while a router is changed, ${pods} have no route, for up to three minutes`;
   return { because, isCutOff: true };
 }

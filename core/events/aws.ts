@@ -23,6 +23,15 @@ export interface NeighborGroup {
   readonly livenessDetection: string;
 }
 
+/** A router node whose settings or peers differ from the config. */
+export interface PeerReplacement {
+  readonly node: string;
+  /** `replaceable`: it waits for its turn. `changing`: it has the new settings, and peers follow. */
+  readonly state: 'replaceable' | 'changing' | 'irreplaceable';
+  /** This says why they are irreplaceable, or is ''. */
+  readonly because: string;
+}
+
 /** A Route Server endpoint. */
 export interface ObservedEndpoint {
   readonly id: string;
@@ -76,6 +85,11 @@ export type AwsFact =
       readonly kind: 'NeighborsObserved';
       readonly uid: string;
       readonly groups: readonly NeighborGroup[];
+      /** aws-sync has compared the nodes with this generation of the config. Absent = all agree. */
+      readonly replacements?: {
+        readonly generation: number;
+        readonly nodes: readonly PeerReplacement[];
+      };
     }
   /** The Route Servers of a region that are configured, or still have peers of Sluice. */
   | {

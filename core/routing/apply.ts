@@ -1,13 +1,14 @@
 /** How the facts of the watcher change what is known of routers, sessions and objects. */
-import { isManaged } from '../annotations.ts';
+import { isManaged, type Labels } from '../annotations.ts';
 import { isCopy } from '../copies.ts';
-import type { ManagedObject } from '../events/bgp.ts';
+import type { ManagedKind, ManagedObject } from '../events/bgp.ts';
 import type { Event } from '../events/event.ts';
 import type { Node, Reachability } from '../events/fact.ts';
 import { same } from '../json.ts';
 import { keyOf, type RoutingFacts } from './facts.ts';
-import { nodesOf, selectorOf } from './node-choice.ts';
-import { configuredRouters } from './ownership.ts';
+import { parseFrrSpec } from './frr-spec.ts';
+import { isFrrName } from './managed-object.ts';
+import { matches, selectorOf } from './node-choice.ts';
 import type { Moment } from './reports.ts';
 
 /** Returns whether the event has changed anything. */
@@ -43,7 +44,7 @@ export function applyRoutingFact(facts: RoutingFacts, event: Event, moment: Mome
       facts.reports.observeSession(event.session, moment);
       return true;
     case 'SessionDeleted':
-      facts.reports.forgetSession(event.name, moment);
+      facts.reports.forgetSession(event.name);
       return facts.sessions.delete(event.name);
     case 'KindObserved':
       facts.kinds.set(event.plural, event.served);
@@ -54,8 +55,7 @@ export function applyRoutingFact(facts: RoutingFacts, event: Event, moment: Mome
     case 'ObjectDeleted':
       if (isCopy(event)) return facts.copies.delete(event.name);
       facts.owned.delete(event.uid);
-      if (event.object === 'FRRConfiguration') facts.reports.forgetSettings(event.name);
-      return facts.objects.delete(keyOf(event.object, event.name));
+      return deleteObject(facts, event.object, event.name, moment);
     default:
       return false;
   }
@@ -76,10 +76,12 @@ function observeNode(facts: RoutingFacts, node: Node, moment: Moment): boolean {
   const { name, labels, ready, lacksConditions, drainReason = '' } = node;
   const isDown = !ready && !lacksConditions;
   noteHealth(facts, name, facts.notReady.has(name), isDown, moment);
+  const isRelabelled = !same(facts.nodes.get(name), labels);
+  if (isRelabelled) noteNeighbors(facts, [[name, labels]], moment, facts.nodes.has(name));
   const changes = [
     setMember(facts.notReady, name, isDown),
     setMember(facts.drained, name, drainReason !== ''),
-    !same(facts.nodes.get(name), labels),
+    isRelabelled,
   ];
   facts.nodes.set(name, labels);
   return changes.includes(true);
@@ -97,21 +99,36 @@ function observeProbe(facts: RoutingFacts, probe: Reachability, moment: Moment):
 function observeObject(facts: RoutingFacts, observed: ManagedObject, moment: Moment): boolean {
   if (isCopy(observed)) return facts.copies.upsert(observed, moment.atMs);
   const key = keyOf(observed.object, observed.name);
-  if (observed.object === 'FRRConfiguration') {
-    facts.reports.observeSettings(observed, moment, !facts.isServed('frrconfigurations'));
-    if (facts.objects.has(key))
-      for (const node of joiningNodes(facts, observed)) facts.reports.observeReturn(node, moment);
-  }
+  // Nothing is known about the past of an object in the first list.
+  const isNew = observed.generation <= 1 && facts.isServed('frrconfigurations');
+  const knowsPast = facts.objects.has(key) || isNew;
   if (isManaged(observed)) facts.owned.add(observed.uid);
   facts.objects.set(key, observed);
+  if (observed.object === 'FRRConfiguration') noteNeighbors(facts, facts.nodes, moment, knowsPast);
   return true;
 }
 
-/** The nodes that become routers. After an undo, they may still have their earlier reports. */
-function joiningNodes(facts: RoutingFacts, observed: ManagedObject): ReadonlySet<string> {
-  const before = facts.object(observed.object, observed.name)?.spec ?? '';
-  if (!isManaged(observed) || same(selectorOf(before), selectorOf(observed.spec))) return new Set();
-  return new Set(nodesOf(facts, selectorOf(observed.spec))).difference(configuredRouters(facts));
+function deleteObject(facts: RoutingFacts, kind: ManagedKind, name: string, at: Moment): boolean {
+  const wasKnown = facts.objects.delete(keyOf(kind, name));
+  if (wasKnown && kind === 'FRRConfiguration') noteNeighbors(facts, facts.nodes, at, true);
+  return wasKnown;
+}
+
+/** A node keeps a session when it moves between two objects, so reports are judged by node. */
+function noteNeighbors(
+  facts: RoutingFacts,
+  nodes: Iterable<readonly [string, Labels]>,
+  moment: Moment,
+  knowsPast: boolean,
+): void {
+  const sources = [...facts.objects.values()]
+    .filter(({ object, name }) => object === 'FRRConfiguration' && isFrrName(name))
+    .map(({ spec }) => ({ selector: selectorOf(spec), neighbors: parseFrrSpec(spec).neighbors }));
+  for (const [node, labels] of nodes) {
+    const own = sources.filter(({ selector }) => matches(selector, node, labels));
+    const neighbors = own.flatMap((source) => source.neighbors);
+    facts.reports.observeNeighbors(node, neighbors, moment, knowsPast);
+  }
 }
 
 /** Returns whether the set has changed. */

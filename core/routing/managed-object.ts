@@ -19,6 +19,8 @@ export const isFrrName = (name: string): boolean => /^cudn-bgp-|^bgp-cc-\d+$/.te
 /** Replaces passwords of neighbors: secrets must not be on the log. */
 const HIDDEN = '(hidden)';
 
+export const hasHiddenPassword = (spec: string): boolean => spec.includes(`"password":"${HIDDEN}"`);
+
 export function managedOf(kind: ManagedKind, object: KubeObject): ManagedObject {
   const { metadata } = object;
   return {

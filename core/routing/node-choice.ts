@@ -68,15 +68,23 @@ const isExclusion = ({ key, operator }: Term): boolean => key === HOSTNAME && op
 const isClosure = ({ key }: Term): boolean => key === CLOSED;
 const isLasting = (term: Term): boolean => !isExclusion(term) && !isClosure(term);
 
-/** The nodes of the whole zone. */
-export const selectorOf = (spec: string): NodeChoice => ({
-  matchLabels: parseFrrSpec(spec).nodeSelector.matchLabels,
-  hosts: termsOf(spec).find(isLasting)?.values ?? [],
-});
+/** The nodes of the object, drained or not. A closed object requires a label that no node has. */
+export function selectorOf(spec: string): NodeChoice {
+  const { matchLabels } = parseFrrSpec(spec).nodeSelector;
+  const hosts = termsOf(spec).find(isLasting)?.values ?? [];
+  return {
+    matchLabels: isClosed(spec) ? { ...matchLabels, [CLOSED]: 'true' } : matchLabels,
+    hosts,
+  };
+}
 
-/** The spec without the temporary terms. Rollouts and conditions compare specs in this form. */
-export const wholeZone = (spec: string): string =>
-  termsOf(spec).every(isLasting) ? spec : withTerms(spec, termsOf(spec).filter(isLasting));
+/** The spec with its drained routers. Rollouts and conditions compare specs in this form. */
+export const wholeZone = (spec: string): string => excluding(spec, new Set());
+
+export function withoutClosure(spec: string): string {
+  const others = termsOf(spec).filter((term) => !isClosure(term));
+  return isClosed(spec) ? withTerms(spec, others) : spec;
+}
 
 export const exclusionOf = (spec: string): ReadonlySet<string> =>
   new Set(termsOf(spec).find(isExclusion)?.values);
@@ -89,7 +97,7 @@ export function excluding(spec: string, hosts: ReadonlySet<string>): string {
 }
 
 export const onlyFor = (spec: string, hosts: ReadonlySet<string>): string =>
-  withTerms(spec, [hostTerm('In', hosts), ...termsOf(spec).filter(isClosure)]);
+  withTerms(spec, [hostTerm('In', hosts)]);
 
 export const isClosed = (spec: string): boolean => termsOf(spec).some(isClosure);
 

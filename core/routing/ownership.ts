@@ -63,10 +63,6 @@ export function isOrWasOurs(facts: RoutingFacts, name: string): boolean {
 export const foreignAdvertisements = (facts: RoutingFacts): readonly ManagedObject[] =>
   facts.objectsOf('RouteAdvertisements').filter((found) => !isOurs(facts, found));
 
-/** The RouteAdvertisements of others whose copies of this object Sluice cannot withdraw. */
-export const blockersOf = (facts: RoutingFacts, source: ManagedObject): readonly string[] =>
-  facts.copies.keptBy(foreignAdvertisements(facts), source);
-
 /** The copies that our RouteAdvertisements have led to. */
 export const ownCopies = (facts: RoutingFacts): readonly Copy[] =>
   [...facts.copies.all()].filter(({ advertisements }) => isOrWasOurs(facts, advertisements));

@@ -3,10 +3,9 @@
  * `plan` all judge by it (ADR 28).
  */
 import { type Cidr, familyOf } from '../address.ts';
-import { ADVERTISED } from '../annotations.ts';
 import type { Copy } from '../copies.ts';
 import { ROUTES_DELAY_MS } from '../rollout.ts';
-import type { Neighbor } from '../events/bgp.ts';
+import type { Neighbor, Session } from '../events/bgp.ts';
 import type { RoutingFacts } from './facts.ts';
 import { parseFrrSpec } from './frr-spec.ts';
 import { liesIn, shapeOf } from './networks.ts';
@@ -32,6 +31,8 @@ export interface Path {
   readonly isWithdrawn: boolean;
   /** From when its report must be newer than its settings. */
   readonly confirmedMs: number;
+  /** When its latest copy was made; 0 = it has none. */
+  readonly copiedMs: number;
   /** From when the neighbor also has its routes. */
   readonly carriesMs: number;
 }
@@ -48,16 +49,13 @@ export function reportedPaths(facts: RoutingFacts): readonly Path[] {
   const copiesAt = Map.groupBy(ownCopies(facts), ({ source, node }) => `${source}/${node}`);
   return ownFrrConfigurations(facts).flatMap(({ name: source, spec, deleting }) => {
     const decided = decidedOn(facts, 'FRRConfiguration', source);
-    const isEnding =
-      deleting ||
-      decided?.desired === 'absent' ||
-      decided?.removedLabels.includes(ADVERTISED) === true;
+    const isEnding = deleting || decided?.desired === 'absent';
     const excluded = excludedHosts(facts, source);
     return runningOf(facts, spec).map(({ node, address: peer, session }): Path => {
       const family = familyOf(peer);
       const copies = copiesAt.get(`${source}/${node}`) ?? [];
       const prefixes = offeredBy(copies, subnets.get(family) ?? new Set());
-      const confirmedMs = facts.reports.confirmedMs(source, peer, session);
+      const confirmedMs = facts.reports.confirmedMs(node, peer, session);
       const copiedMs = Math.max(0, ...copies.map(({ createdMs }) => createdMs));
       const carriesMs = Math.max(confirmedMs, copiedMs + ROUTES_DELAY_MS);
       const isDrained = facts.drained.has(node) || excluded.has(hostOf(facts, node));
@@ -68,7 +66,8 @@ export function reportedPaths(facts: RoutingFacts): readonly Path[] {
         .flatMap((copy) => [...(copy.prefixes ?? [])])
         .filter((prefix) => !prefixes.has(prefix) && familyOf(prefix) === family);
       const place = { source, node, peer, family, session };
-      return { ...place, prefixes, ownPrefixes, isDrained, isWithdrawn, confirmedMs, carriesMs };
+      const times = { confirmedMs, copiedMs, carriesMs };
+      return { ...place, ...times, prefixes, ownPrefixes, isDrained, isWithdrawn };
     });
   });
 }
@@ -123,6 +122,9 @@ export function readyNodes(facts: RoutingFacts): ReadonlySet<string> {
   return new Set(ready.map(({ node }) => node));
 }
 
+export const establishedSessions = ({ sessions }: RoutingFacts): readonly Session[] =>
+  [...sessions.values()].filter(({ vrf, bgpStatus }) => vrf === '' && bgpStatus === 'Established');
+
 export interface Peering extends Neighbor {
   readonly node: string;
   /** The name of its BGPSessionState, or ''. */
@@ -141,8 +143,7 @@ export function runningOf(facts: RoutingFacts, spec: string): readonly Peering[]
       neighbors.map((one) => ({ node, session: '', ...one })),
     );
   const running: Peering[] = [];
-  for (const { name: session, node, peer, vrf, bgpStatus } of facts.sessions.values()) {
-    if (vrf !== '' || bgpStatus !== 'Established') continue;
+  for (const { name: session, node, peer } of establishedSessions(facts)) {
     const neighbor = neighbors.find(({ address }) => address === peer);
     const labels = facts.nodes.get(node);
     if (neighbor && labels && matches(selector, node, labels))

@@ -2,10 +2,9 @@
  * Tells whether a report of frr-k8s must be newer than the last change of its session. A report
  * has no time of its own, and an old session stays `Established` until FRR is read again.
  */
-import type { ManagedObject, Session } from '../events/bgp.ts';
+import type { Session } from '../events/bgp.ts';
 import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../rollout.ts';
-import { parseFrrSpec } from './frr-spec.ts';
-import { isClosed, selectorOf } from './node-choice.ts';
+import type { FrrNeighbor } from './frr-spec.ts';
 
 /** The place of an event on the stream of the watcher. */
 export interface Moment {
@@ -13,119 +12,65 @@ export interface Moment {
   readonly atMs: number;
 }
 
-/** The last change of one neighbor of an FRRConfiguration. */
+/** The last change of the session of one node with one neighbor. */
 interface Change extends Moment {
   readonly settings: string;
-  /** The object did not have this neighbor before. */
+  /** The node did not have this neighbor just before. */
   readonly isAddition: boolean;
-  /** FRR may not have loaded the change before this one, so a flap may be due to that. */
-  readonly overlaps: boolean;
-  readonly bfd: BfdSetting;
-  /** Its session was closed for so long that a report of the old one shows a failure. */
-  readonly needsNewSession: boolean;
-}
-
-/** FRR switches BFD without a flap, but each report shows whether the session has it. */
-interface BfdSetting {
-  readonly isOn: boolean;
-  /** When it was last switched, and the time before; the latest comes first. */
-  readonly switchedMs: readonly number[];
-  /** A report that changes to this setting can only be due to this change. */
-  readonly provesReload: boolean;
+  /** A report from before this sequence has outlasted the end of its session. */
+  readonly closedSequence: number;
+  /** Since then no FRRConfiguration has the session. */
+  ended?: Moment;
 }
 
 interface History {
+  readonly uid: string;
   readonly node: string;
   /** When its node or FRR came back, if no report has followed. */
   returnedMs?: number | undefined;
-  readonly firstSequence: number;
-  /** When it last ceased to be established; 0 = never. */
-  lostSequence: number;
+  readonly first: Moment;
   /** Since when it is established; undefined = it is not. */
   up: Moment | undefined;
-  /** Whether it is reported with BFD, and the report that last changed this. */
-  hasBfd?: boolean;
-  bfdSwitch?: Moment;
-}
-
-function bfdAfter(last: BfdSetting, isOn: boolean, { atMs }: Moment): BfdSetting {
-  if (last.isOn === isOn) return { ...last, provesReload: false };
-  const [oppositeMs = -Infinity, sameMs = -Infinity] = last.switchedMs;
-  return {
-    isOn,
-    switchedMs: [atMs, oppositeMs],
-    provesReload: atMs - sameMs >= MAX_REPORT_DELAY_MS,
-  };
 }
 
 export class Reports {
-  /** By the name of the FRRConfiguration, then by the address of the neighbor. */
-  readonly #changes = new Map<string, ReadonlyMap<string, Change>>();
+  /** By the name of the node, then by the address of the neighbor. */
+  readonly #changes = new Map<string, Map<string, Change>>();
   readonly #histories = new Map<string, History>();
-  /** The nodes of each FRRConfiguration as text, and since when it has them. */
-  readonly #choices = new Map<string, { readonly choice: string; readonly atMs: number }>();
-  /** Since when each FRRConfiguration has its sessions closed. */
-  readonly #closures = new Map<string, Moment>();
-  /** By node, the sequences at which it was last seen down, and last lost a report. */
+  /** By node, the sequence at which it was last seen down. */
   readonly #downSequences = new Map<string, number>();
-  readonly #removalSequences = new Map<string, number>();
 
-  /** Nothing is known about the past of an object in the first list, so it counts as changed. */
-  observeSettings(
-    { name, generation, spec }: Pick<ManagedObject, 'name' | 'generation' | 'spec'>,
+  /** These are all neighbors of the node. Without `knowsPast` they count as changed. */
+  observeNeighbors(
+    node: string,
+    neighbors: readonly FrrNeighbor[],
     moment: Moment,
-    isFirstList: boolean,
+    knowsPast: boolean,
   ): void {
-    const closure = this.#closures.get(name);
-    if (isClosed(spec)) {
-      this.#closures.set(name, closure ?? moment);
-      this.#changes.set(name, new Map());
-      return;
+    if (neighbors.length === 0 && !this.#changes.has(node)) return;
+    const changes = this.#changes.get(node) ?? new Map<string, Change>();
+    this.#changes.set(node, changes);
+    const configured = new Map(neighbors.map(({ peer, settings }) => [peer, settings]));
+    for (const [peer, change] of changes) if (!configured.has(peer)) change.ended ??= moment;
+    for (const [peer, settings] of configured) {
+      const last = changes.get(peer);
+      const ended = last?.ended;
+      const isSame = last?.settings === settings;
+      if (isSame && ended === undefined) continue;
+      const isAddition = last === undefined ? knowsPast : ended !== undefined;
+      const wasLongClosed = ended !== undefined && moment.atMs - ended.atMs >= MAX_REPORT_DELAY_MS;
+      const closedSequence = wasLongClosed && !isSame ? ended.sequence : 0;
+      changes.set(peer, { ...moment, settings, isAddition, closedSequence });
     }
-    this.#closures.delete(name);
-    const needsNewSession =
-      closure !== undefined && moment.atMs - closure.atMs >= MAX_REPORT_DELAY_MS;
-    const choice = JSON.stringify(selectorOf(spec));
-    if (this.#choices.get(name)?.choice !== choice)
-      this.#choices.set(name, { choice, atMs: moment.atMs });
-    const known = this.#changes.get(name);
-    const knowsPast = known !== undefined || (generation <= 1 && !isFirstList);
-    const changes = new Map<string, Change>();
-    const switchedMs = knowsPast ? [] : [moment.atMs, moment.atMs];
-    for (const { peer, settings, hasBfd: isOn } of parseFrrSpec(spec).neighbors) {
-      const last = known?.get(peer);
-      const isAddition = last === undefined && knowsPast;
-      const overlaps = last?.isAddition === false && moment.atMs - last.atMs < MAX_RELOAD_MS;
-      const bfd = last
-        ? bfdAfter(last.bfd, isOn, moment)
-        : { isOn, switchedMs, provesReload: false };
-      const change = { ...moment, settings, isAddition, overlaps, bfd, needsNewSession };
-      changes.set(peer, last?.settings === settings ? last : change);
-    }
-    this.#changes.set(name, changes);
   }
 
-  forgetSettings(name: string): void {
-    this.#changes.delete(name);
-    this.#choices.delete(name);
-    this.#closures.delete(name);
-  }
-
-  observeSession({ name, node, bgpStatus, bfdStatus }: Session, moment: Moment): void {
-    const fresh = { node, firstSequence: moment.sequence, lostSequence: 0, up: undefined };
-    const history: History = this.#histories.get(name) ?? fresh;
+  observeSession({ name, uid, node, bgpStatus }: Session, moment: Moment): void {
+    const known = this.#histories.get(name);
+    const history: History =
+      known?.uid === uid ? known : { uid, node, first: moment, up: undefined };
     this.#histories.set(name, history);
     history.returnedMs = undefined;
-    if (bfdStatus !== '') {
-      const hasBfd = bfdStatus !== 'N/A';
-      if (history.hasBfd === !hasBfd) history.bfdSwitch = moment;
-      history.hasBfd = hasBfd;
-    }
-    if (bgpStatus === 'Established') history.up ??= moment;
-    else if (history.up !== undefined) {
-      history.lostSequence = moment.sequence;
-      history.up = undefined;
-    }
+    history.up = bgpStatus === 'Established' ? (history.up ?? moment) : undefined;
   }
 
   observeOutage(node: string, { sequence }: Moment): void {
@@ -149,56 +94,41 @@ export class Reports {
       .some((history) => history.node === node && history.returnedMs !== undefined);
   }
 
-  forgetSession(name: string, { sequence }: Moment): void {
-    const node = this.#histories.get(name)?.node;
-    if (node !== undefined && this.#closures.size > 0) this.#removalSequences.set(node, sequence);
+  forgetSession(name: string): void {
     this.#histories.delete(name);
   }
 
   forgetNode(node: string): void {
     this.#downSequences.delete(node);
-    this.#removalSequences.delete(node);
+    this.#changes.delete(node);
   }
 
-  /** Whether frr-k8s has removed a report of the node since the FRRConfiguration was closed. */
-  followedClosure(source: string, node: string): boolean {
-    const closed = this.#closures.get(source)?.sequence ?? Infinity;
-    return (this.#removalSequences.get(node) ?? 0) > closed;
+  /** When the node last got a neighbor or other settings, or came back. */
+  changedMs(node: string): number {
+    const changes = [...(this.#changes.get(node)?.values() ?? [])];
+    const own = [...this.#histories.values()].filter((history) => history.node === node);
+    const returns = own.map(({ returnedMs = 0 }) => returnedMs);
+    return Math.max(0, ...changes.map(({ atMs }) => atMs), ...returns);
   }
 
-  /** When the FRRConfiguration last got other nodes, or a neighbor was added or changed. */
-  changedMs(source: string): number {
-    const changes = this.#changes.get(source)?.values() ?? [];
-    return Math.max(this.#choices.get(source)?.atMs ?? 0, ...[...changes].map(({ atMs }) => atMs));
+  /** When the node lost a session with this neighbor that had other settings; 0 = it had none. */
+  endedMs(node: string, { peer, settings }: FrrNeighbor): number {
+    const change = this.#changes.get(node)?.get(peer);
+    return change?.settings === settings ? 0 : (change?.ended?.atMs ?? 0);
   }
 
-  /**
-   * Whether the session was reported to come up after the change, though perhaps before a reload.
-   */
-  cameUp(source: string, peer: string, session: string): boolean {
-    const changed = this.#changes.get(source)?.get(peer)?.sequence ?? Infinity;
-    return (this.#histories.get(session)?.up?.sequence ?? 0) > changed;
-  }
-
-  /**
-   * From when the established session counts. If nothing reports sessions, only the reload does.
-   */
-  confirmedMs(source: string, peer: string, session: string): number {
-    const change = this.#changes.get(source)?.get(peer);
+  /** From when the report counts. If nothing reports sessions, only the reload does. */
+  confirmedMs(node: string, peer: string, session: string): number {
+    const change = this.#changes.get(node)?.get(peer);
     const history = this.#histories.get(session);
     if (change === undefined) return Infinity;
     const reloadedMs = change.atMs + MAX_RELOAD_MS;
-    if (history?.up === undefined) return reloadedMs;
-    if (change.needsNewSession && history.up.sequence < change.sequence) return Infinity;
+    if (history === undefined) return reloadedMs;
     if (history.returnedMs !== undefined)
       return Math.max(history.returnedMs, change.atMs) + MAX_REPORT_DELAY_MS;
-    const { hasBfd, bfdSwitch } = history;
-    const showsBfd = change.bfd.provesReload && hasBfd === change.bfd.isOn;
-    if (showsBfd && bfdSwitch !== undefined && bfdSwitch.sequence > change.sequence)
-      return Math.max(bfdSwitch.atMs, history.up.atMs);
-    const isNew = change.isAddition && history.firstSequence > change.sequence;
-    const hasFlapped = !change.overlaps && history.lostSequence > change.sequence;
-    const isNewer = isNew || hasFlapped || history.up.atMs >= reloadedMs;
-    return isNewer ? history.up.atMs : change.atMs + MAX_REPORT_DELAY_MS;
+    const { sequence, atMs } = history.up ?? history.first;
+    if (sequence < change.closedSequence) return Infinity;
+    const isNew = change.isAddition && history.first.sequence > change.sequence;
+    return isNew || atMs >= reloadedMs ? atMs : change.atMs + MAX_REPORT_DELAY_MS;
   }
 }

@@ -20,8 +20,6 @@ export interface Times {
   readonly vanishedMs: number;
   /** Lists may be outdated by this much; our own later changes take precedence. */
   readonly lagMs: number;
-  /** How long to wait for the session of a replaced peer before the next one is replaced. */
-  readonly sessionMs: number;
   /** How long the deletion of AWS resources waits for the FRRConfigurations at most. */
   readonly withdrawMs: number;
 }
@@ -35,7 +33,6 @@ export const defaultTimes: Times = {
   emptyMs: 600_000,
   vanishedMs: 300_000,
   lagMs: 30_000,
-  sessionMs: 300_000,
   withdrawMs: 300_000,
 };
 

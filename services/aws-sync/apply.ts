@@ -38,7 +38,7 @@ export function apply(state: State, stored: StoredEvent): void {
       state.nodesKnown = true;
       break;
     default:
-      if (!applyBgp(state, event, atMs) && !(changesRouting && state.config !== undefined)) return;
+      if (!applyBgp(state, event) && !(changesRouting && state.config !== undefined)) return;
   }
   state.dirty = true;
   state.revision++;
@@ -52,7 +52,7 @@ function observeNode(state: State, node: Node): void {
 }
 
 /** Returns whether the event matters to aws-sync. */
-function applyBgp(state: State, event: Event, atMs: number): boolean {
+function applyBgp(state: State, event: Event): boolean {
   switch (event.kind) {
     case 'BgpConfigObserved':
       if (event.config.name !== CONFIG) return false;
@@ -67,11 +67,6 @@ function applyBgp(state: State, event: Event, atMs: number): boolean {
       return true;
     case 'BgpRoutingDeleted':
       return state.routings.delete(idOf(event));
-    case 'SessionObserved':
-      state.sessionsMs.set(event.session.name, atMs);
-      return true;
-    case 'SessionDeleted':
-      return state.sessionsMs.delete(event.name);
     case 'KindObserved':
       if (event.plural === 'nodes') state.nodesKnown = true;
       return true;
@@ -97,7 +92,6 @@ function applyOwn(state: State, { event, atMs }: StoredEvent): void {
   state.dirty ||= affectsPlan.has(event.kind);
   switch (event.kind) {
     case 'PeerIntended':
-      state.peerIntentsMs.set(placeOf(event), atMs);
       return recallPeer(state, event, { ...noResult, atMs });
     case 'PeerChanged':
       return recallPeer(state, event, { ...event, atMs });

@@ -51,13 +51,9 @@ export class State {
   nodesKnown = false;
   readonly routings = new Set<string>();
   readonly routing = new RoutingFacts();
-  /** When each BGPSessionState was last observed. */
-  readonly sessionsMs = new Map<string, number>();
   readonly regions = new Map<string, Region>();
   /** The last change of the peer at each `endpoint:address`. */
   readonly peerChanges = new Map<string, ChangeRecord<PeerChange>>();
-  /** When the last change at each of them was requested. */
-  readonly peerIntentsMs = new Map<string, number>();
   /** How often in a row the cloud has accepted a creation at each of them. */
   readonly peerWrites = new Map<string, number>();
   /** The last change of each node's source/destination check. */

@@ -79,7 +79,7 @@ function applyFact(state: State, event: Event): boolean {
     case 'BgpRoutingDeleted':
       return state.routings.delete(idOf(event));
     case 'NeighborsObserved':
-      state.neighbors = { uid: event.uid, groups: event.groups };
+      state.neighbors = event;
       return true;
     case 'AwsDecided':
       state.awsDecided.set(idOf(event), event);

@@ -1,16 +1,15 @@
 /** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
-import { ROLLOUT } from '../../core/annotations.ts';
 import { shapeOf } from '../../core/routing/networks.ts';
-import { hostOf, matches, nodesOf, selectorOf } from '../../core/routing/node-choice.ts';
+import { hostOf, matches, selectorOf } from '../../core/routing/node-choice.ts';
 import {
   decidedOn,
   excludedHosts,
   ownCopies,
   ownFrrConfigurations,
 } from '../../core/routing/ownership.ts';
+import { hostsInTurn } from '../../core/routing/turn-labels.ts';
 import { covers, hasSession, type Path, pathsOf, reportedPaths } from '../../core/routing/paths.ts';
 import type { DesiredObject } from './desired/object.ts';
-import { awaitsNewPeers, groupsOf } from './desired/zones.ts';
 import type { State } from './state.ts';
 import { networkSelectorsOf } from './taken-subnets.ts';
 
@@ -23,18 +22,15 @@ export function leavingRouters(
   desired: readonly DesiredObject[],
 ): ReadonlySet<string> {
   if (state.drained.size === 0) return new Set();
+  const inTurn = hostsInTurn(state);
   const isInTurn = ({ source, node, peer }: Path): boolean => {
     const next = desired.find(({ name }) => name === source);
     const decided = next ?? decidedOn(state, 'FRRConfiguration', source);
     if (decided?.desired === 'present' && !hasSession(state, decided.spec, node, peer)) return true;
-    return decided?.desired === 'absent' || decided?.labels[ROLLOUT] !== undefined;
+    return decided?.desired === 'absent' || inTurn.has(hostOf(state, node));
   };
-  const outdated = nodesBeforeNewPeers(state);
   const isReliable = (path: Path): boolean =>
-    !isInTurn(path) &&
-    !outdated.has(path.node) &&
-    !isExcluded(state, path) &&
-    state.hasReached(path.carriesMs);
+    !isInTurn(path) && !isExcluded(state, path) && state.hasReached(path.carriesMs);
   return spareRouters(state, isReliable);
 }
 
@@ -58,14 +54,6 @@ function spareRouters(state: State, isReliable: (path: Path) => boolean): Readon
 
 const isExcluded = (state: State, { source, node }: Path): boolean =>
   excludedHosts(state, source).has(hostOf(state, node));
-
-/** aws-sync may end the sessions of these nodes at any moment. */
-function nodesBeforeNewPeers(state: State): ReadonlySet<string> {
-  const { config } = state;
-  if (config === undefined) return new Set();
-  const groups = (groupsOf(state, config) ?? []).filter((group) => awaitsNewPeers(config, group));
-  return new Set(groups.flatMap((group) => nodesOf(state, group)));
-}
 
 export interface RouterDrain {
   /** `Withdrawn`: no copy has its Layer2 networks; FRR follows within `ROUTES_DELAY_MS`. */

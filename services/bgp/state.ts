@@ -1,7 +1,7 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
 import type { Labels } from '../../core/annotations.ts';
 import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
-import type { AwsDecision, NeighborGroup } from '../../core/events/aws.ts';
+import type { AwsDecision, AwsFact } from '../../core/events/aws.ts';
 import type {
   BgpConfig,
   BgpDecision,
@@ -50,7 +50,7 @@ export class State extends RoutingFacts {
   /** The watcher has reported all nodes. */
   synced = false;
   /** The neighbors that AWS offers for the CUDNBgpConfig with this uid. */
-  neighbors: { readonly uid: string; readonly groups: readonly NeighborGroup[] } | undefined;
+  neighbors: Extract<AwsFact, { kind: 'NeighborsObserved' }> | undefined;
   readonly awsDecided = new Map<string, AwsDecided>();
   readonly configsDecided = new Map<string, ConfigDecided>();
   readonly routingsDecided = new Map<string, RoutingDecided>();

@@ -9,11 +9,10 @@ import { placeOf, type State } from '../state.ts';
 import { isPaused } from '../status/paused.ts';
 import { isMade, type Owner, ownerOf, readyMs } from './change-history.ts';
 import type { PeerDeletions } from './delete-peers.ts';
-import type { Purpose } from './deletion-check.ts';
+import { hasSessionWith, type Purpose } from './deletion-check.ts';
 import type { DesiredPeer } from './desired-peers.ts';
 import { type Attributes, attributesOf, type Draft, differs, type Stage } from './draft.ts';
 import { LONGEST_REPAIR_MS, MOST_REPAIRS, reportedFailure } from './retries.ts';
-import { SessionReports } from './session-reports.ts';
 import { mayAttract } from './source-dest-checks.ts';
 
 export class DesiredPeerPlan {
@@ -50,7 +49,7 @@ export class DesiredPeerPlan {
       (a, b) => preference[a.action] - preference[b.action] || (a.peer.id < b.peer.id ? -1 : 1),
     );
     const [best, ...rest] = actions;
-    if (best === undefined) this.#create(desired);
+    if (best === undefined) this.#create(desired, stage?.effective ?? this.#target);
     else this.#carryOut(desired, best.peer, best.action, stage);
     return rest.flatMap(({ peer }) => (ownerOf(this.#state, peer) === 'ours' ? [peer] : []));
   }
@@ -94,7 +93,7 @@ export class DesiredPeerPlan {
   }
 
   /** At a full endpoint the creation waits, because AWS would refuse it. */
-  #create(desired: DesiredPeer): void {
+  #create(desired: DesiredPeer, settings: Attributes): void {
     const { endpoint, address, instance } = desired;
     const what = titleOf(desired);
     const state = this.#region.endpoints.get(endpoint.id)?.state ?? 'not listed';
@@ -116,13 +115,13 @@ export class DesiredPeerPlan {
         what,
         `the endpoint is full (${count} peers): waiting for others to be deleted`,
       );
-    if (this.#write(desired, 'the node has no peer at this endpoint'))
+    if (this.#write(desired, 'the node has no peer at this endpoint', settings))
       this.#counts.set(endpoint.id, count + 1);
   }
 
-  #write(desired: DesiredPeer, because: string): boolean {
+  #write(desired: DesiredPeer, because: string, settings: Attributes = this.#target): boolean {
     const { endpoint, address, node, place, instance } = desired;
-    const target = endpoint.isMembership ? { asn: 0, liveness: '' } : this.#target;
+    const target = endpoint.isMembership ? { asn: 0, liveness: '' } : settings;
     const { siteToSiteDataTransfer } = this.#scope;
     const made: PeerChange = {
       change: 'create',
@@ -168,11 +167,16 @@ export class DesiredPeerPlan {
   /** A peer with other settings. */
   #replace(desired: DesiredPeer, peer: CloudPeer, stage: Stage | undefined): void {
     const { asn, liveness } = this.#target;
-    const when = stage?.waitsFor ? ` ${stage.waitsFor}` : '';
+    const { state = 'replaceable', because = '' } = stage?.replacement ?? {};
+    const endings = {
+      replaceable: " in the node's turn",
+      changing: '',
+      irreplaceable: `, but ${because}`,
+    };
     this.#draft.waitForReplacement(
       titleOf(desired),
-      `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}${when}`,
-      stage?.needsPerson,
+      `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}${endings[state]}`,
+      state === 'irreplaceable',
     );
     if (stage?.replaceable === peer.id) this.#delete(desired, peer, 'replaced');
   }
@@ -183,8 +187,8 @@ export class DesiredPeerPlan {
     const { repairsInPlace, writeMs } = region.traits;
     const node = state.nodes.get(desired.node);
     const isKept = !repairsInPlace && node !== undefined && !isForAnother(desired, peer);
-    const reports = new SessionReports(state, region);
-    if (isKept && reports.isUp(node, peer))
+    const isUp = hasSessionWith(state, region, desired.node, peer);
+    if (isKept && isUp && (node.ready || peer.bgp === 'up'))
       return this.#draft.fail(what, `${problemOf(peer)}; it stays while its session is up`);
     const { atMs = 0, result } = state.peerChanges.get(desired.place) ?? {};
     const writes = repairsInPlace ? (state.peerWrites.get(desired.place) ?? 0) : 0;
@@ -196,8 +200,8 @@ export class DesiredPeerPlan {
       this.#draft.pending ||= repairsInPlace && region.peers.listedMs <= atMs;
       return this.#draft.fail(what, problemOf(peer), untilMs);
     }
-    const isHopeless =
-      writes >= MOST_REPAIRS && node !== undefined && !reports.mayCarry(node, peer);
+    const isReported = state.routing.sessions.size > 0 || peer.bgp !== '';
+    const isHopeless = writes >= MOST_REPAIRS && node !== undefined && isReported && !isUp;
     if (repairsInPlace && !isHopeless) return this.#writeAgain(desired, peer);
     this.#draft.fail(what, problemOf(peer));
     this.#delete(desired, peer, 'useless');

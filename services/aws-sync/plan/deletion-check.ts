@@ -1,7 +1,7 @@
-/** The one check that each deletion of a peer passes, in every cloud (ADR 75). */
+/** The one check that each deletion of a peer passes, in every cloud (ADR 28). */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
-import { hasSession } from '../../../core/routing/paths.ts';
+import { establishedSessions, hasSession } from '../../../core/routing/paths.ts';
 import type { Region } from '../discovery/region.ts';
 import { isGone } from '../discovery/routers.ts';
 import type { State } from '../state.ts';
@@ -9,7 +9,7 @@ import type { State } from '../state.ts';
 export type Purpose =
   /** The config no longer asks for the peer. */
   | 'unwanted'
-  /** A peer with other settings follows. `turns.ts` has asked the paths for that. */
+  /** A peer with other settings follows. bgp has given the node these settings. */
   | 'replaced'
   /** It has failed and has no session, or another peer serves the same address. */
   | 'useless'
@@ -52,4 +52,16 @@ export function userOf(state: State, region: Region, peer: CloudPeer): string | 
     .find((node) =>
       specs.some((spec) => neighbors.some((address) => hasSession(routing, spec, node, address))),
     );
+}
+
+/** Whether the cloud or frr-k8s has last reported a session of the node with this peer. */
+export function hasSessionWith(
+  state: State,
+  region: Region,
+  node: string,
+  peer: CloudPeer,
+): boolean {
+  const neighbors = region.neighborsAt(peer.endpoint);
+  const own = establishedSessions(state.routing).filter((session) => session.node === node);
+  return peer.bgp === 'up' || own.some((session) => neighbors.includes(session.peer));
 }

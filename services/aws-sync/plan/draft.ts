@@ -1,6 +1,6 @@
 /** What a plan consists of: the next changes, and the state of each resource. */
 import type { CloudChange, CloudPeer } from '../../../core/cloud-port.ts';
-import type { InterfaceChange, PeerChange } from '../../../core/events/aws.ts';
+import type { InterfaceChange, PeerChange, PeerReplacement } from '../../../core/events/aws.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Traits } from '../../../core/events/clouds.ts';
 import type { KubeEvent, KubeEventReason } from '../../../core/events/kube-event.ts';
@@ -124,9 +124,7 @@ export interface Stage {
   /** The settings that FRR on the node uses now. */
   readonly effective: Attributes;
   /** The ID of the peer that may be replaced now. */
-  readonly replaceable: string | undefined;
-  /** When its peers are replaced, as the end of a sentence; '' = now. */
-  readonly waitsFor: string;
-  /** The rollout is stopped, held or blocked. */
-  readonly needsPerson?: true;
+  readonly replaceable?: string | undefined;
+  /** This is absent if the node and its peers have the settings of the config. */
+  readonly replacement?: Omit<PeerReplacement, 'node'>;
 }

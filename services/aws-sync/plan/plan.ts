@@ -34,13 +34,13 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
     peersPerEndpoint,
     keeps,
   );
-  const stages =
-    mode.kind === 'keep'
-      ? stagesOf(state, mode.config, region, routers, groups, desiredPeers)
-      : new Map();
+  const due = isAssigned ? dueNow(state, mode, region, routers, desiredPeers, draft) : [];
+  const stages = isAssigned
+    ? stagesOf(state, mode.config, region, routers, groups, due)
+    : new Map();
   if (isAssigned) {
     const peers = new DesiredPeerPlan(state, region, mode.config, mode.scope, draft, deletions);
-    for (const desired of dueNow(state, mode, region, routers, desiredPeers, draft))
+    for (const desired of due)
       for (const extra of peers.plan(desired, stages.get(desired.node))) {
         const because = 'another peer exists for the same address';
         deletions.delete(extra, desired.node, { because, purpose: 'useless' });

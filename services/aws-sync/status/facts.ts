@@ -182,17 +182,27 @@ export function reportNeighbors(
   if (missingServers(scope, region).length === scope.routeServerIDs.length) return;
   const whole = neighborGroupsOf(config, region, plan);
   const groups = whole.flatMap((group) => bySettings(state, group, plan));
-  const event: AwsFact = { kind: 'NeighborsObserved', uid: config.uid, groups };
+  const nodes = [...plan.stages].flatMap(([node, { replacement }]) =>
+    replacement === undefined ? [] : { node, ...replacement },
+  );
+  const replacements = { generation: config.generation, nodes: byKey(nodes, ({ node }) => node) };
+  const event: AwsFact = {
+    kind: 'NeighborsObserved',
+    uid: config.uid,
+    groups,
+    ...(nodes.length > 0 && { replacements }),
+  };
+  const due = nodes.length === 0 ? '' : `; new peers are due for ${count(nodes.length, 'node')}`;
   const neighbors = whole.reduce((sum, group) => sum + group.neighbors.length, 0);
   output.emitIfChanged(
     event,
-    `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}`,
+    `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}${due}`,
   );
 }
 
 /**
  * While the nodes of a group change their settings one by one, there is a group for each setting.
- * The key stays with the settings that it had, so that the nodes which wait are not disturbed.
+ * A bgp of 0.6.0 or earlier applies these settings at once, also during an upgrade.
  */
 function bySettings(state: State, group: NeighborGroup, { stages }: Plan): NeighborGroup[] {
   const suffixOf = ({ asn, liveness }: Attributes): string =>

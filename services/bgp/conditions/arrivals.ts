@@ -1,6 +1,7 @@
 /** Which routers are on their way into service. For some minutes they degrade nothing. */
 import { MAX_POLL_MS } from '../../../core/rollout.ts';
 import { type Path, readyNodes } from '../../../core/routing/paths.ts';
+import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import type { Arrivals, State } from '../state.ts';
 import type { PendingTimes } from './condition.ts';
 import type { ZoneSessions } from './sessions.ts';
@@ -16,7 +17,7 @@ export function arrivalsOf(
   times: PendingTimes,
 ): Arrivals {
   // A rollout also takes the reports of old routers away.
-  const isRollingOut = times.find('turn/') !== undefined;
+  const isRollingOut = hostsInTurn(state).size > 0;
   const ready = readyNodes(state);
   const sessions = Map.groupBy(
     zones.flatMap((zone) => zone.sessions),

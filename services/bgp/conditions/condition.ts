@@ -92,7 +92,7 @@ export function debounce(
 export class PendingTimes {
   readonly #state: State;
   readonly #previous: ReadonlyMap<string, number>;
-  readonly #pending: PendingTime[] = [];
+  readonly #pending = new Map<string, PendingTime>();
 
   constructor(state: State, previous: PreviousDecision | undefined) {
     this.#state = state;
@@ -102,7 +102,7 @@ export class PendingTimes {
   /** Whether the wait has lasted that long; if not, bgp decides again when it has. */
   isOver(on: string, ms: number): boolean {
     const sinceMs = this.sinceMs(on);
-    this.#pending.push({ on, sinceMs });
+    this.note(on);
     const isOver = this.#state.nowMs - sinceMs >= ms;
     if (!isOver) this.#state.remind(sinceMs + ms);
     return isOver;
@@ -110,7 +110,7 @@ export class PendingTimes {
 
   /** Begins or continues a wait without an end of its own. */
   note(on: string): void {
-    this.#pending.push({ on, sinceMs: this.sinceMs(on) });
+    this.#pending.set(on, { on, sinceMs: this.sinceMs(on) });
   }
 
   /** Whether the last decision had this wait. */
@@ -118,20 +118,12 @@ export class PendingTimes {
     return this.#previous.has(on);
   }
 
-  /** The rest of the name of an earlier wait that begins so. */
-  find(prefix: string): string | undefined {
-    return this.#previous
-      .keys()
-      .find((on) => on.startsWith(prefix))
-      ?.slice(prefix.length);
-  }
-
   sinceMs(on: string): number {
     return this.#previous.get(on) ?? this.#state.nowMs;
   }
 
   list(): readonly PendingTime[] {
-    return this.#pending.toSorted((a, b) => (a.on < b.on ? -1 : 1));
+    return [...this.#pending.values()].toSorted((a, b) => (a.on < b.on ? -1 : 1));
   }
 }
 

@@ -9,7 +9,6 @@ import { keptOf, stillKept } from '../desired/kept-zones.ts';
 import { networkCondition, planNetwork } from '../desired/network-operator.ts';
 import type { DesiredObject } from '../desired/object.ts';
 import { groupsOf, missingLabels } from '../desired/zones.ts';
-import { movesOf } from '../rollout/moves.ts';
 import type { Arrivals, Snapshot, State } from '../state.ts';
 import { arrivalsOf } from './arrivals.ts';
 import {
@@ -71,8 +70,7 @@ export function configConclusion(
   const problem = configSpecProblem(config);
   const groups = problem === undefined ? groupsOf(state, config) : undefined;
   const ready = readyNodes(state);
-  const moves = movesOf(state, config, groups ?? []);
-  const { kept, untilMs } = stillKept(keptOf(state, moves.groups), pendingTimes);
+  const { kept, untilMs } = stillKept(keptOf(state, groups ?? []), pendingTimes);
   const zones = sessionsOf(state, groups ?? [], ready, kept);
   const isReported = state.isServed('bgpsessionstates');
   // Without reports, only a zone without nodes is known to have no session.
@@ -81,7 +79,7 @@ export function configConclusion(
   const arrivals = arrivalsOf(state, snapshot.paths, routers, zones, pendingTimes);
   const long = downZones(checked, arrivals, pendingTimes);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
-  const frr = planFrrConfigurations(state, config, moves, {
+  const frr = planFrrConfigurations(state, config, groups ?? [], {
     mayCreate: readiness.condition.status === 'True' || wasReady,
     pendingTimes,
     problem,

@@ -71,7 +71,7 @@ export function sessionsOf(
     const { bgpStatus: bgp = '', bfdStatus: bfd = '' } = session ?? {};
     return { node, address, remoteASN, state: stateOf(session, ready.has(node)), bgp, bfd };
   };
-  const zones = groups.map((group): ZoneSessions => {
+  return groups.map((group): ZoneSessions => {
     const own = nodesOf(state, group);
     const last = [...kept.values()].filter((one) => one.group === group);
     const nodes = own.length > 0 ? own : last.flatMap((one) => one.nodes);
@@ -91,17 +91,6 @@ export function sessionsOf(
       return { title, nodes, sessions, missing, kept: last.length > 0 };
     return { title, nodes, sessions: group.neighbors.map(nodeless), missing, kept: false };
   });
-  if (state.config?.aws === undefined) return zones;
-  return [...Map.groupBy(zones, ({ title }) => title).values()].map((parts) => parts.reduce(join));
-}
-
-/** Two groups of one zone. A node that moves between them may have its sessions in both. */
-function join(a: ZoneSessions, b: ZoneSessions): ZoneSessions {
-  const nodes = [...new Set([...a.nodes, ...b.nodes])].toSorted();
-  const all = [...a.sessions, ...b.sessions];
-  const sessions = all.filter(({ node, former }) => !former || !nodes.includes(node));
-  const missing = a.missing && b.missing;
-  return { title: a.title, nodes, sessions, missing, kept: a.kept || b.kept };
 }
 
 /**

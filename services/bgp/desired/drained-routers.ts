@@ -3,14 +3,13 @@
  * RouteAdvertisements of Layer2 networks do not select. It joins one object before it leaves the
  * other, so no session ends (ADR 28).
  */
-import { ADVERTISED, DRAINED, ONLY_FAMILY, RESYNC, ROLLOUT } from '../../../core/annotations.ts';
+import { ADVERTISED, DRAINED, ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
 import { drainedNameOf } from '../../../core/copies.ts';
 import type { ManagedObject } from '../../../core/events/bgp.ts';
 import { pick } from '../../../core/kube-object.ts';
 import { withImportsInto } from '../../../core/routing/frr-spec.ts';
 import {
   excluding,
-  exclusionOf,
   hostOf,
   nodesOf,
   onlyFor,
@@ -23,10 +22,10 @@ import {
   ownershipOf,
   ownFrrConfigurations,
 } from '../../../core/routing/ownership.ts';
+import { isTurnLabel } from '../../../core/routing/turn-labels.ts';
 import { list } from '../../../core/sentences.ts';
 import { leavingRouters } from '../router-drain.ts';
 import type { State } from '../state.ts';
-import { areIncompatible } from './frr-spec.ts';
 import {
   absent,
   configOwner,
@@ -70,10 +69,11 @@ const standingDecisions = (
 /** After the loss of the log, only the label shows that Sluice has written the object. */
 function asObserved({ name, uid, labels, spec }: ManagedObject): readonly DesiredObject[] {
   if (labels[ADVERTISED] !== 'true') return [];
+  const turns = Object.keys(labels).filter(isTurnLabel);
   const because = 'its zone is not known yet';
   const about = { object, name, uid, ...configOwner('FRRConfigurationApplied'), because } as const;
   return [
-    present(about, { labels: { ...frrLabels, ...pick(labels, [ONLY_FAMILY, ROLLOUT]) }, spec }),
+    present(about, { labels: { ...frrLabels, ...pick(labels, [ONLY_FAMILY, ...turns]) }, spec }),
   ];
 }
 
@@ -94,12 +94,12 @@ function split(
   const { excluded, hosts } = membersOf(state, { ...zone, spec }, leaving);
   const rest = { ...zone, spec: excluding(spec, excluded) };
   if (hosts.size === 0) return [rest];
-  const { [ROLLOUT]: _mark, [RESYNC]: _pass, ...labels } = zone.labels;
+  const lasting = Object.keys(zone.labels).filter((key) => key !== RESYNC && !isTurnLabel(key));
   const drained = {
     ...zone,
     name,
     uid: ours?.uid ?? '',
-    labels: { ...labels, [DRAINED]: 'true' },
+    labels: { ...pick(zone.labels, lasting), [DRAINED]: 'true' },
     spec: withImportsInto(onlyFor(spec, hosts), advertisedVrfs(state)),
     because: `it keeps the sessions of drained routers: ${list([...hosts].toSorted())}`,
   };
@@ -122,14 +122,14 @@ function membersOf(state: State, zone: DesiredObject, leaving: ReadonlySet<strin
   const first = state.object(object, zone.name);
   const second = state.object(object, drainedNameOf(zone.name));
   if (first === undefined) return { excluded: wanted, hosts: wanted };
-  // frr-k8s refuses two settings for one node, so no node moves while the settings change.
-  if ([first, second].some((observed) => observed && areIncompatible(observed.spec, zone.spec))) {
-    const hosts = exclusionOf(first.spec).intersection(all);
-    return { excluded: hosts, hosts };
-  }
   const joined = new Set(second?.deleting === false ? selectorOf(second.spec).hosts : []);
   const left = excludedHosts(state, zone.name).intersection(all);
-  return { excluded: wanted.intersection(joined.union(left)), hosts: wanted.union(left) };
+  // A node that joins in a rollout has no session in the first object that could end.
+  const arriving = all.difference(hostsOf(nodesOf(state, selectorOf(first.spec))));
+  return {
+    excluded: wanted.intersection(joined.union(left).union(arriving)),
+    hosts: wanted.union(left),
+  };
 }
 
 const deletion = (state: State, name: string): DesiredObject =>

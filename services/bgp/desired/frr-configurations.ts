@@ -1,14 +1,9 @@
-/**
- * The FRRConfigurations, one per zone. A change that restarts sessions is made in one zone after
- * the other, and new objects are created before old ones are deleted.
- */
-import { ADVERTISED, ROLLOUT } from '../../../core/annotations.ts';
-import { drainedNameOf, isDrainedName } from '../../../core/copies.ts';
-import { type BgpConfig, failureReasons, type ManagedObject } from '../../../core/events/bgp.ts';
+/** The FRRConfigurations, one for each peer group. `rollout/` decides how an edit reaches them. */
+import { isDrainedName } from '../../../core/copies.ts';
+import { type BgpConfig, failureReasons } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { byName } from '../../../core/names.ts';
-import { withSessionsClosed } from '../../../core/routing/node-choice.ts';
-import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
+import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { count, list } from '../../../core/sentences.ts';
 import {
   type ConditionResult,
@@ -19,10 +14,12 @@ import {
   waiting,
 } from '../conditions/condition.ts';
 import { notServed } from '../kinds.ts';
-import { moveCondition, rolloutCondition } from '../rollout/condition.ts';
-import type { Moves } from '../rollout/moves.ts';
-import { type ZoneTurn, zoneTurnsOf } from '../rollout/turns.ts';
-import { type Objects, zoneEditsOf } from '../rollout/zones.ts';
+import { rolloutCondition } from '../rollout/condition.ts';
+import type { Draft } from '../rollout/draft.ts';
+import { takeBack } from '../rollout/progress.ts';
+import { advanceRollout, type Rollout, titleOf } from '../rollout/rollout.ts';
+import { Scene } from '../rollout/scene.ts';
+import { isForeign, type Target } from '../rollout/targets.ts';
 import type { State } from '../state.ts';
 import type { KeptZone } from './kept-zones.ts';
 import {
@@ -31,14 +28,12 @@ import {
   type DesiredObject,
   drainedObjectNames,
   frrLabels,
-  ownLabels,
-  ownReferenceObjects,
+  isAsDesired,
+  notOursText,
   present,
-  sharedName,
   unmanaged,
 } from './object.ts';
-import { type ZoneObject, zoneObjectsOf } from './zone-objects.ts';
-import type { Group, Named } from './zones.ts';
+import { type Group, type Named, sameNodes } from './zones.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 const object = 'FRRConfiguration';
@@ -69,199 +64,87 @@ interface FrrPlan {
 export function planFrrConfigurations(
   state: State,
   config: BgpConfig,
-  moves: Moves,
+  groups: readonly Group[],
   { mayCreate, pendingTimes, problem, isEdited, kept }: Circumstances,
 ): FrrPlan {
   if (!state.isServed('frrconfigurations'))
     return { desired: [], result: inProgress(TYPE, FAILED, notServed(object)) };
+  const scene = new Scene(state, config, pendingTimes, kept);
   if (problem !== undefined)
-    return { desired: keepRunning(state, isEdited), result: failed(TYPE, FAILED, problem) };
-  const { groups } = moves;
+    return { desired: keepRunning(scene, isEdited), result: failed(TYPE, FAILED, problem) };
   if (groups.length === 0) {
     const why =
       config.aws === undefined
         ? 'the spec names no zone'
         : `${traitsOf(config.aws.region).name} has not reported any neighbors yet`;
     return {
-      desired: keepRunning(state, isEdited),
+      desired: keepRunning(scene, isEdited),
       result: waiting(TYPE, 'WaitingForNeighbors', why),
     };
   }
   const own = ownFrrConfigurations(state);
   if (!mayCreate && own.length === 0) {
     const result = waiting(TYPE, 'WaitingForFRR', 'FRR is not ready on any node');
-    return { desired: keepRunning(state, isEdited), result };
+    return { desired: keepRunning(scene, isEdited), result };
   }
-  const { objects, unused } = objectsOf(state, config, groups, kept);
-  const edits = zoneEditsOf(state, config, objects, pendingTimes);
-  const turns = zoneTurnsOf(state, config, edits, pendingTimes);
-  const delayed = turns.flatMap((turn) => (turn.state === 'Changing' ? [] : turn.outdated));
-  const deleted = unused.filter(({ name }) => !delayed.some((other) => other.name === name));
-  // An old object may have been withdrawn, or due for deletion, before the last edit.
-  const staying = objects.former.filter(
-    ({ name, deleting }) => !deleting && !deleted.some((other) => other.name === name),
-  );
+  const rollout = advanceRollout(scene, groups);
+  const foreign = rollout.targets.map(({ home }) => home).filter((name) => isForeign(scene, name));
   const desired = [
-    ...turns.flatMap((turn) => updateOf(state, turn)).toSorted(byName),
+    ...scene.drafts.toSorted(byName).flatMap((draft) => decisionOn(scene, rollout, draft) ?? []),
+    ...foreign.map((name) => unmanaged(about(state, name, 'Sluice does not own it'))),
     ...[...kept.values()].map(keep),
-    ...staying
-      .filter((old) => isLeaving(state, old))
-      .map((old) => asItIs(old, 'it is deleted later')),
-    ...deleted.map(({ name }) => deletion(state, name, 'no zone uses it')),
   ];
-  const move = moveCondition(config, moves, pendingTimes);
-  const rollout = rolloutCondition(state, config, turns) ?? move;
-  const result = conditionOf(objects.targets, [...kept.keys()], rollout);
-  return { desired, result, isRollingOut: rollout !== undefined };
+  const progress = rolloutCondition(scene, rollout);
+  const result = exceptionOf(foreign, [...kept.keys()]) ?? progress ?? conditionAtRest(rollout);
+  return { desired, result, isRollingOut: progress !== undefined };
 }
 
-/** The objects that a rollout deals with, and all that can be deleted, created or not. */
-export function objectsOf(
-  state: State,
-  config: BgpConfig,
-  groups: readonly Group[],
-  kept: ReadonlyMap<string, KeptZone>,
-): { readonly objects: Objects; readonly unused: readonly Named[] } {
-  const own = ownFrrConfigurations(state);
-  const existing = [...own, ...notCreatedYet(state)];
-  const zoneObjects = zoneObjectsOf(state, config, groups, existing);
-  const isFree = ({ name }: Named): boolean => !kept.has(name);
-  const used = new Set(zoneObjects.map(({ name }) => name));
-  const unused = unusedOf(state, zoneObjects, existing.filter(isFree));
-  const objects = {
-    targets: zoneObjects.filter(isFree),
-    former: own.filter((old) => isFree(old) && !used.has(old.name)),
-    due: new Set(unused.map(({ name }) => name)),
-  };
-  return { objects, unused };
+function decisionOn(scene: Scene, { targets }: Rollout, draft: Draft): DesiredObject | undefined {
+  const { state } = scene;
+  const { name, nodes, turns, observed } = draft;
+  const isUsed = nodes.size + turns.size > 0 || targets.some(({ home }) => home === name);
+  // OVN-Kubernetes stops advertising a network while it selects no object at all.
+  const isLast = observed !== undefined && !targets.some(({ home }) => state.object(object, home));
+  if (isUsed || isLast) {
+    const inTurn = turns.size === 0 ? '' : `, in the turn of ${list([...turns.keys()].toSorted())}`;
+    const because = `zone ${titleOf(scene, targets, draft)}${inTurn}`;
+    return present(about(state, name, because), draft.content);
+  }
+  const mayExist = observed !== undefined || notCreatedYet(state).some((one) => one.name === name);
+  return mayExist ? deletion(state, name, 'no zone uses it') : undefined;
 }
 
-/** Whether the object lacks its routes, or would lose them by an earlier decision. */
-const isLeaving = (state: State, { name, labels }: ManagedObject): boolean =>
-  (decidedOn(state, object, name)?.labels ?? labels)[ADVERTISED] !== 'true';
+const about = (state: State, name: string, because: string): Parameters<typeof absent>[0] => ({
+  object,
+  name,
+  uid: state.object(object, name)?.uid ?? '',
+  ...owner,
+  because,
+});
 
-function updateOf(state: State, turn: ZoneTurn): readonly DesiredObject[] {
-  const { target, label } = turn;
-  const desired = target && contentOf(state, target, turn);
-  if (desired?.desired !== 'present') return desired === undefined ? [] : [desired];
-  if (label !== undefined) return [{ ...desired, labels: { ...desired.labels, [ROLLOUT]: label } }];
-  if (target?.observed?.labels[ROLLOUT] === undefined) return [desired];
-  return [{ ...desired, removedLabels: [...desired.removedLabels, ROLLOUT] }];
-}
-
-function contentOf(state: State, target: ZoneObject, turn: ZoneTurn): DesiredObject | undefined {
-  const { observed } = target;
-  if (target.state === 'blocked')
-    return observed && isLeaving(state, observed) ? asItIs(observed, target.text) : undefined;
-  const isOutdated = turn.outdated.some(({ name }) => name === target.name);
-  const mustWait = turn.blockedBy !== '' || (isOutdated && turn.state !== 'Changing');
-  if (mustWait && observed !== undefined)
-    return asItIs(observed, `zone ${turn.name}, changes after others`);
-  if (turn.mustClose && observed !== undefined) return closed(target, observed);
-  return target.state === 'incompatible' ? staged(state, target) : direct(target);
-}
-
-const asItIs = ({ name, uid, spec }: ManagedObject, because: string): DesiredObject =>
-  present({ object, name, uid, ...owner, because }, { labels: frrLabels, spec });
-
-function about({ name, observed }: ZoneObject, because: string) {
-  return { object, name, uid: observed?.uid ?? '', ...owner, because } as const;
-}
-
-function direct(zone: ZoneObject): DesiredObject {
-  const { group, spec, state } = zone;
-  if (state === 'foreign') return unmanaged(about(zone, 'Sluice does not own it'));
-  return present(about(zone, `zone ${group.title}`), { labels: frrLabels, spec });
-}
-
-/**
- * While OVN-Kubernetes has copies of the object, frr-k8s refuses other settings of its sessions.
- * Without our label the copies are deleted; then the new spec is accepted (rule B6).
- */
-function staged(state: State, zone: ZoneObject): DesiredObject {
-  const { group, spec, observed } = zone;
-  const title = `zone ${group.title}`;
-  const current = observed?.spec ?? spec;
-  if (!mayHaveCopies(state, zone)) return present(about(zone, title), { labels: frrLabels, spec });
-  return present(about(zone, `${title}, changes when its copies are gone`), {
-    labels: ownLabels,
-    removedLabels: [ADVERTISED],
-    spec: current,
-  });
-}
-
-function closed(zone: ZoneObject, { spec }: ManagedObject): DesiredObject {
-  const because = `zone ${zone.group.title}, closes its sessions for a new hold time`;
-  return present(about(zone, because), {
-    labels: ownLabels,
-    removedLabels: [ADVERTISED],
-    spec: withSessionsClosed(spec),
-  });
-}
-
-/** A copy may exist before we know of it, as long as OVN-Kubernetes selects the object. */
-function mayHaveCopies(state: State, { name, observed }: ZoneObject): boolean {
-  const sources = [observed, state.object(object, drainedNameOf(name))];
-  const isSelected =
-    sources.some((source) => source?.labels[ADVERTISED] === 'true') &&
-    (state.object('RouteAdvertisements', sharedName(state)) !== undefined ||
-      ownReferenceObjects(state).length > 0);
-  return isSelected || state.copies.has(name);
-}
+const deletion = (state: State, name: string, because: string): DesiredObject =>
+  absent(about(state, name, because));
 
 /** Objects that are decided on, but do not exist yet. */
-function notCreatedYet(state: State): readonly Named[] {
-  return decidedZones(state).filter(({ name }) => !state.object(object, name));
-}
-
-const decidedZones = (state: State): readonly DesiredObject[] =>
+const notCreatedYet = (state: State): readonly Named[] =>
   [...state.objectsDecided.values()]
     .filter((decided) => decided.object === object && decided.desired === 'present')
-    .filter(({ name }) => !isDrainedName(name))
-    .map(forWholeZone);
+    .filter(({ name }) => !isDrainedName(name) && !state.object(object, name));
 
 /**
- * The new spec cannot be applied yet. Existing objects stay, with their sessions and their routes,
- * and unfinished creations are cancelled.
+ * The new spec cannot be applied yet. Existing objects stay, with their sessions and their routes.
+ * Nodes return to the objects that they have left, and unfinished creations are cancelled.
  */
-function keepRunning(state: State, isEdited: boolean): readonly DesiredObject[] {
-  const own = ownFrrConfigurations(state);
-  // After the loss of the log, only the label shows that a zone was in its turn.
-  const forgotten = own
-    .filter(({ labels, deleting }) => labels[ROLLOUT] !== undefined && !deleting)
-    .filter(({ name }) => decidedOn(state, object, name) === undefined);
-  const zones = [...decidedZones(state), ...forgotten];
-  // An invalid annotation is an edit without a new generation, and must end a withdrawal too.
-  const isWithdrawing = zones.some(({ labels }) => labels[ADVERTISED] !== 'true');
-  if (!isEdited && !isWithdrawing) return [];
+function keepRunning(scene: Scene, isEdited: boolean): readonly DesiredObject[] {
+  const { state, drafts, nodesInTurn } = scene;
+  if (!isEdited && nodesInTurn.length === 0) return [];
+  for (const node of nodesInTurn) takeBack(scene, node);
   const because = 'the new spec cannot replace it yet';
-  return zones.map(({ name }) => {
-    const observed = own.find((other) => other.name === name);
-    return observed === undefined ? deletion(state, name, because) : asItIs(observed, because);
-  });
-}
-
-/** Old objects can be deleted when all new ones are applied, or when they block a new one. */
-function unusedOf(
-  state: State,
-  zoneObjects: readonly ZoneObject[],
-  existing: readonly Named[],
-): readonly Named[] {
-  const used = new Set(zoneObjects.map(({ name }) => name));
-  const areAllApplied = zoneObjects.every((one) => one.state === 'applied');
-  return existing
-    .filter(({ name }) => !used.has(name))
-    .filter(
-      ({ name }) =>
-        areAllApplied ||
-        state.object(object, name) === undefined ||
-        zoneObjects.some(({ blocker }) => blocker === name),
-    );
-}
-
-function deletion(state: State, name: string, because: string): DesiredObject {
-  const uid = state.object(object, name)?.uid ?? '';
-  return absent({ object, name, uid, ...owner, because });
+  return drafts.map(({ name, observed, content }) =>
+    observed === undefined && nodesInTurn.length === 0
+      ? deletion(state, name, because)
+      : present(about(state, name, because), content),
+  );
 }
 
 export function deleteFrrConfigurations(state: State): readonly DesiredObject[] {
@@ -276,29 +159,29 @@ function keep({ observed: { name, uid }, group, spec }: KeptZone): DesiredObject
   return present({ object, name, uid, ...owner, because }, { labels: frrLabels, spec });
 }
 
-function conditionOf(
-  zoneObjects: readonly ZoneObject[],
+/** These come before the state of a rollout. */
+function exceptionOf(
+  foreign: readonly string[],
   kept: readonly string[],
-  rollout: ConditionResult | undefined,
-): ConditionResult {
-  const inState = (state: ZoneObject['state']): readonly ZoneObject[] =>
-    zoneObjects.filter((one) => one.state === state);
-  const foreign = inState('foreign').map(({ text }) => text);
-  if (foreign.length > 0) return failed(TYPE, FAILED, list(foreign, MAX_NAMED));
-  if (kept.length > 0) {
-    const message = 'the old version is kept, no node matches the new one';
-    return waiting(TYPE, 'KeepingSessions', `${list(kept, MAX_NAMED)}: ${message}`);
-  }
-  if (rollout !== undefined) return rollout;
-  const replaced = [
-    ...inState('blocked').map(({ text }) => text),
-    ...inState('incompatible').map(
-      ({ name }) => `${name} is updated once OVN-Kubernetes has deleted its copies`,
-    ),
-  ];
-  if (replaced.length > 0) return inProgress(TYPE, 'ReplacingSessions', replaced.join('; '));
-  const pending = inState('pending').map(({ name }) => name);
-  if (pending.length > 0)
-    return inProgress(TYPE, 'Applying', `waiting for ${list(pending, MAX_NAMED)} to be updated`);
-  return succeeded(TYPE, 'Applied', `${count(zoneObjects.length, 'FRRConfiguration')} applied`);
+): ConditionResult | undefined {
+  const texts = foreign.map((name) => notOursText(object, name));
+  if (texts.length > 0) return failed(TYPE, FAILED, list(texts, MAX_NAMED));
+  if (kept.length === 0) return undefined;
+  const message = 'the old version is kept, no node matches the new one';
+  return waiting(TYPE, 'KeepingSessions', `${list(kept, MAX_NAMED)}: ${message}`);
+}
+
+function conditionAtRest({ targets }: Rollout): ConditionResult {
+  const pending = targets.filter((target) => !isApplied(target)).map(({ home }) => home);
+  if (pending.length === 0)
+    return succeeded(TYPE, 'Applied', `${count(targets.length, 'FRRConfiguration')} applied`);
+  const names = list(pending.toSorted(), MAX_NAMED);
+  return inProgress(TYPE, 'Applying', `waiting for ${names} to be updated`);
+}
+
+/** The server may add fields, but one more term in the selector selects other nodes. */
+function isApplied({ group, home, spec, destination }: Target): boolean {
+  if (destination?.name !== home || destination.observed === undefined) return false;
+  const { observed, content } = destination;
+  return isAsDesired({ ...content, spec }, observed) && sameNodes(group, observed);
 }

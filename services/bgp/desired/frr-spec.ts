@@ -94,12 +94,6 @@ function sessionsDiffer(a: string, b: string): boolean {
   );
 }
 
-/** Other neighbors count too: if the old ones return before a reload, their sessions go on. */
-export function holdTimesDiffer(a: string, b: string): boolean {
-  const [old, wanted] = [parseFrrSpec(a).neighbors, parseFrrSpec(b).neighbors];
-  return old.some((own) => wanted.every((other) => own.holdSeconds !== other.holdSeconds));
-}
-
 const profileText = (profile: JsonObject): string => {
   const { echoMode = false, passiveMode = false, echoInterval = 50, ...rest } = profile;
   return canonicalJson({ ...rest, echoMode, passiveMode, echoInterval });

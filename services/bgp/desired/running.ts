@@ -1,13 +1,12 @@
 /** The sessions of the existing FRRConfigurations. */
-import { canonicalAddress } from '../../../core/address.ts';
 import { ZONE } from '../../../core/annotations.ts';
 import { matches, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
-import { type Path, type Peering, runningOf } from '../../../core/routing/paths.ts';
+import { type Peering, runningOf } from '../../../core/routing/paths.ts';
 import type { State } from '../state.ts';
 import { type Group, type Named, namesOf } from './zones.ts';
 
-export function sharesNode(state: State, { spec }: Named, group: Group): boolean {
+function sharesNode(state: State, { spec }: Named, group: Group): boolean {
   const selector = selectorOf(spec);
   return nodesOf(state, group).some((node) => matches(selector, node, state.nodes.get(node) ?? {}));
 }
@@ -22,7 +21,7 @@ export const successorOf = (
   groups.find(({ zone }) => zone !== '' && zone === selectorOf(old.spec).matchLabels[ZONE]);
 
 /** The existing objects that serve each group now, whatever its spec says. */
-export function objectsByGroup(
+function objectsByGroup(
   state: State,
   groups: readonly Group[],
 ): ReadonlyMap<Group | undefined, readonly Named[]> {
@@ -43,16 +42,4 @@ export function runningByGroup(
       objects.flatMap(({ spec }) => runningOf(state, spec)),
     ]),
   );
-}
-
-/** Tells whether one of the groups has the node and the neighbor of a session. */
-export function keeperOf(
-  state: State,
-  groups: readonly Group[],
-): (session: Pick<Path, 'node' | 'peer'>) => boolean {
-  const kept = groups.map((group) => ({
-    nodes: new Set(nodesOf(state, group)),
-    peers: new Set(group.neighbors.map(({ address }) => canonicalAddress(address))),
-  }));
-  return ({ node, peer }) => kept.some(({ nodes, peers }) => nodes.has(node) && peers.has(peer));
 }

@@ -27,26 +27,24 @@ export interface Group {
   readonly livenessDetection: string;
   /** Only in a cloud where all router nodes have the same neighbors. */
   readonly traits?: Traits;
-  /** It has the nodes of a former pool, with their old settings, until a move has ended. */
-  readonly isFormer?: true;
 }
+
+/** The name of an object that has a group's new settings during a rollout begins so. */
+export const TEMPORARY_PREFIX: string = `${FRR_PREFIX}next-`;
+
+const PART_SUFFIX: RegExp = /-as\d+(-bfd)?$/;
 
 /** Undefined until aws-sync has reported the neighbors. */
 export function groupsOf(state: State, config: BgpConfig): readonly Group[] | undefined {
   if (config.aws === undefined) return explicitGroups(config);
   if (state.neighbors?.uid !== config.uid) return undefined;
-  const { groups } = state.neighbors;
-  // While its nodes change their settings one by one, a zone has several groups, and one title.
-  const titleFor = ({ neighbors, key }: NeighborGroup): string =>
-    groups.find((one) => neighbors.length > 0 && same(one.neighbors, neighbors))?.key ?? key;
-  return groups.map((group) => ({ ...cloudGroup(config, group), title: titleFor(group) }));
-}
-
-/** Whether aws-sync has yet to replace the peers of this group's nodes. */
-export function awaitsNewPeers(config: BgpConfig, group: Group): boolean {
-  if (config.aws === undefined) return false;
-  if (group.localASN !== config.localASN) return true;
-  return traitsOf(config.aws.region).hasBfd && group.livenessDetection !== config.livenessDetection;
+  // While its nodes have different settings, aws-sync reports a group in parts.
+  const parts = Map.groupBy(state.neighbors.groups, ({ key }) => key.replace(PART_SUFFIX, ''));
+  return [...parts].flatMap(([key, [first, ...rest]]) => {
+    if (first === undefined) return [];
+    const nodes = [first, ...rest].flatMap((part) => part.nodes);
+    return cloudGroup(config, { ...first, key, nodes });
+  });
 }
 
 /** The selector of a zone extends `routerNodeSelector`, and wins where both have a key. */
@@ -83,8 +81,10 @@ function titleOf({ [ZONE]: zone, ...labels }: Labels): string {
   return [...(zone ? [zone] : []), ...texts].join(' ') || 'all router nodes';
 }
 
-function cloudGroup({ routerNodeSelector, aws }: BgpConfig, group: NeighborGroup): Group {
-  const { key, zone, nodes, neighbors, localASN, livenessDetection } = group;
+function cloudGroup(config: BgpConfig, { key, zone, nodes, neighbors }: NeighborGroup): Group {
+  const { routerNodeSelector, aws, localASN } = config;
+  const hasBfd = aws === undefined || traitsOf(aws.region).hasBfd;
+  const livenessDetection = hasBfd ? config.livenessDetection : 'bgp-keepalive';
   const isByZone = zone !== '' && nodes.length === 0;
   return {
     title: key,
@@ -162,21 +162,13 @@ export function namesOf(
   ours: readonly Named[],
 ): ReadonlyMap<Group, string> {
   const names = new Map<Group, string>();
-  const free = new Map(ours.map((object) => [object.name, object]));
-  const unlessSuperseded =
-    (fits: Fits): Fits =>
-    (group, object) =>
-      fits(group, object) && !isSuperseded(group, object, [...free.values()]);
-  const formers = groups.filter(({ isFormer }) => isFormer);
-  // The sessions of a former pool stay in their object.
-  const mayUse: Fits = (group, object) =>
-    hasSettings(group, object) || !formers.some((former) => hasSettings(former, object));
-  for (const fits of [sameNodes, sameName, ...[sameZone, sameNeighbors].map(unlessSuperseded)])
+  // Only the name of a temporary object has a dot.
+  const homes = ours.filter(({ name }) => !name.includes('.'));
+  const free = new Map(homes.map((object) => [object.name, object]));
+  for (const fits of [sameNodes, sameName, sameZone, sameNeighbors, sameLabels])
     for (const group of groups) {
       if (names.has(group)) continue;
-      const found = [...free.values()].find(
-        (object) => fits(group, object) && mayUse(group, object),
-      );
+      const found = [...free.values()].find((object) => fits(group, object));
       if (found === undefined) continue;
       names.set(group, found.name);
       free.delete(found.name);
@@ -207,15 +199,10 @@ const sameZone: Fits = (group, { name, spec }) => {
 const sameNeighbors: Fits = (group, object) =>
   isTakenOver(group, object) && hasNeighbors(group, object);
 
-/**
- * Its nodes have moved to an object of ours. It must not get them back: it keeps the timers that it
- * was taken over with, so all their sessions would restart together.
- */
-const isSuperseded = (group: Group, object: Named, free: readonly Named[]): boolean =>
-  !hasSettings(group, object) &&
-  free.some(
-    (one) => !isTakenOver(group, one) && hasNeighbors(group, one) && hasSettings(group, one),
-  );
+/** During a rollout the object lists its nodes beside the labels. */
+const sameLabels: Fits = (group, object) =>
+  hasNeighbors(group, object) &&
+  same(parseFrrSpec(object.spec).nodeSelector.matchLabels, group.matchLabels);
 
 export const hasSettings: Fits = ({ localASN, livenessDetection, traits }, { spec }) => {
   const { routers, bfdProfiles } = parseFrrSpec(spec);

@@ -1,127 +1,107 @@
 /**
- * In a cloud, a move to other nodes or neighbors needs new peers, which take minutes and may fail.
- * So a zone keeps its old sessions beside the new ones until these carry its routes (ADR 75).
+ * A session that the config no longer has needs no turn. It stays beside the new sessions until
+ * those carry its routes, because a new neighbor or a new node may not work.
  */
-import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
-import { consentOf } from '../../../core/rollout.ts';
+import { familyOf } from '../../../core/address.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
-import { choiceByName, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
-import {
-  covers,
-  type Path,
-  pathsOf,
-  reportedPaths,
-  stayingPaths,
-} from '../../../core/routing/paths.ts';
-import { keeperOf, objectsByGroup } from '../desired/running.ts';
-import { type Group, hasSettings, type Named, withoutDuplicates } from '../desired/zones.ts';
-import type { State } from '../state.ts';
+import { nodesOf } from '../../../core/routing/node-choice.ts';
+import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
+import { isConfirmed, workingPaths } from './cover.ts';
+import type { Draft } from './draft.ts';
+import { familiesOf, type Scene } from './scene.ts';
+import { type Target, targetsOf } from './targets.ts';
 
-export interface Moves {
-  /** The groups with the nodes and neighbors that they must keep for now. */
-  readonly groups: readonly Group[];
-  /** The titles of the groups that keep some. */
-  readonly waiting: readonly string[];
-}
+const peersOf = ({ spec }: Target): ReadonlySet<string> =>
+  new Set(parseFrrSpec(spec).neighbors.map(({ peer }) => peer));
 
-/** A session that FRR has been given. */
-interface Configured {
-  readonly node: string;
-  readonly peer: string;
-  readonly neighbor: Neighbor;
-}
+const familiesIn = (targets: readonly Target[]): ReadonlySet<number> =>
+  new Set(targets.flatMap((target) => [...peersOf(target)].map(familyOf)));
 
-export function movesOf(state: State, config: BgpConfig, groups: readonly Group[]): Moves {
-  const unchanged = { groups, waiting: [] };
-  if (config.aws === undefined || consentOf(config) === 'last-path') return unchanged;
-  const selected = new Set(nodesOf(state, { matchLabels: config.routerNodeSelector, hosts: [] }));
-  // `kept-zones.ts` deals with a selector that matches no node.
-  if (selected.size === 0) return unchanged;
-  const isWanted = keeperOf(state, groups);
-  const objects = objectsByGroup(state, groups);
-  const widened = groups.map((group) => {
-    const members = new Set(nodesOf(state, group));
-    const old = (objects.get(group) ?? [])
-      // FRR on a node has one ASN, so it cannot keep sessions with other settings.
-      .filter((object) => hasSettings(group, object))
-      .flatMap((object) => configuredIn(state, object))
-      // aws-sync has its reason if it leaves a selected node out, such as a deleted Machine.
-      .filter(
-        (session) =>
-          !isWanted(session) && (members.has(session.node) || !selected.has(session.node)),
+export class Moves {
+  readonly #scene: Scene;
+  readonly #targets: readonly Target[];
+  /** These paths work, and the config has them. */
+  readonly #wanted: readonly Path[];
+
+  constructor(scene: Scene, targets: readonly Target[]) {
+    this.#scene = scene;
+    this.#targets = targets;
+    const isWanted = ({ node, source, peer }: Path): boolean =>
+      targetsOf(targets, node).some(
+        (target) => target.destination?.name === source && peersOf(target).has(peer),
       );
-    return old.length === 0 || areReplaced(state, members, old, isWanted)
-      ? group
-      : withSessions(state, group, members, old);
-  });
-  const formers = groups.flatMap((group) =>
-    (objects.get(group) ?? []).flatMap((object) => {
-      if (groups.some((other) => other.title === group.title && hasSettings(other, object)))
-        return [];
-      const old = configuredIn(state, object).filter(({ node }) => !selected.has(node));
-      const members = new Set(nodesOf(state, group));
-      if (old.length === 0 || areReplaced(state, members, old, isWanted)) return [];
-      return formerPool(state, group, object, old);
-    }),
-  );
-  const all = [...widened, ...formers];
-  const waiting = all.filter((group) => !groups.includes(group)).map(({ title }) => title);
-  return { groups: all, waiting: [...new Set(waiting)] };
+    this.#wanted = workingPaths(scene).filter(isWanted);
+  }
+
+  /** Ends the old sessions of the object that can be spared. Returns whether it keeps some. */
+  finish(draft: Draft): boolean {
+    const target = this.#targets.find(({ destination }) => destination === draft);
+    const surplus = [...draft.nodes.difference(target?.nodes ?? new Set())];
+    // A node that cannot join its destination waits for its turn.
+    const leaving = surplus.filter((node) =>
+      targetsOf(this.#targets, node).every(({ destination }) => destination?.nodes.has(node)),
+    );
+    for (const node of leaving) if (this.#mayLeave(draft, node)) draft.nodes.delete(node);
+    const keepsNodes = leaving.some((node) => draft.nodes.has(node));
+    if (target === undefined || draft.spec === target.spec) return keepsNodes;
+    const oldPeers = draft.peers.difference(peersOf(target));
+    if (!draft.nodes.values().every((node) => this.#mayEnd(draft, node, oldPeers))) return true;
+    draft.spec = target.spec;
+    return keepsNodes;
+  }
+
+  #mayLeave(draft: Draft, node: string): boolean {
+    const { state, config } = this.#scene;
+    const own = targetsOf(this.#targets, node);
+    if (!own.every(({ destination }) => destination?.observedNodes.has(node))) return false;
+    const target = this.#targets.find(
+      (one) => one.home === draft.name || one.destination === draft,
+    );
+    if (target === undefined || own.length > 0) return this.#mayEnd(draft, node, draft.peers);
+    // `kept-zones.ts` has delayed the end of a group without nodes.
+    if (target.nodes.size === 0) return true;
+    // aws-sync has its reason if it leaves a selected node out, such as a deleted Machine.
+    const selected = nodesOf(state, { matchLabels: config.routerNodeSelector, hosts: [] });
+    if (config.aws !== undefined && selected.includes(node)) return true;
+    return this.#mayEnd(draft, node, draft.peers, target.nodes);
+  }
+
+  /** One of the `successors`, if there are any, must work before a working session ends. */
+  #mayEnd(
+    draft: Draft,
+    node: string,
+    peers: ReadonlySet<string>,
+    successors?: ReadonlySet<string>,
+  ): boolean {
+    const scene = this.#scene;
+    if (scene.consent === 'last-path' || !draft.observedNodes.has(node)) return true;
+    const own = targetsOf(this.#targets, node);
+    const ending = scene
+      .pathsOf(node)
+      .filter((path) => path.source === draft.name && peers.has(path.peer));
+    const lost = ending.filter((path) => !this.#wanted.some((other) => continues(other, path)));
+    const keptPeers = new Set(own.flatMap((target) => [...peersOf(target)]));
+    const mayBeUnreported = scene.isRecent(node) && !peers.isSubsetOf(keptPeers);
+    if (lost.length === 0 && !mayBeUnreported) return true;
+    const confirmed = this.#wanted.filter((path) => isConfirmed(scene, path));
+    const wantedFamilies = familiesIn(this.#targets);
+    const awaited = mayBeUnreported ? familiesOf([draft]).intersection(wantedFamilies) : [];
+    if (![...awaited].every((one) => confirmed.some(({ family }) => family === one))) return false;
+    if (lost.length > 0 && successors && !confirmed.some((path) => successors.has(path.node)))
+      return false;
+    // No other router could advertise the Layer3 subnet of one that stays.
+    const ownFamilies = familiesIn(scene.ready.has(node) ? own : []);
+    const ownPaths = confirmed.filter((path) => path.node === node);
+    const standIns = stayingPaths(confirmed);
+    return lost
+      .filter(({ family, prefixes }) => prefixes.size > 0 || wantedFamilies.has(family))
+      .every((path) => covers(ownFamilies.has(path.family) ? ownPaths : standIns, [path]));
+  }
 }
 
-/** A pool that leaves together with its ASN or its BFD cannot share an object with the new one. */
-function formerPool(
-  state: State,
-  group: Group,
-  { spec }: Named,
-  old: readonly Configured[],
-): Group {
-  const { routers, bfdProfiles } = parseFrrSpec(spec);
-  return {
-    ...withSessions(state, { ...group, neighbors: [] }, new Set(), old),
-    localASN: routers[0]?.asn ?? group.localASN,
-    livenessDetection: bfdProfiles.length > 0 ? 'bfd' : 'bgp-keepalive',
-    isFormer: true,
-  };
-}
-
-function configuredIn(state: State, { spec }: Named): readonly Configured[] {
-  return nodesOf(state, selectorOf(spec)).flatMap((node) =>
-    parseFrrSpec(spec).neighbors.map(({ peer, address, asn, isMultiHop }) => ({
-      node,
-      peer,
-      neighbor: { address, remoteASN: asn, ...(isMultiHop && { ebgpMultiHop: isMultiHop }) },
-    })),
-  );
-}
-
-function areReplaced(
-  state: State,
-  members: ReadonlySet<string>,
-  old: readonly Configured[],
-  isWanted: (path: Path) => boolean,
-): boolean {
-  const isOld = (path: Path): boolean =>
-    old.some(({ node, peer }) => node === path.node && peer === path.peer);
-  const working = pathsOf(state);
-  const confirmed = working.filter((path) => isWanted(path) && state.hasReached(path.carriesMs));
-  const arrived = new Set(confirmed.map(({ node }) => node));
-  if (arrived.size === 0 || (members.size > 0 && arrived.isDisjointFrom(members))) return false;
-  // No other router could advertise the Layer3 subnet of one that stays.
-  if (working.some((path) => isOld(path) && members.has(path.node) && !arrived.has(path.node)))
-    return false;
-  const leaving = reportedPaths(state).filter((path) => isOld(path) && !arrived.has(path.node));
-  return covers(stayingPaths(confirmed), leaving);
-}
-
-function withSessions(
-  state: State,
-  group: Group,
-  members: ReadonlySet<string>,
-  old: readonly Configured[],
-): Group {
-  const nodes = members.union(new Set(old.map(({ node }) => node)));
-  const neighbors = withoutDuplicates([...group.neighbors, ...old.map(({ neighbor }) => neighbor)]);
-  if (nodes.size === members.size) return { ...group, neighbors };
-  return { ...group, neighbors, ...choiceByName(state, [...nodes], group.matchLabels) };
-}
+/** Another object gives the node the same session and routes, so FRR notices no change. */
+const continues = (path: Path, old: Path): boolean =>
+  path.node === old.node &&
+  path.peer === old.peer &&
+  old.prefixes.isSubsetOf(path.prefixes) &&
+  old.ownPrefixes.every((prefix) => path.ownPrefixes.includes(prefix));

@@ -9,7 +9,6 @@ import {
   MANAGED_BY,
   ONLY_FAMILY,
   RESYNC,
-  ROLLOUT,
 } from '../../../../core/annotations.ts';
 import type { ManagedKind } from '../../../../core/events/bgp.ts';
 import { canonicalJson, isObject, parseJson } from '../../../../core/json.ts';
@@ -19,6 +18,7 @@ import {
   readFrrSpec,
 } from '../../../../core/routing/frr-spec.ts';
 import { networkSpec } from '../../../../core/routing/managed-object.ts';
+import { isTurnLabel } from '../../../../core/routing/turn-labels.ts';
 import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
 
 /** How the names of Sluice's objects begin, or those it adopts; there is one Network. */
@@ -29,15 +29,7 @@ const ownNames: Readonly<Record<ManagedKind, RegExp>> = {
   RouteAdvertisements: /^cudn-bgp-|^bgp-cc-(route-advertisements|ref-[\da-f]{32})$/,
 };
 
-const ownLabels = new Set([
-  MANAGED_BY,
-  ADVERTISED,
-  ADVERTISE,
-  ONLY_FAMILY,
-  RESYNC,
-  ROLLOUT,
-  DRAINED,
-]);
+const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE, ONLY_FAMILY, RESYNC, DRAINED]);
 
 /** Why this may not be done to an object of BGP routing; '' = it may. */
 export function objectionToStep(
@@ -51,7 +43,7 @@ export function objectionToStep(
     return `${title} may only be referred to`;
   const { decision } = desired;
   const foreign = [...Object.keys(decision.labels), ...decision.removedLabels].find(
-    (key) => !ownLabels.has(key),
+    (key) => !ownLabels.has(key) && !isTurnLabel(key),
   );
   if (foreign !== undefined) return `Sluice does not use the label ${foreign}`;
   const spec = parseJson(decision.spec);

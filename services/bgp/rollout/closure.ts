@@ -1,0 +1,52 @@
+/**
+ * frr-k8s joins changes that follow each other, and FRR keeps a session open through new timers.
+ * So a node gets other settings only when its old sessions have ended. Each later report is then
+ * about the new settings.
+ */
+import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import type { Draft } from './draft.ts';
+import type { Scene } from './scene.ts';
+
+const reportedWait = (node: string, { name }: Draft): string => `reported/${name}/${node}`;
+
+/** The deletion of a report proves the closure only if the report was up to date before it. */
+export function beginClosure(scene: Scene, node: string, left: Draft): void {
+  const { reports, nowMs } = scene.state;
+  const isCurrent = scene
+    .reportsOf(node, left)
+    .some(({ peer, name }) => reports.confirmedMs(node, peer, name) <= nowMs);
+  if (isCurrent) scene.times.note(reportedWait(node, left));
+}
+
+/** Whether the sessions have ended that the node had in an object which it has left. */
+export function hasClosed(scene: Scene, node: string, left: Draft): boolean {
+  const { state, times } = scene;
+  const hasMovedOn = scene.objectsOf(node).some((other) => other.conflictsWith(left));
+  if (hasMovedOn || !state.nodes.has(node)) return !left.servedNodes.has(node);
+  const wasReported = times.has(reportedWait(node, left));
+  if (wasReported) times.note(reportedWait(node, left));
+  if (left.servedNodes.has(node) || !left.observedTurns.has(scene.hostOf(node))) return false;
+  const wait = `closed/${left.name}/${node}`;
+  if (!scene.ready.has(node)) return times.isOver(wait, MAX_RELOAD_MS);
+  // `Reports` does not count a report that has outlasted this, so the rollout stops then.
+  if (scene.reportsOf(node, left).length > 0) return times.isOver(wait, MAX_REPORT_DELAY_MS);
+  return wasReported || times.isOver(wait, MAX_RELOAD_MS);
+}
+
+/** Whether nothing gives the node settings that conflict with those of the object. */
+export function mayJoin(scene: Scene, node: string, draft: Draft): boolean {
+  const { state } = scene;
+  const conflicts = (other: Draft): boolean => other.conflictsWith(draft);
+  const closures = scene
+    .objectsLeftBy(node)
+    .filter(conflicts)
+    .map((left) => hasClosed(scene, node, left));
+  const serving = scene.drafts.filter((one) => one.nodes.has(node) || one.servedNodes.has(node));
+  if (closures.includes(false) || serving.some(conflicts)) return false;
+  if (scene.turnOf(node) !== undefined) return true;
+  // A move ends sessions without a turn, and its undo may bring other settings.
+  return parseFrrSpec(draft.spec).neighbors.every((neighbor) =>
+    state.hasReached(state.reports.endedMs(node, neighbor) + MAX_RELOAD_MS),
+  );
+}

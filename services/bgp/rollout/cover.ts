@@ -1,0 +1,60 @@
+/** Whether the other routers carry the networks while one is without its sessions. */
+import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
+import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
+import { familiesOf, type Scene } from './scene.ts';
+
+/**
+ * `reported`: others have the paths, but their reports or routes may be too new. `expected`: they
+ * may get them without help.
+ */
+export type Cover = 'confirmed' | 'reported' | 'expected' | 'none';
+
+/** Returns the paths of Ready nodes that neither this cycle nor aws-sync is ending. */
+export const workingPaths = (scene: Scene): readonly Path[] =>
+  scene.paths.filter(
+    ({ node, source, isWithdrawn }) =>
+      scene.ready.has(node) &&
+      !isWithdrawn &&
+      scene.draftNamed(source)?.nodes.has(node) === true &&
+      scene.replacementOf(node)?.state !== 'changing',
+  );
+
+/** The neighbor has the routes of a confirmed path, even after a slow reload. */
+export const isConfirmed = ({ state }: Scene, { confirmedMs, copiedMs }: Path): boolean =>
+  state.hasReached(Math.max(confirmedMs, copiedMs + MAX_RELOAD_MS));
+
+/** Returns the address families in which another node has a neighbor. */
+function familiesBeside(scene: Scene, node: string): ReadonlySet<number> {
+  const host = scene.hostOf(node);
+  const shared = scene.drafts.filter(
+    ({ nodes, turns }) => nodes.size > +nodes.has(node) || turns.size > +turns.has(host),
+  );
+  return familiesOf(shared);
+}
+
+export function coverOf(scene: Scene, node: string): Cover {
+  const shared = familiesBeside(scene, node);
+  const own = scene.pathsOf(node);
+  const needed = own.filter(({ family, prefixes }) => prefixes.size > 0 || shared.has(family));
+  // Its own reports and copies may be late, so the others also need what it is about to have.
+  const awaited = scene.isRecent(node) ? [...familiesOf(scene.objectsOf(node))] : [];
+  const suffices = (paths: readonly Path[]): boolean =>
+    paths.length > 0 &&
+    covers(paths, needed) &&
+    awaited.every((one) => !shared.has(one) || paths.some(({ family }) => family === one));
+  const others = stayingPaths(workingPaths(scene)).filter((path) => path.node !== node);
+  const atRest = others.filter((path) => scene.turnOf(path.node) === undefined);
+  if (suffices(atRest.filter((path) => isConfirmed(scene, path)))) return 'confirmed';
+  if (suffices(others)) return 'reported';
+  const routers = scene.drafts.flatMap(({ nodes }) => [...nodes]);
+  return routers.some((other) => scene.isRecent(other)) ? 'expected' : 'none';
+}
+
+/** Whether no other node has a path left in one of these families. A drained one would step in. */
+export function hasLostCover(scene: Scene, node: string, families: readonly number[]): boolean {
+  const others = workingPaths(scene).filter((path) => path.node !== node);
+  const shared = familiesBeside(scene, node);
+  const isLost = (family: number): boolean =>
+    others.length === 0 || (shared.has(family) && !others.some((path) => path.family === family));
+  return families.some(isLost);
+}

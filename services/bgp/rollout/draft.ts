@@ -1,0 +1,99 @@
+/** One FRRConfiguration while a rollout decides on it: its settings, its nodes and its turns. */
+import type { Labels } from '../../../core/annotations.ts';
+import { drainedNameOf } from '../../../core/copies.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { same } from '../../../core/json.ts';
+import { parseFrrSpec, withNodeSelector } from '../../../core/routing/frr-spec.ts';
+import {
+  choiceByName,
+  nodeSelectorOf,
+  nodesOf,
+  selectorOf,
+  withSessionsClosed,
+} from '../../../core/routing/node-choice.ts';
+import { isTurnLabel, type Turn, turnLabels, turnsOn } from '../../../core/routing/turn-labels.ts';
+import { areIncompatible } from '../desired/frr-spec.ts';
+import { type DesiredContent, frrLabels } from '../desired/object.ts';
+import type { State } from '../state.ts';
+
+export const haveSameMembers = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
+  a.size === b.size && a.isSubsetOf(b);
+
+export class Draft {
+  readonly name: string;
+  readonly observed: ManagedObject | undefined;
+  readonly observedNodes: ReadonlySet<string>;
+  readonly observedTurns: ReadonlyMap<string, Turn>;
+  /** These nodes still get its sessions, if only through a copy or the object of drained routers. */
+  readonly servedNodes: ReadonlySet<string>;
+  /** Nodes and turns begin as they were last decided, because that write may have happened. */
+  readonly nodes: Set<string>;
+  /** The keys are host names. */
+  readonly turns: Map<string, Turn>;
+  /** Its selector is written only while that selects exactly `nodes`. */
+  spec: string;
+  readonly #state: State;
+
+  constructor(
+    state: State,
+    name: string,
+    observed: ManagedObject | undefined,
+    decided: Pick<ManagedObject, 'labels' | 'spec'>,
+  ) {
+    this.#state = state;
+    this.name = name;
+    this.observed = observed;
+    this.observedNodes = this.#selectedBy(observed);
+    this.observedTurns = observed === undefined ? new Map() : turnsOn(state, observed);
+    const drained = this.#selectedBy(state.object('FRRConfiguration', drainedNameOf(name)));
+    this.servedNodes = this.observedNodes.union(drained).union(state.copies.nodesOf(name));
+    this.nodes = this.#selectedBy(decided);
+    this.turns = turnsOn(state, decided);
+    const { nodeSelector } = parseFrrSpec(decided.spec);
+    this.spec = withNodeSelector(this.#runningSpec() ?? decided.spec, nodeSelector);
+    if (this.#canBeRestored(decided.spec)) this.spec = decided.spec;
+  }
+
+  #selectedBy(object: { readonly spec: string } | undefined): Set<string> {
+    return new Set(object && nodesOf(this.#state, selectorOf(object.spec)));
+  }
+
+  #runningSpec(): string | undefined {
+    return this.servedNodes.size > 0 ? this.observed?.spec : undefined;
+  }
+
+  /** The publisher undoes the edit of another client, unless a copy has its settings by now. */
+  #canBeRestored(decided: string): boolean {
+    const isAtRest = this.turns.size === 0 && !this.#state.copies.has(this.name);
+    return isAtRest && areIncompatible(this.spec, decided);
+  }
+
+  /** The cluster shows its nodes and its turns. */
+  get isObserved(): boolean {
+    const hasTurns = same(turnLabels(this.turns), turnLabels(this.observedTurns));
+    return hasTurns && haveSameMembers(this.nodes, this.observedNodes);
+  }
+
+  get peers(): ReadonlySet<string> {
+    return new Set(parseFrrSpec(this.spec).neighbors.map(({ peer }) => peer));
+  }
+
+  conflictsWith({ spec }: { readonly spec: string }): boolean {
+    return areIncompatible(this.spec, spec);
+  }
+
+  get content(): DesiredContent {
+    const labels: Labels = { ...frrLabels, ...turnLabels(this.turns) };
+    const found = Object.keys(this.observed?.labels ?? {}).toSorted();
+    const removedLabels = found.filter((key) => isTurnLabel(key) && !(key in labels));
+    return { labels, removedLabels, spec: this.#specForNodes() };
+  }
+
+  #specForNodes(): string {
+    if (haveSameMembers(this.nodes, this.#selectedBy(this))) return this.spec;
+    const { matchLabels } = parseFrrSpec(this.spec).nodeSelector;
+    const choice = choiceByName(this.#state, [...this.nodes], matchLabels);
+    const spec = withNodeSelector(this.spec, nodeSelectorOf(choice));
+    return this.nodes.size === 0 ? withSessionsClosed(spec) : spec;
+  }
+}

@@ -1,0 +1,80 @@
+/** What would keep a node from working with its new settings, and is known before it leaves. */
+import { ADVERTISED, isManaged, ONLY_FAMILY } from '../../../core/annotations.ts';
+import { parseJson, property } from '../../../core/json.ts';
+import { labelSelectorOf, pick } from '../../../core/kube-object.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { hasHiddenPassword } from '../../../core/routing/managed-object.ts';
+import { foreignAdvertisements } from '../../../core/routing/ownership.ts';
+import { compile } from '../../../core/selector.ts';
+import { areIncompatible } from '../desired/frr-spec.ts';
+import { frrLabels } from '../desired/object.ts';
+import { hasSettings } from '../desired/zones.ts';
+import type { Draft } from './draft.ts';
+import type { Progress } from './progress.ts';
+import type { Scene } from './scene.ts';
+import type { Target } from './targets.ts';
+
+interface Router {
+  readonly node: string;
+  readonly objects: readonly Draft[];
+  readonly targets: readonly Target[];
+}
+
+/** A peer in a cloud has a fixed ASN, and on AWS a fixed liveness detection. */
+export const replacesPeers = ({ config }: Scene, { objects, targets }: Router): boolean =>
+  config.aws !== undefined &&
+  objects.some((draft) => targets.some(({ group }) => !hasSettings(group, draft)));
+
+/** Undefined = nothing stands in the way. */
+export function obstacleOf(scene: Scene, router: Router): Progress | undefined {
+  const because =
+    inlinePassword(router) ?? foreignSettings(scene, router) ?? lostAdvertisements(scene, router);
+  return because === undefined ? obstacleInCloud(scene, router) : { state: 'Blocked', because };
+}
+
+function obstacleInCloud(scene: Scene, router: Router): Progress | undefined {
+  const { node } = router;
+  // An undo must not wait for aws-sync.
+  const isFree = scene.turnOf(node) !== undefined || !scene.ready.has(node);
+  if (isFree || !replacesPeers(scene, router)) return undefined;
+  const peers = scene.replacementOf(node);
+  const generation = scene.state.neighbors?.replacements?.generation;
+  if (peers === undefined || generation !== scene.config.generation)
+    return { state: 'Queued', because: 'until aws-sync has checked its peers' };
+  if (peers.state !== 'irreplaceable') return undefined;
+  return { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` };
+}
+
+/** The log does not have the password, so each write of that object would take it from all nodes. */
+function inlinePassword({ objects }: Router): string | undefined {
+  const found = objects.find(({ spec }) => hasHiddenPassword(spec));
+  return found && `${found.name} has a password in its spec; use passwordSecret there`;
+}
+
+function foreignSettings({ state }: Scene, { node, objects, targets }: Router): string | undefined {
+  const labels = state.nodes.get(node) ?? {};
+  const other = state
+    .objectsOf('FRRConfiguration')
+    .filter((found) => !isManaged(found) && !objects.some(({ name }) => name === found.name))
+    .filter(({ spec }) => compile(parseFrrSpec(spec).nodeSelector).matches(labels))
+    .filter((found) => !objects.some((draft) => draft.conflictsWith(found)))
+    .find((found) => targets.some(({ spec }) => areIncompatible(spec, found.spec)));
+  const remedy = 'take the node out of its nodeSelector until the edit is applied';
+  return other && `FRRConfiguration ${other.name} gives ${node} the old settings; ${remedy}`;
+}
+
+/** A temporary object has only the labels of Sluice. */
+function lostAdvertisements({ state }: Scene, { objects, targets }: Router): string | undefined {
+  if (targets.every(({ nodes }) => nodes.size === 1)) return undefined;
+  const other = foreignAdvertisements(state).find(({ spec }) => {
+    const selector = compile(
+      labelSelectorOf(property(parseJson(spec), 'frrConfigurationSelector')),
+    );
+    return objects
+      .map(({ observed }) => observed?.labels ?? frrLabels)
+      .filter((labels) => selector.matches(labels))
+      .some((labels) => !selector.matches({ ...frrLabels, ...pick(labels, [ONLY_FAMILY]) }));
+  });
+  const remedy = `let its frrConfigurationSelector match ${ADVERTISED}: "true"`;
+  return other && `RouteAdvertisements ${other.name} would lose its routes meanwhile; ${remedy}`;
+}

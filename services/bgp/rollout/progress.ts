@@ -1,0 +1,160 @@
+/** How a turn goes on after its node has left: the node returns or joins, and the turn ends. */
+import { editOf, MAX_REPORT_DELAY_MS, ROUTES_DELAY_MS } from '../../../core/rollout.ts';
+import type { Path } from '../../../core/routing/paths.ts';
+import type { Turn } from '../../../core/routing/turn-labels.ts';
+import { mayJoin } from './closure.ts';
+import { hasLostCover, isConfirmed, workingPaths } from './cover.ts';
+import type { Draft } from './draft.ts';
+import { familiesOf, type Scene } from './scene.ts';
+import { outdatedObjects, type Target, targetsOf } from './targets.ts';
+
+/** The states of a router, from the worst to the best. docs/reference/bgp.md explains them. */
+export const rolloutStates = [
+  'Blocked',
+  'Stopped',
+  'Changing',
+  'Verifying',
+  'Settling',
+  'Held',
+  'Queued',
+] as const;
+
+export interface Progress {
+  readonly state: (typeof rolloutStates)[number];
+  readonly because?: string;
+}
+
+/** The closure and a reload take less than this. */
+const MAX_CHANGE_MS: number = 300_000;
+
+export const uncoveredWait = (node: string): string => `uncovered/${node}`;
+
+/** Puts the node back into the objects that it has left and has no replacement for. */
+export function takeBack(scene: Scene, node: string): void {
+  if (!scene.state.nodes.has(node)) return;
+  for (const left of scene.objectsLeftBy(node)) {
+    const isReplaced = scene.objectsOf(node).some(({ peers }) => !peers.isDisjointFrom(left.peers));
+    if (!isReplaced && mayJoin(scene, node, left)) left.nodes.add(node);
+  }
+}
+
+/** A node that has left with cover returns if it loses that. */
+export function takeBackUncovered(scene: Scene): void {
+  for (const node of scene.nodesInTurn) {
+    const families = scene.turnOf(node)?.families ?? [];
+    if (scene.times.has(uncoveredWait(node))) scene.times.note(uncoveredWait(node));
+    else if (hasLostCover(scene, node, families)) takeBack(scene, node);
+  }
+}
+
+/** A join ends no session, so new nodes need no turn for it. */
+export function joinDestinations(scene: Scene, targets: readonly Target[]): void {
+  for (const { nodes, destination } of targets) {
+    if (destination === undefined) continue;
+    for (const node of nodes.difference(destination.nodes))
+      if (mayJoin(scene, node, destination)) destination.nodes.add(node);
+  }
+}
+
+/** Whether a node whose turn is over has a session with the settings of the target. */
+export const isProven = (scene: Scene, { destination, nodes }: Target): boolean =>
+  workingPaths(scene).some(
+    ({ source, node, confirmedMs }) =>
+      source === destination?.name &&
+      nodes.has(node) &&
+      scene.turnOf(node) === undefined &&
+      scene.state.hasReached(confirmedMs),
+  );
+
+/** Ends the turns that are over, and returns the progress of the others by node. */
+export function endTurns(
+  scene: Scene,
+  targets: readonly Target[],
+  hasOutdated: boolean,
+): Map<string, Progress> {
+  const open = new Map<string, Progress>();
+  for (const node of scene.nodesInTurn) {
+    const turn = scene.turnOf(node);
+    const progress = turn && progressOf(scene, targets, node, turn, hasOutdated);
+    const isAccepted = progress?.state === 'Stopped' && scene.consent !== 'none';
+    if (progress !== undefined && !isAccepted) open.set(node, progress);
+    else for (const { turns } of scene.drafts) turns.delete(scene.hostOf(node));
+  }
+  return open;
+}
+
+/** Undefined = the turn is over. */
+function progressOf(
+  scene: Scene,
+  targets: readonly Target[],
+  node: string,
+  turn: Turn,
+  hasOutdated: boolean,
+): Progress | undefined {
+  const own = targetsOf(targets, node);
+  const isOnTrial = turn.families.length > 0 && hasOutdated;
+  // A stop belongs to the edit, so it outlasts its node until another one proves the settings.
+  const asLost = (): Progress | undefined =>
+    isOnTrial && !targets.some((target) => isProven(scene, target))
+      ? { state: 'Stopped', because: 'was lost before it had sessions with the new settings' }
+      : undefined;
+  if (own.length === 0) return turn.edit === editOf(scene.config) ? asLost() : undefined;
+  const outdated = outdatedObjects(scene, targets, node);
+  const objects = outdated.length > 0 ? outdated : own.map(({ destination }) => destination);
+  const isIn = (draft: Draft | undefined): draft is Draft =>
+    draft !== undefined && draft.nodes.has(node) && draft.observedNodes.has(node);
+  if (!objects.every(isIn)) return changing(scene, node);
+  if (!scene.ready.has(node)) return outdated.length > 0 ? undefined : asLost();
+  const peers = scene.replacementOf(node);
+  if (peers !== undefined && outdated.length === 0)
+    return peers.state === 'irreplaceable'
+      ? { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` }
+      : { state: 'Changing', because: 'its peers are being replaced' };
+  if (turn.families.length === 0) return undefined;
+  const progress = verification(scene, node, turn, objects);
+  // A node that has returned, or that a second edit has outdated, says nothing about the edit.
+  if (outdated.length > 0) return progress?.state === 'Stopped' ? undefined : progress;
+  if (progress !== undefined || !isOnTrial || scene.state.isServed('bgpsessionstates'))
+    return progress;
+  return {
+    state: 'Stopped',
+    because: 'must be checked at the router: frr-k8s reports no sessions',
+  };
+}
+
+function changing({ times, config }: Scene, node: string): Progress {
+  const isLate = times.isOver(`changing/${node}/${editOf(config)}`, MAX_CHANGE_MS);
+  if (!isLate) return { state: 'Changing' };
+  const because =
+    `${node} could not be changed within ${MAX_CHANGE_MS / 60_000} minutes; check the webhook ` +
+    'of frr-k8s, the cluster manager of OVN-Kubernetes, and each RouteAdvertisements';
+  return { state: 'Blocked', because };
+}
+
+function verification(
+  scene: Scene,
+  node: string,
+  turn: Turn,
+  objects: readonly Draft[],
+): Progress | undefined {
+  const { state, times, config } = scene;
+  const wait = `joined/${node}`;
+  const isOverdue = times.isOver(wait, MAX_REPORT_DELAY_MS);
+  // In a cloud, an earlier report may be about a peer that has been replaced since.
+  const earliestMs = config.aws === undefined || isOverdue ? 0 : times.sinceMs(wait);
+  const reported = scene
+    .pathsOf(node)
+    .filter(({ source }) => objects.some(({ name }) => name === source))
+    .filter(({ confirmedMs }) => confirmedMs >= earliestMs && state.hasReached(confirmedMs));
+  const needed = new Set(turn.families).intersection(familiesOf(objects));
+  const suffices = (paths: readonly Path[]): boolean =>
+    paths.length > 0 && needed.isSubsetOf(new Set(paths.map(({ family }) => family)));
+  if (!suffices(reported))
+    return isOverdue && !scene.isRecent(node)
+      ? { state: 'Stopped', because: 'has not got its sessions back with the new settings' }
+      : { state: 'Verifying', because: 'frr-k8s may need three minutes to report its sessions' };
+  const carries = (path: Path): boolean =>
+    isConfirmed(scene, path) && state.hasReached(path.confirmedMs + ROUTES_DELAY_MS);
+  if (suffices(reported.filter(carries))) return undefined;
+  return { state: 'Settling', because: 'its routes return' };
+}

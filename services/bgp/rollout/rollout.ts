@@ -1,0 +1,49 @@
+/** One cycle of a rollout. ADR 28 describes the mechanism; bgp and `sluice plan` both call this. */
+import { successorOf } from '../desired/running.ts';
+import { type Group, namesOf } from '../desired/zones.ts';
+import { type Cover, coverOf } from './cover.ts';
+import type { Draft } from './draft.ts';
+import { Moves } from './moves.ts';
+import { endTurns, joinDestinations, type Progress, takeBackUncovered } from './progress.ts';
+import type { Scene } from './scene.ts';
+import { type Target, targetOf } from './targets.ts';
+import { outdatedRouters, Turns } from './turns.ts';
+
+export interface Rollout {
+  readonly targets: readonly Target[];
+  /** These routers need a turn, and had this cover before the cycle began any. */
+  readonly outdated: ReadonlyMap<string, Cover>;
+  /** These routers are in their turn, or wait for it. */
+  readonly progress: ReadonlyMap<string, Progress>;
+  /** These are the titles of the groups that keep sessions which the config no longer has. */
+  readonly moving: readonly string[];
+}
+
+/** Takes each step that is due, in the drafts of the scene. */
+export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout {
+  takeBackUncovered(scene);
+  const kept = [...scene.kept.values()].map(({ observed }) => observed);
+  const targets = [...namesOf(groups, [...scene.drafts, ...kept])]
+    .filter(([, home]) => !scene.kept.has(home))
+    .map(([group, home]) => targetOf(scene, group, home));
+  joinDestinations(scene, targets);
+  const routers = outdatedRouters(scene, targets);
+  const outdated = new Map(routers.map(({ node }) => [node, coverOf(scene, node)]));
+  const progress = endTurns(scene, targets, routers.length > 0);
+  if (routers.length > 0) {
+    const turns = new Turns(scene, targets, progress);
+    for (const router of routers) turns.offerTo(router);
+  }
+  const moves = new Moves(scene, targets);
+  const moving = new Set<string>();
+  for (const draft of scene.drafts)
+    if (moves.finish(draft)) moving.add(titleOf(scene, targets, draft));
+  return { targets, outdated, progress, moving: [...moving] };
+}
+
+/** Returns the title of the group that the object serves, or else its name. */
+export function titleOf({ state }: Scene, targets: readonly Target[], draft: Draft): string {
+  const groups = targets.map(({ group }) => group);
+  const own = targets.find(({ home }) => draft.name === home || draft.name.endsWith(`.${home}`));
+  return (own?.group ?? successorOf(state, draft, groups))?.title ?? draft.name;
+}

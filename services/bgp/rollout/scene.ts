@@ -1,0 +1,124 @@
+/** What all steps of a rollout share in one cycle: the objects, and the facts about each router. */
+import { familyOf } from '../../../core/address.ts';
+import { isDrainedName } from '../../../core/copies.ts';
+import type { PeerReplacement } from '../../../core/events/aws.ts';
+import type { BgpConfig, Session } from '../../../core/events/bgp.ts';
+import { byName } from '../../../core/names.ts';
+import { type Consent, consentOf, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import { hostOf } from '../../../core/routing/node-choice.ts';
+import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
+import { type Path, readyNodes, reportedPaths } from '../../../core/routing/paths.ts';
+import type { Turn } from '../../../core/routing/turn-labels.ts';
+import type { PendingTimes } from '../conditions/condition.ts';
+import type { KeptZone } from '../desired/kept-zones.ts';
+import type { State } from '../state.ts';
+import { Draft } from './draft.ts';
+
+export class Scene {
+  readonly state: State;
+  readonly config: BgpConfig;
+  readonly times: PendingTimes;
+  readonly consent: Consent;
+  /** The steps change these, and add to them. */
+  readonly drafts: Draft[];
+  /** The rollout leaves these objects alone. */
+  readonly kept: ReadonlyMap<string, KeptZone>;
+  readonly ready: ReadonlySet<string>;
+  readonly paths: readonly Path[];
+  readonly #pathsByNode: ReadonlyMap<string, readonly Path[]>;
+  readonly #reportsByNode: ReadonlyMap<string, readonly Session[]>;
+
+  constructor(
+    state: State,
+    config: BgpConfig,
+    times: PendingTimes,
+    kept: ReadonlyMap<string, KeptZone>,
+  ) {
+    this.kept = kept;
+    this.state = state;
+    this.config = config;
+    this.times = times;
+    this.consent = consentOf(config);
+    this.drafts = draftsOf(state).filter(({ name }) => !kept.has(name));
+    this.ready = readyNodes(state);
+    this.paths = reportedPaths(state);
+    this.#pathsByNode = Map.groupBy(this.paths, ({ node }) => node);
+    const reports = state.sessions.values().filter(({ vrf }) => vrf === '');
+    this.#reportsByNode = Map.groupBy(reports, ({ node }) => node);
+  }
+
+  /** This is false while a write is on its way, or the watcher is silent. */
+  get isObserved(): boolean {
+    return this.drafts.every((draft) => draft.isObserved);
+  }
+
+  /** A node that was deleted in its turn has the name of its host here. */
+  get nodesInTurn(): readonly string[] {
+    const hosts = new Set(this.drafts.flatMap(({ turns }) => [...turns.keys()]));
+    if (hosts.size === 0) return [];
+    const nodes = new Map(this.state.nodes.keys().map((node) => [this.hostOf(node), node]));
+    return [...hosts].map((host) => nodes.get(host) ?? host).toSorted();
+  }
+
+  hostOf(node: string): string {
+    return hostOf(this.state, node);
+  }
+
+  draftNamed(name: string): Draft | undefined {
+    return this.drafts.find((draft) => draft.name === name);
+  }
+
+  objectsOf(node: string): readonly Draft[] {
+    return this.drafts.filter(({ nodes }) => nodes.has(node));
+  }
+
+  /** Returns the objects that the node has left in its turn, and is not back in. */
+  objectsLeftBy(node: string): readonly Draft[] {
+    const host = this.hostOf(node);
+    return this.drafts.filter(({ turns, nodes }) => turns.has(host) && !nodes.has(node));
+  }
+
+  turnOf(node: string): Turn | undefined {
+    const host = this.hostOf(node);
+    return this.drafts.find(({ turns }) => turns.has(host))?.turns.get(host);
+  }
+
+  pathsOf(node: string): readonly Path[] {
+    return this.#pathsByNode.get(node) ?? [];
+  }
+
+  /** Returns the node's reports about the neighbors of the object, whatever they say. */
+  reportsOf(node: string, { peers }: Draft): readonly Session[] {
+    return (this.#reportsByNode.get(node) ?? []).filter(({ peer }) => peers.has(peer));
+  }
+
+  /** Whether the node may have a session that frr-k8s has not reported yet. */
+  isRecent(node: string): boolean {
+    const { state } = this;
+    if (!this.ready.has(node)) return false;
+    return !state.hasReached(state.reports.changedMs(node) + MAX_REPORT_DELAY_MS);
+  }
+
+  /** Returns what aws-sync last reported about the node's peers; undefined = they are in order. */
+  replacementOf(node: string): PeerReplacement | undefined {
+    if (this.config.aws === undefined) return undefined;
+    return this.state.neighbors?.replacements?.nodes.find((one) => one.node === node);
+  }
+}
+
+export const familiesOf = (drafts: readonly Draft[]): ReadonlySet<number> =>
+  new Set(drafts.flatMap(({ peers }) => [...peers].map(familyOf)));
+
+/** Returns our existing objects, and those that are decided but not created yet. */
+function draftsOf(state: State): readonly Draft[] {
+  const existing = ownFrrConfigurations(state).map((observed) => {
+    const decided = decidedOn(state, observed.object, observed.name);
+    const isAboutIt = decided?.desired === 'present' && [observed.uid, ''].includes(decided.uid);
+    return new Draft(state, observed.name, observed, isAboutIt ? forWholeZone(decided) : observed);
+  });
+  const missing = [...state.objectsDecided.values()]
+    .filter(({ object, desired }) => object === 'FRRConfiguration' && desired === 'present')
+    .filter(({ object, name }) => !isDrainedName(name) && !state.object(object, name))
+    .map((decided) => new Draft(state, decided.name, undefined, forWholeZone(decided)));
+  return [...existing, ...missing].toSorted(byName);
+}

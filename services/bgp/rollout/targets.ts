@@ -1,0 +1,99 @@
+/**
+ * The object that the nodes of each peer group should be in. That is the group's home object, or a
+ * temporary one while the home still gives some node conflicting settings.
+ */
+import type { Neighbor } from '../../../core/events/bgp.ts';
+import { hashOf } from '../../../core/names.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { nodesOf, withSessionsClosed } from '../../../core/routing/node-choice.ts';
+import { ownershipOf } from '../../../core/routing/ownership.ts';
+import { frrSpecOf } from '../desired/frr-spec.ts';
+import { type Group, isTakenOver, TEMPORARY_PREFIX, withoutDuplicates } from '../desired/zones.ts';
+import { hasClosed } from './closure.ts';
+import { Draft } from './draft.ts';
+import type { Scene } from './scene.ts';
+
+export interface Target {
+  readonly group: Group;
+  /** This is the name of its object at rest. */
+  readonly home: string;
+  /** The home has this spec in the end. */
+  readonly spec: string;
+  readonly nodes: ReadonlySet<string>;
+  /** This is undefined while both objects are in use with other settings, or are not ours. */
+  readonly destination: Draft | undefined;
+}
+
+/** Gives the destination its new settings. It keeps its old neighbors until `moves.ts` ends them. */
+export function targetOf(scene: Scene, group: Group, home: string): Target {
+  const { state, config } = scene;
+  const found = scene.draftNamed(home);
+  const takenOver = found !== undefined && isTakenOver(group, found) ? found.spec : '';
+  const specWith = (more: readonly Neighbor[], of: Group = group): string => {
+    const neighbors = withoutDuplicates([...group.neighbors, ...more]);
+    return frrSpecOf(config, { ...of, neighbors }, takenOver);
+  };
+  const settings = specWith([], { ...group, matchLabels: {}, hosts: [] });
+  const temporary = `${TEMPORARY_PREFIX}${hashOf(settings).toString(16)}.${home}`;
+  const destination = isForeign(scene, home)
+    ? undefined
+    : (claim(scene, home, specWith) ?? claim(scene, temporary, specWith));
+  return { group, home, spec: specWith([]), nodes: new Set(nodesOf(state, group)), destination };
+}
+
+export const isForeign = ({ state }: Scene, name: string): boolean =>
+  ownershipOf(state, 'FRRConfiguration', name).foreign !== undefined;
+
+/** An object never gets conflicting settings while it has a node or a copy (rule B6). */
+function claim(
+  scene: Scene,
+  name: string,
+  specWith: (more: readonly Neighbor[]) => string,
+): Draft | undefined {
+  if (isForeign(scene, name)) return undefined;
+  const spec = specWith([]);
+  const draft = scene.draftNamed(name) ?? create(scene, name, spec);
+  const widened = { spec: specWith(neighborsOf(draft)) };
+  if (!draft.conflictsWith(widened)) draft.spec = widened.spec;
+  else if (isVacant(scene, draft)) draft.spec = spec;
+  else return undefined;
+  return draft;
+}
+
+function create({ state, drafts }: Scene, name: string, spec: string): Draft {
+  const draft = new Draft(state, name, undefined, { labels: {}, spec: withSessionsClosed(spec) });
+  drafts.push(draft);
+  return draft;
+}
+
+const neighborsOf = ({ spec }: Draft): readonly Neighbor[] =>
+  parseFrrSpec(spec).neighbors.map(({ address, asn, isMultiHop }) => ({
+    address,
+    remoteASN: asn,
+    ...(isMultiHop && { ebgpMultiHop: isMultiHop }),
+  }));
+
+function isVacant(scene: Scene, draft: Draft): boolean {
+  if (draft.servedNodes.size > 0) return false;
+  const inTurn = scene.nodesInTurn;
+  // An object that could not be created has given no node its settings.
+  if (draft.observed === undefined && inTurn.length === 0) return true;
+  const leaving = inTurn.filter((node) => scene.objectsLeftBy(node).includes(draft));
+  return draft.nodes.size === 0 && leaving.every((node) => hasClosed(scene, node, draft));
+}
+
+export const targetsOf = (targets: readonly Target[], node: string): readonly Target[] =>
+  targets.filter(({ nodes }) => nodes.has(node));
+
+/** Returns the objects that the node must leave before it can get the settings of its groups. */
+export function outdatedObjects(
+  scene: Scene,
+  targets: readonly Target[],
+  node: string,
+): readonly Draft[] {
+  const own = targetsOf(targets, node).filter(({ home }) => !isForeign(scene, home));
+  return scene
+    .objectsOf(node)
+    .filter((draft) => !own.some(({ destination }) => destination === draft))
+    .filter((draft) => own.some((target) => draft.conflictsWith(target.destination ?? target)));
+}
