@@ -1,10 +1,5 @@
 /** The egress IPs that a change or a drain would leave without their BGP route. */
-import { nodesOf } from '../../core/routing/node-choice.ts';
 import { list } from '../../core/sentences.ts';
-import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
-import { areIncompatible, frrSpecOf } from '../../services/bgp/desired/frr-spec.ts';
-import { groupsOf } from '../../services/bgp/desired/zones.ts';
-import type { State } from '../../services/bgp/state.ts';
 import { type EgressRoute, egressRoutesOf, noRouterText, ROUTER_REMEDY } from '../egress-routes.ts';
 import { NOT_ADVERTISED } from '../problems/egress-routes.ts';
 import type { Problem } from '../problems/problem.ts';
@@ -15,7 +10,6 @@ import { egressAdvertisementsOf, neighborsFor } from '../why/egress-advertisemen
 export function lostRoutes(
   before: readonly EgressRoute[],
   after: readonly EgressRoute[],
-  restarting: ReadonlySet<string>,
 ): readonly Problem[] {
   const earlier = new Map(before.map((route) => [route.address, route]));
   return after.flatMap((route): readonly Problem[] => {
@@ -23,8 +17,6 @@ export function lostRoutes(
     const old = earlier.get(address);
     const hadRouter = old !== undefined && old.neighbors.length > 0;
     if (neighbors.length > 0 || (!hadRouter && old?.node === node)) return [];
-    // A router has no neighbors while its sessions are closed for a new hold time.
-    if (old?.node === node && restarting.has(node)) return [];
     return [
       {
         kind: { ...NOT_ADVERTISED, severity: hadRouter ? 'problem' : 'warning' },
@@ -37,16 +29,7 @@ export function lostRoutes(
   });
 }
 
-export function restartingRouters(before: State, after: State): ReadonlySet<string> {
-  const oldSpecs = specsByNode(before);
-  const restarting = new Set<string>();
-  for (const [node, specs] of specsByNode(after))
-    if (oldSpecs.get(node)?.some((old) => specs.some((spec) => areIncompatible(old, spec))))
-      restarting.add(node);
-  return restarting;
-}
-
-/** No other zone can stand in for a host route while the sessions of its node restart. */
+/** No other router can stand in for a host route while the sessions of its node restart. */
 export function interruptedRoutes(
   routes: readonly EgressRoute[],
   restarting: ReadonlySet<string>,
@@ -59,20 +42,9 @@ export function interruptedRoutes(
       address,
       cause:
         `${address} of ${egressIP} would have no BGP route ` +
-        `while the sessions of ${node} restart`,
+        `while the sessions of ${node} restart, for up to three minutes`,
       remedy: 'apply it at a time when traffic may be interrupted',
     }));
-}
-
-function specsByNode(state: State): ReadonlyMap<string, readonly string[]> {
-  const { config } = state;
-  const specs = new Map<string, readonly string[]>();
-  if (config === undefined || configSpecProblem(config) !== undefined) return specs;
-  for (const group of groupsOf(state, config) ?? []) {
-    const spec = frrSpecOf(config, group, '');
-    for (const node of nodesOf(state, group)) specs.set(node, [...(specs.get(node) ?? []), spec]);
-  }
-  return specs;
 }
 
 /** The objects do not tell which node will be chosen, so each candidate counts. */

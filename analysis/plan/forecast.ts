@@ -6,6 +6,7 @@ import { finish, settle } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { State as BgpState } from '../../services/bgp/state.ts';
 import { egressRoutesOf } from '../egress-routes.ts';
+import type { SettledBgp } from './rollout.ts';
 import { leftWithoutAddress } from '../last-address.ts';
 import { type Problem, problemsOf } from '../problems.ts';
 import { NO_NODE } from '../problems/addresses.ts';
@@ -15,7 +16,7 @@ import { Snapshot, supposed } from '../snapshot.ts';
 import { type Plan, planSteps, publish } from './addresses.ts';
 import { type BgpPlan, bgpPlanBetween, settledBgp } from './bgp.ts';
 import { type ClaimChange, claimPlanOf } from './claims.ts';
-import { interruptedRoutes, lostRoutes, restartingRouters } from './egress-routes.ts';
+import { interruptedRoutes, lostRoutes } from './egress-routes.ts';
 import { lossesOf } from './losses.ts';
 import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
 import { ignoredSelectors } from './node-selectors.ts';
@@ -41,7 +42,7 @@ export function forecastOf(
   isStrict: boolean = false,
 ): Forecast {
   const { facts, claims, losses: ended } = claimPlanOf(snapshot, given, nowMs);
-  const routed = (changes: readonly Fact[]): BgpState | undefined =>
+  const routed = (changes: readonly Fact[]): SettledBgp | undefined =>
     withBgp ? settledBgp(snapshot, changes, nowMs) : undefined;
   const [bgpBefore, bgpAfter] = [routed([]), routed(facts)];
   const state = snapshot.assignerFrom(snapshot);
@@ -72,10 +73,10 @@ export function forecastOf(
     .filter(isNew)
     .map((one) => judged(one, isStrict || hadTraffic(snapshot, lost, one)));
   const restarting =
-    routes.length > 0 ? restartingRouters(present.bgp, future.bgp) : new Set<string>();
+    bgp?.reset === undefined ? new Set<string>() : new Set(bgpAfter?.rollout?.outdated.keys());
   const losses = [
     ...lossesOf(snapshot, facts, { plan, bgp, tenants }),
-    ...lostRoutes(routes, egressRoutesOf(future), restarting),
+    ...lostRoutes(routes, egressRoutesOf(future)),
     ...interruptedRoutes(routes, restarting),
     ...ignoredSelectors(snapshot, given, plan),
   ];

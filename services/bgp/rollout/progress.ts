@@ -113,7 +113,7 @@ function progressOf(
   if (turn.families.length === 0) return undefined;
   const progress = verification(scene, node, turn, objects);
   // A node that has returned, or that a second edit has outdated, says nothing about the edit.
-  if (outdated.length > 0) return progress?.state === 'Stopped' ? undefined : progress;
+  if (outdated.length > 0) return progress && { state: 'Queued' };
   if (progress !== undefined || !isOnTrial || scene.state.isServed('bgpsessionstates'))
     return progress;
   return {

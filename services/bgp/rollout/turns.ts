@@ -4,6 +4,7 @@ import { beginClosure } from './closure.ts';
 import { type Cover, coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { obstacleOf, replacesPeers } from './obstacles.ts';
+import { changesPassword } from './passwords.ts';
 import { isProven, type Progress, uncoveredWait } from './progress.ts';
 import type { Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
@@ -65,14 +66,16 @@ export class Turns {
     const obstacle = obstacleOf(scene, router);
     if (obstacle !== undefined) return obstacle;
     const others = scene.nodesInTurn.filter((other) => other !== node);
-    const hasNoSession = scene.pathsOf(node).length === 0 && !scene.isRecent(node);
-    if (hasNoSession && scene.ready.has(node)) {
-      // Its sessions may return, and be the only ones if the edit is wrong.
+    const isInTurn = scene.turnOf(node) !== undefined;
+    const isUnreported = scene.pathsOf(node).length === 0;
+    const hasNoSession = isUnreported && !scene.isRecent(node);
+    if (isUnreported && scene.ready.has(node)) {
+      // Its sessions may return, and be the only ones if an edit that is on trial is wrong.
       const isInDoubt = others.some((other) => scene.turnOf(other)?.families.length !== 0);
-      return cover === 'confirmed' || !isInDoubt ? undefined : { state: 'Queued' };
+      if (cover === 'confirmed' || (hasNoSession && !isInDoubt)) return undefined;
+      if (hasNoSession && !isInTurn) return { state: 'Queued' };
     }
-    if (scene.turnOf(node) === undefined && !this.#hasRoom(router, others))
-      return { state: 'Queued' };
+    if (!isInTurn && !this.#hasRoom(router, others)) return { state: 'Queued' };
     if (cover === 'confirmed' || this.#isAlone || hasNoSession) return undefined;
     if (cover !== 'none')
       return { state: 'Queued', because: 'until the path of another router is confirmed' };
@@ -86,6 +89,7 @@ export class Turns {
     if (!scene.ready.has(router.node)) return states.every((state) => state === 'Held');
     if (inTurn.length === 0) return true;
     if (this.#proven.size === 0 || replacesPeers(scene, router)) return false;
+    if (changesPassword(scene, router.objects)) return false;
     const hasRoomIn = (target: Target): boolean => {
       const { length } = inTurn.filter((node) => target.nodes.has(node));
       return length === 0 || (this.#proven.has(target) && length + 1 <= target.nodes.size / 2);

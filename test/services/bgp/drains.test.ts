@@ -96,7 +96,7 @@ describe('a drained router', () => {
     const cluster = await routed('ab');
     await edit(cluster, { localASN: 65_002 });
     await drain(cluster, 'b').rest();
-    await cluster.pass(2 * MINUTE);
+    await cluster.pass(MINUTE - 1_000);
     assert.equal(nextHops(cluster), 'ab');
   });
 

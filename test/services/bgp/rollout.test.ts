@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { bgpPlanOf } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
-import { ADVERTISED, ROLLOUT } from '../../../core/annotations.ts';
+import { ADVERTISED } from '../../../core/annotations.ts';
+import { isClosed } from '../../../core/routing/node-choice.ts';
+import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { advertisementsSpec, putNetwork, reference } from '../bgp-objects/networks.ts';
 import type { BgpBench } from './bench.ts';
@@ -22,7 +24,7 @@ import {
 
 const FIRST = 'cudn-bgp-us-east-1a';
 
-/** The first zone has a wrong ASN and no session, but frr-k8s still reports the old ones. */
+/** The first router has left for a wrong ASN, but frr-k8s still reports the old ones. */
 async function mistyped(letters: string) {
   const cluster = await routed(letters);
   cluster.reportsDelayed = true;
@@ -57,9 +59,11 @@ describe('a rollout', () => {
   it('does not take the report of an old session for a new one', async () => {
     const cluster = await mistyped('ab');
     await cluster.pass(179_000);
+    assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['', 'b']);
+    assert.match(cluster.message(APPLIED), /worker-a is Changing.*worker-b is Queued/);
+    await cluster.pass(60 * MINUTE);
     assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'b']);
-    assert.equal(cluster.configState().phase, 'Configuring');
-    assert.match(cluster.message(APPLIED), /us-east-1a is Verifying.*us-east-1b is Queued/);
+    assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
   });
 
   it('stops at a zone that gets no session, also without its own earlier decisions', async () => {
@@ -68,7 +72,7 @@ describe('a rollout', () => {
     await cluster.restart(cluster.log.filter(({ stream }) => stream === 'watcher')).rest();
     await cluster.pass(60 * MINUTE);
     assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'bc']);
-    assert.match(cluster.message(APPLIED), /is stopped: zone us-east-1a .*to undo.*to go on/);
+    assert.match(cluster.message(APPLIED), /is stopped: worker-a .*to undo.*to go on/);
   });
 
   it('writes an undo at once, and leaves no label behind', async () => {
@@ -77,7 +81,7 @@ describe('a rollout', () => {
     assert.equal(zonesWith(cluster, '65001'), 'ab');
     await cluster.pass(4 * MINUTE);
     assert.equal(cluster.condition(APPLIED), 'True Applied');
-    assert.equal(cluster.object('FRRConfiguration', FIRST)?.labels[ROLLOUT], undefined);
+    assert.deepEqual(hostsInTurn(cluster.state), new Set());
   });
 
   it('goes on by itself when the stopped zone gets a session', async () => {
@@ -108,7 +112,7 @@ describe('a rollout', () => {
     cluster.publisherStopped = true;
     await cluster.pass(60 * MINUTE);
     const second = cluster.desired.get('FRRConfiguration/cudn-bgp-us-east-1b');
-    assert.equal(second?.labels[ADVERTISED], 'true');
+    assert.equal(isClosed(second?.spec ?? assert.fail()), false);
   });
 
   it('does not rely on the session of a node that is down', async () => {
@@ -148,39 +152,80 @@ describe('a rollout', () => {
     cluster.silentPeers.add('fd00:a::2').add('fd00:b::2');
     await edit(cluster, { zones: zonesOf(2) });
     await cluster.pass(10 * MINUTE);
-    assert.equal(zonesWith(cluster, '::1'), 'b');
-    assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
+    assert.equal(zonesWith(cluster, '::1'), 'ab');
+    assert.equal(cluster.condition(APPLIED), 'False RolloutHeld');
   });
 
-  it('does not begin beside a RouteAdvertisements that selects everything', async () => {
+  it('finishes beside a RouteAdvertisements that selects everything', async () => {
     const cluster = await routed('ab');
     await advertiseToo(cluster, {});
+    assert.equal(planOf(cluster, { connectTime: '5s' })?.isCutOff, false);
+    await edit(cluster, { connectTime: '5s' });
+    await cluster.pass(10 * MINUTE);
+    assert.deepEqual([zonesWith(cluster, '"5s"'), cluster.denied], ['ab', []]);
+  });
+
+  it('does not begin while a RouteAdvertisements would miss the temporary object', async () => {
+    const cluster = await routed('a');
+    const home = cluster.addNode('worker-b', 'a').object('FRRConfiguration', FIRST);
+    cluster.put('FRRConfiguration', FIRST, { ...home, labels: { ...home?.labels, team: 'x' } });
+    await advertiseToo(cluster, { matchLabels: { team: 'x' } });
     const remedy = /RouteAdvertisements theirs .*sluice.dev\/advertised: "true"/;
-    const plan = planOf(cluster, { connectTime: '5s' });
-    assert.equal(plan?.isCutOff, true);
-    assert.match(plan.because, remedy);
+    assert.match(planOf(cluster, { connectTime: '5s' })?.because ?? '', remedy);
     await edit(cluster, { connectTime: '5s' });
     assert.deepEqual(
       [cluster.condition(APPLIED), nextHops(cluster)],
       ['False RolloutBlocked', 'ab'],
     );
-    assert.match(cluster.message(APPLIED), remedy);
     await advertiseToo(cluster, { matchLabels: { [ADVERTISED]: 'true' } });
     await cluster.pass(10 * MINUTE);
-    assert.deepEqual([zonesWith(cluster, '"5s"'), cluster.denied], ['ab', []]);
+    assert.deepEqual([zonesWith(cluster, '"5s"'), cluster.denied], ['a', []]);
   });
 
-  it('puts the label back when the copies stay, and tries again later', async () => {
+  it('does not begin while the object of another team has the old settings', async () => {
     const cluster = await routed('ab');
-    const label = () => cluster.object('FRRConfiguration', FIRST)?.labels[ADVERTISED];
+    const spec = JSON.stringify({ bgp: { routers: [{ asn: 65_001 }] } });
+    cluster.put('FRRConfiguration', 'metallb', { spec });
+    await edit(cluster, { localASN: 65_002 });
+    assert.deepEqual(
+      [cluster.condition(APPLIED), nextHops(cluster)],
+      ['False RolloutBlocked', 'ab'],
+    );
+    assert.match(cluster.message(APPLIED), /FRRConfiguration metallb/);
+  });
+
+  it('is blocked while the copies stay, and then goes on', async () => {
+    const cluster = await routed('ab');
     cluster.ovnStopped = true;
     await edit(cluster, { connectTime: '5s' });
-    assert.equal(label(), undefined);
-    await cluster.pass(30_000);
-    assert.deepEqual([label(), cluster.condition(APPLIED)], ['true', 'False RolloutBlocked']);
+    await cluster.pass(5 * MINUTE);
+    assert.deepEqual(
+      [cluster.condition(APPLIED), nextHops(cluster)],
+      ['False RolloutBlocked', 'ab'],
+    );
     cluster.ovnStopped = false;
+    await cluster.rest();
     await cluster.pass(10 * MINUTE);
     assert.equal(zonesWith(cluster, '"5s"'), 'ab');
+  });
+
+  it('stays stopped when the node that got no session is deleted', async () => {
+    const cluster = await stopped('abc');
+    await cluster.removeNode('worker-a').rest();
+    await cluster.pass(60 * MINUTE);
+    assert.deepEqual([zonesWith(cluster, '65001'), nextHops(cluster)], ['bc', 'bc']);
+    assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
+  });
+
+  it('gives a router that was deleted meanwhile ten minutes to be replaced', async () => {
+    const cluster = await routed('ab');
+    changeNode(cluster, 'worker-b', { ready: false });
+    await edit(cluster, { localASN: 65_010 });
+    await cluster.removeNode('worker-b').rest();
+    await cluster.pass(9 * MINUTE);
+    assert.equal(zonesWith(cluster, '65001'), 'a');
+    await cluster.pass(2 * MINUTE);
+    assert.equal(zonesWith(cluster, '65001'), '');
   });
 });
 

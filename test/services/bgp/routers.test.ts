@@ -104,7 +104,7 @@ describe('a zone', () => {
 
   it('loses its sessions at once when it is removed from the spec', async () => {
     const cluster = await running();
-    await cluster.pass(15_000);
+    await cluster.pass(60_000);
     await cluster.config(givenConfig({ zones: zones3.slice(0, 2), generation: 2 })).rest();
     assert.equal(status(cluster), '4 sessions, Ready: True Established');
   });

@@ -1,6 +1,7 @@
 /** Zones that are added, removed, reordered, renamed, and objects of the original operator. */
 import assert from 'node:assert/strict';
 import { ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
+import { isClosed, withSessionsClosed } from '../../../core/routing/node-choice.ts';
 import type { Zone } from '../../../core/events/bgp.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, neighbor, zone, zones3 } from './givens.ts';
@@ -35,7 +36,7 @@ async function running(
   await cluster.routing(givenRouting()).rest();
   assert.equal(cluster.configState().phase, 'Ready');
   assert.deepEqual(advertised(cluster), ['cluster-udn-prod']);
-  await cluster.pass(15_000);
+  await cluster.pass(60_000);
   return cluster;
 }
 
@@ -48,21 +49,20 @@ describe('zones', () => {
     assert.deepEqual(wants, ['present', 'present']);
     await cluster.rest();
     assert.equal(cluster.names('FRRConfiguration').length, 2, 'the new routes need their time');
-    await cluster.pass(15_000);
+    await cluster.pass(60_000);
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1b']);
   });
 
-  it('lose their label before an edit, even if no copy of them was reported yet', async () => {
+  it('lose their node before an edit, even if no copy of them was reported yet', async () => {
     const cluster = BgpBench.withNodes('a');
     cluster.ovnStopped = true;
     cluster.config(givenConfig({ zones: zones3.slice(0, 1) }));
     cluster.namespace('app1', 'prod');
     await cluster.routing(givenRouting()).rest();
-    const before = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec;
+    const before = cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec ?? '';
     edit(cluster, zones3.slice(0, 1), { localASN: 65_099 });
     cluster.decide();
-    const { removedLabels, spec } = decisions(cluster, 'a') as Present;
-    assert.deepEqual({ removedLabels, spec }, { removedLabels: [ADVERTISED], spec: before });
+    assert.equal((decisions(cluster, 'a') as Present).spec, withSessionsClosed(before));
     await cluster.rest();
     assert.match(cluster.object('FRRConfiguration', 'cudn-bgp-us-east-1a')?.spec ?? '', /65099/);
   });
@@ -90,14 +90,14 @@ describe('zones', () => {
 });
 
 describe('a changed session parameter', () => {
-  it('is applied zone by zone, and the webhook denies nothing (rule B6)', async () => {
+  it('is applied router by router, and the webhook denies nothing (rule B6)', async () => {
     const cluster = await running();
     const seen: number[] = [];
     edit(cluster, zones3, { localASN: 65002 });
     for (let round = 0; round < 80; round++) {
       cluster.decide();
       await cluster.react();
-      seen.push(unlabelled(cluster).length);
+      seen.push(closed(cluster).length);
       cluster.nowMs += 10_000;
     }
     assert.ok(Math.max(...seen) === 1, `one at a time: ${seen.join(' ')}`);
@@ -107,25 +107,25 @@ describe('a changed session parameter', () => {
         (cluster.spec('FRRConfiguration', name) as FrrSpec).bgp?.routers?.[0]?.asn,
         65002,
       );
-    assert.deepEqual(unlabelled(cluster), []);
+    assert.deepEqual(closed(cluster), []);
     assert.equal(cluster.configState().phase, 'Ready');
   });
 
-  const unlabelled = (cluster: BgpBench): string[] =>
+  const closed = (cluster: BgpBench): string[] =>
     cluster
       .names('FRRConfiguration')
-      .filter((name) => cluster.object('FRRConfiguration', name)?.labels[ADVERTISED] !== 'true');
+      .filter((name) => isClosed(cluster.object('FRRConfiguration', name)?.spec ?? ''));
 
   it('is taken back when the other zone goes down before the first step is observed', async () => {
     const cluster = await running('ab');
-    const removed = (): unknown => (decisions(cluster, 'a') as Present).removedLabels;
+    const hasLeft = () => isClosed((decisions(cluster, 'a') as Present).spec);
     cluster.publisherStopped = true;
     edit(cluster, zones3.slice(0, 2), { localASN: 65002 });
     await cluster.rest();
-    assert.deepEqual(removed(), [ADVERTISED]);
+    assert.equal(hasLeft(), true);
     for (const { address } of zones3[1]!.neighbors) cluster.silentPeers.add(address);
     await cluster.rest();
-    assert.deepEqual(removed(), []);
+    assert.equal(hasLeft(), false);
   });
 
   it('is applied completely despite restarts', async () => {
@@ -139,7 +139,7 @@ describe('a changed session parameter', () => {
     }
     assert.deepEqual(cluster.denied, []);
     assert.equal(cluster.configState().phase, 'Ready');
-    assert.deepEqual(unlabelled(cluster), []);
+    assert.deepEqual(closed(cluster), []);
   });
 
   it('that adds a neighbor is applied at once and withdraws nothing', async () => {
@@ -161,6 +161,7 @@ describe('a changed session parameter', () => {
       localASN: 65009,
     });
     await cluster.rest();
+    await cluster.pass(60_000);
     assert.deepEqual(cluster.denied, []);
     assert.deepEqual(cluster.names('FRRConfiguration'), ['cudn-bgp-us-east-1a']);
     assert.notEqual(old, 'cudn-bgp-us-east-1a');

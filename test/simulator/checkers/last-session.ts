@@ -1,7 +1,7 @@
 /** At any time in a cloud: Sluice's changes take the last session only if `plan` exited with 2. */
 import { bgpPlanOf } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
-import { FRR_PODS, NODES } from '../../../core/kinds.ts';
+import { FRR_CONFIGURATIONS, FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { keyOf, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
@@ -111,17 +111,26 @@ const isRouter = (node: KubeObject | undefined): boolean =>
 export const isReady = (node: KubeObject): boolean =>
   statusOf(node).conditions?.some(({ status }: { status: string }) => status === 'True') === true;
 
-/** The router with the new settings is deleted or NotReady, and the config reports the stop. */
+/** A router was deleted or went down in its turn, and no other one has a session that proves it. */
 function isStoppedAtLostRouter(state: Simulation): boolean {
-  const status = JSON.stringify(statusOf(configOf(state)));
-  const node = /(\S+) has a session with the new settings; the rollout is stopped/.exec(
-    status,
-  )?.[1];
-  const ready = state.server.list(NODES).filter(isReady);
-  return node !== undefined && ready.every(({ metadata }) => metadata.name !== node);
+  const { server, external } = state;
+  const labels = server
+    .list(FRR_CONFIGURATIONS)
+    .flatMap((one) => Object.keys(metaOf(one).labels ?? {}));
+  const inTurn = labels.flatMap((key) => /^turn\.sluice\.dev\/(.+)/.exec(key)?.[1] ?? []);
+  const working = routersOf(state)
+    .filter(isReady)
+    .map(({ metadata }) => metadata.name)
+    .filter((node) => answers(state, node));
+  const { localASN, livenessDetection } = specOf(configOf(state)).bgp;
+  const proves = ({ node, localAsn, bfd }: Session): boolean =>
+    working.includes(node) &&
+    localAsn === localASN &&
+    (external?.other !== undefined || bfd === (livenessDetection === 'bfd'));
+  return inTurn.some((node) => !working.includes(node)) && !external?.frr.established.some(proves);
 }
 
-/** The routers that keep old peers: the last one in service, or all after a stop (ADR 75). */
+/** The routers that keep old peers: the last one in service, or all after a stop (ADR 28). */
 export function heldRouters(state: Simulation): readonly string[] {
   const routers = routersOf(state);
   if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);

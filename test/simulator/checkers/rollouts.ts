@@ -26,6 +26,9 @@ interface Transient {
 const hasSession = (state: Simulation, node: string): boolean =>
   establishedIn(state).some((session) => session.node === node && !session.peer.includes(':'));
 
+/** These have had a neighbor. A new pool gets none while the config is invalid. */
+const opened = new WeakSet<object>();
+
 const transients: readonly Transient[] = [
   {
     name: 'anytime-undo-restores',
@@ -47,7 +50,12 @@ const transients: readonly Transient[] = [
     ended: 'a router was opened anew',
     // frr-k8s reports the closed sessions with its next poll.
     limitMs: 165_000,
-    isSo: (state, node) => state.external?.frr.speakers.get(node)?.running.length === 0,
+    isSo: (state, node) => {
+      const speaker = state.external?.frr.speakers.get(node);
+      if (speaker === undefined) return false;
+      if (speaker.running.length > 0) opened.add(speaker);
+      return speaker.running.length === 0 && opened.has(speaker);
+    },
   },
   {
     name: 'anytime-withdrawal-ends',
