@@ -283,10 +283,10 @@ export const advice: Readonly<Record<string, string>> = {
     'At least one router node needs a ready one.',
   WaitingForNeighbors: 'See the condition AWSEndpointsDiscovered.',
   ReplacingSessions:
-    'Wait: each peer group follows when the one before has its sessions back. ' +
+    'Wait: each router follows when the one before has its sessions back. ' +
     'To undo the edit, apply the previous config.',
   RolloutStopped: 'Undo the edit, or make the neighbors accept the new settings.',
-  RolloutHeld: 'Repair or undrain a router of another peer group, or undo the edit.',
+  RolloutHeld: 'Repair or undrain another router, or undo the edit.',
   RolloutBlocked: 'Correct what the message names, or undo the edit.',
   ApplyFailed: 'Correct what the message names. Sluice retries by itself.',
   NoRouterNodes: routerAdvice,

@@ -5,6 +5,7 @@
 import { canonicalAddress } from '../../../core/address.ts';
 import type { Labels } from '../../../core/annotations.ts';
 import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { consentOf } from '../../../core/rollout.ts';
 import { parseFrrSpec, withNodeSelector } from '../../../core/routing/frr-spec.ts';
 import {
   choiceByName,
@@ -31,6 +32,8 @@ export interface KeptZone {
   readonly observed: ManagedObject;
   readonly nodes: readonly string[];
   readonly spec: string;
+  /** An edit of the config has left no router at all, so only a consent ends these sessions. */
+  readonly isHeld: boolean;
 }
 
 /** FRRConfigurations of zones without a router node, by name. */
@@ -39,6 +42,9 @@ export function keptOf(state: State, groups: readonly Group[]): ReadonlyMap<stri
   const empty = groups.filter((group) => nodesOf(state, group).length === 0);
   if (empty.length === 0) return kept;
   const routers = new Set(groups.flatMap((group) => nodesOf(state, group)));
+  const { config } = state;
+  const needsConsent =
+    routers.size === 0 && config !== undefined && consentOf(config) !== 'last-path';
   for (const observed of ownFrrConfigurations(state)) {
     const peers = new Set(parseFrrSpec(observed.spec).neighbors.map(({ peer }) => peer));
     const group = empty.find(({ neighbors }) =>
@@ -50,10 +56,16 @@ export function keptOf(state: State, groups: readonly Group[]): ReadonlyMap<stri
     const nodes = selected.length > 0 ? selected : justLost(state, selector);
     const own = nodes.filter((name) => !routers.has(name));
     const spec = selected.length > 0 ? observed.spec : pinned(state, observed.spec, own);
-    if (own.length > 0) kept.set(observed.name, { group, observed: observed, nodes: own, spec });
+    const isHeld = needsConsent && selected.length > 0 && isEdited(selector, group);
+    if (own.length > 0) kept.set(observed.name, { group, observed, nodes: own, spec, isHeld });
   }
   return kept;
 }
+
+/** After nodes have lost a label, the object names them, beside the other labels of its group. */
+const isEdited = ({ hosts, matchLabels }: NodeChoice, group: Group): boolean =>
+  hosts.length === 0 ||
+  Object.entries(matchLabels).some(([key, value]) => group.matchLabels[key] !== value);
 
 /** Those that have not been kept for too long; `untilMs` is when the first one ends. */
 export function stillKept(
@@ -64,9 +76,9 @@ export function stillKept(
   let untilMs = Number.POSITIVE_INFINITY;
   for (const [name, one] of all) {
     const on = `routers/${name}`;
-    if (pendingTimes.isOver(on, KEEP_MS)) continue;
+    if (pendingTimes.isOver(on, KEEP_MS) && !one.isHeld) continue;
     kept.set(name, one);
-    untilMs = Math.min(untilMs, pendingTimes.sinceMs(on) + KEEP_MS);
+    if (!one.isHeld) untilMs = Math.min(untilMs, pendingTimes.sinceMs(on) + KEEP_MS);
   }
   return { kept, untilMs };
 }

@@ -24,7 +24,7 @@ export class Draft {
   readonly observed: ManagedObject | undefined;
   readonly observedNodes: ReadonlySet<string>;
   readonly observedTurns: ReadonlyMap<string, Turn>;
-  /** These nodes still get its sessions, if only through a copy or the object of drained routers. */
+  /** These nodes still get its sessions, if only through a copy or as drained routers. */
   readonly servedNodes: ReadonlySet<string>;
   /** Nodes and turns begin as they were last decided, because that write may have happened. */
   readonly nodes: Set<string>;

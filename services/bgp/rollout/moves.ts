@@ -9,13 +9,23 @@ import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts'
 import { isConfirmed, workingPaths } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { familiesOf, type Scene } from './scene.ts';
-import { type Target, targetsOf } from './targets.ts';
+import { outdatedObjects, type Target, targetsOf } from './targets.ts';
 
 const peersOf = ({ spec }: Target): ReadonlySet<string> =>
   new Set(parseFrrSpec(spec).neighbors.map(({ peer }) => peer));
 
 const familiesIn = (targets: readonly Target[]): ReadonlySet<number> =>
   new Set(targets.flatMap((target) => [...peersOf(target)].map(familyOf)));
+
+/** Says why the sessions with these neighbors must stay, however well the new ones work. */
+export function whyMoveIsHeld(
+  { state, config, consent }: Scene,
+  peers: ReadonlySet<string>,
+): string | undefined {
+  const move = state.neighbors?.move;
+  if (config.aws === undefined || consent !== 'none' || !move?.heldBecause) return undefined;
+  return move.oldNeighbors.some((address) => peers.has(address)) ? move.heldBecause : undefined;
+}
 
 export class Moves {
   readonly #scene: Scene;
@@ -37,6 +47,7 @@ export class Moves {
   finish(draft: Draft): boolean {
     const target = this.#targets.find(({ destination }) => destination === draft);
     const surplus = [...draft.nodes.difference(target?.nodes ?? new Set())];
+    for (const node of surplus) if (this.#isFailedDetour(draft, node)) draft.nodes.delete(node);
     // A node that cannot join its destination waits for its turn.
     const leaving = surplus.filter((node) =>
       targetsOf(this.#targets, node).every(({ destination }) => destination?.nodes.has(node)),
@@ -50,6 +61,14 @@ export class Moves {
     return keepsNodes;
   }
 
+  /** The node has joined the object in its turn, has got no session, and is wanted elsewhere. */
+  #isFailedDetour(draft: Draft, node: string): boolean {
+    const scene = this.#scene;
+    if (scene.objectsLeftBy(node).length === 0 || scene.pathsOf(node).length > 0) return false;
+    const needsTurn = outdatedObjects(scene, this.#targets, node).includes(draft);
+    return !needsTurn && this.#mayEnd(draft, node, draft.peers);
+  }
+
   #mayLeave(draft: Draft, node: string): boolean {
     const { state, config } = this.#scene;
     const own = targetsOf(this.#targets, node);
@@ -58,8 +77,9 @@ export class Moves {
       (one) => one.home === draft.name || one.destination === draft,
     );
     if (target === undefined || own.length > 0) return this.#mayEnd(draft, node, draft.peers);
-    // `kept-zones.ts` has delayed the end of a group without nodes.
-    if (target.nodes.size === 0) return true;
+    // `kept-zones.ts` has delayed the end of the last routers, unless the neighbors change too.
+    const hasNoRouter = this.#targets.every(({ nodes }) => nodes.size === 0);
+    if (hasNoRouter && draft.peers.isSubsetOf(peersOf(target))) return true;
     // aws-sync has its reason if it leaves a selected node out, such as a deleted Machine.
     const selected = nodesOf(state, { matchLabels: config.routerNodeSelector, hosts: [] });
     if (config.aws !== undefined && selected.includes(node)) return true;
@@ -75,6 +95,7 @@ export class Moves {
   ): boolean {
     const scene = this.#scene;
     if (scene.consent === 'last-path' || !draft.observedNodes.has(node)) return true;
+    if (whyMoveIsHeld(scene, peers) !== undefined) return false;
     const own = targetsOf(this.#targets, node);
     const ending = scene
       .pathsOf(node)
@@ -87,7 +108,7 @@ export class Moves {
     const wantedFamilies = familiesIn(this.#targets);
     const awaited = mayBeUnreported ? familiesOf([draft]).intersection(wantedFamilies) : [];
     if (![...awaited].every((one) => confirmed.some(({ family }) => family === one))) return false;
-    if (lost.length > 0 && successors && !confirmed.some((path) => successors.has(path.node)))
+    if (lost.length > 0 && successors?.size && !confirmed.some((path) => successors.has(path.node)))
       return false;
     // No other router could advertise the Layer3 subnet of one that stays.
     const ownFamilies = familiesIn(scene.ready.has(node) ? own : []);

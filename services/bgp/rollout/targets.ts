@@ -24,7 +24,7 @@ export interface Target {
   readonly destination: Draft | undefined;
 }
 
-/** Gives the destination its new settings. It keeps its old neighbors until `moves.ts` ends them. */
+/** Gives the destination its new settings. Only `moves.ts` removes its old neighbors. */
 export function targetOf(scene: Scene, group: Group, home: string): Target {
   const { state, config } = scene;
   const found = scene.draftNamed(home);

@@ -29,20 +29,23 @@ const metric = (cluster: BgpBench, name: string): number =>
     .reduce((sum, { value }) => sum + value, 0);
 
 describe('a typo in routerNodeSelector', () => {
-  it('names the missing label at once, and closes the sessions after 10 minutes', async () => {
+  it('names the missing label at once, and closes the sessions only with consent', async () => {
     const cluster = await running();
     await cluster.config(givenConfig(typo)).rest();
     assert.equal(status(cluster), '6 sessions, Degraded: False NoRouterNodes');
     assert.match(
       message(cluster),
-      /^no node has bgp-router=true \(.*\): 6 sessions of .* will be closed at \d{4}-\d\d-\d\d/,
+      /^no node has bgp-router=true \(.*\): keeping 6 sessions of .*to undo.*to go on/,
     );
     assert.equal(cluster.routingState().phase, 'Ready', 'the network is still reachable');
     assert.equal(metric(cluster, 'bgp_sessions_closing'), 6);
     await cluster.pass(400_000);
     await cluster.restart().rest();
-    await cluster.pass(199_000);
+    await cluster.pass(3_600_000);
     assert.equal(status(cluster), '6 sessions, Degraded: False NoRouterNodes');
+    const consent = /continue-rollout=(\S+)/.exec(message(cluster))?.[1] ?? '';
+    const annotations = { 'sluice.dev/continue-rollout': consent };
+    await cluster.config(givenConfig({ ...typo, annotations })).rest();
     await cluster.pass(62_000);
     assert.equal(status(cluster), '0 sessions, Degraded: False NoRouterNodes');
     assert.equal(cluster.routingState().phase, 'Degraded');
@@ -86,7 +89,7 @@ describe('a typo in routerNodeSelector', () => {
     cluster.config(givenConfig({ zones: [], aws: givenAws, ...typo }));
     await cluster.observeAws(awsDecided('uid-config', 'Ready', [], { generation: 2 })).rest();
     assert.equal(status(cluster), '1 sessions, Degraded: False NoRouterNodes');
-    assert.match(message(cluster), /^no node has bgp-router=true .*worker-a will be closed/);
+    assert.match(message(cluster), /^no node has bgp-router=true .*keeping 1 session of worker-a/);
   });
 });
 

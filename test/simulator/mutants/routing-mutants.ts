@@ -13,31 +13,31 @@ export const routingMutants: readonly Mutant[] = [
     name: 'a rollout takes the report of an old session for a new one',
     from: 'Sluice: beside the real frr-k8s',
     world: 'rollouts',
-    seed: 5_000_019,
     needs: 'mistyped edit',
-    patches: [patch('core/routing/reports.ts', 'history.up.atMs >= reloadedMs', 'true')],
+    patches: [
+      patch('core/routing/reports.ts', 'isNew || atMs >= reloadedMs', 'true'),
+      // The wait for the end of the old sessions prevents this, too.
+      patch('services/bgp/rollout/closure.ts', 'if (hasMovedOn ||', 'if (true ||'),
+    ],
   },
   {
     name: 'a rollout lets an undo wait for the reports on the mistake',
     from: 'Sluice: beside the real frr-k8s',
     world: 'rollouts',
-    seed: 5_000_013,
     needs: 'edit undone',
     patches: [
       patch(
         'services/bgp/rollout/turns.ts',
-        'progress: progressOf(zone)',
-        "progress: isUndo(zone) && isRecent(state, zone.target) ? 'Verifying' : progressOf(zone)",
+        'const obstacle = obstacleOf(scene, router);',
+        "const obstacle = scene.isRecent(node) ? { state: 'Queued' } : obstacleOf(scene, router);",
       ),
     ],
   },
   {
-    name: 'a rollout waits without a limit for the copies of another RouteAdvertisements',
-    from: 'Sluice: beside the real OVN-Kubernetes',
+    name: 'a rollout changes all routers of a peer group together',
+    from: 'Sluice 0.6.0',
     world: 'rollouts',
-    seed: 5_000_003,
-    needs: 'foreign advertisements applied',
-    patches: [patch('services/bgp/rollout/withdrawal.ts', "stage !== 'incompatible'", 'true')],
+    patches: [patch('services/bgp/rollout/turns.ts', 'this.#waitOf(router, cover)', 'undefined')],
   },
   {
     name: 'aws-sync deletes peers whose sessions FRR still needs',
