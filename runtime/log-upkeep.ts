@@ -55,7 +55,7 @@ export class LogUpkeep {
     while (!signal.aborted) {
       this.#bytes = await this.#log.storedBytes().catch(() => this.#bytes);
       if (this.#bytes) await this.#inspect();
-      await sleep(this.#bytes === undefined ? RETRY_MS : MEASURE_MS, signal);
+      await sleep(this.#faults === undefined ? RETRY_MS : MEASURE_MS, signal);
     }
   }
 
