@@ -116,6 +116,9 @@ export const ORPHAN_AWS = 'networking.openshift.io/orphan-aws-resources';
 /** On a config: lets one rollout go on. The condition gives the value. */
 export const CONTINUE_ROLLOUT: string = 'sluice.dev/continue-rollout';
 
+/** On a config: the Secret with the password of its sessions. Only frr-k8s reads it. */
+export const PASSWORD_SECRET: string = 'sluice.dev/password-secret';
+
 export const ZONE = 'topology.kubernetes.io/zone';
 
 // Labels or annotations of an object.

@@ -21,8 +21,12 @@ export type Consent = 'none' | 'continue' | 'last-path';
  * Names one edit, so that a consent which stays in Git or in a backup applies to no later one. The
  * timers are annotations in v1beta1, which do not raise the generation.
  */
-export const editOf = ({ uid, generation, connectTime, holdTime = '' }: BgpConfig): string =>
-  hashOf(canonicalJson([uid, generation, connectTime, holdTime])).toString(16);
+export function editOf(config: BgpConfig): string {
+  const { uid, generation, connectTime, holdTime = '', passwordSecret } = config;
+  // Without a password, a consent that was given to an earlier release stays valid.
+  const password = passwordSecret ? [passwordSecret] : [];
+  return hashOf(canonicalJson([uid, generation, connectTime, holdTime, ...password])).toString(16);
+}
 
 export function consentOf(config: BgpConfig): Consent {
   const value = config.annotations[CONTINUE_ROLLOUT];

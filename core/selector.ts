@@ -145,6 +145,11 @@ function satisfies({ key, operator, values }: Requirement, labels: Labels): bool
 const WORD = '[A-Za-z0-9]([-\\w.]{0,61}[A-Za-z0-9])?';
 export const DOMAIN = '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*';
 export const keyForm = new RegExp(`^((?=[^/]{1,253}/)${DOMAIN}/)?${WORD}$`);
+
+const nameForm: RegExp = new RegExp(`^${DOMAIN}$`);
+
+/** Whether an object such as a Secret can have this name. */
+export const isObjectName = (text: string): boolean => text.length <= 253 && nameForm.test(text);
 export const valueForm = new RegExp(`^(${WORD})?$`);
 
 /** The rules of apimachinery's `LabelSelectorAsSelector`. */

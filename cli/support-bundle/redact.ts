@@ -6,11 +6,13 @@ import {
   nodeAnnotations,
   ORPHAN_AWS,
   CONTINUE_ROLLOUT,
+  PASSWORD_SECRET,
   ROUTE_ADVERTISEMENTS,
   SECONDARY_EGRESS_IPS,
 } from '../../core/annotations.ts';
 import { settings } from '../../core/events/apis.ts';
 import { isObject } from '../../core/json.ts';
+import { isObjectName } from '../../core/selector.ts';
 import { LAST_APPLIED } from '../../core/annotations.ts';
 
 const HIDDEN = '[redacted]';
@@ -30,6 +32,7 @@ const keptAnnotations: ReadonlySet<string> = new Set([
   CLOUD_OWNER,
   ORPHAN_AWS,
   CONTINUE_ROLLOUT,
+  PASSWORD_SECRET,
   ROUTE_ADVERTISEMENTS,
 ]);
 
@@ -77,5 +80,6 @@ function redactField(key: string, inner: unknown): unknown {
 
 function isHidden(key: string, inner: unknown, isSecret: boolean): boolean {
   if (inner === '' || (typeof inner !== 'string' && typeof inner !== 'number')) return false;
+  if (key === PASSWORD_SECRET) return !isObjectName(String(inner));
   return secretName.test(key) || (isSecret && key === 'value');
 }

@@ -1,13 +1,17 @@
-/** Ends what only Sluice could end: the drain of a router, and the withdrawal of a zone. */
+/** Ends what only Sluice could end: the drain of a router, and its turn in a rollout. */
 import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
-import { ADVERTISED, isManaged, ROLLOUT } from '../../core/annotations.ts';
+import { returnsOf } from '../../analysis/open-turns.ts';
+import { ADVERTISED, isManaged, type Labels, ROLLOUT } from '../../core/annotations.ts';
 import { isDrainedName } from '../../core/copies.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
-import { FIELD_MANAGER, kinds, withFrrIn } from '../../core/kinds.ts';
+import { property } from '../../core/json.ts';
+import { FIELD_MANAGER, kinds, NODES, withFrrIn } from '../../core/kinds.ts';
+import { textsOf } from '../../core/kube-object.ts';
 import type { KubeRequest } from '../../core/ports.ts';
 import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { isFrrName, managedOf } from '../../core/routing/managed-object.ts';
-import { wholeZone } from '../../core/routing/node-choice.ts';
+import { isClosed } from '../../core/routing/node-choice.ts';
+import { isTurnLabel } from '../../core/routing/turn-labels.ts';
 import { listed } from './finalizers.ts';
 
 /** Tries once, and returns a line for each FRRConfiguration that it changes. Throws KubeFailure. */
@@ -17,14 +21,23 @@ export async function restoreRouters(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { collection } = withFrrIn(frrNamespace, kinds.FRRConfiguration);
-  const own = (await listed(cluster, collection, signal))
-    .map((object) => managedOf('FRRConfiguration', object))
-    .filter((object) => isFrrName(object.name) && isManaged(object));
-  const zones = own.filter((object) => !isDrainedName(object.name) && isInterrupted(object));
+  const found = await listed(cluster, collection, signal);
+  const all = found.map((object) => managedOf('FRRConfiguration', object));
+  const own = all.filter((object) => isFrrName(object.name) && isManaged(object));
+  const hasTurns = own.some(
+    ({ labels, spec }) => isClosed(spec) || Object.keys(labels).some(isTurnLabel),
+  );
+  const nodes = hasTurns ? await labelsByNode(cluster, signal) : new Map<string, Labels>();
+  const sources = own.filter(({ name }) => !isDrainedName(name));
+  const { specs, waiting } = returnsOf({ nodes }, all, sources);
+  const zones = sources.flatMap((zone) => {
+    const spec = specs.get(zone.name) ?? zone.spec;
+    return spec !== zone.spec || isWithdrawn(zone) ? [{ ...zone, spec }] : [];
+  });
   // A router returns to its zone before its second object goes, so that no session ends.
   const due = zones.length > 0 ? zones : own.filter(({ name }) => isDrainedName(name));
-  const lines: string[] = [];
-  for (const object of due) {
+  const lines = waiting.map((name) => `${name} waits until OVN-Kubernetes deletes an old copy`);
+  for (const object of due.filter(({ name }) => !waiting.includes(name))) {
     const { status, message } = await cluster.request(requestFor(collection, object), signal);
     const what = `the routers of ${object.name}`;
     lines.push(status === 200 ? `restored ${what}` : `cannot restore ${what}: ${message}`);
@@ -32,14 +45,25 @@ export async function restoreRouters(
   return lines;
 }
 
-const isInterrupted = ({ spec, labels }: ManagedObject): boolean =>
-  spec !== wholeZone(spec) || (ROLLOUT in labels && labels[ADVERTISED] !== 'true');
+async function labelsByNode(
+  cluster: OpenCluster,
+  signal: AbortSignal,
+): Promise<Map<string, Labels>> {
+  const nodes = await listed(cluster, NODES, signal);
+  return new Map(
+    nodes.map(({ metadata }) => [metadata.name, textsOf(property(metadata, 'labels'))]),
+  );
+}
+
+/** Until 0.6.0, a rollout took this label from the zone in its turn. */
+const isWithdrawn = ({ labels }: ManagedObject): boolean =>
+  ROLLOUT in labels && labels[ADVERTISED] !== 'true';
 
 function requestFor(collection: string, { name, spec }: ManagedObject): KubeRequest {
   const path = `${collection}/${name}`;
   if (isDrainedName(name))
     return { method: 'DELETE', path, contentType: 'application/json', body: {} };
-  const terms = parseFrrSpec(wholeZone(spec)).nodeSelector.matchExpressions;
+  const terms = parseFrrSpec(spec).nodeSelector.matchExpressions;
   return {
     method: 'PATCH',
     path: `${path}?${FIELD_MANAGER}`,

@@ -71,6 +71,8 @@ export interface BgpConfig {
   readonly connectTime: string;
   /** `spec.bgp.holdTime` such as `9s`. */
   readonly holdTime?: string;
+  /** This names the Secret with the password of the sessions; '' = expressly none. */
+  readonly passwordSecret?: string;
   readonly zones: readonly Zone[];
   readonly routerNodeSelector: Labels;
   /** CIDRs that networks may be in; none = the private ranges. */

@@ -41,6 +41,8 @@ export interface FrrNeighbor {
   readonly connectTime: string;
   readonly holdSeconds: number;
   readonly hasBfd: boolean;
+  /** This is the name of the Secret, or ''. frr-k8s ignores the namespace of the reference. */
+  readonly passwordSecret: string;
   /** The prefixes that it gets. */
   readonly prefixes: readonly string[];
   /** Everything that the session depends on, as text. */
@@ -74,6 +76,7 @@ function readRouter(router: unknown): FrrRouter {
 
 function readNeighbor(neighbor: JsonObject, localASN: number): FrrNeighbor {
   const address = textOf(neighbor['address']);
+  const passwordSecret = textOf(property(neighbor, 'passwordSecret', 'name'));
   return {
     address,
     peer: canonicalAddress(address) || textOf(neighbor['interface']),
@@ -82,8 +85,9 @@ function readNeighbor(neighbor: JsonObject, localASN: number): FrrNeighbor {
     connectTime: textOf(neighbor['connectTime']),
     holdSeconds: holdSecondsOf(textOf(neighbor['holdTime'])) ?? DEFAULT_HOLD_SECONDS,
     hasBfd: Boolean(neighbor['bfdProfile']),
+    passwordSecret,
     prefixes: listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')).map(textOf),
-    settings: `${localASN} ${sessionOf(neighbor)}`,
+    settings: `${localASN} ${sessionOf({ ...neighbor, passwordSecret })}`,
   };
 }
 
@@ -94,7 +98,7 @@ const sessionFields: readonly (readonly [name: string, unset: unknown])[] = [
   ['port', 179],
   ['sourceaddress', ''],
   ['password', ''],
-  ['passwordSecret', undefined],
+  ['passwordSecret', ''],
   ['holdTime', ''],
   ['keepaliveTime', ''],
   ['connectTime', ''],
@@ -145,6 +149,7 @@ export interface WrittenNeighbor {
   readonly bfdProfile: string | undefined;
   readonly holdTime?: string;
   readonly keepaliveTime?: string;
+  readonly passwordSecret?: { readonly name: string };
   readonly toReceive: { readonly allowed: { readonly mode: 'all' } };
 }
 

@@ -2,6 +2,7 @@
 import type { Phase } from '../../core/events/bgp.ts';
 import { readyNodes } from '../../core/routing/paths.ts';
 import type { Metric } from '../../core/service.ts';
+import { wasExcused } from './conditions/down-zones.ts';
 import { sessionsOf } from './conditions/sessions.ts';
 import { groupsOf } from './desired/zones.ts';
 import type { State } from './state.ts';
@@ -31,6 +32,11 @@ function sessionMetrics(state: State): readonly Metric[] {
         ? [gauge('bgp_sessions_established', 'BGP sessions that are established.', established)]
         : []),
       gauge('bgp_sessions_closing', 'BGP sessions of nodes no longer selected.', closing),
+      gauge(
+        'bgp_zone_excused',
+        '1 while a zone may lack sessions: its routers are drained, booting or in their turn.',
+        Number(wasExcused(state, title)),
+      ),
     ];
   });
 }

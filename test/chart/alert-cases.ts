@@ -70,6 +70,11 @@ const well: readonly Series[] = [
   of('bgp', 'sluice_bgp_sessions_desired', '4x120', 'zone="a"'),
   of('bgp', 'sluice_bgp_sessions_established', '4x120', 'zone="a"'),
   of('bgp', 'sluice_bgp_sessions_closing', '0x120', 'zone="a"'),
+  of('bgp', 'sluice_bgp_zone_excused', '0x120', 'zone="a"'),
+  // The only router of this zone reboots from minute 81 to minute 92.
+  of('bgp', 'sluice_bgp_sessions_desired', '2x120', 'zone="b"'),
+  of('bgp', 'sluice_bgp_sessions_established', '2x80 0x11 2x27', 'zone="b"'),
+  of('bgp', 'sluice_bgp_zone_excused', '0x80 1x11 0x27', 'zone="b"'),
   of('bgp', 'sluice_bgp_routings', '2x120', 'phase="Ready"'),
   of('bgp', 'sluice_bgp_routings', '0x120', 'phase="Degraded"'),
   of('aws-sync', 'sluice_aws_peers_desired', '6x120'),
@@ -136,6 +141,12 @@ export const troubles: Readonly<Record<string, readonly Series[]>> = {
     of('aws-sync', 'sluice_aws_source_dest_check_reverts_total', '0+1x120'),
   ],
 };
+
+/** The only router of a zone is drained, and stays switched off. */
+export const longMaintenance: readonly Series[] = [
+  of('bgp', 'sluice_bgp_sessions_established', '0x120', 'zone="a"'),
+  of('bgp', 'sluice_bgp_zone_excused', '1x120', 'zone="a"'),
+];
 
 /** The healthy metrics, with these series replaced. */
 export function houseWith(trouble: readonly Series[]): readonly Series[] {

@@ -9,7 +9,7 @@ import { toolAtHand } from '../../dev/controlplane/tools.ts';
 import { countedReasons } from '../../tools/reference/reason-alerts.ts';
 import { lacks } from '../lacks.ts';
 import { type Helm, helm3, run } from '../../dev/controlplane/helm.ts';
-import { houseWith, of, problem, type Series, troubles } from './alert-cases.ts';
+import { houseWith, longMaintenance, of, problem, type Series, troubles } from './alert-cases.ts';
 
 interface Rule {
   readonly alert: string;
@@ -111,6 +111,7 @@ describe('the alerts', function () {
     if (promtool === undefined) return lacks(this, 'promtool is not built (`make tools`)');
     const tests = [
       firing([], []),
+      firing(longMaintenance, ['SluiceSessionsMissing']),
       ...Object.entries(troubles).map(([name, trouble]) => firing(trouble, [name])),
       ...Object.entries(countedReasons).flatMap(([name, reasons]) =>
         reasons.map((reason) => firing([problem(reason)], [name])),

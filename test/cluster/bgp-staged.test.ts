@@ -1,15 +1,17 @@
 /** Edits of a running config, beside the webhook of frr-k8s and the copies of OVN-Kubernetes. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isTurnLabel } from '../../core/routing/turn-labels.ts';
 import { config, namespace, routing, zones } from '../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { steps } from '../hooks.ts';
 
-const LABEL = 'sluice.dev/advertised';
+/** Each of three turns takes a minute, and the first one waits for its cover. */
+const MAX_ROLLOUT_MS = 420_000;
 const MISTYPED_ASN = 56_002;
 
 describe('BGP routing', function () {
-  this.timeout(240_000);
+  this.timeout(2 * MAX_ROLLOUT_MS);
   steps();
   let system: BgpSystem;
   let sampler: NodeJS.Timeout | undefined;
@@ -36,7 +38,7 @@ describe('BGP routing', function () {
   }
 
   async function untilAllRoute(): Promise<void> {
-    const endMs = Date.now() + 60_000;
+    const endMs = Date.now() + MAX_ROLLOUT_MS;
     while (nextHops() < zones.length && Date.now() < endMs) await sleep(100);
     assert.equal(nextHops(), zones.length, system.snapshot());
   }
@@ -48,8 +50,8 @@ describe('BGP routing', function () {
     );
   const routers = (): readonly { asn: number; neighbors: { bfdProfile?: string }[] }[] =>
     objects().map((name) => system.get('frrconfigurations', name).spec.bgp.routers[0]);
-  const isLabelled = (name: string): boolean =>
-    system.get('frrconfigurations', name)?.metadata.labels[LABEL] === 'true';
+  const isAtRest = (name: string): boolean =>
+    !Object.keys(system.get('frrconfigurations', name)?.metadata.labels ?? {}).some(isTurnLabel);
 
   /** The reasons of the config's condition, oldest first. */
   function reasons(): readonly string[] {
@@ -70,12 +72,16 @@ describe('BGP routing', function () {
     const names = objects();
     let most = 0;
     const count = (): boolean => {
-      most = Math.max(most, names.filter((name) => !isLabelled(name)).length);
+      most = Math.max(most, names.filter((name) => !isAtRest(name)).length);
       return false;
     };
     const stop = system.watched.get('frrconfigurations')?.onChange(count);
     await system.create(config(zones, bgp));
-    await system.until('the edit is applied', () => isDone() && names.every(isLabelled), 120_000);
+    await system.until(
+      'the edit is applied',
+      () => isDone() && names.every(isAtRest),
+      MAX_ROLLOUT_MS,
+    );
     stop?.();
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
     await system.until('the copies are back', () => copies().length === zones.length);
@@ -115,7 +121,7 @@ describe('BGP routing', function () {
     fewestHops = Infinity;
     const mistyped = (): number => routers().filter(({ asn }) => asn === MISTYPED_ASN).length;
     await system.create(config(zones, { localASN: MISTYPED_ASN }));
-    await system.until('a zone has the wrong ASN', () => mistyped() > 0);
+    await system.until('a zone has the wrong ASN', () => mistyped() > 0, MAX_ROLLOUT_MS);
     await system.untilIdle(5_000);
     assert.deepEqual([mistyped(), nextHops()], [1, zones.length - 1]);
     await system.create(config(zones, { localASN: 65_002 }));

@@ -17,6 +17,27 @@ import {
 } from './neighbor.ts';
 import type { BfdProfile, FrrConfiguration, Neighbor, Router } from './objects.ts';
 
+/** These are the passwords in the Secrets of type basic-auth, by the name of the Secret. */
+export type Passwords = ReadonlyMap<string, string>;
+
+/** Only the daemon reads Secrets; the webhook ignores them. Throws Unacceptable. */
+export function withPasswords(config: FrrConfiguration, passwords: Passwords): FrrConfiguration {
+  const resolve = (neighbor: Neighbor): Neighbor => {
+    const secret = neighbor.passwordSecret?.name;
+    if (!secret) return neighbor;
+    const password = passwords.get(secret);
+    if (password === undefined || neighbor.password)
+      throw new Unacceptable(`neighbor ${nameOf(neighbor)} cannot use the secret ${secret}`);
+    return { ...neighbor, password };
+  };
+  const bgp = config.spec?.bgp;
+  const routers = (bgp?.routers ?? []).map((router) => ({
+    ...router,
+    neighbors: (router.neighbors ?? []).map(resolve),
+  }));
+  return { ...config, spec: { ...config.spec, bgp: { ...bgp, routers } } };
+}
+
 /** The routers of the node, one for each VRF, in order of VRF. Throws Unacceptable. */
 export function convert(configs: readonly FrrConfiguration[]): readonly MergedRouter[] {
   const routers = new Map<string, MergedRouter>();

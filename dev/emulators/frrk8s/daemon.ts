@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
+import type { Passwords } from './convert.ts';
 import {
   FRR_NAMESPACE,
   type FrrConfiguration,
@@ -58,6 +59,19 @@ interface Reported {
   status: string;
 }
 
+type Secret = KubeObject & {
+  readonly type?: string;
+  readonly data?: { readonly password?: string };
+};
+
+function passwordsIn(secrets: ReadonlyMap<string, Secret>): Passwords {
+  const passwords = new Map<string, string>();
+  for (const [name, { type, data }] of secrets)
+    if (type === 'kubernetes.io/basic-auth' && data?.password !== undefined)
+      passwords.set(name, atob(data.password));
+  return passwords;
+}
+
 class Frr implements FrrDouble {
   readonly #plane: ControlPlane;
   readonly #delays: Delays;
@@ -65,6 +79,7 @@ class Frr implements FrrDouble {
   readonly #owners: readonly object[];
   readonly #configs: Watched<FrrConfiguration & KubeObject>;
   readonly #nodes: Watched<KubeObject & { readonly metadata: { readonly labels?: Labels } }>;
+  readonly #secrets: Watched<Secret>;
   /** Node → its pod. */
   readonly #pods = new Map<string, { readonly uid: string; readonly speaker: Speaker }>();
   readonly #reported = new Map<string, Reported>();
@@ -83,6 +98,8 @@ class Frr implements FrrDouble {
     this.#owners = options.daemonSetUid === undefined ? [] : [ownerOf(options.daemonSetUid)];
     this.#configs = new Watched(plane, frrConfigurations);
     this.#nodes = new Watched(plane, '/api/v1/nodes');
+    this.#secrets = new Watched(plane, `/api/v1/namespaces/${FRR_NAMESPACE}/secrets`);
+    void this.#secrets.start();
     void this.#configs.start();
     void this.#nodes.start();
     this.#ended = this.#run();
@@ -92,6 +109,7 @@ class Frr implements FrrDouble {
     this.#stop.abort();
     this.#configs.stop();
     this.#nodes.stop();
+    this.#secrets.stop();
     await this.#ended;
   }
 
@@ -144,10 +162,11 @@ class Frr implements FrrDouble {
 
   #reports(): ReadonlyMap<string, Report> {
     const configs = [...this.#configs.objects.values()];
+    const passwords = passwordsIn(this.#secrets.objects);
     const reports = new Map<string, Report>();
     for (const [node, { speaker }] of this.#pods) {
       const labels = this.#nodes.objects.get(node)?.metadata.labels ?? {};
-      speaker.configure(sessionsOf(node, labels, configs), Date.now());
+      speaker.configure(sessionsOf(node, labels, configs, passwords), Date.now());
       speaker.advance(Date.now());
       for (const report of speaker.reports) reports.set(keyOf(report.session), report);
     }

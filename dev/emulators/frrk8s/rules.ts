@@ -1,7 +1,7 @@
 /** What frr-k8s' validating webhook answers to an FRRConfiguration: pure (v0.0.21). */
 import { ipv6Groups, parseAddress } from '../../../core/address.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
-import { convert } from './convert.ts';
+import { convert, type Passwords, withPasswords } from './convert.ts';
 import { Unacceptable } from './neighbor.ts';
 import type { FrrConfiguration, Labels, NodeSelector } from './objects.ts';
 
@@ -101,6 +101,7 @@ export interface Session {
   readonly multihop: boolean;
   readonly connectSeconds: number;
   readonly holdSeconds: number;
+  readonly password?: string;
   /** What the node advertises to this neighbor. */
   readonly prefixes: readonly string[];
 }
@@ -110,10 +111,12 @@ export function sessionsOf(
   node: string,
   labels: Labels,
   configs: readonly FrrConfiguration[],
+  passwords: Passwords = new Map(),
 ): readonly Session[] | undefined {
   const own = configs.filter((config) => selects(config, labels));
   try {
-    const routers = convert(own.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1)));
+    own.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+    const routers = convert(own.map((config) => withPasswords(config, passwords)));
     return routers.flatMap(({ vrf, asn, neighbors }) =>
       neighbors.map((neighbor) => ({
         node,
@@ -125,6 +128,7 @@ export function sessionsOf(
         multihop: neighbor.multihop,
         connectSeconds: neighbor.connect,
         holdSeconds: neighbor.hold,
+        ...(neighbor.password !== '' && { password: neighbor.password }),
         prefixes: advertisedTo(neighbor.peer, vrf, own),
       })),
     );

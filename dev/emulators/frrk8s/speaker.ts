@@ -27,7 +27,9 @@ export interface Report {
 
 /** A reload keeps the connection unless one of these changes. */
 const connectionOf = (session: Session): string =>
-  [keyOf(session), session.localAsn, session.remoteAsn, session.multihop].join(' ');
+  [keyOf(session), session.localAsn, session.remoteAsn, session.multihop, session.password].join(
+    ' ',
+  );
 
 interface Connection {
   readonly upAtMs: number;

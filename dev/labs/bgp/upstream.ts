@@ -19,6 +19,10 @@ export interface Upstream extends UpstreamSpec {
   sessionState(): Promise<string>;
   /** How often the session was established: a reset adds one. */
   connections(): Promise<number>;
+  /** Returns the hold time that the session has agreed on. */
+  agreedHoldSeconds(): Promise<number>;
+  /** Sets the password for its node, until it is started anew. */
+  setPassword(password: string): Promise<void>;
   /** Runs lines of a shell in its network. */
   shell(...lines: readonly string[]): Promise<void>;
   /** `show bgp summary`, as a person at the router sees it. */
@@ -58,6 +62,8 @@ export function newUpstream(
     if (box === undefined) throw new Error(`${spec.name} is switched off`);
     return await box.run('network', 'vtysh', '-c', command);
   };
+  const neighbor = async (): Promise<Neighbor | undefined> =>
+    JSON.parse(await show('show bgp neighbors json'))[options.nodeAddress];
   const off = async (): Promise<void> => {
     const running = box;
     box = undefined;
@@ -65,13 +71,12 @@ export function newUpstream(
   };
   return {
     ...spec,
-    sessionState: async () => {
-      const neighbors: Neighbors = JSON.parse(await show('show bgp neighbors json'));
-      return neighbors[options.nodeAddress]?.bgpState ?? 'none';
-    },
-    connections: async () => {
-      const neighbors: Neighbors = JSON.parse(await show('show bgp neighbors json'));
-      return neighbors[options.nodeAddress]?.connectionsEstablished ?? 0;
+    sessionState: async () => (await neighbor())?.bgpState ?? 'none',
+    connections: async () => (await neighbor())?.connectionsEstablished ?? 0,
+    agreedHoldSeconds: async () => ((await neighbor())?.bgpTimerHoldTimeMsecs ?? 0) / 1_000,
+    setPassword: async (password) => {
+      const line = `neighbor ${options.nodeAddress} password ${password}`;
+      await show(`configure terminal\nrouter bgp ${options.asn}\n${line}`);
     },
     shell: async (...lines) => {
       if (box === undefined) throw new Error(`${spec.name} is switched off`);
@@ -100,9 +105,12 @@ export function newUpstream(
   };
 }
 
-type Neighbors = Readonly<
-  Record<string, { readonly bgpState: string; readonly connectionsEstablished: number }>
->;
+interface Neighbor {
+  readonly bgpState: string;
+  readonly connectionsEstablished: number;
+  readonly bgpTimerHoldTimeMsecs: number;
+}
+
 type Routes = Readonly<Record<string, readonly { readonly installed?: boolean }[]>>;
 
 const installed = (routes: Routes): string[] =>

@@ -264,6 +264,7 @@
   expr: >-
     max by (namespace, zone) (sluice_bgp_sessions_desired{SCOPE}) > 0
     and max by (namespace, zone) (sluice_bgp_sessions_established{SCOPE}) == 0
+    unless min by (namespace, zone) (sluice_bgp_zone_excused{SCOPE}) == 1
   for: 2m
   severity: critical
   summary: "Zone {{ $labels.zone }} has no BGP session"
@@ -272,10 +273,11 @@
   expr: >-
     max by (namespace, zone) (sluice_bgp_sessions_desired{SCOPE})
     > (max by (namespace, zone) (sluice_bgp_sessions_established{SCOPE}) > 0)
+    or min by (namespace, zone) (sluice_bgp_zone_excused{SCOPE}) == 1
   for: 15m
   severity: warning
   summary: "Some BGP sessions of zone {{ $labels.zone }} are down"
-  description: The zone still has at least one session. The next failure may cut it off.
+  description: The networks can still be reached. The next failure may cut them off.
 - alert: SluiceRoutingDegraded
   expr: >-
     max by (namespace) (sluice_bgp_routings{phase="Degraded",SCOPE}) > 0

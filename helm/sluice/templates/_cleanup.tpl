@@ -67,6 +67,10 @@ rules:
   - apiGroups: [frrk8s.metallb.io]
     resources: [frrconfigurations]
     verbs: [list, patch, delete]
+  # A router in its turn returns, unless its labels put it into another FRRConfiguration.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
   # Whether the finalizers belong to bgp-cloud-connector.
   - apiGroups: [apps]
     resources: [deployments]

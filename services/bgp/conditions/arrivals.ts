@@ -7,7 +7,7 @@ import type { PendingTimes } from './condition.ts';
 import type { ZoneSessions } from './sessions.ts';
 
 /** This is enough for a boot. After it, it is enough for a peer on Azure and a late report. */
-const MAX_ARRIVAL_MS = 600_000;
+export const MAX_ARRIVAL_MS: number = 600_000;
 
 export function arrivalsOf(
   state: State,

@@ -24,10 +24,10 @@ import {
   unknown,
   waiting,
 } from './condition.ts';
+import { downZones } from './down-zones.ts';
 import { prefixLimit, unwantedRoutes } from './routes.ts';
 import { type Blocked, blockedBy } from './routing.ts';
 import {
-  downZones,
   establishedIn,
   isDown,
   readinessCondition,
@@ -77,7 +77,7 @@ export function configConclusion(
   const checked = isReported ? zones : zones.filter(({ nodes }) => nodes.length === 0);
   const routers = routerNodes(state, config, groups);
   const arrivals = arrivalsOf(state, snapshot.paths, routers, zones, pendingTimes);
-  const long = downZones(checked, arrivals, pendingTimes);
+  const long = downZones(state, snapshot, checked, arrivals, pendingTimes);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
   const frr = planFrrConfigurations(state, config, groups ?? [], {
     mayCreate: readiness.condition.status === 'True' || wasReady,

@@ -1,25 +1,17 @@
 /** The expected BGP sessions of each zone, and how many of them are established. */
 import { canonicalAddress } from '../../../core/address.ts';
 import type { BgpConfig, Neighbor, Session } from '../../../core/events/bgp.ts';
+import { waysOut } from '../../../core/rollout.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { type KeptZone, keptOf } from '../desired/kept-zones.ts';
 import { runningByGroup } from '../desired/running.ts';
 import { type Group, missingLabels } from '../desired/zones.ts';
-import type { Arrivals, State } from '../state.ts';
-import {
-  type ConditionResult,
-  failed,
-  inProgress,
-  type PendingTimes,
-  succeeded,
-  unknown,
-} from './condition.ts';
+import type { State } from '../state.ts';
+import { type ConditionResult, failed, inProgress, succeeded, unknown } from './condition.ts';
 
 const TYPE = 'SessionsEstablished';
 
-/** A zone without any session for this long is down. */
-const ZONE_DOWN_MS = 60_000;
 /** A message names this many sessions at most. */
 const MAX_NAMED = 50;
 
@@ -121,30 +113,12 @@ const isUp = ({ state }: SessionState): boolean => state === 'established';
 export const isDown = ({ sessions }: ZoneSessions): boolean =>
   sessions.length > 0 && !sessions.some(isUp);
 
-/** All its routers are arriving, and none has lost a session by going down. */
-const isStarting = ({ sessions }: ZoneSessions, { booting, connecting }: Arrivals): boolean =>
-  sessions.every(
-    ({ node, state }) => connecting.has(node) || (booting.has(node) && state === 'missing'),
-  );
-
-/** The zones that have been down for too long. */
-export const downZones = (
-  zones: readonly ZoneSessions[],
-  arrivals: Arrivals,
-  pendingTimes: PendingTimes,
-): readonly string[] =>
-  zones
-    .filter(isDown)
-    .filter((zone) => pendingTimes.has(`zone/${zone.title}`) || !isStarting(zone, arrivals))
-    .map(({ title }) => title)
-    .filter((title) => pendingTimes.isOver(`zone/${title}`, ZONE_DOWN_MS));
-
 export interface Routers {
   /** How many nodes are selected in all zones. */
   readonly number: number;
   /** The labels of `routerNodeSelector` that no node has. */
   readonly missing: string;
-  /** When the kept sessions will be closed; Infinity = none is kept. */
+  /** When the kept sessions will be closed; Infinity = none will be. */
   readonly untilMs: number;
 }
 
@@ -155,7 +129,7 @@ export function sessionsCondition(
   routers: Routers,
 ): ConditionResult {
   const isKept = zones.some(({ kept }) => kept);
-  if (isKept || routers.number === 0) return withoutRouters(zones, long, routers);
+  if (isKept || routers.number === 0) return withoutRouters(state, zones, long, routers);
   if (!state.isServed('bgpsessionstates'))
     return unknown(TYPE, 'NotServed', 'this frr-k8s does not report its sessions');
   // Only with AWS: without it the spec names at least one zone.
@@ -176,6 +150,7 @@ export function sessionsCondition(
 
 /** No router node is selected. Kept sessions are mentioned first, as they will be closed soon. */
 function withoutRouters(
+  { config }: State,
   zones: readonly ZoneSessions[],
   long: readonly string[],
   { missing, untilMs }: Routers,
@@ -188,8 +163,10 @@ function withoutRouters(
     return long.length > 0 ? result : { ...result, phase: 'Ready' };
   }
   const nodes = [...new Set(kept.map(({ node }) => node))];
-  const end = `${new Date(untilMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
   const sessions = `${count(kept.length, 'session')} of ${list(nodes, MAX_NAMED)}`;
+  if (untilMs === Infinity && config !== undefined)
+    return failed(TYPE, 'NoRouterNodes', `${what}: keeping ${sessions}; ${waysOut(config, true)}`);
+  const end = `${new Date(untilMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
   return failed(TYPE, 'NoRouterNodes', `${what}: ${sessions} will be closed at ${end}`);
 }
 

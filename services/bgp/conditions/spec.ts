@@ -3,7 +3,7 @@
  * (rule B3), and a cluster that is taken over may still have those.
  */
 import { canonicalAddress, parseAddress, parseCidr } from '../../../core/address.ts';
-import type { Labels } from '../../../core/annotations.ts';
+import { type Labels, PASSWORD_SECRET } from '../../../core/annotations.ts';
 import {
   type BgpConfig,
   type BgpRouting,
@@ -13,7 +13,7 @@ import {
 } from '../../../core/events/bgp.ts';
 import { HOLD_TIME_RULE, holdSecondsOf } from '../../../core/hold-time.ts';
 import { canonicalJson } from '../../../core/json.ts';
-import { compile } from '../../../core/selector.ts';
+import { compile, isObjectName } from '../../../core/selector.ts';
 import { rangesOf } from '../overlap.ts';
 import { type ConditionResult, failed } from './condition.ts';
 
@@ -53,7 +53,16 @@ export function configSpecProblem(config: BgpConfig): string | undefined {
   if (aws !== undefined && zones.length > 0) return `set spec.aws or ${groups}, not both`;
   if (aws === undefined && zones.length === 0) return `${groups}: required without spec.aws`;
   const known = new Map<string, number>();
-  return firstOf(zones, (zone, at) => wrongZone(zone, `${groups}[${at}]`, known));
+  const ofZones = firstOf(zones, (zone, at) => wrongZone(zone, `${groups}[${at}]`, known));
+  return ofZones ?? wrongPasswordSecret(config);
+}
+
+function wrongPasswordSecret({ passwordSecret, aws }: BgpConfig): string | undefined {
+  if (!passwordSecret) return undefined;
+  const field = `the annotation ${PASSWORD_SECRET}`;
+  if (aws !== undefined) return `${field} must be removed: the peers in a cloud get no password`;
+  if (isObjectName(passwordSecret)) return undefined;
+  return `${field} must be the name of a Secret: up to 253 lowercase letters, digits, "-" and "."`;
 }
 
 /** The schema of the original operator allows 0, too. */

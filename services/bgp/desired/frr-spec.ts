@@ -49,6 +49,7 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
       ebgpMultiHop,
       ...timersOf(holdSecondsOf(config.holdTime ?? '') ?? usualHold),
       bfdProfile: bfd ? profile.name : undefined,
+      ...(config.passwordSecret && { passwordSecret: { name: config.passwordSecret } }),
       toReceive: { allowed: { mode: 'all' } },
     }),
   );

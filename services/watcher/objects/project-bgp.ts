@@ -4,6 +4,7 @@ import {
   CLUSTER_UDN,
   CONTINUE_ROLLOUT,
   ORPHAN_AWS,
+  PASSWORD_SECRET,
   PRIMARY_UDN,
 } from '../../../core/annotations.ts';
 import type {
@@ -26,6 +27,7 @@ import {
   textsOf,
 } from '../../../core/kube-object.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { isObjectName } from '../../../core/selector.ts';
 import { isReady } from './project.ts';
 
 export function configOf(object: KubeObject): BgpConfig {
@@ -39,12 +41,20 @@ export function configOf(object: KubeObject): BgpConfig {
     livenessDetection: textOf(property(bgp, 'livenessDetection')) || 'bgp-keepalive',
     connectTime: textOf(property(bgp, 'connectTime')),
     ...(holdTime !== '' && { holdTime }),
+    ...passwordSecretOf(object),
     zones: listOf(property(bgp, 'availabilityZones')).map(zoneOf),
     routerNodeSelector: textsOf(property(spec, 'routerNodeSelector')),
     allowedSubnets: listOf(property(spec, 'allowedSubnets')).map(String),
     aws: awsOf(property(spec, 'aws')),
     status: observedStatusOf(object['status']),
   };
+}
+
+/** A value that is no name may be the password itself, which must not be on the log. */
+function passwordSecretOf({ metadata }: KubeObject): Pick<BgpConfig, 'passwordSecret'> {
+  const name = textsOf(property(metadata, 'annotations'))[PASSWORD_SECRET];
+  if (name === undefined) return {};
+  return { passwordSecret: name === '' || isObjectName(name) ? name : '(invalid)' };
 }
 
 export function routingOf(object: KubeObject): BgpRouting {

@@ -7,11 +7,9 @@ import { afterEachTest, steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { hasRelease, unpackRelease } from '../../released.ts';
 import { describeRealBgp } from './describe.ts';
-import { openRoutedSite, type RoutedSite } from './routed-site.ts';
+import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
 
 const RELEASE = '291cde7';
-/** This is slower than a reload. FRR_POLL_SECONDS=120 is the default of frr-k8s. */
-const pollMs = Number(process.env['FRR_POLL_SECONDS'] ?? 10) * 1_000;
 /** Within this time a write would have reached the routers. */
 const RELOAD_MS = 8_000;
 
@@ -37,7 +35,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     if (!(await hasRelease(RELEASE))) lacks(this, 'this clone lacks the released commits');
     folder = temporaryFolder();
     checkout = await unpackRelease(RELEASE, folder);
-    site = await openRoutedSite(ground(), { pollMs, bgp: {}, checkout });
+    site = await openRoutedSite(ground(), { pollMs: slowPollMs, bgp: {}, checkout });
   });
   after(async () => {
     await site?.stop();
@@ -81,7 +79,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     await site.system.startServices();
   });
 
-  it('keeps both routes when another RouteAdvertisements blocks an edit', async () => {
+  it('enables BFD without a denial beside a RouteAdvertisements that selects all', async () => {
     const { system } = site;
     for (const number of [1, 2]) {
       const annotations = { 'k8s.ovn.org/node-subnets': `{"default":["10.128.${number}.0/24"]}` };
@@ -92,32 +90,22 @@ describeRealBgp('a routed network with real FRR', function (ground) {
       system.condition('routeadvertisements', 'theirs', 'Accepted')?.status === 'True';
     await system.until('their copies exist', isAccepted);
     await site.edit({ livenessDetection: 'bfd' });
-    assert.match(await site.untilCondition('RolloutBlocked'), /RouteAdvertisements theirs/);
-    await sleep(RELOAD_MS);
-    assert.equal(site.routes, 'ab');
-    await site.edit();
+    await site.untilCondition('ReplacingSessions');
     await site.untilSettled();
-    await system.delete('routeadvertisements', 'theirs');
-  });
-
-  it('loses one zone to a mistyped ASN, until the undo', async () => {
-    await site.edit({ remoteASN: 64_521 });
-    assert.match(await site.untilCondition('RolloutStopped'), /to undo the edit/);
-    assert.equal(site.routes.length, 1);
-    assert.equal((await site.sluice('status')).status, 1);
-    await site.edit();
     await site.untilRoutes('ab');
-    await site.untilSettled();
+    const sessions = ['worker-1 10.0.1.47', 'worker-2 10.0.2.47'];
+    await site.rig.sessions.are(sessions.map((session) => `${session} Established Up`));
+    const history = system.watched.get('cudnbgpconfigs')?.history ?? assert.fail('no history');
+    assert.doesNotMatch(JSON.stringify(history), /ApplyFailed/);
+    await system.delete('routeadvertisements', 'theirs');
   });
 
   it(`keeps a route when ${RELEASE} is upgraded in the middle of a wrong edit`, async () => {
     const { system } = site;
-    const isAtRest = (zone: string) => !('sluice.dev/rollout' in frrObject(zone).metadata.labels);
-    await system.until('no zone is in its turn', () => ['a', 'b'].every(isAtRest));
     await replaceServices({ checkout });
     // Without OVN-Kubernetes the copies stay, so the release waits after its first step.
     await system.ovnk.stop();
-    await site.edit({ remoteASN: 64_521 });
+    await site.edit({ livenessDetection: 'bfd', remoteASN: 64_521 });
     const isWithdrawn = () => !('sluice.dev/advertised' in frrObject('a').metadata.labels);
     await system.until('the first zone is withdrawn', isWithdrawn);
     await system.services.stop();
@@ -126,7 +114,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     await site.untilCondition('SessionsDown', 'SessionsEstablished');
     await sleep(RELOAD_MS);
     assert.equal(site.routes.length, 1);
-    await site.edit();
+    await site.edit({ livenessDetection: 'bfd' });
     await site.untilRoutes('ab');
   });
 });

@@ -1,6 +1,6 @@
-/** A routed network with two zones on real frr-k8s and FRR, judged by the tables of the routers. */
+/** A routed network with two nodes on real frr-k8s and FRR, judged by the tables of the routers. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NODE_SUBNETS, PRIMARY_IFADDR } from '../../../core/annotations.ts';
+import { NODE_SUBNETS, PRIMARY_IFADDR, ZONE } from '../../../core/annotations.ts';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
@@ -9,7 +9,7 @@ import { eventually } from '../../../dev/controlplane/wait.ts';
 import { HealthAgent } from '../../../dev/emulators/health-agent.ts';
 import { NodePort } from '../../../dev/emulators/node-port.ts';
 import type { Ground } from '../../../dev/labs/bgp/ground.ts';
-import { localAsn, remoteAsn, twoZones } from '../../../dev/labs/bgp/rig.ts';
+import { localAsn, remoteAsn, type RigNode, twoZones } from '../../../dev/labs/bgp/rig.ts';
 import { configOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
 
 const PODS = '10.100.0.0/16';
@@ -17,19 +17,32 @@ const SAMPLE_MS = 100;
 const patience = { withinMs: 480_000, everyMs: 20 };
 
 /** Each zone has one router, with FRR's default hold time of 180 s. */
-const nodes = twoZones.map((node) => ({
+const inTwoGroups: readonly RigNode[] = twoZones.map((node) => ({
   ...node,
   upstreams: node.upstreams.slice(0, 1).map((upstream) => ({ ...upstream, holdSeconds: 180 })),
 }));
 
+/** Both nodes have the same neighbor. Each reaches its own instance, like a port of one switch. */
+export const inOneGroup: readonly RigNode[] = inTwoGroups.map((node, index) => ({
+  ...node,
+  labels: { ...node.labels, [ZONE]: 'zone-a' },
+  address: `10.0.1.${10 + index}`,
+  upstreams: node.upstreams.map((upstream) => ({ ...upstream, address: '10.0.1.47' })),
+}));
+
+/** This is slower than a reload. FRR_POLL_SECONDS=120 is the default of frr-k8s. */
+export const slowPollMs: number = Number(process.env['FRR_POLL_SECONDS'] ?? 10) * 1_000;
+
 /** `bgp` are the settings of the config; the components of `checkout` run first. */
 export async function openRoutedSite(
   ground: Ground,
-  options: { pollMs: number; bgp: object; checkout?: string },
+  options: { pollMs: number; bgp: object; checkout?: string; nodes?: readonly RigNode[] },
 ) {
+  const { nodes = inTwoGroups } = options;
   const site = new RoutedSite(
     await openSluiceOnFrr(ground, undefined, { ...options, nodes }),
     options.bgp,
+    nodes,
   );
   try {
     await site.edit();
@@ -48,17 +61,19 @@ export async function openRoutedSite(
 export class RoutedSite {
   readonly system;
   readonly rig;
-  /** The zones whose router has the route in its kernel: `ab`, `a`, `b` or ''. */
+  /** The upstreams that have the route in their kernel: `ab`, `a`, `b` or ''. */
   routes = '';
   readonly #sluice;
   readonly #bgp;
+  readonly #nodes;
   readonly #sampling;
   readonly #agent = new HealthAgent();
   readonly #ports: NodePort[] = [];
   #isStopped = false;
   #outageMs = 0;
 
-  constructor(sluice: SluiceOnFrr, bgp: object) {
+  constructor(sluice: SluiceOnFrr, bgp: object, nodes: readonly RigNode[]) {
+    this.#nodes = nodes;
     this.#sluice = sluice;
     this.#bgp = bgp;
     this.system = sluice.system;
@@ -86,7 +101,8 @@ export class RoutedSite {
 
   /** Applies the first config with these changes. */
   async edit({ remoteASN = remoteAsn, ...more }: Record<string, unknown> = {}) {
-    const availabilityZones = nodes.map(({ labels, upstreams }) => ({
+    const byZone = new Map(this.#nodes.map((node) => [node.labels[ZONE], node]));
+    const availabilityZones = [...byZone.values()].map(({ labels, upstreams }) => ({
       nodeSelector: { 'topology.kubernetes.io/zone': labels['topology.kubernetes.io/zone'] },
       neighbors: upstreams.map(({ address }) => ({ address, remoteASN })),
     }));
@@ -129,7 +145,7 @@ export class RoutedSite {
   async startProbes() {
     const probePort = await freePort();
     await this.#agent.start();
-    for (const [index, { name }] of nodes.entries()) {
+    for (const [index, { name }] of this.#nodes.entries()) {
       const host = `127.64.${index + 1}.2`;
       this.#ports.push(await NodePort.open(host, probePort, this.#agent));
       const annotations = {

@@ -1,7 +1,7 @@
 /** Sluice with real frr-k8s, its real webhook, and FRR on two nodes and four upstream routers. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MAX_RELOAD_MS, ROUTES_DELAY_MS } from '../../../core/rollout.ts';
+import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import type { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -83,28 +83,14 @@ describeRealBgp('Sluice with real FRR', function (ground) {
   it('closes only the session of a neighbor that is removed', async () => {
     const [kept] = neighborsOf['zone-a'];
     await system.create(configOf({ ...neighborsOf, 'zone-a': [kept] }));
-    await rig.sessions.are(are([`worker-1 ${kept}`, ...ofB], 'Established N/A'));
+    // The session stays until the routes of the other one are confirmed.
+    await rig.sessions.are(are([`worker-1 ${kept}`, ...ofB], 'Established N/A'), 2 * MAX_RELOAD_MS);
     await untilSessions('Established', /^3 sessions established$/);
     await routed('upstream-a2', false);
     await routed('upstream-a1', true);
     await system.create(configOf());
     await rig.sessions.are(are([...ofA, ...ofB], 'Established N/A'));
     await routed('upstream-a2', true);
-  });
-
-  it('enables BFD zone by zone without a denial', async () => {
-    await system.create(configOf(neighborsOf, { livenessDetection: 'bfd' }));
-    // Each zone waits for the routes of the other one, and then for its own reload.
-    const rolloutMs = 2 * (ROUTES_DELAY_MS + MAX_RELOAD_MS);
-    await rig.sessions.are(are([...ofA, ...ofB], 'Established Up'), rolloutMs);
-    const history = system.watched.get('cudnbgpconfigs')?.history ?? [];
-    const reasons = history.flatMap(({ object }) =>
-      (object.status?.conditions ?? []).map(({ reason }: { reason: string }) => reason),
-    );
-    assert.ok(reasons.includes('ReplacingSessions'));
-    assert.ok(!reasons.includes('ApplyFailed'));
-    await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
-    for (const { name } of rig.upstreams) await routed(name, true);
   });
 
   it('names a neighbor that is down, and reconnects', async () => {
@@ -117,7 +103,7 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     assert.equal(system.phase('cudnbgpconfigs', 'cluster'), 'Ready');
     await upstream.start();
     // With FRR's own connectTime of 120 s, this wait would fail.
-    await rig.sessions.are(are([...ofA, ...ofB], 'Established Up'), 60_000);
+    await rig.sessions.are(are([...ofA, ...ofB], 'Established N/A'), 60_000);
     await untilSessions('Established', /^4 sessions established$/);
     await routed('upstream-b1', true);
   });
@@ -126,7 +112,7 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     await rig.node('worker-2').label({ bgp_router: null });
     await untilSessions('NoRouterNodes', /2 sessions of worker-2 will be closed/);
     assert.equal(system.phase('cudnbgpconfigs', 'cluster'), 'Degraded');
-    await rig.sessions.are(are([...ofA, ...ofB], 'Established Up'));
+    await rig.sessions.are(are([...ofA, ...ofB], 'Established N/A'));
     await routed('upstream-b1', true);
     await rig.node('worker-2').label({ bgp_router: 'true' });
     await untilSessions('Established', /^4 sessions established$/);

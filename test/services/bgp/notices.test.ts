@@ -87,6 +87,8 @@ describe('the metrics of BGP routing', () => {
         'bgp_sessions_desired us-east-1b 2',
         'bgp_sessions_established us-east-1b 1',
         'bgp_sessions_closing us-east-1b 0',
+        'bgp_zone_excused us-east-1a 0',
+        'bgp_zone_excused us-east-1b 0',
         'bgp_routings Pending 0',
         'bgp_routings Configuring 0',
         'bgp_routings Ready 1',

@@ -171,10 +171,13 @@ export function refusalOf(simulation: BgpBench, name: string, spec: string) {
   return judge(candidate, configsIn(simulation), Object.fromEntries(nodes)).refusal;
 }
 
+/** These Secrets are in the namespace of frr-k8s. */
+const passwords = new Map(Object.entries({ 'bgp-1': 'first', theirs: 'second' }));
+
 /** The sessions of all nodes. */
 export function allSessions(simulation: BgpBench): readonly Session[] {
   const configs = configsIn(simulation);
   return nodesIn(simulation).flatMap(
-    ({ metadata }) => sessionsOf(metadata.name, metadata.labels ?? {}, configs) ?? [],
+    ({ metadata }) => sessionsOf(metadata.name, metadata.labels ?? {}, configs, passwords) ?? [],
   );
 }
