@@ -169,7 +169,9 @@ spec:
       name: optIn
     - expression: "has(object.spec.bgp) && has(object.spec.bgp.routers) ? object.spec.bgp.routers : []"
       name: routers
-    - expression: "size(variables.routers) == 1 && !has(variables.routers[0].vrf) && has(variables.routers[0].neighbors) ? variables.routers[0].neighbors : []"
+    - expression: variables.routers.filter(one, has(one.vrf) && !(one.vrf in ['', 'default']) && one.asn == variables.routers[0].asn && !has(one.neighbors) && !has(one.prefixes) && !has(one.id) && has(one.imports) && size(one.imports) == 1 && has(one.imports[0].vrf) && one.imports[0].vrf == 'default')
+      name: importers
+    - expression: "size(variables.routers) == size(variables.importers) + 1 && !has(variables.routers[0].vrf) && has(variables.routers[0].neighbors) ? variables.routers[0].neighbors : []"
       name: neighbors
     - expression: size(variables.neighbors) > 0 && variables.neighbors.all(one, has(one.address) && isIP(one.address)) && has(object.spec.raw.priority) && object.spec.raw.priority == 20 && has(object.spec.raw.rawConfig) && object.spec.raw.rawConfig == '      router bgp ' + string(variables.routers[0].asn) + '\n' + variables.neighbors.map(one, '       neighbor ' + one.address + ' disable-connected-check\n').join('')
       name: isKnownRaw

@@ -93,6 +93,8 @@ function oneCall(address: ApiAddress, agent: Agent, call: Call): Promise<ApiAnsw
     authorization: `Bearer ${address.token}`,
     accept: json,
     ...(data === undefined ? {} : { 'content-type': call.contentType }),
+    // Node sends the body of a DELETE without its length, which spoils the next call.
+    ...(data === undefined ? {} : { 'content-length': Buffer.byteLength(data) }),
   };
   return new Promise((resolve, reject) => {
     const url = new URL(call.path, address.server);

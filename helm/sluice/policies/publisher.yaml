@@ -173,9 +173,16 @@ spec:
       expression: "'networking.openshift.io/bgp-network-ref'"
     - name: routers
       expression: "has(object.spec.bgp) && has(object.spec.bgp.routers) ? object.spec.bgp.routers : []"
+    # The object of a drained node has a further router for each network, which only imports the learned routes.
+    - name: importers
+      expression: >-
+        variables.routers.filter(one, has(one.vrf) && !(one.vrf in ['', 'default'])
+        && one.asn == variables.routers[0].asn && !has(one.neighbors) && !has(one.prefixes) && !has(one.id)
+        && has(one.imports) && size(one.imports) == 1 && has(one.imports[0].vrf) && one.imports[0].vrf == 'default')
     - name: neighbors
       expression: >-
-        size(variables.routers) == 1 && !has(variables.routers[0].vrf) && has(variables.routers[0].neighbors)
+        size(variables.routers) == size(variables.importers) + 1
+        && !has(variables.routers[0].vrf) && has(variables.routers[0].neighbors)
         ? variables.routers[0].neighbors : []
     # The one raw form, for Google Cloud: the connected check is off for exactly the neighbors of the object.
     - name: isKnownRaw
