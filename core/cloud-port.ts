@@ -125,6 +125,15 @@ export interface CloudInstance {
   readonly createdMs?: number;
 }
 
+/** A Route Server on AWS installs its routes in these route tables. */
+export interface CloudPropagations {
+  /** This is the ID of the server. */
+  readonly id: string;
+  readonly routeTables: readonly string[];
+  /** This says why they are not known. */
+  readonly failure?: Failure;
+}
+
 /** The complete list of a region. */
 export interface CloudSnapshot {
   readonly servers: readonly CloudServer[];
@@ -135,6 +144,8 @@ export interface CloudSnapshot {
   readonly instances: readonly CloudInstance[];
   /** Why no instance could be read. The rest is complete without this permission. */
   readonly instancesFailure: Failure | undefined;
+  /** There is one for each of the `comparedServers`. */
+  readonly propagations?: readonly CloudPropagations[];
 }
 
 /** One change. All choices were made by the planner. */
@@ -176,6 +187,7 @@ export interface CloudProvider {
     instances: readonly string[],
     signal: AbortSignal,
     owner?: string,
+    comparedServers?: readonly string[],
   ): Promise<Answer<CloudSnapshot>>;
   /** All peers of the region. Never throws. */
   list(region: string, signal: AbortSignal, owner?: string): Promise<Answer<readonly CloudPeer[]>>;

@@ -76,8 +76,10 @@ export function openAwsCloud(options: AwsOptions): AwsCloud {
         await api.count('GetCallerIdentity', () => callerIdentity(same, signal));
         return null;
       }),
-    discover: (region, instances, signal) =>
-      operate(region, signal, (api, ec2, { zones }) => discover(api, ec2, zones, instances)),
+    discover: (region, instances, signal, _owner, comparedServers) =>
+      operate(region, signal, (api, ec2, { zones }) =>
+        discover(api, ec2, zones, instances, comparedServers),
+      ),
     list: (region, signal) =>
       operate<readonly CloudPeer[]>(region, signal, (api, ec2) => listPeers(api, ec2)),
     apply: (region, change, signal) =>

@@ -3,6 +3,7 @@ import type {
   CloudEndpoint,
   CloudInstance,
   CloudPeer,
+  CloudPropagations,
   CloudServer,
   CloudSnapshot,
   CloudSubnet,
@@ -29,6 +30,7 @@ export async function discover(
   ec2: Ec2,
   zones: Zones,
   instances: readonly string[],
+  comparedServers: readonly string[] = [],
 ): Promise<CloudSnapshot> {
   const MaxResults = PAGE;
   const servers = await api.all(ec2, 'DescribeRouteServers', { MaxResults }, 'RouteServers');
@@ -43,7 +45,19 @@ export async function discover(
   await learnZones(api, ec2, zones, [...new Set(living.map(({ subnet }) => subnet))]);
   const looked = await look(api, ec2, instances);
   const subnets = [...zones].map(([id, known]): CloudSubnet => ({ id, ...known }));
-  return { servers: servers.map(serverOf), endpoints, subnets, peers, ...looked };
+  const propagations = await Promise.all(comparedServers.map((id) => propagationsOf(api, ec2, id)));
+  return { servers: servers.map(serverOf), endpoints, subnets, peers, propagations, ...looked };
+}
+
+/** Only a move needs the answer, so no failure of this call fails the discovery. */
+async function propagationsOf(api: ApiCaller, ec2: Ec2, id: string): Promise<CloudPropagations> {
+  const input = { RouteServerId: id };
+  const answer = await api.answer(() => api.call(ec2, 'GetRouteServerPropagations', input));
+  if ('failure' in answer) return { id, routeTables: [], failure: answer.failure };
+  const routeTables = listOf(property(answer.value, 'RouteServerPropagations'))
+    .filter((item) => text(item, 'State') === 'available')
+    .map((item) => text(item, 'RouteTableId'));
+  return { id, routeTables };
 }
 
 /** @throws CallFailed */

@@ -12,6 +12,7 @@ export const actions = [
   'DescribeRouteServerPeers',
   'DescribeSubnets',
   'DescribeInstances',
+  'GetRouteServerPropagations',
   'CreateRouteServerPeer',
   'DeleteRouteServerPeer',
   'CreateTags',
@@ -69,7 +70,8 @@ export async function openEc2(connection: Connection): Promise<Ec2> {
 
 /** After credentials and signature: the request is sent next. */
 function fence(client: EC2Client, mayWrite: () => boolean): void {
-  const isWrite = (name: string | undefined): boolean => name?.startsWith('Describe') === false;
+  const isWrite = (name: string | undefined): boolean =>
+    name !== undefined && !/^(Describe|Get)/.test(name);
   client.middlewareStack.add(
     (next, { commandName }) =>
       (request) => {

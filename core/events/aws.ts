@@ -26,10 +26,19 @@ export interface NeighborGroup {
 /** A router node whose settings or peers differ from the config. */
 export interface PeerReplacement {
   readonly node: string;
-  /** `replaceable`: it waits for its turn. `changing`: it has the new settings, and peers follow. */
+  /** `replaceable`: it waits for its turn. `changing`: its peers follow its new settings. */
   readonly state: 'replaceable' | 'changing' | 'irreplaceable';
   /** This says why they are irreplaceable, or is ''. */
   readonly because: string;
+}
+
+/** FRR still has neighbors of a Route Server on AWS that the config no longer names. */
+export interface ServerMove {
+  /** A return to these servers is an undo. The list is empty if the log does not show them. */
+  readonly origin: readonly string[];
+  readonly oldNeighbors: readonly string[];
+  /** This says why the old sessions must stay even if the new ones work, or is ''. */
+  readonly heldBecause: string;
 }
 
 /** A Route Server endpoint. */
@@ -90,6 +99,7 @@ export type AwsFact =
         readonly generation: number;
         readonly nodes: readonly PeerReplacement[];
       };
+      readonly move?: ServerMove;
     }
   /** The Route Servers of a region that are configured, or still have peers of Sluice. */
   | {

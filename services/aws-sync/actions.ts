@@ -52,6 +52,8 @@ export interface Discovery {
   readonly identify: boolean;
   readonly instances: readonly string[];
   readonly owner: string;
+  /** The propagations of these Route Servers are read too. */
+  readonly comparedServers?: readonly string[];
 }
 
 export interface ApplyPeer {

@@ -53,11 +53,11 @@ async function discover(
 
 async function read(
   cloud: CloudProvider,
-  { region, what, instances, owner }: Discovery,
+  { region, what, instances, owner, comparedServers }: Discovery,
   signal: AbortSignal,
 ): Promise<Answer<DiscoveryResult>> {
   if (what === 'all') {
-    const answer = await cloud.discover(region, instances, signal, owner);
+    const answer = await cloud.discover(region, instances, signal, owner, comparedServers);
     if ('failure' in answer) return answer;
     return { ...answer, value: { what, snapshot: answer.value } };
   }

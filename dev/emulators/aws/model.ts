@@ -15,6 +15,8 @@ export interface RouteServer extends Common {
   readonly asn: number;
   readonly state: 'pending' | 'available' | 'modifying' | 'deleting' | 'deleted';
   readonly persistRoutes: string;
+  /** The keys are the IDs of route tables. */
+  readonly propagations: Readonly<Record<string, 'pending' | 'available' | 'deleting'>>;
 }
 
 export interface Endpoint extends Common {

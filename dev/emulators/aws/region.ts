@@ -57,9 +57,16 @@ export class RegionControl {
       vpcId: this.vpc,
       asn: 65_000,
       persistRoutes: 'disabled',
+      propagations: { 'rtb-00000000000000001': 'available' },
       tags: {},
     };
     return this.state.servers.put({ ...base, ...given }, this.#since());
+  }
+
+  setPropagations(id: string, propagations: RouteServer['propagations']): void {
+    const server = this.state.servers.get(id);
+    assert(server !== undefined, `${id} does not exist`);
+    this.state.servers.put({ ...server, propagations }, this.now());
   }
 
   /** `server` and `subnet` are ids. */

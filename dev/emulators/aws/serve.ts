@@ -12,6 +12,7 @@ import {
   describeRouteServerEndpoints,
   describeRouteServerPeers,
   describeRouteServers,
+  getRouteServerPropagations,
 } from './actions/route-servers.ts';
 import { assumeRoleWithWebIdentity, getCallerIdentity } from './actions/sts.ts';
 import { accountOf, advanceTime, regionOf } from './cloud.ts';
@@ -290,5 +291,6 @@ export const actions: ReadonlyMap<string, Action> = new Map([
   ['DescribeRouteServers', describeRouteServers],
   ['DescribeSubnets', describeSubnets],
   ['GetCallerIdentity', getCallerIdentity],
+  ['GetRouteServerPropagations', getRouteServerPropagations],
   ['ModifyNetworkInterfaceAttribute', modifyNetworkInterfaceAttribute],
 ]);

@@ -43,6 +43,7 @@ spec:
           - ec2:DescribeRouteServerPeers
           - ec2:DescribeSubnets
           - ec2:DescribeInstances
+          - ec2:GetRouteServerPropagations
           - ec2:CreateRouteServerPeer
           - ec2:DeleteRouteServerPeer
           - ec2:AuthorizeSecurityGroupIngress

@@ -2,6 +2,7 @@
 import type {
   CloudEndpoint,
   CloudInstance,
+  CloudPropagations,
   CloudServer,
   CloudSnapshot,
   CloudSubnet,
@@ -27,6 +28,7 @@ export class Region {
   endpoints = new Map<string, CloudEndpoint>();
   subnets = new Map<string, CloudSubnet>();
   instances = new Map<string, CloudInstance>();
+  propagations = new Map<string, CloudPropagations>();
   readonly usableEndpoints = new Map<string, UsableEndpoint>();
   /** Why no instance can be read. */
   instancesFailure: Failure | undefined;
@@ -48,6 +50,8 @@ export class Region {
   failures = 0;
   /** The generation of the CUDNBgpConfig at the last discovery. */
   generation = 0;
+  /** The config had this generation when the last successful discovery of everything began. */
+  snapshotGeneration = 0;
   /** The revision that the facts on the log describe. */
   reportedRevision = '';
   #interfaceRevision = 0;
@@ -85,9 +89,11 @@ export class Region {
     this.endpoints = byId(endpoints);
     this.subnets = byId(subnets);
     this.instances = byId(instances);
+    this.propagations = byId(snapshot.propagations ?? []);
     this.instancesFailure = instancesFailure;
     this.requestedInstances = new Set(requested);
     this.snapshotMs = startedMs;
+    this.snapshotGeneration = this.generation;
     this.#updateUsableEndpoints();
     this.peers.replace(peers, startedMs);
   }

@@ -5,6 +5,7 @@ import type { Discovery } from '../actions.ts';
 import type { Plan } from '../plan/draft.ts';
 import { LONGEST_MS } from '../plan/retries.ts';
 import type { State } from '../state.ts';
+import { awaitsPropagations, serversToCompare } from './move.ts';
 import type { Region } from './region.ts';
 import { instancesToDiscover } from './routers.ts';
 
@@ -49,7 +50,8 @@ export function nextDiscoveryOf(
   const isNew = instancesToDiscover(state, config, region).some(
     (id) => !region.requestedInstances.has(id),
   );
-  const allMs = isNew ? Math.min(fullMs, discoveredMs + GROUP_MS) : fullMs;
+  const isIncomplete = isNew || awaitsPropagations(state, config, region);
+  const allMs = isIncomplete ? Math.min(fullMs, discoveredMs + GROUP_MS) : fullMs;
   const pendingMs = plan?.pending === true ? discoveredMs + times.pendingMs : Infinity;
   if (allMs <= pendingMs) return { atMs: allMs, what: 'all' };
   return { atMs: pendingMs, what: hasPendingResources(region) ? 'all' : 'peers' };
@@ -70,5 +72,14 @@ export function startDiscovery(
   region.generation = config.generation;
   const identify = !region.hasValidCredentials;
   const instances = what === 'all' ? instancesToDiscover(state, config, region) : [];
-  return { kind: 'Discover', region: region.name, what, identify, instances, owner: state.owner };
+  const comparedServers = serversToCompare(state, config, region);
+  return {
+    kind: 'Discover',
+    region: region.name,
+    what,
+    identify,
+    instances,
+    owner: state.owner,
+    comparedServers,
+  };
 }

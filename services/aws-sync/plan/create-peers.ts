@@ -173,9 +173,10 @@ export class DesiredPeerPlan {
       changing: '',
       irreplaceable: `, but ${because}`,
     };
+    const successor = `one with ASN ${asn} and ${liveness}`;
     this.#draft.waitForReplacement(
       titleOf(desired),
-      `the peer ${peer.id} will be replaced by one with ASN ${asn} and ${liveness}${endings[state]}`,
+      `the peer ${peer.id} will be replaced by ${successor}${endings[state]}`,
       state === 'irreplaceable',
     );
     if (stage?.replaceable === peer.id) this.#delete(desired, peer, 'replaced');

@@ -103,18 +103,19 @@ function stageOf(scene: Scene, group: Group, router: RouterStatus): Stage {
 
 /** After a refusal at one of the `unproven` places, an undo needs the peers that are left. */
 function whyIrreplaceable(
-  { state, config, region, target, due }: Scene,
-  { instance }: RouterStatus,
+  { state, config, region, target, due, inTurn }: Scene,
+  { instance, host }: RouterStatus,
   outdated: readonly CloudPeer[],
   unproven: readonly string[],
 ): string {
-  if (outdated.length === 0) return '';
-  if (!outdated.some((peer) => due.has(placeOf(peer)))) return 'the node can get no new peer now';
-  if (!mayAttract(region, instance)) return 'the node does not forward';
   const refusals = (consentOf(config) === 'none' ? unproven : [])
     .flatMap((place) => state.peerChanges.get(place) ?? [])
     .filter(({ change }) => change.change === 'create' && has(change, target))
     .map(reportedFailure);
+  // On Azure, the refusal comes after the node has lost its only peer.
+  if (outdated.length === 0) return inTurn.has(host) ? (refusals.find(Boolean) ?? '') : '';
+  if (!outdated.some((peer) => due.has(placeOf(peer)))) return 'the node can get no new peer now';
+  if (!mayAttract(region, instance)) return 'the node does not forward';
   const limits = outdated.map((peer) => whyKept(state, region, peer, 'replaced'));
   return [...refusals, ...limits].find(Boolean) ?? '';
 }

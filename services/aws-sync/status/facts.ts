@@ -9,6 +9,7 @@ import type {
 } from '../../../core/events/aws.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { count } from '../../../core/sentences.ts';
+import { awaitsPropagations, moveOf } from '../discovery/move.ts';
 import type { Region } from '../discovery/region.ts';
 import { isConfigured, type Mode, missingServers } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
@@ -160,7 +161,7 @@ export function forgetAll(state: State, output: OutputDraft): void {
     else if (event.kind === 'RouteServersObserved' && event.servers.length > 0)
       output.emitIfChanged({ ...event, servers: [] }, 'no longer tracked');
     else if (event.kind === 'NeighborsObserved' && event.groups.length > 0)
-      output.emitIfChanged({ ...event, groups: [] }, 'no neighbors left');
+      output.emitIfChanged({ kind: event.kind, uid: event.uid, groups: [] }, 'no neighbors left');
   }
   forgetInterfaces(state, [], output);
 }
@@ -180,23 +181,30 @@ export function reportNeighbors(
   const { config, scope } = mode;
   if (config.problemScope === 'peers') return;
   if (missingServers(scope, region).length === scope.routeServerIDs.length) return;
+  // bgp must never see the neighbors of a new server without the verdict on the move.
+  if (awaitsPropagations(state, config, region)) return;
+  const move = moveOf(state, config, region);
   const whole = neighborGroupsOf(config, region, plan);
   const groups = whole.flatMap((group) => bySettings(state, group, plan));
   const nodes = [...plan.stages].flatMap(([node, { replacement }]) =>
     replacement === undefined ? [] : { node, ...replacement },
   );
-  const replacements = { generation: config.generation, nodes: byKey(nodes, ({ node }) => node) };
+  // A turn must not begin on what was read before the edit.
+  const generation = region.snapshotGeneration;
+  const replacements = { generation, nodes: byKey(nodes, ({ node }) => node) };
   const event: AwsFact = {
     kind: 'NeighborsObserved',
     uid: config.uid,
     groups,
     ...(nodes.length > 0 && { replacements }),
+    ...(move && { move }),
   };
   const due = nodes.length === 0 ? '' : `; new peers are due for ${count(nodes.length, 'node')}`;
+  const held = move?.heldBecause ? `; the move is held: ${move.heldBecause}` : '';
   const neighbors = whole.reduce((sum, group) => sum + group.neighbors.length, 0);
   output.emitIfChanged(
     event,
-    `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}${due}`,
+    `${count(neighbors, 'neighbor')} in ${count(groups.length, 'group')}${due}${held}`,
   );
 }
 

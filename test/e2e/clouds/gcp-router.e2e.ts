@@ -8,7 +8,7 @@ import { MINUTE, upTo } from './any-cloud.ts';
 const INFRASTRUCTURE = '/apis/config.openshift.io/v1/infrastructures/cluster/status';
 
 describe('at a shared Cloud Router, Sluice', function () {
-  this.timeout(20 * MINUTE);
+  this.timeout(25 * MINUTE);
   const site = new CloudSite(gcp);
   const others = upTo(204, 201).map(addressOf);
   let theirs: readonly unknown[];
@@ -33,7 +33,8 @@ describe('at a shared Cloud Router, Sluice', function () {
     await site.apply();
     const changed = () => site.cloud.emulator.peers.filter(({ peerAsn }) => peerAsn === 65_001);
     await site.until('six peers have the new ASN', () => changed().length === 6, 15 * MINUTE);
-    await site.says('Available True');
+    // The last turn, and the return to the first FRRConfiguration, follow the last peer.
+    await site.says('Available True', 5 * MINUTE);
     assertTheirs();
   });
 

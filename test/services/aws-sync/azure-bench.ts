@@ -4,7 +4,7 @@ import type { CloudProvider } from '../../../core/cloud-port.ts';
 import { azureKey } from '../../../core/events/clouds.ts';
 import type { Event } from '../../../core/events/event.ts';
 import { AzureEmulator, PLACE } from '../../../dev/emulators/azure/azure.ts';
-import { routerNode } from './cluster.ts';
+import { node } from './cluster.ts';
 import { JsonBench } from './json-bench.ts';
 
 export class AzureBench extends JsonBench {
@@ -18,7 +18,7 @@ export class AzureBench extends JsonBench {
 
   node(number: number, forwards = false, zone = String(number % 3)): Event {
     const name = `worker-${number}`;
-    return routerNode(name, this.azure.machine(name, `10.0.2.${number}`, zone, forwards));
+    return node(name, this.azure.machine(name, `10.0.2.${number}`, zone, forwards));
   }
 
   /** `NAME STATE`, sorted. */

@@ -9,7 +9,7 @@ import { COMPUTE, PLACE } from '../../../dev/emulators/gcp/conventions.ts';
 import { GcpEmulator } from '../../../dev/emulators/gcp/gcp.ts';
 import { machineOf } from '../../../dev/emulators/gcp/spokes.ts';
 import { seeded } from '../../../dev/every.ts';
-import { routerNode } from './cluster.ts';
+import { node } from './cluster.ts';
 import { JsonBench } from './json-bench.ts';
 
 export class GcpBench extends JsonBench {
@@ -22,7 +22,7 @@ export class GcpBench extends JsonBench {
   }
 
   node(number: number, forwards = false, name = `worker-${number}`): Event {
-    return routerNode(name, this.gcp.machine(name, `10.0.2.${number}`, 'b', forwards));
+    return node(name, this.gcp.machine(name, `10.0.2.${number}`, 'b', forwards));
   }
 
   /** Spokes and peers as bgp-cloud-connector leaves them. */

@@ -1,11 +1,13 @@
 /** Neither a quota, a refusal nor a typo costs a working peer, or leaves one behind. */
 import assert from 'node:assert/strict';
 import { gone, living, message, node, peerCalls, scene, seen, synced } from './cluster.ts';
+import { playBgp } from './played-bgp.ts';
 
 const MINUTE = 60_000;
 
 async function running(nodes = 1) {
   const site = scene({ size: { zones: 1, nodes } });
+  playBgp(site.bench);
   await site.bench.run(2 * MINUTE);
   return site;
 }
@@ -38,7 +40,12 @@ describe('the peers of working routers', () => {
     site.edit({ localASN: 65_002 });
     await site.bench.run(10 * MINUTE);
     assert.equal(living(site).length, 1);
-    assert.match(message(site.bench), /when the cloud accepts new peers/);
+    assert.match(message(site.bench), /will be replaced .*, but .*limit of 0 peers/);
+    const { nodes = [] } = site.bench.last('NeighborsObserved')?.replacements ?? {};
+    assert.deepEqual(
+      nodes.map(({ state }) => state),
+      ['irreplaceable'],
+    );
   });
 });
 

@@ -66,10 +66,8 @@ async function settled<Some extends Site>(site: Some): Promise<Some> {
 const nodesWith = (site: Site, asn: number): readonly string[] =>
   site.bench.last('NeighborsObserved')?.groups.find((one) => one.localASN === asn)?.nodes ?? [];
 
-function setReady({ bench }: Site, name: string, ready: boolean): void {
-  const node = bench.state.nodes.get(name) ?? assert.fail(name);
-  bench.observe({ kind: 'NodeObserved', node: { ...node, ready } });
-}
+const statesOf = ({ bench }: Site): readonly string[] =>
+  bench.last('NeighborsObserved')?.replacements?.nodes.map(({ state }) => state) ?? [];
 
 for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google: onGoogle }))
   describe(`a new localASN on ${cloud}`, () => {
@@ -93,135 +91,50 @@ for (const [cloud, open] of Object.entries({ AWS: onAws, Azure: onAzure, Google:
         );
       });
 
-    it('stops at the first node if that gets no session, and can be undone', async () => {
-      const site = await settled(open(3));
-      const [first = ''] = site.sessions.up;
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
-      site.sessions.silent.add(first);
-      await site.sessions.runUntil(30 * MINUTE);
-      assert.deepEqual([site.sessions.fewest, nodesWith(site, NEW)], [2, [first]]);
-      assert.match(message(site.bench), new RegExp(`when ${first} has a session`));
-      site.edit({ localASN: 65_001 });
-      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
-      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [2, new Set([65_001])]);
-    });
-
-    it('stops at a later node too, until the administrator lets it go on', async () => {
-      const site = await settled(open(3));
-      const [first = '', second = ''] = site.sessions.up;
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(20 * MINUTE, () => {
-        if (!site.sessions.up.includes(second) || nodesWith(site, NEW).includes(second))
-          site.sessions.silent.add(second);
-        return site.sessions.silent.size > 0;
-      });
-      await site.sessions.runUntil(20 * MINUTE);
-      assert.deepEqual(nodesWith(site, NEW), [first, second]);
-      const [, key = '', value = ''] = /cluster (\S+)=([\w-]+)/.exec(message(site.bench)) ?? [];
-      const config = {
-        ...(site.bench.state.config ?? assert.fail()),
-        annotations: { [key]: value },
-      };
-      site.bench.observe({ kind: 'BgpConfigObserved', config });
-      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => !site.asns().includes(65_001)));
-    });
-
-    it('replaces no peer for a drain, and does not rely on the drained node', async () => {
+    it('replaces no peer for the config alone, and says that each node could begin', async () => {
       const site = await settled(open(2));
-      const [first = '', second = ''] = site.sessions.up;
-      const node = site.bench.state.nodes.get(second) ?? assert.fail(second);
+      const before = site.bench.last('NeighborsObserved');
+      assert.equal(before?.replacements, undefined);
+      site.sessions.bgp.maxTurns = 0;
+      site.edit({ localASN: NEW });
+      await site.sessions.runUntil(12 * MINUTE);
+      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [2, new Set([65_001])]);
+      const nodes = site.sessions.up.map((node) => ({ node, state: 'replaceable', because: '' }));
+      const replacements = { generation: site.bench.state.config?.generation, nodes };
+      assert.deepEqual(site.bench.last('NeighborsObserved'), { ...before, replacements });
+    });
+
+    it('reports a node as changing until it has all its peers, and follows an undo', async () => {
+      const site = await settled(open(3));
+      const { sessions } = site;
+      const [first = ''] = sessions.up;
+      const { length } = site.asns();
+      sessions.bgp.maxTurns = 1;
+      site.edit({ localASN: NEW });
+      await sessions.runUntil(2_000);
+      assert.deepEqual(statesOf(site), ['changing', 'replaceable', 'replaceable']);
+      assert.ok(await sessions.runUntil(10 * MINUTE, () => !statesOf(site).includes('changing')));
+      assert.equal(site.asns().filter((asn) => asn === NEW).length, length / 3);
+      await sessions.runUntil(6 * MINUTE);
+      assert.deepEqual([sessions.fewest, nodesWith(site, NEW)], [3, [first]]);
+      sessions.bgp.maxTurns = 2;
+      site.edit({ localASN: 65_001 });
+      assert.ok(await sessions.runUntil(20 * MINUTE, () => isReady(site)));
+      assert.deepEqual([sessions.fewest, new Set(site.asns())], [2, new Set([65_001])]);
+      assert.deepEqual(statesOf(site), []);
+    });
+
+    it('replaces no peer for a drain, and those of a dead node in its turn', async () => {
+      const site = await settled(open(2));
+      const node = site.bench.state.nodes.get(site.sessions.up[0] ?? '') ?? assert.fail();
       site.bench.observe({ kind: 'NodeObserved', node: { ...node, drainReason: 'annotation' } });
       await site.sessions.runUntil(2 * MINUTE);
       assert.equal(site.sessions.fewest, 2);
+      site.bench.observe({ kind: 'NodeObserved', node: { ...node, ready: false } });
+      site.sessions.silent.add(node.name);
       site.edit({ localASN: NEW });
-      await site.sessions.runUntil(15 * MINUTE);
-      assert.deepEqual(nodesWith(site, 65_001), [first]);
-      assert.match(message(site.bench), /the rollout is held/);
-    });
-
-    it('leaves the node with the last session alone until another has one', async () => {
-      const site = await settled(open(2));
-      const [first = '', second = ''] = site.sessions.up;
-      site.sessions.silent.add(second);
-      await site.sessions.runUntil(10_000);
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(30 * MINUTE);
-      assert.deepEqual([site.sessions.fewest, nodesWith(site, 65_001)], [1, [first]]);
-      site.sessions.silent.clear();
-      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
-      assert.deepEqual([site.sessions.fewest > 0, new Set(site.asns())], [true, new Set([NEW])]);
-    });
-
-    for (const nodes of [2, 3])
-      it(`stays stopped while the first of ${nodes} nodes reboots`, async () => {
-        const site = await settled(open(nodes));
-        const [first = ''] = site.sessions.up;
-        site.edit({ localASN: NEW });
-        await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
-        site.sessions.silent.add(first);
-        await site.sessions.runUntil(10 * MINUTE);
-        setReady(site, first, false);
-        await site.sessions.runUntil(10 * MINUTE);
-        assert.deepEqual([site.sessions.fewest, nodesWith(site, NEW)], [nodes - 1, [first]]);
-        setReady(site, first, true);
-        site.sessions.silent.clear();
-        assert.ok(await site.sessions.runUntil(30 * MINUTE, () => isReady(site)));
-      });
-
-    it('leaves the last session to a node of which only the kubelet is down', async () => {
-      const site = await settled(open(2));
-      const [first = '', second = ''] = site.sessions.up;
-      site.sessions.silent.add(second);
-      setReady(site, first, false);
-      await site.sessions.runUntil(10_000);
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(20 * MINUTE);
-      assert.deepEqual([site.sessions.fewest, nodesWith(site, 65_001)], [1, [first]]);
-    });
-
-    it('gives a deleted router ten minutes to be replaced', async () => {
-      const site = await settled(open(2));
-      const [name = ''] = site.sessions.up;
-      site.bench.observe({ kind: 'NodeDeleted', name, uid: `uid-${name}` });
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(10 * MINUTE);
-      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [1, new Set([65_001])]);
-      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
-    });
-
-    it('stays stopped when the node that got no session is deleted', async () => {
-      const site = await settled(open(2));
-      const [name = ''] = site.sessions.up;
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(5 * MINUTE, () => nodesWith(site, NEW).length > 0);
-      site.sessions.silent.add(name);
-      await site.sessions.runUntil(20 * MINUTE);
-      site.bench.observe({ kind: 'NodeDeleted', name, uid: `uid-${name}` });
-      site.bench.restart();
-      await site.sessions.runUntil(20 * MINUTE);
-      assert.deepEqual([site.sessions.fewest, new Set(site.asns())], [1, new Set([65_001])]);
-      assert.match(message(site.bench), /the rollout is stopped/);
-      site.edit({ localASN: 65_001 });
-      assert.ok(await site.sessions.runUntil(20 * MINUTE, () => isReady(site)));
-    });
-
-    it('is not held up by a dead node beside two that work', async () => {
-      const site = await settled(open(3));
-      const [first = ''] = site.sessions.up;
-      setReady(site, first, false);
-      site.sessions.silent.add(first);
-      site.edit({ localASN: NEW });
-      assert.ok(await site.sessions.runUntil(40 * MINUTE, () => isReady(site)));
-      assert.deepEqual([site.sessions.fewest > 0, new Set(site.asns())], [true, new Set([NEW])]);
-    });
-
-    it('takes no report from before the change for a new session', async () => {
-      const site = await settled(open(2));
-      site.sessions.isReporting = false;
-      site.edit({ localASN: NEW });
-      await site.sessions.runUntil(4 * MINUTE);
-      assert.equal(nodesWith(site, NEW).length, 1);
+      assert.ok(await site.sessions.runUntil(30 * MINUTE, () => isReady(site)));
+      assert.deepEqual(new Set(site.asns()), new Set([NEW]));
     });
   });
 
@@ -239,6 +152,15 @@ describe('a peer that has failed', () => {
       bench.peerWrites.map((one) => one.replace(/ \S+/, '')),
       Array(3).fill('PUT 200'),
     );
+  });
+
+  it('keeps the ASN of its node on Azure until the turn of that node', async () => {
+    const site = await settled(onAzure(2));
+    site.sessions.bgp.maxTurns = 0;
+    for (const one of site.bench.azure.connections.values()) one.state = 'Failed';
+    site.edit({ localASN: NEW });
+    await site.sessions.runUntil(12 * MINUTE);
+    assert.deepEqual([site.sessions.fewest, site.asns()], [2, [65_001, 65_001]]);
   });
 
   it('stays reported on Azure while writing it again fails too', async () => {
@@ -337,6 +259,7 @@ describe('a new localASN', () => {
     site.edit({ localASN: NEW });
     await site.sessions.runUntil(10 * MINUTE);
     assert.deepEqual([site.sessions.fewest, site.bench.peerWrites], [2, []]);
+    assert.deepEqual(statesOf(site), ['irreplaceable', 'irreplaceable']);
   });
 
   it('deletes no second peer while the first cannot be made again', async () => {
@@ -347,5 +270,6 @@ describe('a new localASN', () => {
     await site.sessions.runUntil(40 * MINUTE);
     assert.equal(site.sessions.fewest, 2);
     assert.match(message(site.bench), /The ASN is reserved/);
+    assert.deepEqual(statesOf(site), ['irreplaceable', 'replaceable', 'replaceable']);
   });
 });

@@ -2,6 +2,7 @@
 import type { NeighborGroup } from '../../../core/events/aws.ts';
 import type { AzureBench } from './azure-bench.ts';
 import type { GcpBench } from './gcp-bench.ts';
+import { PlayedBgp } from './played-bgp.ts';
 import type { SyncBench } from './sync-bench.ts';
 
 export interface Speaker {
@@ -28,8 +29,7 @@ export const googleAnswers =
 export class Sessions {
   /** Nodes whose sessions do not come up. */
   readonly silent = new Set<string>();
-  /** While it is false, aws-sync learns of no change. */
-  isReporting = true;
+  readonly bgp: PlayedBgp;
   /** The nodes with a session. */
   up: readonly string[] = [];
   /** The fewest of them since `runUntil` began. */
@@ -40,6 +40,7 @@ export class Sessions {
   readonly #reported = new Map<string, string>();
 
   constructor(bench: SyncBench, speakers: readonly Speaker[], answers: Answers) {
+    this.bgp = new PlayedBgp(bench);
     this.#bench = bench;
     this.#speakers = speakers;
     this.#answers = answers;
@@ -63,10 +64,11 @@ export class Sessions {
       .last('NeighborsObserved')
       ?.groups.find((one) => (one.nodes.length > 0 ? one.nodes.includes(node) : one.zone === zone));
     if (group === undefined) return false;
+    const localASN = this.bgp.settings.get(node)?.asn ?? 0;
     const states = group.neighbors.map(({ address: peer }) => {
-      const isUp = !this.silent.has(node) && this.#answers(speaker, peer, group);
+      const isUp = !this.silent.has(node) && this.#answers(speaker, peer, { ...group, localASN });
       const [name, bgpStatus] = [`${node}-${peer}`, isUp ? 'Established' : 'Active'];
-      if (!this.isReporting || this.#reported.get(name) === bgpStatus) return isUp;
+      if (this.#reported.get(name) === bgpStatus) return isUp;
       this.#reported.set(name, bgpStatus);
       const session = { name, uid: name, node, peer, vrf: '', bgpStatus, bfdStatus: 'N/A' };
       this.#bench.observe({ kind: 'SessionObserved', session });

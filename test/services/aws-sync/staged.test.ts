@@ -1,45 +1,26 @@
 /** AWS: another ASN, or another way to detect dead peers, node by node (rule A3). */
 import assert from 'node:assert/strict';
 import { existingPeer, node, OWNER, scene, standing, type Scene } from './cluster.ts';
+import { playBgp } from './played-bgp.ts';
 
 const MINUTE = 60_000;
 
-/** FRR follows the decisions for its node after `lateMs`. */
-function followFrr({ bench, made }: Scene, lateMs = 0): void {
-  let latest = bench.last('NeighborsObserved');
-  let latestMs = 0;
-  const follow = (): void => {
-    const now = bench.last('NeighborsObserved');
-    if (now !== latest) latestMs = bench.clock.nowMs();
-    latest = now;
-    if (bench.clock.nowMs() < latestMs + lateMs) return;
-    const groups = latest?.groups ?? [];
-    for (const [index, machine] of made.nodes.entries()) {
-      const group = groups.find(({ zone, nodes }) =>
-        nodes.length > 0 ? nodes.includes(`worker-${index}`) : zone === machine.zone,
-      );
-      if (group === undefined) continue;
-      const { localASN: asn, livenessDetection } = group;
-      bench.region.setSpeaker(machine.address, { asn, bfd: livenessDetection === 'bfd' });
-    }
-  };
-  bench.network.onCall = (moment) => {
-    if (moment === 'before') follow();
+/** bgp gives the turns, and FRR speaks with the settings of its FRRConfiguration. */
+function followFrr({ bench, made }: Scene): void {
+  const bgp = playBgp(bench);
+  bench.network.onCall = () => {
+    for (const [index, { address }] of made.nodes.entries())
+      bench.region.setSpeaker(address, bgp.settings.get(`worker-${index}`));
   };
 }
 
-/** The zones in which some peers are of the old kind and some of the new one. */
+/** Counts the nodes that have peers of the old kind and of the new one. */
 function mixed(
-  { bench, made }: Scene,
+  { bench }: Scene,
   isNew: (peer: { asn: number; liveness: string }) => boolean,
-) {
-  const zones = new Map<string, Set<boolean>>();
-  for (const peer of bench.region.livePeers()) {
-    const { subnetId } = made.endpoints.find(({ id }) => id === peer.endpointId) ?? {};
-    const set = zones.get(subnetId ?? '') ?? new Set();
-    zones.set(subnetId ?? '', set.add(isNew(peer)));
-  }
-  return [...zones.values()].filter((set) => set.size > 1).length;
+): number {
+  const nodes = Map.groupBy(bench.region.livePeers(), ({ address }) => address);
+  return [...nodes.values()].filter((peers) => new Set(peers.map(isNew)).size > 1).length;
 }
 
 for (const [what, edit, isNew] of [
@@ -47,7 +28,7 @@ for (const [what, edit, isNew] of [
   ['BFD', { livenessDetection: 'bfd' }, ({ liveness }: { liveness: string }) => liveness === 'bfd'],
 ] as const)
   describe(`changing to ${what}`, () => {
-    it('replaces the peers of one endpoint at a time, in one zone at a time', async () => {
+    it('replaces the peers of one endpoint at a time, for one node at a time', async () => {
       const s = scene({ size: { nodes: 6 } });
       followFrr(s);
       await s.bench.run(2 * MINUTE);
@@ -67,16 +48,16 @@ for (const [what, edit, isNew] of [
         return peers.length === 12 && peers.every(isNew) && standing(s.bench) === 'True Reconciled';
       });
       assert.equal(mostMixed, 1);
-      assert.ok(leastPeers >= 2, 'one endpoint of each zone always has its peers');
+      assert.ok(leastPeers >= 3, 'a zone lacks one peer at most');
       const groups = s.bench.last('NeighborsObserved')?.groups ?? [];
       assert.ok(groups.every((g) => isNew({ asn: g.localASN, liveness: g.livenessDetection })));
       assert.equal(s.bench.region.livePeers().length, 12);
       s.bench.aws.check();
     });
 
-    it('waits for sessions even long after an earlier change', async () => {
+    it('is completed long after an earlier change', async () => {
       const s = scene();
-      followFrr(s, 5_000);
+      followFrr(s);
       await s.bench.run(2 * MINUTE);
       s.edit({ localASN: 65_222 });
       await s.bench.run(20 * MINUTE);
@@ -104,44 +85,16 @@ for (const [what, edit, isNew] of [
   });
 
 describe('changing the ASN', () => {
-  it('waits five minutes at most for the new sessions', async () => {
+  it("deletes a node's second peer only when the first is available again", async () => {
     const s = scene({ size: { zones: 1, nodes: 1 } });
+    followFrr(s);
     await s.bench.run(MINUTE);
     s.edit({ localASN: 65_111 });
-    await s.bench.run(4 * MINUTE);
-    assert.deepEqual(
-      s.bench.region
-        .livePeers()
-        .map(({ asn }) => asn)
-        .toSorted((a, b) => a - b),
-      [65_001, 65_111],
-    );
-    await s.bench.run(4 * MINUTE);
-    assert.deepEqual(
-      s.bench.region.livePeers().map(({ asn }) => asn),
-      [65_111, 65_111],
-    );
-  });
-
-  it('continues as soon as FRR reports the new session', async () => {
-    const s = scene({ size: { zones: 1, nodes: 1 } });
-    await s.bench.run(MINUTE);
-    s.edit({ localASN: 65_111 });
-    await s.bench.run(MINUTE);
-    const done = s.bench.region.livePeers().find(({ asn }) => asn === 65_111);
-    const peer = s.made.endpoints.find(({ id }) => id === done?.endpointId)?.address ?? '';
-    const session = {
-      name: 'a',
-      uid: 'u',
-      node: 'worker-0',
-      peer,
-      vrf: '',
-      bgpStatus: 'Established',
-      bfdStatus: 'N/A',
-    };
-    s.bench.observe({ kind: 'SessionObserved', session });
-    await s.bench.run(MINUTE);
-    assert.ok(s.bench.region.livePeers().every(({ asn }) => asn === 65_111));
+    await s.bench.until('both are new', 5 * MINUTE, () => {
+      const available = s.bench.region.livePeers().filter(({ state }) => state === 'available');
+      assert.notDeepEqual(available, []);
+      return available.filter(({ asn }) => asn === 65_111).length === 2;
+    });
   });
 
   it('can be undone halfway', async () => {

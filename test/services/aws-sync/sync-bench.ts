@@ -23,6 +23,8 @@ export abstract class SyncBench {
   watcherAheadMs = 0;
   /** All events of aws-sync. */
   readonly events: NewEvent[] = [];
+  /** The cluster reacts here to what aws-sync has reported. */
+  onDecided: () => void = () => {};
   readonly #driver = new Driver(this.clock.nowMs());
   readonly #awsSync: Running<State, Input, Action>;
   #cloud: CloudProvider | undefined;
@@ -66,6 +68,8 @@ export abstract class SyncBench {
   async run(ms: number): Promise<void> {
     const untilMs = this.clock.nowMs() + ms;
     for (let isDue = true; isDue; ) {
+      this.decide();
+      this.onDecided();
       this.decide();
       await this.#quiet();
       this.#awsSync.throwIfFailed();

@@ -4,6 +4,7 @@ import { defaultTimes } from '../../../services/aws-sync/actions.ts';
 import { peerActionFor } from '../../../services/aws-sync/plan/create-peers.ts';
 import type { Peer } from '../../../dev/emulators/aws/model.ts';
 import { calls, OWNER, scene, standing } from './cluster.ts';
+import { playBgp } from './played-bgp.ts';
 
 const states = ['pending', 'available', 'deleting', 'deleted', 'failing', 'failed'] as const;
 const owners = ['ours', 'untagged', 'other'] as const;
@@ -60,8 +61,9 @@ describe('aws-sync, before AWS', () => {
       it(`handles a peer with ${differs ? 'another' : 'its'} ASN (${owner})`, async () => {
         for (const state of states)
           for (const adoptionPolicy of policies) {
-            const settings = { times: { ...defaultTimes, sessionMs: 20_000, retryMs: 10_000 } };
+            const settings = { times: { ...defaultTimes, retryMs: 10_000 } };
             const s = scene({ size: { zones: 1, nodes: 1 }, aws: { adoptionPolicy }, settings });
+            playBgp(s.bench);
             const place = s.made.endpoints[0]?.id ?? '';
             const peer = s.bench.region.peer(place, s.made.nodes[0]?.address ?? '', {
               state,

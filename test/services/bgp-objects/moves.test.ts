@@ -1,13 +1,17 @@
-/** In a cloud, nodes move one by one to an FRRConfiguration with a new ASN (ADR 75). */
+/** In a cloud, nodes move one by one to an FRRConfiguration with a new ASN, or to new neighbors. */
 import assert from 'node:assert/strict';
 import { configView } from '../../../analysis/bgp.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { HOSTNAME } from '../../../core/annotations.ts';
-import type { NeighborGroup } from '../../../core/events/aws.ts';
+import type { PeerReplacement } from '../../../core/events/aws.ts';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
+import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { BgpBench } from '../bgp/bench.ts';
-import { givenRouting } from '../bgp/givens.ts';
-import { azure, inCloud } from './cloud-givens.ts';
+import { givenRouting, neighbor } from '../bgp/givens.ts';
+import { azure, cloudAddresses, inCloud } from './cloud-givens.ts';
 import { theirs } from './networks.ts';
 
 const nodes = ['worker-a', 'worker-b', 'worker-c'];
@@ -29,68 +33,99 @@ const inherited = canonicalJson({
   },
 });
 
-async function running(isInherited: boolean): Promise<BgpBench> {
+async function running(isInherited: boolean, region: string = azure): Promise<BgpBench> {
   const cluster = BgpBench.withNodes('abc');
   for (const node of nodes) cluster.label(node, HOSTNAME, node);
   if (isInherited) cluster.put('FRRConfiguration', 'bgp-cc-1', { labels: theirs, spec: inherited });
-  await inCloud(cluster, azure).namespace('app1', 'prod').routing(givenRouting()).rest();
+  await inCloud(cluster, region).namespace('app1', 'prod').routing(givenRouting()).rest();
+  await cluster.pass(300_000);
   return cluster;
 }
 
-/** aws-sync reports that this many nodes have the new ASN. */
-function report(cluster: BgpBench, moved: number): void {
-  const { uid = '', groups: [first] = [] } = cluster.state.neighbors ?? {};
-  assert.ok(first);
-  const group = (key: string, localASN: number, own: string[]): NeighborGroup => ({
-    ...{ ...first, key, localASN, nodes: own },
-  });
-  const groups =
-    moved % nodes.length === 0
-      ? [group('edge', moved === 0 ? OLD : NEW, [])]
-      : [group('edge', OLD, nodes.slice(moved)), group('edge-as2', NEW, nodes.slice(0, moved))];
-  cluster.observeAws({ kind: 'NeighborsObserved', uid, groups });
+const configOf = ({ configs }: BgpBench): BgpConfig => configs.get('cluster') ?? assert.fail();
+
+function edit(cluster: BgpBench, localASN: number): void {
+  const config = configOf(cluster);
+  cluster.config({ ...config, localASN, generation: config.generation + 1 });
 }
 
-/** The nodes that have lost a session or their routes on the way. */
-async function interrupted(cluster: BgpBench): Promise<readonly string[]> {
+const nodesWith = ({ state }: BgpBench, asn: number): readonly string[] =>
+  ownFrrConfigurations(state)
+    .filter(({ spec }) => parseFrrSpec(spec).routers[0]?.asn === asn)
+    .flatMap(({ spec }) => nodesOf(state, selectorOf(spec)));
+
+/** aws-sync replaces the peers of a node as soon as it has the new ASN, unless it is `slow`. */
+function report(cluster: BgpBench, slow?: string): void {
+  cluster.decide();
+  const { localASN, generation } = configOf(cluster);
+  const moved = nodesWith(cluster, localASN);
+  const due = nodes
+    .filter((node) => node === slow || !moved.includes(node))
+    .map(
+      (node): PeerReplacement => ({
+        node,
+        state: moved.includes(node) ? 'changing' : 'replaceable',
+        because: '',
+      }),
+    );
+  const last = cluster.state.neighbors ?? assert.fail();
+  cluster.observeAws({ ...last, replacements: { generation, nodes: due } });
+}
+
+/** Runs for 15 minutes at most. Returns the nodes that were interrupted, which never overlap. */
+async function interrupted(
+  cluster: BgpBench,
+  isDone: () => boolean,
+  slow?: string,
+): Promise<readonly string[]> {
   const lost = new Set<string>();
-  for (let round = 0; round < 12; round++) {
-    cluster.decide();
-    await cluster.react();
-    const advertising = new Set([...cluster.state.copies.all()].map(({ node }) => node));
-    for (const node of nodes)
-      if (!cluster.sessions.has(`${node}-10.0.0.5`) || !advertising.has(node)) lost.add(node);
+  for (let round = 0; round < 45; round++) {
+    report(cluster, slow);
+    do {
+      cluster.decide();
+      const advertising = new Set([...cluster.state.copies.all()].map(({ node }) => node));
+      const sessions = [...cluster.sessions.keys()];
+      const down = nodes.filter(
+        (node) => !advertising.has(node) || !sessions.some((name) => name.startsWith(node)),
+      );
+      assert.ok(down.length <= 1, down.join());
+      for (const node of down) lost.add(node);
+    } while (await cluster.react());
+    if (isDone()) break;
+    cluster.nowMs += 20_000;
   }
   return [...lost];
 }
 
+const APPLIED = 'FRRConfigurationApplied';
+
+const untilApplied = (cluster: BgpBench, slow?: string): Promise<readonly string[]> =>
+  interrupted(cluster, () => cluster.condition(APPLIED) === 'True Applied', slow);
+
 describe('nodes in a cloud that get another ASN', () => {
   for (const [whose, isInherited] of Object.entries({ Sluice: false, 'the connector': true }))
-    for (const [how, steps, asn] of [
-      ['move one by one', [1, 2, 3], NEW],
-      ['move back', [1, 2, 1, 0], OLD],
-    ] as const)
+    for (const [how, asn] of Object.entries({ 'move one by one': NEW, 'move back': OLD }))
       it(`${how} without disturbing the others, from an object of ${whose}`, async () => {
         const cluster = await running(isInherited);
-        let before = 0;
-        for (const moved of steps) {
-          report(cluster, moved);
-          assert.deepEqual(await interrupted(cluster), [nodes[Math.min(before, moved)]]);
-          assert.equal(cluster.message('SessionsEstablished'), '6 sessions established');
-          before = moved;
-        }
+        edit(cluster, NEW);
+        const firstTwo = nodes.slice(0, 2);
+        const haveMoved = (): boolean => nodesWith(cluster, NEW).length === 2;
+        assert.deepEqual(await interrupted(cluster, haveMoved), firstTwo);
+        if (asn === OLD) edit(cluster, OLD);
+        const later = await untilApplied(cluster);
+        assert.deepEqual(later.toSorted(), asn === OLD ? firstTwo : ['worker-c']);
+        assert.equal(cluster.message('SessionsEstablished'), '6 sessions established');
         const [name = '', ...others] = cluster.names('FRRConfiguration');
         assert.match(cluster.object('FRRConfiguration', name)?.spec ?? '', RegExp(`"asn":${asn}`));
         assert.deepEqual([others, cluster.denied], [[], []]);
-        assert.equal(cluster.condition('FRRConfigurationApplied'), 'True Applied');
+        assert.equal(cluster.condition(APPLIED), 'True Applied');
       });
 
   it('are no zone of their own that is down while they wait for their peers', async () => {
     const cluster = await running(false);
-    cluster.pod('worker-a', false);
-    report(cluster, 1);
-    await cluster.rest();
-    await cluster.pass(300_000);
+    cluster.readyPods.delete('worker-a');
+    edit(cluster, NEW);
+    assert.deepEqual(await untilApplied(cluster, 'worker-a'), ['worker-a']);
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
     const { zones = [] } = configView(new Snapshot({ excluded: undefined }, cluster.log)) ?? {};
     assert.deepEqual(
@@ -98,4 +133,34 @@ describe('nodes in a cloud that get another ASN', () => {
       [['edge', 6]],
     );
   });
+});
+
+describe('a move that aws-sync holds', () => {
+  function reportMove(cluster: BgpBench, heldBecause: string): void {
+    const last = cluster.state.neighbors ?? assert.fail();
+    const groups = last.groups.map((group) => ({ ...group, neighbors: [neighbor('10.0.0.9')] }));
+    const move = { origin: ['edge'], oldNeighbors: cloudAddresses, heldBecause };
+    cluster.observeAws({ ...last, groups, move });
+  }
+
+  for (const [what, asn] of Object.entries({ 'the same ASN': OLD, 'a new ASN': NEW }))
+    for (const end of ['propagation', 'consent'])
+      it(`keeps the old sessions until there is ${end}, with ${what}`, async () => {
+        const cluster = await running(false, 'us-east-1');
+        const before = [...cluster.sessions.keys()];
+        edit(cluster, asn);
+        reportMove(cluster, 'rtb-a is missing');
+        assert.deepEqual(await untilApplied(cluster), []);
+        assert.ok(before.every((name) => cluster.sessions.has(name)));
+        assert.equal(cluster.condition(APPLIED), 'False RolloutHeld');
+        const command = /rtb-a is missing.* (\S+)=(continue-\w+)$/.exec(cluster.message(APPLIED));
+        const [, key = '', value = ''] = command ?? assert.fail(cluster.message(APPLIED));
+        if (end === 'propagation') reportMove(cluster, '');
+        else cluster.config({ ...configOf(cluster), annotations: { [key]: value } });
+        await untilApplied(cluster);
+        assert.deepEqual(
+          [...cluster.sessions.keys()].toSorted(),
+          nodes.map((node) => `${node}-10.0.0.9`),
+        );
+      });
 });

@@ -120,6 +120,7 @@ describe('the objects of bgp-cloud-connector', () => {
       await restAdvertising(withRoutings(cluster.config(config)));
       assert.equal(cluster.object('FRRConfiguration', name)?.spec, frrSpec(''));
       await cluster.config({ ...config, generation: 2, localASN: 65_002 }).rest();
+      await cluster.pass(600_000);
       assert.match(cluster.object('FRRConfiguration', name)?.spec ?? '', /65002/);
       assert.deepEqual([cluster.denied, advertised(cluster).toSorted()], [[], NETWORKS]);
       await cluster

@@ -32,9 +32,11 @@ export function cloudOf(wire: Wire, clock: Clock, random: () => number): CloudPr
         return null;
       });
     },
-    discover: (region, instances, signal) => {
+    discover: (region, instances, signal, _owner, comparedServers) => {
       const desk = deskOf(region, signal);
-      return desk.answer(() => discover(desk, ec2Of(wire, region), zones, instances));
+      return desk.answer(() =>
+        discover(desk, ec2Of(wire, region), zones, instances, comparedServers),
+      );
     },
     list: (region, signal) => {
       const desk = deskOf(region, signal);

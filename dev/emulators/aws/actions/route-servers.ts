@@ -39,6 +39,16 @@ const serverItem = (server: RouteServer): XmlObject => ({
   tagSet: tagSet(server.tags),
 });
 
+export const getRouteServerPropagations = read(['RouteServerId'], ({ region, params }) => {
+  const routeServerId = required(params, 'RouteServerId');
+  const server = region.servers.get(routeServerId);
+  if (server === undefined) throw unknownId('rs', [routeServerId]);
+  const routeServerPropagationSet = Object.entries(server.propagations).map(
+    ([routeTableId, state]) => ({ routeServerId, routeTableId, state }),
+  );
+  return { routeServerPropagationSet };
+});
+
 const endpoints = ({ region }: Request): Listing<Endpoint> => ({
   store: region.endpoints,
   prefix: 'rse',

@@ -6,13 +6,12 @@ import { Killed } from '../bench.ts';
 import { gone } from '../cluster.ts';
 import * as gcp from '../gcp-bench.ts';
 import { type JsonBench, MINUTE } from '../json-bench.ts';
-import { type Answers, azureAnswers, googleAnswers, Sessions } from '../sessions.ts';
+import { playBgp } from '../played-bgp.ts';
 
 interface Cloud {
   readonly bench: JsonBench & { node(number: number): Event };
   /** Exactly these nodes have peers, with this ASN, and the peer of another owner is as it was. */
   check(nodes: readonly number[], asn: number): void;
-  readonly answers: Answers;
 }
 
 const clouds: Record<string, () => Cloud> = {
@@ -25,7 +24,7 @@ const clouds: Record<string, () => Cloud> = {
       for (const one of bench.azure.connections.values())
         assert.deepEqual(one, one.name === foreign.name ? foreign : { ...one, peerAsn });
     };
-    return { bench, check, answers: azureAnswers(bench) };
+    return { bench, check };
   },
   'Google Cloud': () => {
     const bench = new gcp.GcpBench(2, true).inherit(2);
@@ -40,7 +39,7 @@ const clouds: Record<string, () => Cloud> = {
       for (const one of bench.gcp.peers)
         assert.deepEqual(one, one['name'] === 'other' ? foreign : { ...one, peerAsn });
     };
-    return { bench, check, answers: googleAnswers(bench) };
+    return { bench, check };
   },
 };
 
@@ -56,12 +55,6 @@ const plots: Record<string, Plot> = {
   'the end': [(bench) => bench.edit({ deleting: true }), [], 0],
 };
 
-/** Without reports of sessions, each node would take minutes. */
-async function changeWithSessions({ bench, answers }: Cloud): Promise<void> {
-  const speakers = [1, 2].map((n) => ({ name: `worker-${n}`, address: `10.0.2.${n}` }));
-  await new Sessions(bench, speakers, answers).runUntil(10 * MINUTE);
-}
-
 /** Kills it around the write number `at`. Returns whether there were that many. */
 async function play(
   cloud: Cloud,
@@ -70,6 +63,7 @@ async function play(
   moment: string,
 ): Promise<boolean> {
   const { bench, check } = cloud;
+  playBgp(bench);
   await bench.run(MINUTE);
   plot(bench);
   let [writes, hasKilled] = [0, false];
@@ -81,8 +75,7 @@ async function play(
     bench.restart();
     throw new Killed();
   };
-  if (asn === 65_111) await changeWithSessions(cloud);
-  else await bench.run(10 * MINUTE);
+  await bench.run(10 * MINUTE);
   check(nodes, asn);
   assert.equal(bench.isReleased, nodes.length === 0);
   return hasKilled;

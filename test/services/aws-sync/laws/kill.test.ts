@@ -3,9 +3,9 @@
  * (`docs/guide/aws.md`).
  */
 import assert from 'node:assert/strict';
-import { defaultTimes } from '../../../../services/aws-sync/actions.ts';
 import { Killed } from '../bench.ts';
 import { gone, living, node, type Scene, scene, standing } from '../cluster.ts';
+import { playBgp } from '../played-bgp.ts';
 
 const MINUTE = 60_000;
 
@@ -33,8 +33,8 @@ async function play(
   at: number,
   moment: 'before' | 'after',
 ): Promise<{ end: string; calls: number }> {
-  const settings = { times: { ...defaultTimes, sessionMs: 20_000 } };
-  const s = scene({ size: { zones: 1, nodes: 1 }, seed: 7, settings });
+  const s = scene({ size: { zones: 1, nodes: 1 }, seed: 7 });
+  playBgp(s.bench);
   await plot(s);
   let calls = 0;
   s.bench.network.onCall = (when) => {
@@ -55,6 +55,7 @@ describe('aws-sync, killed at any call', () => {
     for (const moment of ['before', 'after'] as const)
       it(`ends in the same state, killed ${moment} the effect: ${title}`, async () => {
         const { end } = await play(plot, Infinity, moment);
+        if (title === 'another ASN') assert.match(end, /65111,65111,True Reconciled$/);
         for (let at = 1; at <= 16; at++)
           assert.equal((await play(plot, at, moment)).end, end, `killed at call ${at}`);
       });

@@ -1,10 +1,10 @@
 /** Random runs of aws-sync with an AWS that lags and fails, and that others change. */
 import assert from 'node:assert/strict';
 import { canonicalJson } from '../../../../core/json.ts';
-import { defaultTimes } from '../../../../services/aws-sync/actions.ts';
 import type { CloudOptions, Machine } from '../../../../dev/emulators/aws/model.ts';
 import { seeded } from '../../../../dev/every.ts';
 import { gone, node, OWNER, type Scene, scene, standing } from '../cluster.ts';
+import { playBgp } from '../played-bgp.ts';
 import { seeds } from '../../../seeds.ts';
 
 const SEEDS = seeds(10);
@@ -44,8 +44,8 @@ class Life {
       pendingMs: draw.one([1_000, 20_000]),
     };
     const aws = { adoptionPolicy: draw.one(['IfMatches', 'IfUntagged', 'Never']) };
-    const settings = { times: { ...defaultTimes, sessionMs: 30_000 } };
-    this.scene = scene({ seed, awsOptions: manners, aws, settings, size: { zones: 2, nodes: 3 } });
+    this.scene = scene({ seed, awsOptions: manners, aws, size: { zones: 2, nodes: 3 } });
+    playBgp(this.scene.bench);
     for (const [index, machine] of this.scene.made.nodes.entries())
       this.machines.set(`worker-${index}`, machine);
   }
