@@ -16,6 +16,7 @@ describe('a new hold time for 100 routers outside a cloud', function () {
     const shape = { ...usual.shape, routers, probing: 'off', hasLayer3: false } as const;
     playGlobals();
     const state = new Simulation({ ...usual, shape, steps: [] }, [lastPath()], () => {});
+    assert.equal(state.external?.frr.pollMs, 120_000);
     state.begin();
     await state.run(300_000);
     const administrator = administratorOf(state);

@@ -2,6 +2,8 @@
 import { editOf, waysOut } from '../../../core/rollout.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
+import { passwordAdvice } from './passwords.ts';
+import { whyMoveIsHeld } from './moves.ts';
 import { type Progress, rolloutStates } from './progress.ts';
 import type { Rollout } from './rollout.ts';
 import type { Scene } from './scene.ts';
@@ -22,15 +24,20 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
     .map(([node, progress]) => ({ node, ...progress }))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const [worst] = routers;
+  const [hold] = scene.drafts.flatMap(({ peers }) => whyMoveIsHeld(scene, peers) ?? []);
+  if (hold !== undefined && worst?.state !== 'Blocked' && worst?.state !== 'Stopped')
+    return failed(TYPE, 'RolloutHeld', `the old sessions stay: ${hold}; ${waysOut(config, false)}`);
   const move = moveCondition(scene, rollout);
   if (worst === undefined) return move;
   if (worst.state === 'Blocked')
     return failed(TYPE, 'RolloutBlocked', `the edit is not applied: ${worst.because}`);
+  const advice = passwordAdvice(scene, worst.node);
+  const password = advice === undefined ? '' : `; ${advice}`;
   if (worst.state === 'Stopped') {
     const covers = [...rollout.outdated.values()];
     const isLastPath = covers.length > 0 && covers.every((cover) => cover === 'none');
-    const cause = `${worst.node} ${worst.because}; see FRRNodeState ${worst.node}, and the neighbor`;
-    const message = `the rollout is stopped: ${cause}; ${waysOut(config, isLastPath)}`;
+    const cause = `${worst.node} ${worst.because}; see FRRNodeState ${worst.node} and the neighbor`;
+    const message = `the rollout is stopped: ${cause}${password}; ${waysOut(config, isLastPath)}`;
     return failed(TYPE, 'RolloutStopped', message);
   }
   if (worst.state === 'Held') {
@@ -40,7 +47,8 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
     return failed(TYPE, 'RolloutHeld', message);
   }
   const steps = list(routers.map(describe), MAX_NAMED);
-  return inProgress(TYPE, 'ReplacingSessions', `router by router: ${steps}`);
+  const need = worst.state === 'Verifying' ? password : '';
+  return inProgress(TYPE, 'ReplacingSessions', `router by router: ${steps}${need}`);
 }
 
 const describe = ({ node, state, because }: Router): string =>

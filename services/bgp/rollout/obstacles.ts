@@ -10,6 +10,8 @@ import { areIncompatible } from '../desired/frr-spec.ts';
 import { frrLabels } from '../desired/object.ts';
 import { hasSettings } from '../desired/zones.ts';
 import type { Draft } from './draft.ts';
+import { adoptedPassword } from './passwords.ts';
+import { whyMoveIsHeld } from './moves.ts';
 import type { Progress } from './progress.ts';
 import type { Scene } from './scene.ts';
 import type { Target } from './targets.ts';
@@ -28,12 +30,17 @@ export const replacesPeers = ({ config }: Scene, { objects, targets }: Router): 
 /** Undefined = nothing stands in the way. */
 export function obstacleOf(scene: Scene, router: Router): Progress | undefined {
   const because =
-    inlinePassword(router) ?? foreignSettings(scene, router) ?? lostAdvertisements(scene, router);
+    inlinePassword(router) ??
+    adoptedPassword(scene, router.node, router.targets) ??
+    foreignSettings(scene, router) ??
+    lostAdvertisements(scene, router);
   return because === undefined ? obstacleInCloud(scene, router) : { state: 'Blocked', because };
 }
 
 function obstacleInCloud(scene: Scene, router: Router): Progress | undefined {
   const { node } = router;
+  // A turn would end the sessions with the old Route Server for good.
+  if (router.objects.some(({ peers }) => whyMoveIsHeld(scene, peers))) return { state: 'Held' };
   // An undo must not wait for aws-sync.
   const isFree = scene.turnOf(node) !== undefined || !scene.ready.has(node);
   if (isFree || !replacesPeers(scene, router)) return undefined;
@@ -45,7 +52,7 @@ function obstacleInCloud(scene: Scene, router: Router): Progress | undefined {
   return { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` };
 }
 
-/** The log does not have the password, so each write of that object would take it from all nodes. */
+/** The log lacks the password, so each write of that object would take it from all nodes. */
 function inlinePassword({ objects }: Router): string | undefined {
   const found = objects.find(({ spec }) => hasHiddenPassword(spec));
   return found && `${found.name} has a password in its spec; use passwordSecret there`;

@@ -1,6 +1,6 @@
 /** Zones that are added, removed, reordered, renamed, and objects of the original operator. */
 import assert from 'node:assert/strict';
-import { ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
+import { BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
 import { isClosed, withSessionsClosed } from '../../../core/routing/node-choice.ts';
 import type { Zone } from '../../../core/events/bgp.ts';
 import { BgpBench } from './bench.ts';

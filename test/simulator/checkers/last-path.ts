@@ -60,8 +60,22 @@ export function lastPath(): Checker {
 /** An edit must interrupt the only router. A move to other nodes or neighbors needs no spare. */
 function hasNoSpare(state: Simulation): boolean {
   const { routers, settings, history } = administratorOf(state);
-  const sessionsOf = ({ localASN, bfd, holdSeconds, connectSeconds, zones }: typeof settings) =>
-    [localASN, bfd, holdSeconds, connectSeconds, ...zones.map((zone) => zone.remoteASN)].join();
+  const sessionsOf = ({
+    localASN,
+    bfd,
+    holdSeconds,
+    connectSeconds,
+    secret,
+    zones,
+  }: typeof settings) =>
+    [
+      localASN,
+      bfd,
+      holdSeconds,
+      connectSeconds,
+      secret,
+      ...zones.map((zone) => zone.remoteASN),
+    ].join();
   return routers.length === 1 && history.some((old) => sessionsOf(old) !== sessionsOf(settings));
 }
 

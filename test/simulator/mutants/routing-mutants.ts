@@ -74,11 +74,10 @@ export const routingMutants: readonly Mutant[] = [
   },
   {
     name: 'a new hold time is written to sessions that stay open',
-    seed: 5_000_018,
     from: 'Sluice: beside the real FRR',
     world: 'rollouts',
     needs: 'correct edit',
-    patches: [patch('services/bgp/desired/frr-configurations.ts', 'turn.mustClose &&', 'false &&')],
+    patches: [patch('services/bgp/rollout/closure.ts', 'if (hasMovedOn ||', 'if (true ||')],
   },
   {
     name: 'a drain withdraws the last router',

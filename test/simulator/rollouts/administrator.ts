@@ -84,7 +84,7 @@ export class Administrator {
     for (const { collection } of Object.values(kinds)) server.setServed(collection, true);
     server.setServed('/apis/apps/v1/deployments', true);
     for (const name of shape.routers ?? []) this.fleet.create(name, 'true');
-    this.#apply(this.settings);
+    this.apply(this.settings);
     const subnets = shape.hasIPv6 ? [SUBNET, IPV6_SUBNET] : [SUBNET];
     server.set(ROUTINGS, 'blue', { spec: { network: { name: 'blue', subnets } } });
     if (shape.hasLayer3) this.#routeLayer3();
@@ -111,7 +111,7 @@ export class Administrator {
       case 'correct edit':
         return this.#edit(draw);
       case 'mistyped edit':
-        return this.#apply(mistyped(this.settings, this.#state.shape, draw));
+        return this.apply(mistyped(this.settings, this.#state.shape, draw));
       case 'edit undone':
         return this.#undo();
       case 'router drained':
@@ -150,15 +150,15 @@ export class Administrator {
     const before = must(this.#correct.at(-1), 'correct settings');
     const next = edited(before, this.#state.shape, draw);
     this.#correct.push(next);
-    return this.#apply(next);
+    return this.apply(next);
   }
 
   #undo(): string {
     if (!this.isMistyped && this.#correct.length > 1) this.#correct.pop();
-    return this.#apply(must(this.#correct.at(-1), 'correct settings'));
+    return this.apply(must(this.#correct.at(-1), 'correct settings'));
   }
 
-  #apply(settings: Settings): string {
+  apply(settings: Settings): string {
     const { server, shape } = this.#state;
     if (settings.pool !== this.settings.pool) this.#preparePool(settings);
     if (!this.#serverIDs.has(settings.server)) this.#createServer(settings.server);
@@ -179,7 +179,7 @@ export class Administrator {
 
   #createServer(name: RouteServer): void {
     const { region, made } = this.#external;
-    const { id } = region.routeServer();
+    const { id } = region.routeServer(name === 'without propagation' ? { propagations: {} } : {});
     this.#serverIDs.set(name, id);
     if (name === 'without endpoints') return;
     for (const { subnetId } of made.endpoints) region.endpoint(id, subnetId);

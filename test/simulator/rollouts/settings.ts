@@ -21,7 +21,7 @@ interface Zone {
 /** The value of the label `bgp_router`. The nodes of the last pool get no session. */
 export type Pool = 'true' | 'second' | 'firewalled';
 
-export type RouteServer = 'first' | 'second' | 'without endpoints';
+export type RouteServer = 'first' | 'second' | 'without endpoints' | 'without propagation';
 
 export interface Settings {
   readonly localASN: number;
@@ -31,6 +31,8 @@ export interface Settings {
   readonly pool: Pool;
   /** Only without a cloud. */
   readonly zones: readonly Zone[];
+  /** Only a config without a cloud names a Secret; '' = it names none. */
+  readonly secret: string;
   /** Only on AWS. */
   readonly server: RouteServer;
   readonly region: string;
@@ -54,6 +56,7 @@ export const firstSettings = (shape: Shape, draw: Draw): Settings => ({
   holdSeconds: 180,
   pool: 'true',
   zones: zonesOf(shape, draw),
+  secret: '',
   server: 'first',
   region: REGION,
   hasOptions: false,
@@ -69,7 +72,11 @@ export function edited(before: Settings, shape: Shape, draw: Draw): Settings {
     { holdSeconds: other([MIN_HOLD_SECONDS, 30, 180], before.holdSeconds) },
     { pool: other<Pool>(['true', 'second'], before.pool) },
   ];
-  if (shape.routing === 'named') edits.push({ zones: zonesOf(shape, draw) });
+  if (shape.routing === 'named')
+    edits.push(
+      { zones: zonesOf(shape, draw) },
+      { secret: other(['', 'bgp-1', 'bgp-2'], before.secret) },
+    );
   if (shape.routing === 'aws')
     edits.push({ server: other<RouteServer>(['first', 'second'], before.server) });
   return { ...before, hasOptions: draw.chance(0.3), ...draw.one(edits) };
@@ -84,8 +91,11 @@ export function mistyped(before: Settings, { routing }: Shape, draw: Draw): Sett
     { holdSeconds: draw.one([3, 3, 1]) },
     { pool: 'firewalled' },
   ];
+  if (routing === 'named') mistakes.push({ secret: draw.one(['missing', 'wrong']) });
   if (routing === 'aws')
-    mistakes.push(draw.chance(0.7) ? { server: 'without endpoints' } : { region: 'us-east-2' });
+    mistakes.push(draw.chance(0.7) ? { server: 'without endpoints' } : { region: 'us-east-2' }, {
+      server: 'without propagation',
+    });
   return { ...before, ...draw.one(mistakes) };
 }
 
@@ -137,5 +147,7 @@ export function configFor({ external, shape }: Simulation, settings: Settings, s
     nodeSelector: { 'topology.kubernetes.io/zone': name },
     neighbors: neighbors.map((address) => ({ address, remoteASN })),
   }));
-  return { annotations: {}, spec: { ...common, bgp: { ...bgp, availabilityZones } } };
+  const annotations =
+    settings.secret === '' ? {} : { 'sluice.dev/password-secret': settings.secret };
+  return { annotations, spec: { ...common, bgp: { ...bgp, availabilityZones } } };
 }

@@ -2,7 +2,7 @@
 import { must } from '../../../core/assert.ts';
 import type { Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Step } from '../plan.ts';
-import { zoneOf } from '../routing/objects.ts';
+import { passwords, zoneOf } from '../routing/objects.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import { type Administrator, IPV6_SUBNET, SUBNET } from './administrator.ts';
 import { BOOT_MS } from './fleet.ts';
@@ -11,8 +11,16 @@ import { outagesMs } from './steps.ts';
 export const administratorOf = (state: Simulation): Administrator =>
   must(state.administrator, 'an administrator');
 
-export const establishedIn = (state: Simulation): readonly Session[] =>
-  state.external?.frr.established ?? [];
+/** A session with a Route Server that propagates to no route table does not count. */
+export function establishedIn({ external, shape }: Simulation): readonly Session[] {
+  const sessions = external?.frr.established ?? [];
+  if (external === undefined || shape.routing !== 'aws') return sessions;
+  const { endpoints, state } = external.region;
+  const idle = endpoints.filter(
+    ({ serverId }) => Object.keys(state.servers.get(serverId)?.propagations ?? {}).length === 0,
+  );
+  return sessions.filter(({ peer }) => !idle.some(({ address }) => address === peer));
+}
 
 export const layer2Prefixes = ({ shape }: Simulation): readonly string[] =>
   shape.hasIPv6 ? [SUBNET, IPV6_SUBNET] : [SUBNET];
@@ -32,6 +40,7 @@ export function isCurrent(state: Simulation, node: string): boolean {
   const { running } = speaker;
   const hasSettings = (session: Session): boolean =>
     session.localAsn === settings.localASN &&
+    (session.password ?? '') === (settings.secret && passwords.get(settings.secret)) &&
     session.connectSeconds === settings.connectSeconds &&
     speaker.holdSecondsOf(session) === settings.holdSeconds &&
     (other !== undefined || session.bfd === settings.bfd);

@@ -13,7 +13,7 @@ import {
 import type { ApiServer } from '../api-server.ts';
 import type { Draw } from '../draw.ts';
 import type { Job, Scheduler } from '../scheduler.ts';
-import { frrPod, podName } from './objects.ts';
+import { frrPod, passwords, podName } from './objects.ts';
 import { metaOf, specOf, statusOf } from './truth.ts';
 
 const BY = 'frr-k8s';
@@ -56,6 +56,10 @@ export class Frr {
     this.#answers = answers;
   }
 
+  get pollMs(): number {
+    return this.#delays.pollMs();
+  }
+
   /** Each running frr-k8s reads its configuration. The last reports of a dead one stay. */
   turn(): void {
     this.#deploy();
@@ -68,7 +72,7 @@ export class Frr {
       }
       const speaker = this.speakers.get(name) ?? new Speaker(this.#delays, this.#answers);
       this.speakers.set(name, speaker);
-      speaker.configure(sessionsOf(name, labels, all), this.#scheduler.nowMs);
+      speaker.configure(sessionsOf(name, labels, all, passwords), this.#scheduler.nowMs);
     }
     this.#advance();
   }

@@ -89,3 +89,13 @@ export const frrPod = (node: string, ready: boolean): JsonObject => ({
   spec: { nodeName: node },
   status: { conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }] },
 });
+
+/** The neighbors refuse this one. For any other, the administrator changes them with each node. */
+export const WRONG_PASSWORD = 'mistyped';
+
+/** These Secrets are in the namespace of frr-k8s. */
+export const passwords: ReadonlyMap<string, string> = new Map([
+  ['bgp-1', 'first'],
+  ['bgp-2', 'second'],
+  ['wrong', WRONG_PASSWORD],
+]);

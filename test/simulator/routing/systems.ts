@@ -47,6 +47,7 @@ import {
   ROUTER_ASN,
   zoneLetters,
   zoneOf,
+  WRONG_PASSWORD,
 } from './objects.ts';
 import { type OtherCloud, otherCloudOf } from './other-clouds.ts';
 
@@ -115,6 +116,7 @@ export class ExternalSystems {
     const answers = (session: Session): boolean => {
       const { node, peer, localAsn } = session;
       if (session.remoteAsn !== remoteAsn || !acceptedAsns.includes(localAsn)) return false;
+      if (session.password === WRONG_PASSWORD) return false;
       if (session.holdSeconds < MIN_HOLD_SECONDS || this.firewalled.has(node)) return false;
       if (shape.routing !== 'named') return this.#isUp(node, peer, localAsn);
       return (
