@@ -41,6 +41,8 @@ export class FailedNodes {
     }
     if (node.condition !== 'unreachable' && !isHeld(node))
       return node.condition === 'not answering' ? decidedOn(node) : restoration(node, because);
+    // A command that reads only objects does not know when the label was borrowed.
+    if (node.isPresumedDown) return removal(because, '');
     if (!this.#state.hasBuiltInProbes) return this.#asOnlyProber(node, because);
     return node.draining ? this.#onDrained(node, because) : this.#borrow(node, because);
   }
