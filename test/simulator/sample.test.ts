@@ -21,6 +21,7 @@ const samples = {
     (_, index) => FIRST_ROLLOUT_SEED + index,
   ),
   'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
+  'with a mistyped neighbor that is undone during a turn': [5_000_238],
   'with a second edit beside a drained zone': [5_001_575],
   'with an invalid config beside a closed zone or a lost subnet': [5_001_789, 5_001_377],
   'with a clock that is behind by more than a minute': [196],

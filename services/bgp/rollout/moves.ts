@@ -6,7 +6,7 @@ import { familyOf } from '../../../core/address.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
-import { isConfirmed, workingPaths } from './cover.ts';
+import { coverOf, isConfirmed, workingPaths } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { familiesOf, type Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
@@ -66,7 +66,8 @@ export class Moves {
     const scene = this.#scene;
     if (scene.objectsLeftBy(node).length === 0 || scene.pathsOf(node).length > 0) return false;
     const needsTurn = outdatedObjects(scene, this.#targets, node).includes(draft);
-    return !needsTurn && this.#mayEnd(draft, node, draft.peers);
+    if (needsTurn) return false;
+    return coverOf(scene, node) === 'confirmed' || this.#mayEnd(draft, node, draft.peers);
   }
 
   #mayLeave(draft: Draft, node: string): boolean {
