@@ -31,10 +31,14 @@ const phaseOf = ({ server }: Simulation, collection: string, name: string): stri
 function layer3Prefixes(state: Simulation): readonly string[] {
   const { routers, fleet } = administratorOf(state);
   const speaks = (node: string) => Boolean(state.external?.frr.speakers.get(node)?.running.length);
+  const hasStarted = (node: string): boolean => {
+    const startedMs = fleet.startedMs.get(node) ?? 0;
+    // A silent watcher reports the start late.
+    const knownMs = Math.max(startedMs, outageEndMs(state, startedMs));
+    return state.scheduler.nowMs > knownMs + START_MS;
+  };
   return routers
-    .filter(
-      (node) => speaks(node) && state.scheduler.nowMs > (fleet.startedMs.get(node) ?? 0) + START_MS,
-    )
+    .filter((node) => speaks(node) && hasStarted(node))
     .map((node) => metaOf(state.server.get(NODES, node)).annotations[NODE_SUBNETS])
     .flatMap((subnets) => JSON.parse(subnets)[`cluster_udn_${LAYER3_NETWORK}`] ?? []);
 }

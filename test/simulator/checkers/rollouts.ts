@@ -28,6 +28,8 @@ const hasSession = (state: Simulation, node: string): boolean =>
 
 /** These have had a neighbor. A new pool gets none while the config is invalid. */
 const opened = new WeakSet<object>();
+/** These have had a session. */
+const connected = new WeakSet<object>();
 
 const transients: readonly Transient[] = [
   {
@@ -38,7 +40,11 @@ const transients: readonly Transient[] = [
     limitMs: 45_000,
     isSo: (state, node) => {
       // The next rule limits how long a turn closes the sessions.
-      if (!state.external?.frr.speakers.get(node)?.running.length) return false;
+      const speaker = state.external?.frr.speakers.get(node);
+      if (!speaker?.running.length) return false;
+      if (hasSession(state, node)) connected.add(speaker);
+      // A router that was added during a mistake has nothing to restore, and waits for its turn.
+      if (!connected.has(speaker) && !isCurrent(state, node)) return false;
       const { isMistyped, cut } = administratorOf(state);
       const isHindered = isMistyped || cut.length > 0;
       return state.shape.routing === 'named' && !isHindered && !hasSession(state, node);
@@ -54,6 +60,8 @@ const transients: readonly Transient[] = [
       const speaker = state.external?.frr.speakers.get(node);
       if (speaker === undefined) return false;
       if (speaker.running.length > 0) opened.add(speaker);
+      // frr-k8s refuses an object whose Secret is missing, so the first router stays closed.
+      if (administratorOf(state).settings.secret === 'missing') return false;
       return speaker.running.length === 0 && opened.has(speaker);
     },
   },
@@ -146,6 +154,9 @@ function judge(state: Simulation): readonly string[] {
   const behind = routers.filter((node) => !isCurrent(state, node) || !hasSession(state, node));
   if (behind.length === 0) {
     if (isMistyped || isCrowded) return [];
+    // The old pool must stay while the whole new one is drained.
+    const isOldPoolInUse = [...nextHopsOf(state)].some((node) => !routers.includes(node));
+    if (isOldPoolInUse && routers.every((node) => drained.has(node))) return [];
     state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
     return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
   }
