@@ -4,6 +4,7 @@ import { adviceOn } from '../../analysis/bgp.ts';
 import { ClusterDiff } from '../../analysis/diff.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
+import { editOf } from '../../core/rollout.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import { logOf, screenAt } from './stage.ts';
@@ -137,10 +138,11 @@ prod     prod     10.100.0.0/16  app1        90s    Ready
 });
 
 describe('a typo in routerNodeSelector', () => {
+  const routerNodeSelector = { 'bgp-router': 'true' };
+  const mistyped = givenConfig({ zones: zones3.slice(0, 2), routerNodeSelector, generation: 2 });
   const typo = async (): Promise<BgpBench> => {
     const made = await field();
-    const routerNodeSelector = { 'bgp-router': 'true' };
-    made.config(givenConfig({ zones: zones3.slice(0, 2), routerNodeSelector, generation: 2 }));
+    made.config(mistyped);
     await made.rest();
     return made;
   };
@@ -159,6 +161,8 @@ describe('a typo in routerNodeSelector', () => {
 
   it('shows zones without a node once the sessions are closed', async () => {
     const made = await typo();
+    const annotations = { 'sluice.dev/continue-rollout': `last-path-${editOf(mistyped)}` };
+    made.config({ ...mistyped, annotations });
     await made.pass(600_000);
     const { text } = await show(made);
     assert.match(text, /0 of 4 sessions established; 1 of 1 network not Ready/);
