@@ -21,8 +21,11 @@ export class Filters {
 
   /** Only the host `control`, which runs the cluster manager, still reaches the health port. */
   async closeHealthPort(node: NodeName): Promise<void> {
-    const match = `ip saddr != ${addressesOf('control').management.ipv4} tcp dport 9107`;
-    await this.#load(node, [dropIn('ip', 'input', 'input', match)]);
+    const { ipv4, ipv6 } = addressesOf('control').management;
+    await this.#load(node, [
+      dropIn('ip', 'input', 'input', `ip saddr != ${ipv4} tcp dport 9107`),
+      dropIn('ip6', 'input', 'input', `ip6 saddr != ${ipv6} tcp dport 9107`),
+    ]);
   }
 
   /** All rules take effect at the same moment. */
