@@ -3,7 +3,7 @@ import { editOf, waysOut } from '../../../core/rollout.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
 import { passwordAdvice } from './passwords.ts';
-import { whyMoveIsHeld } from './moves.ts';
+import { needsManualCheck, whyMoveIsHeld } from './moves.ts';
 import { type Progress, rolloutStates } from './progress.ts';
 import type { Rollout } from './rollout.ts';
 import type { Scene } from './scene.ts';
@@ -55,11 +55,16 @@ const describe = ({ node, state, because }: Router): string =>
   because === undefined ? `${node} is ${state}` : `${node} is ${state} (${because})`;
 
 /** Undefined = no zone keeps sessions that the config no longer has. */
-function moveCondition({ config, times }: Scene, { moving }: Rollout): ConditionResult | undefined {
+function moveCondition(scene: Scene, { moving }: Rollout): ConditionResult | undefined {
+  const { config, times } = scene;
   if (moving.length === 0) return undefined;
   const zones = list(moving, MAX_NAMED);
   const keeps = `zone ${zones} keeps its old sessions until the new ones carry its routes`;
   if (!times.isOver(`move/${editOf(config)}`, MAX_MOVE_MS))
     return inProgress(TYPE, 'ReplacingSessions', keeps);
+  if (needsManualCheck(scene)) {
+    const check = 'frr-k8s reports no sessions, so check the new ones at the router';
+    return failed(TYPE, 'RolloutHeld', `${keeps}; ${check}; ${waysOut(config, false)}`);
+  }
   return failed(TYPE, 'RolloutHeld', `${keeps}; ${waysOut(config, true)}`);
 }

@@ -3,6 +3,7 @@
  * those carry its routes, because a new neighbor or a new node may not work.
  */
 import { familyOf } from '../../../core/address.ts';
+import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
@@ -26,6 +27,13 @@ export function whyMoveIsHeld(
   if (config.aws === undefined || consent !== 'none' || !move?.heldBecause) return undefined;
   return move.oldNeighbors.some((address) => peers.has(address)) ? move.heldBecause : undefined;
 }
+
+/** Where frr-k8s reports no sessions, only a person can tell that a new one works. */
+export const needsManualCheck = ({ state, consent }: Scene): boolean =>
+  !state.isServed('bgpsessionstates') && consent === 'none';
+
+const isAsOld = (path: Path, other: Path): boolean =>
+  path.confirmedMs < other.confirmedMs + MAX_RELOAD_MS;
 
 export class Moves {
   readonly #scene: Scene;
@@ -105,7 +113,9 @@ export class Moves {
     const keptPeers = new Set(own.flatMap((target) => [...peersOf(target)]));
     const mayBeUnreported = scene.isRecent(node) && !peers.isSubsetOf(keptPeers);
     if (lost.length === 0 && !mayBeUnreported) return true;
-    const confirmed = this.#wanted.filter((path) => isConfirmed(scene, path));
+    const confirmed = this.#wanted
+      .filter((path) => isConfirmed(scene, path))
+      .filter((path) => !needsManualCheck(scene) || lost.every((old) => isAsOld(path, old)));
     const wantedFamilies = familiesIn(this.#targets);
     const awaited = mayBeUnreported ? familiesOf([draft]).intersection(wantedFamilies) : [];
     if (![...awaited].every((one) => confirmed.some(({ family }) => family === one))) return false;

@@ -1,6 +1,7 @@
-/** Whatever an edit of the CUDNBgpConfig changes, it interrupts one zone at a time (rule B6). */
+/** Whatever an edit of the CUDNBgpConfig changes, it interrupts one router at most (rule B6). */
 import assert from 'node:assert/strict';
 import type { BgpConfig } from '../../../../core/events/bgp.ts';
+import { editOf } from '../../../../core/rollout.ts';
 import { everyAsync } from '../../../../dev/every.ts';
 import { BgpBench } from '../bench.ts';
 import { givenConfig, givenRouting, neighbor, zones3 } from '../givens.ts';
@@ -40,7 +41,7 @@ async function running(unserved: readonly string[] = []): Promise<BgpBench> {
     f.label(spare, 'bgp_router').label(spare, 'spare', 'true').label(spare, 'rack', '1');
   }
   await f.config(givenConfig()).namespace('app', 'prod').routing(givenRouting()).rest();
-  await f.pass(60_000);
+  await f.pass(300_000);
   for (const peer of newPeers) f.silentPeers.add(peer);
   return f;
 }
@@ -51,46 +52,72 @@ function upIn(f: BgpBench): string {
   return letters.filter((letter) => up.some(({ node }) => node.endsWith(`-${letter}`))).join('');
 }
 
+const peersIn = (f: BgpBench) =>
+  allSessions(f)
+    .map(({ peer }) => peer)
+    .toSorted();
+
 const edits = (check: (edit: Edit) => Promise<void>): Promise<unknown> =>
   everyAsync((choose) => {
     const flag = (): boolean => choose.one([false, true]);
     return check({ asn: flag(), nodes: flag(), names: flag(), neighbors: true });
   });
 
+/** A node has one ASN, so its new sessions cannot run beside the old ones. */
+const needsTurns = ({ asn, nodes }: Edit): boolean => Boolean(asn && !nodes);
+
 describe('an edit with new neighbors', () => {
   for (const unserved of [[], ['bgpsessionstates']])
-    it(`that are silent stops at the first zone, without ${unserved[0] ?? 'answers'}`, async () => {
+    it(`that are silent keeps old sessions, without ${unserved[0] ?? 'answers'}`, async () => {
       await edits(async (edit) => {
         const f = await running(unserved);
         await f.config(edited(edit)).rest();
-        assert.equal(upIn(f).length, 2, JSON.stringify(edit));
+        const [zones, reason] = needsTurns(edit) ? ['bc', 'Stopped'] : ['abc', 'Held'];
+        assert.equal(upIn(f), zones, JSON.stringify(edit));
         await f.restart().rest();
         await f.pass(600_000);
-        assert.equal(upIn(f).length, 2, JSON.stringify(edit));
+        assert.equal(upIn(f), zones, JSON.stringify(edit));
         assert.equal(f.routingState().phase, 'Ready', 'the old sessions carry it');
-        assert.equal(f.condition('FRRConfigurationApplied'), 'False RolloutStopped');
+        assert.equal(f.condition('FRRConfigurationApplied'), `False Rollout${reason}`);
         assert.deepEqual(f.denied, []);
       });
     });
 
-  it('goes on to the next zone as soon as one has a session', async () => {
+  it('finishes as the neighbors answer, one after the other', async () => {
     await edits(async (edit) => {
       const f = await running();
       await f.config(edited(edit)).rest();
-      for (let step = 0; step < letters.length; step++) {
+      for (const [at, peer] of newPeers.entries()) {
         const down = letters.filter((letter) => !upIn(f).includes(letter));
-        assert.equal(down.length, 1, JSON.stringify(edit));
-        f.silentPeers.delete(newPeers[letters.indexOf(down[0] ?? '')] ?? '');
+        assert.deepEqual(down, needsTurns(edit) ? [letters[at]] : [], JSON.stringify(edit));
+        f.silentPeers.delete(peer);
         await f.rest();
-        await f.pass(15_000);
+        await f.pass(300_000);
       }
-      assert.deepEqual(
-        allSessions(f)
-          .map(({ peer }) => peer)
-          .toSorted(),
-        newPeers,
-      );
+      assert.deepEqual(peersIn(f), newPeers);
       assert.equal(f.configState().phase, 'Ready');
+    });
+  });
+
+  it('finishes with a consent where frr-k8s reports no sessions', async () => {
+    const f = await running(['bgpsessionstates']);
+    f.silentPeers.clear();
+    const config = edited({ neighbors: true });
+    const annotations = { 'sluice.dev/continue-rollout': `continue-${editOf(config)}` };
+    await f.config({ ...config, annotations }).rest();
+    await f.pass(300_000);
+    assert.deepEqual(peersIn(f), newPeers);
+  });
+
+  it('is undone without a consent where frr-k8s reports no sessions', async () => {
+    await edits(async (edit) => {
+      const f = await running(['bgpsessionstates']);
+      const before = peersIn(f);
+      await f.config(edited(edit)).rest();
+      await f.pass(600_000);
+      await f.config(givenConfig({ generation: 3 })).rest();
+      await f.pass(600_000);
+      assert.deepEqual(peersIn(f), before, JSON.stringify(edit));
     });
   });
 
