@@ -23,7 +23,7 @@ const samples = {
   'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
   'with a mistyped neighbor that is undone during a turn': [5_000_238],
   'with a second edit beside a drained zone': [5_001_575],
-  'with an invalid config beside a closed zone or a lost subnet': [5_001_789, 5_001_377],
+  'with a missing Secret, and with a new pool behind a firewall': [5_001_789, 5_001_377],
   'with a clock that is behind by more than a minute': [196],
   'with a router that is lost in its turn': [211, 297, 376],
   'with a config that is deleted before it has its finalizer': [503],

@@ -4,6 +4,7 @@
  * is judged by the simulated cluster. More edits: SEEDS=2000.
  */
 import assert from 'node:assert/strict';
+import { editOf as configEditOf } from '../../../core/rollout.ts';
 import type { Zone } from '../../../core/events/bgp.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../../../core/kinds.ts';
 import { seeded } from '../../../dev/every.ts';
@@ -197,7 +198,10 @@ describe('a plan that exits with 0', () => {
       const connected = connectedIn(field);
       const { code, safe } = await planned(field.log, field.nowMs, [object]);
       const generation = config.generation + 1;
-      await field.config({ ...config, zones, localASN, routerNodeSelector, generation }).rest();
+      const edited = { ...config, zones, localASN, routerNodeSelector, generation };
+      // Without this consent, a harmful edit would be held before it shows its harm.
+      const annotations = { 'sluice.dev/continue-rollout': `last-path-${configEditOf(edited)}` };
+      await field.config({ ...edited, annotations }).rest();
       await field.pass(11 * 60_000);
       const lost = [...connected.difference(connectedIn(field))];
       // Here the converse holds too: each zone has one node.
