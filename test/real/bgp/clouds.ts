@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADVERTISE, ADVERTISED, type Labels, MANAGED_BY } from '../../../core/annotations.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
+import { editOf } from '../../../core/rollout.ts';
 import { namespace } from '../../../dev/cluster/bgp-objects.ts';
 import type { Api, ApiObject } from '../../../dev/controlplane/api.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -10,6 +11,7 @@ import { frrConfiguration, type FrrSpec } from '../../../dev/emulators/frrk8s/ob
 import { localAsn, remoteAsn } from '../../../dev/labs/bgp/rig.ts';
 import type { Upstream } from '../../../dev/labs/bgp/upstream.ts';
 import { frrSpecOf } from '../../../services/bgp/desired/frr-spec.ts';
+import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
 import { google } from '../../services/bgp-objects/cloud-givens.ts';
 import { advertisementsSpec, theirs } from '../../services/bgp-objects/networks.ts';
 import { givenConfig } from '../../services/bgp/givens.ts';
@@ -159,6 +161,13 @@ export function offTheLink(sluice: () => SluiceOnFrr): void {
       );
     await rig.node('worker-1').box.run('network', 'ip', 'route', 'add', FAR, 'via', NEAR[1]);
     await system.create(manual([FAR], { ebgpMultiHop: true }));
+    // The router accepts one session from the node, so the new one cannot open beside the old one.
+    await rig.sessions.until(`FRR knows ${FAR}`, 60_000, (all) => all.join().includes(FAR));
+    assert.ok((await far.routes()).includes(PODS));
+    const path = `/apis/${beta}/bgpcloudconfigurations/cluster`;
+    const edit = editOf(cloudConfigurationOf(await system.api.get(path)));
+    const annotations = { 'sluice.dev/continue-rollout': `last-path-${edit}` };
+    await system.api.patch(path, { metadata: { annotations } });
     await rig.sessions.are([`worker-1 ${FAR} Established N/A`], 90_000);
     await routed(far);
     await system.untilPhase('bgpcloudconfigurations', 'cluster', 'Ready');
