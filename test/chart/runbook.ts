@@ -54,8 +54,11 @@ export async function runHook(
   name: string,
   helm: Promise<Ran>,
 ): Promise<void> {
-  const hook = await runJob(system, programs, name);
-  for (const { status, out, err } of [hook, await helm]) assert.equal(status, 0, out + err);
+  const succeeds = async (running: Promise<Ran>) => {
+    const { status, out, err } = await running;
+    assert.equal(status, 0, out + err);
+  };
+  await Promise.all([runJob(system, programs, name), helm].map(succeeds));
 }
 
 /** There is no Job controller here, so this runs the pod of a Job and reports its end. */
