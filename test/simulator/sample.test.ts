@@ -22,6 +22,7 @@ const samples = {
   ),
   'with an edit right after an undo, and a router that returns': [5_000_618, 5_000_755, 5_001_701],
   'with a mistyped neighbor that is undone during a turn': [5_000_238],
+  'with a reboot or a loss of IPv6 during a turn': [5_000_786, 5_000_822],
   'with a second edit beside a drained zone': [5_001_575],
   'with a missing Secret, and with a new pool behind a firewall': [5_001_789, 5_001_377],
   'with a clock that is behind by more than a minute': [196],

@@ -25,7 +25,9 @@ export function hasClosed(scene: Scene, node: string, left: Draft): boolean {
   const hasMovedOn = scene.objectsOf(node).some((other) => other.conflictsWith(left));
   if (hasMovedOn || !state.nodes.has(node)) return !left.servedNodes.has(node);
   const wasReported = times.has(reportedWait(node, left));
-  if (wasReported) times.note(reportedWait(node, left));
+  // Reports that vanish before the node has left were deleted by a restart of FRR.
+  const hasRestarted = left.observedNodes.has(node) && scene.reportsOf(node, left).length === 0;
+  if (wasReported && !hasRestarted) times.note(reportedWait(node, left));
   if (left.servedNodes.has(node) || !left.observedTurns.has(scene.hostOf(node))) return false;
   const wait = `closed/${left.name}/${node}`;
   if (!scene.ready.has(node)) return times.isOver(wait, MAX_RELOAD_MS);

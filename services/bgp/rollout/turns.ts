@@ -1,7 +1,7 @@
 /** Whose turn begins: one node proves an edit, and batches follow. */
 import { editOf } from '../../../core/rollout.ts';
 import { beginClosure } from './closure.ts';
-import { type Cover, coverOf } from './cover.ts';
+import { type Cover, coverOf, hasLostCover } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { obstacleOf, replacesPeers } from './obstacles.ts';
 import { changesPassword } from './passwords.ts';
@@ -117,5 +117,6 @@ function leave(scene: Scene, { node, objects }: Outdated, cover: Cover): void {
     draft.nodes.delete(node);
     beginClosure(scene, node, draft);
   }
-  if (cover !== 'confirmed') scene.times.note(uncoveredWait(node));
+  const isUncovered = cover !== 'confirmed' || hasLostCover(scene, node, families);
+  if (isUncovered) scene.times.note(uncoveredWait(node));
 }
