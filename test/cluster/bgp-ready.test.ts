@@ -134,7 +134,7 @@ describe('BGP routing', function () {
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Degraded');
     const condition = system.condition('cudnbgpconfigs', 'cluster', 'SessionsEstablished');
     assert.deepEqual([condition?.status, condition?.reason], ['False', 'NoRouterNodes']);
-    assert.match(condition?.message ?? '', /no node has bgp-router=true .* will be closed at /);
+    assert.match(condition?.message ?? '', /no node has bgp-router=true .* keeping 6 sessions /);
     assert.deepEqual(specs(), before);
     await select({ bgp_router: 'true', 'bgp-router': null });
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
