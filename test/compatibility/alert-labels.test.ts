@@ -59,7 +59,10 @@ async function rulesOf(path: string, from: string, values: Values = {}): Promise
 
 /** A test for promtool: the old alert fires, and today's has each of its labels. */
 function keepsLabels(alert: string): object {
-  const input_series = houseWith(everywhere(troubles[alert] ?? []));
+  // Zone b has a planned reboot, for which earlier releases wrongly paged.
+  const input_series = houseWith(everywhere(troubles[alert] ?? [])).filter(
+    ({ series }) => !series.includes('zone="b"'),
+  );
   const names = input_series.flatMap(({ series }) => series.match(/\w+(?==")/g) ?? []);
   const alerts = (from: string, more = ''): string =>
     `ALERTS{alertname="${alert}",from="${from}",${more}}`;
