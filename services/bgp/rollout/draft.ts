@@ -19,6 +19,9 @@ import type { State } from '../state.ts';
 export const haveSameMembers = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a.size === b.size && a.isSubsetOf(b);
 
+export const peersOf = (spec: string): ReadonlySet<string> =>
+  new Set(parseFrrSpec(spec).neighbors.map(({ peer }) => peer));
+
 export class Draft {
   readonly name: string;
   readonly observed: ManagedObject | undefined;
@@ -75,7 +78,7 @@ export class Draft {
   }
 
   get peers(): ReadonlySet<string> {
-    return new Set(parseFrrSpec(this.spec).neighbors.map(({ peer }) => peer));
+    return peersOf(this.spec);
   }
 
   conflictsWith({ spec }: { readonly spec: string }): boolean {

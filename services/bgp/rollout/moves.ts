@@ -2,21 +2,13 @@
  * A session that the config no longer has needs no turn. It stays beside the new sessions until
  * those carry its routes, because a new neighbor or a new node may not work.
  */
-import { familyOf } from '../../../core/address.ts';
 import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
-import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
 import { coverOf, isConfirmed, workingPaths } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { familiesOf, type Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
-
-const peersOf = ({ spec }: Target): ReadonlySet<string> =>
-  new Set(parseFrrSpec(spec).neighbors.map(({ peer }) => peer));
-
-const familiesIn = (targets: readonly Target[]): ReadonlySet<number> =>
-  new Set(targets.flatMap((target) => [...peersOf(target)].map(familyOf)));
 
 /** Says why the sessions with these neighbors must stay, however well the new ones work. */
 export function whyMoveIsHeld(
@@ -46,7 +38,7 @@ export class Moves {
     this.#targets = targets;
     const isWanted = ({ node, source, peer }: Path): boolean =>
       targetsOf(targets, node).some(
-        (target) => target.destination?.name === source && peersOf(target).has(peer),
+        (target) => target.destination?.name === source && target.peers.has(peer),
       );
     this.#wanted = workingPaths(scene).filter(isWanted);
   }
@@ -63,7 +55,7 @@ export class Moves {
     for (const node of leaving) if (this.#mayLeave(draft, node)) draft.nodes.delete(node);
     const keepsNodes = leaving.some((node) => draft.nodes.has(node));
     if (target === undefined || draft.spec === target.spec) return keepsNodes;
-    const oldPeers = draft.peers.difference(peersOf(target));
+    const oldPeers = draft.peers.difference(target.peers);
     if (!draft.nodes.values().every((node) => this.#mayEnd(draft, node, oldPeers))) return true;
     draft.spec = target.spec;
     return keepsNodes;
@@ -88,7 +80,7 @@ export class Moves {
     if (target === undefined || own.length > 0) return this.#mayEnd(draft, node, draft.peers);
     // `kept-zones.ts` has delayed the end of the last routers, unless the neighbors change too.
     const hasNoRouter = this.#targets.every(({ nodes }) => nodes.size === 0);
-    if (hasNoRouter && draft.peers.isSubsetOf(peersOf(target))) return true;
+    if (hasNoRouter && draft.peers.isSubsetOf(target.peers)) return true;
     // aws-sync has its reason if it leaves a selected node out, such as a deleted Machine.
     const selected = nodesOf(state, { matchLabels: config.routerNodeSelector, hosts: [] });
     if (config.aws !== undefined && selected.includes(node)) return true;
@@ -110,19 +102,19 @@ export class Moves {
       .pathsOf(node)
       .filter((path) => path.source === draft.name && peers.has(path.peer));
     const lost = ending.filter((path) => !this.#wanted.some((other) => continues(other, path)));
-    const keptPeers = new Set(own.flatMap((target) => [...peersOf(target)]));
+    const keptPeers = new Set(own.flatMap((target) => [...target.peers]));
     const mayBeUnreported = scene.isRecent(node) && !peers.isSubsetOf(keptPeers);
     if (lost.length === 0 && !mayBeUnreported) return true;
     const confirmed = this.#wanted
       .filter((path) => isConfirmed(scene, path))
       .filter((path) => !needsManualCheck(scene) || lost.every((old) => isAsOld(path, old)));
-    const wantedFamilies = familiesIn(this.#targets);
+    const wantedFamilies = familiesOf(this.#targets);
     const awaited = mayBeUnreported ? familiesOf([draft]).intersection(wantedFamilies) : [];
     if (![...awaited].every((one) => confirmed.some(({ family }) => family === one))) return false;
     if (lost.length > 0 && successors?.size && !confirmed.some((path) => successors.has(path.node)))
       return false;
     // No other router could advertise the Layer3 subnet of one that stays.
-    const ownFamilies = familiesIn(scene.ready.has(node) ? own : []);
+    const ownFamilies = familiesOf(scene.ready.has(node) ? own : []);
     const ownPaths = confirmed.filter((path) => path.node === node);
     const standIns = stayingPaths(confirmed);
     return lost

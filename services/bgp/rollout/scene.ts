@@ -106,8 +106,8 @@ export class Scene {
   }
 }
 
-export const familiesOf = (drafts: readonly Draft[]): ReadonlySet<number> =>
-  new Set(drafts.flatMap(({ peers }) => [...peers].map(familyOf)));
+export const familiesOf = (objects: readonly Pick<Draft, 'peers'>[]): ReadonlySet<number> =>
+  new Set(objects.flatMap(({ peers }) => [...peers].map(familyOf)));
 
 /** Returns our existing objects, and those that are decided but not created yet. */
 function draftsOf(state: State): readonly Draft[] {

@@ -10,7 +10,7 @@ import { ownershipOf } from '../../../core/routing/ownership.ts';
 import { frrSpecOf } from '../desired/frr-spec.ts';
 import { type Group, isTakenOver, TEMPORARY_PREFIX, withoutDuplicates } from '../desired/zones.ts';
 import { hasClosed } from './closure.ts';
-import { Draft } from './draft.ts';
+import { Draft, peersOf } from './draft.ts';
 import type { Scene } from './scene.ts';
 
 export interface Target {
@@ -19,6 +19,7 @@ export interface Target {
   readonly home: string;
   /** The home has this spec in the end. */
   readonly spec: string;
+  readonly peers: ReadonlySet<string>;
   readonly nodes: ReadonlySet<string>;
   /** This is undefined while both objects are in use with other settings, or are not ours. */
   readonly destination: Draft | undefined;
@@ -38,7 +39,9 @@ export function targetOf(scene: Scene, group: Group, home: string): Target {
   const destination = isForeign(scene, home)
     ? undefined
     : (claim(scene, home, specWith) ?? claim(scene, temporary, specWith));
-  return { group, home, spec: specWith([]), nodes: new Set(nodesOf(state, group)), destination };
+  const spec = specWith([]);
+  const nodes = new Set(nodesOf(state, group));
+  return { group, home, spec, peers: peersOf(spec), nodes, destination };
 }
 
 export const isForeign = ({ state }: Scene, name: string): boolean =>
