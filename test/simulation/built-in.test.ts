@@ -289,4 +289,85 @@ describe('the stand-in for the built-in controller', () => {
     await world.advance(12_000);
     assert.deepEqual([world.nodesOf('web'), world.nodesOf('db')], ['', 'c']);
   });
+
+  function failWebhook(state: 'down' | 'hanging'): void {
+    world.builtIn.isNeutralised = true;
+    world.builtIn.webhook = state;
+  }
+
+  it('15: repeats a failed write after 30 to 90 s, 15 times, and again after an edit', async () => {
+    await start();
+    failWebhook('down');
+    world.egressIP('db', ['10.0.1.2'], on('', '10.0.1.2'));
+    await world.settle();
+    const seconds: number[] = [];
+    for (let second = 30; second <= 1_200; second += 30)
+      if (lines(await world.requestsWithin(30_000)).includes(`PATCH ${EGRESSIPS}/db`))
+        seconds.push(second);
+    assert.deepEqual(seconds, [30, 60, 90, 120, 150, 210, 300, 390, 480, 570, 660, 750, 840, 930]);
+    assert.equal(world.builtIn.controller?.retries.abandoned, 1);
+    world.builtIn.webhook = 'up';
+    assert.deepEqual(await world.requestsWithin(120_000), []);
+    world.patch(`${EGRESSIPS}/db`, annotated({ edited: 'yes' }));
+    await world.settle();
+    assert.equal(world.markOf('db'), '50001');
+  });
+
+  it('16: starts although statuses fail, and waits for one patch after another', async () => {
+    failWebhook('hanging');
+    world.egressIP('disputed', ['10.0.1.2'], { ...on('pool', '10.0.1.2'), ...marked('50001') });
+    // This one is also patched once for each of the two usable nodes.
+    world.egressIP('incomplete', ['10.0.1.3'], marked('50002'));
+    await start();
+    await world.advance(3_900);
+    assert.equal(world.builtIn.controller?.isReady, false);
+    await world.advance(200);
+    assert.equal(world.builtIn.controller?.isReady, true);
+  });
+
+  it('16: repeats a failed mark twice a second at its start, for at most a minute', async () => {
+    failWebhook('down');
+    world.egressIP('db', ['10.0.1.2'], on('', '10.0.1.2'));
+    await start();
+    assert.equal((await world.requestsWithin(10_000)).length, 20);
+    await world.advance(51_000);
+    assert.equal(world.builtIn.exit, 'cannot mark db');
+    await world.builtIn.restart();
+    await world.advance(50_000);
+    world.builtIn.webhook = 'up';
+    await world.advance(1_000);
+    assert.equal(world.builtIn.controller?.isReady, true);
+    assert.ok(Number(world.markOf('db')) > 50_000);
+  });
+
+  it('17: gives no mark once the status is the one that it remembers', async () => {
+    await start();
+    failWebhook('down');
+    world.egressIP('agreed', ['10.0.1.2'], on('', '10.0.1.2'));
+    world.egressIP('waiting', ['10.0.1.3'], on('', '10.0.1.3'));
+    await world.settle();
+    world.patch(`${EGRESSIPS}/agreed`, on('b', '10.0.1.2'));
+    await world.settle();
+    world.builtIn.webhook = 'up';
+    await world.advance(120_000);
+    assert.deepEqual([world.markOf('agreed'), world.markOf('waiting')], [undefined, '50002']);
+  });
+
+  it('18: marks an EgressIP with placeholders although no node has the label', async () => {
+    await start();
+    for (const node of ['a', 'b']) world.label(node, false);
+    world.egressIP('db', ['10.0.1.2'], on('', '10.0.1.2'));
+    await world.settle();
+    assert.equal(world.markOf('db'), '50001');
+  });
+
+  it('19: exits for a duplicate mark that was never stored', async () => {
+    failWebhook('down');
+    world.egressIP('new', ['10.0.1.2']);
+    await start();
+    world.builtIn.webhook = 'up';
+    await world.advance(61_000);
+    assert.equal(world.builtIn.exit, 'mark 50000 is given twice');
+    assert.equal(world.markOf('new'), undefined);
+  });
 });

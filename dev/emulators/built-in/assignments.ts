@@ -5,6 +5,7 @@ import type { KubeObject } from '../../../core/ports.ts';
 import type { CloudAddresses } from './cloud.ts';
 import { addressesIn, hasInvalidAddress, itemsIn, markIn, type Memory } from './memory.ts';
 import { isAccepted, type Requests } from './requests.ts';
+import type { Retries } from './retries.ts';
 
 const textOf = (items: readonly Item[]): string =>
   items
@@ -13,26 +14,35 @@ const textOf = (items: readonly Item[]): string =>
     .join();
 
 export class Assignments {
-  /** The EgressIPs whose last write failed. */
-  readonly failed = new Set<string>();
   /** It hears the cloud's confirmations only after it has reserved the marks. */
   hearsCloud = false;
   readonly #memory: Memory;
   readonly #requests: Requests;
+  readonly #retries: Retries;
   readonly #cloud: CloudAddresses | undefined;
 
-  constructor(memory: Memory, requests: Requests, cloud: CloudAddresses | undefined) {
+  constructor(
+    memory: Memory,
+    requests: Requests,
+    retries: Retries,
+    cloud: CloudAddresses | undefined,
+  ) {
     this.#memory = memory;
     this.#requests = requests;
+    this.#retries = retries;
     this.#cloud = cloud;
   }
 
   /** A status that differs from the memory is replaced. What the server stored is ignored. */
   async reconcile(egressIP: KubeObject): Promise<void> {
+    this.#retries.note(egressIP.metadata.name, await this.#write(egressIP));
+  }
+
+  /** Returns false if a request has failed. */
+  async #write(egressIP: KubeObject): Promise<boolean> {
     const { name } = egressIP.metadata;
     const memory = this.#memory;
-    this.failed.delete(name);
-    if (hasInvalidAddress(egressIP)) return;
+    if (hasInvalidAddress(egressIP)) return true;
     if (memory.trusts(egressIP)) memory.adopt(egressIP);
     if (!memory.assign(egressIP)) await this.#requests.recordNoNode(egressIP);
     const assigned = memory.itemsOf(name);
@@ -41,10 +51,10 @@ export class Assignments {
     if (!isEarly && textOf(items) !== textOf(itemsIn(egressIP))) {
       const mark = memory.release.givesMarks && markIn(egressIP) === '' ? memory.markFor(name) : '';
       const answer = await this.#requests.patchEgressIP(name, mark, items);
-      if (!isAccepted(answer)) return void this.failed.add(name);
+      if (!isAccepted(answer)) return false;
     } else if (memory.release.restoresMarks && memory.hasLostMark(egressIP))
       await this.#requests.patchEgressIP(name, memory.markFor(name));
-    if ((await this.#cloud?.request(name, assigned)) === false) this.failed.add(name);
+    return (await this.#cloud?.request(name, assigned)) ?? true;
   }
 
   /** The same with the object as the server has it now. */
@@ -52,13 +62,12 @@ export class Assignments {
     const answer = await this.#requests.send('GET', `${EGRESSIPS}/${name}`);
     if (isAccepted(answer)) await this.reconcile(answer.body as KubeObject);
     else if (answer.status === 404) await this.forget(name);
-    else this.failed.add(name);
+    else this.#retries.note(name, false);
   }
 
   async forget(name: string): Promise<void> {
     this.#memory.forget(name);
-    this.failed.delete(name);
-    if ((await this.#cloud?.request(name, [])) === false) this.failed.add(name);
+    this.#retries.note(name, (await this.#cloud?.request(name, [])) ?? true);
   }
 
   /** Moves the addresses whose status names the node. False if the list failed. */

@@ -19,7 +19,8 @@ import { CloudAddresses, ownerIn } from './cloud.ts';
 import { markIn, Memory } from './memory.ts';
 import { EgressNode } from './nodes.ts';
 import { type ReleaseName, releaseOf } from './releases.ts';
-import { Requests } from './requests.ts';
+import { isAccepted, Requests } from './requests.ts';
+import { Retries } from './retries.ts';
 
 const ROUND_MS = 5_000;
 const LEASE_MS = 26_000;
@@ -49,6 +50,7 @@ export interface BuiltInSettings {
 export class BuiltInController {
   /** It has handled all that existed at its start. */
   isReady = false;
+  readonly retries: Retries;
   readonly #ports: BuiltInPorts;
   readonly #probing: NonNullable<BuiltInSettings['probing']>;
   readonly #obeysSelectors: boolean;
@@ -79,7 +81,8 @@ export class BuiltInController {
     this.#requests = new Requests(ports, this.#signal);
     this.#memory = new Memory(cloud, obeysSelectors, releaseOf(settings.release));
     this.#cloud = cloud ? new CloudAddresses(this.#requests) : undefined;
-    this.#assignments = new Assignments(this.#memory, this.#requests, this.#cloud);
+    this.retries = new Retries(ports.clock);
+    this.#assignments = new Assignments(this.#memory, this.#requests, this.retries, this.#cloud);
     this.#unlisted = new Set([NODES, EGRESSIPS, ...(cloud ? [CLOUD_PRIVATE_IP_CONFIGS] : [])]);
   }
 
@@ -103,34 +106,43 @@ export class BuiltInController {
     return signal.aborted ? '' : failure;
   }
 
-  /**
-   * Nodes come before the marks are reserved, so a mark may be given twice. It lists the marks
-   * once, and so it also exits if the duplicate is deleted meanwhile.
-   */
+  /** Nodes come before the marks are reserved, so a mark may be given twice. */
   async #start(): Promise<string> {
-    const { clock } = this.#ports;
     if (!this.#memory.release.reassignsAtStart)
       for (const egressIP of this.#egressIPs.values()) this.#memory.adopt(egressIP);
     this.#deletedEgressIPs.clear();
     for (const name of take(this.#changedNodes)) await this.#handleNodes([name]);
-    if (!this.#memory.release.givesMarks) return this.#markAll([]);
+    const failure = this.#memory.release.givesMarks ? await this.#syncMarks() : '';
+    if (failure !== '') return failure;
+    this.#assignments.hearsCloud = true;
+    for (const name of take(this.#changedEgressIPs)) await this.#handleEgressIP(name);
+    return '';
+  }
+
+  /** It lists the EgressIPs once, and so it also fails if the faulty one is deleted meanwhile. */
+  async #syncMarks(): Promise<string> {
+    const { clock } = this.#ports;
     const endMs = clock.nowMs() + START_MS;
     let listed: readonly KubeObject[] | undefined;
     for (;;) {
       listed ??= await this.#requests.listEgressIPs();
-      const twice = listed && this.#memory.reserveMarks(listed);
-      if (listed !== undefined && twice === '') return this.#markAll(listed);
-      if (clock.nowMs() >= endMs || this.#signal.aborted)
-        return twice === undefined ? 'cannot list EgressIPs' : `mark ${twice} is given twice`;
+      const failure = listed === undefined ? 'cannot list EgressIPs' : await this.#markAll(listed);
+      if (failure === '' || clock.nowMs() >= endMs || this.#signal.aborted) return failure;
       await clock.sleep(START_GAP_MS, this.#signal);
     }
   }
 
-  async #markAll(egressIPs: readonly KubeObject[]): Promise<''> {
-    this.#assignments.hearsCloud = true;
-    for (const { metadata } of egressIPs.filter((one) => markIn(one) === ''))
-      await this.#requests.patchEgressIP(metadata.name, this.#memory.markFor(metadata.name));
-    for (const name of take(this.#changedEgressIPs)) await this.#handleEgressIP(name);
+  /** Returns the first failure, or ''. */
+  async #markAll(egressIPs: readonly KubeObject[]): Promise<string> {
+    const twice = this.#memory.reserveMarks(egressIPs);
+    if (twice !== '') return `mark ${twice} is given twice`;
+    for (const { metadata } of egressIPs.filter((one) => markIn(one) === '')) {
+      const { name } = metadata;
+      const answer = await this.#requests.patchEgressIP(name, this.#memory.markFor(name));
+      if (isAccepted(answer)) continue;
+      this.#memory.releaseMark(name);
+      return `cannot mark ${name}`;
+    }
     return '';
   }
 
@@ -149,7 +161,9 @@ export class BuiltInController {
 
   async #handleEgressIP(name: string): Promise<void> {
     const egressIP = this.#egressIPs.get(name);
-    if (egressIP !== undefined) await this.#assignments.reconcile(egressIP);
+    if (egressIP === undefined) return;
+    this.retries.reset(name);
+    await this.#assignments.reconcile(egressIP);
   }
 
   async #handleNodes(names: readonly string[]): Promise<void> {
@@ -215,7 +229,7 @@ export class BuiltInController {
 
   async #retry(): Promise<void> {
     for (const node of take(this.#failedNodes)) await this.#act(node);
-    for (const name of take(this.#assignments.failed)) await this.#assignments.reread(name);
+    for (const name of this.retries.due()) await this.#assignments.reread(name);
   }
 
   async #tick(what: 'round' | 'retry', everyMs: number): Promise<void> {

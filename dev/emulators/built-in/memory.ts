@@ -83,7 +83,8 @@ export class Memory {
   }
 
   adopt(egressIP: KubeObject): void {
-    this.#items.set(egressIP.metadata.name, itemsIn(egressIP));
+    const items = itemsIn(egressIP).filter(({ node }) => node !== '');
+    this.#items.set(egressIP.metadata.name, items);
   }
 
   forget(name: string): void {
@@ -149,16 +150,20 @@ export class Memory {
     return mark;
   }
 
-  /** Reserves the marks on the objects. Returns one that two of them have, or ''. */
+  releaseMark(name: string): void {
+    this.#marks.delete(name);
+  }
+
+  /** Reserves the marks on the objects. Returns one that another has or was offered, or ''. */
   reserveMarks(egressIPs: readonly KubeObject[]): string {
-    this.#marks.clear();
-    const taken = new Set<string>();
+    const owners = new Map([...this.#marks].map(([name, mark]) => [mark, name]));
     for (const egressIP of egressIPs) {
       const mark = markIn(egressIP);
       if (mark === '') continue;
-      if (taken.has(mark)) return mark;
-      taken.add(mark);
-      this.#marks.set(egressIP.metadata.name, mark);
+      const { name } = egressIP.metadata;
+      if ((owners.get(mark) ?? name) !== name) return mark;
+      owners.set(mark, name);
+      this.#marks.set(name, mark);
     }
     return '';
   }

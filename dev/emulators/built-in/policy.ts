@@ -1,23 +1,35 @@
-/** What the mutating admission policy for node pools does to a write of the built-in controller. */
-import { listOf, property } from '../../../core/json.ts';
+/** What the policy or the webhook of pools does to a write of the built-in controller. */
+import type { JsonObject } from '../../../core/json.ts';
 import { EGRESSIPS } from '../../../core/kinds.ts';
-import { textsOf } from '../../../core/kube-object.ts';
-import type { KubeObject, KubeRequest } from '../../../core/ports.ts';
+import { keptUpdate } from '../../../core/pools-admission.ts';
+import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
+import { failure } from '../../../simulation/api-server.ts';
+import { jsonPatch } from '../../../simulation/patch.ts';
+
+/** A webhook that is down refuses the connection, and one that hangs never answers. */
+export type WebhookState = 'up' | 'down' | 'hanging';
+
+export const WEBHOOK_TIMEOUT_MS: number = 1_000;
+
+/** The API server gives this answer if an entry of the configuration fails closed. */
+export function webhookFailure(entry: 'keep' | 'new' | 'probe', state: WebhookState): KubeAnswer {
+  const cause = state === 'hanging' ? 'context deadline exceeded' : 'connection refused';
+  const call = `failed calling webhook "${entry}.sluice.dev": failed to call webhook`;
+  return failure(500, `Internal error occurred: ${call}: ${cause}`);
+}
+
+export const patchesEgressIP = ({ method, path }: KubeRequest): boolean =>
+  method === 'PATCH' && path.startsWith(`${EGRESSIPS}/`);
 
 /** The patch of an EgressIP, changed so that the stored status and annotations stay. */
 export function keepingStatus(
   request: KubeRequest,
   egressIP: (name: string) => KubeObject | undefined,
 ): KubeRequest {
-  if (request.method !== 'PATCH' || !request.path.startsWith(`${EGRESSIPS}/`)) return request;
+  if (!patchesEgressIP(request)) return request;
   const stored = egressIP(request.path.slice(EGRESSIPS.length + 1));
-  const allowed = listOf(request.body).filter((one) => property(one, 'path') !== '/status');
-  const kept = Object.entries(textsOf(property(stored, 'metadata', 'annotations'))).map(
-    ([key, value]) => ({
-      op: 'add',
-      path: `/metadata/annotations/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`,
-      value,
-    }),
-  );
-  return { ...request, body: [...allowed, ...kept] };
+  if (stored === undefined) return request;
+  const kept = keptUpdate(jsonPatch(stored, request.body) as JsonObject, stored);
+  const body = Object.entries(kept).map(([key, value]) => ({ op: 'add', path: `/${key}`, value }));
+  return { ...request, body };
 }

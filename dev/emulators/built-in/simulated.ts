@@ -5,7 +5,13 @@ import { type Activity, round } from '../../../simulation/activity.ts';
 import { noAnswer } from '../../../simulation/api-server.ts';
 import type { Served, SimulatedCluster } from '../../../simulation/cluster.ts';
 import { BuiltInController, type BuiltInSettings } from './controller.ts';
-import { keepingStatus } from './policy.ts';
+import {
+  keepingStatus,
+  patchesEgressIP,
+  WEBHOOK_TIMEOUT_MS,
+  webhookFailure,
+  type WebhookState,
+} from './policy.ts';
 import type { ReleaseName } from './releases.ts';
 import { Requests } from './requests.ts';
 
@@ -21,6 +27,10 @@ export class SimulatedBuiltIn {
   readonly requests: Served[] = [];
   /** The admission policy for node pools is installed. */
   isNeutralised = false;
+  /** Unless it is up, a webhook does the work of that policy, and fails. */
+  webhook: WebhookState = 'up';
+  /** This is its current or last process. */
+  controller: BuiltInController | undefined;
   /** From its next start on, it obeys `spec.egressNodeSelector`. */
   obeysSelectors = false;
   /** What it plays from its next start on. */
@@ -48,6 +58,7 @@ export class SimulatedBuiltIn {
       release: this.release,
     };
     const controller = new BuiltInController({ cluster, clock, prober }, settings);
+    this.controller = controller;
     this.exit = '';
     const ended = controller.run(stop.signal).then((why) => void (this.exit = why));
     this.#life = { stop, ended };
@@ -73,12 +84,15 @@ export class SimulatedBuiltIn {
   }
 
   async #serve(request: KubeRequest, signal: AbortSignal): Promise<KubeAnswer> {
-    const { activity, cluster } = this.#around;
-    await activity.during(round);
+    await this.#around.activity.during(round);
     if (signal.aborted) return noAnswer('cut off');
-    const answer = cluster.action(
-      this.isNeutralised ? keepingStatus(request, (name) => cluster.get(EGRESSIPS, name)) : request,
-    );
+    const { clock, cluster } = this.#around;
+    const webhook = this.isNeutralised && patchesEgressIP(request) ? this.webhook : 'up';
+    if (webhook === 'hanging') await clock.sleep(WEBHOOK_TIMEOUT_MS, signal);
+    const admitted = this.isNeutralised
+      ? keepingStatus(request, (name) => cluster.get(EGRESSIPS, name))
+      : request;
+    const answer = webhook === 'up' ? cluster.action(admitted) : webhookFailure('keep', webhook);
     this.requests.push({ request, answer });
     return answer;
   }
