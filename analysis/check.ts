@@ -343,7 +343,7 @@ export function probeFinding(facts: readonly Event[]): Finding {
 /** The API server shows the cluster manager itself more directly than the log does. */
 export function markFindings(snapshot: Snapshot, nowMs: number): readonly Finding[] {
   const check = 'marks';
-  const found = builtInProblems(snapshot, nowMs).filter(({ reason }) => reason !== 'ManagerDown');
+  const found = builtInProblems(snapshot, nowMs).filter(({ egressIPs }) => egressIPs.length > 0);
   if (found.length === 0) return [ok(check, marksText(snapshot))];
   // One line for each reason, of which there may be thousands of cases.
   return [...Map.groupBy(found, ({ reason }) => reason).values()].flatMap(([first, ...others]) => {

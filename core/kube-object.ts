@@ -115,18 +115,20 @@ const MOST_HOOKS = 100;
 
 /**
  * A starting cluster manager gives a mark that may be taken to an EgressIP with fewer items than
- * addresses. So that of a claim begins with items without a node. The manager replaces them only
- * when it knows all marks (ADR 78).
+ * addresses. So in pools, and for a claim, an EgressIP begins with items without a node. The manager
+ * then marks it only when it knows all marks (ADR 52).
  */
 export const placeholdersFor = (addresses: readonly string[]): readonly Item[] =>
   addresses.map((egressIP) => ({ egressIP, node: '' }));
 
+const isPlaceholder = (item: unknown): boolean => property(item, 'node') === '';
+
 /** `status.items` of an EgressIP, without placeholders. */
-export function assignedItems(egressIP: unknown): readonly unknown[] {
-  const items = listOf(property(egressIP, 'status', 'items'));
-  const isOfClaim = textOf(property(egressIP, 'metadata', 'name')).startsWith('claim.');
-  return isOfClaim ? items.filter((item) => property(item, 'node') !== '') : items;
-}
+export const assignedItems = (egressIP: unknown): readonly unknown[] =>
+  listOf(property(egressIP, 'status', 'items')).filter((item) => !isPlaceholder(item));
+
+export const countPlaceholders = (egressIP: unknown): number =>
+  listOf(property(egressIP, 'status', 'items')).filter(isPlaceholder).length;
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   ms: 1,

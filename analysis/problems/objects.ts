@@ -48,18 +48,25 @@ function uncheckedSelectors({ assigner }: Snapshot, because: string): readonly P
   ];
 }
 
+/** The other reasons are about the marks of EgressIPs. */
+const COMPONENT_FAULTS: Readonly<Record<string, { object: string; headline: string }>> = {
+  ManagerDown: {
+    object: 'component/cluster-manager',
+    headline: 'the cluster manager of OVN-Kubernetes does not work',
+  },
+  WebhookDown: { object: 'component/webhook', headline: 'the webhook of pools does not work' },
+  WebhookExpires: { object: 'component/webhook', headline: 'a certificate expires soon' },
+};
+
 export const managerProblems = (snapshot: Snapshot, nowMs: number): readonly Problem[] =>
   builtInProblems(snapshot, nowMs).map(({ reason, state, egressIPs, detail, advice }) => ({
     kind: {
       reason,
       severity: state,
       topic: 'BUILT-IN',
-      headline: () =>
-        egressIPs.length === 0
-          ? 'the cluster manager of OVN-Kubernetes does not work'
-          : 'marks are missing or wrong',
+      headline: () => COMPONENT_FAULTS[reason]?.headline ?? 'marks are missing or wrong',
     },
-    object: egressIPs.length === 0 ? 'component/cluster-manager' : `egressip/${egressIPs[0]}`,
+    object: COMPONENT_FAULTS[reason]?.object ?? `egressip/${egressIPs[0]}`,
     egressIPs,
     cause: detail,
     remedy: advice,

@@ -6,28 +6,16 @@ import type { WayReported } from '../../core/events/outcome.ts';
 import { list } from '../../core/sentences.ts';
 import { type Failover, failoverOf, rolesOf, wayOf } from '../../core/ways.ts';
 import type { Snapshot } from '../snapshot.ts';
-
-export interface BuiltInProblem {
-  readonly reason:
-    | 'ManagerDown'
-    | 'DuplicateMark'
-    | 'InvalidMark'
-    | 'MissingMark'
-    | 'InvalidAddress';
-  /** A warning changes no exit code. */
-  readonly state: 'problem' | 'warning';
-  readonly egressIPs: readonly string[];
-  readonly detail: string;
-  readonly advice: string;
-}
+import type { BuiltInProblem } from './built-in-problem.ts';
+import { webhookProblems } from './webhook.ts';
 
 export const MANAGER_REMEDY: string = 'look at the pods of ovnkube-control-plane, and at the marks';
 const PAGE = '(docs/guide/pools.md)';
 
-/** A running cluster manager has given a mark by then. The publisher may wait a minute for it. */
+/** A running cluster manager has given a mark by then. It repeats a failed write within 90 s. */
 const MARK_MS = 90_000;
 
-function reportIn(snapshot: Snapshot): WayReported | undefined {
+export function reportIn(snapshot: Snapshot): WayReported | undefined {
   const event = snapshot.latest('publisher', 'platform', 'cluster')?.event;
   return event?.kind === 'WayReported' ? event : undefined;
 }
@@ -57,11 +45,15 @@ export function builtInProblems(snapshot: Snapshot, nowMs: number): readonly Bui
   const report = reportIn(snapshot);
   const all = [...snapshot.assigner.egressIPs.values()].flatMap(({ observed }) => observed ?? []);
   const isDown = isNeeded(snapshot) && (report?.builtIn === 'down' || report?.builtIn === 'off');
-  const untilMs = isDown || isWaiting(report) ? Infinity : nowMs - MARK_MS;
+  const webhook = report?.webhook;
+  const isWebhookDown = webhook !== undefined && webhook.failure !== '';
+  const untilMs = isDown || isWebhookDown || isWaiting(report) ? Infinity : nowMs - MARK_MS;
+  const missing = webhook === undefined ? missingMarks : missingMarksWithWebhook;
   return [
     ...(isDown ? [managerProblem(report.builtIn === 'off')] : []),
+    ...webhookProblems(webhook, nowMs),
     ...duplicateMarks(all),
-    ...(expectsMarks(snapshot) ? [...invalidMarks(all), ...missingMarks(all, untilMs)] : []),
+    ...(expectsMarks(snapshot) ? [...invalidMarks(all), ...missing(all, untilMs)] : []),
   ];
 }
 
@@ -105,6 +97,24 @@ function invalidMarks(all: readonly EgressIP[]): readonly BuiltInProblem[] {
   return [{ reason: 'InvalidMark', state: 'problem', egressIPs, detail, advice }];
 }
 
+const hasPlaceholders = ({ placeholders, addresses }: EgressIP): boolean =>
+  placeholders === addresses.length;
+
+/** A starting manager must mark each of them, and cannot while the webhook is down. */
+function missingMarksWithWebhook(
+  all: readonly EgressIP[],
+  untilMs: number,
+): readonly BuiltInProblem[] {
+  const egressIPs = namesOf(
+    all.filter((one) => markText(one) === undefined && one.createdMs <= untilMs),
+  );
+  if (egressIPs.length === 0) return [];
+  const detail = `no mark on ${list(egressIPs)}: the cluster manager cannot start while the webhook is down`;
+  const advice =
+    'repair the webhook and that manager, or delete the EgressIP (docs/operate/alerts.md)';
+  return [{ reason: 'MissingMark', state: 'problem', egressIPs, detail, advice }];
+}
+
 /** Those created until that time should have a mark. */
 function missingMarks(all: readonly EgressIP[], untilMs: number): readonly BuiltInProblem[] {
   // Releases before 1.1 give none, and while no mark is taken, none can be given twice.
@@ -119,7 +129,9 @@ function missingMarks(all: readonly EgressIP[], untilMs: number): readonly Built
   const due = unmarked.filter(
     (one) => !isSkipped(one) && !isPlacedClaim(one) && one.createdMs <= untilMs,
   );
-  const late = namesOf(due);
+  const waiting = namesOf(due.filter(hasPlaceholders));
+  const exposed = due.filter((one) => !hasPlaceholders(one));
+  const late = namesOf(exposed);
   const found: readonly BuiltInProblem[] = [
     {
       reason: 'MissingMark',
@@ -127,9 +139,16 @@ function missingMarks(all: readonly EgressIP[], untilMs: number): readonly Built
       egressIPs: late,
       detail: `no mark on ${list(late)}: a starting cluster manager may give one that is taken`,
       advice: adviceFor(
-        due,
+        exposed,
         'give each address a node, or delete the EgressIP until that manager runs',
       ),
+    },
+    {
+      reason: 'MissingMark',
+      state: 'problem',
+      egressIPs: waiting,
+      detail: `no mark on ${list(waiting)}: the addresses get no node before it`,
+      advice: `see that the cluster manager runs, and that builtIn.users names it ${PAGE}`,
     },
     {
       reason: 'InvalidAddress',

@@ -30,12 +30,20 @@ import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
 import { searchConnector } from './connector.ts';
 import { failoverFindings } from './failover.ts';
-import { inSmallSize, installFinding, installPaths, sizeFindings, wayFor } from './install.ts';
+import {
+  admissionPaths,
+  inSmallSize,
+  installFinding,
+  installPaths,
+  sizeFindings,
+  wayFor,
+} from './install.ts';
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
 import { restartFindings } from './restart.ts';
 import { rightsFinding } from './rights.ts';
 import { settingFindings, type Settings } from './settings.ts';
+import { needlessWebhook } from './webhook.ts';
 
 /** Components need a moment after an installation. */
 const AGAIN_MS = 2_000;
@@ -102,7 +110,7 @@ async function inCluster(
   const paths = [
     ...checkedPaths,
     ...(hasBgp ? routingPaths : []),
-    ...('missing' in release ? installPaths : []),
+    ...('missing' in release ? installPaths : admissionPaths),
   ];
   const answers = new Map(await Promise.all(paths.map(read)));
   const silent = [...answers.values()].find(({ status }) => status === 0);
@@ -151,6 +159,7 @@ async function inCluster(
   return [
     ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
     ...clusterFindings(answers, setup, nowMs()),
+    ...needlessWebhook(answers),
     ...(watcher ? await settingFindings(get, platform, { ...setup, ...watcher }) : []),
     ...(await failoverFindings(get, answers, platform, { ...setup, ...watcher, release })),
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),

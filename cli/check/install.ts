@@ -11,11 +11,11 @@ const frrPods =
   '/api/v1/pods?labelSelector=app%3Dfrr-k8s&fieldSelector=spec.hostNetwork%3Dtrue&limit=1';
 /** Upstream's chart keeps the pod and service networks here. */
 const ovnConfig = '/api/v1/namespaces/ovn-kubernetes/configmaps/ovn-config';
-const admission: readonly string[] = ['v1', 'v1beta1'].map(
+export const admissionPaths: readonly string[] = ['v1', 'v1beta1'].map(
   (version) => `/apis/admissionregistration.k8s.io/${version}`,
 );
 
-export const installPaths: readonly string[] = [frrPods, ovnConfig, ...admission];
+export const installPaths: readonly string[] = [frrPods, ovnConfig, ...admissionPaths];
 
 const INSTALL =
   'helm install sluice helm/sluice -n sluice --create-namespace --set image.repository=IMAGE';
@@ -64,14 +64,23 @@ export const inSmallSize = (finding: Finding): Finding =>
     ? { ...finding, advice: `set size=default, or use assist and accept this: ${SMALL_GIVES_UP}` }
     : finding;
 
-function alternativesOf(platform: Platform, answers: Answers): string {
-  const mutates = admission
+export const servesMutatingPolicies = (answers: Answers): boolean =>
+  admissionPaths
     .flatMap((path) => listOf(property(answers.get(path)?.body, 'resources')))
     .some((resource) => property(resource, 'name') === 'mutatingadmissionpolicies');
-  const ways = [
-    ...(mutates && !platform.isCloud ? ['pools'] : []),
-    ...(platform.canTakeOver ? ['a takeover'] : []),
-  ];
+
+const WITH_WEBHOOK =
+  'pools with poolsWebhook.enabled (two more pods; while both are down, no EgressIP can be ' +
+  'created, and one without a mark keeps the cluster manager from starting)';
+
+function poolsOn({ isCloud, isHosted }: Platform, answers: Answers): readonly string[] {
+  if (isCloud) return [];
+  if (servesMutatingPolicies(answers)) return ['pools'];
+  return isHosted ? [] : [WITH_WEBHOOK];
+}
+
+function alternativesOf(platform: Platform, answers: Answers): string {
+  const ways = [...poolsOn(platform, answers), ...(platform.canTakeOver ? ['a takeover'] : [])];
   return ways.length === 0 ? '' : `; for node pools, choose ${ways.join(' or ')}`;
 }
 

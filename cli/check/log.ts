@@ -22,6 +22,7 @@ import { readLatest } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { clockFinding } from './clocks.ts';
 import { connectorFindings } from './connector.ts';
+import { webhookFindings } from './webhook.ts';
 
 export async function logFindings(
   log: NatsLog,
@@ -38,6 +39,7 @@ export async function logFindings(
   );
   // Without the watcher, the results of its probes are out of date.
   const isWatched = all.some((one) => one.component === 'watcher' && one.copies.length > 0);
+  const isProbed = all.some((one) => one.component === 'publisher' && one.state === 'running');
   const isCurrent = streams.state === 'ok' && isWatched;
   const facts = isCurrent
     ? withoutOldPods(await readLatest(log, ['watcher'], signal), { all })
@@ -51,6 +53,7 @@ export async function logFindings(
     clockFinding({ renewedMs: Math.max(...renewals), components: all, facts }, nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
     ...(isCurrent ? [placementFinding(snapshot), ...markFindings(snapshot, nowMs())] : []),
+    ...webhookFindings(snapshot, isProbed, nowMs()),
     ...connectorFindings(snapshot),
     ...livenessFindings(snapshot),
   ];

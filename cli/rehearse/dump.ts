@@ -2,7 +2,8 @@
 import { parseAddress } from '../../core/address.ts';
 import { CLOUD_OWNER } from '../../core/annotations.ts';
 import { CLOUD_FINALIZER, cloudName, isCloud } from '../../core/cloud-private-ip.ts';
-import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
+import { type JsonObject, property, textOf } from '../../core/json.ts';
+import { assignedItems } from '../../core/kube-object.ts';
 import { platformOf } from '../shared/platform.ts';
 import { reference } from './names.ts';
 import type { Reference, Script, ScriptAction } from './script.ts';
@@ -22,7 +23,7 @@ export function withDump(script: Script): Script {
 
 /** On a cloud, an address enters a status only after the cloud has confirmed it. */
 function confirmations(egressIP: JsonObject): readonly ScriptAction[] {
-  return listOf(property(egressIP, 'status', 'items')).flatMap((item): ScriptAction[] => {
+  return assignedItems(egressIP).flatMap((item): ScriptAction[] => {
     const address = parseAddress(textOf(property(item, 'egressIP')));
     if (address === undefined) return [];
     const [name, node] = [cloudName(address), property(item, 'node')];

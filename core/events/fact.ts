@@ -72,6 +72,8 @@ export interface EgressIP {
   /** From its labels. Absent = Sluice has not made it for a claim. */
   readonly claim?: Owner | undefined;
   readonly items: readonly Item[];
+  /** How many further items have no node. Absent = none. */
+  readonly placeholders?: number;
   /** Only the annotations named in `core/annotations.ts`. */
   readonly annotations: Labels;
   /** The conditions that Sluice writes; of others only the type. Absent = none. */

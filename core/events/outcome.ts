@@ -25,6 +25,16 @@ export interface WayReported {
   /** The cluster lacks what the way needs, so only BGP routing is written. */
   readonly held: boolean;
   readonly builtIn: BuiltIn;
+  /** Absent = the way has no webhook, or it was not probed yet. */
+  readonly webhook?: WebhookHealth;
+}
+
+/** The webhook of pools, as the API server reaches it. */
+export interface WebhookHealth {
+  /** '' = it answers. */
+  readonly failure: string;
+  /** When its certificate expires. It is 0 with a failure. */
+  readonly expiresMs: number;
 }
 
 /** What a write of an EgressIP consists of. */

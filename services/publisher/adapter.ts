@@ -49,6 +49,10 @@ export function publisherPerform(
   const performForWay = wayPerform(cluster, clock);
   return async (action, signal) => {
     if (action.kind === 'Look' || action.kind === 'Save') return performForWay(action, signal);
+    if (action.kind === 'Probe') {
+      const answer = await cluster.request(action.request, signal);
+      return { kind: 'Probed', answer, atMs: clock.nowMs() };
+    }
     if (action.kind === 'Read') return read(cluster, clock, action, signal);
     const startedMs = clock.nowMs();
     const isWrite = action.kind === 'Write';

@@ -9,6 +9,7 @@ import type { Target } from './state/target.ts';
 import { observeCrd } from './targets/egressip/apply.ts';
 import { kindOf, type State } from './targets/kinds.ts';
 import { finishLook, finishSave } from './way/look.ts';
+import { finishProbe } from './way/webhook.ts';
 
 export function observe(state: State, input: Input): void {
   state.advanceTime(input.atMs);
@@ -19,6 +20,7 @@ export function observe(state: State, input: Input): void {
     observeCrd(state, input.statusSubresource);
   } else if (input.kind === 'ReadDone') observeRead(state, input);
   else if (input.kind === 'Looked') finishLook(state, input);
+  else if (input.kind === 'Probed') finishProbe(state, input);
   else if (input.kind === 'Saved') finishSave(state, input);
   else observeRequests(state, input);
 }

@@ -12,6 +12,7 @@ import { troubledNames } from './targets/egressip/state.ts';
 import { initialState, type State } from './targets/kinds.ts';
 import { beginLooking } from './way/look.ts';
 import { pauseMetrics, wayChecks } from './way/report.ts';
+import { webhookMetrics } from './way/webhook.ts';
 
 export interface Settings {
   readonly way: Way;
@@ -55,7 +56,11 @@ export function publisher(
     observe,
     advanceTime: (state, nowMs) => state.advanceTime(nowMs),
     decide,
-    metrics: (state) => [...publisherMetrics(state), ...pauseMetrics(state)],
+    metrics: (state) => [
+      ...publisherMetrics(state),
+      ...pauseMetrics(state),
+      ...webhookMetrics(state),
+    ],
     checks: wayChecks,
     assures(state) {
       const troubled = troubledNames(state);

@@ -43,6 +43,8 @@ const well: readonly Series[] = [
   of('publisher', 'sluice_log_stream_used_ratio', '0.8x120', 'stream="SLUICE_BGP"'),
   of('publisher', 'sluice_log_rollbacks_total', '2x120'),
   of('publisher', 'sluice_problems_known', '1x120'),
+  of('publisher', 'sluice_pools_webhook_up', '1x120'),
+  of('publisher', 'sluice_pools_webhook_expiry_seconds', `${15 * 86_400}x120`),
   problem('ClaimNotReady', 'warning'),
   of('watcher', 'sluice_kubernetes_silent_seconds', '5x120'),
   of('watcher', 'sluice_prober_isolated', '0x120'),
@@ -113,6 +115,11 @@ export const troubles: Readonly<Record<string, readonly Series[]>> = {
     of('watcher', 'sluice_log_budget_used_ratio', '1x120', 'budget="claims"'),
   ],
   SluiceDuplicateMarks: [of('watcher', 'sluice_egressip_duplicate_marks', '1x120')],
+  SluiceWebhookDown: [of('publisher', 'sluice_pools_webhook_up', '0x120')],
+  SluiceWebhookCertificateExpires: [
+    of('publisher', 'sluice_pools_webhook_expiry_seconds', `${13 * 86_400}x120`),
+  ],
+  SluiceMarkMissing: [of('publisher', 'sluice_pools_webhook_unmarked_egressips', '1x120')],
   SluiceNodeDiffers: [
     of('watcher', 'sluice_node_address_mismatches', '1x120', 'reason="StillHeld"'),
   ],

@@ -47,7 +47,7 @@ describe('beside the cluster manager', () => {
   const annotate = (name: string, annotations: object): void =>
     world.patch(`${EGRESSIPS}/${name}`, { metadata: { annotations } });
 
-  /** One node of a pool, without the label: the mark follows the first status. */
+  /** One node of a pool, without the label. */
   async function inPools(): Promise<void> {
     world = wayWorld(wayOf('pools'));
     world.node('a', { labels: { pool: 'dmz' } });
@@ -66,52 +66,6 @@ describe('beside the cluster manager', () => {
   describe('in pools', () => {
     beforeEach(inPools);
 
-    for (const downMs of [5_000, 60_000, 300_000])
-      it(`causes no duplicate mark while the manager is down for ${downMs} ms`, async () => {
-        world.label('b', false);
-        await world.builtIn.stop();
-        inPool('new', ['10.0.1.2', '10.0.1.3']);
-        await world.advance(downMs);
-        assert.equal(world.nodesOf('new'), '');
-        world.builtIn.start();
-        await world.advance(70_000);
-        assert.deepEqual([world.builtIn.exit, world.nodesOf('new')], ['', 'a']);
-        assert.deepEqual([world.markOf('old'), world.markOf('new')], ['50000', '50001']);
-      });
-
-    it('does not take the two writes of a hand-over for renewals', async () => {
-      world.label('b', false);
-      inPool('new', ['10.0.1.2', '10.0.1.3']);
-      await world.advance(20_000);
-      await world.builtIn.resign();
-      await world.advance(30_000);
-      assert.equal(world.nodesOf('new'), '');
-      world.builtIn.start();
-      await world.advance(70_000);
-      assert.deepEqual([world.builtIn.exit, world.markOf('new')], ['', '50001']);
-    });
-
-    it('does not wait for a mark that only a status brings', async () => {
-      world.label('b', false);
-      inPool('whole', ['10.0.1.4']);
-      inPool('part', ['10.0.1.2', '10.0.1.3']);
-      await world.advance(1_000);
-      assert.deepEqual([world.nodesOf('whole'), world.nodesOf('part')], ['a', '']);
-      await world.advance(60_000);
-      assert.deepEqual([world.nodesOf('part'), world.markOf('part')], ['a', '50002']);
-    });
-
-    it('empties a status without a mark that loses a node while the manager is down', async () => {
-      await world.builtIn.stop();
-      world.node('c', { labels: { pool: 'dmz' } });
-      inPool('new', ['10.0.1.2', '10.0.1.3']);
-      await world.advance(11_000);
-      assert.equal(world.nodesOf('new'), 'a c');
-      world.prober.setReachable('c', false);
-      await world.advance(15_000);
-      assert.equal(world.nodesOf('new'), '');
-    });
-
     it('shows a manager that is down, and the marks that are missing', async () => {
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
       await world.builtIn.stop();
@@ -129,7 +83,7 @@ describe('beside the cluster manager', () => {
 
     it('does not deny that a mark is missing while it is not late yet', async () => {
       assert.equal(checked(), 'ok: none is missing or used twice');
-      world.label('b', false);
+      await world.builtIn.stop();
       inPool('part', ['10.0.1.2', '10.0.1.3']);
       await world.advance(1_000);
       assert.equal(checked(), 'ok: none is used twice; no valid mark yet on part');

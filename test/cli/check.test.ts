@@ -186,7 +186,9 @@ describe('sluice check before an installation', () => {
     const data = { net_cidr: '10.244.0.0/16/24,fd00:10::/48; reboot', svc_cidr: '10.96.0.0/16' };
     const config = '/api/v1/namespaces/ovn-kubernetes/configmaps/ovn-config';
     assert.deepEqual(advice(builtIn, frr('frr-k8s-system'), [config, answer(200, { data })]), [
-      'assist fits; for node pools, choose a takeover',
+      'assist fits; for node pools, choose pools with poolsWebhook.enabled (two more pods; while ' +
+        'both are down, no EgressIP can be created, and one without a mark keeps the cluster ' +
+        'manager from starting) or a takeover',
       '--set way=assist --set config.SLUICE_FRR_NAMESPACE=frr-k8s-system ' +
         '--set-literal config.SLUICE_CLUSTER_CIDRS=10.244.0.0/16,fd00:10::/48,10.96.0.0/16',
     ]);

@@ -112,16 +112,13 @@ describe('claims in each way', () => {
       await assertManagerSurvives();
     });
 
-    it(`${way}: while the manager is down, one waits unless Sluice assigns`, async () => {
+    it(`${way}: while the manager is down, one waits`, async () => {
       await open(way);
       await world.builtIn.stop();
       await showManager(true, 0);
       await claim('new');
-      if (way === 'pools') assert.match(ready('new'), /^True/);
-      else {
-        assert.equal(world.cluster.get(EGRESSIPS, 'claim.new.web'), undefined);
-        await assertTold('new', 'OVN-Kubernetes is down');
-      }
+      assert.equal(world.cluster.get(EGRESSIPS, 'claim.new.web'), undefined);
+      await assertTold('new', 'OVN-Kubernetes is down');
       assert.deepEqual(
         problems().map(({ reason }) => reason),
         ['ManagerDown'],

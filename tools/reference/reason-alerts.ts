@@ -42,6 +42,9 @@ const measuredReasons: Reasons = {
   SluiceLabelRemoved: ['LabelSteered'],
   SluiceNodeDiffers: ['NotTakenUp', 'StillHeld'],
   SluiceDuplicateMarks: ['DuplicateMark'],
+  SluiceMarkMissing: ['MissingMark'],
+  SluiceWebhookDown: ['WebhookDown'],
+  SluiceWebhookCertificateExpires: ['WebhookExpires'],
   SluiceSessionsMissing: ['SessionDown', 'SessionNotReported', 'SessionsDown'],
   SluiceSessionsClosing: ['KeepingSessions'],
 };

@@ -71,7 +71,10 @@ const controllers: Remedies = {
   ManagerDown: 'Look at the pods of `ovnkube-control-plane`, and at the marks.',
   DuplicateMark: 'Delete the EgressIP that the remedy names, and create it again without a mark.',
   InvalidMark: 'Delete the EgressIP that the remedy names, and create it again without a mark.',
-  MissingMark: 'Give each address a node, or delete the EgressIP until the cluster manager runs.',
+  MissingMark:
+    'Delete the EgressIP until the cluster manager runs. In pools, see [marks](pools.md#marks).',
+  WebhookDown: 'Look at the pods and the certificate of the webhook of pools.',
+  WebhookExpires: 'Replace the [certificate of the webhook](pools-webhook.md).',
 };
 
 const claims: Remedies = {

@@ -36,7 +36,9 @@ const facts: readonly Event[] = [
 ];
 
 export async function sampleMetrics(): Promise<Record<ServiceName, readonly Metric[]>> {
-  const published = metricsOf(publisher(), ({ counters, egressIPCounters, bgpObjects }) => {
+  const published = metricsOf(publisher(), (state) => {
+    const { counters, egressIPCounters, bgpObjects, standing } = state;
+    standing.webhook = { failure: '', expiresMs: 1 };
     counters.wrote('done', 1);
     egressIPCounters.unassigned.set('NoMatchingNode', 1);
     bgpObjects.counters.wrote('network', 'update');

@@ -125,7 +125,7 @@
   # It has every problem that no other alert has, so a new reason cannot be forgotten.
   expr: >-
     max by (namespace, reason) (sluice_problems{severity="problem",
-    reason!~"NoNode|OnNodeThatIsDown|CloudDisagrees|NotAdvertised|Degraded|DuplicateMark|StillHeld|ProberIsolated",SCOPE})
+    reason!~"NoNode|OnNodeThatIsDown|CloudDisagrees|NotAdvertised|Degraded|DuplicateMark|StillHeld|ProberIsolated|WebhookDown",SCOPE})
     or label_replace(max by (namespace) (sluice_log_faulty_streams{SCOPE}) > 0, "reason", "FaultyStream", "", "")
     or label_replace(max by (namespace) (sluice_problems_known{SCOPE} unless on (namespace, job) NO_LOG) == 0,
     "reason", "NotCounted", "", "")
@@ -176,6 +176,26 @@
   description: >-
     With its EgressIP controller on, the whole cluster manager of OVN-Kubernetes fails at its next
     start. `sluice status` names the EgressIP to delete.
+- alert: SluiceWebhookDown
+  expr: max by (namespace) (sluice_pools_webhook_up{SCOPE}) == 0
+  for: 2m
+  severity: warning
+  summary: The webhook of pools does not answer
+  description: Failover works, but no EgressIP can be created. `sluice status` has the error.
+- alert: SluiceWebhookCertificateExpires
+  expr: max by (namespace) (sluice_pools_webhook_expiry_seconds{SCOPE}) - time() < 14 * 86400
+  for: 10m
+  severity: warning
+  summary: The certificate of the webhook of pools expires within 14 days
+  description: After that, no EgressIP can be created.
+- alert: SluiceMarkMissing
+  expr: max by (namespace) (sluice_pools_webhook_unmarked_egressips{SCOPE}) > 0
+  for: 3m
+  severity: critical
+  summary: An EgressIP has no mark
+  description: >-
+    The cluster manager of OVN-Kubernetes cannot start while the webhook of pools is down.
+    `sluice status` names the EgressIP.
 - alert: SluiceNodeDiffers
   expr: max by (namespace, reason) (sluice_node_address_mismatches{reason!="NotInUse",SCOPE}) > 0
   for: 1m

@@ -83,7 +83,21 @@ export interface SaveAction {
   readonly changes: RecordChanges;
 }
 
-export type Action = WriteAction | RecordAction | ReadAction | LookAction | SaveAction;
+/** Sends a dry run that only the webhook of pools can answer. */
+export interface ProbeAction {
+  readonly kind: 'Probe';
+  readonly request: KubeRequest;
+}
+
+export type WayAction = LookAction | SaveAction | ProbeAction;
+
+export type Action = WriteAction | RecordAction | ReadAction | WayAction;
+
+export interface Probed {
+  readonly kind: 'Probed';
+  readonly answer: KubeAnswer;
+  readonly atMs: number;
+}
 
 export interface Looked {
   readonly kind: 'Looked';
@@ -149,4 +163,5 @@ export type Input =
   | RequestsDone
   | ReadDone
   | Looked
+  | Probed
   | Saved;

@@ -125,18 +125,6 @@ export function builtInOf(answers: Answers, nowMs: number): BuiltIn {
   return (['runs', 'down', 'off'] as const).find((one) => states.includes(one)) ?? 'absent';
 }
 
-/** The lease was given back, so the next cluster manager is about to start. */
-export const isVacantIn = (answers: Answers): boolean =>
-  managersIn(answers).some(
-    ({ lease }) => property(bodyAt(answers, lease), 'spec', 'holderIdentity') === '',
-  );
-
-/** It changes with each renewal of the cluster manager's lease; '' = there is none. */
-export const renewalIn = (answers: Answers): string =>
-  managersIn(answers)
-    .map(({ lease }) => textOf(property(bodyAt(answers, lease), 'spec', 'renewTime')))
-    .join('');
-
 /** Where the cluster manager runs in another cluster, only its lease is here. */
 function leaseObjection(lease: unknown, about: string, nowMs: number): Objection | undefined {
   const renewedMs = Date.parse(textOf(property(lease, 'spec', 'renewTime')));

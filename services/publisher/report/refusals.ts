@@ -19,7 +19,17 @@ const guards: Readonly<Record<string, readonly string[]>> = {
   MutatingAdmissionPolicyBinding: pathsOf('mutatingadmissionpolicybindings'),
 };
 
-export const poolsPaths: readonly string[] = [infrastructurePath, ...Object.values(guards).flat()];
+/** It does the work of that policy where the cluster does not serve the kind. */
+export const webhookPath: string = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/${POLICY}`;
+const WEBHOOKS: readonly string[] = ['keep.sluice.dev', 'new.sluice.dev'];
+
+export const poolsPaths: readonly string[] = [
+  infrastructurePath,
+  ...Object.values(guards).flat(),
+  webhookPath,
+];
+
+export const hasWebhook = (answers: Answers): boolean => answers.get(webhookPath)?.status === 200;
 
 const statusOf = (answers: Answers): unknown =>
   property(answers.get(infrastructurePath)?.body, 'status');
@@ -42,11 +52,34 @@ export function poolsRefusals(answers: Answers, configured: string): readonly st
   const platform = configured || platformIn(answers);
   if (isCloud(platform))
     return [`on ${platform} both controllers would write CloudPrivateIPConfigs: use assist`];
-  const forbidden = poolsPaths.filter((path) => answers.get(path)?.status === 403);
-  if (forbidden.length > 0) return [`not allowed to read ${forbidden.join(' and ')}`];
-  return Object.entries(guards)
+  const lacks = policyRefusals(answers);
+  return lacks.length > 0 && hasWebhook(answers) ? webhookRefusals(answers) : lacks;
+}
+
+/** A role of an earlier release cannot read the webhook, which does not matter beside the policy. */
+function policyRefusals(answers: Answers): readonly string[] {
+  const missing = Object.entries(guards)
     .filter(([, paths]) => !paths.some((path) => answers.get(path)?.status === 200))
     .map(([kind]) => `the ${kind} ${POLICY} is missing`);
+  const needed = poolsPaths.filter((path) => missing.length > 0 || path !== webhookPath);
+  const forbidden = needed.filter((path) => answers.get(path)?.status === 403);
+  if (forbidden.length > 0) return [`not allowed to read ${forbidden.join(' and ')}`];
+  const hasNoPart = missing.length === Object.keys(guards).length;
+  return hasNoPart ? [...missing, 'no webhook takes their place'] : missing;
+}
+
+/** A webhook that is down still keeps the statuses, if it fails closed. */
+function webhookRefusals(answers: Answers): readonly string[] {
+  if (answers.get(infrastructurePath)?.status === 403)
+    return [`not allowed to read ${infrastructurePath}`];
+  if (isHosted(answers))
+    return ['the webhook of pools does not work with a hosted control plane: use assist'];
+  const closed = listOf(property(answers.get(webhookPath)?.body, 'webhooks'))
+    .filter((webhook) => property(webhook, 'failurePolicy') === 'Fail')
+    .map((webhook) => property(webhook, 'name'));
+  return WEBHOOKS.filter((name) => !closed.includes(name)).map(
+    (name) => `the MutatingWebhookConfiguration ${POLICY} lacks ${name} with failurePolicy Fail`,
+  );
 }
 
 /** The name in helm/sluice/policies/publisher-assist.yaml. */

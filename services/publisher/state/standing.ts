@@ -1,5 +1,5 @@
 /** What the publisher knows of the built-in controller, and what follows for its writes. */
-import type { WayReported } from '../../../core/events/outcome.ts';
+import type { WayReported, WebhookHealth } from '../../../core/events/outcome.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 import type { BuiltIn } from '../../../core/ways.ts';
 
@@ -45,20 +45,16 @@ export class Standing {
   /** Undefined until all evidence has been read once. */
   found: Found | undefined;
   builtIn: BuiltIn = 'unknown';
-  /** `spec.renewTime` of the cluster manager's Lease; '' = it has none. */
-  renewal = '';
-  /** Nobody holds that Lease. */
-  isVacant = false;
-  /** The last look showed a renewal that the one a moment before did not. */
-  isJustRenewed = false;
-  /** How many looks did. */
-  renewals = 0;
-  /** A write waits for such a renewal. */
-  awaitsRenewal = false;
+
+  /** The way is pools, and the cluster has the configuration of its webhook. */
+  hasWebhook = false;
+  /** Undefined until that webhook has been probed. */
+  webhook: WebhookHealth | undefined;
+  isProbeDue = false;
+  didProbePass = false;
 
   /** The final answers of a look that has not got all of them yet. */
   answers = new Map<string, KubeAnswer>();
-  lookedMs = -Infinity;
   /** Infinity = a look is under way. */
   lookAtMs = 0;
 

@@ -1,19 +1,21 @@
 /** Reads the evidence regularly: an operator may put the other controller back at any time. */
 import { property } from '../../../core/json.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
-import type { LookAction, Looked, SaveAction, Saved } from '../reconcile/actions.ts';
+import type { Looked, Saved, WayAction } from '../reconcile/actions.ts';
 import { readAt } from '../reconcile/unobserved.ts';
-import { builtInOf, isVacantIn, renewalIn } from '../report/objections.ts';
-import type { Answers } from '../report/refusals.ts';
+import { builtInOf } from '../report/objections.ts';
+import { hasWebhook } from '../report/refusals.ts';
 import type { EvidenceSettings } from '../state/standing.ts';
 import { egressKinds, type State, written } from '../targets/kinds.ts';
 import { obstacleTo } from '../targets/claim/way.ts';
+import { reviewUnmarked } from '../targets/egressip/unmarked.ts';
 import { evidenceOf, needOf } from './evidence.ts';
 import { judge } from './pause.ts';
-import { newReport } from './report.ts';
+import { reportWay } from './report.ts';
+import { observeWebhook, probeActions } from './webhook.ts';
 
 const LOOK_MS = 10_000;
-/** After a request has failed, and while a write waits for a renewal. */
+/** After a request has failed. */
 const SOON_MS = 1_000;
 
 /** The answer will not change by itself. */
@@ -32,17 +34,14 @@ function missingPaths({ way, standing }: State, settings: EvidenceSettings): rea
   );
 }
 
-/** The look and the saving that are due. Writing does not wait for the record. */
-export function wayActions(state: State): readonly (LookAction | SaveAction)[] {
+/** The probe, the look and the saving that are due. Writing does not wait for the record. */
+export function wayActions(state: State): readonly WayAction[] {
   const { standing } = state;
   const { settings, unsaved } = standing;
   if (settings === undefined) return [];
-  if (standing.awaitsRenewal && standing.lookAtMs !== Infinity && standing.answers.size === 0)
-    standing.lookAtMs = Math.min(standing.lookAtMs, standing.lookedMs + SOON_MS);
-  const actions: (LookAction | SaveAction)[] = [];
+  const actions: WayAction[] = [...probeActions(state, settings.record)];
   if (isDue(state, standing.lookAtMs)) {
     standing.lookAtMs = Infinity;
-    standing.isJustRenewed = false;
     actions.push({ kind: 'Look', paths: missingPaths(state, settings) });
   }
   if (unsaved !== undefined && isDue(state, standing.saveAtMs)) {
@@ -78,11 +77,12 @@ export function finishLook(state: State, { answers, unsaved, atMs }: Looked): vo
   judge(standing, way, evidenceOf(way, settings).found(all, settings, atMs));
   standing.awaitsEvidence = false;
   if (wasPaused !== (standing.pause !== undefined)) compareAgain(state);
-  observeBuiltIn(state, all, atMs);
+  standing.builtIn = builtInOf(all, atMs);
+  observeWebhook(standing, hasWebhook(all));
+  reviewUnmarked(state);
   if (obstacle !== obstacleTo(state, true))
     for (const { egressIP } of state.claims.claims.values()) state.enqueue(egressIP);
-  const report = newReport(state);
-  if (report !== undefined) state.events.push(report);
+  reportWay(state);
 }
 
 /** What was written is only compared from now on, or the reverse. */
@@ -94,20 +94,6 @@ function compareAgain(state: State): void {
       state.enqueue(target);
       if (writes.unobserved !== undefined) readAt(state, target, 0, writes.unobserved.reads);
     }
-}
-
-/** Statuses without a mark depend on the cluster manager (`targets/egressip/unmarked.ts`). */
-function observeBuiltIn(state: State, answers: Answers, atMs: number): void {
-  const { standing } = state;
-  const [builtIn, renewal] = [builtInOf(answers, atMs), renewalIn(answers)];
-  const isVacant = isVacantIn(answers);
-  const isNews =
-    builtIn !== standing.builtIn || isVacant !== standing.isVacant || standing.awaitsRenewal;
-  standing.isJustRenewed = renewal !== standing.renewal && atMs - standing.lookedMs <= 3 * SOON_MS;
-  if (standing.isJustRenewed) standing.renewals++;
-  Object.assign(standing, { builtIn, isVacant, renewal, lookedMs: atMs, awaitsRenewal: false });
-  if (!isNews || state.writesMarks || !state.mayWrite('statuses')) return;
-  for (const egressIP of state.egressIPs.values()) if (!egressIP.marked) state.enqueue(egressIP);
 }
 
 export function finishSave({ standing }: State, saved: Saved): void {

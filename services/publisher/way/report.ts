@@ -1,6 +1,5 @@
 /** What people learn of the way and the pause: from `/readyz`, from metrics and from the log. */
-import type { NewEvent } from '../../../core/events/event.ts';
-import type { WayReported } from '../../../core/events/outcome.ts';
+import type { WayReported, WebhookHealth } from '../../../core/events/outcome.ts';
 import { same } from '../../../core/json.ts';
 import type { Check, Metric } from '../../../core/service.ts';
 import type { BuiltIn, Way } from '../../../core/ways.ts';
@@ -25,7 +24,8 @@ export function wayChecks({ way, standing }: SharedState): readonly Check[] {
   const name = need === 'label-policy' ? 'policy for labels' : 'other controllers';
   if (pause !== undefined)
     return [{ name, ok: false, needsPerson: true, state: pauseSentence(way, pause) }];
-  if (need !== 'no-other-controller') return [{ name, ok: true, state: 'the policy exists' }];
+  const guard = standing.hasWebhook ? 'the webhook is configured' : 'the policy exists';
+  if (need !== 'no-other-controller') return [{ name, ok: true, state: guard }];
   if (found.objections.length === 0) return [{ name, ok: true, state: 'none found' }];
   const ok = unaccepted(standing, found.objections).every(({ kind }) => kind === 'rollout');
   const state = `writing, although ${objectionsText(found.objections)}`;
@@ -47,22 +47,27 @@ const builtInTexts: Readonly<Record<BuiltIn, string>> = {
   unknown: 'cannot be read',
 };
 
+const webhookText = ({ failure }: WebhookHealth): string =>
+  failure === '' ? 'the webhook answers' : `the webhook fails: ${failure}`;
+
 /** An event if the log says something else. The commands read it while the publisher is down. */
-export function newReport({ way, standing }: SharedState): NewEvent | undefined {
-  const { pause, builtIn, reported } = standing;
+export function reportWay({ way, standing, events }: SharedState): void {
+  const { pause, builtIn, webhook, reported } = standing;
   const event: WayReported = {
     kind: 'WayReported',
     way: way.name,
     mode: way.isShadow ? 'shadow' : 'enforce',
     held: pause !== undefined,
     builtIn,
+    ...(webhook && { webhook }),
   };
-  if (same(event, reported)) return undefined;
+  if (same(event, reported)) return;
   standing.reported = event;
   const parts = [
     `the way is ${way.name}${way.isShadow ? ', in shadow mode' : ''}`,
     `the built-in controller ${builtInTexts[builtIn]}`,
+    ...(webhook === undefined ? [] : [webhookText(webhook)]),
     ...(pause === undefined ? [] : [pauseSentence(way, pause)]),
   ];
-  return { event, causes: [], summary: parts.join('; ') };
+  events.push({ event, causes: [], summary: parts.join('; ') });
 }

@@ -20,6 +20,7 @@ import type { Namespace } from '../../../core/events/selection.ts';
 import { isObject, listOf, property, textOf } from '../../../core/json.ts';
 import {
   assignedItems,
+  countPlaceholders,
   conditionsOf,
   isDeleting,
   parseTimeMs,
@@ -104,6 +105,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
   const spec = object['spec'];
   const selector = property(spec, 'egressNodeSelector');
   const claim = ownerOf(object.metadata.name, textsOf(property(object.metadata, 'labels')));
+  const placeholders = countPlaceholders(object);
   return {
     name: object.metadata.name,
     uid: object.metadata.uid,
@@ -112,6 +114,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
     ...chooseSelector(object, isObject(selector) ? selectorOf(selector) : undefined, selectorOf),
     ...podSelectorsOf(spec),
     items: itemsOf(assignedItems(object)),
+    ...(placeholders > 0 && { placeholders }),
     annotations: mapValues(
       pick(property(object.metadata, 'annotations'), egressIPAnnotations),
       (text) => cut(text, LENGTH.policy),

@@ -137,6 +137,8 @@ export function egressIPChange(before: EgressIP | undefined, now: EgressIP): str
   if (isSelectorHidden(before) !== isSelectorHidden(now))
     changes.push(`egressNodeSelector is ${isSelectorHidden(now) ? '' : 'no longer '}hidden`);
   if (itemsOf(before) !== itemsOf(now)) changes.push(`status is ${itemsOf(now) || 'empty'}`);
+  else if (before.placeholders !== now.placeholders)
+    changes.push(`status has ${now.placeholders === undefined ? 'no' : 'new'} placeholders`);
   changes.push(...annotationChanges(before.annotations, now.annotations));
   changes.push(...conditionChanges(before.conditions ?? [], now.conditions ?? []).slice(0, 1));
   return changes.join(', ') || 'changed';

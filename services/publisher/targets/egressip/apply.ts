@@ -79,7 +79,7 @@ function observeEgressIP(state: EgressIPState, observed: EgressIP): void {
   if (selector !== egressIP.selector && egressIP.selector !== 'none') writes.retry.atMs = 0;
   egressIP.selector = selector;
   egressIP.addresses = observed.addresses;
-  egressIP.createdMs = observed.createdMs;
+  egressIP.placeholders = observed.placeholders ?? 0;
   egressIP.confirm(observed.items, observed.annotations[EGRESSIP_MARK] !== undefined);
   setItems(state, egressIP, observed.items);
   egressIP.conditions = observed.conditions ?? [];

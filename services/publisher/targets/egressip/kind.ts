@@ -1,7 +1,7 @@
 /** EgressIPs: the items and conditions of the status, and the packet mark. */
 import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
 import { property } from '../../../../core/json.ts';
-import { conditionsOf } from '../../../../core/kube-object.ts';
+import { conditionsOf, countPlaceholders } from '../../../../core/kube-object.ts';
 import { recordPending } from '../../events/recorder.ts';
 import type { RequestsDone } from '../../reconcile/actions.ts';
 import type { TargetKind } from '../../reconcile/kind.ts';
@@ -68,6 +68,7 @@ export const egressIPKind: EgressIPKind = {
     // It was observed before it was written: a fact will show that it is gone, or replaced.
     if (stored === undefined || egressIP.uid !== stored.metadata.uid) return;
     egressIP.marked = property(stored.metadata, 'annotations', EGRESSIP_MARK) !== undefined;
+    egressIP.placeholders = countPlaceholders(stored);
     setItems(state, egressIP, itemsIn(stored));
     state.enqueue(egressIP);
   },
@@ -78,7 +79,7 @@ export const egressIPKind: EgressIPKind = {
 function learn(
   state: EgressIPState,
   egressIP: EgressIPTarget,
-  { mark, items, writesStatus, conditions }: EgressIPStep,
+  { mark, items, placeholders, reminder, writesStatus, conditions }: EgressIPStep,
   { stored }: RequestsDone,
 ): void {
   if (conditions !== undefined) {
@@ -88,5 +89,7 @@ function learn(
   }
   if (mark !== 0) egressIP.marked = true;
   if (writesStatus) egressIP.items = items;
+  if (writesStatus) egressIP.placeholders = placeholders;
+  if (egressIP.reminder === reminder) egressIP.reminder = '';
   for (const { egressIP: address } of items) state.formerHolders.delete(address);
 }

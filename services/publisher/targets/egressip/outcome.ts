@@ -37,8 +37,9 @@ export function reportAccepted(
   }
   if (restores) state.egressIPCounters.restored++;
   const [condition] = writesStatus ? [] : (conditions ?? []);
+  const places = step.placeholders > 0 ? 'placeholders, until it has a mark' : itemsText(items);
   const status = writesStatus
-    ? `: ${itemsText(items)}`
+    ? `: ${places}`
     : condition === undefined
       ? ''
       : `: ${condition.type} is ${condition.status} (${condition.reason})`;

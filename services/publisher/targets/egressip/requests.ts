@@ -1,11 +1,12 @@
 /** The requests that write an EgressIP (rule E16), and what must be true before them. */
 import { canonicalAddress } from '../../../../core/address.ts';
-import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
+import { EGRESSIP_MARK, RETRY } from '../../../../core/annotations.ts';
 import { must } from '../../../../core/assert.ts';
 import { isEgressIPCondition } from '../../../../core/conditions.ts';
 import type { Item } from '../../../../core/events/fact.ts';
 import { isObject, listOf, property, textOf } from '../../../../core/json.ts';
 import { EGRESSIPS } from '../../../../core/kinds.ts';
+import { placeholdersFor } from '../../../../core/kube-object.ts';
 import type { KubeRequest } from '../../../../core/ports.ts';
 import type { Precondition, WriteRequests } from '../../reconcile/actions.ts';
 import { conditionBody } from '../../reconcile/conditions.ts';
@@ -18,15 +19,20 @@ import type { EgressIPStep, EgressIPTarget } from './target.ts';
 export function egressIPWrite(
   state: EgressIPState,
   egressIP: EgressIPTarget,
-  { uid, items, writesStatus, conditions, mark }: EgressIPStep,
+  { uid, items, placeholders, reminder, writesStatus, conditions, mark }: EgressIPStep,
 ): WriteRequests {
   const statusSubresource = state.statusSubresource === true;
+  const written =
+    placeholders > 0 ? placeholdersFor(egressIP.addresses.map(canonicalAddress)) : items;
   const status = {
-    ...(writesStatus && { items }),
+    ...(writesStatus && { items: written }),
     ...(conditions !== undefined && { conditions: conditions.map(conditionBody) }),
   };
   const isIn = (stored: unknown): boolean => sameItems(itemsIn(stored), items);
-  const plain = egressIPRequests(egressIP.name, uid, status, mark, statusSubresource);
+  const plain = [
+    ...reminderRequests(egressIP.name, uid, reminder),
+    ...egressIPRequests(egressIP.name, uid, status, mark, statusSubresource),
+  ];
   const requests = egressIP.selector === 'stored' ? plain.map(keepingSelector) : plain;
   const isShared = conditions !== undefined && hasForeignConditions(egressIP);
   const wouldErase = (current: unknown): boolean =>
@@ -36,7 +42,7 @@ export function egressIPWrite(
     ...(isShared && { requestsFor: (current) => requests.map(besideOthers(current)) }),
     preconditions: preconditionsOf(state, egressIP, items),
     ...(writesStatus && { expected: { collection: EGRESSIPS, statusSubresource, isIn } }),
-    isOutdated: (current) => hasLostAddress(current, items) || (!isShared && wouldErase(current)),
+    isOutdated: (current) => hasLostAddress(current, written) || (!isShared && wouldErase(current)),
     overlaps,
   };
 }
@@ -107,6 +113,9 @@ function overlaps(fields: unknown): boolean {
  */
 const patch = (name: string, body: object, subresource = ''): KubeRequest =>
   mergePatch(`${objectPath(EGRESSIPS, name)}${subresource}`, body);
+
+const reminderRequests = (name: string, uid: string, reminder: string): readonly KubeRequest[] =>
+  reminder === '' ? [] : [patch(name, { metadata: { uid, annotations: { [RETRY]: reminder } } })];
 
 interface StatusPatch {
   readonly items?: readonly Item[];

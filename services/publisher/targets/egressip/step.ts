@@ -6,7 +6,7 @@ import { sameItems } from './items.ts';
 import { reportUpToDate } from './outcome.ts';
 import { type EgressIPState, forgetEgressIP, missingMark } from './state.ts';
 import type { DesiredEgressIP, EgressIPStep, EgressIPTarget } from './target.ts';
-import { isSafeWithoutMark } from './unmarked.ts';
+import { placeholdersInsteadOf } from './unmarked.ts';
 
 export function egressIPStep(
   state: EgressIPState,
@@ -19,8 +19,12 @@ export function egressIPStep(
   }
   const { uid, marked, markAttempts } = egressIP;
   const isHidden = egressIP.selector === 'hidden';
-  const items = itemsOf(state, egressIP, desired);
-  const writesStatus = !sameItems(items, egressIP.items);
+  const ready = itemsOf(state, egressIP, desired);
+  const placeholders = placeholdersInsteadOf(state, egressIP, ready);
+  const items = placeholders > 0 ? [] : ready;
+  const reminder = placeholders > 0 ? egressIP.reminder : '';
+  const writesStatus =
+    !sameItems(items, egressIP.items) || placeholders !== egressIP.placeholders || reminder !== '';
   const writesMark =
     missingMark(state, egressIP) !== 0 &&
     !isHidden &&
@@ -38,10 +42,14 @@ export function egressIPStep(
   }
   const places = items.map(({ egressIP: address, node }) => `${address}@${node}`).sort();
   const reasons = writesStatus ? [] : (conditions ?? []).map(({ reason }) => reason);
+  const waits = placeholders > 0 ? [placeholders, reminder] : [];
+  const parts = [...places, ...waits, ...reasons];
   return {
     uid,
-    content: [desired.sequence, marked ? desired.mark : mark, ...places, ...reasons].join(' '),
+    content: [desired.sequence, marked ? desired.mark : mark, ...parts].join(' '),
     items,
+    placeholders,
+    reminder,
     writesStatus,
     conditions,
     mark,
@@ -64,12 +72,11 @@ export function itemsOf(
   egressIP: EgressIPTarget,
   desired: DesiredEgressIP,
 ): readonly Item[] {
-  const items = desired.items.filter((item) => {
+  return desired.items.filter((item) => {
     if (desired.cloud && !state.cloudConfigs.known(item.egressIP)?.grants(egressIP, item))
       return false;
     return has(egressIP.items, item.egressIP) || isFree(state, egressIP, item.egressIP);
   });
-  return isSafeWithoutMark(state, egressIP, items) ? items : [];
 }
 
 const has = (items: readonly Item[], address: string): boolean =>

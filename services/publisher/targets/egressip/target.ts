@@ -32,6 +32,10 @@ export interface DesiredEgressIP {
 export interface EgressIPStep extends Step {
   /** The items of the status after it. */
   readonly items: readonly Item[];
+  /** How many placeholders it has instead. */
+  readonly placeholders: number;
+  /** The value of the annotation that makes the cluster manager try again; '' = it stays. */
+  readonly reminder: string;
   readonly writesStatus: boolean;
   /** The conditions to write; undefined = they stay. */
   readonly conditions: readonly TimedCondition[] | undefined;
@@ -74,9 +78,10 @@ export class EgressIPTarget extends EventSubject implements Target {
   conditions: readonly ObservedCondition[] = [];
   /** `spec.egressIPs`. */
   addresses: readonly string[] = [];
-  createdMs = 0;
-  /** The count of renewals when a status without a mark began to wait (`unmarked.ts`). */
-  markWait: { readonly uid: string; readonly renewals: number } | undefined;
+  /** Like `items`, for the number of placeholders. */
+  placeholders = 0;
+  /** The reminder that is due while it waits for its mark, or ''. */
+  reminder = '';
   /** `stored`: the spec has a selector of its own. `hidden`: a write would erase it. */
   selector: 'none' | 'stored' | 'hidden' = 'none';
   /** The status and the mark in the last fact. */

@@ -1,39 +1,54 @@
 /**
- * When the cluster manager starts, it handles each partly assigned EgressIP before it has read the
- * marks. One without a mark then gets a mark that is taken, and the process exits at each start.
- * Waiting for the mark is no remedy: without a labelled node, it only follows a status (ADR 69).
+ * In pools, an EgressIP has placeholders until the cluster manager has given it a mark (ADR 52).
+ * They make a running manager write, and keep a starting one from giving a mark that is taken.
  */
 import { parseAddress } from '../../../../core/address.ts';
 import type { Item } from '../../../../core/events/fact.ts';
+import { omittedCount } from '../../../../core/limits.ts';
 import type { EgressIPState } from './state.ts';
 import type { EgressIPTarget } from './target.ts';
-
-/** A cluster manager that was dead when an older EgressIP was created is known to be down. */
-const YOUNG_MS = 180_000;
 
 /** Releases before 1.1 give no marks, so there none is taken. */
 export const isAnyMarked = (egressIPs: EgressIPState['egressIPs']): boolean =>
   egressIPs.values().some(({ marked }) => marked);
 
-/** Whether this status may be written now. If not, the status is empty. */
-export function isSafeWithoutMark(
-  { writesMarks, standing, nowMs, egressIPs }: EgressIPState,
+/**
+ * How many placeholders the status must have instead of these items; 0 = it gets the items.
+ * It never has both, because a node stops at the first item that it cannot set up.
+ */
+export function placeholdersInsteadOf(
+  { way, standing, egressIPs }: EgressIPState,
   egressIP: EgressIPTarget,
   items: readonly Item[],
-): boolean {
-  const { uid, marked, addresses, createdMs, markWait } = egressIP;
-  egressIP.markWait = undefined;
-  if (writesMarks || marked || items.length === 0 || items.length === addresses.length) return true;
-  // The cluster manager skips such an EgressIP until it has read the marks.
-  if (addresses.some((address) => parseAddress(address) === undefined)) return true;
-  if (!isAnyMarked(egressIPs)) return true;
-  if (standing.isVacant || standing.builtIn === 'down' || standing.builtIn === 'off') return false;
-  const placed = egressIP.items.length;
-  const isSettled = placed > 0 && (placed < addresses.length || nowMs - createdMs > YOUNG_MS);
-  if (isSettled || standing.renewal === '') return true;
-  // The Lease of a dead process stays valid for minutes, and a starting one renews it at once.
-  egressIP.markWait = markWait?.uid === uid ? markWait : { uid, renewals: standing.renewals };
-  if (standing.isJustRenewed && standing.renewals - egressIP.markWait.renewals >= 2) return true;
-  standing.awaitsRenewal = true;
-  return false;
+): number {
+  const { marked, addresses } = egressIP;
+  if (marked || way.needs !== 'status-policy') return 0;
+  const carriesTraffic = egressIP.items.length > 0 && items.length > 0;
+  if (carriesTraffic) return 0;
+  // The webhook is only for releases that give marks.
+  if (!standing.hasWebhook && !isAnyMarked(egressIPs)) return 0;
+  const hasNoManager = standing.builtIn === 'off' || standing.builtIn === 'absent';
+  if (hasNoManager && items.length === addresses.length) return 0;
+  const invalid = addresses.find((address) => parseAddress(address) === undefined);
+  if (invalid === undefined) return addresses.length;
+  // The policy admits an invalid address, although a running manager never marks its EgressIP.
+  const isTooLongForFact = omittedCount(invalid) !== undefined;
+  return standing.hasWebhook || isTooLongForFact ? egressIP.placeholders : 0;
+}
+
+const mayWait = ({ marked, items }: EgressIPTarget): boolean => !marked && items.length === 0;
+
+/** The wait also depends on the manager and on the marks of other EgressIPs. */
+export function reviewUnmarked(state: EgressIPState): void {
+  if (state.way.needs !== 'status-policy') return;
+  for (const egressIP of state.egressIPs.values().filter(mayWait)) state.enqueue(egressIP);
+}
+
+/** The manager gives up on a mark that the webhook keeps refusing, until the EgressIP changes. */
+export function remindOfUnmarked(state: EgressIPState, atMs: number): void {
+  if (state.standing.builtIn === 'down') return;
+  for (const egressIP of state.egressIPs.values().filter(mayWait)) {
+    egressIP.reminder = new Date(atMs).toISOString();
+    state.enqueue(egressIP);
+  }
 }
