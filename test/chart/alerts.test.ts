@@ -107,10 +107,18 @@ describe('the alerts', function () {
     assert.deepEqual(gone, ['SluiceShadowDiffers']);
   });
 
+  async function evaluate(program: string, tests: readonly object[], interval: string) {
+    const file = join(folder, 'tests.yaml');
+    const text = { rule_files: ['rules.yaml'], evaluation_interval: interval, tests };
+    writeFileSync(file, stringifyYaml(text));
+    const { status, out, err } = await run(program, ['test', 'rules', file]);
+    assert.equal(status, 0, `${out}${err}`);
+  }
+
   it('fire for their problem only, and never in a healthy installation', async function () {
     if (promtool === undefined) return lacks(this, 'promtool is not built (`make tools`)');
+    await evaluate(promtool, [firing([], [])], '1m');
     const tests = [
-      firing([], []),
       firing(longMaintenance, ['SluiceSessionsMissing']),
       ...Object.entries(troubles).map(([name, trouble]) => firing(trouble, [name])),
       ...Object.entries(countedReasons).flatMap(([name, reasons]) =>
@@ -128,11 +136,8 @@ describe('the alerts', function () {
         ),
       ),
     ];
-    const file = join(folder, 'tests.yaml');
-    const text = { rule_files: ['rules.yaml'], evaluation_interval: '1m', tests };
-    writeFileSync(file, stringifyYaml(text));
-    const { status, out, err } = await run(promtool, ['test', 'rules', file]);
-    assert.equal(status, 0, `${out}${err}`);
+    // These problems last, so more frequent evaluations would only repeat the result.
+    await evaluate(promtool, tests, '10m');
   });
 });
 
