@@ -10,7 +10,7 @@ PAGE := cli/ui/gen/page.js
 
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
-	SCENARIO PLAN MUTANT KIND SAMPLE BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
+	SCENARIO PLAN MUTANT KIND SAMPLE WEBHOOK BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
 	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN BASE PAIRS PUBLISH_TO TAG
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
@@ -38,7 +38,7 @@ coverage: proto ## the lines that `make quick` runs, in coverage/lcov-report/ind
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
 	@$(NODE) dev/demo/main.ts
 
-up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never PLAY=frr-k8s,ovn-kubernetes
+up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never WEBHOOK=1 PLAY=frr-k8s,ovn-kubernetes
 	@$(NODE) dev/up.ts
 
 help: ## this list

@@ -31,13 +31,15 @@ export interface Settings {
   readonly sample: boolean;
   /** SLUICE_TAKE_OVER. */
   readonly way: Way;
+  /** Whether pools has its webhook, on an API server without MutatingAdmissionPolicy. */
+  readonly webhook: boolean;
   /** The controllers that BGP routing needs, as far as they are played. */
   readonly play: readonly StandIn[];
 }
 
 /**
- * Reads RUN, BEFORE, CRD, PROBES, PROBE_PORT, MODE, PLATFORM_TYPE, AWS, CLOUD, SAMPLE, WAY and
- * PLAY. The error for an invalid value lists the valid ones.
+ * Reads RUN, BEFORE, CRD, PROBES, PROBE_PORT, MODE, PLATFORM_TYPE, AWS, CLOUD, SAMPLE, WAY,
+ * WEBHOOK and PLAY. The error for an invalid value lists the valid ones.
  */
 export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   const port = Number(env['PROBE_PORT'] || 9107);
@@ -62,7 +64,15 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
   const { RUN: run = '', BEFORE: before = '', PLATFORM_TYPE: platformType = '' } = env;
   const probing = { probes: how, probePort: port } as const;
   const cluster = { sample: sample === '1', way: wayOf(env, crd), play: playOf(env) };
-  return { run, before, crd, ...probing, mode, platformType, aws, cloud, ...cluster };
+  const webhook = webhookOf(env, cluster.way === 'pools' && mode === 'enforce');
+  return { run, before, crd, ...probing, mode, platformType, aws, cloud, ...cluster, webhook };
+}
+
+function webhookOf(env: NodeJS.ProcessEnv, enforcesPools: boolean): boolean {
+  const webhook = env['WEBHOOK'] || '0';
+  if (webhook === '0') return false;
+  if (webhook === '1' && enforcesPools) return true;
+  throw new Error(`WEBHOOK=${webhook}: 1 with WAY=pools and MODE=enforce, or nothing`);
 }
 
 function wayOf(env: NodeJS.ProcessEnv, crd: CrdShape): Way {

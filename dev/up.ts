@@ -52,7 +52,11 @@ async function main(): Promise<number> {
 async function up(settings: Settings, started: { stop(): Promise<void> }[]): Promise<number> {
   say('starting etcd, kube-apiserver and nats-server');
   const kinds = { crd: settings.crd, platform: 'all', cloud: true } as const;
-  const plane = await startControlPlane({ ...kinds, progress: say });
+  const plane = await startControlPlane({
+    ...kinds,
+    mutatingPolicy: !settings.webhook,
+    progress: say,
+  });
   started.push(plane);
   const refusals = printRefusals(plane);
   started.push(refusals);
@@ -150,6 +154,7 @@ async function startAws(plane: ControlPlane, { play }: Settings) {
 
 const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptions => ({
   plane,
+  poolsWebhook: settings.webhook,
   probes: settings.probes,
   probePort: settings.probePort,
   env: {
@@ -168,7 +173,8 @@ function environmentOf(plane: ControlPlane): Record<string, string> {
 }
 
 function processIds(services: Services): Record<string, string> {
-  const named = services.all.map(
+  const replicas = services.webhook?.replicas.map(({ child }) => child) ?? [];
+  const named = [...services.all, ...replicas].map(
     (service) => [pidVariable(service.name), String(service.pid)] as const,
   );
   return Object.fromEntries(named);

@@ -26,7 +26,7 @@ spec:
       message: The publisher may only change the mark and sluice.dev/retry among the annotations of an EgressIP.
     - expression: "(variables.isOfClaim || (has(object.metadata.labels) ? object.metadata.labels : {}) == (has(oldObject.metadata.labels) ? oldObject.metadata.labels : {})) && dyn(object.metadata).?ownerReferences == dyn(oldObject.metadata).?ownerReferences && (has(object.metadata.finalizers) ? object.metadata.finalizers : []) == (has(oldObject.metadata.finalizers) ? oldObject.metadata.finalizers : [])"
       message: The publisher may not change labels, finalizers or owners of an EgressIP.
-    - expression: variables.items.all(item, item.egressIP in variables.addresses || item in variables.oldItems)
+    - expression: variables.items.all(item, (item.node == '' && item.egressIP in object.spec.egressIPs) || item.egressIP in variables.addresses || item in variables.oldItems)
       message: The publisher may only assign addresses that the spec of the EgressIP lists.
     - expression: variables.conditions == variables.oldConditions
       message: The publisher may only write the conditions Assigned and Ready of an EgressIP.

@@ -20,7 +20,7 @@ for option; do case $option in --metafile=*) metafile=${option#*=} ;; esac; done
 # default export there, so packages are taken as ES modules where they have both forms.
 # shellcheck disable=SC2086
 esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts problems=cli/problems/main.ts \
-  --metafile="$metafile" "$@" \
+  pools-webhook=cli/pools-webhook/main.ts --metafile="$metafile" "$@" \
   --bundle --splitting --platform=node --target=node24 --main-fields=module,main \
   --format=esm --outdir="$out/bin" --out-extension:.js=.mjs --chunk-names=part-[hash] \
   --legal-comments=external --log-level=warning \

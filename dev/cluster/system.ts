@@ -33,7 +33,8 @@ export async function openSystem({
   asAdministrator = false,
   ...options
 }: SystemOptions = {}): Promise<System> {
-  const plane = await borrowControlPlane({ crd: crd ?? 'plain', natsServers });
+  const mutatingPolicy = !options.poolsWebhook;
+  const plane = await borrowControlPlane({ crd: crd ?? 'plain', natsServers, mutatingPolicy });
   const system = new System(plane);
   try {
     await system.watch();

@@ -33,6 +33,8 @@ export interface ControlPlaneOptions {
   readonly platform?: 'all' | readonly PlatformKind[];
   /** Whether there are the kinds of OpenShift on a cloud; default no. */
   readonly cloud?: boolean;
+  /** Whether MutatingAdmissionPolicy is served; default true. See `pools-webhook.ts`. */
+  readonly mutatingPolicy?: boolean;
   /** More users than the administrator. */
   readonly users?: readonly User[];
   /** The users, beside Sluice, whose changes are written to the audit log: see `audit.ts`. */
@@ -68,6 +70,8 @@ export interface ControlPlane {
   readonly etcd: Child;
   readonly etcdUrl: string;
   readonly apiserver: Child;
+  /** Restarts the API server with MutatingAdmissionPolicy, like an upgrade of the cluster. */
+  readonly serveMutatingPolicy: () => Promise<void>;
   readonly nats: Child;
   /** Every server that was started. */
   readonly children: readonly Child[];
@@ -142,7 +146,9 @@ async function startKubernetes(
   const users = [admin, builtIn, ...(options.users ?? [])];
   const store = await start(await etcd(pathOf(tools, 'etcd'), folder));
   const command = pathOf(tools, 'kube-apiserver');
-  const kube = await start(await kubeApiserver(command, folder, store.url, users, options.audit));
+  const kube = await start(
+    await kubeApiserver(command, folder, store.url, users, options.audit, options.mutatingPolicy),
+  );
   if (options.crd !== 'none') await applyCrds(kube.api, options.crd ?? 'plain');
   const { platform = [], cloud = false } = options;
   if (cloud) await applyCloudCrds(kube.api);
@@ -166,6 +172,7 @@ async function startKubernetes(
     etcd: store.child,
     etcdUrl: store.url,
     apiserver: kube.child,
+    serveMutatingPolicy: kube.serveMutatingPolicy,
   };
 }
 

@@ -21,6 +21,10 @@ const deciding: readonly string[] = [
 
 const rightsKinds = /^(ServiceAccount|(Cluster)?Role(Binding)?|\w+AdmissionPolicy(Binding)?)$/;
 
+/** `PoolsWebhook` reads these objects, and plays their pods. */
+const isOfWebhook = ({ metadata }: ApiObject): boolean =>
+  metadata.labels?.['app.kubernetes.io/component'] === 'pools-webhook';
+
 interface Release {
   readonly args: string;
   readonly objects: readonly ApiObject[];
@@ -44,7 +48,7 @@ export async function installRights(
   const before = releases.get(plane);
   if (before?.args === args.join(' ')) return;
   const rendered = await render(plane, args);
-  const objects = rendered.all.filter(({ kind }) => rightsKinds.test(kind));
+  const objects = rendered.all.filter((one) => rightsKinds.test(one.kind) || isOfWebhook(one));
   const record = rendered.one('ConfigMap', 'sluice-log') as ApiObject;
   const { api } = plane;
   await createNamespaces(api, objects);
@@ -63,13 +67,22 @@ async function render(
 ): Promise<Rendered> {
   const helm = await helm3();
   const command = ['template', 'sluice', chart, '-n', RELEASE_NAMESPACE, '--dry-run=server'];
-  // `helm template` does not ask the server for its kinds.
-  const served = `--api-versions=${await mutatingPolicyVersion(api)}/MutatingAdmissionPolicy`;
-  const { status, out, err } = await helm.run([...command, served, ...args], {
+  const served = await servedArgs(api);
+  const { status, out, err } = await helm.run([...command, ...served, ...args], {
     KUBECONFIG: kubeconfig,
   });
   if (status !== 0) throw new Error(`the chart cannot be rendered: ${err}`);
   return new Rendered(objectsIn(out)).withoutHooks;
+}
+
+/** `helm template` does not ask the server for its kinds. */
+async function servedArgs(api: Api): Promise<readonly string[]> {
+  const version = await mutatingPolicyVersion(api);
+  const { status } = await api.call('GET', `/apis/${version}/mutatingadmissionpolicies?limit=1`);
+  if (status === 200) return [`--api-versions=${version}/MutatingAdmissionPolicy`];
+  const { major, minor } = await api.get('/version');
+  // A chart that is given any kind does not infer the policy from the version.
+  return ['--api-versions=v1/Node', `--kube-version=${major}.${Number.parseInt(minor, 10)}.0`];
 }
 
 async function createNamespaces(api: Api, objects: readonly ApiObject[]): Promise<void> {

@@ -1,5 +1,5 @@
 /** Starts the servers of the control plane, and checks whether they are ready. */
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, randomInt } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringifyYaml } from '../../adapters/yaml.ts';
@@ -33,6 +33,7 @@ export interface KubeServer extends Server {
   readonly ca: () => string;
   readonly api: Api;
   readonly refusals: Refusals;
+  readonly serveMutatingPolicy: () => Promise<void>;
 }
 
 /** etcd without fsync: its data need not survive a power cut. */
@@ -62,18 +63,26 @@ export async function kubeApiserver(
   etcdUrl: string,
   users: readonly User[],
   audit: readonly string[] = [],
+  mutatingPolicy: boolean = true,
 ): Promise<KubeServer> {
   const port = await freePort();
   const url = `https://127.0.0.1:${port}`;
   const ca = (): string => readFileSync(join(folder, 'certs', 'apiserver.crt'), 'utf8');
   const token = users[0]?.token ?? '';
   const api = openApi({ server: url, token, ca });
-  const args = [
+  const version = await reportedVersion('kube-apiserver', command);
+  // The API server calls the webhook at the address of its Service. A /24 would run out.
+  const services = mutatingPolicy ? '10.0.0.0/16' : `127.${randomInt(128, 255)}.0.0/16`;
+  const lasting = [
+    `--service-cluster-ip-range=${services}`,
     `--etcd-servers=${etcdUrl}`,
     `--secure-port=${port}`,
     ...apiserverArgs(folder, users),
     ...auditArgs(folder, audit),
-    ...featureArgs(await reportedVersion('kube-apiserver', command)),
+  ];
+  const args = [
+    ...lasting,
+    ...(mutatingPolicy ? featureArgs(version) : argsWithoutPolicy(version)),
   ];
   const refusals = new Refusals(auditLogIn(folder));
   const ready = async (): Promise<boolean> => {
@@ -82,7 +91,22 @@ export async function kubeApiserver(
     refusals.noteReadiness(answer?.status === 200, askedAtMs);
     return answer?.status === 200;
   };
-  return { url, ca, api, refusals, child: server('kube-apiserver', command, args, folder, ready) };
+  const child = server('kube-apiserver', command, args, folder, ready);
+  const serveMutatingPolicy = (): Promise<void> => {
+    args.splice(lasting.length, Infinity, ...featureArgs(version));
+    return child.restart();
+  };
+  return { url, ca, api, refusals, child, serveMutatingPolicy };
+}
+
+/** From 1.36, MutatingAdmissionPolicy is on by default. */
+function argsWithoutPolicy(version = ''): string[] {
+  if (/^1\.3[0-5]\./.test(version)) return [];
+  const prefix = 'admissionregistration.k8s.io/v1/mutatingadmission';
+  return [
+    '--disable-admission-plugins=MutatingAdmissionPolicy',
+    `--runtime-config=${prefix}policies=false,${prefix}policybindings=false`,
+  ];
 }
 
 /** Pools need MutatingAdmissionPolicy, which is beta and off by default in these versions. */
@@ -110,8 +134,6 @@ function apiserverArgs(folder: string, users: readonly User[]): string[] {
     // Otherwise it needs a default route, which a network namespace may lack.
     '--advertise-address=127.0.0.1',
     `--cert-dir=${join(folder, 'certs')}`,
-    // A /24 runs out at some 250 Services.
-    '--service-cluster-ip-range=10.0.0.0/16',
     '--authorization-mode=RBAC',
     `--token-auth-file=${tokens}`,
     '--disable-admission-plugins=ServiceAccount',
@@ -152,7 +174,9 @@ function server(
   const logs = join(folder, 'log');
   mkdirSync(logs, { recursive: true });
   const logFile = join(logs, `${name}.log`);
-  return newChild({ name, command, args, logFile, ready, readyWithinMs: MAX_WAIT_MS });
+  // The API server would send its calls of a webhook to the machine's proxy.
+  const env = { NO_PROXY: '*' };
+  return newChild({ name, command, args, env, logFile, ready, readyWithinMs: MAX_WAIT_MS });
 }
 
 // The text of a kubeconfig file with one cluster and one user.

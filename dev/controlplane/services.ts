@@ -6,8 +6,9 @@ import type { ControlPlane } from './controlplane.ts';
 import { repository } from './go-module.ts';
 import type { Values } from './helm.ts';
 import { answers, bodyOf } from './http.ts';
+import { PoolsWebhook, WEBHOOK_VALUES } from './pools-webhook.ts';
 import { freePort } from './port.ts';
-import { installRights, kubeconfigOf } from './rights.ts';
+import { installRights, kubeconfigOf, LOG_RECORD } from './rights.ts';
 import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 export const sluiceProgram = join(repository, 'cli', 'sluice.ts');
@@ -29,6 +30,8 @@ export interface ServicesOptions {
   readonly plane?: ControlPlane;
   /** More values of the chart, for those roles and policies. */
   readonly values?: Values;
+  /** Pools gets its webhook. The plane must have `mutatingPolicy: false`. */
+  readonly poolsWebhook?: boolean;
   /** Where the logs go: a folder `log` is made in it. Default that of the plane. */
   readonly folder?: string;
   /** One login for all services, instead of the chart's accounts. No rights are installed then. */
@@ -65,6 +68,8 @@ export interface ServiceProcess extends Child {
 
 export interface Services {
   readonly all: readonly ServiceProcess[];
+  /** With `poolsWebhook`. Of the methods here, only `stop` affects it, and for good. */
+  readonly webhook?: PoolsWebhook;
   /** Throws when this service was not started. */
   service(name: ServiceName): ServiceProcess;
   /** Waits until every service has caught up; `waiting` receives a line every 2 s. */
@@ -83,6 +88,7 @@ export interface Services {
  * moment when all have caught up.
  */
 export async function startServices(options: ServicesOptions): Promise<Services> {
+  if (options.poolsWebhook) return startWithWebhook(options);
   const all: ServiceProcess[] = [];
   for (const name of options.names ?? serviceNames)
     all.push(await newService(name, { ...options, ...(await placeOf(name, options)) }));
@@ -118,6 +124,22 @@ export async function startServices(options: ServicesOptions): Promise<Services>
     service: (name) => named(all, name),
     ready: (...how) => allReady(all, ...how),
   };
+}
+
+async function startWithWebhook(options: ServicesOptions): Promise<Services> {
+  const { plane } = options;
+  if (plane === undefined) throw new Error('the webhook needs a control plane');
+  const values = { ...WEBHOOK_VALUES, ...options.values };
+  const env = { SLUICE_TAKE_OVER: 'pools', SLUICE_LOG_RECORD: LOG_RECORD, ...options.env };
+  await installRights(plane, env, values);
+  const webhook = await PoolsWebhook.start(plane);
+  try {
+    const services = await startServices({ ...options, values, env, poolsWebhook: false });
+    return { ...services, webhook, stop: () => services.stop().finally(() => webhook.stop()) };
+  } catch (error) {
+    await webhook.stop();
+    throw error;
+  }
 }
 
 type Place = Required<Pick<ServicesOptions, 'folder' | 'kubeconfig' | 'natsUrl'>>;

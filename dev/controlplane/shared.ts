@@ -34,9 +34,9 @@ export function shareControlPlanes(): () => Promise<void> {
  * touched their processes or changed a CRD.
  */
 export async function borrowControlPlane(
-  options: Kinds & Pick<ControlPlaneOptions, 'natsServers' | 'nats'> = {},
+  options: Kinds & Pick<ControlPlaneOptions, 'natsServers' | 'nats' | 'mutatingPolicy'> = {},
 ): Promise<ControlPlane> {
-  if (idle === undefined) return startControlPlane(options);
+  if (idle === undefined || options.mutatingPolicy === false) return startControlPlane(options);
   const { crd = 'plain', platform = [], cloud = false, ...log } = options;
   const kinds: Kinds = { crd, platform, cloud };
   const shared = await take(kinds);

@@ -36,6 +36,25 @@ builtIn:
   # ServiceAccounts of upstream's chart and of OpenShift.
   users: []
 
+poolsWebhook:
+  # -- Lets pools work without MutatingAdmissionPolicy, through a webhook with two pods. While both are down, no
+  # EgressIP can be created, and one without a mark blocks the start of the cluster manager
+  # (`docs/reference/pools-webhook.md`).
+  enabled: false
+  tls:
+    # -- Who makes the certificate: `openshift` (its service CA) or `chart`. `auto`: the first on OpenShift.
+    issuer: auto
+    # -- Replaces the chart's certificate and its authority: each new value once, such as the time.
+    renew: ""
+    # -- Your own `kubernetes.io/tls` Secret, for the name `<fullname>-pools-webhook.<namespace>.svc`.
+    existingSecret: ""
+    # -- The authorities of that Secret, as PEM. Empty: Helm reads its `ca.crt`.
+    caBundle: ""
+  # -- Resource requests and limits.
+  resources:
+    requests: { cpu: 20m, memory: 64Mi }
+    limits: { memory: 256Mi }
+
 # -- Probe settings that take effect without a restart: timeout, interval, grace, recoveries,
 # isolationShare (`docs/guide/failover.md`).
 probeSettings: {}
@@ -252,6 +271,8 @@ networkPolicies:
   # -- Networks that the watcher may probe. List both the pod network, where the agent of each node listens,
   # and the network of the nodes.
   nodeCidrs: ["0.0.0.0/0", "::/0"]
+  # -- Who may call the webhook of pools, in the format of a NetworkPolicy's `from`. Empty: any address.
+  webhookClients: []
   # -- Selector of the namespaces that may read metrics.
   monitoringNamespaces:
     matchExpressions:

@@ -8,6 +8,7 @@ import {
 } from '../../dev/controlplane/controlplane.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { answers, bodyOf } from '../../dev/controlplane/http.ts';
+import { PoolsWebhook, WEBHOOK_NAME } from '../../dev/controlplane/pools-webhook.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import {
@@ -46,6 +47,8 @@ export class Installed {
   /** Whether standbys start too. In `components` they are named like `watcher-2`. */
   runsAllReplicas = false;
   launcher: PodPlace['launcher'];
+  /** It starts with the components if the chart has it, and runs until `removePods`. */
+  webhook: PoolsWebhook | undefined;
   #natsPod = '';
 
   constructor(plane: ControlPlane, helm: Helm) {
@@ -109,6 +112,11 @@ export class Installed {
     const { items } = await this.plane.api.get(`/apis/apps/v1/namespaces/${namespace}/deployments`);
     const deployments = items as { metadata: { name: string }; spec: { replicas: number } }[];
     for (const { metadata, spec } of deployments) {
+      if (metadata.name === WEBHOOK_NAME) {
+        const program = `${here['/sluice/bin/']}pools-webhook.mjs`;
+        this.webhook ??= await PoolsWebhook.start(this.plane, program);
+        continue;
+      }
       const service = metadata.name.replace(/^sluice-/, '');
       const pod = await podOf(place, 'deployments', metadata.name);
       for (let replica = 1; replica <= (this.runsAllReplicas ? spec.replicas : 1); replica++) {
@@ -150,6 +158,8 @@ export class Installed {
   /** Stops all pods, and removes their files with the event log. */
   async removePods(): Promise<void> {
     await this.stopComponents();
+    await this.webhook?.stop();
+    this.webhook = undefined;
     await Promise.all(this.servers.splice(0).map(({ child }) => child.stop()));
     rmSync(join(this.plane.folder, 'pods'), { recursive: true, force: true });
   }

@@ -118,7 +118,21 @@ const networkPolicies = closed({
   apiServerCidrs: texts,
   apiServerPorts: { type: 'array', items: { type: 'integer', minimum: 1, maximum: 65_535 } },
   nodeCidrs: texts,
+  webhookClients: { type: 'array', items: free },
   monitoringNamespaces: free,
+});
+
+const pemCertificate: string = '-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----';
+
+const poolsWebhook: Schema = closed({
+  enabled: flag,
+  tls: closed({
+    issuer: oneOf('auto', 'openshift', 'chart'),
+    renew: { type: ['string', 'integer'], maxLength: 63 },
+    existingSecret: matching('^[a-z0-9.-]{0,253}$'),
+    caBundle: { ...matching(String.raw`^(${pemCertificate}\s*)*$`), maxLength: 65_536 },
+  }),
+  resources: free,
 });
 
 const placement: Schema = closed({
@@ -151,6 +165,7 @@ export function valuesSchema(): Schema {
       }),
       config: config(),
       builtIn: closed({ users: { type: 'array', items: matching('^[A-Za-z0-9:@._/-]+$') } }),
+      poolsWebhook,
       probeSettings: probeSettings(),
       watcher: closed({ ...service, probeCaSecret: text }),
       assigner: closed(service),

@@ -29,7 +29,11 @@ spec:
         oldObject != null && has(oldObject.status) && has(oldObject.status.items)
         ? oldObject.status.items : []
   validations:
-    - expression: "variables.items == variables.oldItems"
+    # In pools, admission gives a new EgressIP an item without a node for each address.
+    - expression: >-
+        variables.items == variables.oldItems
+        || (request.operation == 'CREATE' && variables.items.all(item, item.node == '')
+        && variables.items.map(item, item.egressIP) == object.spec.egressIPs)
       message: >-
         status.items of an EgressIP can only be written by the control plane. Leave it out of your manifest.
 ---

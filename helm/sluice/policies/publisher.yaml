@@ -58,8 +58,10 @@ spec:
         && (has(object.metadata.finalizers) ? object.metadata.finalizers : [])
         == (has(oldObject.metadata.finalizers) ? oldObject.metadata.finalizers : [])
       message: "The publisher may not change labels, finalizers or owners of an EgressIP."
+    # A placeholder has no node, and may spell its address as the spec does.
     - expression: >-
-        variables.items.all(item, item.egressIP in variables.addresses || item in variables.oldItems)
+        variables.items.all(item, (item.node == '' && item.egressIP in object.spec.egressIPs)
+        || item.egressIP in variables.addresses || item in variables.oldItems)
       message: "The publisher may only assign addresses that the spec of the EgressIP lists."
     - expression: "variables.conditions == variables.oldConditions"
       message: "The publisher may only write the conditions Assigned and Ready of an EgressIP."

@@ -81,6 +81,7 @@ true
 '{{ (.Values.builtIn).users | default $usual | join "', '" }}'
 {{- end -}}
 
+{{/* Empty if the cluster does not serve MutatingAdmissionPolicy. */}}
 {{- define "sluice.mutatingPolicyVersion" -}}
 {{- $group := "admissionregistration.k8s.io" -}}
 {{- $served := .Capabilities.APIVersions -}}
@@ -91,8 +92,6 @@ true
 {{- else if and (not ($served.Has "v1/Node")) (semverCompare ">=1.36-0" .Capabilities.KubeVersion.Version) -}}
 {{- /* `helm template` knows no kinds. */ -}}
 {{ $group }}/v1
-{{- else -}}
-{{- fail "The way pools needs MutatingAdmissionPolicy, which this cluster does not serve: it is in Kubernetes 1.36, and behind a feature gate in 1.34. Use assist. With `helm template`, give --kube-version or --api-versions." -}}
 {{- end -}}
 {{- end -}}
 
@@ -109,6 +108,9 @@ true
 {{- $platform := .Values.config.SLUICE_PLATFORM_TYPE | default (dig "platformStatus" "type" "" $status) -}}
 {{- if and (eq $way "pools") (has $platform (list "AWS" "Azure" "GCP" "OpenStack")) -}}
 {{- fail (printf "The way pools does not work on %s: both controllers would write CloudPrivateIPConfigs. Use assist." $platform) -}}
+{{- end -}}
+{{- if and (eq $way "pools") (not (include "sluice.mutatingPolicyVersion" .)) -}}
+{{- include "sluice.webhook.check" (dict "root" . "status" $status) -}}
 {{- end -}}
 {{- if and (eq $way "confirmed") (eq (dig "controlPlaneTopology" "" $status) "External") -}}
 {{- fail "A takeover does not work with a hosted control plane: the built-in controller cannot be switched off. Use assist." -}}
@@ -156,7 +158,7 @@ true
   resourceNames: [cluster]
   verbs: [get]
 - apiGroups: [admissionregistration.k8s.io]
-  resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings]
+  resources: [mutatingadmissionpolicies, mutatingadmissionpolicybindings, mutatingwebhookconfigurations]
   resourceNames: [sluice-keeps-status]
   verbs: [get]
 {{- end -}}

@@ -97,6 +97,26 @@ spec:
   egress:
     {{- include "sluice.natsEgress" . | nindent 4 }}
     {{- include "sluice.apiEgress" . | nindent 4 }}
+{{- if include "sluice.hasWebhook" . }}
+{{- $names := dict "root" . "component" "pools-webhook" }}
+---
+# The API server calls from an address of the pod network, which `apiServerCidrs` does not have.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "sluice.webhook.name" . }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "sluice.labels" $names | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - ports: [{ protocol: TCP, port: 8443 }]
+      {{- with .Values.networkPolicies.webhookClients }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+{{- end }}
 {{- if (.Values.ui).enabled }}
 {{- $names := dict "root" . "component" "ui" }}
 ---

@@ -12,7 +12,10 @@
 {{- $files = dict "egressip-mark" .Values.markPolicy "egressip-status" .Values.statusPolicy }}
 {{- end }}
 {{- if eq $way "pools" }}
+{{- $_ := set $files "leaves-room" dict }}
+{{- if include "sluice.mutatingPolicyVersion" . }}
 {{- $_ := set $files "keeps-status" dict }}
+{{- end }}
 {{- end }}
 {{- if semverCompare ">=1.31-0" .Capabilities.KubeVersion.Version }}
 {{- $_ := set $files "egressip-spec" .Values.specPolicy }}

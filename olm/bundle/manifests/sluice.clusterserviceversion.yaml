@@ -1148,6 +1148,7 @@ spec:
               resources:
                 - mutatingadmissionpolicies
                 - mutatingadmissionpolicybindings
+                - mutatingwebhookconfigurations
               resourceNames:
                 - sluice-keeps-status
               verbs:

@@ -1,0 +1,118 @@
+{{/* When pools has its webhook, and with which certificate (docs/reference/pools-webhook.md). */}}
+
+{{/* The values as JSON. The defaults are here too, because `helm upgrade --reuse-values` adds no new ones. */}}
+{{- define "sluice.webhook.values" -}}
+{{- $resources := dict "requests" (dict "cpu" "20m" "memory" "64Mi") "limits" (dict "memory" "256Mi") -}}
+{{ merge (deepCopy (.Values.poolsWebhook | default dict)) (dict "resources" $resources "tls" (dict "issuer" "auto")) | toJson }}
+{{- end -}}
+
+{{- define "sluice.webhook.name" -}}
+{{ include "sluice.fullname" . }}-pools-webhook
+{{- end -}}
+
+{{/* Empty with `helm template` and Argo CD, where each `lookup` finds nothing. */}}
+{{- define "sluice.seesCluster" -}}
+{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end -}}
+{{- end -}}
+
+{{/* The `clientConfig` of the installed configuration as JSON. Empty if Helm sees none of this release. */}}
+{{- define "sluice.webhook.installed" -}}
+{{- with (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "sluice-keeps-status").webhooks -}}
+{{- $client := (first .).clientConfig -}}
+{{- $isHere := eq (dig "service" "namespace" "" $client) $.Release.Namespace -}}
+{{- if and $isHere (eq $client.service.name (include "sluice.webhook.name" $)) }}{{ toJson $client }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Not empty if the release has the webhook. A new policy needs a moment to take effect, so an installed webhook stays
+until Helm has seen the policy. If Helm cannot look, only the value removes the webhook.
+*/}}
+{{- define "sluice.hasWebhook" -}}
+{{- if eq (include "sluice.way" .) "pools" -}}
+{{- $version := include "sluice.mutatingPolicyVersion" . -}}
+{{- if not (and $version (include "sluice.seesCluster" .)) -}}
+{{- if (.Values.poolsWebhook).enabled }}true{{ end -}}
+{{- else if include "sluice.webhook.installed" . -}}
+{{- $policy := lookup $version "MutatingAdmissionPolicy" "" "sluice-keeps-status" -}}
+{{- $binding := lookup $version "MutatingAdmissionPolicyBinding" "" "sluice-keeps-status" -}}
+{{- if not (and $policy $binding) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Fails if pools cannot work without the policy; takes root, and the status of the Infrastructure. */}}
+{{- define "sluice.webhook.check" -}}
+{{- if eq (dig "controlPlaneTopology" "" .status) "External" -}}
+{{- fail "The way pools does not work with a hosted control plane that lacks MutatingAdmissionPolicy: you could not restart the cluster manager to hand back. Use assist." -}}
+{{- end -}}
+{{- with .root -}}
+{{- $knowsPlatform := or .Values.config.SLUICE_PLATFORM_TYPE (include "sluice.seesCluster" .) -}}
+{{- if and (not $knowsPlatform) (.Capabilities.APIVersions.Has "cloud.network.openshift.io/v1") -}}
+{{- fail "The way pools does not work on a cloud, and this cluster serves CloudPrivateIPConfigs. Use assist. If it is not on a cloud, set config.SLUICE_PLATFORM_TYPE." -}}
+{{- end -}}
+{{- if not (.Values.poolsWebhook).enabled -}}
+{{- fail "The way pools needs MutatingAdmissionPolicy, which this cluster does not serve: it is in Kubernetes 1.36, and behind a feature gate in 1.34. Use assist, or set poolsWebhook.enabled=true for a webhook in its place. While both pods of the webhook are down, no EgressIP can be created, and the cluster manager cannot start if an EgressIP lacks its mark (docs/reference/pools-webhook.md). With `helm template`, give --kube-version or --api-versions." -}}
+{{- end -}}
+{{- if and (.Capabilities.APIVersions.Has "k8s.ovn.org/v1/EgressIP") (not (include "sluice.webhook.installed" .)) -}}
+{{- $unmarked := list -}}
+{{- range (lookup "k8s.ovn.org/v1" "EgressIP" "" "").items -}}
+{{- if not (dig "metadata" "annotations" "k8s.ovn.org/egressip-mark" "" .) }}{{ $unmarked = append $unmarked .metadata.name }}{{ end -}}
+{{- end -}}
+{{- with $unmarked -}}
+{{- fail (printf "poolsWebhook.enabled needs a mark on each EgressIP, or an outage of the webhook would block the start of the cluster manager. The mark is missing on %d, such as %s. Save and delete each that has no node, and create it again after the installation. Do not restart the cluster manager, which could give a mark twice. For an EgressIP with a node, see \"Switching it on\" in docs/reference/pools-webhook.md." (len .) (chunk 5 . | first | join ", ")) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+The certificate as JSON: the name of its `secret`, and `isInjected` or the `caBundle`. The chart's own also has
+`data` and `renewal`. Call it once, because each call may generate another key.
+*/}}
+{{- define "sluice.webhook.certificate" -}}
+{{- $tls := (include "sluice.webhook.values" . | fromJson).tls -}}
+{{- $name := include "sluice.webhook.name" . -}}
+{{- $isOpenShift := and (eq $tls.issuer "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1") -}}
+{{- if $tls.existingSecret -}}
+{{- $ca := lookup "v1" "Secret" .Release.Namespace $tls.existingSecret | dig "data" "ca.crt" "" | b64dec -}}
+{{- if not (or $tls.caBundle $ca) -}}
+{{- fail (printf "Helm sees no ca.crt in the Secret %s. Create it first, or give the certificate of its authority in poolsWebhook.tls.caBundle." $tls.existingSecret) -}}
+{{- end -}}
+{{- $bundle := $tls.caBundle | default (include "sluice.webhook.trusted" (dict "root" . "ca" $ca)) -}}
+{{ dict "secret" $tls.existingSecret "caBundle" $bundle | toJson }}
+{{- else if $tls.caBundle -}}
+{{- fail "poolsWebhook.tls.caBundle needs poolsWebhook.tls.existingSecret." -}}
+{{- else if or $isOpenShift (eq $tls.issuer "openshift") -}}
+{{ dict "secret" (printf "%s-serving" $name) "isInjected" true | toJson }}
+{{- else if not (include "sluice.seesCluster" .) -}}
+{{- fail "Helm cannot see the cluster, so each run would give the webhook a new certificate, and break the API server's trust. Set poolsWebhook.tls.issuer=openshift, or poolsWebhook.tls.existingSecret and poolsWebhook.tls.caBundle (docs/reference/pools-webhook.md). For a preview, add --dry-run=server." -}}
+{{- else -}}
+{{- $secret := printf "%s-tls" $name -}}
+{{- $old := lookup "v1" "Secret" .Release.Namespace $secret -}}
+{{- $data := $old.data | default dict -}}
+{{- $lastRenewal := dig "metadata" "annotations" "sluice.dev/renewal" "" $old -}}
+{{- /* A number that Helm has stored comes back as a float. */ -}}
+{{- $renewal := ternary (int64 $tls.renew) $tls.renew (kindIs "float64" $tls.renew) | default $lastRenewal | toString -}}
+{{- $isWhole := and (get $data "ca.crt") (get $data "tls.crt") (get $data "tls.key") -}}
+{{- if or (not $isWhole) (ne $renewal $lastRenewal) -}}
+{{- $ca := genCA (printf "%s-ca" $name) 3650 -}}
+{{- $cert := genSignedCert $name nil (list (printf "%s.%s.svc" $name .Release.Namespace)) 3650 $ca -}}
+{{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $cert.Cert) "tls.key" (b64enc $cert.Key) -}}
+{{- end -}}
+{{- $bundle := include "sluice.webhook.trusted" (dict "root" . "ca" (get $data "ca.crt" | b64dec)) -}}
+{{ dict "secret" $secret "caBundle" $bundle "data" $data "renewal" $renewal | toJson }}
+{{- end -}}
+{{- end -}}
+
+{{/* An authority and the one before it, whose certificate the pods serve until they reload; takes root and ca. */}}
+{{- define "sluice.webhook.trusted" -}}
+{{- $client := include "sluice.webhook.installed" .root | default "{}" | fromJson -}}
+{{- $installed := $client.caBundle | default "" | b64dec -}}
+{{- if hasPrefix (trim .ca) $installed -}}
+{{ $installed }}
+{{- else -}}
+{{ trim .ca }}
+{{ regexFind "-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----" $installed }}
+{{- end -}}
+{{- end -}}
