@@ -9,10 +9,10 @@ import {
   NODES,
 } from '../../core/kinds.ts';
 import type { Clock, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
-import { failure, type Review, serve } from '../../simulation/api-server.ts';
-import { keepingStatus } from '../../dev/emulators/built-in/policy.ts';
+import { failure, placeOf, type Review, serve } from '../../simulation/api-server.ts';
 import { Store } from '../../simulation/store.ts';
 import { MARK } from './objects.ts';
+import { isBuiltIn, isDryRun, type PoolsAdmission } from './pools-admission.ts';
 
 /** One version of the cluster: what became of which object, and by whom. */
 export interface Change {
@@ -58,8 +58,7 @@ export class ApiServer {
   #by = 'user';
   /** The admission webhook. */
   review: Review = () => undefined;
-  /** The writers whose statuses the policy for pools discards. */
-  isNeutralised: (by: string) => boolean = () => false;
+  pools: PoolsAdmission | undefined;
   /** Called for each change. */
   onChange: (change: Change) => void = () => undefined;
 
@@ -118,18 +117,21 @@ export class ApiServer {
     const denied = deniedMark(request, this.#store.get(EGRESSIPS, nameIn(request)));
     if (denied !== undefined) return denied;
     this.#by = by;
-    const admitted = this.isNeutralised(by)
-      ? keepingStatus(request, (name) => this.get(EGRESSIPS, name))
-      : request;
-    return serve(this.#store, this.statusSubresource, admitted, this.review);
+    const store = (admitted: KubeRequest): KubeAnswer =>
+      serve(this.#store, this.statusSubresource, admitted, this.review);
+    if (this.pools === undefined) return store(request);
+    const stored = this.get(collection, placeOf(request.path)?.name ?? '');
+    if (stored !== undefined && isDryRun(request)) return this.pools.probe(stored);
+    return isBuiltIn(by) ? this.pools.keep(request, stored, store) : store(request);
   }
 
-  /** Writes the object as given, status included. */
+  /** Writes the object as given, status included. Only admission in pools can interfere. */
   set(collection: Collection, name: string, object: JsonObject, by = 'user'): void {
     this.#by = by;
     const known = this.#store.get(collection, name);
-    if (known === undefined) this.#store.create(collection, name, object);
-    else this.#store.update(collection, known, object);
+    if (known !== undefined) return void this.#store.update(collection, known, object);
+    const admitted = collection === EGRESSIPS && this.pools ? this.pools.create(object) : object;
+    if (admitted !== undefined) this.#store.create(collection, name, admitted);
   }
 
   #record(object: KubeObject, collection: Collection, version: number): void {

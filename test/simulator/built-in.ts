@@ -1,32 +1,54 @@
 /** The built-in controller in a simulation: a process beside the services, which also restarts. */
 import { openClock } from '../../adapters/clock.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
-import { BuiltInController } from '../../dev/emulators/built-in/controller.ts';
+import type { Cluster } from '../../core/ports.ts';
+import { BuiltInController, type BuiltInPorts } from '../../dev/emulators/built-in/controller.ts';
+import { patchesEgressIP, WEBHOOK_TIMEOUT_MS } from '../../dev/emulators/built-in/policy.ts';
 import { clusterOf } from './api-port.ts';
 import { draw } from './draw.ts';
+import { beginOutages } from './pools-outages.ts';
 import { proberOf } from './probe-port.ts';
 import { Process } from './processes.ts';
 import type { Simulation } from './simulation.ts';
 import { readEgressIP } from './truth.ts';
-import { beginOutages } from './ways.ts';
 
 const none = (): void => undefined;
 
+/** A process has ended by itself. */
+export interface Exit {
+  readonly name: string;
+  readonly why: string;
+  readonly startedMs: number;
+  readonly atMs: number;
+  readonly hasMetDeadWebhook: boolean;
+}
+
 export class BuiltIn {
+  readonly exits: Exit[] = [];
+  /** This is when the last process began. */
+  startedMs: number = 0;
   readonly #state: Simulation;
   #process: Process | undefined;
+  #controller: BuiltInController | undefined;
+  #hasMetDeadWebhook = false;
   #lives = 0;
 
   constructor(state: Simulation) {
     this.#state = state;
   }
 
+  get isDown(): boolean {
+    return this.#process?.dead === true;
+  }
+
+  get isReady(): boolean {
+    return !this.isDown && this.#controller?.isReady === true;
+  }
+
   begin(): void {
-    const { plan, scheduler, server } = this.#state;
-    if (plan.shape.beside === 'pools') server.isNeutralised = (by) => by.startsWith('built-in');
+    const { plan, scheduler } = this.#state;
     const random = draw(plan.seed, 'built-in');
-    const kill = (): void => this.kill();
-    if (plan.shape.looks) beginOutages(this.#state, kill, () => this.restart());
+    if (plan.shape.looks) beginOutages(this.#state, this);
     for (let count = random.between(0, 3); count > 0; count--)
       scheduler.after(random.between(0, plan.chaosMs), undefined, 'built-in', () => {
         this.#state.sometimes('the built-in controller started again');
@@ -49,16 +71,36 @@ export class BuiltIn {
     const listeners = { onServed: none, onSeen: none, onWatch: none };
     const { watches } = processes;
     const api = { server, faults, network, watches, pageSize: 500, ...listeners };
-    const cluster = clusterOf(api, process, true);
+    const cluster = this.#behindWebhook(clusterOf(api, process, true));
     const prober = proberOf(ports, process, faults, network);
     const probing = plan.shape.probing === 'off' ? ({ probing: 'off' } as const) : {};
     const settings = { ...probing, obeysSelectors: plan.shape.drains === 'obeyed' };
     const live = async (): Promise<void> => {
       const controller = new BuiltInController({ cluster, clock: openClock(), prober }, settings);
-      this.#state.note(name, `exits: ${await controller.run(process.stop.signal)}`);
+      this.#controller = controller;
+      this.#hasMetDeadWebhook = false;
+      const startedMs = scheduler.nowMs;
+      this.startedMs = startedMs;
+      const why = await controller.run(process.stop.signal);
+      const hasMetDeadWebhook = this.#hasMetDeadWebhook;
+      this.exits.push({ name, why, startedMs, atMs: scheduler.nowMs, hasMetDeadWebhook });
+      this.#state.note(name, `exits: ${why}`);
       scheduler.after(1_000, undefined, 'built-in', () => this.#cure());
     };
     scheduler.after(0, process, 'start', () => void live());
+  }
+
+  /** A hanging webhook delays each patch of an EgressIP. */
+  #behindWebhook(cluster: Cluster): BuiltInPorts['cluster'] {
+    const { pools } = this.#state.server;
+    if (pools?.hasWebhook !== true) return cluster;
+    const request: Cluster['request'] = async (sent, signal) => {
+      const webhook = patchesEgressIP(sent) ? pools.state : 'up';
+      this.#hasMetDeadWebhook ||= webhook !== 'up';
+      if (webhook === 'hanging') await openClock().sleep(WEBHOOK_TIMEOUT_MS, signal);
+      return cluster.request(sent, signal);
+    };
+    return { ...cluster, request };
   }
 
   /** As the manual says: an EgressIP with the mark of another one is deleted. */

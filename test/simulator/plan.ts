@@ -71,6 +71,9 @@ export const FIRST_RETURN_SEED = 400_000;
 export const hasReturns = (seed: number): boolean =>
   seed >= FIRST_RETURN_SEED && seed < FIRST_PARTITION_SEED;
 
+/** Half of those with pools have a webhook that fails, instead of the policy. */
+export const hasWebhook = (seed: number): boolean => hasReturns(seed) && seed % 4 === 3;
+
 /** From this seed until the next kind, racks are lost and replicas are cut from their peers. */
 export const FIRST_PARTITION_SEED = 500_000;
 

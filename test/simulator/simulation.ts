@@ -26,7 +26,8 @@ import { Network } from './network.ts';
 import { Maintenance } from './maintenance.ts';
 import { nodeNames } from './objects.ts';
 import { endPausedTakeover, hasFewNodes } from './partitions.ts';
-import { hasPartitions, type Plan, type Step } from './plan.ts';
+import { hasPartitions, hasWebhook, type Plan, type Step } from './plan.ts';
+import { isDryRun, PoolsAdmission } from './pools-admission.ts';
 import { Ports } from './probe-port.ts';
 import { Process, Processes } from './processes.ts';
 import { Administrator } from './rollouts/administrator.ts';
@@ -82,6 +83,7 @@ export class Simulation {
   readonly #checkers: readonly Checker[];
   readonly #print: (line: string) => void;
   failure: Failure | undefined;
+  builtIn: BuiltIn | undefined;
 
   constructor(plan: Plan, checkers: readonly Checker[], print: (line: string) => void) {
     this.plan = plan;
@@ -169,8 +171,11 @@ export class Simulation {
   /** Starts the cloud and the services in the initial cluster. */
   open(fill: () => void): void {
     this.prepare(fill);
+    if (this.plan.shape.beside === 'pools')
+      this.server.pools = new PoolsAdmission(hasWebhook(this.plan.seed), this.sometimes.bind(this));
     if (this.plan.shape.looks) beginReturns(this);
-    if (this.plan.shape.beside !== undefined) new BuiltIn(this).begin();
+    if (this.plan.shape.beside !== undefined) this.builtIn = new BuiltIn(this);
+    this.builtIn?.begin();
     this.processes.start();
   }
 
@@ -246,6 +251,7 @@ export class Simulation {
   }
 
   #served(by: Process, request: KubeRequest, answer: KubeAnswer, sentMs: number): void {
+    if (isDryRun(request)) return;
     const what = `${request.method} ${request.path.split('?')[0]} → ${answer.status}`;
     this.note(by.name, `${what} ${answer.message}`);
     this.writes.push({ atMs: this.scheduler.nowMs, by: by.name, what });

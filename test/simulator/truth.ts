@@ -22,7 +22,9 @@ export interface SeenEgressIP {
   /** Each valid address once. */
   readonly wanted: readonly string[];
   readonly hasInvalid: boolean;
+  /** These have a node, unlike the placeholders. */
   readonly items: readonly Item[];
+  readonly placeholders: number;
   readonly mark: string;
   matches(labels: Readonly<Record<string, string>>): boolean;
 }
@@ -56,12 +58,15 @@ export function readEgressIP(object: KubeObject): SeenEgressIP {
   const selector = at(spec, 'egressNodeSelector');
   const annotations = at(object.metadata, 'annotations') as Json | undefined;
   const annotated = annotations?.[SELECTOR];
+  const all = list(at(object['status'], 'items')) as readonly Item[];
+  const items = all.filter(({ node }) => node !== '');
   return {
     name,
     uid,
     wanted: [...new Set(wanted)].filter(isAddress),
     hasInvalid: !wanted.every(isAddress),
-    items: list(at(object['status'], 'items')) as readonly Item[],
+    items,
+    placeholders: all.length - items.length,
     mark: text(annotations?.[MARK]),
     matches: (labels) =>
       annotated === undefined

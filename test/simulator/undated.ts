@@ -13,6 +13,7 @@ import { cloudStep } from '../../services/publisher/targets/cloudprivateipconfig
 import { sameItems } from '../../services/publisher/targets/egressip/items.ts';
 import { itemsOf } from '../../services/publisher/targets/egressip/step.ts';
 import type { EgressIPTarget } from '../../services/publisher/targets/egressip/target.ts';
+import { placeholdersInsteadOf } from '../../services/publisher/targets/egressip/unmarked.ts';
 import type { State } from '../../services/publisher/targets/kinds.ts';
 
 /** The publisher, which throws when it forgets something that is not as decided. */
@@ -51,7 +52,10 @@ function isLate(state: State, egressIP: EgressIPTarget): boolean {
   const desired = egressIP.current;
   if (desired === undefined) return false;
   const lacksMark = state.writesMarks && !egressIP.marked && desired.mark !== 0;
-  return lacksMark || !sameItems(itemsOf(state, egressIP, desired), egressIP.items);
+  const items = itemsOf(state, egressIP, desired);
+  const placeholders = placeholdersInsteadOf(state, egressIP, items);
+  if (lacksMark || placeholders !== egressIP.placeholders) return true;
+  return !sameItems(placeholders > 0 ? [] : items, egressIP.items);
 }
 
 /** The adapter of the publisher, which throws when an act sleeps: its slot is for requests. */

@@ -1,11 +1,7 @@
-/** The cluster manager goes and comes: after a takeover it returns, and in pools it is down. */
-import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
-import { property } from '../../core/json.ts';
-import { EGRESSIPS } from '../../core/kinds.ts';
+/** The evidence for a way: the Deployment of a cluster manager that returns, or admission. */
 import { BUILT_IN_LEASE, BUILT_IN_NAMESPACE } from '../../dev/emulators/built-in/requests.ts';
-import { type Draw, draw } from './draw.ts';
+import { draw } from './draw.ts';
 import type { Simulation } from './simulation.ts';
-import { readEgressIP } from './truth.ts';
 
 export const MANAGERS = `/apis/apps/v1/namespaces/${BUILT_IN_NAMESPACE}/deployments`;
 const LEASES = BUILT_IN_LEASE.slice(0, BUILT_IN_LEASE.lastIndexOf('/'));
@@ -17,7 +13,7 @@ const LONGEST_RETURN_MS = 500_000;
 export function beginReturns(state: Simulation): void {
   const { plan, scheduler, server } = state;
   for (const collection of [MANAGERS, LEASES]) server.setServed(collection, true);
-  if (plan.shape.beside !== undefined) return installPolicy(state);
+  if (plan.shape.beside !== undefined) return installAdmission(state);
   const set = (isOn: boolean) => (): void => {
     const containers = [{ env: [{ name: 'OVN_EGRESSIP_ENABLE', value: String(isOn) }] }];
     const status = { replicas: 1, updatedReplicas: 1, readyReplicas: 1 };
@@ -32,45 +28,15 @@ export function beginReturns(state: Simulation): void {
   scheduler.after(offMs, undefined, 'returns', set(false));
 }
 
-function installPolicy({ server }: Simulation): void {
-  for (const plural of ['mutatingadmissionpolicies', 'mutatingadmissionpolicybindings']) {
+function installAdmission({ server }: Simulation): void {
+  const entries = ['keep', 'new', 'probe'];
+  const webhooks = entries.map((entry) => ({ name: `${entry}.sluice.dev`, failurePolicy: 'Fail' }));
+  const objects = server.pools?.hasWebhook
+    ? { mutatingwebhookconfigurations: { webhooks } }
+    : { mutatingadmissionpolicies: {}, mutatingadmissionpolicybindings: {} };
+  for (const [plural, object] of Object.entries(objects)) {
     const collection = `/apis/admissionregistration.k8s.io/v1/${plural}`;
     server.setServed(collection, true);
-    server.set(collection, 'sluice-keeps-status', {});
+    server.set(collection, 'sluice-keeps-status', object);
   }
-}
-
-/** Pools: the process is down for a while, and an EgressIP is created meanwhile. */
-export function beginOutages(state: Simulation, kill: () => void, start: () => void): void {
-  const { plan, scheduler } = state;
-  const random = draw(plan.seed, 'outages');
-  const count = Math.floor(plan.chaosMs / 240_000);
-  for (let index = 0; index < count; index++) {
-    const killMs = index * 240_000 + random.between(15_000, 30_000);
-    const downMs = random.one([random.between(2_000, 30_000), random.between(30_000, 200_000)]);
-    scheduler.after(killMs, undefined, 'outage', kill);
-    scheduler.after(killMs + random.between(0, downMs), undefined, 'outage', () =>
-      createPartlyPlaceable(state, random, index),
-    );
-    scheduler.after(killMs + downMs, undefined, 'outage', start);
-  }
-}
-
-/** It is like one that has a node, and has a second address that is in no network. */
-function createPartlyPlaceable(state: Simulation, random: Draw, index: number): void {
-  const placed = state.server
-    .list(EGRESSIPS)
-    .flatMap((object) => readEgressIP(object).items.map((item) => ({ ...item, object })))
-    .filter(({ egressIP }) => egressIP.includes('.'));
-  if (placed.length === 0) return;
-  const { egressIP, object } = random.one(placed);
-  const egressIPs = [egressIP.replace(/\d+$/, String(230 + index)), `198.51.100.${index + 1}`];
-  const selector = property(object.metadata, 'annotations', EGRESS_NODE_SELECTOR);
-  const annotations = selector === undefined ? {} : { [EGRESS_NODE_SELECTOR]: selector };
-  const metadata = { annotations };
-  state.server.set(EGRESSIPS, `late-${index}`, {
-    metadata,
-    spec: { egressIPs, namespaceSelector: {} },
-  });
-  state.sometimes('an EgressIP was created while the cluster manager was down');
 }

@@ -26,6 +26,7 @@ import {
   replayed,
 } from './log.ts';
 import { otherClouds } from './other-clouds.ts';
+import { poolCheckers } from './pools.ts';
 import { pathsKeepReady, readyHasPaths } from './ready-paths.ts';
 import { rolloutEnds, transientsEnd } from './rollouts.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
@@ -100,5 +101,6 @@ const rolloutCheckers = (): readonly Checker[] => [
 
 export function checkersOf(shape: Shape): readonly Checker[] {
   if (shape.routers !== undefined) return rolloutCheckers();
+  if (shape.beside === 'pools') return [...poolCheckers(), ...allCheckers()];
   return shape.claims ? claimCheckers() : allCheckers();
 }

@@ -27,7 +27,8 @@ export const onlyOurs = (): Checker => ({
     const own = state.shape.beside === 'assist' ? NODES : EGRESSIPS;
     if (collection !== own || type !== 'MODIFIED' || before === undefined)
       return state.fail('anytime-only-ours', `${what}: ${type}`);
-    const rest = own === NODES ? withoutLabel : theirs;
+    const annotation = state.shape.beside === 'pools' ? 'sluice.dev/retry' : MARK;
+    const rest = own === NODES ? withoutLabel : (one: object) => theirs(one, annotation);
     if (!isDeepStrictEqual(rest(before), rest(object))) state.fail('anytime-only-ours', what);
   },
 });
@@ -39,12 +40,12 @@ function withoutLabel(node: object): unknown {
 }
 
 /** The object without what is ours. */
-function theirs(object: object): unknown {
+function theirs(object: object, annotation: string): unknown {
   const { status: _, ...rest } = structuredClone(object) as Record<string, unknown>;
   const metadata = { ...(rest['metadata'] as Record<string, unknown>) };
   delete metadata['resourceVersion'];
   const annotations = { ...(metadata['annotations'] as Record<string, unknown> | undefined) };
-  delete annotations[MARK];
+  delete annotations[annotation];
   return { ...rest, metadata: { ...metadata, annotations } };
 }
 
