@@ -14,6 +14,10 @@ describe('the services with a cluster manager that goes and comes', function () 
     assertNoneFailed(tally);
     assertSometimes(tally, [
       'an EgressIP was created while the cluster manager was down',
+      'an EgressIP was edited while the cluster manager was down',
+      'a dead webhook refused a creation',
+      'a dead webhook refused the built-in controller',
+      'an address got a node while the webhook was dead',
       'the other controller stayed',
     ]);
   });

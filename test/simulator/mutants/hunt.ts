@@ -3,12 +3,22 @@
  * EXCEPT= seeds that fail without the bug, too; ONLY= one seed. `at N` on the error output is the
  * progress.
  */
-import { FIRST_CLAIM_SEED, FIRST_ROLLOUT_SEED, type Plan, planOf } from '../plan.ts';
+import {
+  FIRST_CLAIM_SEED,
+  FIRST_RETURN_SEED,
+  FIRST_ROLLOUT_SEED,
+  type Plan,
+  planOf,
+} from '../plan.ts';
 import { simulate } from '../simulate.ts';
 import { allMutants } from './mutants.ts';
 
 /** A sign of life after so many seeds. */
 const STEP = 20;
+const FIRST_SEEDS: Readonly<Record<string, number>> = {
+  rollouts: FIRST_ROLLOUT_SEED,
+  pools: FIRST_RETURN_SEED,
+};
 
 const { MUTANT = '', EXCEPT = '', ONLY = '' } = process.env;
 const most = Number(process.argv[2] ?? 1_000);
@@ -28,7 +38,7 @@ process.exit(failures.length === 0 ? 1 : 0);
 
 /** The one that caught it last, then those that are simulated soon, then the others. */
 function seeds(): readonly number[] {
-  const from = world === 'rollouts' ? FIRST_ROLLOUT_SEED : 1;
+  const from = FIRST_SEEDS[world ?? ''] ?? 1;
   const all = Array.from({ length: most }, (_, index) => from + index);
   if (world === 'claims')
     return [first ?? [], all.map((at) => FIRST_CLAIM_SEED + at)]
@@ -41,9 +51,10 @@ function seeds(): readonly number[] {
   return order.filter((seed) => seed < from + most && !except.has(seed));
 }
 
-function shows({ shape: { cloud, routing }, shares, steps }: Plan): boolean {
+function shows({ shape: { cloud, routing, beside }, shares, steps }: Plan): boolean {
   const kinds = [...shares.map(({ rate }) => rate), ...steps.map(({ kind }) => kind)];
   if (needs !== undefined && !kinds.some((kind) => kind === needs)) return false;
+  if (world === 'pools') return beside === 'pools';
   if (world === 'cloud') return cloud;
   if (world === 'routed' || world === 'rollouts') return routing !== 'none';
   return world === undefined || routing === world;

@@ -15,7 +15,7 @@ export interface Mutant {
   /** Where the bug is known from. */
   readonly from: string;
   /** Only such clusters can show it; others are skipped. */
-  readonly world?: 'routed' | 'aws' | 'cloud' | 'claims' | 'rollouts';
+  readonly world?: 'routed' | 'aws' | 'cloud' | 'claims' | 'rollouts' | 'pools';
   /** Only seeds with this fault or step can show it. */
   readonly needs?: Step['kind'] | Rate;
   /** A seed that found it before, which is tried first. */

@@ -1,0 +1,37 @@
+/** Designs of pools that break its rule. */
+import { type Mutant, patch } from './mutant.ts';
+
+const RULES: string = 'core/pools-admission.ts';
+const ADMISSION: string = 'test/simulator/pools-admission.ts';
+const UNMARKED: string = 'services/publisher/targets/egressip/unmarked.ts';
+const rejected = { from: 'a rejected design of pools', world: 'pools' } as const;
+
+export const poolsMutants: readonly Mutant[] = [
+  {
+    ...rejected,
+    name: 'admission gives a new EgressIP no placeholders',
+    patches: [patch(RULES, 'if (isMarked ||', 'if (true ||')],
+  },
+  {
+    ...rejected,
+    name: 'the publisher erases placeholders before the mark is there',
+    patches: [patch(UNMARKED, 'if (marked ||', 'if (true ||')],
+  },
+  {
+    ...rejected,
+    name: 'placeholders stay beside a mark',
+    patches: [patch(UNMARKED, 'if (marked ||', 'if ((marked && items.length > 0) ||')],
+  },
+  {
+    ...rejected,
+    name: 'the webhook fails open for the built-in controller',
+    patches: [patch(ADMISSION, "webhookFailure('keep', this.state)", 'serve(request)')],
+  },
+  {
+    ...rejected,
+    name: 'the webhook fails open for a new EgressIP',
+    patches: [
+      patch(ADMISSION, "void this.#sometimes('a dead webhook refused a creation')", 'sent'),
+    ],
+  },
+];
