@@ -81,6 +81,9 @@ function applyFact(state: State, event: Event): boolean {
     case 'NeighborsObserved':
       state.neighbors = event;
       return true;
+    case 'RouteServersObserved':
+      state.routeServers.set(event.region, event.servers);
+      return true;
     case 'AwsDecided':
       state.awsDecided.set(idOf(event), event);
       return true;

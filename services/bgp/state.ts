@@ -1,7 +1,7 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
 import type { Labels } from '../../core/annotations.ts';
 import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
-import type { AwsDecision, AwsFact } from '../../core/events/aws.ts';
+import type { AwsDecision, AwsFact, ObservedRouteServer } from '../../core/events/aws.ts';
 import type {
   BgpConfig,
   BgpDecision,
@@ -51,6 +51,8 @@ export class State extends RoutingFacts {
   synced = false;
   /** The neighbors that AWS offers for the CUDNBgpConfig with this uid. */
   neighbors: Extract<AwsFact, { kind: 'NeighborsObserved' }> | undefined;
+  /** The keys are regions. */
+  readonly routeServers = new Map<string, readonly ObservedRouteServer[]>();
   readonly awsDecided = new Map<string, AwsDecided>();
   readonly configsDecided = new Map<string, ConfigDecided>();
   readonly routingsDecided = new Map<string, RoutingDecided>();

@@ -1,7 +1,7 @@
 /** What edits, drains and a dead router cost a routed network, by the tables of real routers. */
 import assert from 'node:assert/strict';
 import { FRR_NAMESPACE } from '../../core/kinds.ts';
-import { MAX_POLL_MS, MAX_REPORT_DELAY_MS, ROUTES_DELAY_MS } from '../../core/rollout.ts';
+import { MAX_POLL_MS } from '../../core/rollout.ts';
 import { findGround } from '../../dev/labs/bgp/ground.ts';
 import { openRoutedSite, type RoutedSite } from '../real/bgp/routed-site.ts';
 import type { Row } from './row.ts';
@@ -106,8 +106,7 @@ async function mistype(site: RoutedSite) {
   await site.untilSettled();
   return [
     row('no route after a mistyped ASN', site.takeOutageMs(), 0),
-    // The router joins only when frr-k8s has reported the end of its wrong sessions.
-    row('an undo restores the zone', undoMs, MAX_REPORT_DELAY_MS + ROUTES_DELAY_MS),
+    row('an undo restores the zone', undoMs, 15_000),
   ];
 }
 

@@ -19,8 +19,21 @@ export function beginClosure(scene: Scene, node: string, left: Draft): void {
   if (isCurrent) scene.times.note(reportedWait(node, left));
 }
 
-/** Whether the sessions have ended that the node had in an object which it has left. */
-export function hasClosed(scene: Scene, node: string, left: Draft): boolean {
+/**
+ * A node that has lost its sessions in its turn has nothing to close, so an undo is quick. One may
+ * have opened since the last poll, so the hold time and the password must stay the same.
+ */
+function hasNothingToClose(scene: Scene, node: string, left: Draft, nextSpec: string): boolean {
+  const reports = scene.reportsOf(node, left);
+  if (reports.length === 0 || !scene.turnOf(node)?.families.length) return false;
+  if (reports.some(({ bgpStatus }) => bgpStatus === 'Established')) return false;
+  const neighbors = [left.spec, nextSpec].flatMap((spec) => parseFrrSpec(spec).neighbors);
+  const lasting = neighbors.map((one) => `${one.holdSeconds} ${one.passwordSecret}`);
+  return new Set(lasting).size === 1;
+}
+
+/** Whether no session of an object that the node has left can survive into the next spec. */
+export function hasClosed(scene: Scene, node: string, left: Draft, nextSpec: string): boolean {
   const { state, times } = scene;
   const hasMovedOn = scene.objectsOf(node).some((other) => other.conflictsWith(left));
   if (hasMovedOn || !state.nodes.has(node)) return !left.servedNodes.has(node);
@@ -29,6 +42,7 @@ export function hasClosed(scene: Scene, node: string, left: Draft): boolean {
   const hasRestarted = left.observedNodes.has(node) && scene.reportsOf(node, left).length === 0;
   if (wasReported && !hasRestarted) times.note(reportedWait(node, left));
   if (left.servedNodes.has(node) || !left.observedTurns.has(scene.hostOf(node))) return false;
+  if (hasNothingToClose(scene, node, left, nextSpec)) return true;
   const wait = `closed/${left.name}/${node}`;
   if (!scene.ready.has(node)) return times.isOver(wait, MAX_RELOAD_MS);
   // `Reports` does not count a report that has outlasted this, so the rollout stops then.
@@ -43,7 +57,7 @@ export function mayJoin(scene: Scene, node: string, draft: Draft): boolean {
   const closures = scene
     .objectsLeftBy(node)
     .filter(conflicts)
-    .map((left) => hasClosed(scene, node, left));
+    .map((left) => hasClosed(scene, node, left, draft.spec));
   const serving = scene.drafts.filter((one) => one.nodes.has(node) || one.servedNodes.has(node));
   if (closures.includes(false) || serving.some(conflicts)) return false;
   if (scene.turnOf(node) !== undefined) return true;

@@ -20,7 +20,11 @@ type Router = Progress & { readonly node: string };
 export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResult | undefined {
   const { config } = scene;
   const rankOf = ({ state }: Router): number => rolloutStates.indexOf(state);
+  const isTriedAgain = scene.nodesInTurn.some(
+    (node) => !rollout.progress.get(node)?.isInconclusive,
+  );
   const routers = [...rollout.progress]
+    .filter(([, { isInconclusive }]) => !(isInconclusive && isTriedAgain))
     .map(([node, progress]) => ({ node, ...progress }))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const [worst] = routers;

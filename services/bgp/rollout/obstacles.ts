@@ -1,5 +1,6 @@
 /** What would keep a node from working with its new settings, and is known before it leaves. */
 import { ADVERTISED, isManaged, ONLY_FAMILY } from '../../../core/annotations.ts';
+import { traitsOf } from '../../../core/events/clouds.ts';
 import { parseJson, property } from '../../../core/json.ts';
 import { labelSelectorOf, pick } from '../../../core/kube-object.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
@@ -43,13 +44,25 @@ function obstacleInCloud(scene: Scene, router: Router): Progress | undefined {
   if (router.objects.some(({ peers }) => whyMoveIsHeld(scene, peers))) return { state: 'Held' };
   // An undo must not wait for aws-sync.
   const isFree = scene.turnOf(node) !== undefined || !scene.ready.has(node);
-  if (isFree || !replacesPeers(scene, router)) return undefined;
+  if (isFree) return undefined;
+  if (hasFormerServer(scene, router))
+    return { state: 'Queued', because: 'until aws-sync has checked the new Route Server' };
+  if (!replacesPeers(scene, router)) return undefined;
   const peers = scene.replacementOf(node);
   const generation = scene.state.neighbors?.replacements?.generation;
   if (peers === undefined || generation !== scene.config.generation)
     return { state: 'Queued', because: 'until aws-sync has checked its peers' };
   if (peers.state !== 'irreplaceable') return undefined;
   return { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` };
+}
+
+/** aws-sync still offers neighbors of a server that the config lacks, so it may yet hold a move. */
+function hasFormerServer({ state, config: { aws } }: Scene, { targets }: Router): boolean {
+  if (aws === undefined || traitsOf(aws.region).cloud !== 'aws') return false;
+  const offered = (state.routeServers.get(aws.region) ?? []).filter(({ endpoints }) =>
+    endpoints.some(({ address }) => targets.some(({ peers }) => peers.has(address))),
+  );
+  return offered.some(({ id }) => !aws.routeServerIDs.includes(id));
 }
 
 /** The log lacks the password, so each write of that object would take it from all nodes. */

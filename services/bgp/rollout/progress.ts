@@ -22,10 +22,17 @@ export const rolloutStates = [
 export interface Progress {
   readonly state: (typeof rolloutStates)[number];
   readonly because?: string;
+  /** The node was lost before it could prove or refute the edit, so another one may try. */
+  readonly isInconclusive?: boolean;
 }
 
 /** The closure and a reload take less than this. */
 const MAX_CHANGE_MS: number = 300_000;
+/** A router that is lost during a rollout has this long to return or to be replaced. */
+export const REPLACEMENT_MS: number = 600_000;
+
+const failedWait = (scene: Scene, node: string): string =>
+  `failed/${scene.hostOf(node)}/${editOf(scene.config)}`;
 
 export const uncoveredWait = (node: string): string => `uncovered/${node}`;
 
@@ -38,12 +45,22 @@ export function takeBack(scene: Scene, node: string): void {
   }
 }
 
-/** A node that has left with cover returns if it loses that. */
+/**
+ * A node that has left these objects with cover returns if it loses that. Once its sessions are
+ * ending, that needs the others to be down: if not, the neighbors may expect the new settings.
+ */
+export function mustReturn(scene: Scene, node: string, left: readonly Draft[]): boolean {
+  if (scene.times.has(uncoveredWait(node))) return false;
+  if (!hasLostCover(scene, node, scene.turnOf(node)?.families ?? [])) return false;
+  if (left.some(({ servedNodes }) => servedNodes.has(node))) return true;
+  const routers = scene.drafts.flatMap(({ nodes }) => [...nodes]);
+  return !routers.some((other) => scene.ready.has(other) && scene.turnOf(other) === undefined);
+}
+
 export function takeBackUncovered(scene: Scene): void {
   for (const node of scene.nodesInTurn) {
-    const families = scene.turnOf(node)?.families ?? [];
     if (scene.times.has(uncoveredWait(node))) scene.times.note(uncoveredWait(node));
-    else if (hasLostCover(scene, node, families)) takeBack(scene, node);
+    if (mustReturn(scene, node, scene.objectsLeftBy(node))) takeBack(scene, node);
   }
 }
 
@@ -73,12 +90,17 @@ export function endTurns(
   hasOutdated: boolean,
 ): Map<string, Progress> {
   const open = new Map<string, Progress>();
-  for (const node of scene.nodesInTurn) {
+  // The turn of a lost node ends with the proof of another one, so it comes last.
+  const rankOf = (node: string): number =>
+    scene.ready.has(node) && targetsOf(targets, node).length > 0 ? 0 : 1;
+  for (const node of scene.nodesInTurn.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const turn = scene.turnOf(node);
     const progress = turn && progressOf(scene, targets, node, turn, hasOutdated);
     const isAccepted = progress?.state === 'Stopped' && scene.consent !== 'none';
     if (progress !== undefined && !isAccepted) open.set(node, progress);
     else for (const { turns } of scene.drafts) turns.delete(scene.hostOf(node));
+    const failed = failedWait(scene, node);
+    if (open.has(node) && scene.times.has(failed)) scene.times.note(failed);
   }
   return open;
 }
@@ -96,7 +118,7 @@ function progressOf(
   // A stop belongs to the edit, so it outlasts its node until another one proves the settings.
   const asLost = (): Progress | undefined =>
     isOnTrial && !targets.some((target) => isProven(scene, target))
-      ? { state: 'Stopped', because: 'was lost before it had sessions with the new settings' }
+      ? lost(scene, node, own.length > 0)
       : undefined;
   if (own.length === 0) return turn.edit === editOf(scene.config) ? asLost() : undefined;
   const outdated = outdatedObjects(scene, targets, node);
@@ -114,11 +136,24 @@ function progressOf(
   const progress = verification(scene, node, turn, objects);
   // A node that has returned, or that a second edit has outdated, says nothing about the edit.
   if (outdated.length > 0) return progress && { state: 'Queued' };
+  if (progress?.state === 'Stopped' && scene.consent === 'none')
+    scene.times.note(failedWait(scene, node));
   if (progress !== undefined || !isOnTrial || scene.state.isServed('bgpsessionstates'))
     return progress;
   return {
     state: 'Stopped',
     because: 'must be checked at the router: frr-k8s reports no sessions',
+  };
+}
+
+function lost(scene: Scene, node: string, mayReturn: boolean): Progress {
+  const { state, times } = scene;
+  const isGone = !mayReturn || times.isOver(`lost/${node}`, REPLACEMENT_MS);
+  const hasFailed = times.has(failedWait(scene, node));
+  return {
+    state: 'Stopped',
+    because: 'was lost before it had proven the new settings',
+    isInconclusive: isGone && !hasFailed && state.isServed('bgpsessionstates'),
   };
 }
 

@@ -58,7 +58,7 @@ function claim(
   const draft = scene.draftNamed(name) ?? create(scene, name, spec);
   const widened = { spec: specWith(neighborsOf(draft)) };
   if (!draft.conflictsWith(widened)) draft.spec = widened.spec;
-  else if (isVacant(scene, draft)) draft.spec = spec;
+  else if (isVacant(scene, draft, spec)) draft.spec = spec;
   else return undefined;
   return draft;
 }
@@ -76,13 +76,13 @@ const neighborsOf = ({ spec }: Draft): readonly Neighbor[] =>
     ...(isMultiHop && { ebgpMultiHop: isMultiHop }),
   }));
 
-function isVacant(scene: Scene, draft: Draft): boolean {
+function isVacant(scene: Scene, draft: Draft, nextSpec: string): boolean {
   if (draft.servedNodes.size > 0) return false;
   const inTurn = scene.nodesInTurn;
   // An object that could not be created has given no node its settings.
   if (draft.observed === undefined && inTurn.length === 0) return true;
   const leaving = inTurn.filter((node) => scene.objectsLeftBy(node).includes(draft));
-  return draft.nodes.size === 0 && leaving.every((node) => hasClosed(scene, node, draft));
+  return draft.nodes.size === 0 && leaving.every((node) => hasClosed(scene, node, draft, nextSpec));
 }
 
 export const targetsOf = (targets: readonly Target[], node: string): readonly Target[] =>

@@ -1,16 +1,13 @@
 /** Whose turn begins: one node proves an edit, and batches follow. */
-import { editOf } from '../../../core/rollout.ts';
+import { editOf, MAX_RELOAD_MS } from '../../../core/rollout.ts';
 import { beginClosure } from './closure.ts';
-import { type Cover, coverOf, hasLostCover } from './cover.ts';
+import { coverOf, hasLostCover } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { obstacleOf, replacesPeers } from './obstacles.ts';
 import { changesPassword } from './passwords.ts';
-import { isProven, type Progress, uncoveredWait } from './progress.ts';
+import { isProven, mustReturn, type Progress, REPLACEMENT_MS, uncoveredWait } from './progress.ts';
 import type { Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
-
-/** A router that is lost during a rollout has this long to be replaced. */
-const REPLACEMENT_MS: number = 600_000;
 
 /** A router with other settings than its groups. */
 export interface Outdated {
@@ -51,16 +48,16 @@ export class Turns {
   }
 
   offerTo(router: Outdated): void {
-    const cover = coverOf(this.#scene, router.node);
-    const wait = this.#waitOf(router, cover);
-    if (wait === undefined) leave(this.#scene, router, cover);
+    const wait = this.#waitOf(router);
+    if (wait === undefined) leave(this.#scene, router);
     this.#progress.set(router.node, wait ?? { state: 'Changing' });
   }
 
   /** Undefined = the node may leave now. */
-  #waitOf(router: Outdated, cover: Cover): Progress | undefined {
+  #waitOf(router: Outdated): Progress | undefined {
     const scene = this.#scene;
     const { node, objects } = router;
+    if (!this.#isAlone && isReturning(scene, router)) return { state: 'Held' };
     // A write that no fact shows may have been refused, so it can always be taken back.
     if (objects.every(({ servedNodes }) => !servedNodes.has(node))) return undefined;
     const obstacle = obstacleOf(scene, router);
@@ -72,10 +69,11 @@ export class Turns {
     if (isUnreported && scene.ready.has(node)) {
       // Its sessions may return, and be the only ones if an edit that is on trial is wrong.
       const isInDoubt = others.some((other) => scene.turnOf(other)?.families.length !== 0);
-      if (cover === 'confirmed' || (hasNoSession && !isInDoubt)) return undefined;
+      if ((hasNoSession && !isInDoubt) || coverOf(scene, node) === 'confirmed') return undefined;
       if (hasNoSession && !isInTurn) return { state: 'Queued' };
     }
     if (!isInTurn && !this.#hasRoom(router, others)) return { state: 'Queued' };
+    const cover = coverOf(scene, node);
     if (cover === 'confirmed' || this.#isAlone || hasNoSession) return undefined;
     if (cover !== 'none')
       return { state: 'Queued', because: 'until the path of another router is confirmed' };
@@ -85,7 +83,8 @@ export class Turns {
   #hasRoom(router: Outdated, inTurn: readonly string[]): boolean {
     const scene = this.#scene;
     const states = [...this.#progress.values()].map(({ state }) => state);
-    if (!this.#isObserved || states.includes('Stopped') || states.includes('Blocked')) return false;
+    if (!this.#isObserved || states.includes('Blocked')) return false;
+    if (states.includes('Stopped')) return this.#mayTryInstead(router.node, inTurn);
     if (!scene.ready.has(router.node)) return states.every((state) => state === 'Held');
     if (inTurn.length === 0) return true;
     if (this.#proven.size === 0 || replacesPeers(scene, router)) return false;
@@ -96,6 +95,21 @@ export class Turns {
     };
     return inTurn.length + 1 <= this.#routers / 4 && router.targets.every(hasRoomIn);
   }
+
+  /** There is no third attempt, because the edit itself may take nodes down. */
+  #mayTryInstead(node: string, [lost = '', ...more]: readonly string[]): boolean {
+    if (more.length > 0 || !this.#progress.get(lost)?.isInconclusive) return false;
+    return this.#scene.ready.has(node) && coverOf(this.#scene, node) === 'confirmed';
+  }
+}
+
+/** The write that takes the node back is on its way. A minute later it counts as refused. */
+function isReturning(scene: Scene, { node, objects }: Outdated): boolean {
+  const isOnItsWay = ({ turns, observedNodes }: Draft): boolean =>
+    turns.has(scene.hostOf(node)) && !observedNodes.has(node);
+  if (!objects.every(isOnItsWay) || scene.consent === 'last-path') return false;
+  if (!mustReturn(scene, node, objects)) return false;
+  return !scene.times.isOver(`returning/${node}`, MAX_RELOAD_MS);
 }
 
 /** The only router has nobody to wait for, unless the rollout began with a second one. */
@@ -105,7 +119,8 @@ function isAlone({ times }: Scene, routers: number): boolean {
   return routers === 1 && (!hadPartner || times.isOver('alone', REPLACEMENT_MS));
 }
 
-function leave(scene: Scene, { node, objects }: Outdated, cover: Cover): void {
+function leave(scene: Scene, { node, objects }: Outdated): void {
+  const cover = coverOf(scene, node);
   const host = scene.hostOf(node);
   const paths = scene.ready.has(node) ? scene.pathsOf(node) : [];
   const had = [...(scene.turnOf(node)?.families ?? []), ...paths.map(({ family }) => family)];
@@ -118,5 +133,6 @@ function leave(scene: Scene, { node, objects }: Outdated, cover: Cover): void {
     beginClosure(scene, node, draft);
   }
   const isUncovered = cover !== 'confirmed' || hasLostCover(scene, node, families);
-  if (isUncovered) scene.times.note(uncoveredWait(node));
+  // A node without a path has nothing to return to.
+  if (isUncovered || paths.length === 0) scene.times.note(uncoveredWait(node));
 }

@@ -10,7 +10,7 @@ import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { BgpBench } from '../bgp/bench.ts';
-import { givenRouting, neighbor } from '../bgp/givens.ts';
+import { givenAws, givenRouting, neighbor } from '../bgp/givens.ts';
 import { azure, cloudAddresses, inCloud } from './cloud-givens.ts';
 import { theirs } from './networks.ts';
 
@@ -142,6 +142,24 @@ describe('a move that aws-sync holds', () => {
     const move = { origin: ['edge'], oldNeighbors: cloudAddresses, heldBecause };
     cluster.observeAws({ ...last, groups, move });
   }
+
+  it('begins no turn for a timer of the same edit before aws-sync has seen it', async () => {
+    const region = 'us-east-1';
+    const cluster = await running(false, region);
+    const place = { state: 'available', subnet: '', zone: '', because: '' };
+    const endpoints = cloudAddresses.map((address) => ({ ...place, id: address, address }));
+    const server = { id: 'edge', state: 'available', asn: 64_512, persistRoutes: false, endpoints };
+    cluster.observeAws({ kind: 'RouteServersObserved', region, servers: [server] });
+    const aws = { ...givenAws, region, routeServerIDs: ['next'] };
+    cluster.config({ ...configOf(cluster), aws, holdTime: '9s', generation: 2 });
+    await cluster.rest();
+    assert.match(cluster.message(APPLIED), /worker-a is Queued \(until aws-sync/);
+    reportMove(cluster, 'rtb-a is missing');
+    assert.deepEqual(await untilApplied(cluster), []);
+    reportMove(cluster, '');
+    await untilApplied(cluster);
+    assert.equal(cluster.condition(APPLIED), 'True Applied');
+  });
 
   for (const [what, asn] of Object.entries({ 'the same ASN': OLD, 'a new ASN': NEW }))
     for (const end of ['propagation', 'consent'])

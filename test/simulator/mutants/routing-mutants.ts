@@ -37,7 +37,7 @@ export const routingMutants: readonly Mutant[] = [
     name: 'a rollout changes all routers of a peer group together',
     from: 'Sluice 0.6.0',
     world: 'rollouts',
-    patches: [patch('services/bgp/rollout/turns.ts', 'this.#waitOf(router, cover)', 'undefined')],
+    patches: [patch('services/bgp/rollout/turns.ts', 'this.#waitOf(router)', 'undefined')],
   },
   {
     name: 'aws-sync deletes peers whose sessions FRR still needs',
