@@ -95,16 +95,16 @@ vectors: proto ## test vectors: FILE=test/vectors/egressip.json
 
 ##@ Searches for bugs
 
-simulate: proto ## random clusters with simulated faults: SEEDS=2000; one seed: SEED= KEEP=
+simulate: proto ## new random clusters with simulated faults: MINUTES=10 SUBJECT= SEARCH=; fixed seeds: FROM= SEEDS=; one seed: SEED= KEEP=
 	@$(NODE) test/simulator/main.ts
 
-sieve: proto ## one fault at each point of each scenario; one plan: SCENARIO= PLAN=
+sieve: proto ## one fault at each point of each scenario; a random part: MINUTES=; one plan: SCENARIO= PLAN=
 	@$(NODE) test/simulator/sieve/main.ts
 
 model: proto ## the assigner in all small clusters, compared with an exhaustive search; STATES=1000000
 	@$(NODE) test/simulator/model/main.ts
 
-mutants: proto ## puts known bugs back into the code: each must be found; one bug: MUTANT=
+mutants: proto ## puts known bugs back into the code: each must be found; a random part: MINUTES=; one bug: MUTANT=
 	@$(NODE) test/simulator/mutants/main.ts
 
 museum: mutants

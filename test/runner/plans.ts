@@ -102,13 +102,13 @@ export const plans: Readonly<Record<string, Plan>> = {
     hasChecks: true,
     patterns: [
       'chart/{olm,post-render,sources}.test.ts',
-      'simulator/{sample,twins/findings}.test.ts',
+      'simulator/{sample,search,twins/findings}.test.ts',
       ...endToEnd,
       ...withoutServers,
     ],
     without: longSearches,
     titles: {
-      'test/simulator/sample.test.ts': /in assist|in pools|with claims|right after an undo/,
+      'test/simulator/sample.test.ts': /in assist|in pools|with claims|outside a cloud/,
       'test/servers/clouds/clouds.test.ts': /aws.*becomes Available/,
       'test/cluster/placement.test.ts': /is assigned|loses its label|one address per node/,
     },

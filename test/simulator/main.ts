@@ -1,16 +1,63 @@
 /**
- * `make simulate`: SEEDS= number (FROM= the first); SEED= one seed, with a line per event; KEEP=
- * only these of its faults and steps. Exit 1 when a seed fails or an expected situation never
- * occurred.
+ * `make simulate` searches new seeds of all subjects, or runs given ones; docs/dev/testing.md has
+ * its settings. It exits with 1 when a seed fails or an expected situation never occurred.
  */
-import type { Failed, Tally } from './counters.ts';
+import type { Counted, Failed, Tally } from './counters.ts';
 import { FIRST_BESIDE_SEED, hasReturns, planOf } from './plan.ts';
+import { seedsByTurns, within } from './search.ts';
+import { announceSearch, minutesToSearch, refuse, wholeNumberIn } from './settings.ts';
 import { shrink, sizeOf } from './shrink.ts';
 import { simulate } from './simulate.ts';
-import { simulateMany } from './threads.ts';
+import { seedsOf, type Subject, subjects } from './subjects.ts';
+import { simulateMany, simulateSeeds } from './threads.ts';
 
-const { SEED = '', SEEDS = '', FROM = '', KEEP, VERBOSE = '' } = process.env;
-process.exit((SEED === '' ? await many() : await one(Number(SEED))) ? 0 : 1);
+const DEFAULT_MINUTES: number = 10;
+const DEFAULT_SEEDS: number = 2_000;
+
+const { KEEP, VERBOSE = '', SUBJECT = '' } = process.env;
+process.exit((await run()) ? 0 : 1);
+
+function run(): Promise<boolean> {
+  const [seed, first, count] = ['SEED', 'FROM', 'SEEDS'].map(wholeNumberIn);
+  if ((seed ?? first ?? count) === undefined) return search(chosenSubjects());
+  const surplus = ['MINUTES', 'SUBJECT', 'SEARCH'].find((name) => process.env[name]);
+  if (surplus !== undefined) refuse(`${surplus} cannot be combined with SEED, FROM or SEEDS`);
+  return seed === undefined ? many(first ?? 1, count ?? DEFAULT_SEEDS) : one(seed);
+}
+
+function chosenSubjects(): readonly Subject[] {
+  if (SUBJECT === '') return subjects;
+  const names = subjects.map(({ name }) => name);
+  const chosen = SUBJECT.split(',');
+  const unknown = chosen.find((name) => !names.includes(name));
+  if (unknown !== undefined) refuse(`unknown subject "${unknown}"; use ${names.join(', ')}`);
+  return subjects.filter(({ name }) => chosen.includes(name));
+}
+
+/** A random part need not have each rare situation, so only a failure counts. */
+async function search(chosen: readonly Subject[]): Promise<boolean> {
+  const minutes = minutesToSearch() ?? DEFAULT_MINUTES;
+  const seeds = seedsByTurns(announceSearch(minutes), chosen);
+  const tally = await simulateSeeds(within(minutes, seeds), printProgress);
+  const tried = [...tally.traces.keys()].toSorted((a, b) => a - b);
+  const failed = tally.failed.map(({ seed }) => seed);
+  for (const subject of chosen) {
+    const own = seedsOf(subject, tried);
+    const range = own.length === 0 ? 'no seeds' : `FROM=${own[0]} SEEDS=${own.length}`;
+    console.log(`${subject.name}: ${range}, ${seedsOf(subject, failed).length} failed`);
+  }
+  console.log(tally.summary());
+  await report(tally);
+  return failed.length === 0;
+}
+
+function printProgress({ failed }: Counted, all: Tally): void {
+  for (const { seed, checker, sentence } of failed)
+    console.log(`seed ${seed} FAILED ${checker}: ${sentence.slice(0, 300)}`);
+  if (all.seeds % 100 !== 0) return;
+  const hours = Math.round(all.virtualMs / 3_600_000);
+  console.log(`${all.seeds} seeds so far, ${hours} simulated hours, ${all.failed.length} failed`);
+}
 
 async function one(seed: number): Promise<boolean> {
   const keep = KEEP === undefined || KEEP === '' ? undefined : new Set(KEEP.split(',').map(Number));
@@ -24,18 +71,9 @@ async function one(seed: number): Promise<boolean> {
   return failure === undefined;
 }
 
-async function many(): Promise<boolean> {
-  const seeds = Number(SEEDS || 2_000);
-  const first = Number(FROM || 1);
+async function many(first: number, seeds: number): Promise<boolean> {
   console.log(`seeds ${first} to ${first + seeds - 1}`);
-  const tally = await simulateMany(first, seeds, ({ failed }, all) => {
-    for (const one of failed) console.log(`seed ${one.seed} FAILED ${one.checker}`);
-    if (all.seeds % 100 !== 0 || all.seeds === seeds) return;
-    const hours = Math.round(all.virtualMs / 3_600_000);
-    console.log(
-      `${all.seeds} of ${seeds} seeds, ${hours} simulated hours, ${all.failed.length} failed`,
-    );
-  });
+  const tally = await simulateMany(first, seeds, printProgress);
   for (const kind of [...tally.fired.keys()].sort())
     console.log(`${tally.fired.get(kind) ?? 0}\t${kind}`);
   console.log(tally.summary());

@@ -40,17 +40,19 @@ export function serveOrders<Order, Done>(serve: (order: Order) => Promise<Done>)
 
 // Many seeds, on all processors.
 
-/** `onSeed` is called after each seed, with the counters so far. */
-export async function simulateMany(
-  from: number,
-  count: number,
-  onSeed: (ended: Counted, all: Tally) => void = () => undefined,
-): Promise<Tally> {
-  const tally = new Tally();
+/** It is called after each seed, with the counters so far. */
+type OnSeed = (ended: Counted, all: Tally) => void;
+
+export function simulateMany(from: number, count: number, onSeed?: OnSeed): Promise<Tally> {
   const seeds = Array.from({ length: count }, (_, index) => from + index);
+  return simulateSeeds(seeds, onSeed);
+}
+
+export async function simulateSeeds(seeds: Iterable<number>, onSeed?: OnSeed): Promise<Tally> {
+  const tally = new Tally();
   await onThreads(new URL('./worker.ts', import.meta.url), seeds, (counted: Counted) => {
     tally.merge(counted);
-    onSeed(counted, tally);
+    onSeed?.(counted, tally);
   });
   tally.failed.sort((a, b) => a.seed - b.seed);
   return tally;

@@ -6,6 +6,9 @@ import { serveOrders } from './threads.ts';
 
 serveOrders(async (seed: number) => {
   const tally = new Tally();
-  tally.add(seed, await simulate(planOf(seed)));
+  const outcome = await simulate(planOf(seed)).catch((cause: unknown) => {
+    throw new Error(`make simulate SEED=${seed} ends with an exception`, { cause });
+  });
+  tally.add(seed, outcome);
   return tally.counted();
 });

@@ -132,6 +132,7 @@ function isStoppedAtLostRouter(state: Simulation): boolean {
 
 /** The routers that keep old peers: the last one in service, or all after a stop (ADR 28). */
 export function heldRouters(state: Simulation): readonly string[] {
+  if (configOf(state) === undefined) return [];
   const routers = routersOf(state);
   if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);
   if (routers.length === 1) return [];

@@ -1,8 +1,9 @@
 /**
  * `make mutants`: each known bug must be found within SEEDS (1,000) seeds; exit 1 if one is not.
- * MUTANT= only those whose name begins so.
+ * MUTANT= only those whose name begins so. MINUTES= hunts a random part.
  */
 import { availableParallelism } from 'node:os';
+import { partOf } from '../search.ts';
 import { hunt, hunted } from './hunter.ts';
 import { allMutants } from './mutants.ts';
 
@@ -15,11 +16,11 @@ if (mutants.length === 0) {
   console.error(`no mutant has a name that begins with "${MUTANT}"`);
   process.exit(2);
 }
-const waiting = [...mutants];
+const waiting = partOf(mutants);
 let survived = 0;
 let done = 0;
 const work = async (): Promise<void> => {
-  for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+  for (const next of waiting) {
     const { caught, summary } = await hunt(next.name, SEEDS || '1000');
     if (!caught) survived++;
     const count = `${++done} of ${mutants.length}`;
@@ -31,5 +32,5 @@ const progress = setInterval(() => {
 }, PROGRESS_MS);
 await Promise.all(Array.from({ length: Math.max(1, availableParallelism()) }, work));
 clearInterval(progress);
-console.log(`${mutants.length - survived} of ${mutants.length} mutants caught`);
+console.log(`${done - survived} of ${done} mutants caught, ${mutants.length - done} left out`);
 process.exit(survived === 0 ? 0 : 1);

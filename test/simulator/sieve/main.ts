@@ -1,9 +1,10 @@
 /**
  * `make sieve`: all plans of all scenarios. SCENARIO= only those whose name begins so; PLAN='crash
  * at write 12' one plan, with a line per event. Exit 1 when a plan ends in another state than
- * without the fault, or when there are fewer plans than before.
+ * without the fault, or when there are fewer plans than before. MINUTES= plays a random part.
  */
 import { must } from '../../../core/assert.ts';
+import { partOf } from '../search.ts';
 import { onThreads } from '../threads.ts';
 import { play, type Run } from './play.ts';
 import {
@@ -57,7 +58,7 @@ async function many(): Promise<boolean> {
   const orders = [...accounts].flatMap(([scenario, { reference }]): readonly Order[] =>
     plansOf(reference).map((aim) => ({ scenario, disturbance: { aim, end: reference.end } })),
   );
-  await playAll(orders, (run, { scenario, disturbance }, ms) => {
+  await playAll(partOf(orders), (run, { scenario, disturbance }, ms) => {
     const account = must(accounts.get(scenario), 'the account of a scenario');
     account.left--;
     account.ms += ms;
@@ -68,15 +69,17 @@ async function many(): Promise<boolean> {
   const wrong = sumOf(accounts, (account) => account.wrong);
   const all = sumOf(accounts, (account) => account.all);
   const seconds = Math.round((performance.now() - begunMs) / 1_000);
-  const played = `${orders.length} of ${all} plans, ${accounts.size} scenarios`;
-  console.log(`${played}, ${seconds} s, ${wrong} wrong; the other plans cannot matter`);
+  const left = sumOf(accounts, (account) => account.left);
+  const skipped = left === 0 ? '' : `${left} were left out, and `;
+  const played = `${orders.length - left} of ${all} plans, ${accounts.size} scenarios`;
+  console.log(`${played}, ${seconds} s, ${wrong} wrong; ${skipped}the other plans cannot matter`);
   const isFewer = SCENARIO === '' && all < LEAST_PLANS;
   if (isFewer) console.log(`FAILED there were at least ${LEAST_PLANS} plans`);
   return wrong === 0 && !isFewer && orders.length > 0;
 }
 
 function playAll(
-  orders: readonly Order[],
+  orders: Iterable<Order>,
   onRun: (run: Run, order: Order, ms: number) => void,
 ): Promise<void> {
   return onThreads(new URL('./worker.ts', import.meta.url), orders, onRun, nursery);

@@ -1,0 +1,45 @@
+/** `make simulate` tries new seeds of all subjects by turns. */
+import assert from 'node:assert/strict';
+import * as plan from './plan.ts';
+import { KNOWN_SEEDS, seedsByTurns, within } from './search.ts';
+import { seedsOf, subjects } from './subjects.ts';
+
+const rounds = (search: number, count: number): readonly number[] => [
+  ...seedsByTurns(search, subjects).take(count * subjects.length),
+];
+
+describe('the search for bugs', () => {
+  it('has a subject for each range of seeds', () => {
+    const constants = Object.entries(plan).filter(([name]) => /^FIRST_\w+_SEED$/.test(name));
+    const firsts = constants.map(([, seed]) => Number(seed)).toSorted((a, b) => a - b);
+    assert.deepEqual(
+      subjects.map(({ first }) => first),
+      [1, ...firsts],
+    );
+  });
+
+  it('gives each subject as many consecutive seeds, and none that the tests use', () => {
+    for (let search = 0; search < 100; search++)
+      for (const subject of subjects) {
+        const [seed = 0, ...later] = seedsOf(subject, rounds(search, 3));
+        assert.ok(seed >= subject.first + KNOWN_SEEDS);
+        assert.deepEqual(later, [seed + 1, seed + 2]);
+      }
+  });
+
+  it('repeats its seeds only for the same number', () => {
+    assert.deepEqual(rounds(1, 50), rounds(1, 50));
+    assert.ok(new Set(rounds(1, 50)).isDisjointFrom(new Set(rounds(2, 50))));
+  });
+
+  it('ends with the range of its subject', () => {
+    const end = 2 * KNOWN_SEEDS;
+    assert.equal([...seedsByTurns(1, [{ name: 'small', first: 0, end }])].at(-1), end - 1);
+  });
+
+  it('begins nothing after its time', () => {
+    const begun: string[] = [];
+    for (const item of within(1, 'abcde', () => begun.length * 25_000)) begun.push(item);
+    assert.deepEqual(begun, ['a', 'b', 'c']);
+  });
+});
