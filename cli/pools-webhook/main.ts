@@ -1,6 +1,6 @@
 /** The admission webhook of pools, for clusters without MutatingAdmissionPolicy. */
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { exit } from '../shared/failure.ts';
@@ -81,6 +81,8 @@ function keepReloading(folder: CertificateFolder, server: WebhookServer): void {
 }
 
 function healthServerOf(server: WebhookServer): Server {
+  // An import would also load Node's WebSocket client, which takes several MiB.
+  const { createServer } = process.getBuiltinModule('node:http');
   const health = createServer(({ url }, response) => {
     if (url !== '/healthz' && url !== '/readyz') {
       response.writeHead(404).end('use /healthz or /readyz\n');

@@ -40,7 +40,7 @@ export class WebhookServer {
     this.#server.on('connection', (socket: Duplex) => this.#admit(socket));
     this.#server.on('secureConnection', (socket: Duplex) => this.#reusable.add(socket));
     this.#server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-      void this.#answer(request)
+      void this.#answer(request, response)
         .catch((error: unknown) => failure(500, String(error)))
         .then((answer) => this.#send(response, answer));
     });
@@ -87,11 +87,11 @@ export class WebhookServer {
     socket.on('close', () => this.#connections.delete(socket));
   }
 
-  async #answer(request: IncomingMessage): Promise<Answer> {
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<Answer> {
     if (request.method !== 'POST') return failure(405, 'only POST is allowed');
     if (!/^application\/json\s*(;|$)/i.test(request.headers['content-type'] ?? ''))
       return failure(415, 'the Content-Type must be application/json');
-    const body = await this.#bodies.read(request);
+    const body = await this.#bodies.read(request, response);
     if (typeof body !== 'string') return body;
     const review = parseJson(body, MAX_DEPTH);
     if (review === undefined)

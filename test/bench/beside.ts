@@ -1,4 +1,5 @@
 /** From the silence of a node to the last moved status, beside the built-in controller. */
+import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import type { Beside } from '../../core/ways.ts';
@@ -17,22 +18,49 @@ const REST_MS = 35_000;
 /** The built-in controller probes so often. */
 const PERIOD_MS = 5_000;
 
+const SETTLE_MS: number = 1_500;
+
 const workers = range(6).map((index) => `worker-${index + 1}`);
 
 export async function benchBeside(way: Beside): Promise<readonly Row[]> {
   const few = await withSite(way, workers, async (site) => {
     await request(site, way, EGRESS_IPS);
-    return measure(site, way);
+    return measure(site, way, `beside, ${way}`);
   });
   // With pools, only the pool's nodes count.
   const names = way === 'assist' ? workers : [...workers, 'worker-7', 'worker-8'];
   return [...few, ...(await withSite(way, names, (site) => measureMany(site, way, names)))];
 }
 
+/** Pools has the same limits with the webhook, also while both its replicas hang. */
+export async function benchBesideWebhook(): Promise<readonly Row[]> {
+  const measureFew = async (site: Site): Promise<readonly Row[]> => {
+    await request(site, 'pools', EGRESS_IPS);
+    const working = await measure(site, 'pools', 'webhook');
+    hangWebhook(site);
+    const failovers = await failInTurn(site, 'pools', workers, ROUNDS);
+    return [...working, ...rowsOfFew('hanging webhook', failovers)];
+  };
+  const few = await withSite('pools', workers, measureFew, true);
+  const names = [...workers, 'worker-7', 'worker-8'];
+  const measureHanging = async (site: Site): Promise<readonly Row[]> => {
+    await requestMany(site, 'pools', names);
+    hangWebhook(site);
+    return rowsOfMany('hanging webhook', await failInTurn(site, 'pools', names, MANY_ROUNDS));
+  };
+  return [...few, ...(await withSite('pools', names, measureHanging, true))];
+}
+
+function hangWebhook({ chart }: Site): void {
+  assert.ok(chart.webhook);
+  chart.webhook.hang();
+}
+
 async function withSite(
   way: Beside,
   names: readonly string[],
   work: (site: Site) => Promise<readonly Row[]>,
+  hasWebhook: boolean = false,
 ): Promise<readonly Row[]> {
   // With pools, the built-in controller would choose only the first two.
   const labelsOf = (index: number): Readonly<Record<string, string>> =>
@@ -43,6 +71,7 @@ async function withSite(
     builtInProbes: true,
     values: { 'nats.replicas': 3 },
     allReplicas: true,
+    hasWebhook,
   });
   try {
     await site.install();
@@ -63,20 +92,27 @@ async function request(site: Site, way: Beside, count: number): Promise<void> {
   await site.untilPlaced();
 }
 
-/** Five nodes have a fifth of the addresses each. Those of a dead node go to the empty sixth. */
 async function measureMany(
   site: Site,
   way: Beside,
   names: readonly string[],
 ): Promise<readonly Row[]> {
+  await requestMany(site, way, names);
+  return rowsOfMany(`beside, ${way}`, await failInTurn(site, way, names, MANY_ROUNDS));
+}
+
+/** Five nodes have a fifth of the addresses each. Those of a dead node go to the empty sixth. */
+async function requestMany(site: Site, way: Beside, names: readonly string[]): Promise<void> {
   const spare = names.at(-1) ?? '';
   await site.setReady(spare, false);
   await site.untilAtRest();
   await request(site, way, MANY);
   await site.setReady(spare, true);
   await site.untilAtRest(PERIOD_MS);
-  const { seconds, fewest, needless } = await failInTurn(site, way, names, MANY_ROUNDS);
-  const what = `beside, ${way}, ${MANY} EgressIPs`;
+}
+
+function rowsOfMany(setup: string, { seconds, fewest, needless }: Failovers): readonly Row[] {
+  const what = `${setup}, ${MANY} EgressIPs`;
   const worst = Math.max(...seconds);
   return [
     { name: `${what}: addresses that move`, value: fewest, unit: '', least: MANY / 5 },
@@ -120,19 +156,24 @@ async function failInTurn(
   return { seconds, fewest, needless };
 }
 
-async function measure(site: Site, way: Beside): Promise<readonly Row[]> {
-  const { seconds, needless } = await failInTurn(site, way, workers, ROUNDS);
+async function measure(site: Site, way: Beside, what: string): Promise<readonly Row[]> {
+  const failovers = await failInTurn(site, way, workers, ROUNDS);
   console.log(`${way}: ${REST_MS / 1000} s at rest`);
   await site.untilAtRest(2 * PERIOD_MS);
   const { length } = site.writes;
   await sleep(REST_MS);
-  const what = `beside, ${way}`;
+  return [
+    ...rowsOfFew(what, failovers),
+    { name: `${what}: writes at rest`, value: site.writes.length - length, unit: '', limit: 0 },
+  ];
+}
+
+function rowsOfFew(what: string, { seconds, needless }: Failovers): readonly Row[] {
   const moved = `${what}: silence to moved status`;
   return [
     { name: `${moved}, median of ${ROUNDS}`, value: median(seconds), unit: 's', limit: 2 },
     { name: `${moved}, worst`, value: Math.max(...seconds), unit: 's', limit: 3.5 },
     { name: `${what}: needless moves`, value: needless, unit: '', limit: 0 },
-    { name: `${what}: writes at rest`, value: site.writes.length - length, unit: '', limit: 0 },
   ];
 }
 
@@ -145,7 +186,8 @@ async function failOver(site: Site, node: string): Promise<number> {
 }
 
 async function recover(site: Site, way: Beside, node: string): Promise<void> {
-  await site.untilAtRest();
+  // The built-in controller never rests while a hanging webhook makes its writes fail.
+  await (site.chart.webhook ? sleep(SETTLE_MS) : site.untilAtRest());
   site.port(node).revive();
   if (way === 'pools') return;
   const labels = (): object => site.nodes.objects.get(node)?.metadata.labels ?? {};

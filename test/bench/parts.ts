@@ -3,7 +3,7 @@ import { clusterParts } from '../e2e/bench.ts';
 import { benchArchive } from './archive.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
-import { benchBeside } from './beside.ts';
+import { benchBeside, benchBesideWebhook } from './beside.ts';
 import { benchClaims } from './claims.ts';
 import { benchCloud } from './clouds.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
@@ -21,6 +21,7 @@ import { benchSizing } from './sizing.ts';
 import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
 import { benchWatcher } from './watcher.ts';
+import { benchWebhook } from './webhook.ts';
 import { benchYear } from './year.ts';
 
 export const parts: Readonly<Record<string, Part>> = {
@@ -55,6 +56,8 @@ export const parts: Readonly<Record<string, Part>> = {
   routing: benchRouting,
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),
+  'webhook-replica': benchWebhook,
+  'webhook-failover': benchBesideWebhook,
   ...clusterParts,
 };
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import type { Labels } from '../../core/annotations.ts';
 import { type Cluster, hub, until } from './cluster/cluster.ts';
 import { egressAddress } from './cluster/layout.ts';
 
@@ -50,7 +51,7 @@ export class Addresses {
     const name = object?.metadata.name;
     if (name === undefined) return;
     const from = this.#nodes.get(name) ?? [];
-    const to = object?.status?.items?.map(({ node }) => node) ?? [];
+    const to = object?.status?.items?.map(({ node }) => node).filter(Boolean) ?? [];
     if (from.join() !== to.join()) this.changes.push({ atMs: Date.now(), name, from, to });
     this.#nodes.set(name, to);
   }
@@ -61,14 +62,14 @@ export class Addresses {
   }
 
   /** Creates an EgressIP, and waits until it is assigned. */
-  async add(): Promise<void> {
+  async add(annotations: Labels = {}): Promise<void> {
     const name = `web-${++this.#created}`;
     const spec = {
       egressIPs: [egressAddress(this.#created)],
       namespaceSelector: { matchLabels: { tenant: name } },
     };
     await this.#cluster.apply([
-      { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata: { name }, spec },
+      { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata: { name, annotations }, spec },
     ]);
     await until(`${name} is assigned`, () => this.#nodes.get(name)?.[0]);
   }

@@ -79,7 +79,7 @@ const features: readonly string[] = [
   'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/clouds/moves.test.ts',
-  'servers/cli/{sluice,support-bundle-process,tail-follow}.test.ts',
+  'servers/cli/{pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
 ];
 
 /** The faults for which Sluice has its own clients of NATS and Kubernetes (ADR 5, ADR 17). */
@@ -151,8 +151,9 @@ export const plans: Readonly<Record<string, Plan>> = {
       ...features,
       ...clientFaults,
     ],
-    // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
     titles: {
+      'test/chart/pools-webhook.test.ts': /refuses it|installs it|with the|fails closed|changes to/,
+      // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
       'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
     },
     after: ['test', 'test-shipped'],

@@ -9,6 +9,11 @@
 {{- end -}}
 {{- end -}}
 
+{{/* Empty with `helm template` and Argo CD, where each `lookup` finds nothing. */}}
+{{- define "sluice.seesCluster" -}}
+{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end -}}
+{{- end -}}
+
 {{/* Labels of an object; takes root and component. */}}
 {{- define "sluice.labels" -}}
 {{ include "sluice.selector" . }}

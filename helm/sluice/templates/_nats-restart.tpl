@@ -49,7 +49,7 @@ sluice tail -n {{ .Release.Namespace }} --release {{ .Release.Name }} --archive 
 {{- $pod := include "sluice.nats.pod" . | fromYaml -}}
 {{- $_ := set $pod.metadata.annotations "sluice.dev/nats-pod" $sum -}}
 {{- $spec := dict "selector" $selector "template" $pod -}}
-{{- if lookup "v1" "Namespace" "" "kube-system" -}}
+{{- if include "sluice.seesCluster" . -}}
 {{- with include "sluice.nats.protected" . -}}
 {{- $running := (fromJson .).spec.template -}}
 {{- /* If Helm owned the annotation of `kubectl rollout restart`, a rollback would remove it. */ -}}

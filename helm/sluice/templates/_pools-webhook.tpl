@@ -10,11 +10,6 @@
 {{ include "sluice.fullname" . }}-pools-webhook
 {{- end -}}
 
-{{/* Empty with `helm template` and Argo CD, where each `lookup` finds nothing. */}}
-{{- define "sluice.seesCluster" -}}
-{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end -}}
-{{- end -}}
-
 {{/* The `clientConfig` of the installed configuration as JSON. Empty if Helm sees none of this release. */}}
 {{- define "sluice.webhook.installed" -}}
 {{- with (lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "sluice-keeps-status").webhooks -}}

@@ -38,7 +38,7 @@
 {{- if eq $wanted "true" }}true{{ end -}}
 {{- else -}}
 {{- /* With `helm template` and Argo CD every lookup is empty, which says nothing about the cluster. */ -}}
-{{- $isBlind := not (lookup "v1" "Namespace" "" "kube-system") -}}
+{{- $isBlind := not (include "sluice.seesCluster" .) -}}
 {{- if or $isBlind (include "sluice.storage.class" .) (include "sluice.storage.isPrepared" .) }}true{{ end -}}
 {{- end -}}
 {{- end -}}

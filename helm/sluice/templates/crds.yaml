@@ -1,7 +1,7 @@
 {{- /* files/crds has the CRDs that may have another owner. `make chart` copies them from crds (ADR 53). */}}
 {{- $managed := .Values.crds.managed }}
 {{- /* With `helm template` and Argo CD every lookup is empty, which does not mean that a CRD is missing. */}}
-{{- $isLiveInstall := and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system") }}
+{{- $isLiveInstall := and .Release.IsInstall (include "sluice.seesCluster" .) }}
 {{- if or $isLiveInstall (ne $managed "none") }}
 {{- range $path, $text := .Files.Glob "{crds/sluice.dev_,files/crds/}*.yaml" }}
 {{- $crd := $text | toString | fromYaml }}

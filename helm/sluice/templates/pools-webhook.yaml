@@ -86,6 +86,10 @@ spec:
           command:
             - node
             - --max-semi-space-size=1
+            - --max-old-space-size=96
+            # The optimizing compilers would cost more memory than this little work is worth.
+            - --no-opt
+            - --no-maglev
             - /sluice/bin/pools-webhook.mjs
             - --certificates=/etc/sluice/tls
             - --host={{ $name }}.{{ .Release.Namespace }}.svc

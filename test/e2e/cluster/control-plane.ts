@@ -34,6 +34,8 @@ export async function startControlPlane(cluster: Cluster): Promise<void> {
     'etcd-servers': 'http://127.0.0.1:2379',
     'advertise-address': controlAddress,
     'service-cluster-ip-range': serviceNetwork,
+    // The hub has no kube-proxy, so the API server itself chooses a pod of a webhook.
+    'enable-aggregator-routing': true,
     'token-auth-file': writeLogins(cluster),
     'authorization-mode': 'Node,RBAC',
     'admission-control-config-file': cluster.write('admission.json', podSecurity),
