@@ -102,6 +102,9 @@ export async function serve<State, Input, Action>(
     log = await connected({ ...logOptionsOf(config, name), trace, signal: stop.signal }, logger);
     if (opened.service.refreshMetrics !== undefined) void keepRefreshed(stats, logger, stop.signal);
     log.answerFor(name, () => copyStatus(stats, checks(), opened.apiSilentMs?.()));
+    // A full store refuses the lease, so a new limit cannot wait for a leader. The leading
+    // publisher tries again, and reports a refusal.
+    if (name === 'publisher') log.applyLimits().catch(() => undefined);
     lease = new Lease(log.leaseOf(name), { holder: podName(), instance: config.instance });
     watchReplica({ log, lease, stats, logger }, stop.signal);
     // The watcher writes what it sees, and decides nothing.

@@ -43,6 +43,8 @@ export interface NatsLog extends Log, CheckpointLog {
   readonly history: HistoryPages;
   /** Creates a lost history, and gives all streams the chosen limits. */
   keepStreams(): Promise<void>;
+  /** Gives the streams that exist the chosen limits. */
+  applyLimits(): Promise<void>;
   /** Like `subscribe`, but with all events that the stream has. */
   replay(service: ServiceName, signal: AbortSignal): ReturnType<Log['subscribe']>;
   /** The lease by which the replicas of a service elect their leader. */
@@ -210,12 +212,8 @@ export function others(
     purge: (stored) => purge(connection, place.prefix, stored),
     keepStreams: () => keepStreams(connection, place),
     storedBytes: () => storedBytes(connection, place.prefix),
-    leaseOf: (service) => {
-      // A full store refuses the lease, so a new limit cannot wait for a leader. The leading
-      // publisher tries again, and reports a refusal.
-      if (service === 'publisher') applyLimits(connection, place).catch(() => undefined);
-      return leaseStore(connection, place, service);
-    },
+    applyLimits: () => applyLimits(connection, place),
+    leaseOf: (service) => leaseStore(connection, place, service),
     answerFor: (service, status) => answerFor(connection, place.prefix, service, status),
     servicesNow: (signal, more) => servicesNow(connection, place.prefix, signal, more),
     streamHealth: () => streamHealth(connection, place.prefix),

@@ -194,7 +194,7 @@ describe("a company's NATS", () => {
     await serve('');
     await open();
     const publisher = await open({ limits: { historyBytes: 2 ** 20 } });
-    publisher.leaseOf('publisher');
+    await publisher.applyLimits();
     const isSmaller = async () => (await configOf('SLUICE_HISTORY')).max_bytes === 2 ** 20;
     await eventually('the history is smaller', { withinMs: 30_000 }, isSmaller);
   });
