@@ -20,5 +20,5 @@ updates:
     directory: /.devcontainer
     schedule: { interval: monthly }
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/setup]
     schedule: { interval: monthly }

@@ -22,19 +22,24 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
-        with:
-          node-version-file: .node-version
-          cache: npm
-      - uses: actions/setup-go@v5
-        with:
-          go-version-file: tools/kube-apiserver/go.mod
-          cache: false
-      - uses: actions/cache@v4
-        with:
-          path: ~/.cache/sluice/tools
-          key: tools-${{ runner.os }}-${{ hashFiles('tools/*/go.sum', 'dev/controlplane/go-module.ts') }}
+      - uses: ./.github/actions/setup
       - run: make test
+
+  # A release calls this workflow for the push of its tag.
+  more:
+    if: github.event_name != 'push' || github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: sudo sh tools/debian.sh lua5.4 prometheus
+      - name: Allow the user namespace that a test makes
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make test-more
 
   # The kubelets need root and cgroup v1 on a machine of your own (CONTRIBUTING.md), so only a person starts it.
   shipped:

@@ -9,6 +9,20 @@ permissions:
   contents: read
 
 jobs:
+  search:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        search: [simulate MINUTES=45, fuzz, sieve, model, mutants]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: make ${{ matrix.search }}
+
   # Kubelets and real routers need root and cgroup v1 on a machine of your own (CONTRIBUTING.md).
   all:
     runs-on: [self-hosted, linux, x64, cgroup-v1]

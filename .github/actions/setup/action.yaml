@@ -1,0 +1,18 @@
+name: Set up a hosted runner
+description: Installs Node and Go, and restores the servers that an earlier run of this job has built.
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v4
+      with:
+        node-version-file: .node-version
+        cache: npm
+    - uses: actions/setup-go@v5
+      with:
+        go-version-file: tools/kube-apiserver/go.mod
+        cache: false
+    - uses: actions/cache@v4
+      with:
+        path: ~/.cache/sluice/tools
+        key: tools-${{ github.job }}-${{ runner.os }}-${{ hashFiles('tools/*/go.sum', 'dev/controlplane/go-module.ts') }}
