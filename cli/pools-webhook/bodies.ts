@@ -58,3 +58,14 @@ function hasTooManyEntries(json: string): boolean {
   }
   return entries > MAX_ENTRIES;
 }
+
+/** One buffer takes all chunks, because each tiny chunk would cost far more than its length. */
+function collect(request: IncomingMessage, length: number): Promise<string | Answer> {
+  const body = Buffer.allocUnsafe(length);
+  let filled = 0;
+  return new Promise((resolve) => {
+    request.on('data', (chunk: Buffer) => (filled += chunk.copy(body, filled)));
+    request.on('end', () => resolve(body.toString('utf8', 0, filled)));
+    request.on('close', () => resolve(failure(400, 'the body is incomplete')));
+  });
+}
