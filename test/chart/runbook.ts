@@ -80,7 +80,9 @@ export async function runJob(system: Installed, programs: string, name: string):
     hook.status === 0
       ? [['SuccessCriteriaMet', 'Complete'], { completionTime: now, succeeded: 1 }]
       : [['FailureTarget', 'Failed'], { failed: 1 }];
-  const conditions = types.map((type) => ({ type, status: 'True' }));
+  // Kubernetes 1.30 accepts only the final condition.
+  const isOld = parseInt((await api.get('/version')).minor, 10) <= 30;
+  const conditions = types.slice(isOld ? 1 : 0).map((type) => ({ type, status: 'True' }));
   await api.patch(`${job}/status`, { status: { startTime: now, ...counts, conditions } });
   return hook;
 }

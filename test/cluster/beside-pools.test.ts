@@ -2,18 +2,12 @@
 import assert from 'node:assert/strict';
 import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import { egressIPs, markKey } from '../../dev/cluster/objects.ts';
-import { openApi } from '../../dev/controlplane/api.ts';
-import { eventually } from '../../dev/controlplane/wait.ts';
-import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from '../../dev/emulators/built-in/requests.ts';
-import { tokenOf } from '../../dev/controlplane/rights.ts';
-import { uninstall } from '../chart/runbook.ts';
+import { assertHandsBack, untilBuiltInWrites } from './beside-pools-steps.ts';
 import { assignable, PUBLISHER, Site } from './beside-site.ts';
 import {
-  assertCalmStart,
   assertFailover,
   assertNoMove,
   assertNoWrite,
-  assertPlatformWhole,
   patientProbes,
   upgradePlatform,
 } from './beside-steps.ts';
@@ -44,21 +38,9 @@ describe('Sluice with node pools beside the built-in controller', function () {
   const annotationsOf = (name: string): Readonly<Record<string, string>> =>
     site.egressIPs.objects.get(name)?.metadata.annotations ?? {};
 
-  /** The API server needs a moment to apply a new policy, or to drop one. */
-  async function untilBuiltInWrites(isEffective: boolean): Promise<void> {
-    const { server, ca } = site.plane;
-    const token = await tokenOf(site.api, BUILT_IN_NAMESPACE, BUILT_IN_ACCOUNT);
-    const api = openApi({ server, token, ca: () => ca });
-    await eventually('the policy is in effect, or gone', { withinMs: 60_000 }, async () => {
-      const { status } = await api.patch(`${egressIPs}/old?dryRun=All`, { status: { items: [] } });
-      return (status.items.length === 0) === isEffective;
-    });
-    api.close();
-  }
-
   it('is installed without a move', async () => {
     await assertNoMove(site, () => site.install());
-    await untilBuiltInWrites(false);
+    await untilBuiltInWrites(site, false);
   });
 
   it('places new addresses in their pool, and the cluster manager marks them', async () => {
@@ -91,6 +73,16 @@ describe('Sluice with node pools beside the built-in controller', function () {
     await assertNoMove(site, () => site.manager.restart());
   });
 
+  it('gives a free mark to an EgressIP that is created while both are down', async () => {
+    await Promise.all([site.stopSluice(), site.manager.stop()]);
+    await site.request('late', ['10.0.1.9'], 'pool=dmz');
+    await site.manager.restart();
+    await site.restartSluice();
+    await site.untilPlaced();
+    const marks = [...site.egressIPs.objects.keys()].map((name) => annotationsOf(name)[markKey]);
+    assert.equal(new Set(marks.filter((mark) => mark !== undefined)).size, 7);
+  });
+
   it('survives an upgrade of the platform, and then two dead nodes', async () => {
     await assertNoMove(site, () => upgradePlatform(site));
     await assertFailover(site, 'd2', 'd3');
@@ -109,24 +101,11 @@ describe('Sluice with node pools beside the built-in controller', function () {
       [],
     );
     const marks = [...site.egressIPs.objects.keys()].map((name) => annotationsOf(name)[markKey]);
-    assert.equal(new Set(marks).size, 6);
+    assert.equal(new Set(marks).size, 7);
   });
 
   it('hands back in the order of the manual, and is uninstalled without a move', async () => {
-    await site.operator.stop();
-    await assertCalmStart(site, async () => {
-      for (const node of new Set(site.placements.values())) await site.label(node, assignable);
-      await site.stopSluice();
-      const publisher = '/apis/apps/v1/namespaces/sluice/deployments/sluice-publisher';
-      await site.api.patch(publisher, { spec: { replicas: 0 } });
-      await site.manager.restart();
-      await uninstall(site.chart, site.programs, true);
-      await untilBuiltInWrites(true);
-      // The built-in controller compares an EgressIP with its memory at each edit.
-      for (const name of site.egressIPs.objects.keys())
-        await site.api.patch(`${egressIPs}/${name}`, { metadata: { labels: { edited: 'yes' } } });
-    });
-    await assertPlatformWhole(site);
+    await assertHandsBack(site);
   });
 
   it('leaves a platform that fails over by itself', async () => {

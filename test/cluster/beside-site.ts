@@ -13,6 +13,7 @@ import {
 import type { Beside } from '../../core/ways.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
 import {
+  type EgressIP,
   egressIPObject,
   egressIPs,
   type Item,
@@ -21,6 +22,7 @@ import {
 } from '../../dev/cluster/objects.ts';
 import { type Audited, auditedIn } from '../../dev/controlplane/audit.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
+import { WEBHOOK_VALUES } from '../../dev/controlplane/pools-webhook.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
@@ -49,6 +51,8 @@ export interface SiteOptions {
   /** Without its own probes, the built-in controller never notices a silent node. */
   readonly builtInProbes: boolean;
   readonly values?: Values;
+  /** The API server lacks MutatingAdmissionPolicy, and the chart has the webhook. */
+  readonly hasWebhook?: boolean;
   /** Each component has as many processes as its Deployment has replicas; by default one. */
   readonly allReplicas?: boolean;
 }
@@ -59,6 +63,10 @@ export interface Move {
   readonly from: string;
   readonly to: string;
 }
+
+/** A placeholder is no assignment. */
+export const placedIn = ({ status }: EgressIP): readonly Item[] =>
+  (status?.items ?? []).filter(({ node }) => node !== '');
 
 export class Site extends Cluster {
   readonly chart: Installed;
@@ -79,7 +87,11 @@ export class Site extends Cluster {
 
   /** The platform runs, and Sluice is not installed yet. */
   static async open(options: SiteOptions): Promise<Site> {
-    const chart = await openInstalled({ crd: 'none', audit: [PUBLISHER, BUILT_IN_USER] });
+    const chart = await openInstalled({
+      crd: 'none',
+      audit: [PUBLISHER, BUILT_IN_USER],
+      mutatingPolicy: !options.hasWebhook,
+    });
     const site = new Site(chart, options);
     try {
       await Promise.all([site.#openPlatform(), bundle(site.programs)]);
@@ -142,6 +154,7 @@ export class Site extends Cluster {
       ...(!this.#options.builtInProbes && { 'config.SLUICE_BUILT_IN_PROBES': 'off' }),
       'bgp.enabled': false,
       'awsSync.enabled': false,
+      ...(this.#options.hasWebhook && WEBHOOK_VALUES),
       ...this.#options.values,
     };
   }
@@ -182,7 +195,7 @@ export class Site extends Cluster {
 
   /** Address → node. */
   get placements(): ReadonlyMap<string, string> {
-    const items = [...this.egressIPs.objects.values()].flatMap(({ status }) => status?.items ?? []);
+    const items = [...this.egressIPs.objects.values()].flatMap(placedIn);
     return new Map(items.map(({ egressIP, node }) => [egressIP, node]));
   }
 
@@ -195,7 +208,7 @@ export class Site extends Cluster {
     const isPlaced = (): boolean =>
       this.addressesOn(...avoided).length === 0 &&
       [...this.egressIPs.objects.values()].every(
-        ({ spec, status }) => spec.egressIPs.length === status?.items?.length,
+        (one) => one.spec.egressIPs.length === placedIn(one).length,
       );
     return this.until(`all addresses are placed, off [${avoided.join()}]`, isPlaced, 60_000);
   }
@@ -206,7 +219,7 @@ export class Site extends Cluster {
     const { statuses, hosts, moves } = replay;
     for (const { type, object } of this.egressIPs.history.slice(replay.read)) {
       const { name } = object.metadata;
-      const items = type === 'DELETED' ? [] : (object.status?.items ?? []);
+      const items = type === 'DELETED' ? [] : placedIn(object);
       const [old, now] = [statuses.get(name) ?? [], items].map(
         (all) => new Map(all.map(({ egressIP, node }) => [egressIP, node])),
       ) as [Map<string, string>, Map<string, string>];
@@ -228,7 +241,9 @@ export class Site extends Cluster {
   /** All write requests of both controllers so far, also those that changed nothing. */
   get writes(): readonly Audited[] {
     const leases = BUILT_IN_LEASE.slice(0, BUILT_IN_LEASE.lastIndexOf('/'));
-    return auditedIn(this.plane).filter(({ path }) => !path.startsWith(leases));
+    return auditedIn(this.plane).filter(
+      ({ path }) => !path.startsWith(leases) && !path.includes('dryRun=All'),
+    );
   }
 
   /** Until neither controller has written for `ms`. */

@@ -59,7 +59,7 @@ for (const way of ['assist', 'pools', 'never'] as const)
       await site.manager.stop();
       await claim('gap');
       await site.untilAtRest();
-      await untilClaim(site.api, claimIn('gap'), way === 'pools' ? 'Assigned' : 'Assigning');
+      await untilClaim(site.api, claimIn('gap'), 'Assigning');
       await site.manager.launch();
       assert.equal(await markWhenReady('gap'), '50001');
     });

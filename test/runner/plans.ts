@@ -155,6 +155,7 @@ export const plans: Readonly<Record<string, Plan>> = {
       'test/chart/pools-webhook.test.ts': /refuses it|installs it|with the|fails closed|changes to/,
       // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
       'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
+      'test/contract/pools.test.ts': /webhook is down|publisher are down|until that returns/,
     },
     after: ['test', 'test-shipped'],
     maySkip: true,

@@ -10,26 +10,31 @@ export const poolsMutants: readonly Mutant[] = [
   {
     ...rejected,
     name: 'admission gives a new EgressIP no placeholders',
+    seed: 400_021,
     patches: [patch(RULES, 'if (isMarked ||', 'if (true ||')],
   },
   {
     ...rejected,
     name: 'the publisher erases placeholders before the mark is there',
+    seed: 400_001,
     patches: [patch(UNMARKED, 'if (marked ||', 'if (true ||')],
   },
   {
     ...rejected,
     name: 'placeholders stay beside a mark',
+    seed: 400_001,
     patches: [patch(UNMARKED, 'if (marked ||', 'if ((marked && items.length > 0) ||')],
   },
   {
     ...rejected,
     name: 'the webhook fails open for the built-in controller',
+    seed: 400_003,
     patches: [patch(ADMISSION, "webhookFailure('keep', this.state)", 'serve(request)')],
   },
   {
     ...rejected,
     name: 'the webhook fails open for a new EgressIP',
+    seed: 400_035,
     patches: [
       patch(ADMISSION, "void this.#sometimes('a dead webhook refused a creation')", 'sent'),
     ],
