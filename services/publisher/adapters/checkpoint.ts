@@ -42,7 +42,8 @@ export class CheckpointWriter {
       const answer = await cluster.request(sent, signal);
       // Without an answer, it may have been written.
       const isWritten = answer.status === 0 || (answer.status >= 200 && answer.status < 300);
-      if (sent.method !== 'GET' && isWritten) this.#wrote();
+      const isWrite = sent.method !== 'GET' && !sent.path.includes('dryRun=All');
+      if (isWrite && isWritten) this.#wrote();
       return answer;
     };
     return { ...cluster, request };

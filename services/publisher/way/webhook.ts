@@ -31,7 +31,7 @@ export function probeActions({ standing }: State, record: string): readonly Prob
 }
 
 /** A dry run stores nothing. It removes the annotation, so only the webhook can have added it. */
-function probeRequest(record: string): KubeRequest {
+export function probeRequest(record: string): KubeRequest {
   const request = mergePatch(record, { metadata: { annotations: { [WEBHOOK_EXPIRES]: null } } });
   return { ...request, path: `${request.path}&dryRun=All` };
 }
