@@ -1,4 +1,4 @@
-/** Steps of pools that are the same with the policy and the webhook. They need the EgressIP `old`. */
+/** These steps are the same with the policy and the webhook. They need the EgressIP `old`. */
 import { egressIPs } from '../../dev/cluster/objects.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { uninstall } from '../chart/runbook.ts';

@@ -30,7 +30,10 @@ export class PoolsAdmission {
 
   /** Returns what is stored of a user's new EgressIP, or undefined if it is refused. */
   create(sent: JsonObject): JsonObject | undefined {
-    if (this.state !== 'up') return void this.#sometimes('a dead webhook refused a creation');
+    if (this.state !== 'up') {
+      this.#sometimes('a dead webhook refused a creation');
+      return undefined;
+    }
     if (this.hasWebhook && creationDenial(sent) !== undefined) return undefined;
     return withPlaceholders(sent);
   }

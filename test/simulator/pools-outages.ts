@@ -17,7 +17,7 @@ export function beginOutages(state: Simulation, manager: BuiltIn): void {
   const random = draw(state.plan.seed, 'outages');
   const count = Math.floor(state.plan.chaosMs / ROUND_MS);
   for (let index = 0; index < count; index++) new Round(state, random, index).plan(manager);
-  // A clock that is minutes ahead makes the manager's Lease look lapsed, so that fault must end too.
+  // A clock that is ahead makes the manager's Lease look lapsed, so that fault must end too.
   const replace = (): void => void state.processes.kill('publisher');
   if (state.plan.steps.some(({ kind }) => kind === 'clock jumps'))
     state.scheduler.after(state.plan.chaosMs, undefined, 'outage', replace);

@@ -51,6 +51,9 @@ function* undatedIn(state: State): Generator<string> {
 function isLate(state: State, egressIP: EgressIPTarget): boolean {
   const desired = egressIP.current;
   if (desired === undefined) return false;
+  // Each look at the evidence queues such an EgressIP again, because it depends on other marks.
+  const awaitsMark = state.way.needs === 'status-policy' && !egressIP.marked;
+  if (awaitsMark && egressIP.items.length === 0) return false;
   const lacksMark = state.writesMarks && !egressIP.marked && desired.mark !== 0;
   const items = itemsOf(state, egressIP, desired);
   const placeholders = placeholdersInsteadOf(state, egressIP, items);

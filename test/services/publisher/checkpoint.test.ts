@@ -1,7 +1,7 @@
 /** Which requests of the publisher lead to a checkpoint in its record. */
 import assert from 'node:assert/strict';
 import type { CheckpointLog } from '../../../adapters/nats/log.ts';
-import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
+import type { Cluster, KubeRequest } from '../../../core/ports.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 import { CheckpointWriter } from '../../../services/publisher/adapters/checkpoint.ts';
 import { mergePatch } from '../../../services/publisher/reconcile/requests.ts';
@@ -17,7 +17,7 @@ const log: CheckpointLog = {
 
 async function checkpointsAfter(sent: KubeRequest): Promise<number> {
   const requests: KubeRequest[] = [];
-  const request = (one: KubeRequest, _: AbortSignal): Promise<KubeAnswer> => {
+  const request: Cluster['request'] = (one) => {
     requests.push(one);
     return Promise.resolve(answer(200));
   };

@@ -36,7 +36,7 @@ export const poolsMutants: readonly Mutant[] = [
     name: 'the webhook fails open for a new EgressIP',
     seed: 400_035,
     patches: [
-      patch(ADMISSION, "void this.#sometimes('a dead webhook refused a creation')", 'sent'),
+      patch(ADMISSION, "this.#sometimes('a dead webhook refused a creation')", 'return sent'),
     ],
   },
 ];
