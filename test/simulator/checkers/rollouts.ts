@@ -1,6 +1,8 @@
 /** Edits end, undos restore, drained routers leave and return, and no withdrawal is endless. */
+import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { Condition } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
+import type { Step } from '../plan.ts';
 import {
   administratorOf,
   establishedIn,
@@ -23,8 +25,22 @@ interface Transient {
   isSo(state: Simulation, node: string): boolean;
 }
 
+const restarts: readonly Step['kind'][] = [
+  'process killed',
+  'process terminated',
+  'all streams lost',
+  'stream lost',
+];
+
 const hasSession = (state: Simulation, node: string): boolean =>
   establishedIn(state).some((session) => session.node === node && !session.peer.includes(':'));
+
+/** A process that starts cannot tell the age of each report, and ends no session on a guess. */
+function hasJustRestarted(state: Simulation): boolean {
+  const last = stepsSoFar(state).findLast(({ kind }) => restarts.includes(kind));
+  if (last === undefined) return false;
+  return state.scheduler.nowMs < outageEndMs(state, last.atMs) + MAX_REPORT_DELAY_MS;
+}
 
 /** These have had a neighbor. A new pool gets none while the config is invalid. */
 const opened = new WeakSet<object>();
@@ -45,6 +61,7 @@ const transients: readonly Transient[] = [
       if (hasSession(state, node)) connected.add(speaker);
       // A router that was added during a mistake has nothing to restore, and waits for its turn.
       if (!connected.has(speaker) && !isCurrent(state, node)) return false;
+      if (!isCurrent(state, node) && hasJustRestarted(state)) return false;
       const { isMistyped, cut } = administratorOf(state);
       const isHindered = isMistyped || cut.length > 0;
       return state.shape.routing === 'named' && !isHindered && !hasSession(state, node);
