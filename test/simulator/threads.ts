@@ -5,6 +5,9 @@ import { parentPort, type ResourceLimits, Worker } from 'node:worker_threads';
 import { must } from '../../core/assert.ts';
 import { type Counted, Tally } from './counters.ts';
 
+/** A thread keeps some megabytes of each simulation, which a long search would run out of. */
+const ORDERS_PER_THREAD: number = 250;
+
 /**
  * Sends each order to a free thread that runs `program`. `onDone` gets the result and the duration
  * in milliseconds.
@@ -18,12 +21,16 @@ export async function onThreads<Order, Done>(
   const rest = orders[Symbol.iterator]();
   const work = async (): Promise<void> => {
     let worker: Worker | undefined;
+    let served = 0;
     for (let next = rest.next(); next.done !== true; next = rest.next()) {
       const begunMs = performance.now();
       worker ??= new Worker(program, { resourceLimits });
       worker.postMessage(next.value);
       const [done] = (await once(worker, 'message')) as [Done];
       onDone(done, next.value, performance.now() - begunMs);
+      if (++served % ORDERS_PER_THREAD !== 0) continue;
+      await worker.terminate();
+      worker = undefined;
     }
     await worker?.terminate();
   };
