@@ -18,6 +18,7 @@ for option; do case $option in --metafile=*) metafile=${option#*=} ;; esac; done
 # CommonJS packages load Node's modules with `require`. Splitting keeps code for kubeconfig files in
 # separate chunks, which a pod never loads. A CommonJS package that is loaded on demand has only its
 # default export there, so packages are taken as ES modules where they have both forms.
+# The banner compares versions as numbers, because a collator would cost each program 3 MiB.
 # shellcheck disable=SC2086
 esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts problems=cli/problems/main.ts \
   pools-webhook=cli/pools-webhook/main.ts --metafile="$metafile" "$@" \
@@ -26,7 +27,7 @@ esbuild $components sluice=cli/sluice.ts uninstall=cli/uninstall/main.ts problem
   --legal-comments=external --log-level=warning \
   --banner:js="import { createRequire as requireOf } from 'node:module'; \
 const require = requireOf(import.meta.url); \
-if (process.versions.node.localeCompare('$needs', 'en', { numeric: true }) < 0) { \
+if ((([major, minor]) => major - ${needs%.*} || minor - ${needs#*.})(process.versions.node.split('.')) < 0) { \
 process.stderr.write('Node $needs or newer is needed; this is ' + process.version + '\\n'); \
 process.exit(64); }"
 node --disable-warning=ExperimentalWarning tools/notices/main.ts "$out" "$metafile"

@@ -87,6 +87,7 @@ spec:
             - node
             - --max-semi-space-size=1
             - --max-old-space-size=96
+            - --optimize-for-size
             # The optimizing compilers would cost more memory than this little work is worth.
             - --no-opt
             - --no-maglev
