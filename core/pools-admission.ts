@@ -49,7 +49,7 @@ export function keptUpdate(sent: JsonObject, old: JsonObject): JsonObject {
   return withoutUndefined({ ...sent, metadata, status: old['status'] });
 }
 
-/** What is stored of a new EgressIP. An item with a node stays, so that the status policy sees it. */
+/** What is stored of a new EgressIP. An item with a node stays for the status policy to deny. */
 export function withPlaceholders(sent: JsonObject): JsonObject {
   const addresses = addressesOf(sent);
   const items = listOf(property(sent, 'status', 'items'));
@@ -72,8 +72,9 @@ export function creationDenial(sent: JsonObject): string | undefined {
 
 function sizeDenial(sent: JsonObject): string | undefined {
   const annotations = Object.entries(annotationsOf(sent)).flat().map(textOf);
+  const limit = `At most ${MAX_ANNOTATION_BYTES} bytes are allowed.`;
   if (bytesOf(annotations.join('')) > MAX_ANNOTATION_BYTES)
-    return `The annotations leave no room for the mark. At most ${MAX_ANNOTATION_BYTES} bytes are allowed.`;
+    return `The annotations leave no room for the mark. ${limit}`;
   const bytes = bytesOf(JSON.stringify(withPlaceholders(sent)));
   if (bytes <= MAX_NEW_BYTES) return undefined;
   return `The EgressIP has ${bytes} bytes with its status. At most ${MAX_NEW_BYTES} are allowed.`;

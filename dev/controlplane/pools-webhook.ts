@@ -23,7 +23,8 @@ export const WEBHOOK_CONFIGURATION: string =
   '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/sluice-keeps-status';
 
 const NAMESPACE: string = `/api/v1/namespaces/${RELEASE_NAMESPACE}`;
-const DEPLOYMENT: string = `/apis/apps/v1/namespaces/${RELEASE_NAMESPACE}/deployments/${WEBHOOK_NAME}`;
+const APPS: string = `/apis/apps/v1/namespaces/${RELEASE_NAMESPACE}`;
+const DEPLOYMENT: string = `${APPS}/deployments/${WEBHOOK_NAME}`;
 const SOURCE: string = join(repository, 'cli', 'pools-webhook', 'main.ts');
 
 export interface Replica {

@@ -135,7 +135,11 @@ async function startWithWebhook(options: ServicesOptions): Promise<Services> {
   const webhook = await PoolsWebhook.start(plane);
   try {
     const services = await startServices({ ...options, values, env, poolsWebhook: false });
-    return { ...services, webhook, stop: () => services.stop().finally(() => webhook.stop()) };
+    const stop = async (): Promise<void> => {
+      await services.stop();
+      await webhook.stop();
+    };
+    return { ...services, webhook, stop };
   } catch (error) {
     await webhook.stop();
     throw error;

@@ -97,7 +97,6 @@ const harmful: Readonly<Record<string, Write>> = {
   'another field': create({}, { trafficSelector: {} }),
   'a new one with a status': post(egressIPs, { ...ofClaim('new'), ...assigned('10.0.9.2') }),
   'a new one with a node for its own address': withItem('10.0.9.7', 'a'),
-  'a placeholder for another address': withItem('10.0.9.2', ''),
   'a new one with a mark': create(marked),
   'a new one with a finalizer': create({ finalizers: ['a.b/c'] }),
   'a new one with an owner': create(owned),
@@ -180,6 +179,17 @@ describe('with ranges and claims', function () {
     });
   }
 
+  /** In pools, admission replaces it by the right one. Elsewhere it is denied. */
+  async function assertNoForeignPlaceholder(isPools: boolean): Promise<void> {
+    const write = withItem('10.0.9.2', '');
+    if (!isPools) return assert.match(await attempt(api, write), denied);
+    const items = await eventually('the policy applies', { withinMs: 20_000 }, async () => {
+      const { status, body } = await api.call('POST', `${egressIPs}?dryRun=All`, write.body);
+      return status === 201 && body.status.items;
+    });
+    assert.deepEqual(items, [{ egressIP: '10.0.9.7', node: '' }]);
+  }
+
   for (const way of wayNames)
     for (const hasOthers of [true, false]) {
       const policies = hasOthers ? 'all policies' : 'publisherPolicy.enabled=false';
@@ -188,6 +198,7 @@ describe('with ranges and claims', function () {
         await install(env, { 'publisherPolicy.enabled': hasOthers }, /accepted/);
         for (const [what, one] of Object.entries(harmful))
           assert.match(await attempt(api, one), denied, what);
+        await assertNoForeignPlaceholder(way === 'pools');
         for (const [what, one] of Object.entries(usual))
           assert.equal(await attempt(api, one), 'accepted', what);
         for (const one of withoutRight) assert.match(await attempt(api, one), /^403 /, one.path);

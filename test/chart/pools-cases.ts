@@ -1,4 +1,4 @@
-/** What a real API server stores of an EgressIP in pools. Webhook and policy pass the same cases. */
+/** What a real API server stores of an EgressIP in pools, with the webhook or the policy. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -108,7 +108,13 @@ export function itAdmitsForPools(by: 'webhook' | 'policy', plane: () => ControlP
   const publish = async (status: object | null): Promise<ApiAnswer['body']> =>
     bodyOf(await asPublisher(plane(), 'PATCH', path, { status }, MERGE));
   const test = (title: string, body: () => Promise<void>): void => {
-    it(`with the ${by}, ${title}`, () => body().finally(() => plane().api.call('DELETE', path)));
+    it(`with the ${by}, ${title}`, async () => {
+      try {
+        await body();
+      } finally {
+        await plane().api.call('DELETE', path);
+      }
+    });
   };
 
   for (const [what, object] of Object.entries(getPlaceholders))

@@ -13,6 +13,7 @@ import {
   WEBHOOK_NAME,
 } from '../../dev/controlplane/pools-webhook.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { loopbackCertificate } from '../../dev/emulators/frrk8s/webhook.ts';
 import { steps } from '../hooks.ts';
 import { type Installed, namespace, openInstalled } from './installed.ts';
 import {
@@ -140,6 +141,24 @@ describe('the chart in pools, before and after the cluster has the policy', func
       );
       assert.equal(bodyOf(await probe()).metadata.annotations[WEBHOOK_EXPIRES], ends);
     }));
+
+  it("takes the user's Secret, and gives it up, without a refusal", async () => {
+    const { ca, cert, key } = loopbackCertificate(`${WEBHOOK_NAME}.${namespace}.svc`);
+    const stringData = { 'ca.crt': ca, 'tls.crt': cert, 'tls.key': key };
+    const metadata = { name: 'mine', namespace };
+    await api.apply({ apiVersion: 'v1', kind: 'Secret', metadata, stringData });
+    const endsWith = async (secret: string): Promise<string> => {
+      await upgrade({ 'poolsWebhook.tls.existingSecret': secret });
+      await webhook.mountSecret();
+      await webhook.roll();
+      return bodyOf(await probe()).metadata.annotations[WEBHOOK_EXPIRES];
+    };
+    const ends = new X509Certificate(ca).validToDate.toISOString();
+    await underWrites(async () => {
+      assert.equal(await endsWith('mine'), ends);
+      assert.notEqual(await endsWith(''), ends);
+    });
+  });
 
   it('changes to the policy in two upgrades, without a gap or a refusal', async () => {
     await system.plane.serveMutatingPolicy();

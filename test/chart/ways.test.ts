@@ -138,7 +138,7 @@ describe('the chart beside the built-in controller', function () {
       builtIn.call('PATCH', web + query, patch, 'application/json-patch+json');
     await eventually('the policy applies', { withinMs: 60_000, everyMs: 100 }, async () => {
       const { status, body } = await assign('?dryRun=All');
-      return status === 200 && body.status === undefined;
+      return status === 200 && body.status?.items[0].node !== 'b';
     });
     await publisher.patch(web, { status: on('a') });
     const mark = { metadata: { annotations: { [markKey]: '50001' } } };

@@ -35,6 +35,7 @@ const parsed: Readonly<
   AWS_TOPOLOGY: ['{"nodes":5}', (env) => emulatorOf(env).size, { nodes: 5 }],
   CLOUD: ['azure', (env) => upSettingsOf(env).cloud, 'azure'],
   WAY: ['pools', (env) => upSettingsOf(env).way, 'pools'],
+  WEBHOOK: ['1', (env) => upSettingsOf({ ...env, WAY: 'pools' }).webhook, true],
   PLAY: ['frr-k8s', (env) => upSettingsOf(env).play, ['frr-k8s']],
   CRDS: ['helm/sluice/crds', (env) => crdFilesOf(env).length > 0, true],
   OVNKUBE: ['/opt/ovnkube', ovnkubeOf, '/opt/ovnkube'],
