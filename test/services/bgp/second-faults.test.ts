@@ -125,7 +125,7 @@ describe('a router whose old sessions are ending', () => {
 for (const [layout, letters] of Object.entries({ 'one peer group': 'a', 'two groups': 'ab' }))
   describe(`an undo for a router without sessions, with ${layout}`, () => {
     /** frr-k8s reports nothing after the undo. */
-    async function undone(mistake: Parameters<typeof edit>[1], afterMs: number): Promise<BgpBench> {
+    async function undone(mistake: Parameters<typeof edit>[1]): Promise<BgpBench> {
       const cluster = await routed(letters);
       if (letters === 'a') await cluster.addNode('worker-b', 'a').rest();
       await cluster.pass(5 * MINUTE);
@@ -136,25 +136,33 @@ for (const [layout, letters] of Object.entries({ 'one peer group': 'a', 'two gro
         if (session.node === 'worker-a')
           cluster.observe({ kind: 'SessionObserved', session: { ...session, bgpStatus: 'Idle' } });
       await cluster.rest();
-      await cluster.pass(afterMs);
+      await cluster.pass(5 * MINUTE);
       await cluster.config({ ...correct, generation: 3 }).rest();
       assert.deepEqual(cluster.denied, []);
       return cluster;
     }
 
     it('waits for no report after a mistyped ASN', async () => {
-      const cluster = await undone({ localASN: 65_010 }, 5 * MINUTE);
+      const cluster = await undone({ localASN: 65_010 });
       assert.deepEqual([zonesWith(cluster, '65001'), nextHops(cluster)], [letters, 'ab']);
     });
 
     for (const mistake of [{ holdTime: '3s' }, { passwordSecret: 'wrong' }])
-      it(`waits for one after a ${Object.keys(mistake)}, which a session could keep`, async () => {
-        assert.equal(nextHops(await undone(mistake, 5 * MINUTE)), 'b');
+      it(`waits for one after a wrong ${Object.keys(mistake).join()}`, async () => {
+        assert.equal(nextHops(await undone(mistake)), 'b');
       });
-
-    it('leaves mistyped neighbors at once', async () => {
-      const zones = [...letters].map((letter) => zone(letter, '10.0.9.9'));
-      const cluster = await undone({ zones, holdTime: '9s' }, 0);
-      assert.equal(peersOf(cluster, 'worker-a').includes('10.0.9.9'), false);
-    });
   });
+
+describe('a router that has got a mistyped neighbor in its turn', () => {
+  it('leaves it as soon as that is corrected, while the first edit goes on', async () => {
+    const cluster = await routed('a');
+    await cluster.addNode('worker-b', 'a').rest();
+    await cluster.pass(5 * MINUTE);
+    const { zones } = configIn(cluster);
+    await closing(cluster);
+    await edit(cluster, { zones: [zone('a', '10.0.9.9')] });
+    assert.deepEqual(peersOf(cluster, 'worker-a'), ['10.0.9.9']);
+    await edit(cluster, { zones });
+    assert.equal(peersOf(cluster, 'worker-a').includes('10.0.9.9'), false);
+  });
+});
