@@ -115,8 +115,8 @@ const MOST_HOOKS = 100;
 
 /**
  * A starting cluster manager gives a mark that may be taken to an EgressIP with fewer items than
- * addresses. So in pools, and for a claim, an EgressIP begins with items without a node. The manager
- * then marks it only when it knows all marks (ADR 52).
+ * addresses. So in pools, and for a claim, an EgressIP begins with items without a node. The
+ * manager then marks it only when it knows all marks (ADR 52).
  */
 export const placeholdersFor = (addresses: readonly string[]): readonly Item[] =>
   addresses.map((egressIP) => ({ egressIP, node: '' }));

@@ -109,7 +109,8 @@ function missingMarksWithWebhook(
     all.filter((one) => markText(one) === undefined && one.createdMs <= untilMs),
   );
   if (egressIPs.length === 0) return [];
-  const detail = `no mark on ${list(egressIPs)}: the cluster manager cannot start while the webhook is down`;
+  const risk = 'the cluster manager cannot start while the webhook is down';
+  const detail = `no mark on ${list(egressIPs)}: ${risk}`;
   const advice =
     'repair the webhook and that manager, or delete the EgressIP (docs/operate/alerts.md)';
   return [{ reason: 'MissingMark', state: 'problem', egressIPs, detail, advice }];

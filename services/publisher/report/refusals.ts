@@ -6,6 +6,7 @@ import type { KubeAnswer } from '../../../core/ports.ts';
 
 export type Answers = ReadonlyMap<string, KubeAnswer>;
 
+const admission = '/apis/admissionregistration.k8s.io/v1';
 const POLICY = 'sluice-keeps-status';
 
 export const infrastructurePath: string = `${INFRASTRUCTURES}/cluster`;
@@ -20,7 +21,7 @@ const guards: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** It does the work of that policy where the cluster does not serve the kind. */
-export const webhookPath: string = `/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/${POLICY}`;
+export const webhookPath: string = `${admission}/mutatingwebhookconfigurations/${POLICY}`;
 const WEBHOOKS: readonly string[] = ['keep.sluice.dev', 'new.sluice.dev'];
 
 export const poolsPaths: readonly string[] = [
@@ -56,7 +57,7 @@ export function poolsRefusals(answers: Answers, configured: string): readonly st
   return lacks.length > 0 && hasWebhook(answers) ? webhookRefusals(answers) : lacks;
 }
 
-/** A role of an earlier release cannot read the webhook, which does not matter beside the policy. */
+/** An older role cannot read the webhook. Beside the policy, that does not matter. */
 function policyRefusals(answers: Answers): readonly string[] {
   const missing = Object.entries(guards)
     .filter(([, paths]) => !paths.some((path) => answers.get(path)?.status === 200))
@@ -84,7 +85,6 @@ function webhookRefusals(answers: Answers): readonly string[] {
 
 /** The name in helm/sluice/policies/publisher-assist.yaml. */
 const LABEL_POLICY = 'sluice-publisher-node';
-const admission = '/apis/admissionregistration.k8s.io/v1';
 const labelPolicy = `${admission}/validatingadmissionpolicies/${LABEL_POLICY}`;
 const labelBinding = `${admission}/validatingadmissionpolicybindings/${LABEL_POLICY}`;
 
