@@ -9,13 +9,13 @@ const SEEDS = 12;
 describe('edits that replace the peers in a cloud, in simulations', function () {
   this.timeout(600_000);
 
-  it('never take the last session, except where plan exits with 2', async () => {
+  it('never take the last session, except from the only router', async () => {
     const tally = await simulateMany(FIRST_EDIT_SEED, SEEDS);
     assertNoneFailed(tally);
     assertSometimes(tally, [
       ...['aws', 'azure', 'gcp'].map((cloud) => `${cloud} replaced a session beside another`),
       'a session was replaced after a router was NotReady',
-      'plan announced the loss of the last session',
+      'the only router lost its sessions',
     ]);
   });
 });

@@ -112,7 +112,7 @@ function isPardoned(state: Simulation, violation: string): boolean {
   if (!violation.startsWith('I6')) return false;
   const sinceMs = state.scheduler.nowMs - CALM_MS;
   const byPeople = changedSince(state, CONFIGS, sinceMs, ({ by }) => by === 'user');
-  if (byPeople || !isLive(configOf(state)) || state.log.losses > 0) return true;
+  if (byPeople || !isLive(configOf(state))) return true;
   const nodes = changedSince(state, NODES, sinceMs, ({ object, before, type }) => {
     if (type !== 'MODIFIED' || before === undefined) return true;
     const of = (one: typeof object): string =>

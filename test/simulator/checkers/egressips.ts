@@ -110,7 +110,7 @@ function wasValid(state: Simulation, { object }: Change, item: Item): boolean {
       const held = wants.items.some((one) => one.egressIP === egressIP && one.node === node);
       const last = specs.at(-1)?.object === spec;
       const onNode = wants.items.filter((one) => one.node === node).length;
-      if (!(held || last) || onNode > 1 || seen.drained || seen.capacity < 10) return false;
+      if (!(held || last) || onNode > 1 || seen.drained) return false;
       return mayHost(seen, wants, egressIP);
     }),
   );

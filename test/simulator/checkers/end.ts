@@ -96,7 +96,7 @@ function omittedCount(
     .filter((address) => !items.some(({ egressIP }) => egressIP === address))
     .flatMap((address) => {
       const open = openTo(state, wants, address, nodes, all);
-      if (open.length === 0 || inCooldown(state, address)) return [];
+      if (open.length === 0) return [];
       if (mayBeAnothers(state, address, nodes, wants, all)) return [];
       return [`${address} of ${wants.name} could be on ${open.map((one) => one.name).join()}`];
     });
@@ -113,20 +113,10 @@ function openTo(
   return nodes.filter((node) => {
     const load = items.filter((item) => item.node === node.name).length;
     if (!mayHost(node, wants, address) || !answers(state, node.name)) return false;
-    if (state.shape.cloud && (node.drained || load >= node.capacity)) return false;
+    if (state.shape.cloud && load >= node.capacity) return false;
     return !wants.items.some((item) => item.node === node.name);
   });
 }
-
-/** The cloud refused it a while ago: the node is left in peace. */
-const inCooldown = (state: Simulation, address: string): boolean =>
-  state.log
-    .latest('assigner')
-    .some(
-      ({ event }) =>
-        event.kind === 'EgressIPDecided' &&
-        [...event.cooldowns, ...(event.cloudFailures ?? [])].some((one) => one.address === address),
-    );
 
 // Eventually: each status and each CloudPrivateIPConfig is as decided last.
 

@@ -1,11 +1,8 @@
-/** At any time in a cloud: Sluice's changes take the last session only if `plan` exited with 2. */
-import { bgpPlanOf } from '../../../analysis/plan.ts';
-import { Snapshot } from '../../../analysis/snapshot.ts';
+/** At any time in a cloud: Sluice's changes take the last session only from a single router. */
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { keyOf, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
-import type { Append } from '../log-server.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
 import {
   changedSince,
@@ -44,7 +41,6 @@ export const lastSession = (): Checker => {
   let generation = '';
   /** The last edit, or one whose replacements it interrupted. */
   let editedMs = 0;
-  let isAnnounced = false;
   return {
     name: NAME,
     onAppend: (state, append) => {
@@ -55,7 +51,6 @@ export const lastSession = (): Checker => {
       generation = now;
       const isOverlapping = editedMs > 0 && statusOf(configOf(state)).phase !== 'Ready';
       if (!isOverlapping) editedMs = append.atMs;
-      isAnnounced = (isAnnounced && isOverlapping) || isCutOffIn(state, append);
     },
     onSessions: (state, before) => {
       const now = state.external?.frr.established ?? [];
@@ -68,24 +63,11 @@ export const lastSession = (): Checker => {
         if (isCalm && changedSince(state, NODES, editedMs, ({ object: node }) => !isReady(node)))
           state.sometimes('a session was replaced after a router was NotReady');
         if (isCalm) state.sometimes(`${state.shape.routing} replaced a session beside another`);
-      } else if (isAnnounced) state.sometimes('plan announced the loss of the last session');
-      else if (isCalm && !isOnlyRouter(state, ended) && hadSessionAt(state, history, editedMs))
-        state.fail(NAME, `${ended.node} had the last session, and plan did not say so`);
+      } else if (isOnlyRouter(state, ended)) state.sometimes('the only router lost its sessions');
+      else if (isCalm) state.fail(NAME, `${ended.node} had the last session, and is not alone`);
     },
   };
 };
-
-/** What `sluice plan` would have said of this edit, a moment before it. */
-function isCutOffIn({ log }: Simulation, { stored, atMs }: Append): boolean {
-  if (stored.event.kind !== 'BgpConfigObserved') return false;
-  const before = log.appends.map((one) => one.stored).filter((one) => one !== stored);
-  const plan = bgpPlanOf(new Snapshot({ excluded: undefined }, before), [stored.event], atMs);
-  return plan.reset?.isCutOff === true || plan.cutOff.length > 0;
-}
-
-/** An edit before the first session has none to announce. The creation of the config is no edit. */
-const hadSessionAt = (state: Simulation, history: History, atMs: number): boolean =>
-  metaOf(configOf(state)).generation === 1 || sessionsAt(history, atMs).length > 0;
 
 const sessionsAt = (history: History, atMs: number): readonly Session[] =>
   history.findLast((entry) => entry.atMs <= atMs)?.sessions ?? [];
