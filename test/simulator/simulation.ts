@@ -170,9 +170,9 @@ export class Simulation {
 
   /** Starts the cloud and the services in the initial cluster. */
   open(fill: () => void): void {
-    this.prepare(fill);
     if (this.plan.shape.beside === 'pools')
       this.server.pools = new PoolsAdmission(hasWebhook(this.plan.seed), this.sometimes.bind(this));
+    this.prepare(fill);
     if (this.plan.shape.looks) beginReturns(this);
     if (this.plan.shape.beside !== undefined) this.builtIn = new BuiltIn(this);
     this.builtIn?.begin();
