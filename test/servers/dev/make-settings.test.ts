@@ -15,6 +15,7 @@ const commands: readonly (readonly [readonly string[], RegExp])[] = [
   [['vectors', 'FILE=test/vectors/egressip.json'], /^\d+ passed, 0 failed/m],
   [['simulate', 'FROM=2', 'SEEDS=1'], /^seeds 2 to 2$[^]*^1 seeds/m],
   [['simulate', 'SEED=1', 'KEEP=none'], /STEP +the world heals/],
+  [['simulate', 'MINUTES=0.01', 'SUBJECT=twins', 'SEARCH=7'], /0.01 min; SEARCH=7 .*\ntwins: /],
   [['sieve', 'SCENARIO=addresses of', 'PLAN=none'], /wrote status/],
   [['mutants', 'MUTANT=a node gets two addresses'], /^1 of 1 mutants caught/m],
   [['bench', 'PART=aws'], /^FIGURE.*\nAWS calls/m],
