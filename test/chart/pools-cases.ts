@@ -149,6 +149,14 @@ export function itAdmitsForPools(by: 'webhook' | 'policy', plane: () => ControlP
     await assert.rejects(plane().api.patch(path, { status: null }), /control plane/);
   });
 
+  test('lets the addresses change only after the mark', async () => {
+    bodyOf(await create(manifest()));
+    const edit = { spec: { egressIPs: [...addresses, '10.0.9.7'] } };
+    await assert.rejects(plane().api.patch(path, edit), /cannot change until/);
+    bodyOf(await assignBuiltIn(plane(), path));
+    assert.deepEqual((await plane().api.patch(path, edit)).spec.egressIPs, edit.spec.egressIPs);
+  });
+
   test('keeps any number of annotations of a marked EgressIP', async () => {
     bodyOf(await create(manifest()));
     bodyOf(await assignBuiltIn(plane(), path));

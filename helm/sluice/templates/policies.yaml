@@ -13,6 +13,7 @@
 {{- end }}
 {{- if eq $way "pools" }}
 {{- $_ := set $files "leaves-room" dict }}
+{{- $_ := set $files "awaits-mark" dict }}
 {{- if include "sluice.mutatingPolicyVersion" . }}
 {{- $_ := set $files "keeps-status" dict }}
 {{- end }}

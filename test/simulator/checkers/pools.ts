@@ -112,8 +112,9 @@ const hasItemForEach = (object: KubeObject | undefined): boolean =>
   listOf(property(object, 'spec', 'egressIPs')).length;
 
 /**
- * docs/reference/pools.md states this limit: a person's edit has left an unmarked EgressIP with
- * another number of items than addresses, and the publisher may not have seen that at the start.
+ * A person's edit has left an unmarked EgressIP with another number of items than addresses, and
+ * the publisher may not have seen that at the start. The chart's validating policies deny such an
+ * edit of placeholders or their addresses, but the simulation runs without them.
  */
 export function hasOutrunPublisher(state: Simulation, uid: string, startedMs: number): boolean {
   const own = changesUntil(state, startedMs).filter(({ object }) => object.metadata.uid === uid);
