@@ -203,8 +203,9 @@ describe('the installed chart', function () {
   });
 });
 
-/** These exist only with BGP, a range, a problem or pods of Sluice; other tests check them. */
-const ofOthers = /^sluice_(bgp_sessions_|bgp_zone_|aws_|range_|problems$|stopped_if_lost$)/;
+/** These need BGP, a range, a webhook, a problem or pods of Sluice; other tests check them. */
+const ofOthers =
+  /^sluice_(bgp_sessions_|bgp_zone_|aws_|range_|pools_webhook_|problems$|stopped_if_lost$)/;
 
 /** The names of the metrics on a page. */
 async function metricsOf(url: string): Promise<ReadonlySet<string>> {

@@ -79,6 +79,10 @@ describe('the webhook of pools', () => {
     useWebhook(world, { validDays: 13 });
     await world.advance(11_000);
     assert.deepEqual(await statusNow(), [0, 'WebhookExpires']);
+    assert.equal(
+      metric('pools_webhook_expiry_seconds'),
+      (world.nowMs - 11_000) / 1000 + 13 * 86_400,
+    );
     assert.match(checked(), /^warning: the certificate/);
   });
 
