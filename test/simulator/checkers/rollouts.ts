@@ -47,6 +47,16 @@ const opened = new WeakSet<object>();
 /** These have had a session. */
 const connected = new WeakSet<object>();
 
+/** By speaker, when FRR has got its present neighbors. */
+const openedMs = new WeakMap<object, number>();
+
+/** A router that has just got its settings may have an unreported session, and so the only path. */
+function mayBeLastPath(state: Simulation, speaker: object): boolean {
+  const isReported = state.scheduler.nowMs >= (openedMs.get(speaker) ?? 0) + MAX_REPORT_DELAY_MS;
+  const hasPartner = administratorOf(state).routers.length > 1;
+  return !isReported && hasPartner && nextHopsOf(state).size === 0;
+}
+
 const transients: readonly Transient[] = [
   {
     name: 'anytime-undo-restores',
@@ -57,11 +67,14 @@ const transients: readonly Transient[] = [
     isSo: (state, node) => {
       // The next rule limits how long a turn closes the sessions.
       const speaker = state.external?.frr.speakers.get(node);
+      if (speaker?.running.length === 0) openedMs.delete(speaker);
       if (!speaker?.running.length) return false;
+      if (!openedMs.has(speaker)) openedMs.set(speaker, state.scheduler.nowMs);
       if (hasSession(state, node)) connected.add(speaker);
       // A router that was added during a mistake has nothing to restore, and waits for its turn.
       if (!connected.has(speaker) && !isCurrent(state, node)) return false;
       if (!isCurrent(state, node) && hasJustRestarted(state)) return false;
+      if (!isCurrent(state, node) && mayBeLastPath(state, speaker)) return false;
       const { isMistyped, cut } = administratorOf(state);
       const isHindered = isMistyped || cut.length > 0;
       return state.shape.routing === 'named' && !isHindered && !hasSession(state, node);
