@@ -12,6 +12,7 @@ import { WEBHOOK_VALUES } from '../../dev/controlplane/pools-webhook.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { reminderRequest } from '../../services/publisher/targets/reminder/request.ts';
 
 export const inPools: Values = {
   way: 'pools',
@@ -155,6 +156,14 @@ export function itAdmitsForPools(by: 'webhook' | 'policy', plane: () => ControlP
     await assert.rejects(plane().api.patch(path, edit), /cannot change until/);
     bodyOf(await assignBuiltIn(plane(), path));
     assert.deepEqual((await plane().api.patch(path, edit)).spec.egressIPs, edit.spec.egressIPs);
+  });
+
+  test('lets the publisher remind the manager of a missing mark', async () => {
+    const { uid } = bodyOf(await create(manifest(selector))).metadata;
+    const { body } = reminderRequest(path, uid, 'now');
+    const stored = bodyOf(await asPublisher(plane(), 'PATCH', path, body as object, MERGE));
+    assert.deepEqual(stored.metadata.annotations, { ...selector, 'sluice.dev/retry': 'now' });
+    assert.deepEqual(stored.status.items, placeholders);
   });
 
   test('keeps any number of annotations of a marked EgressIP', async () => {

@@ -1,6 +1,6 @@
 /** The requests that write an EgressIP (rule E16), and what must be true before them. */
 import { canonicalAddress } from '../../../../core/address.ts';
-import { EGRESSIP_MARK, RETRY } from '../../../../core/annotations.ts';
+import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
 import { must } from '../../../../core/assert.ts';
 import { isEgressIPCondition } from '../../../../core/conditions.ts';
 import type { Item } from '../../../../core/events/fact.ts';
@@ -11,6 +11,7 @@ import type { KubeRequest } from '../../../../core/ports.ts';
 import type { Precondition, WriteRequests } from '../../reconcile/actions.ts';
 import { conditionBody } from '../../reconcile/conditions.ts';
 import { mergePatch, objectPath } from '../../reconcile/requests.ts';
+import { reminderRequest } from '../reminder/request.ts';
 import { hasForeignConditions } from './conditions.ts';
 import { absentFrom, hasItem, itemsIn, sameItems } from './items.ts';
 import type { EgressIPState } from './state.ts';
@@ -30,7 +31,7 @@ export function egressIPWrite(
   };
   const isIn = (stored: unknown): boolean => sameItems(itemsIn(stored), items);
   const plain = [
-    ...reminderRequests(egressIP.name, uid, reminder),
+    ...(reminder === '' ? [] : [reminderRequest(egressIP.path, uid, reminder)]),
     ...egressIPRequests(egressIP.name, uid, status, mark, statusSubresource),
   ];
   const requests = egressIP.selector === 'stored' ? plain.map(keepingSelector) : plain;
@@ -113,9 +114,6 @@ function overlaps(fields: unknown): boolean {
  */
 const patch = (name: string, body: object, subresource = ''): KubeRequest =>
   mergePatch(`${objectPath(EGRESSIPS, name)}${subresource}`, body);
-
-const reminderRequests = (name: string, uid: string, reminder: string): readonly KubeRequest[] =>
-  reminder === '' ? [] : [patch(name, { metadata: { uid, annotations: { [RETRY]: reminder } } })];
 
 interface StatusPatch {
   readonly items?: readonly Item[];

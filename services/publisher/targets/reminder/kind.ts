@@ -7,9 +7,10 @@ import { isOverlooked } from '../../../../core/events/decision.ts';
 import type { StoredEvent } from '../../../../core/events/event.ts';
 import { EGRESSIPS } from '../../../../core/kinds.ts';
 import type { TargetKind } from '../../reconcile/kind.ts';
-import { mergePatch, objectPath } from '../../reconcile/requests.ts';
+import { objectPath } from '../../reconcile/requests.ts';
 import type { SharedState } from '../../state/state.ts';
 import { type Step, type Target, Writes } from '../../state/target.ts';
+import { reminderRequest } from './request.ts';
 
 /** After the decision. If these do not help, more would not. */
 const AFTER_MS: readonly number[] = [3_000, 15_000, 60_000];
@@ -51,7 +52,7 @@ export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
     return undefined;
   },
   begin: (_, { path }, { uid, value }) => ({
-    requests: [mergePatch(path, { metadata: { uid, annotations: { [RETRY]: value } } })],
+    requests: [reminderRequest(path, uid, value)],
   }),
   finish({ reminded }, { name }, { value }, { isAccepted }) {
     if (isAccepted) reminded.set(name, value);
