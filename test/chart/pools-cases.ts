@@ -12,7 +12,7 @@ import { WEBHOOK_VALUES } from '../../dev/controlplane/pools-webhook.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
-import { reminderRequest } from '../../services/publisher/targets/reminder/request.ts';
+import { reminderRequest } from '../../services/publisher/reconcile/requests.ts';
 
 export const inPools: Values = {
   way: 'pools',

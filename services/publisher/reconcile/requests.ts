@@ -1,4 +1,5 @@
 /** The requests of the publisher. Each write names Sluice as the manager of the fields. */
+import { RETRY } from '../../../core/annotations.ts';
 import { FIELD_MANAGER } from '../../../core/kinds.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
 
@@ -26,6 +27,10 @@ export const mergePatch = (path: string, body: object): KubeRequest => ({
   contentType: 'application/merge-patch+json',
   body,
 });
+
+/** This write makes the built-in controller handle an EgressIP again, in assist and in pools. */
+export const reminderRequest = (path: string, uid: string, value: string): KubeRequest =>
+  mergePatch(path, { metadata: { uid, annotations: { [RETRY]: value } } });
 
 export type Operation = Readonly<Record<string, unknown>>;
 

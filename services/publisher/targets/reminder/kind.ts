@@ -7,10 +7,9 @@ import { isOverlooked } from '../../../../core/events/decision.ts';
 import type { StoredEvent } from '../../../../core/events/event.ts';
 import { EGRESSIPS } from '../../../../core/kinds.ts';
 import type { TargetKind } from '../../reconcile/kind.ts';
-import { objectPath } from '../../reconcile/requests.ts';
+import { objectPath, reminderRequest } from '../../reconcile/requests.ts';
 import type { SharedState } from '../../state/state.ts';
 import { type Step, type Target, Writes } from '../../state/target.ts';
-import { reminderRequest } from './request.ts';
 
 /** After the decision. If these do not help, more would not. */
 const AFTER_MS: readonly number[] = [3_000, 15_000, 60_000];
