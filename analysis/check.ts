@@ -18,6 +18,7 @@ import {
 import {
   infrastructurePath,
   isHosted,
+  neededPoolsPaths,
   platformIn,
   poolsPaths,
   poolsRefusals,
@@ -143,7 +144,7 @@ function platformText(platform: Platform): string {
 function platformFinding(answers: Answers, setup: Setup, nowMs: number): Finding {
   const check = 'platform';
   const isPools = setup.way.needs === 'status-policy';
-  const failed = failureIn(answers, isPools ? poolsPaths : [infrastructurePath]);
+  const failed = failureIn(answers, isPools ? neededPoolsPaths(answers) : [infrastructurePath]);
   if (failed !== undefined) return unread(check, failed);
   const name = platformText(platformOf(answers, nowMs));
   const refusals = [

@@ -11,6 +11,7 @@ import {
 import { installFinding, sizeFindings } from '../../cli/check/install.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { wayOf } from '../../core/ways.ts';
+import { webhookPath } from '../../services/publisher/report/refusals.ts';
 
 const publisher = 'system:serviceaccount:sluice:sluice-publisher';
 const crd = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/egressips.k8s.ovn.org';
@@ -115,6 +116,13 @@ describe('sluice check beside the built-in controller', () => {
     for (const way of ['assist', 'pools', 'never'] as const)
       assert.equal(statesIn({ way: wayOf(way) }, ...platform, ...keepsStatus), '', way);
     assert.equal(statesIn({ way: wayOf('confirmed') }, ...platform).match(/problem/g)?.length, 3);
+  });
+
+  it('needs the right to read the webhook of pools only without the policy', () => {
+    const pools = { way: wayOf('pools') };
+    const forbidden: Answer = [webhookPath, answer(403, {})];
+    assert.equal(statesIn(pools, ...platform, ...keepsStatus, forbidden), '');
+    assert.equal(statesIn(pools, ...platform, forbidden), 'platform: unknown');
   });
 
   it('finds a way that cannot work', () => {

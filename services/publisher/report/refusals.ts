@@ -57,13 +57,20 @@ export function poolsRefusals(answers: Answers, configured: string): readonly st
   return lacks.length > 0 && hasWebhook(answers) ? webhookRefusals(answers) : lacks;
 }
 
-/** An older role cannot read the webhook. Beside the policy, that does not matter. */
-function policyRefusals(answers: Answers): readonly string[] {
-  const missing = Object.entries(guards)
+const missingGuards = (answers: Answers): readonly string[] =>
+  Object.entries(guards)
     .filter(([, paths]) => !paths.some((path) => answers.get(path)?.status === 200))
-    .map(([kind]) => `the ${kind} ${POLICY} is missing`);
-  const needed = poolsPaths.filter((path) => missing.length > 0 || path !== webhookPath);
-  const forbidden = needed.filter((path) => answers.get(path)?.status === 403);
+    .map(([kind]) => kind);
+
+/** An older role cannot read the webhook. Beside the policy, that does not matter. */
+export function neededPoolsPaths(answers: Answers): readonly string[] {
+  const hasPolicy = missingGuards(answers).length === 0;
+  return hasPolicy ? poolsPaths.filter((path) => path !== webhookPath) : poolsPaths;
+}
+
+function policyRefusals(answers: Answers): readonly string[] {
+  const missing = missingGuards(answers).map((kind) => `the ${kind} ${POLICY} is missing`);
+  const forbidden = neededPoolsPaths(answers).filter((path) => answers.get(path)?.status === 403);
   if (forbidden.length > 0) return [`not allowed to read ${forbidden.join(' and ')}`];
   const hasNoPart = missing.length === Object.keys(guards).length;
   return hasNoPart ? [...missing, 'no webhook takes their place'] : missing;
