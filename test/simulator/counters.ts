@@ -85,7 +85,7 @@ export class Tally {
     const hours = Math.round(this.virtualMs / 360_000) / 10;
     return (
       `${this.seeds} seeds, ${hours} simulated hours, ${this.jobs} steps of the scheduler, ` +
-      `${happened.length} of ${faultKinds.length} kinds of faults, ${times} times`
+      `${happened.length} kinds of faults, ${times} times`
     );
   }
 }
