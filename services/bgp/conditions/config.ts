@@ -79,8 +79,10 @@ export function configConclusion(
   const arrivals = arrivalsOf(state, snapshot.paths, routers, zones, pendingTimes);
   const long = downZones(state, snapshot, checked, arrivals, pendingTimes);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
+  // FRR goes on where only the kubelet or the probe has failed.
+  const hasFrr = state.pods.values().some((pod) => pod.ready && routers.includes(pod.node));
   const frr = planFrrConfigurations(state, config, groups ?? [], {
-    mayCreate: readiness.condition.status === 'True' || wasReady,
+    mayCreate: readiness.condition.status === 'True' || hasFrr || wasReady,
     pendingTimes,
     problem,
     isEdited: previous !== undefined && previous.generation !== config.generation,

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { ADVERTISED, BGP_MANAGER, MANAGED_BY } from '../../../core/annotations.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, givenNode, neighbor, zone, zones3 } from './givens.ts';
+import { changeNode } from './routed.ts';
 
 const ours = { [MANAGED_BY]: BGP_MANAGER };
 const crd = { platform: ['networks', 'frrconfigurations', 'routeadvertisements'] };
@@ -148,6 +149,13 @@ describe('a CUDNBgpConfig without a cloud', () => {
       'present',
     );
     assert.equal(cluster.configState().phase, 'Ready', 'it is repaired at once');
+  });
+
+  it('configures a running FRR even if no router node is Ready, but is not Ready', async () => {
+    const cluster = changeNode(BgpBench.withNodes('a'), 'worker-a', { ready: false });
+    await cluster.config(givenConfig()).rest();
+    assert.ok(cluster.names('FRRConfiguration').includes('cudn-bgp-us-east-1a'));
+    assert.equal(cluster.configState().phase, 'Configuring');
   });
 
   it('is Configuring while FRR starts, and continues when one node runs it', async () => {
