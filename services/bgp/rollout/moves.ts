@@ -67,6 +67,7 @@ export class Moves {
     if (scene.objectsLeftBy(node).length === 0 || scene.pathsOf(node).length > 0) return false;
     const needsTurn = outdatedObjects(scene, this.#targets, node).includes(draft);
     if (needsTurn) return false;
+    if (!scene.isRecent(node) && whyMoveIsHeld(scene, draft.peers) === undefined) return true;
     return coverOf(scene, node) === 'confirmed' || this.#mayEnd(draft, node, draft.peers);
   }
 
@@ -103,13 +104,14 @@ export class Moves {
       .filter((path) => path.source === draft.name && peers.has(path.peer));
     const lost = ending.filter((path) => !this.#wanted.some((other) => continues(other, path)));
     const keptPeers = new Set(own.flatMap((target) => [...target.peers]));
-    const mayBeUnreported = scene.isRecent(node) && !peers.isSubsetOf(keptPeers);
-    if (lost.length === 0 && !mayBeUnreported) return true;
+    // A session that seems down may be unreported, or return after a restart.
+    const losesNeighbor = !peers.isSubsetOf(keptPeers);
+    if (lost.length === 0 && !losesNeighbor) return true;
     const confirmed = this.#wanted
       .filter((path) => isConfirmed(scene, path))
       .filter((path) => !needsManualCheck(scene) || lost.every((old) => isAsOld(path, old)));
     const wantedFamilies = familiesOf(this.#targets);
-    const awaited = mayBeUnreported ? familiesOf([draft]).intersection(wantedFamilies) : [];
+    const awaited = losesNeighbor ? familiesOf([draft]).intersection(wantedFamilies) : [];
     if (![...awaited].every((one) => confirmed.some(({ family }) => family === one))) return false;
     if (lost.length > 0 && successors?.size && !confirmed.some((path) => successors.has(path.node)))
       return false;

@@ -166,3 +166,24 @@ describe('a router that has got a mistyped neighbor in its turn', () => {
     assert.equal(peersOf(cluster, 'worker-a').includes('10.0.9.9'), false);
   });
 });
+
+describe('a move that does not work', () => {
+  const WRONG = '10.0.9.9';
+  const moves = { neighbor: zone('a', WRONG), pool: zone('c', WRONG) };
+
+  for (const [what, next] of Object.entries(moves))
+    it(`gets the old sessions back after an outage, with a wrong ${what}`, async () => {
+      const cluster = await routed('a');
+      const oldPeers = peersOf(cluster, 'worker-a');
+      cluster.silentPeers.add(WRONG);
+      await edit(cluster, { zones: [next] });
+      await cluster.pass(10 * MINUTE);
+      assert.equal(nextHops(cluster), 'a');
+      for (const peer of oldPeers) cluster.silentPeers.add(peer);
+      await cluster.rest();
+      await cluster.pass(10 * MINUTE);
+      for (const peer of oldPeers) cluster.silentPeers.delete(peer);
+      await cluster.pass(MINUTE);
+      assert.equal(nextHops(cluster), 'a');
+    });
+});

@@ -36,6 +36,10 @@ export function decisionOn(
   return undefined;
 }
 
+/** A consent names the uid and the generation of the config, which a new cluster does not share. */
+const withoutEditId = (message: string): string =>
+  message.replace(/(continue-rollout=(?:last-path-)?)[0-9a-f]+/, '$1EDIT');
+
 /** Object → its lines; created objects are under `made`. */
 export function endOf(state: Simulation): ReadonlyMap<string, readonly string[]> {
   const { server } = state;
@@ -43,7 +47,8 @@ export function endOf(state: Simulation): ReadonlyMap<string, readonly string[]>
   const ends = resources.map(({ metadata, ...rest }) => {
     const { phase, conditions = [] } = statusOf({ metadata, ...rest });
     const reported = (conditions as readonly Condition[]).map(
-      ({ type, status, reason, message }) => `${type} ${status} ${reason}: ${message}`,
+      ({ type, status, reason, message }) =>
+        `${type} ${status} ${reason}: ${withoutEditId(message)}`,
     );
     return [metadata.name, [String(phase), ...reported.toSorted()]] as const;
   });
