@@ -69,7 +69,8 @@ describe('a rollback of the event log', () => {
     );
     assert.equal(await record.check(log, forever), 5);
     mayWrite = true;
-    await record.watching({ request }).request({ method: 'POST' } as KubeRequest, forever);
+    const write: KubeRequest = { method: 'POST', path: '/api/v1/namespaces/default/events' };
+    await record.watching({ request }).request(write, forever);
     await record.close();
     assert.equal((JSON.parse(data) as { rollbacks: number }).rollbacks, 5);
   });
