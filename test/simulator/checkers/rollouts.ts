@@ -47,14 +47,18 @@ const opened = new WeakSet<object>();
 /** These have had a session. */
 const connected = new WeakSet<object>();
 
-/** By speaker, when FRR has got its present neighbors. */
-const openedMs = new WeakMap<object, number>();
+/** By speaker, the present neighbors of FRR with their settings, and when it has got them. */
+const loaded = new WeakMap<object, { readonly settings: string; readonly atMs: number }>();
 
-/** A router that has just got its settings may have an unreported session, and so the only path. */
+/**
+ * A router that has just got its settings may have an unreported session, and so the only path
+ * that no drain is about to end.
+ */
 function mayBeLastPath(state: Simulation, speaker: object): boolean {
-  const isReported = state.scheduler.nowMs >= (openedMs.get(speaker) ?? 0) + MAX_REPORT_DELAY_MS;
-  const hasPartner = administratorOf(state).routers.length > 1;
-  return !isReported && hasPartner && nextHopsOf(state).size === 0;
+  const loadedMs = loaded.get(speaker)?.atMs ?? 0;
+  const isReported = state.scheduler.nowMs >= loadedMs + MAX_REPORT_DELAY_MS;
+  const { routers, drained } = administratorOf(state);
+  return !isReported && routers.length > 1 && nextHopsOf(state).isSubsetOf(drained);
 }
 
 const transients: readonly Transient[] = [
@@ -65,11 +69,13 @@ const transients: readonly Transient[] = [
     // Two reloads and a connection take 34 s at most.
     limitMs: 45_000,
     isSo: (state, node) => {
-      // The next rule limits how long a turn closes the sessions.
       const speaker = state.external?.frr.speakers.get(node);
-      if (speaker?.running.length === 0) openedMs.delete(speaker);
-      if (!speaker?.running.length) return false;
-      if (!openedMs.has(speaker)) openedMs.set(speaker, state.scheduler.nowMs);
+      if (speaker === undefined) return false;
+      const settings = JSON.stringify(speaker.running);
+      if (loaded.get(speaker)?.settings !== settings)
+        loaded.set(speaker, { settings, atMs: state.scheduler.nowMs });
+      // The next rule limits how long a turn closes the sessions.
+      if (speaker.running.length === 0) return false;
       if (hasSession(state, node)) connected.add(speaker);
       // A router that was added during a mistake has nothing to restore, and waits for its turn.
       if (!connected.has(speaker) && !isCurrent(state, node)) return false;
