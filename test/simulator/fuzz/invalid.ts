@@ -17,12 +17,20 @@ export function wrongFields(config: KubeObject): readonly string[] {
   return [
     ...(isASN(property(bgp, 'localASN')) ? [] : ['spec.bgp.localASN']),
     ...(isTime ? [] : ['spec.bgp.connectTime']),
+    ...(bgp.holdTime === undefined || isHoldTime(bgp.holdTime) ? [] : ['spec.bgp.holdTime']),
     ...(areLabels(routerNodeSelector) ? [] : ['spec.routerNodeSelector']),
     ...(ranges.includes(undefined) ? ['spec.allowedSubnets'] : []),
     ...((aws === undefined) === zones.length > 0 ? [] : [zonesAt]),
     ...zones.flatMap((zone, at) => wrongInZone(zone, `${zonesAt}[${at}]`)),
     ...contradictions(zones, zonesAt),
   ];
+}
+
+function isHoldTime(text: string): boolean {
+  const [, hours = 0, minutes = 0, seconds = 0] =
+    /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/.exec(text) ?? [];
+  const total = Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds);
+  return total >= 3 && total <= 65_535;
 }
 
 const isASN = (value: unknown): boolean =>

@@ -64,8 +64,7 @@ function memoryOf(
   object: KubeObject,
 ): JsonObject | undefined {
   if (collection === EGRESSIPS) {
-    const items = (statusOf(object).items ?? []) as readonly { egressIP: string }[];
-    const kept = items.filter(({ egressIP }) => claimants(state, egressIP) > 1);
+    const kept = ownedItems(state, object).filter(({ egressIP }) => claimants(state, egressIP) > 1);
     return kept.length === 0 ? undefined : { status: { items: kept } };
   }
   const { finalizers = [], deletionTimestamp } = metaOf(object);
@@ -83,11 +82,22 @@ function memoryOf(
   };
 }
 
+/** An EgressIP keeps an address while its spec lists it, also without a node (rule E14). */
+function ownedItems({ server }: Simulation, { metadata }: KubeObject): { egressIP: string }[] {
+  const owned = new Map<string, { egressIP: string }>();
+  for (const { object } of server.history) {
+    if (object.metadata.uid !== metadata.uid) continue;
+    for (const item of statusOf(object).items ?? []) owned.set(item.egressIP, item);
+    for (const address of owned.keys()) if (!lists(object, address)) owned.delete(address);
+  }
+  return [...owned.values()];
+}
+
+const lists = (egressIP: KubeObject, address: string): boolean =>
+  (specOf(egressIP).egressIPs ?? []).some((text: string) => addressOf(text) === address);
+
 const claimants = ({ server }: Simulation, address: string): number =>
-  server.list(EGRESSIPS).filter((one) => {
-    const wanted = (specOf(one).egressIPs ?? []) as readonly string[];
-    return wanted.some((text) => addressOf(text) === address);
-  }).length;
+  server.list(EGRESSIPS).filter((one) => lists(one, address)).length;
 
 /** Created objects, which may stay while they have an owner. */
 function runningOf(state: Simulation): readonly Given[] {
