@@ -73,9 +73,11 @@ async function converge(state: Simulation): Promise<void> {
 
 /** Runs until the cluster is as it should be, and nothing has been written for some time. */
 async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
-  const { scheduler, writes } = state;
+  const { scheduler, writes, administrator } = state;
   const endMs = scheduler.nowMs + limitMs;
-  const isQuick = state.shape.routing === 'named' && !state.administrator?.isMistyped;
+  // A move that waits for a drained router is reported as held after eight minutes.
+  const mayBeHeld = administrator?.isMistyped || administrator?.drained.size !== 0;
+  const isQuick = state.shape.routing === 'named' && !mayBeHeld;
   const quietMs = isQuick ? QUIET_MS : LONG_QUIET_MS;
   const isQuiet = (): boolean => scheduler.nowMs - (writes.at(-1)?.atMs ?? 0) >= quietMs;
   await state.run(QUIET_MS);
