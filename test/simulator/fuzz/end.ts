@@ -38,7 +38,7 @@ export function decisionOn(
 
 /** A consent names the uid and the generation of the config, which a new cluster does not share. */
 const withoutEditId = (message: string): string =>
-  message.replace(/(continue-rollout=(?:last-path-)?)[0-9a-f]+/, '$1EDIT');
+  message.replace(/(continue-rollout=(?:last-path|continue)-)[0-9a-f]+/, '$1EDIT');
 
 /** Object → its lines; created objects are under `made`. */
 export function endOf(state: Simulation): ReadonlyMap<string, readonly string[]> {

@@ -1,11 +1,12 @@
 /** Applies objects to a cluster of three nodes with new services, until nothing changes. */
 import type { JsonObject } from '../../../core/json.ts';
-import { NODES } from '../../../core/kinds.ts';
+import { FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { Collection, KubeObject } from '../../../core/ports.ts';
 import { ready } from '../checkers/end.ts';
 import { constantShares } from '../faults.ts';
 import { playGlobals } from '../globals.ts';
 import type { Shape } from '../plan.ts';
+import { frrPod, podName } from '../routing/objects.ts';
 import { remove } from '../routing/workload.ts';
 import { Simulation } from '../simulation.ts';
 import { nodeIn } from '../workload.ts';
@@ -46,6 +47,7 @@ async function opened(before: readonly Given[]): Promise<Simulation> {
     for (const name of ['n1', 'n2', 'n3']) {
       const node = nodeIn(state, name, { ...traits, broken: false, ready: 'True', beat: 1 });
       state.server.set(NODES, name, node);
+      state.server.set(FRR_PODS, podName(name), frrPod(name, true));
     }
     for (const { collection, name, object } of before) state.server.set(collection, name, object);
   });
