@@ -69,7 +69,7 @@ describe('a rollback of the event log', () => {
     );
     assert.equal(await record.check(log, forever), 5);
     mayWrite = true;
-    const write: KubeRequest = { method: 'POST', path: '/api/v1/namespaces/default/events' };
+    const write = { method: 'POST', path: '/api/v1/namespaces/default/events' } as KubeRequest;
     await record.watching({ request }).request(write, forever);
     await record.close();
     assert.equal((JSON.parse(data) as { rollbacks: number }).rollbacks, 5);
