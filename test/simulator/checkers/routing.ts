@@ -226,7 +226,7 @@ function network(state: Simulation, { before, object, type }: Change): void {
     metaOf(before).labels?.[ADVERTISED] === 'true' && !metaOf(object).labels?.[ADVERTISED];
   if (!(gone || withdrawn) || recently(state, object.metadata.name)) return;
   if (!isLive(before) && !withdrawn) return;
-  const eldest = all.toSorted((a, b) => a.createdMs - b.createdMs)[0];
+  const [eldest] = all;
   if (eldest?.throughout !== true) return;
   const subnets = JSON.stringify(specOf(object).network);
   state.fail('anytime-claims', `${object.metadata.name} ${subnets} leaves who holds it`);

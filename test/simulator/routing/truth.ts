@@ -56,24 +56,30 @@ export const isDrained = (node: KubeObject): boolean =>
 export const zoneIn = (node: KubeObject): string =>
   String(metaOf(node).labels?.['topology.kubernetes.io/zone']);
 
-/** The CUDNBgpRoutings that requested a network since then. */
+/**
+ * The CUDNBgpRoutings that requested a network since then, the oldest first. Kubernetes records
+ * only whole seconds, and within one the name decides.
+ */
 export function claimsSince(
   { server }: Simulation,
   network: string,
   sinceMs: number,
-): readonly { readonly uid: string; readonly createdMs: number; readonly throughout: boolean }[] {
-  const known = new Map<string, { createdMs: number; fromMs: number; toMs: number }>();
+): readonly { readonly uid: string; readonly throughout: boolean }[] {
+  const known = new Map<string, { rank: string; fromMs: number; toMs: number }>();
   for (const { collection, object, type, atMs } of server.history) {
     if (collection !== ROUTINGS || networkOf(object) !== network) continue;
-    const { uid } = object.metadata;
-    const was = known.get(uid) ?? { createdMs: atMs, fromMs: atMs, toMs: Infinity };
+    const { uid, name, creationTimestamp } = metaOf(object);
+    const rank = `${creationTimestamp} ${name}`;
+    const was = known.get(uid) ?? { rank, fromMs: atMs, toMs: Infinity };
     if (type === 'DELETED' || !isLive(object)) was.toMs = Math.min(was.toMs, atMs);
     known.set(uid, was);
   }
   return [...known]
     .filter(([, { toMs }]) => toMs >= sinceMs)
-    .map(([uid, { createdMs, fromMs, toMs }]) => ({
-      ...{ uid, createdMs, throughout: fromMs <= sinceMs && toMs === Infinity },
+    .toSorted(([, a], [, b]) => a.rank.localeCompare(b.rank))
+    .map(([uid, { fromMs, toMs }]) => ({
+      uid,
+      throughout: fromMs <= sinceMs && toMs === Infinity,
     }));
 }
 
