@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { moduleFolder, type ToolSource } from './go-module.ts';
+import { moduleFolder, RARE_GC, type ToolSource } from './go-module.ts';
 
 /** Receives lines for people who wait. */
 export type Progress = (line: string) => void;
@@ -60,8 +60,7 @@ function compile(tool: ToolSource, options: BuildOptions, output: string): Promi
   const [command, first] = options.yields ? ['nice', ['-n', '19', 'go']] : ['go', []];
   const child = spawn(command, [...first, ...args], {
     cwd: moduleFolder(tool),
-    // With rarer garbage collection, the compiler trades memory for time.
-    env: { GOGC: '400', ...process.env, CGO_ENABLED: '0' },
+    env: { ...process.env, ...RARE_GC, CGO_ENABLED: '0' },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));

@@ -5,6 +5,9 @@ import { join } from 'node:path';
 /** The top of the work tree, without a slash at the end. */
 export const repository = join(import.meta.dirname, '..', '..');
 
+/** With rarer garbage collection, a program of Go trades memory for time. */
+export const RARE_GC: NodeJS.ProcessEnv = { GOGC: process.env['GOGC'] ?? '400' };
+
 /** One tool: the folder of its `go.mod` under `tools/`, and its main package. */
 export interface ToolSource {
   readonly name: string;

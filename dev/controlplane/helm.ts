@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../../adapters/yaml.ts';
 import type { ApiObject } from './api.ts';
-import { repository } from './go-module.ts';
+import { RARE_GC, repository } from './go-module.ts';
 import { findTools, toolAtHand } from './tools.ts';
 
 export const chart = join(repository, 'helm', 'sluice');
@@ -48,7 +48,7 @@ export class Helm {
   }
 
   run(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ran> {
-    return run(this.path, args, { env });
+    return run(this.path, args, { env: { ...RARE_GC, ...env } });
   }
 
   template(values: Values = {}, release = 'sluice', namespace = 'sluice'): Promise<Ran> {

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { stringifyYaml } from '../../adapters/yaml.ts';
 import { type Api, openApi } from './api.ts';
 import { auditArgs, auditLogIn } from './audit.ts';
-import { type Child, newChild } from './child.ts';
+import { type Child, type ChildSpec, newChild } from './child.ts';
+import { RARE_GC } from './go-module.ts';
 import { answers } from './http.ts';
 import { freePort } from './port.ts';
 import { Refusals } from './refusals.ts';
@@ -50,7 +51,8 @@ export async function etcd(command: string, folder: string): Promise<Server> {
     '--unsafe-no-fsync=true',
     '--log-level=warn',
   ];
-  return { url, child: server('etcd', command, args, folder, () => answers(`${url}/health`)) };
+  const ready = (): Promise<boolean> => answers(`${url}/health`);
+  return { url, child: server({ name: 'etcd', command, args, ready }, folder) };
 }
 
 /**
@@ -91,7 +93,9 @@ export async function kubeApiserver(
     refusals.noteReadiness(answer?.status === 200, askedAtMs);
     return answer?.status === 200;
   };
-  const child = server('kube-apiserver', command, args, folder, ready);
+  // The API server would send its calls of a webhook to the machine's proxy.
+  const env = { NO_PROXY: '*', ...RARE_GC };
+  const child = server({ name: 'kube-apiserver', command, args, env, ready }, folder);
   const serveMutatingPolicy = (): Promise<void> => {
     args.splice(lasting.length, Infinity, ...featureArgs(version));
     return child.restart();
@@ -160,23 +164,15 @@ export async function nats(command: string, folder: string, config = ''): Promis
   ];
   writeFileSync(file, lines.join('\n'));
   const ready = (): Promise<boolean> => answers(`http://127.0.0.1:${monitor}/healthz`);
-  const child = server('nats-server', command, ['-c', file], folder, ready);
+  const child = server({ name: 'nats-server', command, args: ['-c', file], ready }, folder);
   return { url: `nats://127.0.0.1:${port}`, child };
 }
 
-function server(
-  name: string,
-  command: string,
-  args: readonly string[],
-  folder: string,
-  ready: () => Promise<boolean>,
-): Child {
+function server(spec: Omit<ChildSpec, 'logFile' | 'readyWithinMs'>, folder: string): Child {
   const logs = join(folder, 'log');
   mkdirSync(logs, { recursive: true });
-  const logFile = join(logs, `${name}.log`);
-  // The API server would send its calls of a webhook to the machine's proxy.
-  const env = { NO_PROXY: '*' };
-  return newChild({ name, command, args, env, logFile, ready, readyWithinMs: MAX_WAIT_MS });
+  const logFile = join(logs, `${spec.name}.log`);
+  return newChild({ ...spec, logFile, readyWithinMs: MAX_WAIT_MS });
 }
 
 // The text of a kubeconfig file with one cluster and one user.

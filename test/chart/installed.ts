@@ -1,5 +1,5 @@
 /** The chart, installed by Helm into a real API server, and its pods started as processes. */
-import { rmSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type ControlPlane,
@@ -8,6 +8,7 @@ import {
 } from '../../dev/controlplane/controlplane.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { answers, bodyOf } from '../../dev/controlplane/http.ts';
+import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { PoolsWebhook, WEBHOOK_NAME } from '../../dev/controlplane/pools-webhook.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
@@ -39,6 +40,9 @@ export const namespace = 'sluice';
  */
 export const trial: Values = { 'nats.replicas': 1, 'config.SLUICE_PROBES': 'off' };
 
+/** Helm 3 parses the schemas for seconds, only to leave the validation to the API server. */
+const NO_SCHEMAS = '--disable-openapi-validation';
+
 export class Installed {
   readonly plane: ControlPlane;
   readonly helm: Helm;
@@ -60,7 +64,7 @@ export class Installed {
   upgrade(values: Values = {}, ...flags: readonly string[]): Promise<Ran> {
     const what = ['upgrade', '--install', 'sluice', chart, '-n', namespace, '--create-namespace'];
     const env = { KUBECONFIG: this.plane.kubeconfig };
-    return this.helm.run([...what, ...flags, ...asArgs({ ...trial, ...values })], env);
+    return this.helm.run([...what, NO_SCHEMAS, ...flags, ...asArgs({ ...trial, ...values })], env);
   }
 
   get place(): PodPlace {
@@ -175,8 +179,17 @@ export async function openInstalled(options: ControlPlaneOptions = {}): Promise<
   return new Installed(await startControlPlane({ ...options, nats: false }), await helm3());
 }
 
-/** Builds the programs of the image. Throws the message of the bundler if it fails. */
+let bundled: Promise<string> | undefined;
+
+/** Fills the folder with the programs of the image, which each process builds only once. */
 export async function bundle(folder: string): Promise<string> {
+  bundled ??= buildPrograms(temporaryFolder());
+  cpSync(await bundled, folder, { recursive: true });
+  return folder;
+}
+
+/** Throws the message of the bundler if it fails. */
+async function buildPrograms(folder: string): Promise<string> {
   const { status, err } = await run('sh', [join(repository, 'tools', 'bundle.sh'), folder]);
   if (status !== 0) throw new Error(`the bundle cannot be made: ${err}`);
   return folder;
