@@ -70,18 +70,19 @@ describe('a lane of the runner', () => {
   const imports = (name: string, file: string): string =>
     `import { ${name} } from ${JSON.stringify(join(import.meta.dirname, file))};`;
 
-  const run = (...texts: readonly string[]) => runOnly(/(?:)/, ...texts);
+  const run = (...texts: readonly string[]) => runWith({}, ...texts);
 
-  async function runOnly(only: RegExp, ...texts: readonly string[]) {
+  async function runWith({ only = /(?:)/, waitingFiles = 0 }, ...texts: readonly string[]) {
     const folder = mkdtempSync(join(tmpdir(), 'sluice-lane-'));
     const files = texts.map((_, index) => join(folder, `${index}.mjs`));
     for (const [index, file] of files.entries()) writeFileSync(file, texts[index] ?? '');
     const titles = Object.fromEntries(files.map((file) => [file, only]));
+    const waiting = files.slice(0, waitingFiles);
     let output = '';
     const print = (text: string): void => void (output += `${text}\n`);
     try {
       return {
-        ...(await runInLanes(files, { lanes: 1, titles, env: { CI: undefined }, print })),
+        ...(await runInLanes(files, { lanes: 1, waiting, titles, env: { CI: undefined }, print })),
         output,
       };
     } finally {
@@ -94,6 +95,16 @@ describe('a lane of the runner', () => {
     const { passed, failures, output } = await run(`${good} globalThis.left = true;`, later);
     assert.deepEqual([passed, failures], [2, []]);
     assert.match(output, /^✓ \S+0\.mjs: \d+\.\d s\n✓ \S+1\.mjs: \d+\.\d s\n$/);
+  });
+
+  it('runs a file that waits beside the others, and each file once', async () => {
+    const start = "import fs from 'node:fs'; const sign = import.meta.dirname + '/sign';";
+    const waits = `${start} it('waits', async () => {
+      while (!fs.existsSync(sign)) await new Promise((done) => setTimeout(done, 20));
+    });`;
+    const signs = `${start} it('signs', () => fs.writeFileSync(sign, ''));`;
+    const { passed, failures } = await runWith({ waitingFiles: 2 }, waits, signs, good);
+    assert.deepEqual([passed, failures], [3, []]);
   });
 
   const broken = {
@@ -112,9 +123,10 @@ describe('a lane of the runner', () => {
 
   it('runs only the titles of the plan, and fails if one of them is gone', async () => {
     const text = `${good} it('is long', () => { throw new Error('ran'); });`;
-    const { passed, failures, skipped } = await runOnly(/passes/, text);
+    const { passed, failures, skipped } = await runWith({ only: /passes/ }, text);
     assert.deepEqual([passed, failures, skipped], [1, [], []]);
-    assert.match((await runOnly(/passes|reworded/, text)).failures.join(), /has no test reworded/);
+    const reworded = await runWith({ only: /passes|reworded/ }, text);
+    assert.match(reworded.failures.join(), /has no test reworded/);
   });
 
   it('counts a failure after the last test', async () => {

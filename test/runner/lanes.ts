@@ -13,6 +13,8 @@ export type Order = readonly [file: string, titles: string];
 
 export interface LaneOptions {
   readonly lanes: number;
+  /** These of the files hardly compute. One more lane runs only them, and the others help last. */
+  readonly waiting?: readonly string[];
   /** By file, which of its tests run; default all. */
   readonly titles?: Readonly<Record<string, RegExp>>;
   readonly env?: NodeJS.ProcessEnv;
@@ -21,12 +23,13 @@ export interface LaneOptions {
 }
 
 export async function runInLanes(files: readonly string[], options: LaneOptions): Promise<Result> {
-  const { lanes, titles = {}, env = {}, print = console.log } = options;
-  const rest = files.values();
+  const { lanes, waiting = [], titles = {}, env = {}, print = console.log } = options;
+  const busyFiles = files.filter((file) => !waiting.includes(file)).values();
+  const waitingFiles = waiting.values();
   const results: Result[] = [];
-  const work = async (): Promise<void> => {
+  const work = async (...queues: readonly Iterable<string>[]): Promise<void> => {
     let lane: Lane | undefined;
-    for (const file of rest) {
+    for (const file of queues.values().flatMap((queue) => queue)) {
       lane ??= new Lane(env);
       const begunMs = performance.now();
       const result = await lane.run([file, titles[file]?.source ?? '']);
@@ -42,7 +45,8 @@ export async function runInLanes(files: readonly string[], options: LaneOptions)
     }
     if (lane !== undefined) results.push(...(await lane.end()));
   };
-  await Promise.all(Array.from({ length: lanes }, work));
+  const working = Array.from({ length: lanes }, () => work(busyFiles, waitingFiles));
+  await Promise.all([...working, work(waitingFiles)]);
   return sum(results);
 }
 

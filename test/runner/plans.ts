@@ -8,6 +8,7 @@ export interface Phase {
   readonly name: 'compute' | 'render' | 'real time' | 'alone';
   readonly lanes: number;
   readonly files: readonly string[];
+  readonly waiting: readonly string[];
 }
 
 export interface Plan {
@@ -46,6 +47,16 @@ const rendering: readonly string[] = [
  * busy machine a restart of Open vSwitch can take so long that its node counts as dead.
  */
 const alone: readonly string[] = ['{e2e,release,real/egress}/**', 'servers/dev/demo.test.ts'];
+
+/** These wait for minutes on timers of Sluice, of a router or of a cloud. */
+const waiting: readonly string[] = [
+  'chart/routing.test.ts',
+  'contract/{probes,routings}.test.ts',
+  'real/bgp/last-path.test.ts',
+  'real/rollouts/**',
+  'servers/cli/tail-follow.test.ts',
+  'servers/clouds/{clouds,moves}.test.ts',
+];
 
 /** The tests at the top, and in the folders that mirror the source. They need no server. */
 const withoutServers: readonly string[] = [
@@ -128,6 +139,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     hasChecks: false,
     patterns: [
       'chart/upgrade.test.ts',
+      'compatibility/claims.test.ts',
       '{real/bgp,real/ovsdb,compatibility,e2e}/**',
       'release/{image,notices,package,programs}.test.ts',
     ],
@@ -156,6 +168,8 @@ export const plans: Readonly<Record<string, Plan>> = {
       // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
       'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
       'test/contract/pools.test.ts': /webhook is down|publisher are down|until that returns/,
+      // The settings of the benchmarks fill both processors for minutes.
+      'test/servers/dev/make-settings.test.ts': /^(?!.*takes effect: make bench)/,
     },
     after: ['test', 'test-shipped'],
     maySkip: true,
@@ -202,5 +216,6 @@ export function phasesOf(files: readonly string[]): Phase[] {
   const lanes = { compute: cores, render: cores, 'real time': cores + 1, alone: 1 };
   return (['compute', 'render', 'real time', 'alone'] as const)
     .map((name) => ({ name, lanes: lanes[name], files: files.filter((f) => nameOf(f) === name) }))
-    .filter((phase) => phase.files.length > 0);
+    .filter((phase) => phase.files.length > 0)
+    .map((phase) => ({ ...phase, waiting: phase.files.filter((file) => matches(file, waiting)) }));
 }
