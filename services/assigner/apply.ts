@@ -139,7 +139,8 @@ function indexRequested(
 ): void {
   for (const address of before.keys()) {
     if (egressIP.requested.has(address)) continue;
-    const owner = ownerOf(state, address);
+    // `ownerOf` already sees the new spec, in which this EgressIP cannot be the owner.
+    const owner = state.owners.get(address) === egressIP ? egressIP : ownerOf(state, address);
     state.requesters.delete(address, egressIP);
     compareOwner(state, address, owner, cause);
   }

@@ -82,4 +82,19 @@ describe('the assigner', () => {
     assert.deepEqual(bench.placements('z'), { '10.0.0.200': 'a' });
     assert.deepEqual(bench.replay(), [], 'a restart decides nothing');
   });
+
+  const releases: Record<string, Fact> = {
+    'is edited': egressIP('z', ['10.0.0.201']),
+    'is deleted': { kind: 'EgressIPDeleted', name: 'z', uid: 'uid-z' },
+  };
+  for (const [how, release] of Object.entries(releases))
+    it(`names the next owner of an address without a node when its owner ${how}`, () => {
+      const bench = new Bench();
+      bench.observe([seen(node('a', 1)), egressIP('z', ['10.0.0.200'])]);
+      bench.observe([egressIP('x', ['10.0.0.200']), egressIP('y', ['10.0.0.200'])]);
+      bench.observe([seen(node('a', 1, { labels: {} }))]);
+      bench.observe([release]);
+      assert.equal(bench.decided.get('y')?.refusals[0]?.egressIP, 'x');
+      assert.deepEqual(bench.replay(), [], 'a restart decides nothing');
+    });
 });
