@@ -218,6 +218,9 @@ function checkFacts(state: Simulation): readonly string[] {
 /** What may be under way at rest: a service that waits for a time, or for the next probe. */
 const MOST_ACTS = 8;
 
+/** The watcher waits for the agent and the host of each silent node, and for the API server. */
+const maxProbes = (state: Simulation): number => 2 * state.server.list(NODES).length + 1;
+
 export const ready = (): Checker => ({
   name: 'eventually-ready',
   eventually: checkReady,
@@ -231,6 +234,7 @@ function checkReady(state: Simulation): readonly string[] {
     if (!stats.caughtUp) return [`${name} has not caught up`];
     if (stats.notReadyReason !== '' && !/nodes? to answer|first answer/.test(stats.notReadyReason))
       return [`${name} waits for ${stats.notReadyReason}`];
-    return stats.inFlight > MOST_ACTS ? [`${name} has ${stats.inFlight} acts under way`] : [];
+    const maxActions = name === 'watcher' ? Math.max(MOST_ACTS, maxProbes(state)) : MOST_ACTS;
+    return stats.inFlight > maxActions ? [`${name} has ${stats.inFlight} acts under way`] : [];
   });
 }
