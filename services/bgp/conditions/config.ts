@@ -80,9 +80,10 @@ export function configConclusion(
   const long = downZones(state, snapshot, checked, arrivals, pendingTimes);
   const readiness = readinessCondition(routers, ready, state.frrNamespace);
   // FRR goes on where only the kubelet or the probe has failed.
-  const hasFrr = state.pods.values().some((pod) => pod.ready && routers.includes(pod.node));
+  const hasFrr = (): boolean =>
+    state.pods.values().some((pod) => pod.ready && routers.includes(pod.node));
   const frr = planFrrConfigurations(state, config, groups ?? [], {
-    mayCreate: readiness.condition.status === 'True' || hasFrr || wasReady,
+    mayCreate: readiness.condition.status === 'True' || wasReady || hasFrr(),
     pendingTimes,
     problem,
     isEdited: previous !== undefined && previous.generation !== config.generation,

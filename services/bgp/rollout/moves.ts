@@ -67,6 +67,7 @@ export class Moves {
     if (scene.objectsLeftBy(node).length === 0 || scene.pathsOf(node).length > 0) return false;
     const needsTurn = outdatedObjects(scene, this.#targets, node).includes(draft);
     if (needsTurn) return false;
+    // The sessions of a detour never worked, so only a late report is worth waiting for.
     if (!scene.isRecent(node) && whyMoveIsHeld(scene, draft.peers) === undefined) return true;
     return coverOf(scene, node) === 'confirmed' || this.#mayEnd(draft, node, draft.peers);
   }
