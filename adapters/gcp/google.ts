@@ -12,7 +12,7 @@ export interface Origins {
 }
 
 /** After this time, or this many failed polls in a row, the result of a write is unknown. */
-const LONGEST_MINUTES = 10;
+export const LONGEST_MINUTES = 10;
 const MOST_FAILED_POLLS = 3;
 /** An operation is polled each second at first, and then less often. */
 const QUICK_POLLS = 15;

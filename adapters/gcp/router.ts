@@ -10,13 +10,16 @@ import { endpointID, gcpPlaceOf, infrastructureNameOf } from '../../core/events/
 import { type JsonObject, listOf, property, textOf } from '../../core/json.ts';
 import { failed } from '../cloud/json-client.ts';
 import { type Google, instanceIn, isOf, linkOf, pathOf, subnetIn, unreadable } from './google.ts';
-import { otherWritersOf } from './other-writers.ts';
+import { isBeingWritten, otherWritersOf } from './other-writers.ts';
 
 const GET = 'compute.routers.get';
 const UPDATE = 'compute.routers.update';
 const LONGEST_PREFIX = 34;
 /** Two writers that have undone each other must not try again at the same moment. */
 const SPREAD_MS = 3_000;
+/** A change that has waited this long for another write is planned anew, since it may be stale. */
+const MAX_WAIT_MS: number = 30_000;
+const POLL_MS: number = 5_000;
 
 /** As openshift/bgp-cloud-connector names them, so that each knows the peers of the other. */
 function prefixOf(owner: string): string {
@@ -44,6 +47,8 @@ export class Router {
   readonly #random: () => number;
   /** The name of our last operation. */
   #operation = '';
+  /** Our last write, or that of the process before this one, was not seen to succeed. */
+  #mayBeWriting: boolean = true;
 
   constructor(key: string, random: () => number) {
     const { project, region, router } = gcpPlaceOf(key);
@@ -127,8 +132,23 @@ export class Router {
 
   async #getToWrite(google: Google): Promise<{ router: JsonObject; readMs: number }> {
     await google.sleep(this.#random() * SPREAD_MS);
+    await this.#untilIdle(google);
     const readMs = google.nowMs();
     return { router: await this.#get(google), readMs };
+  }
+
+  /** A list that is read during a write lacks its change, and would undo it. */
+  async #untilIdle(google: Google): Promise<void> {
+    const untilMs = google.nowMs() + MAX_WAIT_MS;
+    for (;;) {
+      const isListed = await isBeingWritten(google, { scope: this.#scope, router: this.#name });
+      const isOver = google.nowMs() >= untilMs;
+      // The right to list the operations is optional. Without it, a pause must do.
+      const isBusy = isListed ?? (this.#mayBeWriting && !isOver);
+      if (!isBusy) return;
+      if (isOver) throw failed('state', UPDATE, 'RouterBusy', 'an earlier write has not ended');
+      await google.sleep(POLL_MS);
+    }
   }
 
   async #get(google: Google): Promise<JsonObject> {
@@ -144,11 +164,13 @@ export class Router {
     const url = this.#urlAt(google);
     const request = { action: UPDATE, method: 'PATCH', url, body: { bgpPeers } } as const;
     const [scope, router, previous] = [this.#scope, this.#name, this.#operation];
+    this.#mayBeWriting = true;
     const operation = await google.start(request);
     const write = { scope, router, operation, previous, gapMs: google.nowMs() - readMs };
     this.#operation = operation;
     try {
       await google.finish(request, scope, operation);
+      this.#mayBeWriting = false;
     } finally {
       // A patch whose result is unknown may have been made, too.
       google.otherWriters.push(...(await otherWritersOf(google, write)));

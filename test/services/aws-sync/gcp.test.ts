@@ -144,8 +144,9 @@ describe('aws-sync on Google Cloud', () => {
     'began between its reading and its patch': (bench) => before(bench, 'PATCH', 'routers'),
     'was still running when it read': (bench) => {
       const { gcp, clock } = bench;
-      gcp.fault = () => {
+      gcp.fault = ({ url }) => {
         if (bench.last('PeerIntended')?.change !== 'delete') return undefined;
+        if (!url.endsWith('/routers/routes')) return undefined;
         const startMs = clock.nowMs() - 1_000;
         gcp.fault = () => undefined;
         otherPatch(bench);
@@ -166,7 +167,9 @@ describe('aws-sync on Google Cloud', () => {
   const harmless: Record<string, (bench: GcpBench) => unknown> = {
     'had ended before its reading': otherPatch,
     'began after its last patch': (bench) =>
-      before(bench, 'GET', '/operations?', () => before(bench, 'GET', '/operations?')),
+      before(bench, 'PATCH', 'routers', () =>
+        before(bench, 'PATCH', 'routers', () => before(bench, 'GET', '/operations?')),
+      ),
     failed: (bench) =>
       before(bench, 'PATCH', 'routers', () => {
         bench.gcp.nextError = { code: 'INVALID_USAGE', message: 'No.' };
