@@ -13,6 +13,7 @@ import {
   routersOf,
   specOf,
   statusOf,
+  zoneIn,
 } from '../routing/truth.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import { answers } from './probes.ts';
@@ -112,17 +113,33 @@ function isStoppedAtLostRouter(state: Simulation): boolean {
   return inTurn.some((node) => !working.includes(node)) && !external?.frr.established.some(proves);
 }
 
-/** The routers that keep old peers: the last one in service, or all after a stop (ADR 28). */
+const isInService = (state: Simulation, node: KubeObject): boolean =>
+  isReady(node) && !isDrained(node) && answers(state, node.metadata.name);
+
+/** Returns the sessions of former routers that no router in service could replace. */
+export function heldSessions(state: Simulation): readonly Session[] {
+  const routers = routersOf(state);
+  const isHeld = (former: KubeObject): boolean => {
+    const hasZones = state.external?.other === undefined;
+    const inZone = routers.filter((node) => hasZones && zoneIn(node) === zoneIn(former));
+    return !(inZone.length > 0 ? inZone : routers).some((node) => isInService(state, node));
+  };
+  const held = state.server
+    .list(NODES)
+    .filter((node) => !isRouter(node) && isHeld(node))
+    .map(({ metadata }) => metadata.name);
+  return (state.external?.frr.established ?? []).filter(({ node }) => held.includes(node));
+}
+
+/** A router keeps its old peers while no other is in service, and after a stop (ADR 28). */
 export function heldRouters(state: Simulation): readonly string[] {
   if (configOf(state) === undefined) return [];
   const routers = routersOf(state);
   if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);
   if (routers.length === 1) return [];
-  const inService = routers
-    .filter((node) => isReady(node) && !isDrained(node))
-    .filter(({ metadata }) => answers(state, metadata.name));
+  const inService = routers.filter((node) => isInService(state, node));
   return routers
-    .filter((node) => isReady(node) && inService.every((other) => other === node))
+    .filter((node) => inService.every((other) => other === node))
     .map(({ metadata }) => metadata.name);
 }
 

@@ -3,7 +3,7 @@ import type { Checker } from '../checker.ts';
 import { FOREIGN, isOurPeer } from '../routing/other-clouds.ts';
 import { configOf, isLive, routersOf, specOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
-import { heldRouters } from './last-session.ts';
+import { heldRouters, heldSessions } from './last-session.ts';
 
 export const otherClouds = (): Checker => ({
   name: 'eventually-cloud-peers',
@@ -27,7 +27,8 @@ function judge(state: Simulation): readonly string[] {
   const wanted = addresses.flatMap((address) =>
     other.neighbors.map((one) => `${address} ${one} ${asn}`),
   );
-  const ours = peers.filter(isOurPeer);
+  const former = heldSessions(state).map(({ node }) => otherMachines?.get(node)?.address);
+  const ours = peers.filter((peer) => isOurPeer(peer) && !former.includes(peer.address));
   const held = heldRouters(state).map((name) => otherMachines?.get(name)?.address);
   const has = ours.flatMap((peer) =>
     peer.neighbors.map(

@@ -34,7 +34,7 @@ import {
 } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 import { isService, recently } from './egressips.ts';
-import { heldRouters } from './last-session.ts';
+import { heldRouters, heldSessions } from './last-session.ts';
 
 export const routed = (): Checker => ({
   name: 'eventually-routed',
@@ -145,9 +145,13 @@ function peers(state: Simulation, config: KubeObject): readonly string[] {
     const eni = state.external?.region.interfaces.find(({ instanceId }) => instanceId === id);
     return eni?.sourceDestCheck === false ? [] : [`the check of ${name} is on`];
   });
+  const held = heldSessions(state).map(
+    ({ node, peer }) => `${state.external?.machines.get(node)?.address} at ${peer}`,
+  );
+  const surplus = keys.filter((key) => !wanted.has(key) && !held.includes(key));
   return [
     ...[...wanted].filter((key) => !keys.includes(key)).map((key) => `no peer for ${key}`),
-    ...keys.filter((key) => routersOf(state).length > 0 && !wanted.has(key)).map(unwanted),
+    ...(routersOf(state).length > 0 ? surplus.map(unwanted) : []),
     ...wrong.map(({ id, asn, liveness }) => `${id} has ${asn} and ${liveness}`),
     ...open,
   ];
