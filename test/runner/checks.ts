@@ -1,4 +1,5 @@
 /** The checks of the source that run no test: types, lint, format and protobuf. */
+import { RARE_GC } from '../../dev/controlplane/go-module.ts';
 import { run } from '../../dev/controlplane/helm.ts';
 import { projectPath } from '../../dev/controlplane/services.ts';
 import { failed, passed, type Result, secondsSince } from './result.ts';
@@ -38,9 +39,11 @@ const checks: readonly Check[] = [
 
 export async function runChecks(): Promise<Result[]> {
   const results: Result[] = [];
+  // The type checker and the linter's half that knows types are programs of Go.
+  const env = { PATH: projectPath(), ...RARE_GC };
   for (const { name, command, args } of checks) {
     const begunMs = performance.now();
-    const { status, out, err } = await run(command, args, { env: { PATH: projectPath() } });
+    const { status, out, err } = await run(command, args, { env });
     console.log(`${status === 0 ? '✓' : '✗'} ${name}: ${secondsSince(begunMs)} s`);
     if (status !== 0) console.log(out + err);
     results.push(status === 0 ? passed : failed(`${name}\n${out}${err}`));

@@ -8,6 +8,13 @@ import { failed, type Result, secondsSince, sum } from './result.ts';
 /** Begins the line with which a lane ends the output of a file. */
 export const RESULT_MARK = 'result of the file: ';
 
+/** The other lanes use the other processors, so the garbage collector gains nothing by threads. */
+const RARE_GC_FLAGS: readonly string[] = [
+  '--min-semi-space-size=64',
+  '--initial-old-space-size=512',
+  '--single-threaded-gc',
+];
+
 /** A line that a lane reads: a file, and a regular expression for the titles of its tests. */
 export type Order = readonly [file: string, titles: string];
 
@@ -59,7 +66,8 @@ class Lane {
   #onResult = (_result: Result): void => {};
 
   constructor(env: NodeJS.ProcessEnv) {
-    const child = spawn(process.execPath, [join(import.meta.dirname, 'lane-process.ts')], {
+    const program = join(import.meta.dirname, 'lane-process.ts');
+    const child = spawn(process.execPath, [...RARE_GC_FLAGS, program], {
       env: { ...process.env, ...env, PATH: projectPath() },
     });
     for (const input of [child.stdout, child.stderr])
