@@ -139,10 +139,10 @@ export class Router {
 
   /** A list that is read during a write lacks its change, and would undo it. */
   async #untilIdle(google: Google): Promise<void> {
-    const untilMs = google.nowMs() + MAX_WAIT_MS;
-    for (;;) {
+    // The polls are counted, because no time passes in them once the service has stopped.
+    for (let polls = 0; ; polls++) {
       const isListed = await isBeingWritten(google, { scope: this.#scope, router: this.#name });
-      const isOver = google.nowMs() >= untilMs;
+      const isOver = polls * POLL_MS >= MAX_WAIT_MS;
       // The right to list the operations is optional. Without it, a pause must do.
       const isBusy = isListed ?? (this.#mayBeWriting && !isOver);
       if (!isBusy) return;
