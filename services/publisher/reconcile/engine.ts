@@ -70,11 +70,13 @@ export function finishWrite(
   const isDone = done.result === 'done';
   if (isDone) {
     kind.finish(state, target, step, accept(action, step, done));
-    if (!target.isObserved) expectFact(state, target, done.atMs);
   } else {
     const retry = step.retryOf?.(done.failing) ?? writes.retry;
     kind.finish(state, target, step, { isAccepted: false, done, isNew: retry.miss(done), retry });
   }
+  // An object that stood in the way of the write may be gone by now, like one that was written.
+  const hasLearned = isDone || done.stored !== undefined;
+  if (hasLearned && !target.isObserved) expectFact(state, target, done.atMs);
   state.enqueue(target);
 }
 

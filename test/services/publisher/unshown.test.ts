@@ -55,6 +55,31 @@ describe('an object that the publisher created and no fact has confirmed', () =>
     assert.notEqual(bench.model.get('frrconfigurations', 'cudn-bgp-a'), undefined);
   });
 
+  it('is created again if it was deleted while a conflict was being looked into', async () => {
+    const bench = routingHarness();
+    const { model } = bench;
+    const resume = stopFacts(bench);
+    bench.receive('bgp', frr());
+    await bench.decide();
+    // The answer is lost, so the second attempt meets the object, and reads it.
+    await bench.serve(0, 0, true);
+    const first = model.get('frrconfigurations', 'cudn-bgp-a').metadata.uid;
+    bench.fault = (sent) => {
+      if (sent.method !== 'GET') return undefined;
+      const answered = model.request(sent);
+      resume();
+      model.report('frrconfigurations', 'cudn-bgp-a');
+      model.remove('frrconfigurations', 'cudn-bgp-a');
+      bench.deliver();
+      bench.fault = () => undefined;
+      return answered;
+    };
+    await bench.pass(30_000);
+    const second = model.get('frrconfigurations', 'cudn-bgp-a');
+    assert.ok(second, 'it exists');
+    assert.notEqual(second.metadata.uid, first);
+  });
+
   it('is read ever less often until a fact confirms it', async () => {
     const bench = routingHarness();
     const resume = stopFacts(bench);
