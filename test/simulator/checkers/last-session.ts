@@ -1,6 +1,7 @@
 /** At any time in a cloud: Sluice's changes take the last session only from a single router. */
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { keyOf, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
@@ -65,7 +66,8 @@ export const lastSession = (): Checker => {
           state.sometimes('a session was replaced after a router was NotReady');
         if (isCalm) state.sometimes(`${state.shape.routing} replaced a session beside another`);
       } else if (isOnlyRouter(state, ended)) state.sometimes('the only router lost its sessions');
-      else if (isCalm) state.fail(NAME, `${ended.node} had the last session, and is not alone`);
+      else if (isCalm && !isUnreported(state, history))
+        state.fail(NAME, `${ended.node} had the last session, and is not alone`);
     },
   };
 };
@@ -75,6 +77,18 @@ const sessionsAt = (history: History, atMs: number): readonly Session[] =>
 
 const hasSession = (history: History, node: string, atMs: number): boolean =>
   sessionsAt(history, atMs).some((session) => session.node === node);
+
+/**
+ * The only sessions are too young for a report, and no change of FRR's settings announced them: a
+ * neighbor has just begun to answer (`docs/reference/limits.md`).
+ */
+function isUnreported(state: Simulation, history: History): boolean {
+  const lastOutage = history.slice(0, -1).findLastIndex(({ sessions }) => sessions.length === 0);
+  const openedMs = history[lastOutage + 1]?.atMs ?? 0;
+  if (state.scheduler.nowMs - openedMs >= MAX_REPORT_DELAY_MS) return false;
+  const sinceMs = state.scheduler.nowMs - MAX_REPORT_DELAY_MS;
+  return !changedSince(state, FRR_CONFIGURATIONS, sinceMs, ({ atMs }) => atMs <= openedMs);
+}
 
 function isDisturbed(state: Simulation, history: History, sinceMs: number): boolean {
   const isRecent = ({ afterMs }: Step): boolean =>
