@@ -6,6 +6,9 @@ import type { ApiObject } from './api.ts';
 import { RARE_GC, repository } from './go-module.ts';
 import { findTools, toolAtHand } from './tools.ts';
 
+/** Helm 3 parses the schemas for seconds, only to leave the validation to the API server. */
+const NO_SCHEMAS = '--disable-openapi-validation';
+
 export const chart = join(repository, 'helm', 'sluice');
 
 /** Values for `--set-json`, by path. */
@@ -48,7 +51,8 @@ export class Helm {
   }
 
   run(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ran> {
-    return run(this.path, args, { env: { ...RARE_GC, ...env } });
+    const flags = args[0] === 'install' || args[0] === 'upgrade' ? [NO_SCHEMAS] : [];
+    return run(this.path, [...args, ...flags], { env: { ...RARE_GC, ...env } });
   }
 
   template(values: Values = {}, release = 'sluice', namespace = 'sluice'): Promise<Ran> {

@@ -40,9 +40,6 @@ export const namespace = 'sluice';
  */
 export const trial: Values = { 'nats.replicas': 1, 'config.SLUICE_PROBES': 'off' };
 
-/** Helm 3 parses the schemas for seconds, only to leave the validation to the API server. */
-const NO_SCHEMAS = '--disable-openapi-validation';
-
 export class Installed {
   readonly plane: ControlPlane;
   readonly helm: Helm;
@@ -64,7 +61,7 @@ export class Installed {
   upgrade(values: Values = {}, ...flags: readonly string[]): Promise<Ran> {
     const what = ['upgrade', '--install', 'sluice', chart, '-n', namespace, '--create-namespace'];
     const env = { KUBECONFIG: this.plane.kubeconfig };
-    return this.helm.run([...what, NO_SCHEMAS, ...flags, ...asArgs({ ...trial, ...values })], env);
+    return this.helm.run([...what, ...flags, ...asArgs({ ...trial, ...values })], env);
   }
 
   get place(): PodPlace {
