@@ -25,6 +25,8 @@ export interface ToolSource {
   readonly onRequest?: boolean;
   /** How many packages are compiled at once; by default as many as there are processors. */
   readonly jobs?: number;
+  /** It is built after the tools of this module, which pins the same libraries. */
+  readonly after?: string;
 }
 
 /** Whether a program is on this machine. `FRR=off` hides FRR. */
@@ -95,6 +97,7 @@ export const toolSources: readonly ToolSource[] = [
   {
     name: 'helm4',
     module: 'helm4',
+    after: 'helm',
     package: 'helm.sh/helm/v4/cmd/helm',
     seconds: 68,
     jobs: 2,

@@ -43,7 +43,7 @@ export async function findTools(
   const found = new Map(names.map((name) => [name, toolAtHand(name) ?? '']));
   const missing = names.filter((name) => found.get(name) === '').map(sourceOf);
   const download = missing.some(isDownloadable) ? tryDownload(progress) : undefined;
-  const chains = [...Map.groupBy(missing, ({ module }) => module).values()];
+  const chains = [...Map.groupBy(missing, ({ module, after }) => after ?? module).values()];
   const makeAll = async (chain: readonly ToolSource[], yields: boolean): Promise<void> => {
     for (const tool of chain) {
       if (isDownloadable(tool)) await download;
