@@ -16,7 +16,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: format coverage generate test-scheduled help demo test test-all test-shipped test-more quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
+.PHONY: format coverage generate test-scheduled help demo test test-all test-shipped test-more test-long quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
 
 ##@ Every day
 
@@ -62,11 +62,14 @@ pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and
 
 ##@ Longer tests
 
-test-more: proto ## what CI runs after test and test-shipped: the chart, attacks, contracts, more faults
+test-more: proto ## the chart, attacks, contracts, more faults
 	@$(NODE) test/run.ts test-more
 
 test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
 	@$(NODE) test/run.ts test-shipped
+
+test-long: proto ## what CI runs after test: test-shipped and test-more in one run, which is faster
+	@$(NODE) test/run.ts test-long
 
 test-scheduled: proto ## the files that CI leaves to its weekly run
 	@$(NODE) test/run.ts test-scheduled
@@ -153,7 +156,7 @@ $(GENERATED): $(PROTOS) proto/generate.sh tools/decoders.ts $(INSTALLED) | node
 $(PAGE): $(wildcard cli/ui/page/* cli/ui/page/data/* cli/ui/wire.ts) tools/page.sh $(INSTALLED) | node
 	@sh tools/page.sh
 
-PINNED_GOALS := $(filter tools test-all test-shipped test-more test-scheduled,$(MAKECMDGOALS))
+PINNED_GOALS := $(filter tools test-all test-shipped test-more test-long test-scheduled,$(MAKECMDGOALS))
 SERVER_GOALS := $(PINNED_GOALS) $(filter demo test up contract clouds chaos attack bench idle,$(MAKECMDGOALS))
 PREFETCH := $(if $(strip $(SERVER_GOALS)),$(if $(PINNED_GOALS),PINNED=1) sh tools/prefetch.sh &)
 

@@ -25,6 +25,15 @@ describe('the plans of the runner', () => {
     assert.deepEqual(files.toSorted(), globSync('test/**/*.test.ts').sort());
   });
 
+  it('run in `make test-long` what `make test-shipped` and `make test-more` do', () => {
+    const testsOf = (name: string) => {
+      const plan = plans[name] ?? assert.fail(name);
+      return filesOf(plan).map((file) => `${file} ${plan.titles?.[file]}`);
+    };
+    const both = [...testsOf('test-shipped'), ...testsOf('test-more')];
+    assert.deepEqual(testsOf('test-long').toSorted(), both.toSorted());
+  });
+
   it('leave no file of tests that neither CI nor the weekly workflow runs whole', () => {
     const scripts = ['.ci/run', '.github/workflows/weekly.yaml'].map((file) =>
       readFileSync(file, 'utf8'),

@@ -99,6 +99,48 @@ const clientFaults: readonly string[] = [
   'servers/adapters/nats-{company,faults,header,loss,read,silence,storage,tls}.test.ts',
 ];
 
+const shipped: Plan = {
+  isPinned: true,
+  hasChecks: false,
+  patterns: [
+    'chart/upgrade.test.ts',
+    'compatibility/claims.test.ts',
+    '{real/bgp,real/ovsdb,compatibility,e2e}/**',
+    'release/{image,notices,package,programs}.test.ts',
+  ],
+  without: ['compatibility/alert-labels.test.ts'],
+  titles: { 'test/release/programs.test.ts': /runs on Linux|runs the components/ },
+  tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),
+  maySkip: true,
+  seedShare: 1,
+};
+
+const more: Plan = {
+  isPinned: true,
+  hasChecks: false,
+  patterns: [
+    'simulator/{mutants,fuzz,twins}/**',
+    'simulator/sample.test.ts',
+    ...longSearches,
+    ...endToEnd,
+    '{chart,servers/dev,attack,contract}/**',
+    'compatibility/alert-labels.test.ts',
+    ...features,
+    ...clientFaults,
+  ],
+  titles: {
+    'test/chart/pools-webhook.test.ts': /refuses it|installs it|with the|fails closed|changes to/,
+    // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
+    'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
+    'test/contract/pools.test.ts': /webhook is down|publisher are down|until that returns/,
+    // The settings of the benchmarks fill both processors for minutes.
+    'test/servers/dev/make-settings.test.ts': /^(?!.*takes effect: make bench)/,
+  },
+  after: ['test', 'test-shipped'],
+  maySkip: true,
+  seedShare: 0.1,
+};
+
 export const plans: Readonly<Record<string, Plan>> = {
   check: { hasChecks: true, patterns: [], tools: [], maySkip: false, seedShare: 1 },
   quick: {
@@ -134,46 +176,14 @@ export const plans: Readonly<Record<string, Plan>> = {
     maySkip: false,
     seedShare: 1,
   },
-  'test-shipped': {
-    isPinned: true,
-    hasChecks: false,
-    patterns: [
-      'chart/upgrade.test.ts',
-      'compatibility/claims.test.ts',
-      '{real/bgp,real/ovsdb,compatibility,e2e}/**',
-      'release/{image,notices,package,programs}.test.ts',
-    ],
-    without: ['compatibility/alert-labels.test.ts'],
-    titles: { 'test/release/programs.test.ts': /runs on Linux|runs the components/ },
-    tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),
-    maySkip: true,
-    seedShare: 1,
-  },
-  // What CI runs after those two.
-  'test-more': {
-    isPinned: true,
-    hasChecks: false,
-    patterns: [
-      'simulator/{mutants,fuzz,twins}/**',
-      'simulator/sample.test.ts',
-      ...longSearches,
-      ...endToEnd,
-      '{chart,servers/dev,attack,contract}/**',
-      'compatibility/alert-labels.test.ts',
-      ...features,
-      ...clientFaults,
-    ],
-    titles: {
-      'test/chart/pools-webhook.test.ts': /refuses it|installs it|with the|fails closed|changes to/,
-      // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
-      'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
-      'test/contract/pools.test.ts': /webhook is down|publisher are down|until that returns/,
-      // The settings of the benchmarks fill both processors for minutes.
-      'test/servers/dev/make-settings.test.ts': /^(?!.*takes effect: make bench)/,
-    },
-    after: ['test', 'test-shipped'],
-    maySkip: true,
-    seedShare: 0.1,
+  'test-shipped': shipped,
+  'test-more': more,
+  // In one run, the files of the second use the time in which those of the first wait for routers.
+  'test-long': {
+    ...more,
+    patterns: [...shipped.patterns, ...more.patterns],
+    titles: { ...shipped.titles, ...more.titles },
+    after: ['test'],
   },
   // A new file that no other plan names is here.
   'test-scheduled': {
