@@ -206,7 +206,7 @@ export const routingMutants: readonly Mutant[] = [
       ),
       patch(
         'services/publisher/reconcile/engine.ts',
-        '    if (hasLearned && !target.isObserved) expectFact(state, target, done.atMs);\n',
+        '  if (hasLearned && !target.isObserved) expectFact(state, target, done.atMs);\n',
         '',
       ),
       patch(
