@@ -98,6 +98,19 @@ describe('assist beside a controller that assigns less than Sluice would', () =>
     await assertVerified(world);
   });
 
+  it('leaves the room on another node to a second address that is without one', async () => {
+    world.patch(WEB, { spec: { egressIPs: ['10.0.1.2', '10.0.1.1'] } });
+    await world.advance(1_000);
+    world.drain('a');
+    await world.advance(10_000);
+    // A restart of the controller takes an address from its node for a moment.
+    await world.builtIn.stop();
+    world.patch(WEB, { status: { items: [{ node: 'a', egressIP: '10.0.1.1' }] } });
+    await world.advance(1_000);
+    assert.deepEqual(now(), ['a b', 'a']);
+    assert.equal(notesIn(world, 'LabelRemoved'), '');
+  });
+
   it('keeps the label for an address that another node has as its own', async () => {
     world.node('other', { networks: ['10.0.1.1/16'] });
     world.drain('a');

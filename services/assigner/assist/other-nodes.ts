@@ -194,6 +194,8 @@ export class OtherNodes {
 
   #withoutRoom(room: Room, node: NodeState): string {
     const fitting = this.displaced.filter((one) => room.fits(node, one));
+    // An address that cannot use this node may still get the room on another one first.
+    for (const one of this.displaced) if (!room.fits(node, one)) room.take(this.#good, one);
     const leaving = room.leaving(node);
     const stuck = [...leaving, ...fitting].filter((one) => !room.take(this.#good, one));
     const [first] = [...stuck, ...room.arrivalsOn(node)];
