@@ -103,7 +103,7 @@ function applyOwn(state: State, { event, atMs }: StoredEvent): void {
       recallEndpoints(state, event, atMs);
       break;
     case 'PeersObserved':
-      recallPeers(state, event);
+      recallPeers(state, event, atMs);
       break;
     default:
   }
@@ -131,8 +131,13 @@ const affectsPlan: ReadonlySet<string> = new Set([
 ]);
 
 /** The first list after a restart may be outdated and lack some of these peers. */
-function recallPeers(state: State, event: Extract<Event, { kind: 'PeersObserved' }>): void {
+function recallPeers(
+  state: State,
+  event: Extract<Event, { kind: 'PeersObserved' }>,
+  atMs: number,
+): void {
   const { region, server, endpoint, peers } = event;
+  state.region(region).peers.forgetUnreported(endpoint, new Set(peers.map(({ id }) => id)), atMs);
   for (const { ours: _, node: __, ...peer } of peers)
     state.region(region).peers.recall({ ...peer, server, endpoint });
 }

@@ -80,6 +80,18 @@ export class PeerList {
     this.#invalidate();
   }
 
+  /** After a restart: the report of this time tells better than old changes which peers exist. */
+  forgetUnreported(endpoint: string, reported: ReadonlySet<string>, reportedMs: number): void {
+    if (this.listedMs > 0) return;
+    for (const [id, { peer, atMs }] of this.#changed) {
+      const isOld = atMs + this.#lagMs <= reportedMs;
+      if (peer.endpoint !== endpoint || reported.has(id) || !isOld) continue;
+      this.#changed.delete(id);
+      this.#peers.delete(id);
+    }
+    this.#invalidate();
+  }
+
   recordChange(peer: CloudPeer, atMs: number): void {
     this.#changed.set(peer.id, { peer, atMs });
     // A restart reads old deletions again: such a peer is not one that a list has yet to show.

@@ -47,6 +47,22 @@ describe('aws-sync on Azure', () => {
     );
   });
 
+  it('does not recall at a restart a connection that it made and somebody deleted', async () => {
+    const bench = await ready(1);
+    bench.observe(bench.node(2, true));
+    await bench.run(5 * MINUTE);
+    assert.ok(bench.azure.connections.delete('test-cluster-bgp-10-0-2-2'));
+    bench.observe(gone('worker-2'));
+    await bench.run(10 * MINUTE);
+    const { length } = bench.events;
+    bench.restart();
+    await bench.run(2 * MINUTE);
+    assert.deepEqual(
+      bench.events.slice(length).map(({ summary }) => summary),
+      [],
+    );
+  });
+
   it('takes over the connections of bgp-cloud-connector, and writes nothing at rest', async () => {
     const bench = await ready(6);
     const { length } = bench.events;
