@@ -29,11 +29,13 @@ function departuresIn(state: Simulation, change: Change): readonly Departure[] {
   const { collection, type, before, object } = change;
   if (state.shape.beside !== 'assist' || collection !== EGRESSIPS) return [];
   if (type !== 'MODIFIED' || before === undefined) return [];
-  const { wanted, items } = readEgressIP(object);
+  const { wanted, items, matches } = readEgressIP(object);
   return readEgressIP(before).items.flatMap(({ egressIP: address, node }) => {
     const from = nodesOf(state).find(({ name }) => name === node);
     const to = items.find(({ egressIP }) => egressIP === address)?.node;
     if (from?.hasRecord !== true || !works(state, from) || !wanted.includes(address)) return [];
+    // A selector that takes the node without its label gives the controller no reason to leave it.
+    if (state.shape.drains === 'obeyed' && matches(from.labels)) return [];
     return to === node ? [] : [{ address, from, hasNode: to !== undefined }];
   });
 }

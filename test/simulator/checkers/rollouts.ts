@@ -191,8 +191,8 @@ function judge(state: Simulation): readonly string[] {
   if (behind.length === 0) {
     if (isMistyped || isCrowded) return [];
     // The old pool must stay while the whole new one is drained.
-    const isOldPoolInUse = [...nextHopsOf(state)].some((node) => !routers.includes(node));
-    if (isOldPoolInUse && routers.every((node) => drained.has(node))) return [];
+    const hasOldPool = establishedIn(state).some(({ node }) => !routers.includes(node));
+    if (hasOldPool && routers.every((node) => drained.has(node))) return [];
     state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
     return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
   }
