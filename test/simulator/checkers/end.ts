@@ -86,7 +86,7 @@ function isIsolated(state: Simulation, nodes: readonly SeenNode[]): boolean {
 }
 
 /** With a new log, nothing is decided while most Ready nodes are silent (`limits.md`). */
-function awaitsFirstAnswers(state: Simulation): boolean {
+export function awaitsFirstAnswers(state: Simulation): boolean {
   if (state.log.latest('watcher').some(({ event }) => event.kind === 'Synced')) return false;
   const nodes = state.server.list(NODES).map((one) => readNode(one, state.shape.cloud));
   return nodes.some((node) => node.ready && !answers(state, node.name)) && isIsolated(state, nodes);

@@ -10,6 +10,7 @@ import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
 import { pastOf, readEgressIP, readNode } from '../truth.ts';
 import { added } from './egressips.ts';
+import { awaitsFirstAnswers } from './end.ts';
 
 export const poolCheckers = (): readonly Checker[] => [
   staysInPool(),
@@ -55,9 +56,8 @@ function wasInPool(state: Simulation, egressIP: string, node: string): boolean {
 // Eventually: no placeholder stays beside a mark.
 
 function placeholdersGo(): Checker {
-  const left = ({ server }: Simulation): readonly string[] =>
-    server
-      .list(EGRESSIPS)
+  const left = (state: Simulation): readonly string[] =>
+    (awaitsFirstAnswers(state) ? [] : state.server.list(EGRESSIPS))
       .map(readEgressIP)
       .filter(({ mark, placeholders }) => mark !== '' && placeholders > 0)
       .map(({ name }) => `${name} has a mark, and still a placeholder`);
@@ -99,6 +99,13 @@ function isKnownLimit(state: Simulation, exit: Exit): boolean {
     const isStored = new Set(owners.map(({ uid }) => uid)).size > 1;
     return isStored || unmarked.some(({ uid }) => hasOutrunPublisher(state, uid, exit.startedMs));
   }
+  // Without Sluice too, it cannot mark an EgressIP that is deleted just after its first list.
+  const isDeletedAtStart = ({ type, atMs, object }: Change): boolean =>
+    type === 'DELETED' &&
+    exit.why === `cannot mark ${object.metadata.name}` &&
+    atMs >= exit.startedMs &&
+    atMs < exit.startedMs + 1_000;
+  if (changes.some(isDeletedAtStart)) return true;
   if (unmarked.length === 0 || !exit.hasMetDeadWebhook) return false;
   state.sometimes('a dead webhook and an unmarked EgressIP ended the cluster manager');
   return true;
