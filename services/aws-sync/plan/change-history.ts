@@ -24,6 +24,12 @@ export function isMade(state: State, peer: CloudPeer): boolean {
   return change.asn === peer.asn && change.liveness === peer.liveness;
 }
 
+/** A peer that was made just before the log was lost may not be in the last list yet. */
+export function mayHaveUnknownPeers(state: State, region: Region): boolean {
+  const { knownFromMs = -Infinity, settings } = state;
+  return region.peers.listedMs < knownFromMs + settings.times.lagMs;
+}
+
 /**
  * When the next change at this place may start, in milliseconds since 1970. Infinity = only after a
  * complete list that is recent enough to show the result of the last change.
@@ -31,10 +37,7 @@ export function isMade(state: State, peer: CloudPeer): boolean {
 export function readyMs(state: State, region: Region, place: string): number {
   const entry = state.peerChanges.get(place);
   const { pendingMs, lagMs } = state.settings.times;
-  if (entry === undefined) {
-    const { knownFromMs = -Infinity } = state;
-    return region.peers.listedMs >= knownFromMs + lagMs ? 0 : Infinity;
-  }
+  if (entry === undefined) return mayHaveUnknownPeers(state, region) ? Infinity : 0;
   switch (entry.result) {
     case 'done':
       return 0;

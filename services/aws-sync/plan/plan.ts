@@ -7,7 +7,7 @@ import { type Mode, missingServers } from '../discovery/scope.ts';
 import type { State } from '../state.ts';
 import { isPaused } from '../status/paused.ts';
 import { checkASN } from './asn-limits.ts';
-import { ownerOf } from './change-history.ts';
+import { mayHaveUnknownPeers, ownerOf } from './change-history.ts';
 import { DesiredPeerPlan } from './create-peers.ts';
 import { deleteUnwantedPeers, nodeOf, oursIn, PeerDeletions } from './delete-peers.ts';
 import { type DesiredPeer, desiredPeersOf, groupsOf } from './desired-peers.ts';
@@ -60,6 +60,7 @@ export function planRegion(state: State, mode: Mode, region: Region): Plan {
   if (awaitsFinalizer(state, mode))
     draft.postpone('the config', 'waiting for the publisher to add its finalizer');
   draft.pending ||= mayBeUndone(state, region);
+  draft.pending ||= mode.kind === 'clean' && mayHaveUnknownPeers(state, region);
   const ownPeers = oursIn(state, region).map(({ id, address }) => `${id} (${address})`);
   const steps = [...draft.steps, ...draft.repairs];
   const { items, warnings, pending, nextMs } = draft;

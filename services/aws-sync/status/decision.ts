@@ -10,6 +10,7 @@ import { type Traits, traitsOf } from '../../../core/events/clouds.ts';
 import type { Region } from '../discovery/region.ts';
 import { type Mode, recordedPeers } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
+import { mayHaveUnknownPeers } from '../plan/change-history.ts';
 import type { Plan } from '../plan/draft.ts';
 import type { AwsDecided, State } from '../state.ts';
 import {
@@ -283,11 +284,14 @@ function cleanupOf(
     return blocked(FAILED, `${failed.what}: ${failed.because}`, remaining, traits);
   const isKnown = regions.every((region) => region.isUpToDate && plans.has(region));
   const isAtRest = state.inFlight.size === 0 && items.length === 0;
-  const isDone = waitingFor === '' && isKnown && isAtRest && remaining.length === 0;
+  const needsList =
+    remaining.length === 0 && regions.some((one) => mayHaveUnknownPeers(state, one));
+  const awaited = waitingFor || (needsList ? `${traits.name} to list the latest peers` : '');
+  const isDone = awaited === '' && isKnown && isAtRest && remaining.length === 0;
   const next =
-    waitingFor === ''
+    awaited === ''
       ? `${count(remaining.length, 'peer')} still to delete`
-      : `waiting for ${waitingFor}`;
+      : `waiting for ${awaited}`;
   const reason = isDone ? 'Cleaned' : 'Cleaning';
   const message = isDone ? allDeleted(traits) : next;
   const condition: Condition = { type: 'CleanupBlocked', status: 'False', reason, message };

@@ -6,6 +6,7 @@ import type { Region } from '../discovery/region.ts';
 import { isRouter } from '../discovery/routers.ts';
 import type { Mode } from '../discovery/scope.ts';
 import type { OutputDraft } from '../output.ts';
+import { mayHaveUnknownPeers } from '../plan/change-history.ts';
 import { nodeOf, oursIn } from '../plan/delete-peers.ts';
 import type { Item } from '../plan/draft.ts';
 import { placeOf, type State } from '../state.ts';
@@ -65,6 +66,7 @@ function isBlocking(state: State, region: Region, machine: Machine, output: Outp
   return (
     !region.isUpToDate ||
     mayBeMade ||
+    mayHaveUnknownPeers(state, region) ||
     oursIn(state, region).some(
       (peer) => addresses.includes(peer.address) || nodeOf(state, peer) === machine.node,
     )

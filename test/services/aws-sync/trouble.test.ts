@@ -180,6 +180,17 @@ describe('aws-sync', () => {
     s.bench.aws.check();
   });
 
+  it('leaves no peer when the log is lost and the config deleted right after a create', async () => {
+    const s = scene({ awsOptions: { lagsMs: [25_000] } });
+    await s.bench.until('the first peer is made', MINUTE, () => living(s).length > 0);
+    const aws = '{"routeServers":[]}';
+    const status = { phase: 'Progressing', observedGeneration: 1, conditions: [], aws };
+    s.bench.forget(...synced, ...s.nodes, seen({ ...s.config, status, deleting: true }));
+    const isReleased = () => s.bench.last('AwsDecided')?.released === true;
+    await s.bench.until('the config may go', 10 * MINUTE, isReleased);
+    assert.deepEqual(living(s), []);
+  });
+
   it('creates its first peers at once', async () => {
     const s = scene();
     await s.bench.until('all peers are made', 20_000, () => living(s).length === 6);
