@@ -1,5 +1,6 @@
 /** Azure or Google Cloud as one process reaches it: the real adapter over a network with faults. */
-import type { Transport } from '../../../adapters/cloud/json-client.ts';
+import type { JsonRequest, Transport } from '../../../adapters/cloud/json-client.ts';
+import { orAborted } from '../../../adapters/deadline.ts';
 import type { CloudProvider } from '../../../core/cloud-port.ts';
 import type { Clock } from '../../../core/ports.ts';
 import { HARM_MS } from '../points.ts';
@@ -14,7 +15,7 @@ export function jsonCloudOf(
   clock: Clock,
 ): CloudProvider {
   const { network, faults, scheduler } = state;
-  const transport: Transport = async (request) => {
+  const exchange = async (request: JsonRequest): ReturnType<Transport> => {
     const { action, method } = request;
     const isWrite = method !== 'GET';
     const harm = isWrite ? faults.points.at('call', process.name) : undefined;
@@ -42,6 +43,7 @@ export function jsonCloudOf(
       throw new Error('the connection was reset');
     return { ...reply, text: JSON.stringify(body) ?? '' };
   };
+  const transport: Transport = (request, signal) => orAborted(exchange(request), signal);
   let token = '';
   const login = {
     forget: () => void cloud.emulator.tokens.add((token = `token ${scheduler.nowMs}`)),
