@@ -43,16 +43,23 @@ export const lastSession = (): Checker => {
   let generation = '';
   /** The last edit, or one whose replacements it interrupted. */
   let editedMs = 0;
+  /** When the log last showed an established session, now and at that edit. */
+  let reportedMs = 0;
+  let reportedAtEditMs = 0;
   return {
     name: NAME,
     onAppend: (state, append) => {
       const { event } = append.stored;
+      if (event.kind === 'SessionObserved' && event.session.bgpStatus === 'Established')
+        reportedMs = append.atMs;
       if (event.kind !== 'BgpConfigObserved' || !hasCloudPeers(state.shape)) return;
       const now = `${event.config.uid} ${event.config.generation}`;
       if (now === generation) return;
       generation = now;
       const isOverlapping = editedMs > 0 && statusOf(configOf(state)).phase !== 'Ready';
-      if (!isOverlapping) editedMs = append.atMs;
+      if (isOverlapping) return;
+      editedMs = append.atMs;
+      reportedAtEditMs = reportedMs;
     },
     onSessions: (state, before) => {
       const now = state.external?.frr.established ?? [];
@@ -66,7 +73,7 @@ export const lastSession = (): Checker => {
           state.sometimes('a session was replaced after a router was NotReady');
         if (isCalm) state.sometimes(`${state.shape.routing} replaced a session beside another`);
       } else if (isOnlyRouter(state, ended)) state.sometimes('the only router lost its sessions');
-      else if (isCalm && !isUnreported(state, history))
+      else if (isCalm && !isUnreported(state, history, reportedAtEditMs))
         state.fail(NAME, `${ended.node} had the last session, and is not alone`);
     },
   };
@@ -82,9 +89,10 @@ const hasSession = (history: History, node: string, atMs: number): boolean =>
  * The only sessions are too young for a report, and no change of FRR's settings announced them: a
  * neighbor has just begun to answer (`docs/reference/limits.md`).
  */
-function isUnreported(state: Simulation, history: History): boolean {
+function isUnreported(state: Simulation, history: History, reportedMs: number): boolean {
   const lastOutage = history.slice(0, -1).findLastIndex(({ sessions }) => sessions.length === 0);
   const openedMs = history[lastOutage + 1]?.atMs ?? 0;
+  if (reportedMs > openedMs) return false;
   if (state.scheduler.nowMs - openedMs >= MAX_REPORT_DELAY_MS) return false;
   const sinceMs = state.scheduler.nowMs - MAX_REPORT_DELAY_MS;
   return !changedSince(state, FRR_CONFIGURATIONS, sinceMs, ({ atMs }) => atMs <= openedMs);
@@ -168,5 +176,13 @@ const hasServingRouterLeft = (state: Simulation, history: History, sinceMs: numb
       type === 'DELETED' ||
       (isRouter(before) &&
         (!isRouter(object) || specOf(before).providerID !== specOf(object).providerID));
-    return hasLeft && hasSession(history, object.metadata.name, atMs - 1);
+    if (!hasLeft) return false;
+    const { name } = object.metadata;
+    // FRR can still open a session until it has loaded the settings without it.
+    const hasOpenedSince =
+      !isRouter(state.server.get(NODES, name)) &&
+      history.some(
+        (entry) => entry.atMs >= atMs && entry.sessions.some(({ node }) => node === name),
+      );
+    return hasSession(history, name, atMs - 1) || hasOpenedSince;
   });
