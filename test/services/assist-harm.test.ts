@@ -107,7 +107,12 @@ describe('assist beside a controller that assigns less than Sluice would', () =>
     await world.builtIn.stop();
     world.patch(WEB, { status: { items: [{ node: 'a', egressIP: '10.0.1.1' }] } });
     await world.advance(1_000);
-    assert.deepEqual(now(), ['a b', 'a']);
+    world.builtIn.start();
+    for (let ms = 0; ms < 10_000; ms += 10) {
+      await world.advance(10);
+      assert.match(world.nodesOf('web'), /a/, 'the first address has lost its node');
+    }
+    assert.deepEqual(now(), ['a b', 'a b']);
     assert.equal(notesIn(world, 'LabelRemoved'), '');
   });
 

@@ -193,9 +193,11 @@ export class OtherNodes {
   }
 
   #withoutRoom(room: Room, node: NodeState): string {
-    const fitting = this.displaced.filter((one) => room.fits(node, one));
+    const { fitting = [], unfitting = [] } = Object.groupBy(this.displaced, (one) =>
+      room.fits(node, one) ? 'fitting' : 'unfitting',
+    );
     // An address that cannot use this node may still get the room on another one first.
-    for (const one of this.displaced) if (!room.fits(node, one)) room.take(this.#good, one);
+    for (const one of unfitting) room.take(this.#good, one);
     const leaving = room.leaving(node);
     const stuck = [...leaving, ...fitting].filter((one) => !room.take(this.#good, one));
     const [first] = [...stuck, ...room.arrivalsOn(node)];
