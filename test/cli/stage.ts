@@ -30,17 +30,16 @@ export function logOf(
   return {
     servicesNow: async () => services,
     async *read({ streams, filter, sinceMs, from, follow }, signal) {
+      const [kind, name] = (filter ?? '*.*').split('.');
       const wanted = (one: StoredEvent): boolean => {
-        const subject = subjectOf('sluice', one.stream, one.event);
-        const rest = subject.split('.').slice(2).join('.');
-        const [kind, name] = (filter ?? '*.*').split('.');
         const like = (pattern: string | undefined, at: number): boolean =>
-          pattern === '*' || pattern === rest.split('.')[at];
+          pattern === '*' || pattern === subjectOf('sluice', one.stream, one.event).split('.')[at];
         const streamed = streams.includes(one.stream) || streams.includes('history');
-        return streamed && like(kind, 0) && like(name, 1) && one.atMs >= (sinceMs ?? 0);
+        return streamed && like(kind, 2) && like(name, 3) && one.atMs >= (sinceMs ?? 0);
       };
       const subjects = new Map<string, StoredEvent>();
-      for (const one of events) subjects.set(subjectOf('sluice', one.stream, one.event), one);
+      if (from === 'last-per-subject')
+        for (const one of events) subjects.set(subjectOf('sluice', one.stream, one.event), one);
       const last = new Set(subjects.values());
       const past = from === 'new' && sinceMs === undefined ? [] : events.filter(wanted);
       for (const one of past)

@@ -76,12 +76,13 @@ const endToEnd: readonly string[] = [
 const longSearches: readonly string[] = [
   'services/bgp/laws/{claims,rollout,zones}.test.ts',
   'services/aws-sync/laws/{clouds-killed,failing-calls,kill}.test.ts',
-  'services/aws-sync/replacements.test.ts',
+  'services/aws-sync/{replacements,staged}.test.ts',
+  'services/bgp-objects/moves.test.ts',
   'services/assigner/{assigner,rest}.test.ts',
   'services/publisher/retries.test.ts',
-  'services/watcher/{probes-sweep,probes-table,watcher}.test.ts',
+  'services/watcher/{probes,probes-sweep,probes-table,watcher}.test.ts',
   'services/{claims-restore,too-large}.test.ts',
-  'cli/laws/{all-clear-nodes,all-clear-world,safe-plans}.test.ts',
+  'cli/laws/{address-history,all-clear-nodes,all-clear-world,one-answer,safe-plans}.test.ts',
   'cli/{explain-laws,short-reading}.test.ts',
 ];
 
@@ -210,8 +211,9 @@ export function filesOf({ patterns, without = [], after = [] }: Plan): string[] 
   const done = after
     .flatMap((name) => plans[name] ?? [])
     .flatMap((plan) => filesOf(plan).filter((file) => plan.titles?.[file] === undefined));
-  const all = globSync('test/**/*.test.ts').sort();
-  const chosen = patterns.flatMap((pattern) => all.filter((file) => matches(file, [pattern])));
+  const chosen = patterns
+    .flatMap((pattern) => globSync(`test/${pattern}`).sort())
+    .filter((file) => file.endsWith('.test.ts'));
   return [...new Set(chosen)].filter((file) => !matches(file, without) && !done.includes(file));
 }
 

@@ -180,7 +180,7 @@ describe('aws-sync', () => {
     s.bench.aws.check();
   });
 
-  it('leaves no peer when the log is lost and the config deleted right after a create', async () => {
+  it('leaves no new peer behind when the log is lost and the config is deleted', async () => {
     const s = scene({ awsOptions: { lagsMs: [25_000] } });
     await s.bench.until('the first peer is made', MINUTE, () => living(s).length > 0);
     const aws = '{"routeServers":[]}';
