@@ -74,8 +74,8 @@ class ServiceRun<State, Input, Action> {
   readonly #actions: Actions<Input, Action>;
   /** The current cycle took more than one call of `decide`, or depended on its time. */
   #needsReplay = false;
-  /** An event has got the time of this clock since the last cycle. A replay must do the same. */
-  #hasRedated = false;
+  /** An event from the future and those after it wait for the time of the cycle, as in a replay. */
+  #undated: StoredEvent[] = [];
   /** When the last cycle began. */
   #cycleMs = 0;
 
@@ -107,7 +107,8 @@ class ServiceRun<State, Input, Action> {
     const { perform } = adapters;
     this.#actions = new Actions({ name: service.name, perform, inbox, stats, signal });
     // A count from a part of the log would be too low.
-    stats.metrics = () => (this.#behind.size === 0 && service.metrics?.(this.#state)) || [];
+    const isWhole = (): boolean => this.#behind.size === 0 && this.#undated.length === 0;
+    stats.metrics = () => (isWhole() && service.metrics?.(this.#state)) || [];
     stats.refreshMetrics = () => service.refreshMetrics?.(this.#state) ?? false;
     stats.checks = () => service.checks?.(this.#state) ?? [];
     stats.assures = () => (this.#outbox.isStored ? service.assures?.(this.#state) : undefined);
@@ -160,8 +161,18 @@ class ServiceRun<State, Input, Action> {
     this.#stats.processed.set(stored.stream, stored.sequence);
     this.#cycles.advance(stored.stream, stored.sequence);
     const dated = datedBy(stored, this.#adapters.clock.nowMs());
-    this.#hasRedated ||= dated !== stored;
-    this.#service.apply(this.#state, dated);
+    const mustWait = dated !== stored || this.#undated.length > 0;
+    if (mustWait && this.#service.replayable === true) this.#undated.push(stored);
+    else this.#service.apply(this.#state, dated);
+  }
+
+  async #applyUndated(cycleMs: number): Promise<void> {
+    for (const stored of this.#undated) {
+      this.#service.apply(this.#state, datedBy(stored, cycleMs));
+      await this.#rateLimiter.yieldToEventLoop();
+    }
+    this.#undated = [];
+    this.#needsReplay = true;
   }
 
   /**
@@ -172,6 +183,8 @@ class ServiceRun<State, Input, Action> {
     const startedMs = this.#adapters.clock.nowMs();
     for (let isFirst = true; isFirst || !this.#signal.aborted; isFirst = false) {
       this.#beginCycle();
+      if (this.#undated.length > 0) await this.#applyUndated(this.#cycleMs);
+      this.#service.advanceTime(this.#state, this.#cycleMs);
       let output = this.#decideSlice();
       while (output.more && !this.#outbox.isFull) {
         await this.#rateLimiter.yieldToEventLoop();
@@ -189,10 +202,8 @@ class ServiceRun<State, Input, Action> {
     // The time of a service never goes back, so it would stand still meanwhile.
     if (nowMs < this.#cycleMs - MAX_SKEW_MS) throw new StaleWriter('the clock was put back');
     this.#cycleMs = nowMs;
-    this.#service.advanceTime(this.#state, nowMs);
     this.#cycles.begin(nowMs);
-    this.#needsReplay = this.#hasRedated;
-    this.#hasRedated = false;
+    this.#needsReplay = false;
   }
 
   /** One call of `decide`. The actions of an eager service do not wait for its events. */
