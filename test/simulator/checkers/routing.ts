@@ -132,7 +132,8 @@ function peers(state: Simulation, config: KubeObject): readonly string[] {
   );
   const { localASN, livenessDetection } = specOf(config).bgp;
   const has = livePeers(state).filter(({ tags }) => isOurPeer(tags));
-  const waiting = heldRouters(state).map((name) => state.external?.machines.get(name)?.address);
+  const heldNodes = [...heldRouters(state), ...heldSessions(state).map(({ node }) => node)];
+  const waiting = heldNodes.map((name) => state.external?.machines.get(name)?.address);
   const wrong = has
     .filter((one) => one.asn !== localASN || one.liveness !== livenessDetection)
     .filter(({ address }) => !waiting.includes(address));
