@@ -70,6 +70,8 @@ export interface Refusal {
   readonly heldUntilMs?: number;
   /** NotAssigned: the cause as half a sentence, if it is known. */
   readonly because?: string;
+  /** Assist: it has lost its node, and the reason depends on an unknown reading of selectors. */
+  readonly uncertain?: boolean;
 }
 
 /** The kind of a problem, which is the reason of its Event. */

@@ -73,6 +73,19 @@ describe('assist beside a controller that assigns less than Sluice would', () =>
       });
   }
 
+  for (const isUndone of [false, true])
+    it(`has a lost address assigned whose selector is ignored; undone: ${isUndone}`, async () => {
+      select(world, 'web', 'nowhere', true);
+      await world.advance(11_000);
+      await drainIntoJoiningNode();
+      if (isUndone) world.drain('a', false);
+      await world.advance(90_000);
+      world.node('new', {});
+      await world.advance(8_000);
+      assert.match(world.nodesOf('web'), /^[ab]$/);
+      await assertVerified(world);
+    });
+
   it('leaves a dead node its label beside a joining node', async () => {
     world.joining('new');
     world.prober.setReachable('a', false);

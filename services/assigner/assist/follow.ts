@@ -84,9 +84,18 @@ function explainMissing(state: State, egressIP: EgressIPState, address: Address)
   if (conflict !== undefined)
     return refuse(egressIP, text, 'HostConflict', { node: conflict.name });
   const hasNode = candidatesFor(state, egressIP, address, 1).length > 0;
-  if (!hasNode) return refuse(egressIP, text, reasonFor(state, egressIP, address));
+  if (!hasNode) {
+    const doubt = isUncertain(state, egressIP, text) ? { uncertain: true } : {};
+    return refuse(egressIP, text, reasonFor(state, egressIP, address), doubt);
+  }
   const because = obstacleTo(state, egressIP) || describeCloud(state, egressIP, text);
   return refuse(egressIP, text, 'NotAssigned', because === '' ? {} : { because });
+}
+
+/** The evidence of a reading ends with the assignment, but the controller may still find a node. */
+function isUncertain(state: State, egressIP: EgressIPState, address: string): boolean {
+  if (state.reading !== undefined || egressIP.own === undefined) return false;
+  return lastNodeOf(egressIP, address) !== '' && obstacleTo(state, egressIP) === '';
 }
 
 /** On a cloud, an address has no node in the status while it moves. '' = that is not the reason. */

@@ -104,7 +104,7 @@ export function refuse(
   egressIP: EgressIPState,
   address: string,
   reason: RefusalReason,
-  by: Partial<Pick<Refusal, 'node' | 'egressIP' | 'role' | 'heldUntilMs' | 'because'>> = {},
+  by: Partial<Omit<Refusal, 'address' | 'reason' | 'previous'>> = {},
 ): false {
   const previous = lastNodeOf(egressIP, address);
   const refusal: Refusal = { address, reason, node: '', egressIP: '', ...by, previous };

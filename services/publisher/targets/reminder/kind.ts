@@ -72,7 +72,7 @@ function apply(state: State, { event, atMs }: StoredEvent): void {
   const { name, uid, refusals } = event;
   const known = reminders.get(name);
   reminders.delete(name);
-  if (!refusals.some(isOverlooked)) return;
+  if (!refusals.some((refusal) => isOverlooked(refusal) || refusal.uncertain === true)) return;
   const target = known?.uid === uid ? known : reminderOf(name, uid);
   target.decidedMs = atMs;
   reminders.set(name, target);
