@@ -64,6 +64,15 @@ export function takeBackUncovered(scene: Scene): void {
   }
 }
 
+/** A Node that registers again can match a decided selector while its old object still has it. */
+export function cancelConflictingJoins(scene: Scene): void {
+  for (const draft of scene.drafts)
+    for (const node of draft.nodes.difference(draft.servedNodes)) {
+      const serving = scene.objectsOf(node).filter(({ observedNodes }) => observedNodes.has(node));
+      if (serving.some((other) => other.conflictsWith(draft))) draft.nodes.delete(node);
+    }
+}
+
 /** A join ends no session, so new nodes need no turn for it. */
 export function joinDestinations(scene: Scene, targets: readonly Target[]): void {
   for (const { nodes, destination } of targets) {

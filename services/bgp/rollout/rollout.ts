@@ -4,7 +4,13 @@ import { type Group, namesOf } from '../desired/zones.ts';
 import { type Cover, coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { Moves } from './moves.ts';
-import { endTurns, joinDestinations, type Progress, takeBackUncovered } from './progress.ts';
+import {
+  cancelConflictingJoins,
+  endTurns,
+  joinDestinations,
+  type Progress,
+  takeBackUncovered,
+} from './progress.ts';
 import type { Scene } from './scene.ts';
 import { type Target, targetOf } from './targets.ts';
 import { outdatedRouters, Turns } from './turns.ts';
@@ -21,6 +27,7 @@ export interface Rollout {
 
 /** Takes each step that is due, in the drafts of the scene. */
 export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout {
+  cancelConflictingJoins(scene);
   takeBackUncovered(scene);
   const kept = [...scene.kept.values()].map(({ observed }) => observed);
   const targets = [...namesOf(groups, [...scene.drafts, ...kept])]

@@ -93,10 +93,14 @@ export class Scene {
   }
 
   /** Whether the node may have a session that frr-k8s has not reported yet. */
-  isRecent(node: string): boolean {
+  mayBeUnreported(node: string): boolean {
     const { state } = this;
-    if (!this.ready.has(node)) return false;
     return !state.hasReached(state.reports.changedMs(node) + MAX_REPORT_DELAY_MS);
+  }
+
+  /** Whether such a session could give cover, which needs a Ready node. */
+  isRecent(node: string): boolean {
+    return this.ready.has(node) && this.mayBeUnreported(node);
   }
 
   /** Returns what aws-sync last reported about the node's peers; undefined = they are in order. */

@@ -65,7 +65,7 @@ export class Turns {
     const others = scene.nodesInTurn.filter((other) => other !== node);
     const isInTurn = scene.turnOf(node) !== undefined;
     const isUnreported = scene.pathsOf(node).length === 0;
-    const hasNoSession = isUnreported && !scene.isRecent(node);
+    const hasNoSession = isUnreported && !scene.mayBeUnreported(node);
     if (isUnreported && scene.ready.has(node)) {
       // Its sessions may return, and be the only ones if an edit that is on trial is wrong.
       const isInDoubt = others.some((other) => scene.turnOf(other)?.families.length !== 0);

@@ -1,7 +1,7 @@
 /** A router or its cover fails during a turn, or the edit is undone. */
 import assert from 'node:assert/strict';
-import type { BgpBench } from './bench.ts';
-import { zone } from './givens.ts';
+import { BgpBench } from './bench.ts';
+import { givenConfig, zone, zones3 } from './givens.ts';
 import { allSessions } from './ovnk.ts';
 import {
   APPLIED,
@@ -186,4 +186,37 @@ describe('a move that does not work', () => {
       await cluster.pass(MINUTE);
       assert.equal(nextHops(cluster), 'a');
     });
+});
+
+describe('a Node that is deleted and registers again while it waits for its turn', () => {
+  it('keeps its route, and no write is denied', async () => {
+    const cluster = await routed('a');
+    await cluster.addNode('worker-b', 'a').rest();
+    await cluster.pass(5 * MINUTE);
+    await edit(cluster, { localASN: 65_010 });
+    cluster.removeNode('worker-b').decide();
+    await cluster.addNode('worker-b', 'a').rest();
+    assert.deepEqual(cluster.denied, []);
+    assert.match(nextHops(cluster), /b/);
+    await cluster.pass(15 * MINUTE);
+    assert.equal(cluster.condition(APPLIED), 'True Applied');
+  });
+});
+
+describe('routers that are NotReady, but have sessions', () => {
+  it('keep them through an edit that comes before their first report', async () => {
+    const cluster = BgpBench.withNodes('ab');
+    cluster.reportsDelayed = true;
+    for (const node of ['worker-a', 'worker-b']) changeNode(cluster, node, { ready: false });
+    await cluster.config(givenConfig({ zones: zones3.slice(0, 2) })).rest();
+    await cluster.pass(MINUTE);
+    const before = allSessions(cluster);
+    assert.equal(before.length, 4);
+    await edit(cluster, { localASN: 65_010 });
+    assert.deepEqual(allSessions(cluster), before);
+    cluster.reportsDelayed = false;
+    await cluster.rest();
+    await cluster.pass(15 * MINUTE);
+    assert.deepEqual(allSessions(cluster), before);
+  });
 });
