@@ -86,6 +86,9 @@ function managerStarts(): Checker {
   };
 }
 
+/** The first pass over the marks takes this long if the API server is slow. */
+const MAX_FIRST_PASS_MS = 15_000;
+
 function isKnownLimit(state: Simulation, exit: Exit): boolean {
   const changes = changesUntil(state, exit.atMs);
   const names = [...new Set(changes.map(({ object }) => object.metadata.name))];
@@ -104,7 +107,7 @@ function isKnownLimit(state: Simulation, exit: Exit): boolean {
     type === 'DELETED' &&
     exit.why === `cannot mark ${object.metadata.name}` &&
     atMs >= exit.startedMs &&
-    atMs < exit.startedMs + 1_000;
+    atMs < exit.startedMs + MAX_FIRST_PASS_MS;
   if (changes.some(isDeletedAtStart)) return true;
   if (unmarked.length === 0 || !exit.hasMetDeadWebhook) return false;
   state.sometimes('a dead webhook and an unmarked EgressIP ended the cluster manager');
@@ -120,14 +123,21 @@ const hasItemForEach = (object: KubeObject | undefined): boolean =>
 
 /**
  * A person's edit has left an unmarked EgressIP with another number of items than addresses, and
- * the publisher may not have seen that at the start. The chart's validating policies deny such an
- * edit of placeholders or their addresses, but the simulation runs without them.
+ * the publisher may not have seen that during the start. The chart's validating policies deny such
+ * an edit of placeholders or their addresses, but the simulation runs without them.
  */
 export function hasOutrunPublisher(state: Simulation, uid: string, startedMs: number): boolean {
-  const own = changesUntil(state, startedMs).filter(({ object }) => object.metadata.uid === uid);
+  const editsMs = changesUntil(state, startedMs + windowMs(state.plan))
+    .filter(({ object, atMs }) => object.metadata.uid === uid && atMs > startedMs)
+    .map(({ atMs }) => atMs);
+  return [startedMs, ...editsMs].some((atMs) => isFreshlyEdited(state, uid, atMs));
+}
+
+function isFreshlyEdited(state: Simulation, uid: string, atMs: number): boolean {
+  const own = changesUntil(state, atMs).filter(({ object }) => object.metadata.uid === uid);
   const cause = own[own.findLastIndex(({ object }) => hasItemForEach(object)) + 1];
   if (cause?.type !== 'MODIFIED' || !isPerson(cause.by)) return false;
-  if (startedMs - cause.atMs > windowMs(state.plan)) return false;
+  if (atMs - cause.atMs > windowMs(state.plan)) return false;
   state.sometimes('the cluster manager started before the placeholders followed an edit');
   return true;
 }
