@@ -5,4 +5,4 @@ export const MAX_SKEW_MS: number = 60_000;
 
 /** An event from the future counts as one of now. Otherwise every wait would last until then. */
 export const datedBy = (stored: StoredEvent, nowMs: number): StoredEvent =>
-  stored.atMs > nowMs + MAX_SKEW_MS ? { ...stored, atMs: nowMs } : stored;
+  stored.atMs > nowMs + MAX_SKEW_MS ? { ...stored, atMs: nowMs, statedAtMs: stored.atMs } : stored;

@@ -62,6 +62,8 @@ export interface StoredEvent extends Basis {
   readonly sequence: number;
   /** In milliseconds since 1970. */
   readonly atMs: number;
+  /** The time on the log, if the reader has replaced it because it lies in the future. */
+  readonly statedAtMs?: number;
   readonly causes: readonly Cause[];
   /** The event as one sentence. */
   readonly summary: string;

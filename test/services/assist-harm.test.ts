@@ -86,6 +86,22 @@ describe('assist beside a controller that assigns less than Sluice would', () =>
       await assertVerified(world);
     });
 
+  it('repeats no reminder after a restart if the clock of the assigner was ahead', async () => {
+    await world.builtIn.stop();
+    world.patch(WEB, { status: { items: [] } });
+    await world.advance(1_000);
+    await world.stop();
+    const { event, atMs, sequence } = world.log.events('assigner').at(-1) ?? assert.fail();
+    const ahead = { event, causes: [], summary: '', atMs: atMs + 120_000 };
+    await world.log.append('assigner', [ahead], sequence, new AbortController().signal);
+    for (const life of ['first', 'second']) {
+      world.start();
+      await world.advance(300_000);
+      await world.stop();
+      assert.equal(world.writes.length, 3, `reminders until the end of the ${life} life`);
+    }
+  });
+
   it('leaves a dead node its label beside a joining node', async () => {
     world.joining('new');
     world.prober.setReachable('a', false);

@@ -17,6 +17,8 @@ const AFTER_MS: readonly number[] = [3_000, 15_000, 60_000];
 interface Reminder extends Target {
   readonly uid: string;
   decidedMs: number;
+  /** The annotation follows the time on the log, which is the same for each reader. */
+  statedAtMs: number;
 }
 
 interface ReminderStep extends Step {
@@ -37,17 +39,14 @@ export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
   apply,
   targets: ({ reminders }) => reminders.values(),
   next(state, target) {
-    const { name, uid, decidedMs } = target;
+    const { name, uid, decidedMs, statedAtMs } = target;
     if (state.reminders.get(name) !== target) return undefined;
-    const times = AFTER_MS.map((ms) => decidedMs + ms);
-    const [dueMs, nextMs] = [
-      times.findLast((ms) => ms <= state.nowMs),
-      times.find((ms) => ms > state.nowMs),
-    ];
-    const value = dueMs === undefined ? undefined : new Date(dueMs).toISOString();
+    const dueMs = AFTER_MS.findLast((ms) => decidedMs + ms <= state.nowMs);
+    const nextMs = AFTER_MS.find((ms) => decidedMs + ms > state.nowMs);
+    const value = dueMs === undefined ? undefined : new Date(statedAtMs + dueMs).toISOString();
     if (value !== undefined && value !== state.reminded.get(name))
       return { uid, content: '', value };
-    if (nextMs !== undefined) state.enqueue(target, nextMs);
+    if (nextMs !== undefined) state.enqueue(target, decidedMs + nextMs);
     return undefined;
   },
   begin: (_, { path }, { uid, value }) => ({
@@ -60,7 +59,7 @@ export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
   compare: () => ({ differences: [] }),
 };
 
-function apply(state: State, { event, atMs }: StoredEvent): void {
+function apply(state: State, { event, atMs, statedAtMs = atMs }: StoredEvent): void {
   const { reminders, reminded } = state;
   if (event.kind === 'EgressIPObserved') {
     const value = event.egressIP.annotations[RETRY];
@@ -75,6 +74,7 @@ function apply(state: State, { event, atMs }: StoredEvent): void {
   if (!refusals.some((refusal) => isOverlooked(refusal) || refusal.uncertain === true)) return;
   const target = known?.uid === uid ? known : reminderOf(name, uid);
   target.decidedMs = atMs;
+  target.statedAtMs = statedAtMs;
   reminders.set(name, target);
   state.enqueue(target);
 }
@@ -94,5 +94,6 @@ function reminderOf(name: string, uid: string): Reminder {
     isObserved: true,
     retries: [writes.retry],
     decidedMs: 0,
+    statedAtMs: 0,
   };
 }
