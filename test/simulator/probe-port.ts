@@ -57,6 +57,8 @@ export class Ports {
   cutOff: Outage & { readonly nodes?: readonly string[] } = { from: 0, to: 0 };
   /** When a probe of a dead node failed last. */
   readonly failedMs = new Map<string, number>();
+  /** By node, the deadline of the last probe that was lost. */
+  readonly lostUntilMs = new Map<string, number>();
   readonly hasFewNodes: () => boolean;
   /** These outages depend on where the prober runs. */
   outagesBetween: (prober: Process, node: string) => readonly Outage[] = () => [];
@@ -130,7 +132,11 @@ async function probe(
   const lost = isLost ? [{ from: 0, to: Infinity }] : [];
   const { afterMs, ...answer } = ask([...outages, ...lost], path, nowMs, deadlineMs, last);
   const { result } = answer;
-  const looksDead = process.cutMs('nodes') > 0 && ports.hasFewNodes();
+  if (isLost) ports.lostUntilMs.set(node, nowMs + deadlineMs);
+  // An outage of the host can still begin while the lost probe waits.
+  const isHostBlocked = !isHostUp && ask(outages, 'agent', nowMs, deadlineMs).result === 'answered';
+  const isSilentOnBoth = isHostBlocked && nowMs < (ports.lostUntilMs.get(node) ?? 0);
+  const looksDead = isSilentOnBoth || (process.cutMs('nodes') > 0 && ports.hasFewNodes());
   if (!ports.answers(node) || looksDead) ports.failedMs.set(node, nowMs);
   await network.back(process, `probe ${path} of ${node}: ${result}`, afterMs);
   if (addresses.length === 0) return { result: 'silent', because: 'no address is known' };
