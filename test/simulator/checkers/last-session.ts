@@ -158,8 +158,9 @@ export function heldRouters(state: Simulation): readonly string[] {
   if (configOf(state) === undefined) return [];
   const routers = routersOf(state);
   if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);
-  if (routers.length === 1) return [];
   const inService = routers.filter((node) => isInService(state, node));
+  // Former routers leave only for one in service, and until then it does not count as alone.
+  if (routers.length === 1 && inService.length === 1) return [];
   return routers
     .filter((node) => inService.every((other) => other === node))
     .map(({ metadata }) => metadata.name);
