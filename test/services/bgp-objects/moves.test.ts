@@ -121,6 +121,17 @@ describe('nodes in a cloud that get another ASN', () => {
         assert.equal(cluster.condition(APPLIED), 'True Applied');
       });
 
+  it('do not rely on a report about a peer that was being replaced', async () => {
+    const cluster = await running(false);
+    await cluster.removeNode('worker-c').rest();
+    report(cluster, 'worker-b');
+    // The peer of b is deleted, and frr-k8s has not noticed that yet.
+    edit(cluster, NEW);
+    report(cluster);
+    await cluster.rest();
+    assert.ok(nodesWith(cluster, OLD).includes('worker-a'), 'the only working router has left');
+  });
+
   it('are no zone of their own that is down while they wait for their peers', async () => {
     const cluster = await running(false);
     cluster.readyPods.delete('worker-a');
