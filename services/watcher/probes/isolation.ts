@@ -90,6 +90,8 @@ export class Isolation {
   /** While it is true, no other node is reported as unreachable. */
   isolated = false;
   because = '';
+  /** A probe from before this time may have failed because of the isolation. */
+  endedMs: number = -Infinity;
   /** Most nodes fail, so the answers of other nodes may all come from the watcher's own rack. */
   needsApiServer = false;
 
@@ -110,6 +112,7 @@ export class Isolation {
     // After a restart the reported isolation lasts until every node was probed.
     if (this.isolated && nodes.some(({ agent }) => agent.result === undefined)) return false;
     this.isolated = isIsolated;
+    if (!isIsolated) this.endedMs = findings.nowMs;
     const all = count(probed, 'probed node');
     if (hasLostMost)
       this.because = `${failing} of ${all} stopped answering together: ${list(silent.toSorted())}`;

@@ -337,8 +337,10 @@ export class Probes {
     takingOver: boolean,
   ): Verdict {
     const { isolated } = this.isolation;
-    if (node.reachable === undefined)
-      return isFirstRound || (isolated && takingOver) ? 'unknown' : 'unreachable';
+    if (node.reachable === undefined) {
+      const wasAskedInIsolation = isolated || node.agent.lastAskedMs < this.isolation.endedMs;
+      return isFirstRound || (wasAskedInIsolation && takingOver) ? 'unknown' : 'unreachable';
+    }
     // Only the whole sweep shows whether the prober is isolated.
     return isolated || this.#sweep.isUnfinished ? 'unknown' : judge(node, evidence, this.settings);
   }

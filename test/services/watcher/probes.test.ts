@@ -264,6 +264,18 @@ describe('the prober', () => {
       }
     });
 
+  it('loses no node when its network returns after a start with an empty log', () => {
+    for (const to of phases(25)) {
+      const timeline = new Timeline(4).cutOff({ from: 0, to });
+      // The probe of this node is lost, while those of the others just get through.
+      timeline.fail(['worker-0'], { from: 0, to: to + 50 });
+      timeline.status = { items: [{ egressIP: '10.0.0.100', node: 'worker-0' }] };
+      timeline.watched.log.clear();
+      timeline.restart().until(() => timeline.lost.length > 0, to + 10_000);
+      assert.deepEqual([timeline.lost, timeline.isolated], [[], false], `returned at ${to} ms`);
+    }
+  });
+
   it('is still isolated when nodes are deleted, until the others answer', () => {
     const timeline = new Timeline(3).cutOff({ from: 7000, to: 60_000 }).run(10_000);
     assert.equal(timeline.isolated, true);
