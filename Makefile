@@ -68,7 +68,7 @@ test-more: proto ## the chart, attacks, contracts, more faults
 test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
 	@$(NODE) test/run.ts test-shipped
 
-test-long: proto ## what CI runs after test: test-shipped and test-more in one run, which is faster
+test-long: proto ## what CI runs after test: test-shipped and test-more in one run
 	@$(NODE) test/run.ts test-long
 
 test-scheduled: proto ## the files that CI leaves to its weekly run

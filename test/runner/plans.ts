@@ -43,10 +43,15 @@ const rendering: readonly string[] = [
 ];
 
 /**
- * These fill the processors and also use real time: they build programs, or run kubelets. And on a
- * busy machine a restart of Open vSwitch can take so long that its node counts as dead.
+ * These fill the processors and also use real time: they build programs, run kubelets, or flood the
+ * API server. And on a busy machine a restart of Open vSwitch can take so long that its node counts
+ * as dead.
  */
-const alone: readonly string[] = ['{e2e,release,real/egress}/**', 'servers/dev/demo.test.ts'];
+const alone: readonly string[] = [
+  '{e2e,release,real/egress}/**',
+  'attack/tenant.test.ts',
+  'servers/dev/demo.test.ts',
+];
 
 /** These wait for minutes on timers of Sluice, of a router or of a cloud. */
 const waiting: readonly string[] = [
