@@ -2,6 +2,7 @@
  * Tells whether a report of frr-k8s must be newer than the last change of its session. A report
  * has no time of its own, and an old session stays `Established` until FRR is read again.
  */
+import type { PeerReplacement } from '../events/aws.ts';
 import type { Session } from '../events/bgp.ts';
 import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../rollout.ts';
 import type { FrrNeighbor } from './frr-spec.ts';
@@ -39,6 +40,10 @@ export class Reports {
   readonly #histories = new Map<string, History>();
   /** By node, the sequence at which it was last seen down. */
   readonly #downSequences = new Map<string, number>();
+  /** aws-sync is replacing the peers of these nodes; undefined = it has not reported yet. */
+  #changing: ReadonlySet<string> | undefined;
+  /** By node, when the replacement of its peers may have stopped halfway. */
+  #stoppedMs = new Map<string, number>();
 
   /** These are all neighbors of the node. Without `knowsPast` they count as changed. */
   observeNeighbors(
@@ -71,6 +76,19 @@ export class Reports {
     this.#histories.set(name, history);
     history.returnedMs = undefined;
     history.up = bgpStatus === 'Established' ? (history.up ?? moment) : undefined;
+  }
+
+  /** The first event after a restart does not tell which replacements it has stopped. */
+  observeReplacements(replacements: readonly PeerReplacement[], atMs: number): void {
+    const changing = new Set<string>();
+    const stoppedMs = new Map<string, number>();
+    for (const { node, state } of replacements) {
+      const mayHaveChanged = this.#changing?.has(node) ?? true;
+      if (state === 'changing') changing.add(node);
+      else stoppedMs.set(node, mayHaveChanged ? atMs : (this.#stoppedMs.get(node) ?? 0));
+    }
+    this.#changing = changing;
+    this.#stoppedMs = stoppedMs;
   }
 
   observeOutage(node: string, { sequence }: Moment): void {
@@ -119,8 +137,15 @@ export class Reports {
 
   /** From when the report counts. If nothing reports sessions, only the reload does. */
   confirmedMs(node: string, peer: string, session: string): number {
-    const change = this.#changes.get(node)?.get(peer);
     const history = this.#histories.get(session);
+    const stoppedMs = this.#stoppedMs.get(node) ?? 0;
+    const mayBeAboutDeletedPeer = (history?.up?.atMs ?? 0) < stoppedMs;
+    const earliestMs = mayBeAboutDeletedPeer ? stoppedMs + MAX_REPORT_DELAY_MS : 0;
+    return Math.max(earliestMs, this.#newerThanSettingsMs(node, peer, history));
+  }
+
+  #newerThanSettingsMs(node: string, peer: string, history: History | undefined): number {
+    const change = this.#changes.get(node)?.get(peer);
     if (change === undefined) return Infinity;
     const reloadedMs = change.atMs + MAX_RELOAD_MS;
     if (history === undefined) return reloadedMs;

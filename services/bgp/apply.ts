@@ -1,6 +1,5 @@
 /** How each event of the log changes the state of bgp. */
 import { apiOfTopic, idOf, isRoutingTopic } from '../../core/events/apis.ts';
-import type { PeerReplacement } from '../../core/events/aws.ts';
 import type { BgpConfig, BgpRouting } from '../../core/events/bgp.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
@@ -21,20 +20,9 @@ export function apply(state: State, { stream, sequence, atMs, event }: StoredEve
   state.advanceTime(atMs);
   if (stream === 'bgp') return applyOwn(state, event);
   if (event.kind === 'NeighborsObserved')
-    noteStoppedReplacements(state, event.replacements?.nodes ?? [], atMs);
+    state.reports.observeReplacements(event.replacements?.nodes ?? [], atMs);
   const changes = [applyFact(state, event), applyRoutingFact(state, event, { sequence, atMs })];
   if (changes.includes(true)) state.enqueue({ stream, sequence });
-}
-
-function noteStoppedReplacements(
-  state: State,
-  next: readonly PeerReplacement[],
-  atMs: number,
-): void {
-  const last = state.neighbors?.replacements?.nodes ?? [];
-  for (const { node } of last.filter((one) => one.state === 'changing'))
-    if (next.some((one) => one.node === node && one.state !== 'changing'))
-      state.replacementStoppedMs.set(node, atMs);
 }
 
 /** Its own decisions: after a restart, and in every cycle. */
@@ -70,7 +58,6 @@ function applyFact(state: State, event: Event): boolean {
     case 'NodeDeleted':
       state.formerLabels.delete(event.name);
       state.addresses.delete(event.name);
-      state.replacementStoppedMs.delete(event.name);
       state.podSubnets.delete(event.name);
       state.nodeNetworks.delete(event.name);
       return state.withoutIfaddr.delete(event.name);

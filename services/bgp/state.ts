@@ -51,8 +51,6 @@ export class State extends RoutingFacts {
   synced = false;
   /** The neighbors that AWS offers for the CUDNBgpConfig with this uid. */
   neighbors: Extract<AwsFact, { kind: 'NeighborsObserved' }> | undefined;
-  /** By node, when the replacement of its peers last stopped halfway. */
-  readonly replacementStoppedMs = new Map<string, number>();
   /** The keys are regions. */
   readonly routeServers = new Map<string, readonly ObservedRouteServer[]>();
   readonly awsDecided = new Map<string, AwsDecided>();

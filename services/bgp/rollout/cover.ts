@@ -1,5 +1,5 @@
 /** Whether the other routers carry the networks while one is without its sessions. */
-import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
 import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
 import { familiesOf, type Scene } from './scene.ts';
 
@@ -20,12 +20,8 @@ export const workingPaths = (scene: Scene): readonly Path[] =>
   );
 
 /** The neighbor has the routes of a confirmed path, even after a slow reload. */
-export function isConfirmed({ state }: Scene, { node, confirmedMs, copiedMs }: Path): boolean {
-  // An older report may be about a peer that aws-sync has deleted.
-  const stoppedMs = state.replacementStoppedMs.get(node) ?? -Infinity;
-  const reportedMs = confirmedMs > stoppedMs ? confirmedMs : stoppedMs + MAX_REPORT_DELAY_MS;
-  return state.hasReached(Math.max(reportedMs, copiedMs + MAX_RELOAD_MS));
-}
+export const isConfirmed = ({ state }: Scene, { confirmedMs, copiedMs }: Path): boolean =>
+  state.hasReached(Math.max(confirmedMs, copiedMs + MAX_RELOAD_MS));
 
 /** Returns the address families in which another node has a neighbor. */
 function familiesBeside(scene: Scene, node: string): ReadonlySet<number> {

@@ -121,16 +121,21 @@ describe('nodes in a cloud that get another ASN', () => {
         assert.equal(cluster.condition(APPLIED), 'True Applied');
       });
 
-  it('do not rely on a report about a peer that was being replaced', async () => {
-    const cluster = await running(false);
-    await cluster.removeNode('worker-c').rest();
-    report(cluster, 'worker-b');
-    // The peer of b is deleted, and frr-k8s has not noticed that yet.
-    edit(cluster, NEW);
-    report(cluster);
-    await cluster.rest();
-    assert.ok(nodesWith(cluster, OLD).includes('worker-a'), 'the only working router has left');
-  });
+  for (const restarts of [false, true])
+    it(`distrust a report about a replaced peer${restarts ? ' after a restart' : ''}`, async () => {
+      const cluster = await running(false);
+      await cluster.removeNode('worker-c').rest();
+      report(cluster, 'worker-b');
+      // The peer of b is deleted, and frr-k8s has not noticed that yet.
+      edit(cluster, NEW);
+      report(cluster);
+      const replaced = cluster.log
+        .filter(({ event }) => event.kind === 'NeighborsObserved')
+        .slice(0, -1);
+      if (restarts) cluster.restart(cluster.log.filter((one) => !replaced.includes(one)));
+      await cluster.rest();
+      assert.ok(nodesWith(cluster, OLD).includes('worker-a'), 'the only working router has left');
+    });
 
   it('are no zone of their own that is down while they wait for their peers', async () => {
     const cluster = await running(false);
