@@ -100,8 +100,8 @@ const closedLists = new Map<string, ReadonlySet<unknown>>([
   ['builtIn', new Set(builtInStates)],
 ]);
 
-/** A date cannot be later, in milliseconds since 1970. */
-const LAST_MS = 8_640_000_000_000_000;
+/** The last day that RFC 3339 can write. A deadline after it is still a valid `Date`. */
+const LAST_MS = Date.UTC(9999, 11, 31);
 
 /** Why an event is not accepted, for people; '' when it is. */
 export function whyIgnored(stored: Omit<StoredEvent, 'sequence'>): string {

@@ -140,7 +140,8 @@ describe('an event on the log', () => {
       why({ ...gone, object: 'Secret' as 'Network' }),
       'ObjectDeleted has an invalid object',
     );
-    assert.equal(why(gone, 9e15), 'ObjectDeleted has an invalid time');
+    for (const atMs of [8.64e15, 9e15])
+      assert.equal(why(gone, atMs), 'ObjectDeleted has an invalid time');
     const forgotten = { kind: 'EgressIPForgotten', name: 'web', uid: '', mark: 9e15 } as const;
     assert.match(why({ ...forgotten, markSerial: 0 }), /invalid number/);
   });
