@@ -111,7 +111,8 @@ class ServiceRun<State, Input, Action> {
     stats.metrics = () => (isWhole() && service.metrics?.(this.#state)) || [];
     stats.refreshMetrics = () => service.refreshMetrics?.(this.#state) ?? false;
     stats.checks = () => service.checks?.(this.#state) ?? [];
-    stats.assures = () => (this.#outbox.isStored ? service.assures?.(this.#state) : undefined);
+    const isSettled = (): boolean => isWhole() && this.#outbox.isStored;
+    stats.assures = () => (isSettled() ? service.assures?.(this.#state) : undefined);
     stats.processed.clear();
   }
 
