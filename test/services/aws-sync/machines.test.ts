@@ -63,6 +63,17 @@ describe('the hook of a Machine', () => {
     assert.doesNotMatch(bench.spokes.join(), /worker-1/);
   });
 
+  it('stays after a lost log until a list must show the latest peers', async () => {
+    const bench = await onGoogle();
+    see(bench, true, bench.clock.nowMs());
+    await bench.until('it is released', 5 * MINUTE, () => hookOf(bench) === false);
+    bench.forget(...bench.facts);
+    const lostMs = bench.clock.nowMs();
+    await bench.run(1_000);
+    await bench.until('it is released again', 10 * MINUTE, () => hookOf(bench) === false);
+    assert.ok(bench.clock.nowMs() - lostMs >= bench.state.settings.times.lagMs);
+  });
+
   it('stays on Google Cloud while the cloud fails, unless the peers are orphaned', async () => {
     const bench = await onGoogle();
     bench.gcp.fault = () => refusal(503, 'backendError');

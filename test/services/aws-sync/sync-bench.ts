@@ -55,6 +55,11 @@ export abstract class SyncBench {
     for (const event of events) this.#driver.append('watcher', event, { atMs });
   }
 
+  /** What the watcher last reported about each subject. */
+  get facts(): readonly Event[] {
+    return [...this.#driver.log.latest('watcher')].map(({ event }) => event);
+  }
+
   /** The last of its kind on a subject. */
   last<Kind extends Event['kind']>(kind: Kind): Extract<Event, { kind: Kind }> | undefined {
     return this.#awsSync.latest.findLast(({ event }) => event.kind === kind)?.event as never;

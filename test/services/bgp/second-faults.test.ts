@@ -1,5 +1,7 @@
 /** A router or its cover fails during a turn, or the edit is undone. */
 import assert from 'node:assert/strict';
+import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
+import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, zone, zones3 } from './givens.ts';
 import { allSessions } from './ovnk.ts';
@@ -201,6 +203,26 @@ describe('a Node that is deleted and registers again while it waits for its turn
     await cluster.pass(15 * MINUTE);
     assert.equal(cluster.condition(APPLIED), 'True Applied');
   });
+
+  for (const [how, localASN] of Object.entries({ 'an edit': 65_010, 'an undo': 65_001 }))
+    for (const node of ['worker-a', 'worker-b'])
+      it(`is selected by one object at most: ${node} during ${how}`, async () => {
+        const cluster = await routed('a');
+        await cluster.addNode('worker-b', 'a').rest();
+        await cluster.pass(5 * MINUTE);
+        await edit(cluster, { localASN: 65_010 });
+        await edit(cluster, { localASN });
+        await cluster.removeNode(node).rest();
+        const { state } = cluster.addNode(node, 'a');
+        const selecting = ownFrrConfigurations(state)
+          .filter(({ spec }) => nodesOf(state, selectorOf(spec)).includes(node))
+          .map(({ name }) => name);
+        assert.ok(state.nodes.has(node) && selecting.length <= 1, selecting.join());
+        await cluster.rest();
+        await cluster.pass(30 * MINUTE);
+        assert.deepEqual(cluster.denied, []);
+        assert.equal(cluster.condition(APPLIED), 'True Applied');
+      });
 });
 
 describe('routers that are NotReady, but have sessions', () => {
