@@ -1,8 +1,9 @@
 /** At any time in a cloud: Sluice's changes take the last session only from a single router. */
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
-import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
-import { keyOf, type Session } from '../../../dev/emulators/frrk8s/rules.ts';
+import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import type { FrrConfiguration } from '../../../dev/emulators/frrk8s/objects.ts';
+import { keyOf, type Session, selects } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
 import {
@@ -153,6 +154,13 @@ export function heldSessions(state: Simulation): readonly Session[] {
   return (state.external?.frr.established ?? []).filter(({ node }) => held.includes(node));
 }
 
+function hasFormerRouter({ server }: Simulation): boolean {
+  const objects = server.list(FRR_CONFIGURATIONS) as unknown as readonly FrrConfiguration[];
+  const isSelected = (node: KubeObject): boolean =>
+    objects.some((object) => selects(object, metaOf(node).labels ?? {}));
+  return server.list(NODES).some((node) => !isRouter(node) && isSelected(node));
+}
+
 /** A router keeps its old peers while no other is in service, and after a stop (ADR 28). */
 export function heldRouters(state: Simulation): readonly string[] {
   if (configOf(state) === undefined) return [];
@@ -160,7 +168,7 @@ export function heldRouters(state: Simulation): readonly string[] {
   if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);
   const inService = routers.filter((node) => isInService(state, node));
   // Former routers leave only for one in service, and until then it does not count as alone.
-  if (routers.length === 1 && inService.length === 1) return [];
+  if (routers.length === 1 && (inService.length === 1 || !hasFormerRouter(state))) return [];
   return routers
     .filter((node) => inService.every((other) => other === node))
     .map(({ metadata }) => metadata.name);
@@ -182,8 +190,8 @@ const hasServingRouterLeft = (state: Simulation, history: History, sinceMs: numb
     // FRR can still open a session until it has loaded the settings without it.
     const hasOpenedSince =
       !isRouter(state.server.get(NODES, name)) &&
-      history.some(
-        (entry) => entry.atMs >= atMs && entry.sessions.some(({ node }) => node === name),
-      );
+      history
+        .filter((entry) => entry.atMs >= atMs && entry.atMs < atMs + MAX_RELOAD_MS)
+        .some(({ sessions }) => sessions.some(({ node }) => node === name));
     return hasSession(history, name, atMs - 1) || hasOpenedSince;
   });

@@ -127,7 +127,7 @@ const hasItemForEach = (object: KubeObject | undefined): boolean =>
  * an edit of placeholders or their addresses, but the simulation runs without them.
  */
 export function hasOutrunPublisher(state: Simulation, uid: string, startedMs: number): boolean {
-  const editsMs = changesUntil(state, startedMs + windowMs(state.plan))
+  const editsMs = changesUntil(state, startedMs + MAX_FIRST_PASS_MS)
     .filter(({ object, atMs }) => object.metadata.uid === uid && atMs > startedMs)
     .map(({ atMs }) => atMs);
   return [startedMs, ...editsMs].some((atMs) => isFreshlyEdited(state, uid, atMs));
