@@ -142,18 +142,23 @@ const textOf = (pairs: readonly (readonly [string, string])[]): string =>
 function checkDecided(state: Simulation): readonly string[] {
   if (awaitsFirstAnswers(state)) return [];
   const decided = new Map<string, { uid: string; homes: string; mark: number }>();
+  const owners = new Map<string, string>();
   for (const { event } of state.log.latest('assigner')) {
     if (event.kind !== 'EgressIPDecided') continue;
     const homes = textOf(event.placements.map(({ address, node }) => [address, node]));
     decided.set(event.name, { uid: event.uid, homes, mark: event.mark });
+    for (const { address } of event.placements) owners.set(address, event.name);
   }
   const objects = state.server.list(EGRESSIPS).map(readEgressIP);
   const wrong = objects.flatMap((seen) => {
     const { name, uid, mark } = seen;
     const wanted = decided.get(name);
-    // The built-in controller skips such an object, so its status keeps what its spec has dropped.
+    // The built-in controller skips such an object, so its status keeps what its spec has dropped,
+    // and what another EgressIP has got.
     const isSkipped = state.shape.beside === 'assist' && seen.hasInvalid;
-    const items = seen.items.filter(({ egressIP }) => !isSkipped || seen.wanted.includes(egressIP));
+    const isOwn = (address: string): boolean =>
+      seen.wanted.includes(address) && (owners.get(address) ?? name) === name;
+    const items = seen.items.filter(({ egressIP }) => !isSkipped || isOwn(egressIP));
     const has = textOf(items.map(({ egressIP, node }) => [egressIP, node]));
     if (wanted?.uid !== uid) return [`${name} was not decided on`];
     // The built-in controller gives its marks, and may miss an object that was replaced.
