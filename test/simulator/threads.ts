@@ -26,7 +26,10 @@ export async function onThreads<Order, Done>(
       const begunMs = performance.now();
       worker ??= new Worker(program, { resourceLimits });
       worker.postMessage(next.value);
-      const [done] = (await once(worker, 'message')) as [Done];
+      const order = JSON.stringify(next.value);
+      const [done] = (await once(worker, 'message').catch((cause: unknown) => {
+        throw new Error(`the thread that ran ${order} ends with an exception`, { cause });
+      })) as [Done];
       onDone(done, next.value, performance.now() - begunMs);
       if (++served % ORDERS_PER_THREAD !== 0) continue;
       await worker.terminate();

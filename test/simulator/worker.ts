@@ -6,9 +6,7 @@ import { serveOrders } from './threads.ts';
 
 serveOrders(async (seed: number) => {
   const tally = new Tally();
-  const outcome = await simulate(planOf(seed)).catch((cause: unknown) => {
-    throw new Error(`make simulate SEED=${seed} ends with an exception`, { cause });
-  });
+  const outcome = await simulate(planOf(seed));
   tally.add(seed, outcome);
   return tally.counted();
 });
