@@ -106,9 +106,15 @@ export class HandOver<State> {
     const last = this.#tested.get(dependency.name);
     if (last !== undefined && this.#clock.monotonicMs() - last.atMs < TESTED_MS)
       return last.isPassed;
-    const isPassed = await dependency.test(view.stateOfLog(), signal);
-    this.#tested.set(dependency.name, { atMs: this.#clock.monotonicMs(), isPassed });
-    return isPassed;
+    try {
+      const isPassed = await dependency.test(view.stateOfLog(), signal);
+      this.#tested.set(dependency.name, { atMs: this.#clock.monotonicMs(), isPassed });
+      return isPassed;
+    } catch (error) {
+      // An aborted call throws the reason, which the supervisor already handles.
+      if (signal.aborted) return false;
+      throw error;
+    }
   }
 
   #lost(state: State | undefined): readonly string[] {

@@ -1,5 +1,6 @@
 /** A leader that lacks a dependency gives way to a standby that has it, and to no other. */
 import assert from 'node:assert/strict';
+import { StaleWriter } from '../../core/ports.ts';
 import { openLogger } from '../../runtime/logger.ts';
 import { HandOver } from '../../runtime/standby/hand-over.ts';
 import { Bench } from './lease-bench.ts';
@@ -86,6 +87,21 @@ for (const notifies of [true, false])
       await pass(3_000);
       cuts.clear();
       await pass(60_000);
+      assert.deepEqual(leaders, ['one']);
+    });
+
+    it('stop standing by without an error if that aborts a call to the cloud', async () => {
+      for (const name of replicas.keys()) cuts.add(`${name} cloud`);
+      const end = new AbortController();
+      const test = async () => {
+        end.abort(new StaleWriter('the stream was replaced'));
+        throw end.signal.reason;
+      };
+      const { lease, view } = replicas.get('two') ?? assert.fail();
+      const cloud = { name: 'cloud', isLost: () => false, test };
+      const handOver = new HandOver<null>(lease, [cloud], openLogger('aws-sync', 'silent'));
+      await Promise.all([handOver.standBy(view, end.signal), pass(10_000)]);
+      assert.ok(end.signal.aborted);
       assert.deepEqual(leaders, ['one']);
     });
 
