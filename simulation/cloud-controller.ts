@@ -194,13 +194,13 @@ class ObservedObjects {
     for (const object of objects) this.put(collection, object);
   }
 
-  /** A watch event may be older than what the controller wrote itself. */
+  /** The watch and the answers to writes overtake each other, also across a deletion. */
   put(collection: Collection, object: KubeObject): void {
     const { name, uid, resourceVersion } = object.metadata;
     if (collection === NODES) return void this.nodes.add(name);
     if (this.#deleted.has(uid)) return;
     const known = this.configs.get(name)?.metadata;
-    const isOlder = known?.uid === uid && BigInt(known.resourceVersion) > BigInt(resourceVersion);
+    const isOlder = known && BigInt(known.resourceVersion) > BigInt(resourceVersion);
     if (!isOlder) this.configs.set(name, object);
   }
 
