@@ -1,6 +1,7 @@
 /** One seed from its beginning to its end. */
 import type { Checker } from './checker.ts';
 import { checkersOf } from './checkers/all.ts';
+import { recordsLostEvent } from './checkers/log.ts';
 import { playGlobals } from './globals.ts';
 import type { Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
@@ -58,6 +59,10 @@ async function converge(state: Simulation): Promise<void> {
   const endsEarly = state.administrator !== undefined;
   await (endsEarly ? untilQuiet(state, limitMs) : state.run(limitMs));
   if (state.shape.claims) await state.run(HOLD_MS + CONVERGENCE_MS);
+  if (recordsLostEvent(state)) {
+    state.processes.kill('publisher');
+    await state.run(limitMs);
+  }
   await state.run(restMs(state));
   state.judge('eventually');
   if (!endsEarly) {

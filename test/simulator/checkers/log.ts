@@ -1,4 +1,5 @@
 /** At any time: each cause of an event precedes it on the log. */
+import type { Checkpoints } from '../../../adapters/nats/checkpoint.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { encode } from '../../../adapters/nats/envelope.ts';
 import { DecisionCheck } from '../../../analysis/verify/decisions.ts';
@@ -14,7 +15,7 @@ import type { Checker } from '../checker.ts';
 import { subjectOf } from '../../../simulation/streams.ts';
 import type { Append, LogServer } from '../log-server.ts';
 import { windowMs } from '../plan.ts';
-import type { Simulation } from '../simulation.ts';
+import { RECORDS, type Simulation } from '../simulation.ts';
 
 export const causesKnown = (): Checker => ({
   name: 'anytime-causes-known',
@@ -200,11 +201,23 @@ function followsStray(log: LogServer, { stored, atMs }: Append): boolean {
 
 // Eventually: a stream that lost events on which the cluster relied is no longer in use (ADR 31).
 
-type Ends = Readonly<Record<string, { readonly created: string; readonly sequence: number }>>;
+type Ends = Readonly<Record<string, NonNullable<Checkpoints['watcher']>>>;
 
 function endsIn(record: KubeObject): Ends {
   const log = parseJson(textOf(property(record, 'data', 'log')));
   return (property(log, 'checkpoints') ?? {}) as Ends;
+}
+
+/** A publisher that had not read the lost events compares the record only at its next start. */
+export function recordsLostEvent({ server, log }: Simulation): boolean {
+  const record = server.get(RECORDS, 'sluice-log');
+  if (record === undefined) return false;
+  return serviceNames.some((stream) => {
+    const end = endsIn(record)[stream];
+    if (end?.created !== log.stream(stream).created || end.id === '') return false;
+    const stored = log.at(stream, end.sequence);
+    return stored === undefined || log.idOf(stored) !== end.id;
+  });
 }
 
 export function olderLogReset(): Checker {
