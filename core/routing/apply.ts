@@ -34,6 +34,7 @@ export function applyRoutingFact(facts: RoutingFacts, event: Event, moment: Mome
     case 'FrrPodObserved': {
       const { name, node, ready } = event.pod;
       noteHealth(facts, node, facts.pods.get(name)?.ready === false, !ready, moment);
+      if (ready) facts.reports.observeStart(node, moment);
       facts.pods.set(name, event.pod);
       return true;
     }

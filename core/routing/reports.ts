@@ -40,6 +40,8 @@ export class Reports {
   readonly #histories = new Map<string, History>();
   /** By node, the sequence at which it was last seen down. */
   readonly #downSequences = new Map<string, number>();
+  /** By node, when it or its FRR last became ready. */
+  readonly #startedMs = new Map<string, number>();
   /** aws-sync is replacing the peers of these nodes; undefined = it has not reported yet. */
   #changing: ReadonlySet<string> | undefined;
   /** By node, when the replacement of its peers may have stopped halfway. */
@@ -95,8 +97,13 @@ export class Reports {
     this.#downSequences.set(node, sequence);
   }
 
+  observeStart(node: string, { atMs }: Moment): void {
+    this.#startedMs.set(node, atMs);
+  }
+
   /** The reports of a node that was down are from before that, unless they have just come. */
   observeReturn(node: string, { atMs }: Moment): void {
+    this.#startedMs.set(node, atMs);
     const downSequence = this.#downSequences.get(node) ?? Infinity;
     // FRR may have its sessions before the kubelet calls the pod ready.
     const isFresh = (up: Moment | undefined): boolean =>
@@ -118,15 +125,18 @@ export class Reports {
 
   forgetNode(node: string): void {
     this.#downSequences.delete(node);
+    this.#startedMs.delete(node);
     this.#changes.delete(node);
   }
 
-  /** When the node last got a neighbor or other settings, or came back. */
+  /** When the node last got a neighbor or other settings, came back, or started. */
   changedMs(node: string): number {
     const changes = [...(this.#changes.get(node)?.values() ?? [])];
     const own = [...this.#histories.values()].filter((history) => history.node === node);
     const returns = own.map(({ returnedMs = 0 }) => returnedMs);
-    return Math.max(0, ...changes.map(({ atMs }) => atMs), ...returns);
+    const isUp = own.some(({ up }) => up !== undefined);
+    const startedMs = isUp ? 0 : (this.#startedMs.get(node) ?? 0);
+    return Math.max(startedMs, ...changes.map(({ atMs }) => atMs), ...returns);
   }
 
   /** When the node lost a session with this neighbor that had other settings; 0 = it had none. */

@@ -242,3 +242,23 @@ describe('routers that are NotReady, but have sessions', () => {
     assert.deepEqual(allSessions(cluster), before);
   });
 });
+
+describe('a new router whose FRR starts late', () => {
+  for (const hasPod of [true, false])
+    it(`keeps an unreported last session, ${hasPod ? 'with' : 'without'} a pod`, async () => {
+      const cluster = await routed('a');
+      cluster.addNode('worker-b', 'a', false);
+      const name = 'frr-k8s-worker-b';
+      if (!hasPod) cluster.observe({ kind: 'FrrPodDeleted', name, uid: `uid-${name}` });
+      await cluster.rest();
+      await cluster.pass(5 * MINUTE);
+      cluster.reportsDelayed = true;
+      cluster.pod('worker-b', true).pod('worker-a', false);
+      const ownSessions = () => allSessions(cluster).filter(({ node }) => node === 'worker-b');
+      const before = ownSessions();
+      assert.notDeepEqual(before, []);
+      await edit(cluster, { localASN: 65_010 });
+      await cluster.pass(MINUTE);
+      assert.deepEqual(ownSessions(), before);
+    });
+});
