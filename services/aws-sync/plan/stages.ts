@@ -6,9 +6,11 @@ import type { CloudPeer } from '../../../core/cloud-port.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { consentOf } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { isFrrName } from '../../../core/routing/managed-object.ts';
 import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
-import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
+import { isOurs, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
+import { compile } from '../../../core/selector.ts';
 import type { Region } from '../discovery/region.ts';
 import type { RouterStatus } from '../discovery/routers.ts';
 import { placeOf, type State } from '../state.ts';
@@ -28,6 +30,7 @@ interface Scene {
   readonly due: ReadonlySet<string>;
   /** These are the settings of each node that an FRRConfiguration selects. */
   readonly running: ReadonlyMap<string, Attributes>;
+  readonly foreignAsns: ReadonlyMap<string, number>;
   readonly inTurn: ReadonlySet<string>;
 }
 
@@ -47,6 +50,7 @@ export function stagesOf(
     target: attributesOf(config, region.traits),
     due: new Set(due.map(({ place }) => place)),
     running: runningSettings(state, region),
+    foreignAsns: foreignAsnsOf(state),
     inTurn: hostsInTurn(state.routing),
   };
   const stages = new Map<string, Stage>();
@@ -72,6 +76,20 @@ function runningSettings({ routing }: State, { traits }: Region): ReadonlyMap<st
   return settings;
 }
 
+/** bgp gives no turns while someone else's object has its name, and only that ASN can work. */
+function foreignAsnsOf({ routing }: State): ReadonlyMap<string, number> {
+  const asns = new Map<string, number>();
+  for (const object of routing.objectsOf('FRRConfiguration')) {
+    if (!isFrrName(object.name) || isOurs(routing, object)) continue;
+    const { routers, nodeSelector } = parseFrrSpec(object.spec);
+    const asn = routers.find(({ vrf }) => vrf === '')?.asn;
+    if (asn === undefined) continue;
+    const selector = compile(nodeSelector);
+    for (const [node, labels] of routing.nodes) if (selector.matches(labels)) asns.set(node, asn);
+  }
+  return asns;
+}
+
 const has = (a: Attributes, b: Attributes): boolean => a.asn === b.asn && a.liveness === b.liveness;
 
 function stageOf(scene: Scene, group: Group, router: RouterStatus): Stage {
@@ -87,7 +105,7 @@ function stageOf(scene: Scene, group: Group, router: RouterStatus): Stage {
   const outdated = peers.filter((peer) => differs(peer, target));
   const running = scene.running.get(node.name);
   const { asn, liveness } = running ?? outdated[0] ?? target;
-  const effective = { asn, liveness };
+  const effective = { asn: running?.asn ?? scene.foreignAsns.get(node.name) ?? asn, liveness };
   const stage = { group: group.key, host, effective };
   const hasNewPeer = peers.some((peer) => peer.state === 'available' && !differs(peer, target));
   const because = whyIrreplaceable(scene, router, outdated, hasNewPeer ? [] : places);

@@ -139,3 +139,20 @@ describe('changing the ASN', () => {
     s.bench.aws.check();
   });
 });
+
+describe('a router whose FRRConfiguration has lost the label of Sluice', () => {
+  for (const localASN of [65_001, 65_222])
+    it(`gets peers for the ASN that it speaks, if the config has ${localASN}`, async () => {
+      const s = scene({ config: { localASN } });
+      const spec = JSON.stringify({ bgp: { routers: [{ asn: 65_001 }] } });
+      const observed = {
+        ...({ object: 'FRRConfiguration', name: 'cudn-bgp-a', uid: 'a', generation: 1 } as const),
+        ...{ labels: {}, annotations: {}, finalizers: [], deleting: false, conditions: [], spec },
+      };
+      if (localASN === 65_001) existingPeer(s, { asn: 65_111, tags: { 'managed-by': OWNER } });
+      s.bench.observe({ kind: 'ObjectObserved', observed });
+      await s.bench.run(20 * MINUTE);
+      const asns = s.bench.region.livePeers().map(({ asn }) => asn);
+      assert.deepEqual(asns, Array(6).fill(65_001));
+    });
+});
