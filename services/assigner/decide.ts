@@ -49,6 +49,7 @@ export function decide(state: State): Output<never> {
   }
   const { step } = cycle;
   if (step === undefined && adoptReading(state, shownReading(state))) return unfinished();
+  const steeredCount = state.steered.size;
   const labelsMs = step === undefined ? steerLabels(state) : Infinity;
   const events = step === undefined ? emitNodeDecisions(state) : steps[step](state);
   state.hasEmitted ||= events.length > 0;
@@ -56,7 +57,9 @@ export function decide(state: State): Output<never> {
   const claimed = decideClaims(state);
   state.hasEmitted ||= claimed.events.length > 0;
   const wakeAtMs = Math.min(state.timers.nextMs, labelsMs, claimed.wakeAtMs);
-  return { ...claimed, events: [...events, ...claimed.events], wakeAtMs };
+  // A replay without this call would still steer the nodes that it has let go.
+  const dependsOnTime = claimed.dependsOnTime === true || state.steered.size < steeredCount;
+  return { ...claimed, events: [...events, ...claimed.events], wakeAtMs, dependsOnTime };
 }
 
 /** Whether the watcher has listed the whole cluster, with all CloudPrivateIPConfigs on a cloud. */

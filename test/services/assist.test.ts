@@ -4,6 +4,7 @@ import { EGRESS_ASSIGNABLE, EGRESS_IPCONFIG, REMOVED_LABEL } from '../../core/an
 import { property } from '../../core/json.ts';
 import { INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
+import { mergePatch } from '../../services/publisher/reconcile/requests.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { assistWorld, labelsIn, notesIn, reasonsIn, startBoth } from '../worlds/assist.ts';
 import { assertVerified } from '../worlds/verify.ts';
@@ -47,6 +48,25 @@ describe('assist', () => {
     assert.deepEqual(world.writes, ['nodes/a', 'nodes/a']);
     assert.deepEqual(reasonsIn(world).toSorted(), ['LabelRemoved', 'LabelRestored']);
     assert.equal(world.events.length, length);
+    await assertVerified(world);
+  });
+
+  it('is verified after a person takes a label that has just returned', async () => {
+    await begin('a', 'b', 'c');
+    const drain = async (value: string | null) => {
+      world.cluster.action(
+        mergePatch(`${NODES}/c`, { metadata: { annotations: { 'sluice.dev/drain': value } } }),
+      );
+      await world.advance(30_000);
+    };
+    await drain('true');
+    assert.equal(labelsIn(world), 'a b (c)');
+    await drain(null);
+    world.cluster.action(
+      mergePatch(`${NODES}/c`, { metadata: { labels: { [EGRESS_ASSIGNABLE]: null } } }),
+    );
+    await world.advance(SOON_MS);
+    await cut('a');
     await assertVerified(world);
   });
 
