@@ -24,6 +24,7 @@ export function arrivalsOf(
     ({ node }) => node,
   );
   const withPath = new Set(paths.map(({ node }) => node));
+  const withReport = new Set(state.sessions.values().map(({ node }) => node));
   const booting = new Set<string>();
   const connecting = new Set<string>();
   for (const node of routers) {
@@ -35,9 +36,11 @@ export function arrivalsOf(
     if (!state.isServed('bgpsessionstates')) continue;
     const own = sessions.get(node) ?? [];
     const isUnreported = own.every((session) => session.state === 'missing');
+    // After a loss of the log, a router has reports before the cloud has named its neighbors.
+    const hasRun = withPath.has(node) || (own.length === 0 && withReport.has(node));
     // A router without sessions also loses its reports when its neighbors are edited.
     const failing = `failing/${node}`;
-    const isNew = isUnreported && !withPath.has(node) && !isRollingOut && !times.has(failing);
+    const isNew = isUnreported && !hasRun && !isRollingOut && !times.has(failing);
     if (!isNew && !times.has(down) && !times.has(up)) {
       if (own.every((session) => session.state !== 'established')) times.note(failing);
       continue;

@@ -1,0 +1,25 @@
+/** In a cloud, bgp reads the cluster's facts before aws-sync has named the neighbors again. */
+import assert from 'node:assert/strict';
+import { BgpBench } from '../bgp/bench.ts';
+import { azure, inCloud } from './cloud-givens.ts';
+import { putNetwork, reference } from './networks.ts';
+
+describe('a Layer3 network with a router whose sessions are down', () => {
+  it('stays Degraded after a loss of the log', async () => {
+    const cluster = inCloud(BgpBench.withNodes('ab'), azure);
+    const phase = () => cluster.routingState('v1beta1/blue').phase;
+    putNetwork(cluster, 'tenant');
+    await cluster.routing(reference('blue', 'tenant')).rest();
+    await cluster.pass(300_000);
+    assert.equal(phase(), 'Ready');
+    const own = [...cluster.state.sessions.values()].filter(({ node }) => node === 'worker-a');
+    for (const session of own)
+      cluster.observe({ kind: 'SessionObserved', session: { ...session, bgpStatus: 'Idle' } });
+    await cluster.rest();
+    assert.equal(phase(), 'Degraded');
+    await cluster.restart(cluster.log.filter(({ stream }) => stream === 'watcher')).rest();
+    await inCloud(cluster, azure).rest();
+    await cluster.pass(60_000);
+    assert.equal(phase(), 'Degraded');
+  });
+});
