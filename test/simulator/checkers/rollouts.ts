@@ -188,20 +188,21 @@ function judge(state: Simulation): readonly string[] {
     .join('; ');
   const says = `the config is ${phase} with ${unmet}`;
   const behind = routers.filter((node) => !isCurrent(state, node) || !hasSession(state, node));
+  // The old pool and its neighbors must stay while the whole new one is drained.
+  const hasOldPool = establishedIn(state).some(({ node }) => !routers.includes(node));
+  const isMoveHeld = hasOldPool && routers.every((node) => drained.has(node));
   if (behind.length === 0) {
-    if (isMistyped || isCrowded) return [];
-    // The old pool must stay while the whole new one is drained.
-    const hasOldPool = establishedIn(state).some(({ node }) => !routers.includes(node));
-    if (hasOldPool && routers.every((node) => drained.has(node))) return [];
+    if (isMistyped || isCrowded || isMoveHeld) return [];
     state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
     return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
   }
   const isLastInService = (node: string): boolean =>
     routers.length > 1 && routers.every((other) => other === node || drained.has(other));
+  const waitsForMove = (node: string): boolean => isMoveHeld && hasSession(state, node);
   const excuses = {
     'a mistake stopped a rollout': isMistyped,
     'a full endpoint blocked a rollout': isCrowded,
-    'a drain held a rollout': behind.every(isLastInService),
+    'a drain held a rollout': behind.every(isLastInService) || behind.every(waitsForMove),
   };
   const [excuse] = Object.entries(excuses).find(([, applies]) => applies) ?? [];
   if (excuse === undefined) return [`${behind.join()} did not change, and ${says}`];
