@@ -78,6 +78,8 @@ export function apply(state: State, stored: StoredEvent): void {
 }
 
 function noteFact(egressIP: EgressIPState, seen: EgressIP, cause: Cause, atMs: number): void {
+  const isDuplicate = egressIP.observedIn?.sequence === cause.sequence;
+  if (isDuplicate) return;
   egressIP.observedIn = cause;
   // A reminder must not begin anew the wait that has led to it.
   const isReminder = egressIP.observed?.annotations[RETRY] !== seen.annotations[RETRY];
