@@ -59,15 +59,15 @@ async function converge(state: Simulation): Promise<void> {
   const endsEarly = state.administrator !== undefined;
   await (endsEarly ? untilQuiet(state, limitMs) : state.run(limitMs));
   if (state.shape.claims) await state.run(HOLD_MS + CONVERGENCE_MS);
-  if (recordsLostEvent(state)) {
-    state.processes.kill('publisher');
-    await state.run(limitMs);
-  }
   await state.run(restMs(state));
   state.judge('eventually');
   if (!endsEarly) {
     await silence(state, 'finally-silent', SILENCE_MS);
     if (state.failure === undefined) state.judge('finally');
+  }
+  if (state.failure === undefined && recordsLostEvent(state)) {
+    state.processes.kill('publisher');
+    await state.run(limitMs);
   }
   if (state.failure !== undefined) return;
   for (const name of servicesOf(state.shape)) state.processes.kill(name);

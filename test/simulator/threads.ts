@@ -26,8 +26,8 @@ export async function onThreads<Order, Done>(
       const begunMs = performance.now();
       worker ??= new Worker(program, { resourceLimits });
       worker.postMessage(next.value);
-      const order = JSON.stringify(next.value);
       const [done] = (await once(worker, 'message').catch((cause: unknown) => {
+        const order = JSON.stringify(next.value);
         throw new Error(`the thread that ran ${order} ends with an exception`, { cause });
       })) as [Done];
       onDone(done, next.value, performance.now() - begunMs);

@@ -1,6 +1,6 @@
 /** At any time: each cause of an event precedes it on the log. */
-import type { Checkpoints } from '../../../adapters/nats/checkpoint.ts';
 import { isDeepStrictEqual } from 'node:util';
+import type { Checkpoints } from '../../../adapters/nats/checkpoint.ts';
 import { encode } from '../../../adapters/nats/envelope.ts';
 import { DecisionCheck } from '../../../analysis/verify/decisions.ts';
 import type { Finding } from '../../../analysis/verify/finding.ts';
@@ -212,8 +212,9 @@ function endsIn(record: KubeObject): Ends {
 export function recordsLostEvent({ server, log }: Simulation): boolean {
   const record = server.get(RECORDS, 'sluice-log');
   if (record === undefined) return false;
+  const ends = endsIn(record);
   return serviceNames.some((stream) => {
-    const end = endsIn(record)[stream];
+    const end = ends[stream];
     if (end?.created !== log.stream(stream).created || end.id === '') return false;
     const stored = log.at(stream, end.sequence);
     return stored === undefined || log.idOf(stored) !== end.id;
