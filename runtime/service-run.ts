@@ -202,6 +202,8 @@ class ServiceRun<State, Input, Action> {
     const nowMs = this.#adapters.clock.nowMs();
     // The time of a service never goes back, so it would stand still meanwhile.
     if (nowMs < this.#cycleMs - MAX_SKEW_MS) throw new StaleWriter('the clock was put back');
+    // A replay begins a run with all events of its predecessor, so none may arrive later.
+    if (this.#service.replayable === true) this.#outbox.makeExclusive();
     this.#cycleMs = nowMs;
     this.#cycles.begin(nowMs);
     this.#needsReplay = false;

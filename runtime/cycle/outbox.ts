@@ -24,7 +24,7 @@ export class Outbox {
   readonly #unsent: Stamped[] = [];
   /** The last sequence on the stream. */
   #last = 0;
-  #hasWritten = false;
+  #isExclusive = false;
   #isSending = false;
 
   constructor(parts: Parts) {
@@ -65,12 +65,17 @@ export class Outbox {
     return sequence <= this.#last;
   }
 
+  /** From now on, only this run of the service may add to its stream. */
+  makeExclusive(): void {
+    this.#isExclusive = true;
+  }
+
   /**
    * The service has read a new event on its stream.
-   * @throws StaleWriter if it has written before: then another process wrote that event.
+   * @throws StaleWriter after `makeExclusive` or an append: another process wrote that event.
    */
   found(sequence: number): void {
-    if (this.#hasWritten) throw new StaleWriter(`another process writes as ${this.#parts.stream}`);
+    if (this.#isExclusive) throw new StaleWriter(`another process writes as ${this.#parts.stream}`);
     this.#last = sequence;
     this.#parts.stats.last = sequence;
   }
@@ -82,7 +87,7 @@ export class Outbox {
 
   async #append(events: readonly Stamped[]): Promise<void> {
     const { stream, log, onStored, rateLimiter, stats, signal } = this.#parts;
-    this.#hasWritten = true;
+    this.makeExclusive();
     const sequences = await log.append(stream, events, this.#last, signal);
     for (const [index, event] of events.entries()) {
       const sequence = sequences[index] ?? this.#last;

@@ -163,6 +163,32 @@ describe('a service', () => {
     await assert.rejects(run, { message: 'older' });
   });
 
+  it('starts again when an append of its predecessor lands after its first cycle', async () => {
+    const decided = Promise.withResolvers<void>();
+    const over = new AbortController();
+    const late = { ...gone('b'), stream: 'watcher', sequence: 8, atMs: 0 } as const;
+    const log: Log = {
+      async *subscribe(_, signal) {
+        yield { stream: 'watcher', events: [], pending: 0, last: 7 };
+        await decided.promise;
+        yield { stream: 'watcher', events: [late], pending: 0, last: 8 };
+        if (!signal.aborted) await once(signal, 'abort');
+      },
+      append: () => assert.fail('it has nothing to write'),
+    };
+    const idle: typeof service = {
+      ...service,
+      replayable: true,
+      apply: () => over.abort(),
+      decide: () => {
+        decided.resolve();
+        return { events: [], actions: [], more: false, wakeAtMs: Infinity };
+      },
+    };
+    const run = runService(idle, { log, clock: openClock() }, initialStats(), over.signal);
+    await assert.rejects(run, { message: 'another process writes as watcher' });
+  });
+
   it('stops when another process has written its stream', async () => {
     const foreign = { ...gone('b'), stream: 'watcher', sequence: 9, atMs: 0 } as const;
     const run = appendThenRead({ stream: 'watcher', events: [foreign], pending: 0, last: 9 });
