@@ -112,6 +112,11 @@ export class Reports {
       if (history.node === node && !isFresh(history.up)) history.returnedMs = atMs;
   }
 
+  /** Whether an FRRConfiguration of Sluice has or had this session. */
+  isOwn({ node, peer, vrf }: Session): boolean {
+    return vrf === '' && this.#changes.get(node)?.has(peer) === true;
+  }
+
   /** Whether a report of the node is from before its return. */
   awaitsReport(node: string): boolean {
     return this.#histories

@@ -24,7 +24,8 @@ export function arrivalsOf(
     ({ node }) => node,
   );
   const withPath = new Set(paths.map(({ node }) => node));
-  const withReport = new Set(state.sessions.values().map(({ node }) => node));
+  const reports = state.sessions.values().filter((session) => state.reports.isOwn(session));
+  const withReport = new Set(reports.map(({ node }) => node));
   const booting = new Set<string>();
   const connecting = new Set<string>();
   for (const node of routers) {
