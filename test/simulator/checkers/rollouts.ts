@@ -6,6 +6,7 @@ import type { Step } from '../plan.ts';
 import {
   administratorOf,
   establishedIn,
+  hasCurrentSettings,
   isCurrent,
   layer2Prefixes,
   nextHopsOf,
@@ -198,7 +199,8 @@ function judge(state: Simulation): readonly string[] {
   }
   const isLastInService = (node: string): boolean =>
     routers.length > 1 && routers.every((other) => other === node || drained.has(other));
-  const waitsForMove = (node: string): boolean => isMoveHeld && hasSession(state, node);
+  const waitsForMove = (node: string): boolean =>
+    isMoveHeld && hasSession(state, node) && hasCurrentSettings(state, node);
   const excuses = {
     'a mistake stopped a rollout': isMistyped,
     'a full endpoint blocked a rollout': isCrowded,

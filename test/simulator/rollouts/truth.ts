@@ -31,20 +31,27 @@ export function nextHopsOf(state: Simulation, prefix = SUBNET): ReadonlySet<stri
   return new Set(paths.map(({ node }) => node));
 }
 
-/** Whether the FRR of a node runs what the config says. */
-export function isCurrent(state: Simulation, node: string): boolean {
-  const { settings, serverID, routers } = administratorOf(state);
-  const { frr, other, region } = must(state.external, 'the systems around BGP');
+/** Whether the FRR of a node has the settings of the config, whatever its neighbors are. */
+export function hasCurrentSettings(state: Simulation, node: string): boolean {
+  const { settings, routers } = administratorOf(state);
+  const { frr, other } = must(state.external, 'the systems around BGP');
   const speaker = frr.speakers.get(node);
   if (!routers.includes(node) || !speaker?.running.length) return false;
-  const { running } = speaker;
   const hasSettings = (session: Session): boolean =>
     session.localAsn === settings.localASN &&
     (session.password ?? '') === (settings.secret && passwords.get(settings.secret)) &&
     session.connectSeconds === settings.connectSeconds &&
     speaker.holdSecondsOf(session) === settings.holdSeconds &&
     (other !== undefined || session.bfd === settings.bfd);
-  if (!running.every(hasSettings)) return false;
+  return speaker.running.every(hasSettings);
+}
+
+/** Whether the FRR of a node runs what the config says. */
+export function isCurrent(state: Simulation, node: string): boolean {
+  if (!hasCurrentSettings(state, node)) return false;
+  const { settings, serverID } = administratorOf(state);
+  const { frr, other, region } = must(state.external, 'the systems around BGP');
+  const { running } = must(frr.speakers.get(node), 'the FRR of a router');
   if (other !== undefined) return true;
   if (state.shape.routing === 'aws') {
     const endpoints = region.endpoints.filter(({ serverId }) => serverId === serverID);
