@@ -15,6 +15,8 @@ async function firstCycleAfter(events: readonly StoredEvent[]) {
   const clock = new SimulatedClock();
   const over = new AbortController();
   const seen = { applied: [] as StoredEvent[], cycleMs: 0 };
+  const stats = initialStats();
+  let assuredEarly: unknown;
   const service: Service<typeof seen, never, never> = {
     name: 'assigner',
     subscribes: ['watcher'],
@@ -28,6 +30,7 @@ async function firstCycleAfter(events: readonly StoredEvent[]) {
       return { events: [], actions: [], more: false, wakeAtMs: Infinity };
     },
     notReadyReason: () => '',
+    assures: () => ({ hasHeadroom: true }),
   };
   const log: Log = {
     async *subscribe(_, signal) {
@@ -36,9 +39,12 @@ async function firstCycleAfter(events: readonly StoredEvent[]) {
     },
     append: () => assert.fail('nothing was decided'),
   };
-  const onCaughtUp = async () => clock.moveTo(START_MS + 1_000);
-  await runService(service, { log, clock, onCaughtUp }, initialStats(), over.signal);
-  return seen;
+  const onCaughtUp = async () => {
+    assuredEarly = stats.assures();
+    clock.moveTo(START_MS + 1_000);
+  };
+  await runService(service, { log, clock, onCaughtUp }, stats, over.signal);
+  return { ...seen, assuredEarly, assured: stats.assures() };
 }
 
 describe('an event from a clock that is ahead', () => {
@@ -54,4 +60,10 @@ describe('an event from a clock that is ahead', () => {
       const replayed = events.map((stored) => datedBy(stored, cycleMs));
       assert.deepEqual(applied, replayed);
     });
+
+  it('holds back each assurance until it is applied', async () => {
+    const atMs = START_MS + 2 * MAX_SKEW_MS;
+    const run = await firstCycleAfter([{ ...gone('a'), stream: 'watcher', sequence: 1, atMs }]);
+    assert.deepEqual([run.assuredEarly, run.assured], [undefined, { hasHeadroom: true }]);
+  });
 });
