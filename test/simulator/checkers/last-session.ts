@@ -119,8 +119,7 @@ export const isReady = (node: KubeObject): boolean =>
 
 /** A router was deleted or went down in its turn, and no other one has a session that proves it. */
 function isStoppedAtLostRouter(state: Simulation): boolean {
-  const { server, external } = state;
-  const labels = server
+  const labels = state.server
     .list(FRR_CONFIGURATIONS)
     .flatMap((one) => Object.keys(metaOf(one).labels ?? {}));
   const inTurn = labels.flatMap((key) => /^turn\.sluice\.dev\/(.+)/.exec(key)?.[1] ?? []);
@@ -128,24 +127,33 @@ function isStoppedAtLostRouter(state: Simulation): boolean {
     .filter(isReady)
     .map(({ metadata }) => metadata.name)
     .filter((node) => answers(state, node));
+  const isProven = working.some((node) => hasCurrentSession(state, node));
+  return inTurn.some((node) => !working.includes(node)) && !isProven;
+}
+
+function hasCurrentSession(state: Simulation, name: string): boolean {
+  const { external } = state;
   const { localASN, livenessDetection } = specOf(configOf(state)).bgp;
-  const proves = ({ node, localAsn, bfd }: Session): boolean =>
-    working.includes(node) &&
+  const isCurrent = ({ node, localAsn, bfd }: Session): boolean =>
+    node === name &&
     localAsn === localASN &&
     (external?.other !== undefined || bfd === (livenessDetection === 'bfd'));
-  return inTurn.some((node) => !working.includes(node)) && !external?.frr.established.some(proves);
+  return external?.frr.established.some(isCurrent) === true;
 }
 
 const isInService = (state: Simulation, node: KubeObject): boolean =>
   isReady(node) && !isDrained(node) && answers(state, node.metadata.name);
 
-/** Returns the sessions of former routers that no router in service could replace. */
+/** Returns the sessions of former routers that no current router in service could replace. */
 export function heldSessions(state: Simulation): readonly Session[] {
   const routers = routersOf(state);
+  const outdated = heldRouters(state).filter((node) => !hasCurrentSession(state, node));
+  const canReplace = (node: KubeObject): boolean =>
+    isInService(state, node) && !outdated.includes(node.metadata.name);
   const isHeld = (former: KubeObject): boolean => {
     const hasZones = state.external?.other === undefined;
     const inZone = routers.filter((node) => hasZones && zoneIn(node) === zoneIn(former));
-    return !(inZone.length > 0 ? inZone : routers).some((node) => isInService(state, node));
+    return !(inZone.length > 0 ? inZone : routers).some(canReplace);
   };
   const held = state.server
     .list(NODES)
@@ -154,11 +162,11 @@ export function heldSessions(state: Simulation): readonly Session[] {
   return (state.external?.frr.established ?? []).filter(({ node }) => held.includes(node));
 }
 
-function hasFormerRouter({ server }: Simulation): boolean {
+function formerRouters({ server }: Simulation): readonly KubeObject[] {
   const objects = server.list(FRR_CONFIGURATIONS) as unknown as readonly FrrConfiguration[];
   const isSelected = (node: KubeObject): boolean =>
     objects.some((object) => selects(object, metaOf(node).labels ?? {}));
-  return server.list(NODES).some((node) => !isRouter(node) && isSelected(node));
+  return server.list(NODES).filter((node) => !isRouter(node) && isSelected(node));
 }
 
 /** A router keeps its old peers while no other is in service, and after a stop (ADR 28). */
@@ -167,8 +175,11 @@ export function heldRouters(state: Simulation): readonly string[] {
   const routers = routersOf(state);
   if (isStoppedAtLostRouter(state)) return routers.map(({ metadata }) => metadata.name);
   const inService = routers.filter((node) => isInService(state, node));
-  // Former routers leave only for one in service, and until then it does not count as alone.
-  if (routers.length === 1 && (inService.length === 1 || !hasFormerRouter(state))) return [];
+  // Former routers leave only for a current one in service, and until then it is not alone.
+  const former = formerRouters(state);
+  if (routers.length === 1 && former.length === 0) return [];
+  const isCoveredByFormer = former.some((node) => isInService(state, node));
+  if (routers.length === 1 && inService.length === 1 && isCoveredByFormer) return [];
   return routers
     .filter((node) => inService.every((other) => other === node))
     .map(({ metadata }) => metadata.name);
