@@ -178,7 +178,7 @@ function evaluateProbes(state: State): readonly NewEvent[] {
   if (!state.isListed && !state.isWarm) return [];
   const installation = state.reported.get('installation/cluster');
   const pods = installation?.kind === 'InstallationObserved' ? installation.pods : [];
-  for (const name of state.probes.judge(state.takingOver, pods)) state.dirty.add(`probe/${name}`);
+  for (const name of state.probes.judge(state, pods)) state.dirty.add(`probe/${name}`);
   const { isolated, because } = state.probes.isolation;
   if (isolated === state.reportedIsolated()) return [];
   const summary = isolated

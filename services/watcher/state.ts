@@ -157,6 +157,11 @@ export class State {
     return [...this.egressIPs.objects.values()].some(({ items }) => items.length > 0);
   }
 
+  nodesWithAddresses(): ReadonlySet<string> {
+    const items = this.egressIPs.objects.values().flatMap((egressIP) => egressIP.items);
+    return new Set(items.map(({ node }) => node));
+  }
+
   reportedPlatform(): Extract<Fact, { kind: 'PlatformObserved' }> | undefined {
     const fact = this.reported.get('platform/cluster');
     return fact?.kind === 'PlatformObserved' ? fact : undefined;

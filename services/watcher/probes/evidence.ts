@@ -20,20 +20,28 @@ export interface Evidence {
 export function judge(
   node: ProbedNode,
   { nodes: all, apiServer, nowMs, needsApiServer, checkedMs }: Evidence,
-  { graceMs }: Settings,
+  settings: Settings,
 ): Verdict {
-  const isOverdue = nowMs - (node.failingMs ?? nowMs) >= graceMs;
   const { silentMs } = node;
-  if (silentMs === undefined) return isOverdue ? 'unreachable' : 'suspect';
+  if (silentMs === undefined) return isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
   const others = witnesses(node, silentMs, all);
   const api = isWitness(apiServer, silentMs, node.agent.lastAskedMs);
   if (((others < 2 || needsApiServer) && !api) || node.isHostAwaited) return 'unknown';
-  if (isOverdue) return 'unreachable';
+  if (isOverdue(node, nowMs, settings)) return 'unreachable';
   // Without another node that answers, there is nowhere to go, and no hurry.
   if (!node.isSilent || others === 0) return 'suspect';
   // Its addresses must not move before it is known which nodes have failed with it.
   return checkedMs >= silentMs ? 'unreachable' : 'unknown';
 }
+
+/** Judges a node that hosts addresses and has no result yet, as after a loss of the log. */
+export function judgeFirst(node: ProbedNode, nowMs: number, settings: Settings): Verdict {
+  if (node.isHostAwaited) return 'unknown';
+  return node.isSilentOnBoth || isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
+}
+
+const isOverdue = ({ failingMs }: ProbedNode, nowMs: number, { graceMs }: Settings): boolean =>
+  nowMs - (failingMs ?? nowMs) >= graceMs;
 
 /**
  * The number of other nodes that answered while this one was silent, at most two. One of them may

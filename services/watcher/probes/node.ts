@@ -196,8 +196,12 @@ export class ProbedNode {
 
   /** Both paths used to answer, and now neither does. */
   get isSilent(): boolean {
-    const { host, silentMs, hostAnswers } = this;
-    if (silentMs === undefined || hostAnswers !== true) return false;
+    return this.hostAnswers === true && this.isSilentOnBoth;
+  }
+
+  get isSilentOnBoth(): boolean {
+    const { host, silentMs } = this;
+    if (silentMs === undefined) return false;
     return !host.busy && host.result === 'silent' && host.startedMs >= silentMs;
   }
 

@@ -10,7 +10,7 @@ import {
 import type { ProbePath } from '../../../core/ports.ts';
 import { rolesOf } from '../../../core/ways.ts';
 import type { Action, Input, Settings } from '../actions.ts';
-import { type Evidence, judge, type Verdict } from './evidence.ts';
+import { type Evidence, judge, judgeFirst, type Verdict } from './evidence.ts';
 import { Isolation } from './isolation.ts';
 import { ProbedNode, type Reported } from './node.ts';
 import { Path, patienceMs } from './path.ts';
@@ -20,6 +20,12 @@ import { SelectorIndex } from './selectors.ts';
 import { Sweep, SWEEP_STEP_MS } from './sweep.ts';
 
 type Probed = Extract<Input, { readonly kind: 'Probed' }>;
+
+/** The addresses that a wrong first result would cost. */
+interface Assignments {
+  readonly takingOver: boolean;
+  nodesWithAddresses(): ReadonlySet<string>;
+}
 
 /** So many hosts are probed for the first time at once: a new watcher has enough to do. */
 const MOST_FIRST = 50;
@@ -284,7 +290,7 @@ export class Probes {
    * isolated, no reachable node does; with `takingOver`, not even one that has never answered,
    * because a wrong port would cost a running cluster all its addresses.
    */
-  judge(takingOver: boolean, pods: readonly InstallationPod[]): readonly string[] {
+  judge(assignments: Assignments, pods: readonly InstallationPod[]): readonly string[] {
     if (!this.#isStale) return [];
     const { settings, isolation } = this;
     const nowMs = this.#nowMs;
@@ -297,7 +303,10 @@ export class Probes {
     const isFirstRound = nodes.some((node) => node.isAwaited(nowMs, settings));
     const { needsApiServer } = isolation;
     const evidence = { ...found, needsApiServer, checkedMs: this.#checkedMs(nodes) };
-    const verdicts = failing.map((one) => this.#verdictOn(one, evidence, isFirstRound, takingOver));
+    const first = this.#firstVerdicts(isFirstRound ? [] : failing, assignments);
+    // The other components need not wait for the end of a grace time.
+    for (const [{ name }, verdict] of first) if (verdict === 'suspect') this.#new.delete(name);
+    const verdicts = failing.map((one) => first.get(one) ?? this.#verdictOn(one, evidence));
     this.#hasFailing = failing.length > 0;
     const lost = failing.filter((_, index) => verdicts[index] === 'unreachable');
     // An address must not move to a node that is about to be declared unreachable, too. The
@@ -330,17 +339,28 @@ export class Probes {
     return checkedMs;
   }
 
-  #verdictOn(
-    node: ProbedNode,
-    evidence: Evidence,
-    isFirstRound: boolean,
-    takingOver: boolean,
-  ): Verdict {
+  /** Judges those of the failing nodes that have no result yet. */
+  #firstVerdicts(
+    failing: readonly ProbedNode[],
+    assignments: Assignments,
+  ): ReadonlyMap<ProbedNode, Verdict> {
+    const nodes = failing.filter(({ reachable }) => reachable === undefined);
+    if (nodes.length === 0) return new Map();
+    const { isolated, endedMs } = this.isolation;
+    const { takingOver } = assignments;
+    const withAddresses = assignments.nodesWithAddresses();
+    const verdictOn = (node: ProbedNode): Verdict => {
+      const wasAskedInIsolation = isolated || node.agent.lastAskedMs < endedMs;
+      if (wasAskedInIsolation && takingOver) return 'unknown';
+      if (!withAddresses.has(node.name)) return 'unreachable';
+      return wasAskedInIsolation ? 'suspect' : judgeFirst(node, this.#nowMs, this.settings);
+    };
+    return new Map(nodes.map((node) => [node, verdictOn(node)]));
+  }
+
+  #verdictOn(node: ProbedNode, evidence: Evidence): Verdict {
+    if (node.reachable === undefined) return 'unknown';
     const { isolated } = this.isolation;
-    if (node.reachable === undefined) {
-      const wasAskedInIsolation = isolated || node.agent.lastAskedMs < this.isolation.endedMs;
-      return isFirstRound || (wasAskedInIsolation && takingOver) ? 'unknown' : 'unreachable';
-    }
     // Only the whole sweep shows whether the prober is isolated.
     return isolated || this.#sweep.isUnfinished ? 'unknown' : judge(node, evidence, this.settings);
   }

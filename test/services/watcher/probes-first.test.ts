@@ -1,0 +1,48 @@
+/** The first probes after an installation or a loss of the log, while worker-0 hosts an address. */
+import assert from 'node:assert/strict';
+import type { Outage } from '../../simulator/probe-port.ts';
+import { Timeline } from './probes-timeline.ts';
+
+function startWith(node: string, ...outages: readonly Outage[]) {
+  const timeline = new Timeline(2).fail([node], ...outages);
+  timeline.status = { items: [{ egressIP: '10.0.0.100', node: 'worker-0' }] };
+  timeline.watched.log.clear();
+  return timeline.restart();
+}
+
+const lostAtSecond = (timeline: Timeline) =>
+  Math.floor(timeline.until(() => timeline.lost.length > 0, 30_000) / 1_000);
+
+describe('a node whose first probe fails', () => {
+  for (const refused of [false, true]) {
+    const away = { from: 0, to: Infinity, path: 'agent', refused } as const;
+    const fails = refused ? 'refuses' : 'is silent';
+
+    it(`keeps its address if its agent ${fails} for less than the grace time`, () => {
+      const timeline = startWith('worker-0', { ...away, to: 6_000 });
+      timeline.until(() => timeline.lost.length > 0, 30_000);
+      assert.deepEqual(timeline.lost, []);
+    });
+
+    it(`holds up no other component while its agent ${fails}`, () => {
+      assert.ok(startWith('worker-0', away).run(1_500).watched.log.has('sync/cluster'));
+    });
+
+    it(`is unreachable when its agent ${fails} for the whole grace time`, () => {
+      assert.equal(lostAtSecond(startWith('worker-0', away)), 10);
+    });
+
+    it(`needs no grace time if its agent ${fails} and it has no address`, () => {
+      assert.ok(lostAtSecond(startWith('worker-1', away)) <= 1);
+    });
+
+    it(`is unreachable when it dies while its agent ${fails}`, () => {
+      const timeline = startWith('worker-0', { from: 3_000, to: Infinity }, away);
+      assert.equal(lostAtSecond(timeline), 4);
+    });
+  }
+
+  it('is unreachable at once if its host is silent too', () => {
+    assert.equal(lostAtSecond(startWith('worker-0', { from: 0, to: Infinity })), 1);
+  });
+});
