@@ -23,7 +23,7 @@ export class YamlError extends Error {
   }
 }
 
-/** The limits of one file (docs/reference/limits.md). */
+/** The limits of one file (docs/reference/cli.md). */
 export const MOST = { depth: 100, values: 8_000_000, repeatedValues: 1_000_000 } as const;
 
 /** What the parser and the plain values need together, at most. */

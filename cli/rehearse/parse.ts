@@ -1,4 +1,4 @@
-/** Reads a rehearsal: YAML documents, each an object or a step (docs/guide/rehearsal.md). */
+/** Reads a rehearsal: YAML documents, each an object or a step (docs/reference/rehearsal.md). */
 import { parseYamlDocuments, YamlError } from '../../adapters/yaml.ts';
 import type { Input } from '../shared/files/input.ts';
 import { actionReaders } from './actions.ts';

@@ -2,7 +2,7 @@
 import type { Answer, CloudChange, CloudPeer, CloudSnapshot } from '../../core/cloud-port.ts';
 import type { InterfaceChange, PeerChange } from '../../core/events/aws.ts';
 
-/** Times in milliseconds, with their defaults (`docs/guide/aws.md`). */
+/** Times in milliseconds, with their defaults (`docs/reference/clouds.md`). */
 export interface Times {
   /** The interval between complete discoveries. */
   readonly refreshMs: number;

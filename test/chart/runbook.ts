@@ -13,7 +13,9 @@ const pages = [
   'operate/troubleshooting.md',
   'operate/alerts.md',
   'install/upgrade.md',
+  'install/uninstall.md',
   'install/gitops.md',
+  'install/earlier-releases.md',
 ];
 
 /** The first block of commands that contains a text. */

@@ -95,7 +95,7 @@ describe('a rehearsal on a cloud', () => {
     );
   });
 
-  it('passes the example that docs/guide/cloud.md links to', async () => {
+  it('passes the example that docs/reference/rehearsal.md links to', async () => {
     const text = readFileSync(
       new URL('../stories/cloud-refuses-a-node.yaml', import.meta.url),
       'utf8',

@@ -176,7 +176,10 @@ expect: { status: { web: { 10.0.1.100: worker-1 } }, writes: 0 }
     assert.deepEqual(tally, { passed: 2, failed: 0 });
   });
 
-  const document = readFileSync(new URL('../../docs/guide/rehearsal.md', import.meta.url), 'utf8');
+  const document = readFileSync(
+    new URL('../../docs/reference/rehearsal.md', import.meta.url),
+    'utf8',
+  );
   const examples = [...document.matchAll(/```yaml\n(.+?)```/gs)].map(([, text = '']) => text);
   for (const text of examples) {
     it(`plays the example of the guide: ${text.split('\n')[0]?.slice(2)}`, async () => {
@@ -187,7 +190,7 @@ expect: { status: { web: { 10.0.1.100: worker-1 } }, writes: 0 }
     });
   }
 
-  it('has an example in docs/guide/rehearsal.md', () => assert.equal(examples.length, 1));
+  it('has an example in docs/reference/rehearsal.md', () => assert.equal(examples.length, 1));
 });
 
 describe('a line of sluice tail', () => {

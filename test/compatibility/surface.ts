@@ -117,7 +117,7 @@ function reasonsOf(checkout: string): string[] {
   const lists = source.match(/type \w*Reason =[^;]*|\breason: [^,;]*/g) ?? [];
   const word = /'([A-Z][A-Za-z]+)'/g;
   const documented = new Set(
-    matches('reason', textIn(checkout, 'docs/**/{api,aws,bgp}.md'), /`(\w+)`/g),
+    matches('reason', textIn(checkout, 'docs/**/{api,aws,bgp,clouds}.md'), /`(\w+)`/g),
   );
   return [
     ...matches('reason', lists.join(), word),

@@ -129,7 +129,7 @@ describeCluster('the webhook of pools on real kubelets', shape, (scene) => {
     await cluster.shell(
       'kubectl -n sluice annotate deploy/sluice-publisher sluice.dev/uninstall=anyway',
     );
-    await cluster.shell(documented('docs/install/upgrade.md', 'helm uninstall'));
+    await cluster.shell(documented('docs/install/uninstall.md', 'helm uninstall'));
     assert.equal(await cluster.shell('kubectl get mutatingwebhookconfigurations -o name'), '');
   });
 });

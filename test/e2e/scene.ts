@@ -82,7 +82,7 @@ export class Scene {
   }
 
   async uninstall(): Promise<void> {
-    await this.cluster.shell(documented('docs/install/upgrade.md', 'helm uninstall'));
+    await this.cluster.shell(documented('docs/install/uninstall.md', 'helm uninstall'));
     await until('no pod is left', async () => {
       assert.equal(await this.cluster.shell('kubectl -n sluice get pods -o name'), '');
       return true;

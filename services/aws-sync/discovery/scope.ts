@@ -62,7 +62,7 @@ function missingInput(state: State, plurals: readonly string[]): string {
 /**
  * While CUDNBgpRoutings exist, everything is kept, until bgp begins to close the sessions. The
  * FRRConfigurations are deleted first, so that sessions end in order, but one that cannot be
- * deleted does not block the rest forever (`docs/guide/aws.md`).
+ * deleted does not block the rest forever (`docs/reference/clouds.md`).
  */
 function deletionOf(state: State, config: BgpConfig): Mode {
   const had = config.aws !== undefined || recordedPeers(state).length > 0;

@@ -213,8 +213,8 @@ const MINUTE_MS = 60_000;
 
 /**
  * In any minute at most a third of a Route Server's managed peers may be deleted, but at least one
- * (`docs/guide/aws.md`). `managed` does not include those that are being deleted; `planned` =
- * deletions in the current plan.
+ * (`docs/reference/clouds.md`). `managed` does not include those that are being deleted;
+ * `planned` = deletions in the current plan.
  */
 function mayDelete(state: State, server: string, managed: number, planned: number): boolean {
   const recent = recentDeletions(state, server).length;

@@ -65,7 +65,7 @@ function peeredAddresses(group: Group, region: Region): ReadonlySet<string> {
 
 /**
  * Nodes with peers first, then the zones in turn, then by name: the same nodes at all endpoints
- * (`docs/guide/aws.md`).
+ * (`docs/reference/clouds.md`).
  */
 function inOrderOfService(group: Group, region: Region): Group['routers'] {
   const { routers } = group;

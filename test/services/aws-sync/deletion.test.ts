@@ -1,4 +1,4 @@
-/** AWS: all objects of Sluice are deleted, and no others (`docs/guide/aws.md`). */
+/** AWS: all objects of Sluice are deleted, and no others (`docs/reference/clouds.md`). */
 import assert from 'node:assert/strict';
 import { ORPHAN_AWS } from '../../../core/annotations.ts';
 import type { Event } from '../../../core/events/event.ts';

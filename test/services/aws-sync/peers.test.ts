@@ -1,4 +1,4 @@
-/** AWS: a peer at each endpoint for each router node (`docs/guide/aws.md`). */
+/** AWS: a peer at each endpoint for each router node (`docs/reference/clouds.md`). */
 import assert from 'node:assert/strict';
 import { must } from '../../../core/assert.ts';
 import {

@@ -1,4 +1,4 @@
-/** How long each failure takes: the table in docs/guide/failover.md. */
+/** How long each failure takes: the table in docs/reference/probes.md. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Settings } from '../../../services/watcher/actions.ts';
@@ -85,12 +85,12 @@ function describeTimes(times: readonly number[]): string {
   return from === to ? `after ${to} s` : `after ${from} to ${to} s`;
 }
 
-describe('the table of failures in docs/guide/failover.md', () => {
-  const page = readFileSync(new URL('../../../docs/guide/failover.md', import.meta.url), 'utf8');
+describe('the table of failures in docs/reference/probes.md', () => {
+  const page = readFileSync(new URL('../../../docs/reference/probes.md', import.meta.url), 'utf8');
   for (const failure of failures)
     it(failure.what, () => {
       const cells = [usualProbes, fastProbes].map((one) => describeTimes(timesOf(failure, one)));
       const row = `| ${failure.what} | ${cells.join(' | ')} |`;
-      assert.ok(page.includes(row), `docs/guide/failover.md must have: ${row}`);
+      assert.ok(page.includes(row), `docs/reference/probes.md must have: ${row}`);
     });
 });

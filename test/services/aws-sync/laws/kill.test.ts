@@ -1,6 +1,6 @@
 /**
  * Kill -9 of aws-sync at any call, before it takes effect or after: the same end
- * (`docs/guide/aws.md`).
+ * (`docs/reference/clouds.md`).
  */
 import assert from 'node:assert/strict';
 import { Killed } from '../bench.ts';
