@@ -185,7 +185,7 @@ function isDoomed({ lost }: LogServer, { bornMs }: Append): boolean {
 
 /**
  * If the history is lost, too, sequences begin at 1: a service that had written nothing could still
- * append what it concluded from lost events (docs/reference/limits.md).
+ * append what it concluded from lost events (ADR 31).
  */
 function followsStray(log: LogServer, { stored, atMs }: Append): boolean {
   const all = log.lost.findLast((loss) => loss.kind === 'all' && loss.atMs <= atMs);
