@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { generators, pageWith } from '../tools/reference/pages.ts';
+import { releasedLinks } from './compatibility/links.ts';
 import { documented } from './e2e/documented.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
@@ -54,13 +55,15 @@ function anchorsOf(file: string): readonly string[] {
 
 function brokenLinks(file: string, text: string): string[] {
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
-  return links.filter((link) => {
-    if (/^\w+:/.test(link)) return false;
-    const [path = '', anchor] = link.split('#');
-    const target = path === '' ? file : normalize(join(dirname(file), path));
-    if (!existsSync(target)) return true;
-    return anchor !== undefined && !anchorsOf(target).includes(anchor);
-  });
+  return links.filter((link) => isBroken(file, link));
+}
+
+function isBroken(file: string, link: string): boolean {
+  if (/^\w+:/.test(link)) return false;
+  const [path = '', anchor] = link.split('#');
+  const target = path === '' ? file : normalize(join(dirname(file), path));
+  if (!existsSync(target)) return true;
+  return anchor !== undefined && !anchorsOf(target).includes(anchor);
 }
 
 describe('the documents', () => {
@@ -85,16 +88,23 @@ describe('the documents', () => {
 
   it('exist where the program, the chart or a comment names them', () => {
     const code = files.filter((file) => /\.(tsx?|tpl|txt|yaml|sh)$/.test(file));
-    const named = code.flatMap((file) => read(file).match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+    const named = code.flatMap((file) => read(file).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
     assert.ok(named.length > 20);
     assert.deepEqual(
-      named.filter((page) => !existsSync(page)),
+      named.filter((link) => isBroken('README.md', link)),
+      [],
+    );
+  });
+
+  it('keep each page and section that a release names', () => {
+    assert.deepEqual(
+      releasedLinks.filter((link) => isBroken('README.md', link)),
       [],
     );
   });
 
   it('lead from the link of each alert, also of a released chart, to its runbook', () => {
-    const lists = files.filter((file) => /\/(releases\/\w+\.txt|alerts\.yaml)$/.test(file));
+    const lists = files.filter((file) => /\/(releases\/[\w.]+\.txt|alerts\.yaml)$/.test(file));
     const alerts = lists.flatMap((file) => read(file).match(/(?<=alert:? )Sluice\w+/g) ?? []);
     assert.ok(alerts.includes('SluiceRoomDown'));
     const page = read('docs/operating.md');
