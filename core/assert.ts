@@ -4,11 +4,6 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`);
 }
 
-/** The end of an exhaustive switch: the compiler proves that it cannot be reached. */
-export function unreachable(value: never): never {
-  throw new Error(`unreachable: ${JSON.stringify(value)}`);
-}
-
 /** The value, which the caller knows to exist; `what` names it in the error if it does not. */
 export function must<T>(value: T | undefined, what: string): T {
   if (value === undefined) throw new Error(`assertion failed: ${what} is missing`);

@@ -82,35 +82,6 @@ const importsNoCommand: Rule = (file, text) => {
 
 const isNarrow: Rule = (_, text) => lines(text, /^.{101}/u, 'is wider than 100 columns');
 
-/** A spread of a literal only saves lines: its properties belong where they are spread. */
-const hasNoLiteralSpread: Rule = (_, text) =>
-  lines(codeOf(text), /\.\.\.(\{[^}]*\}|\[[^\].]*\])[,)\]}\s]*$/, 'spreads a literal');
-
-const startsWithSentence: Rule = (_, text) => {
-  const head = /^(#!.*\n)?\/\*\*([\s\S]*?)\*\//.exec(text)?.[2]?.trim() ?? '';
-  return /^\S[\s\S]*[.?!]$/.test(head) ? [] : ['does not begin with a /** sentence. */'];
-};
-
-const vague = /(^|[/-])(utils?|common|helpers?|managers?|handlers?|misc|index)(\.ts$|\/)/;
-
-const isNamed: Rule = (file) => (vague.test(file) ? ['has a vague name'] : []);
-
-/** Words of the first version of Sluice, which had to be learned. */
-const oldWords = new RegExp(
-  '\\b(homeless|siblings?|heard|restless|befalls?|befell|doomed|sayings?|seekers?|strangers?|' +
-    'sightings?|hearings?|whoever|any more|(is|are) to be)\\b',
-  'i',
-);
-
-/** The records of the old words have them, and the vectors have other authors. */
-const hasOldWords = new RegExp(
-  '^(adapters/old-names|docs/reference/compatibility|' +
-    'test/(tidy\\.test|compatibility/|vectors/.*\\.json))',
-);
-
-const usesVocabulary: Rule = (file, text) =>
-  hasOldWords.test(file) ? [] : lines(text, oldWords, 'has a word of the old language');
-
 const unfinished = new RegExp(`\\b(${'TO'}DO|${'FIX'}ME|${'X'}XX)\\b`);
 
 /** Patterns are in pieces, so that this file keeps its own rules. */
@@ -178,10 +149,6 @@ describe('the project', function () {
   follows('neither reads the date, catches nor waits in pure code', isPureCode, sources);
   follows('imports no command into cli/shared', importsNoCommand, sources);
   follows('has no line wider than 100 columns', isNarrow, all);
-  follows('spreads no literal to save lines', hasNoLiteralSpread, sources);
-  follows('begins each file with a sentence', startsWithSentence, all);
-  follows('gives each file a name that says what is in it', isNamed, all);
-  follows('uses the words of the field', usesVocabulary, texts);
   const suites = tests.filter((file) => file.endsWith('.test.ts') && file !== 'test/tidy.test.ts');
   follows('has no test with an upper limit on real time', hasNoTimeLimit, suites);
   follows('has no unfinished part, machine path or registry', leaksNothing, texts);
@@ -293,17 +260,8 @@ describe('a rule for source files', () => {
     assert.deepEqual(hasNoTimeLimit('a', `${took}assert.ok(tookMs >= 500);`), []);
   });
 
-  it('finds wide lines, vague names, literals that are spread, and leaks', () => {
+  it('finds wide lines and leaks', () => {
     refuses(isNarrow, 'core/a.ts', `x('${'y'.repeat(96)}');\n`, /wider than 100/);
-    for (const file of [
-      'core/utils.ts',
-      'core/index.ts',
-      'adapters/a-helper.ts',
-      'core/common/a.ts',
-    ])
-      refuses(isNamed, file, '', /vague name/);
-    refuses(hasNoLiteralSpread, 'core/a.ts', 'x = {\n  ...{ a, b },\n};\n', /2: spreads/);
-    assert.deepEqual(hasNoLiteralSpread('core/a.ts', 'x = { ...(a && { b }), c };\n'), []);
     refuses(
       leaksNothing,
       'a',

@@ -15,8 +15,6 @@ export const needed = [
   kinds.BGPSessionState.plural,
 ] as const;
 
-export type Plural = (typeof needed)[number];
-
 /** A sentence for conditions: the CRD may be installed later. */
 export const notServed = (object: ManagedKind): string =>
   `this cluster does not serve ${crdOf(kinds[object])} yet`;

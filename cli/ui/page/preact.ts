@@ -1,7 +1,7 @@
 /** The library that draws the page, and a component that is drawn again only when it differs. */
 import { Component, type ComponentChild, type ComponentClass } from 'preact';
 
-export { type ComponentChildren, createContext, render } from 'preact';
+export { createContext, render } from 'preact';
 export { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 /** `draw` is called again only when a property is another value than before. */

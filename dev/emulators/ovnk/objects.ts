@@ -5,7 +5,6 @@ import type { Labels, NodeSelector } from '../frrk8s/objects.ts';
 
 export const networks = '/apis/k8s.ovn.org/v1/clusteruserdefinednetworks';
 export const advertisements = '/apis/k8s.ovn.org/v1/routeadvertisements';
-export const namespaces = '/api/v1/namespaces';
 
 /** Held by OVN-Kubernetes until no pod uses the network (rule B8). */
 export const PROTECTION = 'k8s.ovn.org/user-defined-network-protection';
