@@ -33,5 +33,6 @@ export const releasedLinks: readonly string[] = [
   'docs/reference/cli.md',
   'docs/reference/compatibility.md',
   'docs/reference/pools-webhook.md',
+  'docs/reference/pools-webhook.md#switching-it-on',
   'docs/ui.md',
 ];
