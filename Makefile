@@ -9,7 +9,7 @@ PROTOS := $(shell find proto -name '*.proto')
 PAGE := cli/ui/gen/page.js
 
 # Passes variables of the command line to the programs unchanged, `$` included.
-SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
+SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR FRR_ROOT OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE WEBHOOK BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
 	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN BASE PAIRS PUBLISH_TO TAG
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
@@ -65,7 +65,7 @@ pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and
 test-more: proto ## the chart, attacks, contracts, more faults
 	@$(NODE) test/run.ts test-more
 
-test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root
+test-shipped: proto ## the image, the npm package, upgrades, real routers and kubelets; needs root; another release of FRR: FRR_ROOT=
 	@$(NODE) test/run.ts test-shipped
 
 test-long: proto ## what CI runs after test: test-shipped and test-more in one run

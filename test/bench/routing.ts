@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { FRR_NAMESPACE } from '../../core/kinds.ts';
 import { MAX_POLL_MS } from '../../core/rollout.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { findGround } from '../../dev/labs/bgp/ground.ts';
-import { openRoutedSite, type RoutedSite } from '../real/bgp/routed-site.ts';
+import type { RigNode } from '../../dev/labs/bgp/rig.ts';
+import { onlyRouter, openRoutedSite, patience, type RoutedSite } from '../real/bgp/routed-site.ts';
 import type { Row } from './row.ts';
 
 const row = (name: string, value: number, limit: number): Row => ({
@@ -19,15 +21,23 @@ export async function benchRouting(): Promise<readonly Row[]> {
     console.log(`BGP routing: left out, ${ground}`);
     return [];
   }
-  const measure = async (bgp: object, rowsOf: (site: RoutedSite) => Promise<Row[]>) => {
-    const site = await openRoutedSite(ground, { pollMs: MAX_POLL_MS, bgp });
+  const measure = async (
+    bgp: object,
+    rowsOf: (site: RoutedSite) => Promise<Row[]>,
+    nodes?: readonly RigNode[],
+  ) => {
+    const site = await openRoutedSite(ground, {
+      pollMs: MAX_POLL_MS,
+      bgp,
+      ...(nodes && { nodes }),
+    });
     try {
       return await rowsOf(site);
     } finally {
       await site.stop();
     }
   };
-  // Each site ends with a dead node. They run side by side, because they mostly wait for reports.
+  // Most sites end with a dead node. They run side by side, because they mostly wait for reports.
   const rows = await Promise.all([
     measure({ livenessDetection: 'bfd' }, async (site) => [
       await drain(site),
@@ -35,6 +45,7 @@ export async function benchRouting(): Promise<readonly Row[]> {
       row('route of a dead router, BFD', await deadRouterMs(site), 1_500),
     ]),
     measure({}, newHoldTime),
+    measure({}, switchBfdOn, onlyRouter),
     measure({ livenessDetection: 'bfd' }, async (site) => [
       await rebootAll(site),
       row('a drained router steps in for a dead one', await stepInMs(site), 15_000),
@@ -60,14 +71,19 @@ async function drain(site: RoutedSite) {
 }
 
 async function newHoldTime(site: RoutedSite) {
-  await site.edit({ holdTime: '9s' });
-  await site.untilCondition('ReplacingSessions');
-  await site.untilSettled();
-  await site.untilRoutes('ab');
+  await site.rollOut({ holdTime: '9s' });
   return [
     row('no route while the hold time changes', site.takeOutageMs(), 0),
     row('route of a dead router, hold time 9 s', await deadRouterMs(site), 10_000),
   ];
+}
+
+async function switchBfdOn(site: RoutedSite): Promise<Row[]> {
+  await site.rollOut({ livenessDetection: 'bfd' });
+  const isUp = async (): Promise<boolean> => (await site.ofSessions('bfdState')).includes('Up');
+  await eventually('BFD is up', patience, isUp);
+  await site.untilRoutes('a');
+  return [row('no route while an only router switches BFD on', site.takeOutageMs(), 15_000)];
 }
 
 /** As in the manual, without any pause. */

@@ -1,7 +1,7 @@
 /** A box with FRR. */
 import { join } from 'node:path';
 import { type Box, startBox } from '../box.ts';
-import type { Entrance } from '../namespaces.ts';
+import type { Ground } from './ground.ts';
 
 export interface FrrSpec {
   readonly name: string;
@@ -16,7 +16,11 @@ export interface FrrSpec {
 const script = join(import.meta.dirname, 'frr.sh');
 
 /** Starts a box; resolves when its FRR runs, in less than a second. */
-export function startFrrBox(ground: Entrance, spec: FrrSpec): Promise<Box> {
+export function startFrrBox(ground: Ground, spec: FrrSpec): Promise<Box> {
   const { name, folder, bgpd = '', programs = [] } = spec;
-  return startBox(ground, { name, folder, script: [script, folder, bgpd, ...programs] });
+  return startBox(ground, {
+    name,
+    folder,
+    script: [script, folder, ground.frrRoot, bgpd, ...programs],
+  });
 }

@@ -7,9 +7,12 @@ import { explainedForGo } from '../../controlplane/build.ts';
 import { moduleFolder, toolSources } from '../../controlplane/go-module.ts';
 import { findTools } from '../../controlplane/tools.ts';
 import { type Entrance, entrance, missingCommands } from '../namespaces.ts';
+import { frrRootOf } from './frr-root.ts';
 
 /** A machine on which boxes can be made. */
 export interface Ground extends Entrance {
+  /** The root file system whose FRR the boxes run; '' for that of this machine. */
+  readonly frrRoot: string;
   /** Paths of the programs of frr-k8s. */
   readonly controller: string;
   readonly frrStatus: string;
@@ -37,8 +40,9 @@ export function findGround(): Promise<Ground | string> {
 
 async function look(): Promise<Ground | string> {
   if (process.env['FRR'] === 'off') return 'FRR=off';
+  const frrRoot = frrRootOf(process.env);
   const lacking = Object.keys(packages).filter((file) => !existsSync(file));
-  if (lacking.length > 0) {
+  if (frrRoot === '' && lacking.length > 0) {
     const wanted = [...new Set(lacking.map((file) => packages[file]))].join(' ');
     return `FRR is not installed; on Debian: apt-get install ${wanted}`;
   }
@@ -49,7 +53,8 @@ async function look(): Promise<Ground | string> {
   const names = ['frr-k8s-controller', 'frr-status', 'statuscleaner'];
   const tools = await findTools(names);
   const [controller = '', frrStatus = '', statuscleaner = ''] = names.map((n) => tools.get(n));
-  return { ...entered, controller, frrStatus, statuscleaner, source: await frrK8sSource() };
+  const source = await frrK8sSource();
+  return { ...entered, frrRoot, controller, frrStatus, statuscleaner, source };
 }
 
 /** The folder of frr-k8s's source in the module cache of Go, fetched if it is missing. */

@@ -8,9 +8,12 @@ import type { Ground } from './ground.ts';
 import { type NodeSpec, type RouterNode, startRouterNode } from './router-node.ts';
 import { Sessions } from './sessions.ts';
 import { newUpstream, type Upstream, type UpstreamSpec } from './upstream.ts';
+import { joinBridges } from './wire.ts';
 
 export interface RigNode extends NodeSpec {
   readonly upstreams: readonly UpstreamSpec[];
+  /** The node whose /24 and upstreams this one shares. Neither of the two can `reboot`. */
+  readonly guestOf?: string;
 }
 
 /** Two zones with a node and two upstreams each. */
@@ -86,13 +89,16 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
       specs.map(async (spec) => {
         const node = await startRouterNode(ground, plane, spec, { pollMs, namespace });
         nodes.push(node);
+        const guests = specs.filter(({ guestOf }) => guestOf === spec.name);
         const own = spec.upstreams.map((up) =>
-          upstreamOf(ground, plane, () => parts.node(spec.name), up),
+          upstreamOf(ground, plane, () => parts.node(spec.name), guests, up),
         );
         upstreams.push(...own);
         await Promise.all(own.map((upstream) => upstream.start()));
       }),
     );
+    for (const { name, guestOf } of specs)
+      if (guestOf) await joinBridges(parts.node(guestOf).box, parts.node(name).box);
   } catch (error) {
     await stop();
     throw error;
@@ -120,12 +126,13 @@ function upstreamOf(
   ground: Ground,
   plane: ControlPlane,
   node: () => RouterNode,
+  guests: readonly NodeSpec[],
   spec: UpstreamSpec,
 ): Upstream {
   return newUpstream(ground, spec, {
     folder: join(plane.folder, 'boxes', spec.name),
     node: () => node().box,
-    nodeAddress: node().address,
+    nodeAddresses: [node(), ...guests].map(({ address }) => address),
     asn: remoteAsn,
     nodeAsn: localAsn,
     network: offered,

@@ -12,7 +12,7 @@ import { newBridge } from './wire.ts';
 export interface NodeSpec {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** In a /24 of its own, that it shares with its upstreams. */
+  /** In a /24 that it shares with its upstreams. */
   readonly address: string;
 }
 
@@ -21,6 +21,8 @@ export interface RouterNode extends NodeSpec {
   readonly frrK8s: FrrK8s;
   /** null removes a label. */
   label(labels: Readonly<Record<string, string | null>>): Promise<void>;
+  /** Rejects if bgpd has ever exited, because nothing in a box starts it again. */
+  checkBgpd(): Promise<void>;
   /** Kills the daemons of FRR; frr-k8s keeps running with its last state. */
   killFrr(): Promise<void>;
   /** Sets the readiness of the frr-k8s Pod, as the kubelet does. */
@@ -51,6 +53,9 @@ export async function startRouterNode(
     frrK8s,
     label: async (labels) => {
       await plane.api.patch(`/api/v1/nodes/${spec.name}`, { metadata: { labels } });
+    },
+    checkBgpd: async () => {
+      await box.run('files', 'vtysh', '-d', 'bgpd', '-c', 'show bgp summary');
     },
     killFrr: async () => {
       await box.run('files', 'sh', '-c', 'kill -KILL $(pidof zebra bfdd bgpd)');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Box } from '../box.ts';
 import { startFrrBox } from './frr-box.ts';
 import type { Ground } from './ground.ts';
+import { hasRoute, nextHops } from './kernel-routes.ts';
 import { plugIn } from './wire.ts';
 
 export interface UpstreamSpec {
@@ -12,17 +13,33 @@ export interface UpstreamSpec {
   readonly address: string;
   /** The hold time that it offers; default 9. */
   readonly holdSeconds?: number;
+  /** Whether its nodes may have any ASN but its own; by default it expects that of the rig. */
+  readonly acceptsAnyAsn?: boolean;
+}
+
+/** A session as the upstream sees it. */
+export interface UpstreamSession {
+  /** `Established`, `Active`, … */
+  readonly state: string;
+  /** `Up`, `Down`, … */
+  readonly bfdState: string;
+  /** How often it was established: a reset adds one. */
+  readonly connections: number;
+  /** The hold time that both sides have agreed on. */
+  readonly holdSeconds: number;
+  readonly nodeAsn: number;
 }
 
 export interface Upstream extends UpstreamSpec {
-  /** The state of the only session: `Established`, `Active`, … */
+  readonly nodeAddresses: readonly string[];
+  /** Its session with the node of that address; by default with the first. */
+  session(nodeAddress?: string): Promise<UpstreamSession>;
+  /** The `state` of its first session. */
   sessionState(): Promise<string>;
-  /** How often the session was established: a reset adds one. */
+  /** The `connections` of its first session. */
   connections(): Promise<number>;
-  /** Returns the hold time that the session has agreed on. */
-  agreedHoldSeconds(): Promise<number>;
-  /** Sets the password for its node, until it is started anew. */
-  setPassword(password: string): Promise<void>;
+  /** Sets the password for one node, until it is started anew. */
+  setPassword(nodeAddress: string, password: string): Promise<void>;
   /** Runs lines of a shell in its network. */
   shell(...lines: readonly string[]): Promise<void>;
   /** `show bgp summary`, as a person at the router sees it. */
@@ -30,7 +47,9 @@ export interface Upstream extends UpstreamSpec {
   /** The prefixes learned from the node that are in the kernel's table, sorted. */
   routes(): Promise<string[]>;
   /** Whether its kernel has the prefix. This is cheap enough to be asked many times a second. */
-  hasRoute(prefix: string): Promise<boolean>;
+  hasRoute(prefix: string): boolean;
+  /** The addresses to which its kernel sends the prefix. */
+  nextHops(prefix: string): readonly string[];
   /** Ends it and all its state, as when the service replaces it: its connections are closed. */
   kill(): Promise<void>;
   /** Starts it anew, with the same address. */
@@ -40,9 +59,10 @@ export interface Upstream extends UpstreamSpec {
 
 export interface UpstreamOptions {
   readonly folder: string;
-  /** The node that it is connected to, and its address. */
+  /** The node that it is connected to. */
   readonly node: () => Box;
-  readonly nodeAddress: string;
+  /** The addresses of that node and of its guests. */
+  readonly nodeAddresses: readonly string[];
   readonly asn: number;
   readonly nodeAsn: number;
   /** The network that it advertises to the nodes. */
@@ -55,15 +75,15 @@ export function newUpstream(
   spec: UpstreamSpec,
   options: UpstreamOptions,
 ): Upstream {
-  const { folder } = options;
+  const { folder, nodeAddresses } = options;
   const cable = `v-${spec.name}`;
   let box: Box | undefined;
   const show = async (command: string): Promise<string> => {
     if (box === undefined) throw new Error(`${spec.name} is switched off`);
     return await box.run('network', 'vtysh', '-c', command);
   };
-  const neighbor = async (): Promise<Neighbor | undefined> =>
-    JSON.parse(await show('show bgp neighbors json'))[options.nodeAddress];
+  const session = async (address = nodeAddresses[0] ?? ''): Promise<UpstreamSession> =>
+    sessionOf(JSON.parse(await show('show bgp neighbors json'))[address]);
   const off = async (): Promise<void> => {
     const running = box;
     box = undefined;
@@ -71,11 +91,12 @@ export function newUpstream(
   };
   return {
     ...spec,
-    sessionState: async () => (await neighbor())?.bgpState ?? 'none',
-    connections: async () => (await neighbor())?.connectionsEstablished ?? 0,
-    agreedHoldSeconds: async () => ((await neighbor())?.bgpTimerHoldTimeMsecs ?? 0) / 1_000,
-    setPassword: async (password) => {
-      const line = `neighbor ${options.nodeAddress} password ${password}`;
+    nodeAddresses,
+    session,
+    sessionState: async () => (await session()).state,
+    connections: async () => (await session()).connections,
+    setPassword: async (nodeAddress, password) => {
+      const line = `neighbor ${nodeAddress} password ${password}`;
       await show(`configure terminal\nrouter bgp ${options.asn}\n${line}`);
     },
     shell: async (...lines) => {
@@ -84,15 +105,8 @@ export function newUpstream(
     },
     summary: () => show('show bgp summary'),
     routes: async () => installed(JSON.parse(await show('show ip route bgp json'))),
-    hasRoute: async (prefix) => {
-      try {
-        return Boolean(await box?.run('wire', 'ip', 'route', 'show', prefix));
-      } catch (error) {
-        // It was switched off during the question.
-        if (box === undefined) return false;
-        throw error;
-      }
-    },
+    hasRoute: (prefix) => box !== undefined && hasRoute(box, prefix),
+    nextHops: (prefix) => (box === undefined ? [] : nextHops(box, prefix)),
     kill: off,
     stop: off,
     async start() {
@@ -109,7 +123,17 @@ interface Neighbor {
   readonly bgpState: string;
   readonly connectionsEstablished: number;
   readonly bgpTimerHoldTimeMsecs: number;
+  readonly remoteAs: number;
+  readonly peerBfdInfo?: { readonly status: string };
 }
+
+const sessionOf = (neighbor: Neighbor | undefined): UpstreamSession => ({
+  state: neighbor?.bgpState ?? 'none',
+  bfdState: neighbor?.peerBfdInfo?.status ?? 'none',
+  connections: neighbor?.connectionsEstablished ?? 0,
+  holdSeconds: (neighbor?.bgpTimerHoldTimeMsecs ?? 0) / 1_000,
+  nodeAsn: neighbor?.remoteAs ?? 0,
+});
 
 type Routes = Readonly<Record<string, readonly { readonly installed?: boolean }[]>>;
 
@@ -119,17 +143,21 @@ const installed = (routes: Routes): string[] =>
     .sort();
 
 function configuration(spec: UpstreamSpec, options: UpstreamOptions): string {
-  const { nodeAddress, asn, nodeAsn, network } = options;
+  const { nodeAddresses, asn, nodeAsn, network } = options;
   const { holdSeconds = 9 } = spec;
   const lines = [
     `router bgp ${asn}`,
     ` bgp router-id ${spec.address}`,
     ' no bgp ebgp-requires-policy',
     ' no bgp network import-check',
-    ` neighbor ${nodeAddress} remote-as ${nodeAsn}`,
-    ` neighbor ${nodeAddress} passive`,
-    ` neighbor ${nodeAddress} timers ${holdSeconds / 3} ${holdSeconds}`,
-    ` neighbor ${nodeAddress} bfd`,
+    // The table then shows each node that advertises a prefix, also while their ASNs differ.
+    ' bgp bestpath as-path multipath-relax',
+    ...nodeAddresses.flatMap((address) => [
+      ` neighbor ${address} remote-as ${spec.acceptsAnyAsn ? 'external' : nodeAsn}`,
+      ` neighbor ${address} passive`,
+      ` neighbor ${address} timers ${holdSeconds / 3} ${holdSeconds}`,
+      ` neighbor ${address} bfd`,
+    ]),
     ' address-family ipv4 unicast',
     `  network ${network}`,
   ];

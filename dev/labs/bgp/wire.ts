@@ -31,3 +31,14 @@ export async function plugIn(plug: Plug): Promise<void> {
   const own = [`ip addr add ${address}/24 dev eth0`, 'ip link set eth0 up'];
   await box.run('network', 'sh', '-ec', own.join('\n'));
 }
+
+/** Connects the bridges of two nodes, so that the guest reaches the upstreams of the host. */
+export async function joinBridges(host: Box, guest: Box): Promise<void> {
+  const cable: string = `v-${guest.name}`;
+  const lay: readonly string[] = [
+    `ip link add ${cable} type veth peer name uplink netns ${guest.pid}`,
+    `ip link set ${cable} master eth0 up`,
+  ];
+  await host.run('wire', 'sh', '-ec', lay.join('\n'));
+  await guest.run('wire', 'ip', 'link', 'set', 'uplink', 'master', 'eth0', 'up');
+}

@@ -1,5 +1,4 @@
 /** A routed network with two nodes on real frr-k8s and FRR, judged by the tables of the routers. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { NODE_SUBNETS, PRIMARY_IFADDR, ZONE } from '../../../core/annotations.ts';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
@@ -10,11 +9,12 @@ import { HealthAgent } from '../../../dev/emulators/health-agent.ts';
 import { NodePort } from '../../../dev/emulators/node-port.ts';
 import type { Ground } from '../../../dev/labs/bgp/ground.ts';
 import { localAsn, remoteAsn, type RigNode, twoZones } from '../../../dev/labs/bgp/rig.ts';
+import type { UpstreamSession } from '../../../dev/labs/bgp/upstream.ts';
 import { configOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts';
+import { Tables } from './tables.ts';
 
 const PODS = '10.100.0.0/16';
-const SAMPLE_MS = 100;
-const patience = { withinMs: 480_000, everyMs: 20 };
+export const patience = { withinMs: 480_000, everyMs: 100 };
 
 /** Each zone has one router, with FRR's default hold time of 180 s. */
 const inTwoGroups: readonly RigNode[] = twoZones.map((node) => ({
@@ -22,13 +22,31 @@ const inTwoGroups: readonly RigNode[] = twoZones.map((node) => ({
   upstreams: node.upstreams.slice(0, 1).map((upstream) => ({ ...upstream, holdSeconds: 180 })),
 }));
 
-/** Both nodes have the same neighbor. Each reaches its own instance, like a port of one switch. */
-export const inOneGroup: readonly RigNode[] = inTwoGroups.map((node, index) => ({
-  ...node,
-  labels: { ...node.labels, [ZONE]: 'zone-a' },
-  address: `10.0.1.${10 + index}`,
-  upstreams: node.upstreams.map((upstream) => ({ ...upstream, address: '10.0.1.47' })),
-}));
+export const onlyRouter: readonly RigNode[] = inTwoGroups.slice(0, 1);
+
+const inZoneA = { bgp_router: 'true', [ZONE]: 'zone-a' };
+
+/** Two nodes and two neighbors are on one link, and each neighbor has a session with each node. */
+export const inOneGroup: readonly RigNode[] = [
+  {
+    name: 'worker-1',
+    labels: inZoneA,
+    address: '10.0.1.10',
+    upstreams: [
+      { name: 'upstream-a1', address: '10.0.1.47', holdSeconds: 180, acceptsAnyAsn: true },
+      { name: 'upstream-a2', address: '10.0.1.118', holdSeconds: 180, acceptsAnyAsn: true },
+    ],
+  },
+  { name: 'worker-2', labels: inZoneA, address: '10.0.1.11', upstreams: [], guestOf: 'worker-1' },
+];
+
+/** Settings of `spec.bgp`, and the ASNs of the neighbors. */
+interface Edit {
+  readonly [setting: string]: unknown;
+  readonly remoteASN?: number;
+  /** By address, for single neighbors. */
+  readonly remoteASNs?: Readonly<Record<string, number>>;
+}
 
 /** This is slower than a reload. FRR_POLL_SECONDS=120 is the default of frr-k8s. */
 export const slowPollMs: number = Number(process.env['FRR_POLL_SECONDS'] ?? 10) * 1_000;
@@ -61,16 +79,12 @@ export async function openRoutedSite(
 export class RoutedSite {
   readonly system;
   readonly rig;
-  /** The upstreams that have the route in their kernel: `ab`, `a`, `b` or ''. */
-  routes = '';
+  readonly tables: Tables;
   readonly #sluice;
   readonly #bgp;
   readonly #nodes;
-  readonly #sampling;
   readonly #agent = new HealthAgent();
   readonly #ports: NodePort[] = [];
-  #isStopped = false;
-  #outageMs = 0;
 
   constructor(sluice: SluiceOnFrr, bgp: object, nodes: readonly RigNode[]) {
     this.#nodes = nodes;
@@ -78,42 +92,51 @@ export class RoutedSite {
     this.#bgp = bgp;
     this.system = sluice.system;
     this.rig = sluice.rig;
-    this.#sampling = this.#sample();
+    this.tables = new Tables(sluice.rig, PODS);
   }
 
   async stop() {
-    this.#isStopped = true;
-    try {
-      await this.#sampling;
-    } finally {
-      for (const port of this.#ports) port.close();
-      if (this.#ports.length > 0) await this.#agent.stop();
-      await this.#sluice.stop();
-    }
+    this.tables.stop();
+    for (const port of this.#ports) port.close();
+    if (this.#ports.length > 0) await this.#agent.stop();
+    await this.#sluice.stop();
   }
 
-  /** How long no router has had the route since the last call. */
+  /** The nodes to which any neighbor has a route: `ab`, `a`, `b` or ''. */
+  get routes(): string {
+    return this.tables.joined();
+  }
+
   takeOutageMs() {
-    const outageMs = this.#outageMs;
-    this.#outageMs = 0;
-    return outageMs;
+    return this.tables.takeOutageMs();
   }
 
   /** Applies the first config with these changes. */
-  async edit({ remoteASN = remoteAsn, ...more }: Record<string, unknown> = {}) {
-    const byZone = new Map(this.#nodes.map((node) => [node.labels[ZONE], node]));
-    const availabilityZones = [...byZone.values()].map(({ labels, upstreams }) => ({
+  async edit({ remoteASN = remoteAsn, remoteASNs = {}, ...more }: Edit = {}) {
+    const hosts = this.#nodes.filter(({ guestOf }) => guestOf === undefined);
+    const availabilityZones = hosts.map(({ labels, upstreams }) => ({
       nodeSelector: { 'topology.kubernetes.io/zone': labels['topology.kubernetes.io/zone'] },
-      neighbors: upstreams.map(({ address }) => ({ address, remoteASN })),
+      neighbors: upstreams.map(({ address }) => ({
+        address,
+        remoteASN: remoteASNs[address] ?? remoteASN,
+      })),
     }));
     const usual = { localASN: localAsn, connectTime: undefined, availabilityZones };
     await this.system.create(configOf({}, { ...usual, ...this.#bgp, ...more }));
   }
 
-  /** Returns how many milliseconds it took. */
-  async untilRoutes(zones: string) {
+  /** Makes an edit that restarts sessions, and waits until all routers have it and carry routes. */
+  async rollOut(edit: Edit): Promise<void> {
+    await this.edit(edit);
+    await this.untilCondition('ReplacingSessions');
+    await this.untilSettled();
+    await this.untilRoutes('ab');
+  }
+
+  /** Waits for the table of each neighbor. Returns how many milliseconds it took. */
+  async untilRoutes(nodes: string) {
     const begunMs = performance.now();
-    await eventually(`the routes are in "${zones}"`, patience, async () => this.routes === zones);
+    await eventually(`the routes lead to "${nodes}"`, patience, () => this.tables.leadTo(nodes));
     return performance.now() - begunMs;
   }
 
@@ -130,9 +153,21 @@ export class RoutedSite {
     await this.untilCondition('Established', 'SessionsEstablished');
   }
 
-  /** How often each router's session was established. */
+  /** One field of each session, as its neighbor sees it; ordered by node, then by neighbor. */
+  async ofSessions<Field extends keyof UpstreamSession>(
+    field: Field,
+  ): Promise<UpstreamSession[Field][]> {
+    const sessions = this.rig.nodes.flatMap(({ address }) =>
+      this.rig.upstreams
+        .filter(({ nodeAddresses }) => nodeAddresses.includes(address))
+        .map((upstream) => upstream.session(address)),
+    );
+    return (await Promise.all(sessions)).map((session) => session[field]);
+  }
+
+  /** How often each session was established. */
   connections() {
-    return Promise.all(this.rig.upstreams.map((upstream) => upstream.connections()));
+    return this.ofSessions('connections');
   }
 
   sluice(...args: string[]) {
@@ -165,14 +200,5 @@ export class RoutedSite {
     await this.rig
       .node('worker-1')
       .box.run('network', 'ip', 'link', 'set', 'v-upstream-a1', 'nomaster');
-  }
-
-  async #sample() {
-    for (let lastMs = performance.now(); !this.#isStopped; await sleep(SAMPLE_MS)) {
-      const found = await Promise.all(this.rig.upstreams.map((router) => router.hasRoute(PODS)));
-      this.routes = ['a', 'b'].filter((_, index) => found[index]).join('');
-      if (this.routes === '') this.#outageMs += performance.now() - lastMs;
-      lastMs = performance.now();
-    }
   }
 }

@@ -1,9 +1,16 @@
-/** Two routers in one peer group, on real frr-k8s and FRR. No test may cost the last route. */
+/** Two routers and two neighbors, on real frr-k8s and FRR. No test may cost a neighbor its route. */
 import assert from 'node:assert/strict';
 import { PASSWORD_SECRET } from '../../../core/annotations.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { afterEachTest, steps } from '../../hooks.ts';
 import { describeRealBgp } from '../bgp/describe.ts';
-import { inOneGroup, openRoutedSite, type RoutedSite, slowPollMs } from '../bgp/routed-site.ts';
+import {
+  inOneGroup,
+  openRoutedSite,
+  patience,
+  type RoutedSite,
+  slowPollMs,
+} from '../bgp/routed-site.ts';
 
 export function describeOneGroup(title: string, tests: (site: () => RoutedSite) => void): void {
   describeRealBgp(`${title}, with two real routers in one group`, function (ground) {
@@ -14,17 +21,41 @@ export function describeOneGroup(title: string, tests: (site: () => RoutedSite) 
       site = await openRoutedSite(ground(), { pollMs: slowPollMs, bgp: {}, nodes: inOneGroup });
     });
     after(() => site?.stop());
-    afterEachTest(() => assert.equal(site.takeOutageMs(), 0, 'time without any route'));
+    afterEachTest(async () => {
+      assert.equal(site.takeOutageMs(), 0, 'time in which a neighbor had no route');
+      for (const node of site.rig.nodes) await node.checkBgpd();
+    });
     tests(() => site);
   });
 }
 
-/** Returns the stopped node and the message. Either node may have cover first, and so begin. */
-export async function untilStopped(site: RoutedSite): Promise<{ node: string; message: string }> {
-  const message = await site.untilCondition('RolloutStopped');
+interface Stop {
+  readonly node: string;
+  /** The letter of the node that has not changed. */
+  readonly other: string;
+  readonly message: string;
+}
+
+/** Either node may have cover first, and so begin. */
+export async function untilStopped({ system, tables }: RoutedSite): Promise<Stop> {
+  const condition = () => system.condition('cudnbgpconfigs', 'cluster', 'FRRConfigurationApplied');
+  const isOver = (): boolean => condition().reason === 'RolloutStopped' || tables.hasOutage();
+  await eventually('the rollout stops', patience, isOver);
+  const { message } = condition();
+  assert.ok(!tables.hasOutage(), `a neighbor has no route; the config says: ${message}`);
   const node = /FRRNodeState (worker-\d)/.exec(message)?.[1] ?? assert.fail(message);
-  assert.equal(site.routes, node === 'worker-1' ? 'b' : 'a');
-  return { node, message };
+  return { node, other: node === 'worker-1' ? 'b' : 'a', message };
+}
+
+/** Undoes a stopped edit. The router that has not changed must keep its first sessions. */
+export async function untilUndone(site: RoutedSite, undo: () => Promise<void>): Promise<void> {
+  const { node } = await untilStopped(site);
+  await undo();
+  await site.untilRoutes('ab');
+  await site.untilSettled();
+  const other = site.rig.nodes.find(({ name }) => name !== node) ?? assert.fail('no other node');
+  for (const upstream of site.rig.upstreams)
+    assert.equal((await upstream.session(other.address)).connections, 1, upstream.name);
 }
 
 /** Null removes the annotation. */

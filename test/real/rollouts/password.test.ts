@@ -20,18 +20,20 @@ async function changePassword(site: RoutedSite, name: string, password: string):
     stringData: { password },
   });
   await nameSecret(site, name);
-  const left = new Map(rig.nodes.map((node, index) => [node.name, rig.upstreams[index]]));
+  const left = new Set(rig.nodes.map((node) => node.name));
   const askedFor = (): string => {
     const { message } = system.condition('cudnbgpconfigs', 'cluster', 'FRRConfigurationApplied');
     return /the neighbors of (\S+) must now have the password/.exec(message)?.[1] ?? '';
   };
   while (left.size > 0) {
     await system.until('the next node is named', () => left.has(askedFor()), MAX_TURN_MS);
-    const upstream = left.get(askedFor()) ?? assert.fail('the node has no upstream');
+    const { address } = rig.node(askedFor());
     left.delete(askedFor());
     await sleep(ATTEMPTS_MS);
-    assert.notEqual(await upstream.sessionState(), 'Established');
-    await upstream.setPassword(password);
+    for (const upstream of rig.upstreams) {
+      assert.notEqual((await upstream.session(address)).state, 'Established');
+      await upstream.setPassword(address, password);
+    }
   }
   await site.untilSettled();
   await site.untilRoutes('ab');
@@ -40,11 +42,11 @@ async function changePassword(site: RoutedSite, name: string, password: string):
 describeOneGroup('a password', (site) => {
   it('is set, and a neighbor without it gets no session', async () => {
     await changePassword(site(), 'bgp-1', 'first-word');
-    assert.deepEqual(await site().connections(), [2, 2]);
+    assert.deepEqual(await site().connections(), [2, 2, 2, 2]);
   });
 
   it('is rotated, and a neighbor with the old one gets no session', async () => {
     await changePassword(site(), 'bgp-2', 'second-word');
-    assert.deepEqual(await site().connections(), [3, 3]);
+    assert.deepEqual(await site().connections(), [3, 3, 3, 3]);
   });
 });

@@ -52,8 +52,8 @@ const real = 'RUN BEFORE PROBES PROBE_PORT CRD MODE PLATFORM_TYPE AWS FRR OVN VE
   ' ',
 );
 
-/** Tested in `test/dev/controlplane/conda.test.ts`. */
-const ofTools = ['PINNED'];
+/** Tested in `test/dev/controlplane/conda.test.ts` and `test/dev/frr-root.test.ts`. */
+const ofTools = ['PINNED', 'FRR_ROOT'];
 
 describe('a setting on the command line of make', function () {
   this.timeout(600_000);
