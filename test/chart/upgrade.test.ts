@@ -33,6 +33,7 @@ const releases = [
   '291cde7',
   'dbc25c0',
   '7f9ff4d',
+  '22a8335',
 ] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -208,6 +209,7 @@ describe('an upgrade of the chart', function () {
     ['291cde7', 1],
     ['dbc25c0', 1],
     ['7f9ff4d', 1],
+    ['22a8335', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

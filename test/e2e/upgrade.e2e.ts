@@ -17,6 +17,7 @@ const upgrades = [
   ['291cde7', '--reset-then-reuse-values'],
   ['dbc25c0', '--reset-then-reuse-values'],
   ['7f9ff4d', '--reset-then-reuse-values'],
+  ['22a8335', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
