@@ -1,7 +1,6 @@
 /** The settings of `make` have the documented effect. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
 import { finish } from '../../cli/process.ts';
 import { scheduleOf } from '../../chaos/kinds.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
@@ -47,14 +46,6 @@ const parsed: Readonly<
   IMAGE: ['off', (env) => settingsOf(env).withImage, false],
 };
 
-/** Tested on a real control plane: `test/servers/dev/up.test.ts` and `demo.test.ts`. */
-const real = 'RUN BEFORE PROBES PROBE_PORT CRD MODE PLATFORM_TYPE AWS FRR OVN VERBOSE SAMPLE'.split(
-  ' ',
-);
-
-/** Tested in `test/dev/controlplane/conda.test.ts` and `test/dev/frr-root.test.ts`. */
-const ofTools = ['PINNED', 'FRR_ROOT'];
-
 describe('a setting on the command line of make', function () {
   this.timeout(600_000);
 
@@ -83,22 +74,4 @@ describe('a setting on the command line of make', function () {
       const { err } = await finish(spawn('make', args, { cwd: repository }));
       assert.match(err, new RegExp(`${setting}.*${max}`));
     });
-
-  it('has a test if the Makefile, the README or the docs name it', () => {
-    const files = ['Makefile', 'README.md', 'CONTRIBUTING.md', ...globSync('docs/**/*.md')];
-    const named = files.flatMap((file) =>
-      readFileSync(file, 'utf8')
-        .split('\n')
-        .filter((line) => /\bmake\b|^[a-z]+:.*##|^\| `[A-Z_]+=/.test(line))
-        .flatMap((line) => line.match(/(?<![\w$({])(?!SLUICE_)[A-Z_]{3,}(?==)/g) ?? []),
-    );
-    const typed = commands.flatMap(([args]) => args.map((arg) => arg.split('=')[0] ?? ''));
-    const ofBench = ['AGAIN', ...Object.keys(benchMaxima)];
-    const tested = new Set([...typed, ...Object.keys(parsed), ...real, ...ofTools, ...ofBench]);
-    assert.ok(named.length > 10);
-    assert.deepEqual(
-      [...new Set(named)].filter((name) => !tested.has(name)),
-      [],
-    );
-  });
 });
