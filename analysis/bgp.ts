@@ -14,6 +14,7 @@ import {
 import type { Api, BgpConfig, BgpRouting, Condition, Phase, Resource } from '../core/events/bgp.ts';
 import { traitsOf } from '../core/events/clouds.ts';
 import { byName } from '../core/names.ts';
+import { networkSubnetsOf } from '../core/routing/networks.ts';
 import { nodesOf } from '../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../core/routing/ownership.ts';
 import { readyNodes } from '../core/routing/paths.ts';
@@ -21,6 +22,7 @@ import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessio
 import { sharedName } from '../services/bgp/desired/object.ts';
 import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/desired/zones.ts';
 import { cudnOf } from '../services/bgp/network-owners.ts';
+import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts';
 import { ObservedRoutes } from '../services/bgp/routes.ts';
 import type { State } from '../services/bgp/state.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -61,6 +63,8 @@ export interface ConfigView extends ResourceStatus {
   readonly livenessDetection: string;
   readonly deleting: boolean;
   readonly zones: readonly ZoneView[];
+  /** Absent = no router is drained. */
+  readonly drains?: readonly (RouterDrain & { readonly node: string })[];
   /** `bgp-router=true`: the labels of routers that no node has, or ''. */
   readonly missingLabels: string;
   /** Whether frr-k8s reports its sessions (the cluster has the kind BGPSessionState). */
@@ -88,6 +92,10 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
   const groups =
     groupsOf(state, config) ??
     (snapshot.knows('components') ? [] : configuredGroups(state, config));
+  const drains = [...state.drained].toSorted().flatMap((node) => {
+    const drain = routerDrainOf(state, node);
+    return drain === undefined ? [] : { node, ...drain };
+  });
   return {
     ...statusOf(snapshot, configTopic(shown), shown),
     ...(cloud !== 'aws' && { cloud: name }),
@@ -97,6 +105,7 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
     livenessDetection,
     deleting,
     zones: zonesOf(state, groups),
+    ...(drains.length > 0 && { drains }),
     missingLabels: missingLabelsOf(state, config, groups),
     sessionsReported: state.isServed('bgpsessionstates'),
     peers: config.aws === undefined ? undefined : peersOf(snapshot),
@@ -140,10 +149,11 @@ export function routingViews(snapshot: Snapshot): readonly RoutingView[] {
   return [...state.routings.values()].toSorted(byName).map((routing) => {
     const { name, network, networkRef, subnets, deleting } = routing;
     const own = networkRef === undefined ? namespaces.get(network) : undefined;
+    const referenced = networkRef && state.object('ClusterUserDefinedNetwork', networkRef);
     return {
       name,
       network: networkRef ?? network,
-      subnets,
+      subnets: referenced ? networkSubnetsOf(referenced) : subnets,
       deleting,
       cudn: networkRef ?? cudnOf({ network }),
       namespaces: (own ?? []).map((one) => one.name).toSorted(),

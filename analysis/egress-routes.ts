@@ -1,11 +1,13 @@
 /** The BGP routes of egress IPs: each is a host route from the node that has the address. */
 import { canonicalAddress, familyOf } from '../core/address.ts';
+import type { SessionLookup } from '../core/routing/sessions.ts';
 import { list } from '../core/sentences.ts';
-import type { State } from '../services/bgp/state.ts';
+import { sessionsIn } from './routed/sessions.ts';
 import type { Snapshot } from './snapshot.ts';
 import {
   type EgressAdvertisements,
   egressAdvertisementsOf,
+  type Neighbor,
   neighborsFor,
 } from './why/egress-advertisements.ts';
 import { selectedBy } from './why/selections.ts';
@@ -43,8 +45,8 @@ export function egressRoutesOf(
 ): readonly EgressRoute[] {
   const all = egressAdvertisementsOf(snapshot);
   if (all.length === 0) return [];
-  const { assigner, bgp } = snapshot;
-  const evidence = new Evidence(bgp);
+  const { assigner } = snapshot;
+  const evidence = new Evidence(snapshot);
   return [...names].flatMap((egressIP) => {
     const observed = assigner.egressIPs.get(egressIP)?.observed;
     if (observed === undefined) return [];
@@ -56,12 +58,13 @@ export function egressRoutesOf(
       const address = canonicalAddress(text);
       const prefix = `${address}/${familyOf(address) === 4 ? 32 : 128}`;
       const labels = assigner.nodes.get(node)?.labels ?? {};
-      const neighbors = [...new Set(neighborsFor(asking, labels, address))];
+      const peers = neighborsFor(asking, labels, address);
+      const neighbors = [...new Set(peers.map((neighbor) => neighbor.address))];
       const route = { egressIP, address, prefix, node, advertisements, neighbors };
       if (!asking.some(({ nodes }) => nodes.matches(labels)))
         return { ...route, missing: { ...whyNotCopied(route, asking), isLeftOut: true as const } };
       const missing = evidence.isCopied(route)
-        ? evidence.withoutSession(route)
+        ? evidence.withoutSession(route, peers)
         : whyNotCopied(route, asking);
       return { ...route, ...(missing && { missing }) };
     });
@@ -86,34 +89,36 @@ function whyNotCopied(route: EgressRoute, asking: readonly EgressAdvertisements[
 class Evidence {
   /** The keys are `NODE ADDRESS`, or `NODE` where the prefixes are unknown. */
   readonly #copied = new Set<string>();
-  readonly #established = new Set<string>();
-  readonly #areSessionsReported: boolean;
+  readonly #sessions: SessionLookup;
 
-  constructor(state: State) {
-    this.#areSessionsReported = state.isServed('bgpsessionstates');
-    for (const { node, prefixes } of state.copies.all()) {
+  constructor(snapshot: Snapshot) {
+    this.#sessions = sessionsIn(snapshot);
+    for (const { node, prefixes } of snapshot.bgp.copies.all()) {
       if (prefixes === undefined) this.#copied.add(node);
       for (const prefix of prefixes ?? []) {
         const host = /^(.+)\/(32|128)$/.exec(prefix)?.[1];
         if (host !== undefined) this.#copied.add(`${node} ${canonicalAddress(host)}`);
       }
     }
-    for (const { node, peer, bgpStatus } of state.sessions.values())
-      if (bgpStatus === 'Established') this.#established.add(`${node} ${peer}`);
   }
 
   isCopied({ node, address }: EgressRoute): boolean {
     return this.#copied.has(`${node} ${address}`) || this.#copied.has(node);
   }
 
-  withoutSession(route: EgressRoute): Missing | undefined {
+  withoutSession(route: EgressRoute, peers: readonly Neighbor[]): Missing | undefined {
     const { node, neighbors } = route;
     if (neighbors.length === 0) return { because: noRouterText(route), remedy: ROUTER_REMEDY };
-    const isUp = (neighbor: string): boolean =>
-      neighbor === '' || this.#established.has(`${node} ${canonicalAddress(neighbor)}`);
-    if (!this.#areSessionsReported || neighbors.some(isUp)) return undefined;
+    if (peers.some(({ vrf, peer }) => this.#sessions.get(node, vrf, peer).mayCarry))
+      return undefined;
+    if (!this.#sessions.running.has(node))
+      return {
+        because: `${node} is down, or its FRR is not ready`,
+        remedy: `repair the pod of frr-k8s there, or drain ${node}`,
+      };
+    const names = new Set(peers.map(({ peer }) => peer));
     return {
-      because: `frr-k8s reports no session of ${node} with ${list(neighbors)}`,
+      because: `frr-k8s reports no session of ${node} with ${list([...names])}`,
       remedy: `allow two minutes for a report; then repair the session, or drain ${node}`,
     };
   }

@@ -1,7 +1,7 @@
 /** What an answer without a problem has checked, what it has not, and where to look next. */
 import { count } from '../core/sentences.ts';
 import { isOnCloud } from './routed/forwarding.ts';
-import { areSessionsKnown } from './routed/offers.ts';
+import { sessionsIn } from './routed/sessions.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export interface NextSteps {
@@ -45,7 +45,7 @@ function ruleChecks({ northbound }: Snapshot, { pod }: Scope): readonly Check[] 
 
 const routingChecks = (snapshot: Snapshot): readonly Check[] => [
   ['advertisements', [...snapshot.bgp.copies.all()].length > 0],
-  ['BGP sessions', areSessionsKnown(snapshot)],
+  ['BGP sessions', sessionsIn(snapshot).areReported],
   ['outside routes', false],
 ];
 

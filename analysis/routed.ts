@@ -10,8 +10,10 @@ import { outgoingProblems } from './problems/outgoing.ts';
 import type { Severity } from './problems/problem.ts';
 import { type Forwarding, forwardingOf } from './routed/forwarding.ts';
 import { isIn, type Network } from './routed/networks.ts';
-import { areSessionsKnown, type Offer, offersOf } from './routed/offers.ts';
+import { type Offer, offersOf } from './routed/offers.ts';
+import { sessionsIn } from './routed/sessions.ts';
 import { type Transport, transportOf } from './routed/transport.ts';
+import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from './routed/turns.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export { advertisedNetworkOf, advertisedNetworksWith } from './routed/networks.ts';
@@ -81,12 +83,13 @@ export function routedNetwork(
     keepsAddress: (isAccepted || routers.length > 0) && !transport.outboundSNAT,
     ...transport,
     routes,
-    sessionsReported: areSessionsKnown(snapshot),
+    sessionsReported: sessionsIn(snapshot).areReported,
     forwarding,
     findings: [
       ...(isEvpn && offers?.length
         ? underlayFindings(snapshot, network, offers, node)
         : routeFindings(snapshot, network, routes ?? [], isWhole)),
+      ...(network.isLayer3 || routings.length === 0 ? [] : turnFindings(snapshot, node)),
       ...forwardingFindings(forwarding),
       ...(isWhole ? nodeFindings(snapshot, routings) : []),
     ],
@@ -177,6 +180,15 @@ function brokenLinkOf(snapshot: Snapshot, network: Network): Omit<Finding, 'seve
       return { cause: `${title} is not accepted: ${acceptance.message}`, remedy };
   }
   return undefined;
+}
+
+/** `node` is that of the pod, or '' if the pod may be on any node. */
+function turnFindings({ bgp: state }: Snapshot, node: string): readonly Finding[] {
+  const routers = interruptedRouters(state).filter((router) => node === '' || router === node);
+  if (routers.length === 0) return [];
+  const cause = `an edit has ended the BGP sessions of ${list(routers)}, so pods there ${LAYER2_LOSS}`;
+  const remedy = `undo the edit if sluice status says that it has stopped, and ${GATEWAY_REMEDY}`;
+  return [{ severity: 'warning', cause, remedy }];
 }
 
 function forwardingFindings(forwarding: readonly Forwarding[]): readonly Finding[] {

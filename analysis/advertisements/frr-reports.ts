@@ -4,13 +4,15 @@ import { property, same, textOf } from '../../core/json.ts';
 import { conditionsOf } from '../../core/kube-object.ts';
 import { cut } from '../../core/limits.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { type SessionLookup, vrfName } from '../../core/routing/sessions.ts';
 import { count, list } from '../../core/sentences.ts';
-import { frrPodOf, sessionOf } from '../../services/watcher/objects/project-bgp.ts';
+import { sessionOf } from '../../services/watcher/objects/project-bgp.ts';
+import { sessionsIn } from '../routed/sessions.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { idleSubnetsOf } from './idle-subnets.ts';
 import { type Fault, MAX_MESSAGE, type Result, unknownWithout } from './link.ts';
 import { labelsOf, nameOf, type NodeCopy } from './objects.ts';
-import { routeName, vrfName } from './vrf.ts';
+import { routeName } from './vrf.ts';
 
 type Obstacle = Pick<Fault, 'reason' | 'detail' | 'remedy'>;
 type Path = Pick<NodeCopy, 'node' | 'vrf' | 'prefixes'>;
@@ -62,10 +64,7 @@ export class FrrReports {
   readonly #nodes: ReadonlyMap<string, KubeObject>;
   readonly #pods: readonly KubeObject[];
   readonly #reports: ReadonlyMap<string, NodeReport>;
-  /** The nodes with a ready pod of frr-k8s; undefined = unknown. */
-  readonly #running: ReadonlySet<string> | undefined;
-  /** The states by `NODE VRF PEER`; undefined = unknown. */
-  readonly #sessions: ReadonlyMap<string, string> | undefined;
+  readonly #sessions: SessionLookup;
 
   constructor(snapshot: Snapshot) {
     this.#namespace = snapshot.frrNamespace;
@@ -73,15 +72,7 @@ export class FrrReports {
     this.#nodes = new Map(snapshot.rawObjects('nodes')?.map((node) => [nameOf(node), node]));
     const states = snapshot.rawObjects('frrnodestates');
     this.#reports = new Map(states?.map((state) => [nameOf(state), nodeReportOf(state)]));
-    const pods = (snapshot.rawObjects('pods') ?? []).flatMap((pod) => frrPodOf(pod) ?? []);
-    const running = pods.filter(({ ready }) => ready).map(({ node }) => node);
-    this.#running = pods.length === 0 ? undefined : new Set(running);
-    const sessions = snapshot.rawObjects('bgpsessionstates')?.map(sessionOf);
-    this.#sessions =
-      sessions &&
-      new Map(
-        sessions.map(({ node, vrf, peer, bgpStatus }) => [`${node} ${vrf} ${peer}`, bgpStatus]),
-      );
+    this.#sessions = sessionsIn(snapshot);
   }
 
   /** A node that is down is left to the sessions. */
@@ -117,20 +108,21 @@ export class FrrReports {
   }
 
   sessionsOf(copies: readonly NodeCopy[]): Result {
-    if (this.#sessions === undefined && copies.some(({ node }) => this.#isReady(node)))
+    if (!this.#sessions.areReported && copies.some(({ node }) => this.#isReady(node)))
       return unknownWithout('bgpsessionstates');
     const paths = copies
       .filter((copy) => !this.#isReady(copy.node) || this.#obstacleOf(copy) === undefined)
       .flatMap(({ node, vrf, neighbors }) =>
         neighbors.map(({ peer, prefixes }) => {
           const key = `${node} ${vrf} ${peer}`;
-          const reported = this.#sessions?.get(key) || 'not reported';
+          const { mayCarry, report } = this.#sessions.get(node, vrf, peer);
+          const reported = report?.bgpStatus || 'not reported';
           const state = this.#isReady(node) ? reported : 'the node is not ready';
-          return { key, node, vrf, peer, prefixes, state };
+          return { key, node, vrf, peer, prefixes, state, isUp: mayCarry && this.#isReady(node) };
         }),
       );
-    const up = paths.filter(({ state }) => state === 'Established');
-    const down = paths.filter(({ state }) => state !== 'Established');
+    const up = paths.filter(({ isUp }) => isUp);
+    const down = paths.filter(({ isUp }) => !isUp);
     const numberOf = (some: typeof paths): number => new Set(some.map(({ key }) => key)).size;
     const counted = `${numberOf(up)} of ${count(numberOf(paths), 'session')} established`;
     if (down.length === 0) return { state: 'ok', detail: counted };
@@ -160,11 +152,7 @@ export class FrrReports {
   sentBy(copy: NodeCopy): ReadonlySet<string> {
     const { node, vrf, neighbors } = copy;
     if (!this.#isReady(node)) return new Set();
-    const up = neighbors.filter(
-      ({ peer }) =>
-        this.#sessions === undefined ||
-        this.#sessions.get(`${node} ${vrf} ${peer}`) === 'Established',
-    );
+    const up = neighbors.filter(({ peer }) => this.#sessions.get(node, vrf, peer).mayCarry);
     const prefixes = up.flatMap((neighbor) => neighbor.prefixes);
     return new Set(this.#loadedPartOf({ ...copy, prefixes }).prefixes);
   }
@@ -209,7 +197,7 @@ export class FrrReports {
         detail: `the copy for ${node} selects ${HOSTNAME}=${node}, which that node does not have`,
         remedy: `make the label ${HOSTNAME} equal the name of the node`,
       };
-    if (this.#running?.has(node) !== false) return undefined;
+    if (this.#sessions.running.has(node)) return undefined;
     return {
       reason: 'FRRNotRunning',
       detail: `${node} has no ready pod of frr-k8s`,

@@ -4,10 +4,10 @@ import { listOf, property, textOf } from '../../core/json.ts';
 import { labelSelectorOf, namespaceNameOf, textsOf } from '../../core/kube-object.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { readFrrSpec } from '../../core/routing/frr-spec.ts';
+import { vrfName } from '../../core/routing/sessions.ts';
 import { GENERATED } from '../../core/routing/managed-object.ts';
 import { compile } from '../../core/selector.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { vrfName } from './vrf.ts';
 
 export interface Neighbor {
   /** An address, or the interface of an unnumbered session. */

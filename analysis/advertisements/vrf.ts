@@ -1,11 +1,9 @@
 /** A route belongs to its VRF: two tenants may have the same subnet. */
 import { property, textOf } from '../../core/json.ts';
+import { vrfName } from '../../core/routing/sessions.ts';
 
 /** The longest name of an interface in Linux. */
 const MAX_VRF_NAME = 15;
-
-/** frr-k8s reports the default VRF without a name. */
-export const vrfName = (vrf: string): string => (vrf === 'default' ? '' : vrf);
 
 export const routeName = (prefix: string, vrf: string): string =>
   vrf === '' ? prefix : `${prefix} in VRF ${vrf}`;

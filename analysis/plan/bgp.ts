@@ -107,9 +107,11 @@ function closedSessions(
   const left = new Set(
     (zonesOf(after) ?? zonesBefore)
       .filter(({ kept }) => !kept)
-      .flatMap(({ sessions }) => sessions.map(keyOf)),
+      .flatMap(({ sessions }) => sessions.map((session) => keyOf(session, session.pendingASN))),
   );
-  const isLeft = (session: SessionState): boolean => left.has(keyOf(session));
+  // An ASN that the config has already is no effect of these changes.
+  const isLeft = (session: SessionState): boolean =>
+    left.has(keyOf(session)) || left.has(keyOf(session, session.pendingASN));
   const open = zonesBefore.map(({ title: zone, sessions }) => {
     return { zone, sessions: sessions.filter((one) => isOpen(before, one)) };
   });
@@ -131,8 +133,8 @@ function closedSessions(
 }
 
 /** FRR closes a session with a neighbor that has another ASN than it expects. */
-const keyOf = ({ node, address, remoteASN }: SessionState): string =>
-  `${node} ${canonicalAddress(address)} ${remoteASN}`;
+const keyOf = ({ node, address, remoteASN }: SessionState, asn: number = remoteASN): string =>
+  `${node} ${canonicalAddress(address)} ${asn}`;
 
 /** Where sessions are not reported, each of them may be established. */
 const isOpen = (state: State, session: SessionState): boolean =>

@@ -4,6 +4,7 @@ import type { BgpConfig } from '../../core/events/bgp.ts';
 import { traitsOf } from '../../core/events/clouds.ts';
 import { same } from '../../core/json.ts';
 import { pick } from '../../core/kube-object.ts';
+import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { excluding, exclusionOf } from '../../core/routing/node-choice.ts';
 import { ownCopies } from '../../core/routing/ownership.ts';
 import { hasSession, type Path, pathsOf } from '../../core/routing/paths.ts';
@@ -17,6 +18,7 @@ import { advanceRollout, type Rollout } from '../../services/bgp/rollout/rollout
 import { Scene } from '../../services/bgp/rollout/scene.ts';
 import { layer3NetworksOf } from '../../services/bgp/router-drain.ts';
 import type { State } from '../../services/bgp/state.ts';
+import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from '../routed/turns.ts';
 
 /** Sessions end, and begin again with other settings. */
 export interface Reset {
@@ -114,10 +116,16 @@ function costOfLostFamily(before: State, { targets }: Rollout): Reset | undefine
   };
 }
 
-function costOfTurns(before: State, config: BgpConfig, { outdated }: Rollout): Reset | undefined {
-  const paths = pathsOf(before).filter(({ node }) => outdated.has(node));
+function costOfTurns(before: State, config: BgpConfig, rollout: Rollout): Reset | undefined {
+  // An undo takes nothing from a router that its turn has left without a session.
+  const interrupted = interruptedRouters(before);
+  const outdated = new Map(
+    rollout.outdated.entries().filter(([node]) => !interrupted.includes(node)),
+  );
   if (outdated.size === 0) return undefined;
-  const isNewAsn = before.config?.localASN !== config.localASN;
+  const paths = pathsOf(before).filter(({ node }) => outdated.has(node));
+  const isNewAsn =
+    before.config?.localASN !== config.localASN && !isAccepted(before, config.localASN);
   const what = isNewAsn ? `the new localASN ${config.localASN} ends` : 'the new settings end';
   const ends = `${what} all BGP sessions`;
   if (isNewAsn && config.aws === undefined)
@@ -126,7 +134,24 @@ function costOfTurns(before: State, config: BgpConfig, { outdated }: Rollout): R
   if (last !== undefined)
     return { because: `${ends} of ${last}, and no other router has a path`, isCutOff: true };
   const because = `${ends} of ${list([...outdated.keys()])}, router by router`;
-  return layer3Cost(before, paths) ?? { because, isCutOff: false };
+  return layer3Cost(before, paths) ?? layer2Cost(because, paths);
+}
+
+/** Whether a router has a session with this local ASN. */
+const isAccepted = (state: State, localASN: number): boolean =>
+  pathsOf(state).some(({ source }) => {
+    const { routers } = parseFrrSpec(state.object('FRRConfiguration', source)?.spec ?? '');
+    return routers.some(({ asn }) => asn === localASN);
+  });
+
+function layer2Cost(turns: string, interrupted: readonly Path[]): Reset {
+  if (interrupted.every(({ prefixes }) => prefixes.size === 0))
+    return { because: turns, isCutOff: false };
+  return {
+    because: `${turns}; each router's own Layer2 pods ${LAYER2_LOSS}, usually for under a minute`,
+    isCutOff: false,
+    remedy: `${GATEWAY_REMEDY}, or apply it at a time when traffic may be interrupted`,
+  };
 }
 
 /** In a Layer3 network a router is the only path to its own pods. */

@@ -1,14 +1,12 @@
 /** Which node offers which prefix to a neighbor. */
-import { familyOf } from '../../core/address.ts';
-import type { ManagedObject } from '../../core/events/bgp.ts';
 import { parseJson } from '../../core/json.ts';
-import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
-import { readyNodes } from '../../core/routing/paths.ts';
 import { FrrReports } from '../advertisements/frr-reports.ts';
 import { advertisementsIn, nameOf } from '../advertisements/objects.ts';
-import { isVrfOf, vrfName } from '../advertisements/vrf.ts';
+import { isVrfOf } from '../advertisements/vrf.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { neighborsIn, takesFamilyOf } from '../why/egress-advertisements.ts';
 import type { Network } from './networks.ts';
+import { sessionsIn } from './sessions.ts';
 import { transportOf } from './transport.ts';
 
 export interface Offer {
@@ -21,10 +19,6 @@ export interface Offer {
 /** Undefined = the copies are unknown. */
 export const offersOf = (snapshot: Snapshot, network: Network): readonly Offer[] | undefined =>
   snapshot.knows('components') ? loggedOffers(snapshot, network) : listedOffers(snapshot, network);
-
-export const areSessionsKnown = (snapshot: Snapshot): boolean =>
-  snapshot.bgp.isServed('bgpsessionstates') ||
-  snapshot.rawObjects('bgpsessionstates') !== undefined;
 
 /** Tells whether a VRF has the routes of the network. EVPN sends them through the default one. */
 function vrfTestFor(
@@ -56,12 +50,7 @@ function loggedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | 
   // Then frr-k8s may run in a namespace that Sluice does not watch.
   if (state.config === undefined && state.objectsOf('FRRConfiguration').length === 0)
     return undefined;
-  const ready = readyNodes(state);
-  const established = new Set(
-    [...state.sessions.values()]
-      .filter(({ bgpStatus }) => bgpStatus === 'Established')
-      .map(({ node, vrf, peer }) => `${node} ${vrf} ${peer}`),
-  );
+  const sessions = sessionsIn(snapshot);
   const targets = new Map(network.advertisements.map(({ name, spec }) => [name, parseJson(spec)]));
   const carries = vrfTestFor(snapshot, network);
   const copies = [...state.copies.all()].filter((copy) => targets.has(copy.advertisements));
@@ -69,28 +58,11 @@ function loggedOffers(snapshot: Snapshot, network: Network): readonly Offer[] | 
   return copies.flatMap(({ advertisements, source, node, prefixes = [] }) => {
     const up = neighborsIn(state.object('FRRConfiguration', source))
       .filter(({ vrf }) => carries(vrf, targets.get(advertisements)))
-      .filter(
-        ({ vrf, peer }) => !areSessionsKnown(snapshot) || established.has(`${node} ${vrf} ${peer}`),
-      );
+      .filter(({ vrf, peer }) => sessions.get(node, vrf, peer).mayCarry);
     return [...prefixes].map((prefix) => ({
       node,
       prefix,
-      isSent: ready.has(node) && up.some(({ families }) => families.includes(familyOf(prefix))),
+      isSent: up.some((neighbor) => takesFamilyOf(neighbor, prefix)),
     }));
   });
 }
-
-interface Neighbor {
-  readonly vrf: string;
-  readonly peer: string;
-  readonly families: readonly number[];
-}
-
-const neighborsIn = (source: ManagedObject | undefined): readonly Neighbor[] =>
-  parseFrrSpec(source?.spec ?? '').routers.flatMap(({ vrf, neighbors }) =>
-    neighbors.map(({ address, peer }) => ({
-      vrf: vrfName(vrf),
-      peer,
-      families: address === '' ? [4, 6] : [familyOf(peer)],
-    })),
-  );

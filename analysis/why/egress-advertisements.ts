@@ -4,10 +4,12 @@ import { ADVERTISED, type Labels, PRIMARY_UDN, ROLLOUT } from '../../core/annota
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
-import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
+import { type FrrNeighbor, parseFrrSpec } from '../../core/routing/frr-spec.ts';
+import { vrfName } from '../../core/routing/sessions.ts';
 import { compile, type Selector } from '../../core/selector.ts';
 import type { State } from '../../services/bgp/state.ts';
 import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
+import { isVrfOf } from '../advertisements/vrf.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { namespacesIn } from './selections.ts';
 
@@ -17,10 +19,17 @@ export interface EgressAdvertisements {
   /** The namespaces whose primary network it selects. */
   readonly namespaces: LabelIndex;
   readonly nodes: Selector;
-  /** The FRRConfigurations that it selects. A neighbor on an interface has the address ''. */
-  readonly sources: readonly { readonly nodes: Selector; readonly neighbors: readonly string[] }[];
+  /** The FRRConfigurations that it selects. */
+  readonly sources: readonly {
+    readonly nodes: Selector;
+    readonly neighbors: readonly Neighbor[];
+  }[];
   /** Why OVN-Kubernetes does not accept it, or ''. */
   readonly refusal: string;
+}
+
+export interface Neighbor extends Pick<FrrNeighbor, 'address' | 'peer'> {
+  readonly vrf: string;
 }
 
 type Source = Pick<ManagedObject, 'labels' | 'spec'>;
@@ -44,6 +53,7 @@ export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdver
   return asking.map(({ name, spec: text, conditions }) => {
     const spec = parseJson(text);
     const isServed = namespaceTest(state, spec);
+    const isTarget = vrfTest(state, spec);
     const sourceSelector = selectorAt(spec, 'frrConfigurationSelector');
     const refused = conditions.find(
       ({ type, status }) => type === 'Accepted' && status === 'False',
@@ -56,7 +66,7 @@ export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdver
         .filter(({ labels }) => sourceSelector.matches(labels))
         .map((source) => ({
           nodes: selectorAt(parseJson(source.spec), 'nodeSelector'),
-          neighbors: parseFrrSpec(source.spec).neighbors.map(({ address }) => address),
+          neighbors: neighborsIn(source).filter(({ vrf }) => isTarget(vrf)),
         })),
       refusal: refused === undefined ? '' : refused.message || refused.reason,
     };
@@ -96,6 +106,21 @@ export function networkSelectionOf(
   return { networks, hasDefault: byType.has('DefaultNetwork') };
 }
 
+export const neighborsIn = (source: Source | undefined): readonly Neighbor[] =>
+  parseFrrSpec(source?.spec ?? '').routers.flatMap(({ vrf, neighbors }) =>
+    neighbors.map(({ address, peer }) => ({ vrf: vrfName(vrf), address, peer })),
+  );
+
+/** A neighbor on an interface gets both address families. */
+export const takesFamilyOf = ({ address }: Neighbor, prefix: string): boolean =>
+  address === '' || familyOf(address) === familyOf(prefix);
+
+function vrfTest(state: State, spec: unknown): (vrf: string) => boolean {
+  const { networks, hasDefault } = networkSelectionOf(state, spec);
+  const names = [...networks.map(({ name }) => name), ...(hasDefault ? [''] : [])];
+  return (vrf) => names.some((name) => isVrfOf(vrf, name, spec));
+}
+
 function namespaceTest(state: State, spec: unknown): (labels: Labels) => boolean {
   const { networks, hasDefault } = networkSelectionOf(state, spec);
   const namespaceSelectors = networks.map((network) =>
@@ -112,8 +137,8 @@ export const neighborsFor = (
   advertisements: readonly EgressAdvertisements[],
   nodeLabels: Labels,
   address: string,
-): readonly string[] =>
+): readonly Neighbor[] =>
   advertisements
     .flatMap(({ nodes, sources }) => (nodes.matches(nodeLabels) ? sources : []))
     .flatMap(({ nodes, neighbors }) => (nodes.matches(nodeLabels) ? neighbors : []))
-    .filter((neighbor) => neighbor === '' || familyOf(neighbor) === familyOf(address));
+    .filter((neighbor) => takesFamilyOf(neighbor, address));

@@ -86,8 +86,16 @@ function sessionCount({ zones, sessionsReported }: ConfigView): string {
   return `${up} of ${count(all.length, 'session')} established`;
 }
 
+const drainMarks = {
+  Routing: '',
+  Withdrawing: ' (draining)',
+  Withdrawn: ' (drained)',
+  LastRouter: ' (drained, last router)',
+} as const;
+
 function sessionTable(config: ConfigView, rows: Rows, screen: Screen): string {
-  const { zones, sessionsReported, peers } = config;
+  const { zones, sessionsReported, peers, drains } = config;
+  const marks = new Map(drains?.map(({ node, state }) => [node, drainMarks[state]]));
   // On AWS each side reports the session; they may disagree for a while.
   const peerState = (node: string, address: string): string[] =>
     peers === undefined ? [] : [peers[peerKey(node, address)] ?? 'no peer'];
@@ -102,7 +110,8 @@ function sessionTable(config: ConfigView, rows: Rows, screen: Screen): string {
         node || NONE,
         address,
         String(remoteASN),
-        sessionsReported || state === 'no-node' ? sessionText(state, bgp) : NONE,
+        (sessionsReported || state === 'no-node' ? sessionText(state, bgp) : NONE) +
+          (marks.get(node) ?? ''),
         ...peerState(node, address),
         bfd === '' || bfd === 'N/A' || state === 'stale' ? NONE : bfd,
       ],

@@ -5,12 +5,15 @@
 import { type Cidr, familyOf } from '../address.ts';
 import type { Copy } from '../copies.ts';
 import { ROUTES_DELAY_MS } from '../rollout.ts';
-import type { Neighbor, Session } from '../events/bgp.ts';
+import type { Neighbor } from '../events/bgp.ts';
 import type { RoutingFacts } from './facts.ts';
 import { parseFrrSpec } from './frr-spec.ts';
 import { liesIn, shapeOf } from './networks.ts';
 import { hostOf, matches, nodesOf, selectorOf } from './node-choice.ts';
 import { decidedOn, excludedHosts, ownCopies, ownFrrConfigurations } from './ownership.ts';
+import { DEFAULT_VRF, readyNodes, SessionLookup } from './sessions.ts';
+
+export { readyNodes };
 
 /** An established session of a router node. */
 export interface Path {
@@ -46,12 +49,13 @@ export function pathsOf(facts: RoutingFacts): readonly Path[] {
 /** This includes nodes that seem down: FRR goes on where only the kubelet has failed. */
 export function reportedPaths(facts: RoutingFacts): readonly Path[] {
   const subnets = layer2Subnets(facts);
+  const sessions = new SessionLookup(facts);
   const copiesAt = Map.groupBy(ownCopies(facts), ({ source, node }) => `${source}/${node}`);
   return ownFrrConfigurations(facts).flatMap(({ name: source, spec, deleting }) => {
     const decided = decidedOn(facts, 'FRRConfiguration', source);
     const isEnding = deleting || decided?.desired === 'absent';
     const excluded = excludedHosts(facts, source);
-    return runningOf(facts, spec).map(({ node, address: peer, session }): Path => {
+    return runningOf(facts, spec, sessions).map(({ node, address: peer, session }): Path => {
       const family = familyOf(peer);
       const copies = copiesAt.get(`${source}/${node}`) ?? [];
       const prefixes = offeredBy(copies, subnets.get(family) ?? new Set());
@@ -112,19 +116,6 @@ export function hasSession(facts: RoutingFacts, spec: string, node: string, peer
   return parseFrrSpec(spec).neighbors.some((neighbor) => neighbor.peer === peer);
 }
 
-/**
- * The nodes with a ready pod of frr-k8s. That of a node which is down still looks ready a while.
- */
-export function readyNodes(facts: RoutingFacts): ReadonlySet<string> {
-  const isAlive = (node: string): boolean =>
-    !facts.notReady.has(node) && !facts.stoppedAnswering.has(node);
-  const ready = [...facts.pods.values()].filter((pod) => pod.ready && isAlive(pod.node));
-  return new Set(ready.map(({ node }) => node));
-}
-
-export const establishedSessions = ({ sessions }: RoutingFacts): readonly Session[] =>
-  [...sessions.values()].filter(({ vrf, bgpStatus }) => vrf === '' && bgpStatus === 'Established');
-
 export interface Peering extends Neighbor {
   readonly node: string;
   /** The name of its BGPSessionState, or ''. */
@@ -132,22 +123,20 @@ export interface Peering extends Neighbor {
 }
 
 /** The sessions of a spec that are established; all of them where frr-k8s does not report. */
-export function runningOf(facts: RoutingFacts, spec: string): readonly Peering[] {
-  const selector = selectorOf(spec);
-  const neighbors = parseFrrSpec(spec).neighbors.map(({ peer, asn }) => ({
-    address: peer,
-    remoteASN: asn,
-  }));
-  if (!facts.isServed('bgpsessionstates'))
-    return nodesOf(facts, selector).flatMap((node) =>
-      neighbors.map((one) => ({ node, session: '', ...one })),
-    );
+export function runningOf(
+  facts: RoutingFacts,
+  spec: string,
+  sessions: SessionLookup = new SessionLookup(facts),
+): readonly Peering[] {
+  const { neighbors } = parseFrrSpec(spec);
   const running: Peering[] = [];
-  for (const { name: session, node, peer } of establishedSessions(facts)) {
-    const neighbor = neighbors.find(({ address }) => address === peer);
-    const labels = facts.nodes.get(node);
-    if (neighbor && labels && matches(selector, node, labels))
-      running.push({ node, session, ...neighbor });
-  }
+  for (const node of nodesOf(facts, selectorOf(spec)))
+    for (const { peer: address, asn: remoteASN } of neighbors) {
+      const { state, report } = sessions.get(node, DEFAULT_VRF, address);
+      if (state === 'down' || state === 'missing') continue;
+      const session = state === 'unknown' ? '' : (report?.name ?? '');
+      running.push({ node, session, address, remoteASN });
+    }
+  if (!sessions.areReported) return running;
   return running.sort((a, b) => (`${a.node} ${a.address}` < `${b.node} ${b.address}` ? -1 : 1));
 }

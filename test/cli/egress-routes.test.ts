@@ -106,6 +106,18 @@ describe('an egress IP that is advertised over BGP', () => {
     assert.match(status(scene), /^problem: .* no session of worker-a/);
   });
 
+  it('gets no route from a session in another VRF', async () => {
+    const scene = await advertised();
+    for (const session of scene.snapshot.bgp.sessions.values())
+      scene.see({ kind: 'SessionObserved', session: { ...session, vrf: 'storage' } });
+    assert.match(status(scene), /^problem: .* no session of worker-a/);
+  });
+
+  it('gets no route from the last reports of a dead FRR', async () => {
+    const scene = await advertised((cluster) => cluster.pod('worker-a', false));
+    assert.match(status(scene), /^problem: .* worker-a is down, or its FRR is not ready/);
+  });
+
   it('makes plan and drain warn of a move, but only to a node that is no router', async () => {
     const scene = await advertised();
     assert.match(plan(scene, loss), /^problem: .* would have no BGP route: plain is no/);

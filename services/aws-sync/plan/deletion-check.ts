@@ -1,7 +1,8 @@
 /** The one check that each deletion of a peer passes, in every cloud (ADR 28). */
 import type { CloudPeer } from '../../../core/cloud-port.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
-import { establishedSessions, hasSession } from '../../../core/routing/paths.ts';
+import { hasSession } from '../../../core/routing/paths.ts';
+import { DEFAULT_VRF, saysEstablished, SessionLookup } from '../../../core/routing/sessions.ts';
 import type { Region } from '../discovery/region.ts';
 import { isGone } from '../discovery/routers.ts';
 import type { State } from '../state.ts';
@@ -61,7 +62,10 @@ export function hasSessionWith(
   node: string,
   peer: CloudPeer,
 ): boolean {
+  if (peer.bgp === 'up') return true;
+  const sessions = new SessionLookup(state.routing);
   const neighbors = region.neighborsAt(peer.endpoint);
-  const own = establishedSessions(state.routing).filter((session) => session.node === node);
-  return peer.bgp === 'up' || own.some((session) => neighbors.includes(session.peer));
+  return neighbors.some((address) =>
+    saysEstablished(sessions.get(node, DEFAULT_VRF, address).report),
+  );
 }

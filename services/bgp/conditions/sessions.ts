@@ -1,8 +1,9 @@
 /** The expected BGP sessions of each zone, and how many of them are established. */
 import { canonicalAddress } from '../../../core/address.ts';
-import type { BgpConfig, Neighbor, Session } from '../../../core/events/bgp.ts';
+import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
 import { waysOut } from '../../../core/rollout.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
+import { DEFAULT_VRF, SessionLookup } from '../../../core/routing/sessions.ts';
 import { count, list } from '../../../core/sentences.ts';
 import { type KeptZone, keptOf } from '../desired/kept-zones.ts';
 import { runningByGroup } from '../desired/running.ts';
@@ -19,7 +20,10 @@ export interface SessionState {
   /** '' = the zone has no router node. */
   readonly node: string;
   readonly address: string;
+  /** As the node has it now; that of the config if the node lacks this neighbor. */
   readonly remoteASN: number;
+  /** The config has this other ASN, which the node has not got yet. */
+  readonly pendingASN?: number;
   /** `stale`: last reported as established, but the node is down or its FRR is not ready. */
   readonly state: 'established' | 'down' | 'missing' | 'stale' | 'no-node';
   /** As FRR reports it, or ''. */
@@ -48,34 +52,24 @@ export function sessionsOf(
   ready: ReadonlySet<string>,
   kept: ReadonlyMap<string, KeptZone> = keptOf(state, groups),
 ): readonly ZoneSessions[] {
-  const reported = new Map<string, Session>();
-  for (const session of state.sessions.values()) {
-    if (session.vrf !== '') continue;
-    const pair = pairOf(session.node, session.peer);
-    // For a moment there may be two objects for one session: the better one is newer.
-    const better = session.bgpStatus === 'Established' || !reported.has(pair);
-    if (better) reported.set(pair, session);
-  }
+  const lookup = new SessionLookup(state, { running: ready });
   const isExpected = needsRouters(state, groups);
   const running = runningByGroup(state, groups);
-  const lineOf = (node: string, { address, remoteASN }: Neighbor): SessionState => {
-    const session = reported.get(pairOf(node, canonicalAddress(address)));
-    const { bgpStatus: bgp = '', bfdStatus: bfd = '' } = session ?? {};
-    return { node, address, remoteASN, state: stateOf(session, ready.has(node)), bgp, bfd };
-  };
   return groups.map((group): ZoneSessions => {
     const own = nodesOf(state, group);
     const last = [...kept.values()].filter((one) => one.group === group);
     const nodes = own.length > 0 ? own : last.flatMap((one) => one.nodes);
     const missing =
       own.length === 0 && (isExpected || last.length > 0) ? missingLabels(state, group) : '';
-    const sessions = nodes.flatMap((node) => group.neighbors.map((one) => lineOf(node, one)));
+    const sessions = nodes.flatMap((node) =>
+      group.neighbors.map((one) => lineOf(lookup, node, one)),
+    );
     const listed = new Set(
       sessions.map(({ node, address }) => pairOf(node, canonicalAddress(address))),
     );
     for (const one of own.length === 0 ? [] : (running.get(group) ?? [])) {
       const pair = pairOf(one.node, one.address);
-      if (!listed.has(pair)) sessions.push({ ...lineOf(one.node, one), former: true });
+      if (!listed.has(pair)) sessions.push({ ...lineOf(lookup, one.node, one), former: true });
       listed.add(pair);
     }
     const { title } = group;
@@ -101,10 +95,19 @@ const nodeless = ({ address, remoteASN }: Neighbor): SessionState => ({
   bfd: '',
 });
 
-function stateOf(session: Session | undefined, ready: boolean): SessionState['state'] {
-  if (session === undefined || session.bgpStatus === '') return 'missing';
-  if (session.bgpStatus !== 'Established') return 'down';
-  return ready ? 'established' : 'stale';
+function lineOf(lookup: SessionLookup, node: string, neighbor: Neighbor): SessionState {
+  const peer = canonicalAddress(neighbor.address);
+  const { state, report } = lookup.get(node, DEFAULT_VRF, peer);
+  const remoteASN = lookup.remoteASN(node, DEFAULT_VRF, peer) ?? neighbor.remoteASN;
+  return {
+    node,
+    address: neighbor.address,
+    remoteASN,
+    ...(remoteASN !== neighbor.remoteASN && { pendingASN: neighbor.remoteASN }),
+    state: state === 'unknown' ? 'missing' : state,
+    bgp: report?.bgpStatus ?? '',
+    bfd: report?.bfdStatus ?? '',
+  };
 }
 
 const isUp = ({ state }: SessionState): boolean => state === 'established';
