@@ -333,6 +333,9 @@ export const advice: Readonly<Record<string, string>> = {
   RAFailed: 'Check the status of the RouteAdvertisements cudn-bgp-route-advertisements.',
   OtherOperatorRuns: 'Read sluice diff, then scale that Deployment to 0 to let Sluice take over.',
   OptInRequired: 'Ask the administrator of the network to run the command in the message.',
+  ConflictingAdvertisement:
+    'Give the network another label, and let your own RouteAdvertisements select that one. ' +
+    'Then remove the label that the message names; in this order, no route is lost.',
   NoNetworkOfFamily:
     'Give the peer group a neighbor of the address family of the networks, or remove the group.',
   NotRouterNodes: 'Make these nodes router nodes, or keep the pods of the network off them.',

@@ -186,7 +186,7 @@ function brokenLinkOf(snapshot: Snapshot, network: Network): Omit<Finding, 'seve
 function turnFindings({ bgp: state }: Snapshot, node: string): readonly Finding[] {
   const routers = interruptedRouters(state).filter((router) => node === '' || router === node);
   if (routers.length === 0) return [];
-  const cause = `an edit has ended the BGP sessions of ${list(routers)}, so pods there ${LAYER2_LOSS}`;
+  const cause = `an edit has ended the sessions of ${list(routers)}, so pods there ${LAYER2_LOSS}`;
   const remedy = `undo the edit if sluice status says that it has stopped, and ${GATEWAY_REMEDY}`;
   return [{ severity: 'warning', cause, remedy }];
 }

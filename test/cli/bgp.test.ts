@@ -55,6 +55,21 @@ describe('with BGP routing switched off', () => {
   });
 });
 
+describe('a referenced network with the label advertise=true', () => {
+  it('gets a remedy from sluice why', async () => {
+    const made = await field();
+    const network = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.77.0.0/20'] } };
+    const spec = JSON.stringify({ network });
+    made.put('ClusterUserDefinedNetwork', 'vms', { spec, labels: { advertise: 'true' } });
+    await made
+      .routing(givenRouting('lent', { api: 'v1beta1', networkRef: 'vms', subnets: [] }))
+      .rest();
+    const { code, text } = await explain(made, 'bgprouting/lent');
+    assert.equal(code, 1);
+    assert.match(text, /has the label advertise=true[^]*Give the network another label/);
+  });
+});
+
 describe('sluice status with BGP routing', () => {
   it('shows zones, neighbors, sessions and routings', async () => {
     const { code, text } = await show(await field());
