@@ -2,6 +2,7 @@
 import protobuf from 'protobufjs/minimal.js';
 import { withTodayValues } from '../old-names.ts';
 import { type Event, RULES_VERSION, type StoredEvent } from '../../core/events/event.ts';
+import { withoutRawText } from '../../core/routing/hidden.ts';
 import { readEnvelope, sluice } from '../../proto/gen/events.js';
 
 /** The content of the body. The message itself says where it is on the log. */
@@ -82,7 +83,7 @@ export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
   if (opened?.event === undefined || Object.values(opened.event).includes(null)) return undefined;
   const { causes, summary, atMs, positions, emptyCycles, rules } = opened;
   return {
-    event: withTodayValues(opened.event),
+    event: withoutRawText(withTodayValues(opened.event)),
     causes,
     summary,
     atMs,

@@ -4,6 +4,7 @@ import { property, same, textOf } from '../../core/json.ts';
 import { conditionsOf } from '../../core/kube-object.ts';
 import { cut } from '../../core/limits.ts';
 import type { KubeObject } from '../../core/ports.ts';
+import { HIDDEN, shownText } from '../../core/routing/hidden.ts';
 import { type SessionLookup, vrfName } from '../../core/routing/sessions.ts';
 import { count, list } from '../../core/sentences.ts';
 import { sessionOf } from '../../services/watcher/objects/project-bgp.ts';
@@ -26,7 +27,7 @@ interface NodeReport {
 
 function nodeReportOf({ status }: KubeObject): NodeReport {
   const failure = ['lastConversionResult', 'lastReloadResult']
-    .map((key) => textOf(property(status, key)))
+    .map((key) => shownText(key, textOf(property(status, key))))
     .find((result) => result !== '' && result !== 'success');
   const running = textOf(property(status, 'runningConfig'));
   return {
@@ -207,6 +208,12 @@ export class FrrReports {
 
   #reportedObstacleOf({ namespace, node, vrf, prefixes }: NodeCopy): Obstacle | undefined {
     const report = this.#reports.get(node);
+    if (report?.failure === HIDDEN)
+      return {
+        reason: 'FRRRefuses',
+        detail: `${node} reports a failed reload, whose error may quote a password`,
+        remedy: `read lastReloadResult in kubectl get frrnodestate ${node} -o yaml`,
+      };
     if (report?.failure)
       return {
         reason: 'FRRRefuses',

@@ -11,7 +11,7 @@ import { clusterOf } from '../shared/cluster.ts';
 import { ADMISSION, admissionKinds } from '../shared/direct/layout.ts';
 import { frrNamespaceOf } from '../shared/frr-namespace.ts';
 import { findRelease, labelOf, OF_SLUICE } from '../shared/release.ts';
-import { redact, redactText } from './redact.ts';
+import { redact, redactLog } from './redact.ts';
 import type { Piece } from './support-bundle.ts';
 
 type Reader = Pick<OpenCluster, 'get'>;
@@ -116,7 +116,7 @@ async function podPieces(
         about: `${pods}/${rest}`,
         read: async () => {
           const answer = await answerOf(cluster, `${pods}/${rest}`, signal);
-          return redactText(typeof answer === 'string' ? answer : JSON.stringify(answer));
+          return redactLog(typeof answer === 'string' ? answer : JSON.stringify(answer));
         },
       }),
     ),

@@ -12,6 +12,7 @@ import {
 } from '../../core/annotations.ts';
 import { settings } from '../../core/events/apis.ts';
 import { isObject } from '../../core/json.ts';
+import { shownText, withoutPasswordCommands } from '../../core/routing/hidden.ts';
 import { isObjectName } from '../../core/selector.ts';
 import { LAST_APPLIED } from '../../core/annotations.ts';
 
@@ -54,6 +55,10 @@ export function redactText(text: string): string {
   return patterns.reduce((left, [pattern, instead]) => left.replace(pattern, instead), text);
 }
 
+/** OVN-Kubernetes may log an FRRConfiguration that it copies. */
+export const redactLog = (text: string): string =>
+  redactText(withoutPasswordCommands(text).replace(/(rawConfig).*/gi, `$1 ${HIDDEN}`));
+
 /** Also redacts fields whose names say that they contain a secret. */
 export function redact(value: unknown): unknown {
   if (typeof value === 'string') return redactText(value);
@@ -73,6 +78,7 @@ export function redact(value: unknown): unknown {
 }
 
 function redactField(key: string, inner: unknown): unknown {
+  if (typeof inner === 'string') return redactText(shownText(key, inner));
   if (key !== 'annotations' || !isObject(inner)) return redact(inner);
   const kept = Object.entries(inner).filter(([name]) => keptAnnotations.has(name));
   return redact(Object.fromEntries(kept));

@@ -1,11 +1,12 @@
 /** What the watcher and the publisher read of an object of BGP routing. */
 import { ROUTE_ADVERTISEMENTS } from '../annotations.ts';
 import type { ManagedKind, ManagedObject } from '../events/bgp.ts';
-import { canonicalJson, isObject, listOf, property, textOf } from '../json.ts';
+import { canonicalJson, listOf, property, textOf } from '../json.ts';
 import { atMost } from '../limits.ts';
 import type { KubeObject } from '../ports.ts';
 import { conditionsOf, integerOf, isDeleting, pick, textsOf } from '../kube-object.ts';
 import { readFrrSpec } from './frr-spec.ts';
+import { HIDDEN, withoutPasswords } from './hidden.ts';
 
 /** Prefix of the FRRConfigurations that OVN-Kubernetes generates. */
 export const GENERATED = 'ovnk-generated-';
@@ -15,9 +16,6 @@ export const REFERENCE_PREFIX = 'cudn-bgp-ref-';
 
 /** Whether Sluice makes or adopts FRRConfigurations of such a name (rule B2). */
 export const isFrrName = (name: string): boolean => /^cudn-bgp-|^bgp-cc-\d+$/.test(name);
-
-/** Replaces passwords of neighbors: secrets must not be on the log. */
-const HIDDEN = '(hidden)';
 
 export const hasHiddenPassword = (spec: string): boolean => spec.includes(`"password":"${HIDDEN}"`);
 
@@ -109,16 +107,6 @@ export function networkSpec(spec: unknown): object {
       defaultNetwork: { ovnKubernetesConfig: { routeAdvertisements } },
     }),
   };
-}
-
-function withoutPasswords(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutPasswords);
-  if (!isObject(value)) return value;
-  const entries = Object.entries(value).map(([key, one]) => [
-    key,
-    key === 'password' && typeof one === 'string' ? HIDDEN : withoutPasswords(one),
-  ]);
-  return Object.fromEntries(entries);
 }
 
 /** The transport of the default network, in the form that a ClusterUserDefinedNetwork has. */

@@ -190,8 +190,11 @@ describe('the copies of a RouteAdvertisements', () => {
   finds('miss a node with another hostname', '1 HostnameDiffers', /copy for n2/, {
     nodes: [node(1), node(2, { hostname: 'short' })],
   });
-  for (const key of ['lastConversionResult', 'lastReloadResult'])
-    finds(`fail by ${key}`, '1 FRRRefuses', /n2 reports "failed: two ASNs"/, {
+  for (const [key, text] of Object.entries({
+    lastConversionResult: /n2 reports "failed: two ASNs"/,
+    lastReloadResult: /n2 reports a failed reload/,
+  }))
+    finds(`fail by ${key}`, '1 FRRRefuses', text, {
       reports: [report(1), report(2, { [key]: 'failed: two ASNs' })],
     });
   finds('are not running', '1 PrefixNotLoaded', /n2 lacks 10.128.2.0/, {

@@ -17,6 +17,7 @@ import {
   type FrrRouter,
   readFrrSpec,
 } from '../../../../core/routing/frr-spec.ts';
+import { hasHiddenText } from '../../../../core/routing/hidden.ts';
 import { networkSpec } from '../../../../core/routing/managed-object.ts';
 import { isTurnLabel } from '../../../../core/routing/turn-labels.ts';
 import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
@@ -34,7 +35,7 @@ const ownLabels = new Set([MANAGED_BY, ADVERTISED, ADVERTISE, ONLY_FAMILY, RESYN
 /** Why this may not be done to an object of BGP routing; '' = it may. */
 export function objectionToStep(
   target: BgpObjectTarget,
-  { verb, uid, desired }: BgpObjectStep,
+  { verb, uid, desired, differing }: BgpObjectStep,
 ): string {
   const { object, name, observed, createdUid, owned } = target;
   const title = `${object} ${name}`;
@@ -64,6 +65,9 @@ export function objectionToStep(
     !isKnownRaw(spec)
   )
     return `${title} would have raw configuration`;
+  const writesSpec = verb === 'create' || differing.some(({ path }) => path.startsWith('spec'));
+  if (writesSpec && hasHiddenText(decision.spec))
+    return `${title} needs a password that Sluice does not read; use passwordSecret instead`;
   return '';
 }
 
