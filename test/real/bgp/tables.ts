@@ -37,7 +37,10 @@ export class Tables {
   leadTo(letters: string): boolean {
     return this.#rig.upstreams.every((upstream) => {
       const own: string = this.#lettersOf(upstream.nodeAddresses);
-      const expected: string = [...own].filter((letter) => letters.includes(letter)).join('');
+      const expected: string = own
+        .split('')
+        .filter((letter) => letters.includes(letter))
+        .join('');
       return this.#lettersOf(upstream.nextHops(this.#prefix)) === expected;
     });
   }

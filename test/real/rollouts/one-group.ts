@@ -1,4 +1,4 @@
-/** Two routers and two neighbors, on real frr-k8s and FRR. No test may cost a neighbor its route. */
+/** Two routers and two neighbors with real FRR. No test may cost a neighbor its route. */
 import assert from 'node:assert/strict';
 import { PASSWORD_SECRET } from '../../../core/annotations.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
