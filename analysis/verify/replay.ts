@@ -1,6 +1,12 @@
 /** Runs a service again on the events that it had read, and compares its decisions with the log. */
 import { datedBy } from '../../core/clock-skew.ts';
-import type { Cause, NewEvent, ServiceName, StoredEvent } from '../../core/events/event.ts';
+import type {
+  Cause,
+  EmptyCycle,
+  NewEvent,
+  ServiceName,
+  StoredEvent,
+} from '../../core/events/event.ts';
 import { EVENTS_PER_PART, type Service } from '../../core/service.ts';
 import {
   type Encode,
@@ -143,10 +149,12 @@ export class Comparison<State, Input, Action> {
     if (start !== this.#start || ownIsNew) {
       this.runs++;
       // The beginning of the first run may be lost: then events are missing before this one.
-      this.#isSure = this.runs > 1 || start === stored.sequence - 1 || stored.sequence === 1;
+      const isFirstEvent: boolean = start === stored.sequence - 1 || stored.sequence === 1;
+      const hasFirstCycle: boolean = this.#repeatableCycles(stored)[0] === stored.emptyCycles?.[0];
+      this.#isSure = this.runs > 1 || (isFirstEvent && hasFirstCycle);
     }
     this.#start = start;
-    const [first] = stored.emptyCycles ?? [];
+    const [first] = this.#repeatableCycles(stored);
     const positions = positionsOf(stored);
     const from = first === undefined ? positions : withSequences(positions, first.positions);
     const replay = new Replay(this.#service, this.#cursors, from, ownIsNew, (first ?? stored).atMs);
@@ -158,13 +166,20 @@ export class Comparison<State, Input, Action> {
   #decide(replay: Replay<State, Input, Action>, stored: StoredEvent): void {
     this.#cycle = cycleOf(stored);
     const positions = positionsOf(stored);
-    for (const { atMs, positions: sequences } of stored.emptyCycles ?? []) {
+    for (const { atMs, positions: sequences } of this.#repeatableCycles(stored)) {
       this.#reportUnsent(replay, stored);
-      const then = withSequences(positions, sequences);
-      if (this.runs > 1 || this.isAhead(then)) replay.decide(then, atMs);
+      replay.decide(withSequences(positions, sequences), atMs);
     }
     this.#reportUnsent(replay, stored);
     replay.decide(positions, stored.atMs);
+  }
+
+  /** The empty cycles before an event, without those from before the replay begins. */
+  #repeatableCycles(stored: StoredEvent): readonly EmptyCycle[] {
+    const cycles: readonly EmptyCycle[] = stored.emptyCycles ?? [];
+    if (this.runs > 1) return cycles;
+    const streams: Positions = positionsOf(stored);
+    return cycles.filter(({ positions }) => this.isAhead(withSequences(streams, positions)));
   }
 
   /** A service that goes on has written everything that it decided before. */

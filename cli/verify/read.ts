@@ -6,9 +6,16 @@ import { type Readable, readToEnd } from '../shared/read.ts';
 export interface Listener {
   /** Takes the last event on each subject from before the beginning. */
   begin(stored: StoredEvent): void;
-  /** Takes everything since then, the events of each stream in order; some of them twice. */
+  /** Takes everything since then, the events of each stream in order. */
   add(stored: StoredEvent): void;
 }
+
+/** The log grows while it is read. In this order, the basis of each event is still found. */
+const EFFECTS_FIRST: readonly (readonly ServiceName[])[] = [
+  ['publisher'],
+  ['assigner', 'bgp'],
+  ['aws-sync', 'watcher'],
+];
 
 /**
  * The history has the events of 30 days but is a little behind. The streams of the services have
@@ -23,11 +30,21 @@ export async function readAll(
   const since = sinceMs === undefined ? {} : { sinceMs };
   const history = { streams: ['history'], from: 'all', ...since } as const;
   const first = await firstSequences(log, history, signal);
-  if (first.values().some((sequence) => sequence > 1))
-    for (const stored of await eventsBefore(log, first, sinceMs, signal)) listener.begin(stored);
-  for await (const stored of readToEnd(log, history, signal)) listener.add(stored);
-  const streams = { streams: serviceNames, from: 'all', ...since } as const;
-  for await (const stored of readToEnd(log, streams, signal)) listener.add(stored);
+  const after: Partial<Record<ServiceName, number>> = {};
+  if (sinceMs !== undefined || first.values().some((sequence) => sequence > 1))
+    for (const stored of await eventsBefore(log, first, sinceMs, signal)) {
+      after[stored.stream] = stored.sequence;
+      listener.begin(stored);
+    }
+  const add = (stored: StoredEvent): void => {
+    if (stored.sequence <= (after[stored.stream] ?? 0)) return;
+    after[stored.stream] = stored.sequence;
+    listener.add(stored);
+  };
+  for await (const stored of readToEnd(log, history, signal)) add(stored);
+  // A copy in the history is younger than its original, so only a sequence says where to go on.
+  for (const streams of EFFECTS_FIRST)
+    for await (const stored of readToEnd(log, { streams, from: 'all', after }, signal)) add(stored);
 }
 
 /** The first event of each service in the history. */

@@ -145,10 +145,13 @@ for (const { commit, version, hasRecords } of releases)
     }
 
     async function upgrade(): Promise<void> {
+      const since: string = new Date().toISOString();
       await applyCrds(chart);
       await assertSurvives(today, 'upgrade', 'sluice', chart, '--reset-then-reuse-values');
-      const { status, out, err } = await today.sluice('verify');
-      assert.equal(status, 0, out + err);
+      for (const question of ['verify', `verify --since ${since}`]) {
+        const { status, out, err } = await today.sluice(question);
+        assert.equal(status, 0, out + err);
+      }
     }
 
     it('are stored by that release', async () => {
