@@ -50,6 +50,8 @@ poolsWebhook:
     existingSecret: ""
     # -- The authorities of that Secret, as PEM. Empty: Helm reads its `ca.crt`.
     caBundle: ""
+    # -- The Certificate of cert-manager that fills that Secret. cert-manager then injects the authority.
+    certManagerCertificate: ""
   # -- Resource requests and limits.
   resources:
     requests: { cpu: 20m, memory: 64Mi }
@@ -179,13 +181,13 @@ nats:
     # -- How long the history keeps events, such as `90d`. Empty: it keeps its limit; a new one has 30 days.
     maxAge: ""
     # -- How large the history may grow, such as `4GB`; it must leave 2 GB, or a quarter, of `storage.maxFileStore`
-    # and `storage.size` free. Empty: it keeps its limit; a new one has 2 GB.
+    # and `storage.size` free. Empty: it keeps its limit; a new one has up to 2 GB.
     maxSize: ""
   # -- Lets an upgrade erase the history of a NATS without volumes: each new value once, such as the time, or
   # `always` (`docs/install/upgrade.md`).
   restart: ""
-  # -- With `size: small` and Argo CD or `helm template`: the pod of NATS that stays while its restart is due
-  # (`docs/install/gitops.md`).
+  # -- With `size: small` and Argo CD or `helm template`: the pod of NATS that stays while its restart is due.
+  # Beside `restart: always`, it only keeps the selector (`docs/install/gitops.md`).
   keepPod: ""
   # -- Number of NATS servers: 3, or 1 for a trial.
   replicas: 3

@@ -40,6 +40,8 @@ async function render(values: Values, ...flags: readonly string[]): Promise<Rend
 describe('the values of the webhook of pools', () => {
   const { ca, key } = loopbackCertificate();
   const own: Values = { 'poolsWebhook.tls.existingSecret': 'mine' };
+  const managed: Values = { 'poolsWebhook.tls.certManagerCertificate': 'hook' };
+  const bundle = (pem: string): Values => ({ ...own, 'poolsWebhook.tls.caBundle': pem });
   const refusals: Readonly<Record<string, readonly [Values, RegExp, ...string[]]>> = {
     'pools without it': [{ poolsWebhook: null }, /poolsWebhook.enabled=true.*no EgressIP can be/],
     'a named cloud': [{ 'config.SLUICE_PLATFORM_TYPE': 'GCP' }, /does not work on GCP/],
@@ -48,6 +50,11 @@ describe('the values of the webhook of pools', () => {
     'a new certificate at each sync': [{}, /each run would give the webhook a new certificate/],
     'a Secret without an authority': [own, /no ca.crt in the Secret mine/],
     'an authority without a Secret': [{ 'poolsWebhook.tls.caBundle': ca }, /needs.*existingSecret/],
+    'a folded bundle': [bundle(ca.replaceAll('\n', ' ')), /caBundle is not readable/],
+    'two authorities without a line break': [bundle(ca.trim() + ca), /caBundle is not readable/],
+    'an authority that has lost a line': [bundle(ca.replace(/\n.+/, '')), /caBundle.* is damaged/],
+    'a Certificate without its Secret': [managed, /needs poolsWebhook.tls.existingSecret/],
+    'a Certificate beside a bundle': [{ ...managed, ...bundle(ca) }, /Remove \S+caBundle/],
     'a key in the bundle': [
       { ...own, 'poolsWebhook.tls.caBundle': ca + key },
       /schema[^]*caBundle/,
@@ -71,6 +78,22 @@ describe('the values of the webhook of pools', () => {
     assert.ok(!all.names('Secret').includes(secretName));
     assert.equal(pod.automountServiceAccountToken, false);
     assert.equal(pod.containers[0].resources.limits.memory, '256Mi');
+  });
+
+  it('leave the authority to cert-manager, also on OpenShift', async () => {
+    const all = await render({ ...own, ...managed }, OPENSHIFT, '--namespace=egress');
+    const { metadata, webhooks } = all.one(...CONFIGURATION);
+    assert.deepEqual(metadata.annotations, { 'cert-manager.io/inject-ca-from': 'egress/hook' });
+    assert.doesNotMatch(JSON.stringify(webhooks), /caBundle/);
+    assert.equal(all.one('Service', WEBHOOK_NAME).metadata.annotations, undefined);
+    const { volumes } = all.one('Deployment', WEBHOOK_NAME).spec.template.spec;
+    assert.deepEqual(volumes, [{ name: 'tls', secret: { secretName: 'mine' } }]);
+  });
+
+  it('take two authorities, also with the line ends of Windows', async () => {
+    const pem = `${ca.replaceAll('\n', '\r\n')}\n${ca.trim()}`;
+    const { webhooks } = (await render(bundle(pem))).one(...CONFIGURATION);
+    assert.equal(atob(webhooks[0].clientConfig.caBundle), pem);
   });
 
   it('take the Secret, the users and the clients that are given', async () => {

@@ -13,6 +13,7 @@ const owned = new Set([
   'NATS_CREDS',
   'NATS_CERT',
   'NATS_KEY',
+  'SLUICE_HISTORY_INITIAL_SIZE',
   'SLUICE_HISTORY_MAX_AGE',
   'SLUICE_HISTORY_MAX_SIZE',
   'KUBECONFIG',
@@ -131,6 +132,7 @@ const poolsWebhook: Schema = closed({
     renew: { type: ['string', 'integer'], maxLength: 63 },
     existingSecret: matching('^[a-z0-9.-]{0,253}$'),
     caBundle: { ...matching(String.raw`^(${pemCertificate}\s*)*$`), maxLength: 65_536 },
+    certManagerCertificate: matching('^[a-z0-9.-]{0,253}$'),
   }),
   resources: free,
 });

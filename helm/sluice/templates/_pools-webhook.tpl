@@ -62,26 +62,38 @@ until Helm has seen the policy. If Helm cannot look, only the value removes the 
 {{- end -}}
 
 {{/*
-The certificate as JSON: the name of its `secret`, and `isInjected` or the `caBundle`. The chart's own also has
-`data` and `renewal`. Call it once, because each call may generate another key.
+The certificate as JSON: the name of its `secret`, and the `caBundle` or the annotations for its `injection`.
+OpenShift's has `isOfServiceCa`, and the chart's own has `data` and `renewal`.
+Call it once, because each call may generate another key.
 */}}
 {{- define "sluice.webhook.certificate" -}}
 {{- $tls := (include "sluice.webhook.values" . | fromJson).tls -}}
 {{- $name := include "sluice.webhook.name" . -}}
 {{- $isOpenShift := and (eq $tls.issuer "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1") -}}
-{{- if $tls.existingSecret -}}
+{{- if $tls.certManagerCertificate -}}
+{{- if not $tls.existingSecret -}}
+{{- fail "poolsWebhook.tls.certManagerCertificate needs poolsWebhook.tls.existingSecret: the secretName of that Certificate." -}}
+{{- else if $tls.caBundle -}}
+{{- fail "Remove poolsWebhook.tls.caBundle: with poolsWebhook.tls.certManagerCertificate, cert-manager injects the authority." -}}
+{{- end -}}
+{{- $injection := dict "cert-manager.io/inject-ca-from" (printf "%s/%s" .Release.Namespace $tls.certManagerCertificate) -}}
+{{ dict "secret" $tls.existingSecret "injection" $injection | toJson }}
+{{- else if $tls.existingSecret -}}
 {{- $ca := lookup "v1" "Secret" .Release.Namespace $tls.existingSecret | dig "data" "ca.crt" "" | b64dec -}}
 {{- if not (or $tls.caBundle $ca) -}}
 {{- fail (printf "Helm sees no ca.crt in the Secret %s. Create it first, or give the certificate of its authority in poolsWebhook.tls.caBundle." $tls.existingSecret) -}}
 {{- end -}}
+{{- $source := ternary (printf "ca.crt of the Secret %s" $tls.existingSecret) "poolsWebhook.tls.caBundle" (not $tls.caBundle) -}}
+{{- include "sluice.webhook.checkAuthorities" (dict "source" $source "pem" ($tls.caBundle | default $ca)) -}}
 {{- $bundle := $tls.caBundle | default (include "sluice.webhook.trusted" (dict "root" . "ca" $ca)) -}}
 {{ dict "secret" $tls.existingSecret "caBundle" $bundle | toJson }}
 {{- else if $tls.caBundle -}}
 {{- fail "poolsWebhook.tls.caBundle needs poolsWebhook.tls.existingSecret." -}}
 {{- else if or $isOpenShift (eq $tls.issuer "openshift") -}}
-{{ dict "secret" (printf "%s-serving" $name) "isInjected" true | toJson }}
+{{- $injection := dict "service.beta.openshift.io/inject-cabundle" "true" -}}
+{{ dict "secret" (printf "%s-serving" $name) "injection" $injection "isOfServiceCa" true | toJson }}
 {{- else if not (include "sluice.seesCluster" .) -}}
-{{- fail "Helm cannot see the cluster, so each run would give the webhook a new certificate, and break the API server's trust. Set poolsWebhook.tls.issuer=openshift, or poolsWebhook.tls.existingSecret and poolsWebhook.tls.caBundle (docs/reference/pools-webhook.md). For a preview, add --dry-run=server." -}}
+{{- fail "Helm cannot see the cluster, so each run would give the webhook a new certificate, and break the API server's trust. Set poolsWebhook.tls.issuer=openshift, or poolsWebhook.tls.existingSecret with caBundle or certManagerCertificate (docs/reference/pools-webhook.md). For a preview, add --dry-run=server." -}}
 {{- else -}}
 {{- $secret := printf "%s-tls" $name -}}
 {{- $old := lookup "v1" "Secret" .Release.Namespace $secret -}}
@@ -98,6 +110,20 @@ The certificate as JSON: the name of its `secret`, and `isInjected` or the `caBu
 {{- $bundle := include "sluice.webhook.trusted" (dict "root" . "ca" (get $data "ca.crt" | b64dec)) -}}
 {{ dict "secret" $secret "caBundle" $bundle "data" $data "renewal" $renewal | toJson }}
 {{- end -}}
+{{- end -}}
+
+{{/* The API server stores any bundle, but calls no webhook whose bundle it cannot read; takes pem and its source. */}}
+{{- define "sluice.webhook.checkAuthorities" -}}
+{{- $blocks := regexFindAll `(?m)^-----BEGIN CERTIFICATE-----[ \t\r]*\n[A-Za-z0-9+/=\s]+\n-----END CERTIFICATE-----[ \t\r]*$` .pem -1 -}}
+{{- if or (not $blocks) (ne (len $blocks) (regexFindAll "-----BEGIN CERTIFICATE" .pem -1 | len)) -}}
+{{- fail (printf "%s is not readable as PEM. Each BEGIN and END needs a line of its own, with base64 between them. In YAML, write `|` and not `>`; or use --set-file." .source) -}}
+{{- end -}}
+{{- range $blocks }}{{ include "a certificate in poolsWebhook.tls.caBundle or ca.crt is damaged" . }}{{ end -}}
+{{- end -}}
+
+{{/* Only this function of Helm parses a certificate. Its error cannot be caught, but it quotes the name of the template. */}}
+{{- define "a certificate in poolsWebhook.tls.caBundle or ca.crt is damaged" -}}
+{{- $_ := buildCustomCert (trim . | b64enc) (genPrivateKey "ecdsa" | b64enc) -}}
 {{- end -}}
 
 {{/* An authority and the one before it, whose certificate the pods serve until they reload; takes root and ca. */}}

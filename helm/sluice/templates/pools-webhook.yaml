@@ -33,7 +33,7 @@ automountServiceAccountToken: false
 apiVersion: v1
 kind: Service
 metadata: {{- toYaml $metadata | nindent 2 }}
-  {{- if $certificate.isInjected }}
+  {{- if $certificate.isOfServiceCa }}
   annotations:
     service.beta.openshift.io/serving-cert-secret-name: {{ $certificate.secret }}
   {{- end }}
@@ -135,9 +135,8 @@ kind: MutatingWebhookConfiguration
 metadata:
   name: sluice-keeps-status
   labels: {{- toYaml $labels | nindent 4 }}
-  {{- if $certificate.isInjected }}
-  annotations:
-    service.beta.openshift.io/inject-cabundle: "true"
+  {{- with $certificate.injection }}
+  annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 webhooks:
   - name: keep.sluice.dev
