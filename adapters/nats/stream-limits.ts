@@ -5,8 +5,10 @@ import type { Connection } from './connection.ts';
 export interface Limits {
   /** Without it, a new history keeps 30 days, and an existing one what it has. */
   readonly historyMs?: number | undefined;
-  /** Without it, a new history takes up to 2 GB, and an existing one what it has. */
+  /** Without it, an existing history keeps its size. */
   readonly historyBytes?: number | undefined;
+  /** The size of a new history if `historyBytes` is not set; by default up to 2 GB. */
+  readonly initialHistoryBytes?: number | undefined;
   /** The size of each component's stream, in an account that requires one. It never shrinks. */
   readonly streamBytes?: number | undefined;
 }

@@ -153,7 +153,7 @@ async function ensure(
   connection: Connection,
   place: Place,
   stream: StreamName,
-  bytes = place.limits?.historyBytes ?? historyBytes,
+  bytes = place.limits?.historyBytes ?? place.limits?.initialHistoryBytes ?? historyBytes,
 ): Promise<void> {
   const name = streamName(place.prefix, stream);
   const info = await streamInfo(connection, name);

@@ -102,7 +102,12 @@ export const environment = {
   ),
   historyBytes: setting(
     'SLUICE_HISTORY_MAX_SIZE',
-    'How large the history may grow; without it, as large as before, or 2 GB if it is new.',
+    'How large the history may grow; without it, as large as before.',
+    byteSize,
+  ),
+  initialHistoryBytes: setting(
+    'SLUICE_HISTORY_INITIAL_SIZE',
+    'How large a new history may grow if SLUICE_HISTORY_MAX_SIZE is not set; without it, 2 GB.',
     byteSize,
   ),
   streamBytes: setting(

@@ -8,9 +8,9 @@ const refused: readonly (readonly [path: string, value: unknown, more?: Values])
   ['nats.goMemoryLimit', '900Mi'],
   ['nats.goMemoryLimit', '1.5GiB'],
   ['nats.storage.maxFileStore', '7.5GB'],
-  ['nats.storage.maxFileStore', '2GB'],
+  ['nats.storage.maxFileStore', '2GB', { 'nats.history.maxSize': '2GB' }],
   ['nats.storage.size', '30GB'],
-  ['nats.storage.size', '1Gi'],
+  ['nats.storage.size', '1Gi', { 'nats.history.maxSize': '1GB' }],
   ['nats.history.maxSize', '7GB'],
   ['nats.history.maxSize', '12GB', { 'nats.storage.maxFileStore': '16GB' }],
   ['image.repository', 'registry.example:5000/sluice:1'],
@@ -30,6 +30,20 @@ describe('the chart', () => {
       assert.notEqual(status, 0);
       // Helm separates the parts of a path with dots or slashes, depending on its version.
       assert.match(err, new RegExp(path));
+    });
+
+  for (const [path, size, expected] of [
+    ['nats.storage.maxFileStore', '2GB', ['1536MB']],
+    ['nats.storage.maxFileStore', '1GB', []],
+    ['nats.storage.size', '1Gi', ['768MB']],
+  ] as const)
+    it(`fits only a new history to ${path}=${size}`, async () => {
+      const all = await (await helm3()).objects({ [path]: size });
+      const [{ env }] = all.one('Deployment', 'sluice-publisher').spec.template.spec.containers;
+      assert.deepEqual(
+        env.filter(({ name }: { name: string }) => name.startsWith('SLUICE_HISTORY')),
+        expected.map((value) => ({ name: 'SLUICE_HISTORY_INITIAL_SIZE', value })),
+      );
     });
 
   it('opens the port of each address of your own NATS', async () => {

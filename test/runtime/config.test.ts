@@ -28,6 +28,7 @@ describe('the settings', () => {
       natsKeyFile: '',
       natsCredentials: '',
       historyBytes: undefined,
+      initialHistoryBytes: undefined,
       historyMs: undefined,
       streamBytes: undefined,
       problemsIntervalMs: 60_000,

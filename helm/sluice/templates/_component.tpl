@@ -22,6 +22,10 @@
 - name: SLUICE_HISTORY_MAX_SIZE
   value: {{ . | quote }}
 {{- end }}
+{{- with include "sluice.storage.initialHistory" .root }}
+- name: SLUICE_HISTORY_INITIAL_SIZE
+  value: {{ . | quote }}
+{{- end }}
 # In the other ways it has no right on nodes, and a hook restores the labels (ADR 53).
 - name: SLUICE_RESTORE_LABELS
   value: in-assist

@@ -49,6 +49,7 @@ sluice tail -n {{ .Release.Namespace }} --release {{ .Release.Name }} --archive 
 {{- $pod := include "sluice.nats.pod" . | fromYaml -}}
 {{- $_ := set $pod.metadata.annotations "sluice.dev/nats-pod" $sum -}}
 {{- $spec := dict "selector" $selector "template" $pod -}}
+{{- $mayRestart := eq (toString .Values.nats.restart) "always" -}}
 {{- if include "sluice.seesCluster" . -}}
 {{- with include "sluice.nats.protected" . -}}
 {{- $running := (fromJson .).spec.template -}}
@@ -56,16 +57,15 @@ sluice tail -n {{ .Release.Namespace }} --release {{ .Release.Name }} --archive 
 {{- $annotations := omit ($running.metadata.annotations | default dict) "kubectl.kubernetes.io/restartedAt" -}}
 {{- $_ := set $spec "template" (dict "metadata" (dict "labels" $running.metadata.labels "annotations" $annotations) "spec" $running.spec) -}}
 {{- end -}}
-{{- else if eq (toString .Values.nats.restart) "always" -}}
 {{- else if include "sluice.isSmall" . -}}
 {{- /* Helm sees no cluster. A selector is immutable, so with the digest in it the API server refuses another pod. */ -}}
-{{- $kept := .Values.nats.keepPod | default $sum -}}
+{{- $kept := .Values.nats.keepPod | default (ternary "earlier" $sum $mayRestart) -}}
 {{- if ne $kept "earlier" -}}
 {{- $guard := dict "key" "sluice.dev/a-new-pod-erases-the-history.see-nats.keepPod" "operator" "NotIn" "values" (list $kept) -}}
 {{- $_ := set $selector "matchExpressions" (list $guard) -}}
 {{- end -}}
-{{- if ne $kept $sum }}{{ $_ := set $spec "paused" true }}{{ end -}}
-{{- else -}}
+{{- if and (ne $kept $sum) (not $mayRestart) }}{{ $_ := set $spec "paused" true }}{{ end -}}
+{{- else if not $mayRestart -}}
 {{- /* The API server would refuse OnDelete beside the partition that it has added to an existing StatefulSet. */ -}}
 {{- $_ := set $spec "updateStrategy" (dict "type" "RollingUpdate" "rollingUpdate" (dict "partition" 1)) -}}
 {{- end -}}

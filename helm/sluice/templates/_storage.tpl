@@ -77,18 +77,32 @@ The scheduler does not check that, and a server there would never start.
 {{- end -}}
 
 {{/* A full store stops Sluice, so the history must leave 2 GB to the other streams, or a quarter of a small store. */}}
-{{- define "sluice.storage.checkHistory" -}}
-{{- $usual := include "sluice.bytes" "2GB" | int64 -}}
-{{- $chosen := (.Values.nats.history).maxSize -}}
-{{- $history := include "sluice.bytes" ($chosen | default "2GB") | int64 -}}
-{{- $store := include "sluice.bytes" .Values.nats.storage.maxFileStore | int64 -}}
-{{- /* The publisher takes a quarter until NATS accepts the size. */ -}}
-{{- range until 6 }}{{ if and (not $chosen) (gt $history $store) }}{{ $history = div $history 4 }}{{ end }}{{ end -}}
-{{- range $name, $size := pick .Values.nats.storage "maxFileStore" "size" -}}
-{{- $bytes := include "sluice.bytes" $size | int64 -}}
-{{- $room := sub $bytes (min $usual (div $bytes 4)) -}}
-{{- if gt $history $room -}}
-{{- fail (printf "a history of %dMB does not fit nats.storage.%s=%s beside the other streams. Raise that value, or set nats.history.maxSize to at most %dMB" (div $history 1048576) $name $size (div $room 1048576)) -}}
+{{- define "sluice.storage.room" -}}
+{{- $bytes := include "sluice.bytes" . | int64 -}}
+{{ sub $bytes (min (include "sluice.bytes" "2GB" | int64) (div $bytes 4)) }}
 {{- end -}}
+
+{{- define "sluice.storage.checkHistory" -}}
+{{- with (.Values.nats.history).maxSize -}}
+{{- $history := include "sluice.bytes" . | int64 -}}
+{{- range $name, $size := pick $.Values.nats.storage "maxFileStore" "size" -}}
+{{- $room := include "sluice.storage.room" $size | int64 -}}
+{{- if gt $history $room -}}
+{{- fail (printf "a history of %dMB does not fit nats.storage.%s=%s beside the other streams. Set nats.history.maxSize to at most %dMB, or enlarge the store (docs/operate/alerts.md)" (div $history 1048576) $name $size (div $room 1048576)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The size of a new history, such as 768MB. Empty if the user has chosen one, or the publisher's own choice fits. */}}
+{{- define "sluice.storage.initialHistory" -}}
+{{- if and .Values.nats.enabled (not (.Values.nats.history).maxSize) -}}
+{{- $storage := .Values.nats.storage -}}
+{{- $history := include "sluice.bytes" "2GB" | int64 -}}
+{{- $store := include "sluice.bytes" $storage.maxFileStore | int64 -}}
+{{- /* The publisher takes a quarter until NATS accepts the size. */ -}}
+{{- range until 6 }}{{ if gt $history $store }}{{ $history = div $history 4 }}{{ end }}{{ end -}}
+{{- $room := min (include "sluice.storage.room" $storage.maxFileStore) (include "sluice.storage.room" $storage.size) -}}
+{{- if gt $history $room }}{{ div $room 1048576 | max 1 }}MB{{ end -}}
 {{- end -}}
 {{- end -}}

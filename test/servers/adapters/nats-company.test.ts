@@ -162,6 +162,15 @@ describe("a company's NATS", () => {
     assert.deepEqual(await limitsAfter({}), [90, 3]);
   });
 
+  it('gives the initial size to a new history, and never to an existing one', async () => {
+    await serve('');
+    for (const size of ['768MB', '100MB']) {
+      const limits = readConfig({ SLUICE_HISTORY_INITIAL_SIZE: size });
+      await (await open({ limits })).keepStreams();
+      assert.equal((await configOf('SLUICE_HISTORY')).max_bytes, 768 * 2 ** 20);
+    }
+  });
+
   it('reports and enlarges a stream near its limit, but never limits or shrinks one', async () => {
     await serve('');
     const log = await open();
