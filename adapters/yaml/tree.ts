@@ -54,8 +54,7 @@ export class Tree {
       if (event.type === EVENT_ID.DOCUMENT || event.anchorStart < 0) return;
       const name = text.slice(event.anchorStart, event.anchorEnd);
       if (event.type !== EVENT_ID.ALIAS) return void anchors.set(name, node);
-      const target =
-        anchors.get(name) ?? this.fail(`the alias *${name} has no anchor above it`, node);
+      const target = anchors.get(name) ?? this.fail('this alias has no anchor above it', node);
       if (open.includes(target)) this.fail(`the alias *${name} is inside its own anchor`, node);
       this.#targets.set(node, target);
     });

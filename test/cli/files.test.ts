@@ -90,7 +90,7 @@ describe('the objects of a file', () => {
     ['an invalid label', labelled('{ a: b c }'), /^f:5:13: .*"b c" must have at most 63 letters/],
     ['an unknown field', selecting('{ a: b }'), /^f:7:25: .*field "spec.egressNodeSelector.a"/],
     ['a selector without a value', selecting('{ matchLabels: { a: } }'), /^f:7:40: .*write ""/],
-    ['an unknown alias', selecting('*pool'), /^f:7:23: the alias \*pool has no anchor/],
+    ['an unknown alias', selecting('*pool'), /^f:7:23: this alias has no anchor/],
     ['a template', selecting('{{ .Values.pool }}'), /^f:7:24: .*template/],
     ['an open bracket', selecting('{ a: b'), /^f:8:1: a bracket or quote is not closed/],
     ['half of a JSON object', `${a}\n${a.slice(0, 30)}`, /^f:2:\d+: /],

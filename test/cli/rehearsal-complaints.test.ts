@@ -89,11 +89,7 @@ describe('sluice rehearse', () => {
       'apply: { kind: Node, metadata: { name: a }, status: { conditions: [{ status: True }] } }',
       '6:78: apply.status.conditions[0].status must be a text in quotes, got true',
     ],
-    [
-      'an alias without an anchor',
-      'label: *labels',
-      '6:8: the alias *labels has no anchor above it',
-    ],
+    ['an alias without an anchor', 'label: *labels', '6:8: this alias has no anchor above it'],
     [
       'a name that Kubernetes refuses',
       'egressips: { Web Shop: { addresses: [] } }',
