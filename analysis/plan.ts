@@ -11,7 +11,12 @@ export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from '.
 export type { ClaimChange } from './plan/claims.ts';
 export { drainRisks } from './plan/egress-routes.ts';
 export { type Forecast, forecastOf } from './plan/forecast.ts';
-export { changesHandWritten, handWrittenKinds, unjudgedRouters } from './plan/hand-written.ts';
+export {
+  changesHandWritten,
+  handWrittenKinds,
+  loggedHandWritten,
+  unjudgedRouters,
+} from './plan/hand-written.ts';
 export type { NamespacePlan } from './plan/namespaces.ts';
 export { asksForEgressIPs } from './why/egress-advertisements.ts';
 

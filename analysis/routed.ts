@@ -6,8 +6,9 @@ import { list } from '../core/sentences.ts';
 import { cudnOf } from '../services/bgp/network-owners.ts';
 import { showsDynamic } from '../services/bgp/routes.ts';
 import { chainProblems } from './problems/advertisements.ts';
+import { gatewayModeProblemsOf } from './problems/gateway-mode.ts';
 import { outgoingProblems } from './problems/outgoing.ts';
-import type { Severity } from './problems/problem.ts';
+import type { Problem, Severity } from './problems/problem.ts';
 import { type Forwarding, forwardingOf } from './routed/forwarding.ts';
 import { isIn, type Network } from './routed/networks.ts';
 import { type Offer, offersOf } from './routed/offers.ts';
@@ -90,6 +91,7 @@ export function routedNetwork(
         ? underlayFindings(snapshot, network, offers, node)
         : routeFindings(snapshot, network, routes ?? [], isWhole)),
       ...(network.isLayer3 || routings.length === 0 ? [] : turnFindings(snapshot, node)),
+      ...gatewayModeProblemsOf(snapshot, network).map(findingOf),
       ...forwardingFindings(forwarding),
       ...(isWhole ? nodeFindings(snapshot, routings) : []),
     ],
@@ -203,4 +205,10 @@ function forwardingFindings(forwarding: readonly Forwarding[]): readonly Finding
 const nodeFindings = (snapshot: Snapshot, routings: readonly string[]): readonly Finding[] =>
   outgoingProblems(snapshot)
     .filter(({ kind, object }) => kind.isPerNode && routings.includes(object))
-    .map(({ kind, cause, remedy = '' }) => ({ severity: kind.severity, cause, remedy }));
+    .map(findingOf);
+
+const findingOf = ({ kind, cause, remedy = '' }: Problem): Finding => ({
+  severity: kind.severity,
+  cause,
+  remedy,
+});

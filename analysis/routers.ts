@@ -5,10 +5,12 @@ import type { Fact } from '../core/events/fact.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../core/kinds.ts';
 import type { Collection, KubeObject } from '../core/ports.ts';
 import { parseFrrSpec } from '../core/routing/frr-spec.ts';
+import { liesIn } from '../core/routing/networks.ts';
 import { hostOf } from '../core/routing/node-choice.ts';
 import {
   configuredRouters,
   excludedHosts,
+  isOurs,
   ownFrrConfigurations,
 } from '../core/routing/ownership.ts';
 import { covers, hasSession, type Path, pathsOf, readyNodes } from '../core/routing/paths.ts';
@@ -21,6 +23,8 @@ import {
 } from '../services/watcher/objects/kinds.ts';
 import { egressIPOf, namespaceLabelsOf, nodeOf } from '../services/watcher/objects/project.ts';
 import { lastHandWrittenRouters } from './plan/hand-written.ts';
+import { advertisedNetworks } from './routed/networks.ts';
+import { transportOf } from './routed/transport.ts';
 import { Snapshot, supposed } from './snapshot.ts';
 
 /** Whether a network has no path left without these nodes. A drained router is none. */
@@ -75,10 +79,11 @@ export type Lists = ReadonlyMap<Collection, readonly KubeObject[] | undefined>;
  * `mayBeDrained` are the nodes with a cordon or a taint.
  */
 export function drainedRouters(
-  { bgp: state }: Snapshot,
+  snapshot: Snapshot,
   nodes: readonly string[],
   mayBeDrained: ReadonlySet<string>,
 ): readonly DrainedRouter[] {
+  const { bgp: state } = snapshot;
   const sources = ownFrrConfigurations(state);
   // The objects of another operator have neither label, and it does not act on a drain.
   if (!sources.some(({ labels }) => ADVERTISED in labels || ROLLOUT in labels)) return [];
@@ -105,10 +110,43 @@ export function drainedRouters(
   return nodes.flatMap((node) => {
     const drain = routerDrainOf(state, node);
     const kept = prefixesOf(paths.filter((path) => path.node === node));
-    const prefixes = prefixesOf(paths).difference(kept);
+    const foreign = new Set(keptRoutes(snapshot, node, true).flatMap((route) => route.prefixes));
+    const prefixes = prefixesOf(paths).difference(kept).difference(foreign);
     return drain === undefined
       ? []
       : [{ ...drain, node, prefixes, partners, returning, isFrrReady: ready.has(node) }];
+  });
+}
+
+export interface KeptRoute {
+  readonly network: string;
+  readonly advertisements: string;
+  readonly prefixes: readonly string[];
+}
+
+/**
+ * The routes of a node that no drain withdraws. On a router of Sluice, these are the routes of the
+ * other RouteAdvertisements. Sessions do not count, because their reports are late.
+ */
+export function keptRoutes(
+  snapshot: Snapshot,
+  node: string,
+  isOwnRouter: boolean,
+): readonly KeptRoute[] {
+  const { bgp: state } = snapshot;
+  const copies = [...state.copies.all()].filter((copy) => copy.node === node);
+  return advertisedNetworks(snapshot).flatMap(({ object, cidrs, advertisements }) => {
+    const others = advertisements.filter((found) => !isOwnRouter || !isOurs(state, found));
+    const subnets = cidrs.map(({ network }) => network);
+    const isEvpn = transportOf(snapshot, object).transport === 'EVPN';
+    return others.flatMap(({ name }) => {
+      const prefixes = copies
+        .filter((copy) => copy.advertisements === name)
+        .flatMap((copy) => [...(copy.prefixes ?? subnets)])
+        .filter((prefix) => isEvpn || liesIn(cidrs, prefix));
+      if (prefixes.length === 0) return [];
+      return { network: object?.name ?? 'default', advertisements: name, prefixes };
+    });
   });
 }
 

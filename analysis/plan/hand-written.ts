@@ -1,10 +1,18 @@
 /** What a plan can tell about BGP that Sluice does not write, and where it cannot tell. */
 import { familyOf } from '../../core/address.ts';
-import { isManaged, LAST_APPLIED } from '../../core/annotations.ts';
+import {
+  ADVERTISE,
+  ADVERTISED,
+  isManaged,
+  LAST_APPLIED,
+  NETWORK_REF,
+} from '../../core/annotations.ts';
+import { differencesOf } from '../../core/collections/difference.ts';
 import type { ManagedKind } from '../../core/events/bgp.ts';
 import type { Fact } from '../../core/events/fact.ts';
-import { canonicalJson, parseJson, property, same, textOf } from '../../core/json.ts';
-import { textsOf } from '../../core/kube-object.ts';
+import { canonicalJson, listOf, parseJson, property, same, textOf } from '../../core/json.ts';
+import { labelSelectorOf, textsOf } from '../../core/kube-object.ts';
+import { hasHiddenText } from '../../core/routing/hidden.ts';
 import { liesIn } from '../../core/routing/networks.ts';
 import { advertisedNetworks, type Network } from '../routed/networks.ts';
 import { offersOf } from '../routed/offers.ts';
@@ -22,30 +30,101 @@ export const handWrittenKinds = [
 /** The objects of a kind in the form of manifests, from the files or else from the log. */
 const manifestsOf = (snapshot: Snapshot, kind: ManagedKind): readonly unknown[] =>
   snapshot.rawObjects(kinds[kind].plural) ??
-  snapshot.bgp
-    .objectsOf(kind)
-    .map(({ name, labels, spec }) => ({ metadata: { name, labels }, spec: parseJson(spec) }));
+  snapshot.bgp.objectsOf(kind).map(({ name, uid, labels, spec }) => ({
+    metadata: { name, uid, labels },
+    spec: parseJson(spec),
+  }));
 
-/** Whether the manifest may change routes. One that the cluster has already does not. */
-export function changesHandWritten(snapshot: Snapshot, given: string, manifest: unknown): boolean {
+interface Logged {
+  readonly kind: ManagedKind;
+  readonly name: string;
+  readonly frrNamespace: string;
+}
+
+/** Where the cluster has the object of a manifest, if only the log of an installation shows it. */
+export function loggedHandWritten(
+  snapshot: Snapshot,
+  given: string,
+  manifest: unknown,
+): Logged | undefined {
+  const kind = handWrittenKinds.find((one) => one === given);
+  if (kind === undefined || !snapshot.knows('components')) return undefined;
+  const { bgp: state } = snapshot;
+  const name = textOf(property(manifest, 'metadata', 'name'));
+  return state.object(kind, name) && { kind, name, frrNamespace: state.frrNamespace };
+}
+
+/** The API server adds these fields of frr-k8s, by the end of their path. */
+const crdDefaults: readonly (readonly [end: string, value: unknown])[] = [
+  ['].disableMP', false],
+  ['].dualStackAddressFamily', false],
+  ['].addressFamilies', ['unicast']],
+  ['.allowed.mode', 'filtered'],
+];
+
+const isCrdDefault = (path: string, value: unknown): boolean =>
+  crdDefaults.some(([end, unset]) => path.endsWith(end) && same(unset, value));
+
+/** Tells whether Sluice or a RouteAdvertisements may select by a label. */
+function selectedLabelTest(snapshot: Snapshot): (key: string) => boolean {
+  if (!snapshot.knows('routeadvertisements')) return () => true;
+  const selectors = manifestsOf(snapshot, 'RouteAdvertisements').flatMap((object) => [
+    property(object, 'spec', 'frrConfigurationSelector'),
+    ...listOf(property(object, 'spec', 'networkSelectors')).map((entry) =>
+      property(entry, 'clusterUserDefinedNetworkSelector', 'networkSelector'),
+    ),
+  ]);
+  const keys = selectors
+    .map(labelSelectorOf)
+    .flatMap(({ matchLabels, matchExpressions }) => [
+      ...Object.keys(matchLabels),
+      ...matchExpressions.map(({ key }) => key),
+    ]);
+  const selected = new Set([...keys, ADVERTISE, ADVERTISED, NETWORK_REF]);
+  return (key) => selected.has(key);
+}
+
+function hasContentOf(
+  known: unknown,
+  manifest: unknown,
+  isSelected: (key: string) => boolean,
+): boolean {
+  const had = textsOf(property(known, 'metadata', 'labels'));
+  const wanted = textsOf(property(manifest, 'metadata', 'labels'));
+  const changed = Object.keys({ ...had, ...wanted }).filter((key) => had[key] !== wanted[key]);
+  if (changed.some(isSelected) || isManaged({ labels: had }) !== isManaged({ labels: wanted }))
+    return false;
+  const spec = property(known, 'spec') ?? {};
+  if (hasHiddenText(canonicalJson(spec))) return false;
+  return differencesOf(property(manifest, 'spec') ?? {}, spec, 'spec', isCrdDefault).length === 0;
+}
+
+/**
+ * Whether the manifest may change routes. One that the cluster has already does not. `live` is the
+ * object on the API server, which has the passwords and the raw text that the log lacks.
+ */
+export function changesHandWritten(
+  snapshot: Snapshot,
+  given: string,
+  manifest: unknown,
+  live?: unknown,
+): boolean {
   const kind = handWrittenKinds.find((one) => one === given);
   if (kind === undefined) return false;
   const advertises = manifestsOf(snapshot, 'RouteAdvertisements').length > 0;
   if (kind === 'ClusterUserDefinedNetwork' && !advertises) return false;
-  const contentOf = (object: unknown): string =>
-    canonicalJson([
-      property(object, 'metadata', 'name') ?? '',
-      textsOf(property(object, 'metadata', 'labels')),
-      property(object, 'spec') ?? {},
-    ]);
-  const wanted = contentOf(manifest);
+  const isSelected = selectedLabelTest(snapshot);
+  const name = property(manifest, 'metadata', 'name');
   const namespace = property(manifest, 'metadata', 'namespace');
-  return !manifestsOf(snapshot, kind).some((known) => {
+  return !manifestsOf(snapshot, kind).some((listed) => {
+    if (property(listed, 'metadata', 'name') !== name) return false;
+    const isLive = property(live, 'metadata', 'uid') === property(listed, 'metadata', 'uid');
+    const known = isLive ? (live ?? listed) : listed;
     const own = property(known, 'metadata', 'namespace');
     if (own && namespace && own !== namespace) return false;
-    // The server adds defaults to what was applied.
+    // kubectl keeps what others have added to the last applied manifest.
     const applied = parseJson(textOf(property(known, 'metadata', 'annotations', LAST_APPLIED)));
-    return contentOf(known) === wanted || contentOf(applied) === wanted;
+    return [known, applied ?? known].some((object) => hasContentOf(object, manifest, isSelected));
   });
 }
 

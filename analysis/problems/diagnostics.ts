@@ -12,6 +12,7 @@ import { budgetProblems } from './budget.ts';
 import { claimProblems } from './claims.ts';
 import { componentProblems, type Health } from './components.ts';
 import { egressRouteProblems } from './egress-routes.ts';
+import { gatewayModeProblems } from './gateway-mode.ts';
 import { settingProblems } from './host-settings.ts';
 import { cloudProblems, ineligibleHostProblems } from './hosts.ts';
 import { mismatchProblems } from './mismatches.ts';
@@ -80,6 +81,7 @@ export const diagnostics: readonly Diagnostic[] = [
     find: chainProblems,
   },
   { subject: 'BGP routing', needs: ['nodes'], traits: [], find: routingProblems },
+  { subject: 'BGP routing', needs: ['nodes'], traits: [], find: gatewayModeProblems },
   { subject: 'outgoing traffic', needs: ['nodes'], traits: [], find: outgoingProblems },
   {
     subject: 'routes of egress IPs',

@@ -5,20 +5,30 @@ import { KubeFailure, type OpenCluster } from '../../adapters/kubernetes/cluster
 import {
   type DrainedRouter,
   drainedRouters,
+  keptRoutes,
   listedSnapshot,
   routerCollections,
 } from '../../analysis/routers.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
-import { CLOUD_CONFIGURATIONS, CONFIGS, kinds, NODES, withFrrIn } from '../../core/kinds.ts';
+import {
+  ADVERTISEMENTS,
+  CLOUD_CONFIGURATIONS,
+  CONFIGS,
+  kinds,
+  NODES,
+  withFrrIn,
+} from '../../core/kinds.ts';
 import type { Collection, KubeObject } from '../../core/ports.ts';
 import { ROUTES_DELAY_MS } from '../../core/rollout.ts';
-import { isFrrName } from '../../core/routing/managed-object.ts';
+import { GENERATED, isFrrName } from '../../core/routing/managed-object.ts';
 import { list } from '../../core/sentences.ts';
 import { FRR_NAMESPACES } from '../shared/direct/layout.ts';
 
 /** Each reading lists all nodes. */
 const READ_EVERY_MS = 2_000;
+
+const MAX_NETWORKS = 20;
 
 const NODE_STATES = `/apis/${kinds.FRRConfiguration.apiVersion}/frrnodestates`;
 
@@ -63,16 +73,22 @@ export class RouterDrains {
     const group = await this.#cluster.get(`/apis/${kinds.FRRConfiguration.apiVersion}`, signal);
     if (group.status === 404) return this.#end([]);
     const configs = await Promise.all([CONFIGS, CLOUD_CONFIGURATIONS].map(read));
-    if (!configs.some((found) => found?.length)) return this.#end([]);
+    const hasConfig = configs.some((found) => found?.length);
+    if (!hasConfig && !(await read(ADVERTISEMENTS))?.length) return this.#end([]);
     for (const namespace of this.#namespaces) {
       const sources = await read(withFrrIn(namespace, kinds.FRRConfiguration).collection);
-      if (!sources?.some(({ metadata }) => isFrrName(metadata.name))) continue;
+      const names = (sources ?? []).map(({ metadata }) => metadata.name);
+      const isUsed = names.some((name) => isFrrName(name) || name.startsWith(GENERATED));
+      if (hasConfig ? !isUsed : names.length === 0) continue;
       const nodes = (await read(NODES)) ?? [];
       const readOnce: List = async (collection) =>
         collection === NODES ? nodes : read(collection);
       const snapshot = await readRouting(readOnce, namespace);
-      const routers = drainedRouters(snapshot, this.#nodes, this.#mayBeDrained(nodes, nowMs));
+      const marked = this.#mayBeDrained(nodes, nowMs);
+      const routers = hasConfig ? drainedRouters(snapshot, this.#nodes, marked) : [];
       this.#judge(routers, nowMs);
+      const kept = this.#nodes.flatMap((node) => keptWarning(snapshot, node, routers) ?? []);
+      this.warnings = [...this.warnings, ...kept];
       if (this.obstacle === '') await this.#confirm(routers, signal);
       return;
     }
@@ -158,6 +174,22 @@ export function unlessMissing(error: unknown): undefined {
 
 const namesOf = (routers: readonly DrainedRouter[]): string =>
   list(routers.map(({ node }) => node));
+
+function keptWarning(
+  snapshot: Snapshot,
+  node: string,
+  routers: readonly DrainedRouter[],
+): string | undefined {
+  const isOwnRouter = routers.some((router) => router.node === node);
+  const routes = keptRoutes(snapshot, node, isOwnRouter);
+  if (routes.length === 0) return undefined;
+  const networks = list([...new Set(routes.map(({ network }) => network))], MAX_NETWORKS);
+  const owners = list([...new Set(routes.map(({ advertisements }) => advertisements))]);
+  return (
+    `${node} still advertises network ${networks} by RouteAdvertisements ${owners}, ` +
+    'which Sluice does not write; without BFD, a reboot loses traffic until the hold time ends'
+  );
+}
 
 function warningsOf(router: DrainedRouter): readonly string[] {
   const { node, state, layer3Networks, isFrrReady, partners } = router;

@@ -1,9 +1,10 @@
 /** The parts of the files that could change the result, but that a plan does not judge. */
 import { dirname, resolve, sep } from 'node:path';
-import { changesHandWritten, handWrittenKinds } from '../../analysis/plan.ts';
+import { changesHandWritten, handWrittenKinds, loggedHandWritten } from '../../analysis/plan.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { type Files, planned } from './file.ts';
+import { keyOf, type ReadLive } from './live.ts';
 
 type Other = Files['others'][number];
 
@@ -25,16 +26,23 @@ const harmless: ReadonlySet<string> = new Set([
 ]);
 
 /** A sentence each. `read` are the names of the files. */
-export function leftOut(
+export async function leftOut(
   snapshot: Snapshot,
   { others }: Files,
   read: readonly string[],
-): readonly string[] {
+  readLive?: ReadLive,
+): Promise<readonly string[]> {
   const paths = read.map((file) => resolve(file));
-  return others.flatMap((other) => {
+  const logged = others.map(({ kind, object }) => loggedHandWritten(snapshot, kind, object));
+  const wanted = logged.filter((place) => place !== undefined);
+  const found = wanted.length === 0 ? undefined : await readLive?.(wanted);
+  return others.flatMap((other, index) => {
     const title = `${other.kind} in ${other.file} is left out`;
-    if (changesHandWritten(snapshot, other.kind, other.object))
-      return `${title}: a plan cannot judge hand-written BGP`;
+    const place = logged[index];
+    const live = place && found?.get(keyOf(place));
+    const hint = place && !live ? '; if it is unchanged, use a kubeconfig that may read it' : '';
+    if (changesHandWritten(snapshot, other.kind, other.object, live))
+      return `${title}: a plan cannot judge hand-written BGP${hint}`;
     const command = renderingOf(other, paths);
     return command === undefined ? [] : `${title}; ${command}`;
   });

@@ -10,18 +10,25 @@ import {
   property,
   textOf,
 } from '../../core/json.ts';
-import { kinds } from '../../core/kinds.ts';
+import { FRR_NAMESPACE, kinds, withFrrIn } from '../../core/kinds.ts';
 import { namespaceNameOf } from '../../core/kube-object.ts';
 import { Failure } from '../shared/failure.ts';
 import { claimPath } from '../shared/object-name.ts';
 import type { Planned } from './file.ts';
 
+export interface Wanted {
+  readonly kind: keyof typeof kinds;
+  readonly name: string;
+  /** Only an FRRConfiguration has this. */
+  readonly frrNamespace?: string;
+}
+
 /** Those of the objects that can be read, by `Kind/name`. */
-export type ReadLive = (wanted: readonly Planned[]) => Promise<ReadonlyMap<string, JsonObject>>;
+export type ReadLive = (wanted: readonly Wanted[]) => Promise<ReadonlyMap<string, JsonObject>>;
 
-export const keyOf = ({ kind, name }: Pick<Planned, 'kind' | 'name'>): string => `${kind}/${name}`;
+export const keyOf = ({ kind, name }: Wanted): string => `${kind}/${name}`;
 
-function listedKey(kind: Planned['kind'], object: KubeObject): string {
+function listedKey(kind: Wanted['kind'], object: KubeObject): string {
   const namespace = kind === 'EgressIPClaim' ? `${namespaceNameOf(object)}/` : '';
   return keyOf({ kind, name: namespace + object.metadata.name });
 }
@@ -56,15 +63,15 @@ export const liveReader =
     });
     if (config === undefined) return found;
     const cluster = openCluster(config);
-    const read = async ([kind, objects]: [Planned['kind'], Planned[]]): Promise<void> => {
-      const { collection } = kinds[kind];
+    const read = async ([kind, objects]: [Wanted['kind'], Wanted[]]): Promise<void> => {
+      const { collection } = withFrrIn(objects[0]?.frrNamespace ?? FRR_NAMESPACE, kinds[kind]);
       const isClaim = kind === 'EgressIPClaim';
       if (objects.length > MOST_SINGLE) {
         for (const one of await cluster.list(collection, signal).catch(() => []))
           found.set(listedKey(kind, one), one);
         return;
       }
-      const get = async (one: Planned): Promise<void> => {
+      const get = async (one: Wanted): Promise<void> => {
         const path = isClaim ? claimPath(one.name) : `${collection}/${one.name}`;
         const { status, body } = await cluster.get(path, signal);
         if (status === 200 && isObject(body)) found.set(keyOf(one), body);

@@ -16,6 +16,9 @@ import { failoverIn } from '../../analysis/status.ts';
 import { hasClaims } from '../../analysis/why.ts';
 import { lastAddressText, list, printable } from '../../core/sentences.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
+import type { Fact } from '../../core/events/fact.ts';
+import { topicOf } from '../../core/events/subject.ts';
+import { same } from '../../core/json.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { type Input, readInputs } from '../shared/files/input.ts';
 import { parseObjectName } from '../shared/object-name.ts';
@@ -69,7 +72,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   // A plan for a part of the cluster could call a dangerous change safe.
   if (!canPlan(snapshot)) throw incomplete('the watcher has not listed the whole cluster yet');
   const nowMs = terminal.nowMs();
-  const { draft, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
+  const { draft, isIdle, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
   const { changed, facts } = draft;
   const withBgp = changed.bgp || (draft.hasBgpConfig && snapshot.knows('components'));
   if (withBgp) requireBgp(snapshot);
@@ -88,7 +91,8 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const mayChangeRoutes = unjudgedRouters(snapshot, facts).length > 0;
   if (mayChangeRoutes || (draft.hasBgpConfig && !withBgp))
     notes.push('the effect on BGP routing is unknown');
-  const unjudged = leftOut(snapshot, files, names);
+  const unjudged = [...(await leftOut(snapshot, files, names, ask.readLive))];
+  if (terminal.egressIPGap !== undefined && !isIdle) unjudged.unshift(terminal.egressIPGap);
   notes.push(...unjudged.slice(0, MAX_LEFT_OUT));
   const hasGaps = files.hasGaps || mayChangeRoutes || unjudged.length > 0;
   for (const note of notes) terminal.err(`WARNING  ${printable(note)}\n`);
@@ -166,7 +170,7 @@ async function draftOf(
   { objects }: Files,
   ask: PlanAsk,
   nowMs: number,
-): Promise<{ draft: Draft; doubtAbout: (found: Forecast) => Doubt | undefined }> {
+): Promise<{ draft: Draft; isIdle: boolean; doubtAbout: (found: Forecast) => Doubt | undefined }> {
   const isClaimed = (kind: string): boolean => /^egressip(range|claim)$/i.test(kind);
   const kinds = [...objects, ...ask.delete.map((word) => parseObjectName(word))];
   if (kinds.some(({ kind }) => isClaimed(kind)) && !hasClaims(snapshot))
@@ -177,14 +181,25 @@ async function draftOf(
   const live = new Map([...dumpedLive(snapshot, existing), ...read]);
   const assumed = applyObjects(draft, objects, { nowMs, live });
   makeChanges(draft, ask);
-  const doubtAbout = (found: Forecast): Doubt | undefined => {
-    if (assumed.length === 0) return undefined;
-    const worst = new Draft(snapshot);
+  const worst = assumed.length === 0 ? undefined : new Draft(snapshot);
+  if (worst !== undefined) {
     applyObjects(worst, objects, { nowMs, live, worst: true });
     makeChanges(worst, ask, true);
-    return doubtOf(snapshot, found, worst, assumed, nowMs);
-  };
-  return { draft, doubtAbout };
+  }
+  const doubtAbout = (found: Forecast): Doubt | undefined =>
+    worst && doubtOf(snapshot, found, worst, assumed, nowMs);
+  const possible = [...draft.facts, ...(worst?.facts ?? [])];
+  const isIdle = possible.every((fact) => isRepeated(snapshot, fact));
+  return { draft, isIdle, doubtAbout };
+}
+
+/** Whether the fact repeats a node or a namespace, and so affects no EgressIP. */
+function isRepeated(snapshot: Snapshot, fact: Fact): boolean {
+  const { kind, name } = topicOf(fact);
+  const last = snapshot.latest('watcher', kind, name)?.event;
+  if (fact.kind === 'NodeObserved' && last?.kind === fact.kind) return same(last.node, fact.node);
+  if (fact.kind !== 'NamespaceLabelsObserved' || last?.kind !== fact.kind) return false;
+  return same(last.namespace.labels, fact.namespace.labels);
 }
 
 function requireBgp(snapshot: Snapshot): void {

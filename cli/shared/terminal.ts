@@ -27,6 +27,8 @@ export interface Terminal {
   readonly warnings?: readonly string[];
   /** The warnings only say what objects cannot show, and `--fail-on` accepts that. */
   readonly acceptsUnknown?: boolean;
+  /** `--fail-on` must not pass a result that depends on EgressIPs. This is the warning for it. */
+  readonly egressIPGap?: string;
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
   /** What the active assigner has answered, if it works. */

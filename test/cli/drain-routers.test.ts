@@ -5,7 +5,7 @@ import { RouterDrains } from '../../cli/drain/routers.ts';
 import { DRAIN } from '../../core/annotations.ts';
 import { CONFIGS, FRR_PODS, kinds, NODES, SESSIONS } from '../../core/kinds.ts';
 import type { BgpBench } from '../services/bgp/bench.ts';
-import { changeNode, routed, silence } from '../services/bgp/routed.ts';
+import { changeNode, nextHops, routed, silence } from '../services/bgp/routed.ts';
 
 const ready = { conditions: [{ type: 'Ready', status: 'True' }] };
 const { signal } = new AbortController();
@@ -13,7 +13,8 @@ const { signal } = new AbortController();
 /** The objects of the bench, as the API server would list them. */
 function listOf(bench: BgpBench, collection: string) {
   const nodes = [...bench.nodes.values()];
-  if (collection === CONFIGS) return [{ metadata: { name: 'cluster' } }];
+  if (collection === CONFIGS)
+    return [...bench.configs.keys()].map((name) => ({ metadata: { name } }));
   if (collection === NODES) return nodes.map((metadata) => ({ metadata, status: ready }));
   if (collection.startsWith(FRR_PODS))
     return nodes.map(({ name }) => ({
@@ -51,6 +52,43 @@ async function draining(letters: string) {
   const obstacleAt = (ms: number) => drains.update(ms, signal).then(() => drains.obstacle);
   return { bench, server, drains, obstacleAt };
 }
+
+/** A hand-written RouteAdvertisements takes each network, and the sessions of each object. */
+function advertiseByHand(bench: BgpBench): Promise<number> {
+  const networks = {
+    networkSelectionType: 'ClusterUserDefinedNetworks',
+    clusterUserDefinedNetworkSelector: { networkSelector: {} },
+  };
+  const spec = {
+    advertisements: ['PodNetwork'],
+    networkSelectors: [networks],
+    frrConfigurationSelector: {},
+    nodeSelector: {},
+  };
+  bench.put('RouteAdvertisements', 'legacy', { spec: JSON.stringify(spec) });
+  return bench.rest();
+}
+
+describe('the drain of a node with hand-written routes', () => {
+  const warning = /worker-a still advertises network cluster-udn-prod .*legacy/;
+
+  it('names the network that a router of Sluice keeps, and does not wait for it', async () => {
+    const { bench, drains, obstacleAt } = await draining('ab');
+    await advertiseByHand(bench);
+    assert.equal(nextHops(bench), 'ab');
+    await obstacleAt(0);
+    assert.equal(await obstacleAt(60_000), '');
+    assert.match(drains.warnings.join(), warning);
+  });
+
+  it('names the network without any config', async () => {
+    const { bench, drains, obstacleAt } = await draining('ab');
+    await advertiseByHand(bench);
+    bench.configs.clear();
+    assert.equal(await obstacleAt(0), '');
+    assert.match(drains.warnings.join(), warning);
+  });
+});
 
 describe('the drain of a router', () => {
   it('waits for the copy to go, and then for FRR', async () => {

@@ -83,6 +83,7 @@ const excusedReasons: Reasons = {
   'it may be intended': [
     'NoMatchingNamespace',
     'UnsupportedTransport',
+    'UnsupportedGatewayMode',
     'OverlappingSelectors',
     'NoIPv4Neighbor',
     'NoIPv6Neighbor',

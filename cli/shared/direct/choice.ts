@@ -45,11 +45,23 @@ export async function withAnswers(
   if (!isDirect(options))
     return withLog({ ...options, hasDirect: true }, terminal, (log, at) => use(log, terminal, at));
   const { directLog } = await import('./log.ts');
-  const { log, place, atMs, hasGaps } = await directLog(options, terminal, namespace);
-  const acceptsUnknown = options['failOn'] !== undefined && !hasGaps;
-  const code = await use(log, { ...terminal, acceptsUnknown, nowMs: () => atMs }, place);
+  const { log, place, atMs, hasGaps, egressIPGap } = await directLog(options, terminal, namespace);
+  const isGate = options['failOn'] !== undefined;
+  const acceptsUnknown = isGate && !hasGaps;
+  const gap = isGate && egressIPGap !== undefined && { egressIPGap };
+  const code = await use(log, { ...terminal, ...gap, acceptsUnknown, nowMs: () => atMs }, place);
   return code === exit.fine && !acceptsUnknown ? exit.outdated : code;
 }
+
+/** The same for answers that always depend on the EgressIPs. */
+export const withWholeAnswers: typeof withAnswers = (options, terminal, use) =>
+  withAnswers(options, terminal, async (log, to, place) => {
+    const { direct } = log;
+    if (direct === undefined || to.egressIPGap === undefined) return use(log, to, place);
+    const warnings = [...direct.warnings, to.egressIPGap];
+    const code = await use({ ...log, direct: { ...direct, warnings } }, to, place);
+    return code === exit.fine ? exit.outdated : code;
+  });
 
 /** The same for answers that begin with the warnings; the terminal adds them to JSON. */
 export const withCurrentAnswers: typeof withAnswers = (options, terminal, use, namespace) =>

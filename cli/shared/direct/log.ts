@@ -22,11 +22,10 @@ import { type Survey, surveyOf } from './survey.ts';
 /** No rule waits longer, so each state counts as lasting. */
 const LASTING_MS = 130_000;
 
-interface DirectLog {
+interface DirectLog extends Pick<Survey, 'hasGaps' | 'egressIPGap'> {
   readonly log: Answering;
   readonly place: string;
   readonly atMs: number;
-  readonly hasGaps: boolean;
 }
 
 /** `namespace` is the one that the question is about, or ''. Throws Failure. */
@@ -57,7 +56,7 @@ export async function directLog(
   const when = moment(atMs, terminal.nowMs());
   // A request that has failed stays a warning.
   const isUsual = (text: string): boolean =>
-    text.startsWith('unknown (') && !(objects.isLive && survey.hasGaps);
+    text.startsWith('unknown (') && !(objects.isLive && (survey.hasGaps || !survey.hasEgressIPs));
   const unknown = survey.unknown.filter(isUsual).join('; ');
   const note =
     `Snapshot of ${when}. No node was probed, and there is no history.` +
@@ -75,7 +74,7 @@ export async function directLog(
       if (wanted.follow && !signal.aborted) await once(signal, 'abort');
     },
   };
-  return { log, place, atMs, hasGaps: survey.hasGaps };
+  return { log, place, atMs, hasGaps: survey.hasGaps, egressIPGap: survey.egressIPGap };
 }
 
 async function eventsOf(

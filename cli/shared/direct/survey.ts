@@ -25,7 +25,7 @@ import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts'
 import { list } from '../../../core/sentences.ts';
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
-import { DUMP_ADVICE, NO_EGRESSIP_ADVICE } from './advice.ts';
+import { DUMP_ADVICE, egressIPGapText, NO_EGRESSIP_ADVICE } from './advice.ts';
 import { findFrr, type FrrInstallation } from './frr.ts';
 import type { Objects } from './objects.ts';
 import { requireSupported } from './supported.ts';
@@ -37,6 +37,8 @@ export interface Survey {
   readonly frrNamespace: string;
   /** Some input was left out, or a request has failed. */
   readonly hasGaps: boolean;
+  /** Why the EgressIPs are unknown, and the way out. */
+  readonly egressIPGap: string | undefined;
   readonly way: WayReported;
   readonly hasEgressIPs: boolean;
   readonly knowledge: Knowledge;
@@ -111,9 +113,11 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     ...objects.notes,
     ...(objects.isLive ? [] : missingNodes(nodes, egressIPs ?? [])),
   ];
+  const unlisted = unknown.get(kinds.EgressIP.plural);
   return {
     lists,
-    hasGaps: objects.hasGaps === true || egressIPs === undefined || reader.hasFailures,
+    hasGaps: objects.hasGaps === true || reader.hasFailures,
+    egressIPGap: unlisted && egressIPGapText(unlisted, objects.isLive),
     platform,
     frrNamespace: frr?.namespace ?? '',
     way,
