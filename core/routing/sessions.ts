@@ -1,4 +1,4 @@
-/** The one lookup of whether a BGP session carries routes, by node, VRF and peer (ADR 28). */
+/** The one lookup of whether a BGP session carries routes, by node, VRF and peer (ADR 71). */
 import type { Session } from '../events/bgp.ts';
 import type { RoutingFacts } from './facts.ts';
 import { parseFrrSpec } from './frr-spec.ts';

@@ -17,8 +17,10 @@ const neighbors = [{ address: '192.0.2.254', asn: 65000, password: SECRET }];
 const spec = { bgp: { routers: [{ asn: 65001, neighbors }] }, raw: { rawConfig } };
 const annotations = { [LAST_APPLIED]: JSON.stringify({ spec }) };
 
-const logged = (given: object, name: string = 'leaf') =>
-  managedOf('FRRConfiguration', { metadata: { name, uid: name, ...{ annotations } }, spec: given });
+function logged(given: object, name: string = 'leaf') {
+  const metadata = { name, uid: name, resourceVersion: '1', annotations };
+  return managedOf('FRRConfiguration', { metadata, spec: given });
+}
 
 const clusterWith = (status: object): readonly object[] => [
   fabricNode(1),

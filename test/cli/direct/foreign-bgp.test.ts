@@ -64,7 +64,7 @@ describe('the gate for a hand-written FRRConfiguration', () => {
 
   it('needs the object of the same cluster for text that the log hides', () => {
     const withRaw = (rawConfig: string, uid: string = 'a') => ({
-      metadata: { name: 'leaf', uid },
+      metadata: { name: 'leaf', uid, resourceVersion: '1' },
       spec: { raw: { rawConfig } },
     });
     const live = withRaw('log stdout');
