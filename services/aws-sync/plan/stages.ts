@@ -115,8 +115,22 @@ function stageOf(scene: Scene, group: Group, router: RouterStatus): Stage {
     .filter((place) => due.has(place) && canHavePeer(state, region, place))
     .some((place) => !peers.some((peer) => placeOf(peer) === place && peer.state !== 'pending'));
   if (outdated.length === 0 && !(isBetween && scene.inTurn.has(host))) return stage;
-  const next = isBetween ? undefined : outdated.find((peer) => due.has(placeOf(peer)));
+  const mustWait = isBetween || awaitsSession(scene, peers);
+  const next = mustWait ? undefined : outdated.find((peer) => due.has(placeOf(peer)));
   return { ...stage, replaceable: next?.id, replacement: { state: 'changing', because } };
+}
+
+/** A peer takes up to four minutes, and its session begins some time after it is available. */
+const MAX_SESSION_START_MS: number = 360_000;
+
+/** With the same ASN an old peer keeps its session, so it stays until a new peer has one. */
+function awaitsSession({ state, target }: Scene, peers: readonly CloudPeer[]): boolean {
+  const working = peers.filter(({ bgp, asn }) => bgp === 'up' && asn === target.asn);
+  if (working.length === 0 || working.some((peer) => !differs(peer, target))) return false;
+  return peers
+    .filter((peer) => !differs(peer, target))
+    .flatMap((peer) => state.peerChanges.get(placeOf(peer)) ?? [])
+    .some(({ atMs }) => state.nowMs < atMs + MAX_SESSION_START_MS);
 }
 
 /** After a refusal at one of the `unproven` places, an undo needs the peers that are left. */

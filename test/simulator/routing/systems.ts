@@ -79,6 +79,8 @@ export class ExternalSystems {
   readonly silentPeers = new Set<string>();
   /** Nodes that get no session, even after the world has healed. */
   readonly firewalled = new Set<string>();
+  /** By address, the neighbors that expect exactly one ASN of all nodes. */
+  readonly expectedAsns = new Map<string, number>();
   /** What the webhook refused of what we wrote. */
   readonly denials: string[] = [];
   webhookDownUntilMs = 0;
@@ -116,6 +118,7 @@ export class ExternalSystems {
     const answers = (session: Session): boolean => {
       const { node, peer, localAsn } = session;
       if (session.remoteAsn !== remoteAsn || !acceptedAsns.includes(localAsn)) return false;
+      if (localAsn !== (this.expectedAsns.get(peer) ?? localAsn)) return false;
       if (session.password === WRONG_PASSWORD) return false;
       if (session.holdSeconds < MIN_HOLD_SECONDS || this.firewalled.has(node)) return false;
       if (shape.routing !== 'named') return this.#isUp(node, peer, localAsn);
@@ -221,10 +224,7 @@ export class ExternalSystems {
       const asn = sessions[0]?.localAsn ?? 0;
       const isSilent = this.silentPeers.has(name) || this.firewalled.has(name);
       const speaks = acceptedAsns.includes(asn) && !isSilent;
-      const neighbors = sessions
-        .filter((session) => (speaker?.holdSecondsOf(session) ?? 0) >= MIN_HOLD_SECONDS)
-        .map(({ peer }) => peer)
-        .filter((peer) => !this.silentPeers.has(peer));
+      const neighbors = (speaker?.established ?? []).map(({ peer }) => peer);
       this.region.setSpeaker(address, speaks ? { asn, bfd: true, neighbors } : undefined);
     }
   }
